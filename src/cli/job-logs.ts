@@ -1,12 +1,12 @@
 import { z } from 'zod'
-import type { ApiClient } from './api-client.ts'
+import type { ApiClient } from './client/api-client.ts'
 import type { CliContext } from './context.ts'
 import { CommandFailure, ExitWith } from './failure.ts'
-import { followJob } from './follow-job.ts'
-import { connectJobs, type Options, type JobClients } from './job-clients.ts'
+import { followJob } from './client/follow-job.ts'
+import { connectJobs, type Options, type JobClients } from './client/job-clients.ts'
 import { endOf } from './job-texts.ts'
-import { Outage } from './outage.ts'
-import type { OwnJob } from './own-jobs.ts'
+import { Outage } from './client/outage.ts'
+import type { OwnJob } from './client/own-jobs.ts'
 import { print } from './print.ts'
 
 const EXIT_INTERRUPTED = 130

@@ -1,7 +1,7 @@
 import { isAbsolute, join, normalize } from 'node:path'
 import { formatTime } from '../system/format-time.ts'
 import { CommandFailure } from './failure.ts'
-import type { OwnJob } from './own-jobs.ts'
+import type { OwnJob } from './client/own-jobs.ts'
 
 /** Resolves a path relative to `directory`. */
 export function absolutePath(path: string, directory: string): string {

@@ -3,7 +3,7 @@ import { Debounced, liveNodes, Nginx, Upstreams } from '../gateway/nginx.ts'
 import type { CliContext } from './context.ts'
 import type { JsonOption } from './describe.ts'
 import { reasonOf } from './failure.ts'
-import { followNodes, type NodeFollower } from './follow-nodes.ts'
+import { followNodes, type NodeFollower } from './client/follow-nodes.ts'
 
 /** The options of `atelier nginx upstreams`. */
 export interface UpstreamOptions extends JsonOption {

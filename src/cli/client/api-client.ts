@@ -1,0 +1,236 @@
+import { z } from 'zod'
+import { CommandFailure } from '../failure.ts'
+import { serverEvents, type ServerEvent } from './server-events.ts'
+
+/** The longest time for a response, in ms. With it, a command whose server hangs ends within 10 s. */
+const ANSWER_MS = 8000
+/** The longest silence of an event stream, in ms. Nodes send something at least every 15 s. */
+const SILENCE_MS = 20_000
+/** How long to wait for an address before the next one is tried, in ms. */
+const REACH_MS = 2000
+const SIGN_IN = '/api/v1/sign-in'
+
+const failureBody = z.object({ error: z.object({ code: z.string(), message: z.string() }) })
+
+/** Calls the API of a running Atelier as one user. */
+export class ApiClient {
+  /** The one that responded last is first. */
+  #addresses: readonly [string, ...string[]]
+  readonly #headers: Readonly<Record<string, string>>
+  readonly #answerMs: number
+  readonly #silenceMs: number
+
+  /**
+   * Every request has `headers`, which identify the user. If the server at `address` does not respond, requests go to one
+   * of `others`, which are nodes of the same cluster. `answerMs` limits the time for a response, and `silenceMs` the
+   * silence of an event stream.
+   */
+  constructor(options: {
+    readonly address: string
+    readonly others?: readonly string[]
+    readonly headers: Readonly<Record<string, string>>
+    readonly answerMs?: number
+    readonly silenceMs?: number
+  }) {
+    this.#addresses = [options.address, ...(options.others ?? [])]
+    this.#headers = options.headers
+    this.#answerMs = options.answerMs ?? ANSWER_MS
+    this.#silenceMs = options.silenceMs ?? SILENCE_MS
+  }
+
+  get #address(): string {
+    return this.#addresses[0]
+  }
+
+  /**
+   * Returns the JSON of the response, or null if it is empty. Throws a CommandFailure with the API's own error, or if the
+   * response does not arrive in time.
+   */
+  async request(
+    method: string,
+    path: string,
+    body?: object,
+    headers: Readonly<Record<string, string>> = {},
+  ): Promise<unknown> {
+    const { response, text } = await this.#ask(method, path, { body, headers })
+    if (!response.ok) throw this.#failure(response, text)
+    return text === '' ? null : tryJson(text)
+  }
+
+  /**
+   * Yields the events of a stream. Throws a CommandFailure with the API's own error or if the server falls silent, and
+   * the abort reason of `signal`.
+   */
+  async *events(path: string, signal: AbortSignal): AsyncGenerator<ServerEvent> {
+    const silence = new Deadline((ms) => this.#silent(ms))
+    try {
+      silence.begin(this.#answerMs)
+      const all = AbortSignal.any([signal, silence.signal])
+      const response = await this.#fetch('GET', path, { signal: all })
+      if (!response.ok) throw this.#failure(response, await response.text())
+      for await (const event of serverEvents(response)) {
+        // The caller may take any time, for example because its own output is blocked.
+        silence.pause()
+        yield event
+        silence.begin(this.#silenceMs)
+      }
+    } finally {
+      silence.close()
+    }
+  }
+
+  /** Sends a request and reads its whole response in time. */
+  async #ask(
+    method: string,
+    path: string,
+    content: Pick<Content, 'body' | 'headers'>,
+  ): Promise<{ readonly response: Response; readonly text: string }> {
+    const answer = new Deadline((ms) => this.#silent(ms, path === SIGN_IN ? 'GET' : method))
+    try {
+      answer.begin(this.#answerMs)
+      const response = await this.#fetch(method, path, { ...content, signal: answer.signal })
+      return { response, text: await response.text() }
+    } finally {
+      answer.close()
+    }
+  }
+
+  #silent(ms: number, method = 'GET'): CommandFailure {
+    const mayWork = method === 'GET' ? '' : ' The request may still take effect.'
+    return new CommandFailure(
+      'NOT_RUNNING',
+      `${this.#address} did not answer within ${ms / 1000} s.${mayWork} To find the cause, run on that server: atelier doctor`,
+    )
+  }
+
+  #failure({ status }: Response, text: string): CommandFailure {
+    const failure = failureBody.safeParse(text === '' ? null : tryJson(text))
+    if (failure.success) {
+      const { code, message } = failure.data.error
+      return new CommandFailure(code, message)
+    }
+    return new CommandFailure(
+      'NOT_ATELIER',
+      `${this.#address} responded with status ${status}, but is not an Atelier server.`,
+    )
+  }
+
+  /** Signs in with the token of a one-time link. Returns a client for that user, which keeps its cookie only in memory. */
+  async signIn(token: string): Promise<ApiClient> {
+    const { response, text } = await this.#ask('POST', SIGN_IN, { body: { token } })
+    const cookie = response.headers.getSetCookie()[0]?.split(';')[0]
+    const failure = response.ok ? undefined : failureBody.safeParse(tryJson(text))
+    if (failure?.success) {
+      const { code, message } = failure.data.error
+      throw new CommandFailure(code, message)
+    }
+    if (!response.ok || cookie === undefined) {
+      throw new CommandFailure('SIGN_IN_FAILED', `${this.#address} does not accept the sign-in.`)
+    }
+    return new ApiClient({
+      address: this.#address,
+      headers: { ...this.#headers, cookie },
+      answerMs: this.#answerMs,
+      silenceMs: this.#silenceMs,
+    })
+  }
+
+  /** Chooses before each request, because a request that failed may have taken effect and must not be repeated. */
+  async #chooseAddress(): Promise<void> {
+    const [first, ...others] = this.#addresses
+    if (others.length === 0 || (await responds(first))) return
+    const answers = others.map(async (address) => {
+      if (await responds(address)) return address
+      throw new Error(`${address} does not respond`)
+    })
+    const found = await Promise.any(answers).catch(() => first)
+    this.#addresses = [found, ...this.#addresses.filter((each) => each !== found)]
+  }
+
+  async #fetch(
+    method: string,
+    path: string,
+    { body, headers, signal }: Content,
+  ): Promise<Response> {
+    // A URL would take them for steps in the path, and so ask for something else.
+    if (/\/\.\.?(\/|$)/.test(path.split('?', 1)[0] ?? '')) {
+      throw new CommandFailure('NOT_FOUND', 'Nothing has the id or name "." or "..".')
+    }
+    await this.#chooseAddress()
+    try {
+      return await fetch(new URL(path, this.#address), {
+        method,
+        redirect: 'manual',
+        signal,
+        headers: {
+          ...this.#headers,
+          ...headers,
+          ...(body && { 'content-type': 'application/json' }),
+        },
+        ...(body && { body: JSON.stringify(body) }),
+      })
+    } catch (error) {
+      signal.throwIfAborted()
+      throw new CommandFailure(
+        'NOT_RUNNING',
+        `Atelier does not answer at ${this.#address}; it may be starting or stopped.`,
+        { cause: error },
+      )
+    }
+  }
+}
+
+/** Returns whether a server responds at this address. A load balancer without nodes does not count. */
+async function responds(address: string): Promise<boolean> {
+  try {
+    const signal = AbortSignal.timeout(REACH_MS)
+    const response = await fetch(new URL('/health', address), { redirect: 'manual', signal })
+    await response.text()
+    return response.status < 500
+  } catch {
+    return false
+  }
+}
+
+interface Content {
+  readonly body?: object | undefined
+  readonly headers?: Readonly<Record<string, string>>
+  readonly signal: AbortSignal
+}
+
+/** Aborts its signal with an error if an answer takes too long. */
+class Deadline {
+  readonly #late: (ms: number) => CommandFailure
+  readonly #abort = new AbortController()
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(late: (ms: number) => CommandFailure) {
+    this.#late = late
+  }
+
+  get signal(): AbortSignal {
+    return this.#abort.signal
+  }
+
+  begin(ms: number): void {
+    this.#timer = setTimeout(() => this.#abort.abort(this.#late(ms)), ms)
+  }
+
+  pause(): void {
+    clearTimeout(this.#timer)
+  }
+
+  /** Also ends a response that is still open. */
+  close(): void {
+    this.pause()
+    this.#abort.abort()
+  }
+}
+
+function tryJson(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,88 @@
+import { readSessionBearer } from '../../auth/bearer.ts'
+import { ApiClient } from './api-client.ts'
+import { readConfig, type ConfigOptions } from '../config-options.ts'
+import type { CliContext } from '../context.ts'
+import { CommandFailure } from '../failure.ts'
+import type { UserOption } from '../user-option.ts'
+
+/** The help text about the server that a command connects to. */
+export const CONNECT_HELP = `
+Another server or account, set by environment variables:
+  ATELIER_ADDRESS  the address of the server, such as https://atelier.example.org
+  ATELIER_TOKEN    an API token of that server, created with: atelier token create
+  A token is never an argument, because every user of a machine can read arguments.`
+
+/** An Atelier server that the environment names. */
+interface NamedAtelier {
+  readonly address: string
+  readonly token: string
+}
+
+/**
+ * Returns a client for the server that ATELIER_ADDRESS and ATELIER_TOKEN name. Without these variables, it returns a
+ * client for the local server of this data directory, for the user whose sessions it runs or the one in --user. Throws
+ * if no server runs, and a CommandFailure if a variable is invalid.
+ */
+export async function connect(
+  context: CliContext,
+  options: ConfigOptions & UserOption,
+): Promise<ApiClient> {
+  const named = namedAtelier(context.environment)
+  if (named !== undefined) {
+    if (options.user !== undefined) {
+      throw new CommandFailure('USAGE', 'ATELIER_TOKEN always acts for its owner: remove --user.')
+    }
+    const { address, token } = named
+    const others = otherAddresses(context.environment, token)
+    return new ApiClient({ address, others, headers: { authorization: `Bearer ${token}` } })
+  }
+  const { localClient } = await import('./local-client.ts')
+  const { SUDO_USER: caller } = context.environment
+  return localClient(readConfig(context, options), {
+    named: options.user,
+    otherwise: caller === 'root' ? undefined : caller,
+  })
+}
+
+/** Returns the server that the environment names, if any. Throws a CommandFailure, which never contains the token. */
+export function namedAtelier(environment: NodeJS.ProcessEnv): NamedAtelier | undefined {
+  const address = environment['ATELIER_ADDRESS']?.trim() ?? ''
+  const token = environment['ATELIER_TOKEN']?.trim() ?? ''
+  if (address === '' && token === '') return undefined
+  if (address === '' || token === '') {
+    const [present, missing] =
+      token === '' ? ['ATELIER_ADDRESS', 'ATELIER_TOKEN'] : ['ATELIER_TOKEN', 'ATELIER_ADDRESS']
+    throw new CommandFailure('ENVIRONMENT', `${present} is set; set ${missing} too, or unset both.`)
+  }
+  if (!isAddress(address)) {
+    throw new CommandFailure(
+      'ENVIRONMENT',
+      'ATELIER_ADDRESS is not a valid server address; use the form https://atelier.example.org or http://127.0.0.1:8787',
+    )
+  }
+  // fetch would quote the token in its error if a header cannot contain it.
+  if (!/^[\x21-\x7e]+$/.test(token)) {
+    throw new CommandFailure(
+      'ENVIRONMENT',
+      'ATELIER_TOKEN contains characters that are invalid in an API token; copy it again.',
+    )
+  }
+  return { address: new URL(address).origin, token }
+}
+
+/**
+ * Returns the addresses of the other nodes, which sessions on external clusters have in their environment. They only
+ * belong to the token of a session: a user who has set another token may have chosen another cluster.
+ */
+function otherAddresses(environment: NodeJS.ProcessEnv, token: string): readonly string[] {
+  if (readSessionBearer(`Bearer ${token}`) === undefined) return []
+  const { ATELIER_OTHER_ADDRESSES: others = '' } = environment
+  return others.split(/\s+/).filter(isAddress)
+}
+
+function isAddress(text: string): boolean {
+  if (!URL.canParse(text)) return false
+  const { protocol, username, password, pathname, search, hash } = new URL(text)
+  const isPlain = [username, password, search, hash].every((part) => part === '')
+  return (protocol === 'https:' || protocol === 'http:') && isPlain && pathname === '/'
+}

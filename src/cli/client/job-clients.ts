@@ -1,0 +1,22 @@
+import type { ApiClient } from './api-client.ts'
+import type { ConfigOptions } from '../config-options.ts'
+import { connect } from './connect.ts'
+import type { CliContext } from '../context.ts'
+import type { JsonOption } from '../describe.ts'
+import { OwnJobs } from './own-jobs.ts'
+import type { UserOption } from '../user-option.ts'
+
+/** The options of every command of `atelier job`. */
+export type Options = ConfigOptions & JsonOption & UserOption
+
+/** The clients for commands about jobs. */
+export interface JobClients {
+  readonly api: ApiClient
+  readonly jobs: OwnJobs
+}
+
+/** Connects to the server. Throws like `connect`. */
+export async function connectJobs(context: CliContext, options: Options): Promise<JobClients> {
+  const client = await connect(context, options)
+  return { api: client, jobs: new OwnJobs({ client }) }
+}

@@ -1,0 +1,143 @@
+import { randomUUID } from 'node:crypto'
+import { setTimeout as delay } from 'node:timers/promises'
+import { z } from 'zod'
+import type { ApiClient } from './api-client.ts'
+import { CommandFailure } from '../failure.ts'
+import type { Outage } from './outage.ts'
+
+const POLL_MS = 300
+/** The states that are final for a waiting command. A lost job may return, but no one knows when. */
+const SETTLED = new Set(['Finished', 'Failed', 'Killed', 'Canceled', 'Lost'])
+
+const text = z.string().nullable()
+const number = z.number().nullable()
+
+// A loose object, so that --json prints all fields of the API.
+const jobBody = z.looseObject({
+  id: z.string(),
+  user: z.string(),
+  name: z.string(),
+  script: text,
+  command: text,
+  args: z.array(z.string()),
+  environmentNames: z.array(z.string()),
+  workingDirectory: text,
+  python: text,
+  r: text,
+  cluster: text,
+  profile: text,
+  node: z.string(),
+  host: text,
+  // Nodes of an earlier version do not have these.
+  waitsFor: text.optional(),
+  expectedStart: text.optional(),
+  endsAt: text.optional(),
+  session: text,
+  schedule: text,
+  state: z.string(),
+  reason: text,
+  exitCode: number,
+  createdAt: z.string(),
+  startedAt: text,
+  endedAt: text,
+  cpuSeconds: number,
+  peakMemoryBytes: number,
+  outputBytes: number,
+})
+
+const pageBody = z.object({ items: z.array(jobBody), next: text })
+
+/** A job as the API returns it. */
+export type OwnJob = z.infer<typeof jobBody>
+
+/** Which jobs to list. */
+interface WantedJobs {
+  readonly state?: string
+  readonly failed?: 'true'
+  readonly user?: string
+  /** The maximum number of jobs. */
+  readonly limit: number
+}
+
+/** Calls the API for the jobs of one user. */
+export class OwnJobs {
+  readonly #client: Pick<ApiClient, 'request'>
+
+  constructor(options: { readonly client: Pick<ApiClient, 'request'> }) {
+    this.#client = options.client
+  }
+
+  /** Submits a job exactly once, even if the connection breaks. */
+  async submit(body: object): Promise<OwnJob> {
+    return this.#post('/api/v1/jobs', body)
+  }
+
+  /** Submits a new job with the same request. */
+  async runAgain(id: string): Promise<OwnJob> {
+    return this.#post(`/api/v1/jobs/${encodeURIComponent(id)}/run-again`)
+  }
+
+  /** Returns jobs, newest first. */
+  async list({ limit, ...wanted }: WantedJobs): Promise<readonly OwnJob[]> {
+    const jobs: OwnJob[] = []
+    for (let cursor: string | null = ''; cursor !== null && jobs.length < limit;) {
+      const page = String(Math.min(200, limit - jobs.length))
+      const query = new URLSearchParams({ ...wanted, limit: page, ...(cursor && { cursor }) })
+      const answer = await this.#client.request('GET', `/api/v1/jobs?${query.toString()}`)
+      const { items, next }: z.infer<typeof pageBody> = pageBody.parse(answer)
+      jobs.push(...items)
+      cursor = next
+    }
+    return jobs
+  }
+
+  async get(id: string): Promise<OwnJob> {
+    return jobBody.parse(
+      await this.#client.request('GET', `/api/v1/jobs/${encodeURIComponent(id)}`),
+    )
+  }
+
+  /** Stops a job, which may take a moment to end. */
+  async stop({ id }: Pick<OwnJob, 'id'>, force: boolean): Promise<OwnJob> {
+    const path = `/api/v1/jobs/${encodeURIComponent(id)}/stop`
+    return jobBody.parse(await this.#client.request('POST', path, { force }))
+  }
+
+  /** Waits until a job has ended or is lost, and returns it. It also waits for a server that does not answer. */
+  async ended(
+    id: string,
+    { outage, signal }: { readonly outage: Outage; readonly signal: AbortSignal },
+  ): Promise<OwnJob> {
+    for (;;) {
+      const job = await this.get(id).catch((error: unknown) => {
+        if (!isPassing(error)) throw error
+        outage.failed(error)
+        return undefined
+      })
+      if (job !== undefined) outage.over()
+      if (job !== undefined && SETTLED.has(job.state)) return job
+      await delay(POLL_MS, undefined, { signal })
+    }
+  }
+
+  async #post(path: string, body?: object): Promise<OwnJob> {
+    const headers = { 'idempotency-key': randomUUID() }
+    return jobBody.parse(await this.#client.request('POST', path, body, headers))
+  }
+}
+
+/** Returns whether this failure is temporary, such as during the restart of a node. */
+export function isPassing(error: unknown): error is CommandFailure {
+  return error instanceof CommandFailure && PASSING.has(error.code)
+}
+
+const PASSING: ReadonlySet<string> = new Set([
+  'NOT_RUNNING',
+  // A load balancer without nodes responds like this.
+  'NOT_ATELIER',
+  'NODE_UNREACHABLE',
+  'NODE_STOPPING',
+  'DATABASE_UNAVAILABLE',
+  'SESSION_MOVED',
+  'TOO_MANY_REQUESTS',
+])

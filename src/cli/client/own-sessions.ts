@@ -1,0 +1,150 @@
+import { randomUUID } from 'node:crypto'
+import { setTimeout as delay } from 'node:timers/promises'
+import { z } from 'zod'
+import type { ResourceOptions } from '../../sessions/resource-options.ts'
+import { ownCommand } from '../../system/own-command.ts'
+import type { ApiClient } from './api-client.ts'
+import { CommandFailure } from '../failure.ts'
+
+const POLL_MS = 300
+
+// A loose object, so that --json prints all fields of the API.
+const sessionBody = z.looseObject({
+  id: z.string(),
+  name: z.string().nullable(),
+  ide: z.string(),
+  url: z.string(),
+  state: z.string(),
+  reason: z.string().nullable(),
+  python: z.string().nullish(),
+  r: z.string().nullish(),
+  profile: z.string().nullish(),
+  folder: z.string().nullish(),
+  cluster: z.string().nullish(),
+  options: z.looseObject({}).nullish(),
+  waitsFor: z.string().nullish(),
+  endsAt: z.string().nullish(),
+  node: z.string().nullish(),
+  stateAt: z.string(),
+  stopsAt: z.string().nullish(),
+  keepUntil: z.string().nullish(),
+})
+
+const pageBody = z.object({ items: z.array(sessionBody), next: z.string().nullable() })
+
+/** A session as the API returns it. */
+export type OwnSession = z.infer<typeof sessionBody>
+
+/** The settings of a new session. Missing settings have their defaults. */
+export interface WantedSession {
+  readonly ide: string
+  readonly name?: string
+  readonly python?: string
+  readonly r?: string
+  readonly profile?: string
+  readonly cluster?: string
+  readonly options?: ResourceOptions
+  readonly node?: string
+}
+
+const portBody = z.looseObject({ port: z.int(), process: z.string(), url: z.string() })
+
+/** A port of a session as the API returns it. */
+type OwnPort = z.infer<typeof portBody>
+
+/** Calls the API for the sessions of one user. */
+export class OwnSessions {
+  readonly #client: Pick<ApiClient, 'request'>
+
+  constructor(options: { readonly client: Pick<ApiClient, 'request'> }) {
+    this.#client = options.client
+  }
+
+  /** Returns all sessions, oldest first. */
+  async list(): Promise<readonly OwnSession[]> {
+    const sessions: OwnSession[] = []
+    for (let next: string | null = ''; next !== null;) {
+      const query = new URLSearchParams({ limit: '200', ...(next !== '' && { cursor: next }) })
+      const answer = await this.#client.request('GET', `/api/v1/sessions?${query.toString()}`)
+      const page: z.infer<typeof pageBody> = pageBody.parse(answer)
+      sessions.push(...page.items)
+      next = page.next
+    }
+    return sessions
+  }
+
+  /** Returns the session with this id, or with this name if the name is unique. */
+  async find(idOrName: string): Promise<OwnSession> {
+    const found = choose(await this.list(), idOrName)
+    if (found.length > 1) {
+      const ids = found.map(({ id }) => id).join(', ')
+      throw new CommandFailure(
+        'SESSION_AMBIGUOUS',
+        `Several sessions are named ${idOrName}. Use one of these ids: ${ids}`,
+      )
+    }
+    const [session] = found
+    if (session) return session
+    throw new CommandFailure(
+      'SESSION_NOT_FOUND',
+      `There is no session ${idOrName}. To see your sessions, run: ${ownCommand('session list')}`,
+    )
+  }
+
+  /** Starts a session, which is not ready yet when this returns. */
+  async start(body: WantedSession): Promise<OwnSession> {
+    const headers = { 'idempotency-key': randomUUID() }
+    return sessionBody.parse(await this.#client.request('POST', '/api/v1/sessions', body, headers))
+  }
+
+  /** Starts a session again that has ended or is lost. It keeps its id. */
+  async restart({ id }: OwnSession): Promise<OwnSession> {
+    const path = `/api/v1/sessions/${id}/restart`
+    return sessionBody.parse(await this.#client.request('POST', path))
+  }
+
+  /** Waits while a session is Starting. Throws a CommandFailure if it has failed or is lost. */
+  async started(session: OwnSession, signal: AbortSignal): Promise<OwnSession> {
+    let now = session
+    while (now.state === 'Starting') {
+      await delay(POLL_MS, undefined, { signal })
+      now = sessionBody.parse(await this.#client.request('GET', `/api/v1/sessions/${now.id}`))
+    }
+    if (now.state === 'Failed') {
+      const why = now.reason ?? 'for an unknown reason'
+      throw new CommandFailure('SESSION_FAILED', `Session ${now.id} failed: ${why}`)
+    }
+    if (now.state === 'Lost') {
+      throw new CommandFailure(
+        'SESSION_LOST',
+        `Session ${now.id} did not start: its server ${now.node ?? ''} is lost. If the server comes back, so does the session. To start it on another server now, run: ${ownCommand(`session restart ${now.id}`)}`,
+      )
+    }
+    return now
+  }
+
+  /** Keeps a session until this time despite its limits; null ends that. */
+  async keep({ id }: OwnSession, until: Date | null): Promise<OwnSession> {
+    const body = { until: until?.toISOString() ?? null }
+    return sessionBody.parse(await this.#client.request('PUT', `/api/v1/sessions/${id}/keep`, body))
+  }
+
+  /** Returns the ports on which programs of a session listen now. */
+  async ports({ id }: OwnSession): Promise<readonly OwnPort[]> {
+    const answer = await this.#client.request('GET', `/api/v1/sessions/${id}/ports`)
+    return z.object({ items: z.array(portBody) }).parse(answer).items
+  }
+
+  /** Stops a session. Returns undefined if the session had already ended, in which case it was removed from the list. */
+  async stop({ id }: OwnSession, force: boolean): Promise<OwnSession | undefined> {
+    const query = force ? '?force=true' : ''
+    const answer = await this.#client.request('DELETE', `/api/v1/sessions/${id}${query}`)
+    return answer === null ? undefined : sessionBody.parse(answer)
+  }
+}
+
+/** Returns the session with this id, else all sessions with this name. */
+export function choose(sessions: readonly OwnSession[], idOrName: string): readonly OwnSession[] {
+  const byId = sessions.filter(({ id }) => id === idOrName)
+  return byId.length > 0 ? byId : sessions.filter(({ name }) => name === idOrName)
+}

@@ -1,0 +1,73 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import type { ClusterNode, ClusterNodes } from './cluster-nodes.ts'
+import { formatCount } from '../../system/format-count.ts'
+import { CommandFailure } from '../failure.ts'
+import type { Outage } from './outage.ts'
+
+const POLL_MS = 500
+
+/** Failures that are temporary while nodes restart one after the other. */
+const PASSING: readonly string[] = [
+  'NOT_RUNNING',
+  'NOT_ATELIER',
+  'NODE_STOPPING',
+  'DATABASE_UNAVAILABLE',
+  'TOO_MANY_REQUESTS',
+]
+
+/**
+ * Waits until a drained node has no sessions and jobs, and returns the node. Calls `say` with what is left after each
+ * change. Throws a CommandFailure if the node is undrained or removed.
+ */
+export async function untilDrained(
+  nodes: Pick<ClusterNodes, 'find'>,
+  drained: ClusterNode,
+  {
+    say,
+    outage,
+    signal,
+  }: {
+    readonly say: (left: string) => void
+    readonly outage: Outage
+    readonly signal: AbortSignal
+  },
+): Promise<ClusterNode> {
+  const { name } = drained
+  let said: string | undefined
+  for (let node = drained; ;) {
+    if (!node.draining) {
+      throw new CommandFailure(
+        'NODE_UNDRAINED',
+        `${name} was undrained, so it gets new sessions again.`,
+      )
+    }
+    if (node.sessions === 0 && node.jobs === 0) return node
+    const left = heldBy(node)
+    if (left !== said) say((said = left))
+    await delay(POLL_MS, undefined, { signal })
+    node = (await findIfPossible(nodes, name, outage)) ?? node
+  }
+}
+
+/** Describes the sessions and jobs of a node in words. */
+export function heldBy({ sessions, jobs }: Pick<ClusterNode, 'sessions' | 'jobs'>): string {
+  const held = formatCount(sessions, 'session')
+  if (jobs === 0) return held
+  return `${held} and ${formatCount(jobs, 'job')}`
+}
+
+async function findIfPossible(
+  nodes: Pick<ClusterNodes, 'find'>,
+  name: string,
+  outage: Outage,
+): Promise<ClusterNode | undefined> {
+  try {
+    const found = await nodes.find(name)
+    outage.over()
+    return found
+  } catch (error) {
+    if (!(error instanceof CommandFailure && PASSING.includes(error.code))) throw error
+    outage.failed(error)
+    return undefined
+  }
+}

@@ -1,0 +1,64 @@
+import { Argument, Command } from 'commander'
+import { formatCount } from '../../system/format-count.ts'
+import { formatTime } from '../../system/format-time.ts'
+import { createLog } from '../../log.ts'
+import type { BackupContext } from '../../supervisor/backup.ts'
+import { readConfig, withConfig, type ConfigOptions } from '../config-options.ts'
+import type { CliContext } from '../context.ts'
+import { describe, withJson, type JsonOption } from '../describe.ts'
+import { print } from '../print.ts'
+
+type Options = ConfigOptions & JsonOption
+
+/** `atelier backup` */
+export function backupCommand(context: CliContext): Command {
+  return describe(withJson(withConfig(new Command('backup'))), {
+    summary: 'back up the database and the cluster key',
+    description:
+      'Writes a snapshot of the database (built-in, or database.url) and the cluster key to a new file that only you can read. Atelier may be running. The file contains the key to all sessions, so protect it like a password. It does not contain home directories, IDEs, the configuration or job output.',
+    examples: [
+      [
+        'atelier backup /var/backups',
+        'creates a file in that directory, with the time in its name',
+      ],
+      ['atelier backup before-upgrade.backup.gz', 'creates a file with this name'],
+    ],
+  })
+    .addArgument(new Argument('[target]', 'a directory, or a new file').default('.'))
+    .action(async (target: string, options: Options) => {
+      const { backUp } = await import('../../supervisor/backup.ts')
+      const report = await backUp(backupContext(context, options), target)
+      const text = `${report.file}  ${formatCount(report.rows, 'row')}, ${report.bytes} bytes, readable only by you`
+      print(context, options, { text, json: report })
+    })
+}
+
+/** `atelier restore` */
+export function restoreCommand(context: CliContext): Command {
+  return describe(withJson(withConfig(new Command('restore'))), {
+    summary: 'restore the database and the cluster key from a backup',
+    description:
+      'Restores a file of "atelier backup", including files of older versions, to the built-in database or to database.url, whose account must own the database. It also restores the cluster key. Stop all nodes first. Their sessions keep running, and nodes find them again. If the restore fails, the database stays unchanged.',
+    examples: [
+      ['atelier restore /var/backups/atelier.backup.gz', 'into an unused database'],
+      [
+        'atelier restore before-upgrade.backup.gz --replace',
+        'replaces the current data, which is lost',
+      ],
+    ],
+  })
+    .argument('<file>', 'a file created by "atelier backup"')
+    .option('--replace', 'discard the current sessions and cluster key')
+    .action(async (file: string, options: Options & { readonly replace?: boolean }) => {
+      const { restore } = await import('../../supervisor/restore.ts')
+      const report = await restore(backupContext(context, options), file, options.replace === true)
+      const text = `Restored ${report.rows} rows from the backup of ${formatTime(report.madeAt)}. Start Atelier again.`
+      print(context, options, { text, json: report })
+    })
+}
+
+function backupContext(context: CliContext, options: Options): BackupContext {
+  const config = readConfig(context, options)
+  const log = createLog('silent', 'backup')
+  return { config, log, root: context.account.root, version: context.version }
+}

@@ -1,0 +1,85 @@
+import { Argument, Command } from 'commander'
+import type { IdeStatus } from '../../sessions/ides/ide.ts'
+import { createLog } from '../../log.ts'
+import { IDE_NAMES, type IdeName } from '../../sessions/session.ts'
+import { readConfig, withConfig, type ConfigOptions } from '../config-options.ts'
+import type { CliContext } from '../context.ts'
+import { describe, withJson, type JsonOption } from '../describe.ts'
+import { CommandFailure } from '../failure.ts'
+import { print, textTable } from '../print.ts'
+
+type InstallingOptions = ConfigOptions & JsonOption & { readonly missing?: boolean }
+
+/** `atelier ide` */
+export function ideCommand(context: CliContext): Command {
+  const list = describe(withJson(withConfig(new Command('list'))), {
+    summary: 'show the IDEs and their versions',
+    description:
+      'Shows each IDE with its version. For a missing IDE, it shows the command that installs it. Atelier need not be running.',
+    examples: [['atelier ide list', 'as a table']],
+  }).action((options: ConfigOptions & JsonOption) => listIdes(context, options))
+  const install = describe(withJson(withConfig(new Command('install'))), {
+    summary: 'install IDEs',
+    description:
+      'Installs IDEs, or updates installed ones to their newest versions. Running sessions keep the version they have. If an installation fails, the installed version stays. For VS Code, it installs the version that this release of Atelier was tested with. "atelier start" installs missing IDEs automatically.',
+    examples: [
+      ['atelier ide install vscode', 'VS Code (code-server)'],
+      ['atelier ide install jupyterlab jupyter-notebook', 'two IDEs'],
+      ['atelier ide install --missing jupyterlab', 'for scripts: does not update an installed IDE'],
+    ],
+  })
+    .addArgument(new Argument('<ide...>', 'the IDEs to install').choices(IDE_NAMES))
+    .option('--missing', 'install only missing IDEs, and do not update others')
+    .action((names: IdeName[], options: InstallingOptions) => installIdes(context, names, options))
+  return new Command('ide')
+    .summary('list and install IDEs')
+    .description('Commands for the IDEs that sessions run.')
+    .addCommand(list)
+    .addCommand(install)
+}
+
+async function listIdes(context: CliContext, options: ConfigOptions & JsonOption): Promise<void> {
+  const items = await statuses(context, options)
+  const rows = items.map(({ name, title, state, version, mend }) => [
+    name,
+    title,
+    state,
+    version ?? (mend === null ? '' : `fix: ${mend}`),
+  ])
+  const text = textTable(['IDE', 'NAME', 'STATE', 'VERSION'], rows)
+  print(context, options, { text, json: { items } })
+}
+
+async function installIdes(
+  context: CliContext,
+  names: readonly IdeName[],
+  options: InstallingOptions,
+): Promise<void> {
+  const { installNamed } = await import('../../supervisor/install-missing.ts')
+  const ok = await installNamed(names, {
+    config: readConfig(context, options),
+    log: createLog('error', 'ide install'),
+    root: context.account.root,
+    environment: context.environment,
+    signal: context.stopSignal(),
+    update: options.missing !== true,
+    // With --json, standard output is for the result only.
+    terminal: options.json ? { write: () => true } : context.stdout,
+  })
+  if (options.json) {
+    const items = await statuses(context, options)
+    print(context, options, {
+      text: '',
+      json: { items: items.filter((ide) => names.includes(ide.name)) },
+    })
+  }
+  if (!ok) throw new CommandFailure('INSTALL_FAILED', 'Some IDEs could not be installed.')
+}
+
+async function statuses(
+  context: CliContext,
+  options: ConfigOptions,
+): Promise<readonly IdeStatus[]> {
+  const { configuredIdes } = await import('../../sessions/ides/ides.ts')
+  return configuredIdes(readConfig(context, options), createLog('silent', 'ide')).list()
+}

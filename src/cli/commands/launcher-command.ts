@@ -1,0 +1,43 @@
+import { Command } from 'commander'
+import { createLog } from '../../log.ts'
+import { followConfig, withConfig, type ConfigOptions } from '../config-options.ts'
+import type { CliContext } from '../context.ts'
+import { describe } from '../describe.ts'
+import { UNIT_CGROUP_FILE } from '../plugin-flags.ts'
+
+/** `atelier launcher` */
+export function launcherCommand(context: CliContext): Command {
+  const command = describe(withConfig(new Command('launcher')), {
+    summary: 'run the Launcher, which starts sessions as jobs',
+    description:
+      'Runs the Launcher, the service that starts and controls sessions and jobs. It listens on a unix socket in the data directory, and accepts only the account node.user with the key in launcher.key_file. If root runs it, it can start jobs as other accounts. It logs JSON lines to standard error. SIGHUP reloads its configuration and that of its plugins. SIGTERM stops the Launcher, and sessions and jobs keep running.',
+    examples: [
+      [
+        'atelier launcher --config /etc/atelier/atelier.toml',
+        'as a service, together with "atelier node"',
+      ],
+    ],
+  })
+  return command
+    .option('--unit-cgroup-file <file>', UNIT_CGROUP_FILE)
+    .option(
+      '--make-node-files',
+      'as root, create the files that a node needs at its first start, for a node that starts as node.user',
+    )
+    .action((options: LauncherOptions) => run(context, options))
+}
+
+interface LauncherOptions extends ConfigOptions {
+  readonly unitCgroupFile?: string
+  readonly makeNodeFiles?: boolean
+}
+
+async function run(context: CliContext, options: LauncherOptions): Promise<void> {
+  const { live, log, onHangUp } = followConfig(context, options, (config) =>
+    createLog(config.log.level, 'launcher'),
+  )
+  const signal = context.stopSignal(onHangUp)
+  // After the signals are handled, because they may arrive while this module loads.
+  const { runLauncher } = await import('../run-launcher.ts')
+  await runLauncher(context, { ...options, live, log, signal })
+}

@@ -1,0 +1,168 @@
+import { Command } from 'commander'
+import { NOTABLE_CLOCK_DIFFERENCE_MS } from '../../nodes/node-checks.ts'
+import { formatTime } from '../../system/format-time.ts'
+import { formatAgo } from '../times.ts'
+import { ClusterNodes, type ClusterNode } from '../client/cluster-nodes.ts'
+import { withConfig, type ConfigOptions } from '../config-options.ts'
+import { connect, CONNECT_HELP } from '../client/connect.ts'
+import type { CliContext } from '../context.ts'
+import { describe, withJson, type JsonOption, type Teaching } from '../describe.ts'
+import { Outage } from '../client/outage.ts'
+import { print, textTable } from '../print.ts'
+import { withUser, type UserOption } from '../user-option.ts'
+import { heldBy, untilDrained } from '../client/until-drained.ts'
+
+type Options = ConfigOptions & JsonOption & UserOption
+
+/** `atelier node` runs a node. Its subcommands manage the nodes of a cluster. */
+export function nodeCommand(context: CliContext): Command {
+  const leaf = (name: string, teaching: Teaching) =>
+    describe(withJson(withUser(withConfig(new Command(name)))), teaching).addHelpText(
+      'after',
+      CONNECT_HELP,
+    )
+
+  const list = leaf('list', {
+    summary: 'show the nodes of the cluster',
+    description:
+      'Shows the nodes of the cluster: state, version, number of sessions and jobs, load per processor, when each was last seen, and since when it is up or down.',
+    examples: [
+      ['atelier node list', 'as a table'],
+      ['atelier node list --json', 'with all fields of the API'],
+    ],
+  }).action((options: Options, command: Command) => listNodes(context, merged(options, command)))
+
+  const drain = leaf('drain', {
+    summary: 'stop placing new sessions on a node',
+    description:
+      'Stops placing new sessions and jobs on a node. Its current ones keep running. Use it before you take a server out of service. You need not drain a node to upgrade Atelier, because sessions survive a restart of their node.',
+    examples: [
+      ['atelier node drain node-2', 'prints what still runs there'],
+      ['atelier node drain node-2 --wait', 'waits until nothing runs there'],
+    ],
+  })
+    .argument('<name>', 'the name of the node, from "atelier node list"')
+    .option('--wait', 'wait until the node has no sessions and jobs')
+    .action((name: string, options: Options & DrainOptions, command: Command) =>
+      drainNode(context, name, merged(options, command)),
+    )
+
+  const undrain = leaf('undrain', {
+    summary: 'allow new sessions on a drained node again',
+    description: 'Reverses "atelier node drain": the node gets new sessions and jobs again.',
+    examples: [['atelier node undrain node-2', 'after maintenance of its server']],
+  })
+    .argument('<name>', 'the name of the node')
+    .action((name: string, options: Options, command: Command) =>
+      undrainNode(context, name, merged(options, command)),
+    )
+
+  const remove = leaf('remove', {
+    summary: 'remove a node permanently',
+    description:
+      "Removes a node from the cluster's list. Drain and stop the node first: an online node cannot be removed. If the node starts again, it rejoins the cluster.",
+    examples: [['atelier node remove node-2', 'after its server was decommissioned']],
+  })
+    .argument('<name>', 'the name of the node')
+    .action((name: string, options: Options, command: Command) =>
+      removeNode(context, name, merged(options, command)),
+    )
+
+  const command = describe(withConfig(new Command('node')), {
+    summary: 'run a node, or list, drain and remove nodes',
+    description:
+      'Without a subcommand, this runs a node, which serves the pages, the API and the traffic to sessions. It needs a database (database.url) and a Launcher on the same data directory; "atelier start" runs all three. If root starts the node, it switches to the account node.user before it serves requests. It uses the socket of a systemd socket unit if there is one. It logs JSON lines to standard error. SIGHUP reloads the configuration. SIGTERM stops the node, and sessions keep running.',
+    examples: [
+      [
+        'atelier node --config /etc/atelier/atelier.toml',
+        'as a service, together with "atelier launcher"',
+      ],
+    ],
+  })
+    // Options after the name of a subcommand belong to the subcommand.
+    .enablePositionalOptions()
+    .action(async (options: ConfigOptions) => {
+      const { runNode } = await import('../run-node.ts')
+      await runNode(context, options)
+    })
+  for (const each of [list, drain, undrain, remove]) command.addCommand(each)
+  return command
+}
+
+interface DrainOptions {
+  readonly wait?: boolean
+}
+
+/** Adds the options that stand before the name of the subcommand. */
+function merged<T extends ConfigOptions>(options: T, command: Command): T {
+  const before: ConfigOptions = command.parent?.opts() ?? {}
+  return { ...before, ...options, set: [...(before.set ?? []), ...(options.set ?? [])] }
+}
+
+async function listNodes(context: CliContext, options: Options): Promise<void> {
+  const items = await (await clusterNodes(context, options)).list()
+  const rows = items.map((node) => [
+    node.name,
+    stateOf(node),
+    node.version,
+    String(node.sessions),
+    String(node.jobs),
+    node.load === null ? '' : node.load.toFixed(2),
+    `${formatAgo(Date.now() - Date.parse(node.seenAt))} ago`,
+    formatTime(node.lostAt ?? node.leftAt ?? node.startedAt),
+  ])
+  const headings = ['NAME', 'STATE', 'VERSION', 'SESSIONS', 'JOBS', 'LOAD', 'SEEN', 'SINCE']
+  print(context, options, { text: textTable(headings, rows), json: { items } })
+}
+
+async function drainNode(
+  context: CliContext,
+  name: string,
+  options: Options & DrainOptions,
+): Promise<void> {
+  const nodes = await clusterNodes(context, options)
+  const drained = await nodes.drain(name)
+  const say = (left: string) => {
+    // On standard error, because standard output is for the final result.
+    if (!options.json) context.stderr.write(`${name} still has ${left}.\n`)
+  }
+  const node = options.wait
+    ? await untilDrained(nodes, drained, {
+        say,
+        outage: new Outage(context),
+        signal: context.stopSignal(),
+      })
+    : drained
+  print(context, options, { text: lineOf(node), json: node })
+}
+
+async function undrainNode(context: CliContext, name: string, options: Options): Promise<void> {
+  const node = await (await clusterNodes(context, options)).undrain(name)
+  print(context, options, { text: lineOf(node), json: node })
+}
+
+async function removeNode(context: CliContext, name: string, options: Options): Promise<void> {
+  await (await clusterNodes(context, options)).remove(name)
+  print(context, options, { text: `${name}  removed`, json: { name, removed: true } })
+}
+
+function lineOf(node: ClusterNode): string {
+  return `${node.name}  ${stateOf(node)}  ${heldBy(node)}`
+}
+
+function stateOf({ state, draining, clockAheadMs, unreachable }: ClusterNode): string {
+  const ahead = Math.round((clockAheadMs ?? 0) / 1000)
+  const isClockWrong = Math.abs(ahead) * 1000 >= NOTABLE_CLOCK_DIFFERENCE_MS
+  const clock = `clock ${Math.abs(ahead)} s ${ahead > 0 ? 'ahead' : 'behind'}`
+  const cut = `no connection to ${unreachable.join(' and ')}`
+  const notes = [
+    ...(draining ? ['draining'] : []),
+    ...(isClockWrong ? [clock] : []),
+    ...(unreachable.length > 0 ? [cut] : []),
+  ]
+  return [state, ...notes].join(', ')
+}
+
+async function clusterNodes(context: CliContext, options: Options): Promise<ClusterNodes> {
+  return new ClusterNodes({ client: await connect(context, options) })
+}

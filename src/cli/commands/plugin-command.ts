@@ -1,0 +1,143 @@
+import { join } from 'node:path'
+import type { Readable } from 'node:stream'
+import { Command } from 'commander'
+import { createLog } from '../../log.ts'
+import type { CliContext } from '../context.ts'
+import { describe } from '../describe.ts'
+import { kubernetesPlugin } from '../kubernetes-plugin.ts'
+import { pluginCheckCommand } from './plugin-check-command.ts'
+import { UNIT_CGROUP_FILE, withPluginFlags, type PluginFlags } from '../plugin-flags.ts'
+import { loginOf, withLoginFlags, type LoginFlags } from '../login-flags.ts'
+
+/** `atelier plugin` */
+export function pluginCommand(context: CliContext): Command {
+  const local = describe(withLoginFlags(withPluginFlags(new Command('local'))), {
+    summary: 'run the plugin for jobs on this machine',
+    description:
+      "Implements Posit's Launcher Plugin API 3.7 on standard input and output. It runs jobs on this machine as detached processes, which survive its restart. It accepts the flags of Posit's Launcher, so that any Launcher can start it.",
+    examples: [
+      [
+        'atelier plugin local --plugin-name=Local --user=alice --scratch-path=/var/lib/atelier/jobs',
+        'as a Launcher starts it',
+      ],
+    ],
+  })
+    .requiredOption('--scratch-path <directory>', 'the directory for the files of jobs')
+    .option('--plugin-name <name>', 'the name of this Launcher cluster', 'local')
+    .option(
+      '--user <name>',
+      'the only account that may have jobs (default: all but system accounts)',
+    )
+    .option('--minimum-uid <n>', 'the smallest uid that is not a system account', Number, 1000)
+    .option(
+      '--server-user <name>',
+      'the account of the nodes, which connects to sessions and cannot have jobs',
+    )
+    .option('--unit-cgroup-file <file>', UNIT_CGROUP_FILE)
+    .action((options: PluginOptions) => runPlugin(context, options))
+  const slurm = describe(withPluginFlags(new Command('slurm')), {
+    summary: 'run the plugin for jobs on a Slurm cluster',
+    description:
+      "Implements Posit's Launcher Plugin API 3.7 on standard input and output. It submits jobs to Slurm as their users, with Slurm's own commands. See docs/slurm.md.",
+    examples: [
+      [
+        'atelier plugin slurm --plugin-name=Slurm --scratch-path=/var/lib/atelier/jobs-Slurm',
+        'as a Launcher starts it',
+      ],
+    ],
+  })
+    .requiredOption('--scratch-path <directory>', 'the directory for the records of jobs')
+    .option('--plugin-name <name>', 'the name of this Launcher cluster', 'Slurm')
+    .option(
+      '--user <name>',
+      'the only account that may have jobs (default: all but system accounts)',
+    )
+    .option('--minimum-uid <n>', 'the smallest uid that is not a system account', Number, 1000)
+    .option('--umask <octal>', 'the umask of jobs', '0022')
+    .option('--server-user <name>', 'the account of the nodes, which cannot have jobs')
+    .action((options: SlurmOptions) => runSlurm(context, options))
+  return new Command('plugin')
+    .summary('run or check a Launcher plugin')
+    .description(
+      'A Launcher plugin runs jobs for the Launcher. These commands run the plugins of Atelier, which the Launcher normally does, and check any plugin.',
+    )
+    .addCommand(local)
+    .addCommand(slurm)
+    .addCommand(kubernetesPlugin(context, requestsUntil))
+    .addCommand(pluginCheckCommand(context))
+}
+
+interface PluginOptions extends PluginFlags, LoginFlags {
+  readonly scratchPath: string
+  readonly pluginName: string
+  readonly user?: string
+  readonly minimumUid: number
+  readonly serverUser?: string
+  readonly unitCgroupFile?: string
+}
+
+async function runPlugin(context: CliContext, options: PluginOptions): Promise<void> {
+  const { runLocalPlugin } = await import('../../launcher/plugins/local/plugin.ts')
+  const { stdin, account } = context
+  const signal = context.stopSignal()
+  // Same as when the Launcher exits.
+  signal.addEventListener('abort', () => stdin.destroy())
+  await runLocalPlugin({
+    stdin: requestsUntil(signal, stdin),
+    stdout: context.stdout,
+    log: createLog(options.enableDebugLogging ? 'debug' : options.logLevel, 'plugin local'),
+    scratchPath: options.scratchPath,
+    pluginName: options.pluginName,
+    user: options.user ?? (options.unprivileged ? account.name : undefined),
+    minimumUid: options.minimumUid,
+    serverUser: options.serverUser,
+    unitCgroupFile: options.unitCgroupFile,
+    jobExpiryHours: options.jobExpiryHours,
+    configFile: options.configFile,
+    metricsIntervalSeconds: options.pluginMetricsIntervalSeconds,
+    maxMessageBytes: options.maxMessageSize,
+    login: loginOf(options, context.execPath),
+  })
+}
+
+interface SlurmOptions extends PluginFlags {
+  readonly scratchPath: string
+  readonly pluginName: string
+  readonly user?: string
+  readonly minimumUid: number
+  readonly umask: string
+  readonly serverUser?: string
+}
+
+async function runSlurm(context: CliContext, options: SlurmOptions): Promise<void> {
+  const { runSlurmPlugin } = await import('../../launcher/plugins/slurm/plugin.ts')
+  const { stdin, account } = context
+  const signal = context.stopSignal()
+  signal.addEventListener('abort', () => stdin.destroy())
+  await runSlurmPlugin({
+    stdin: requestsUntil(signal, stdin),
+    stdout: context.stdout,
+    log: createLog(options.enableDebugLogging ? 'debug' : options.logLevel, 'plugin slurm'),
+    scratchPath: options.scratchPath,
+    pluginName: options.pluginName,
+    user: options.user ?? (options.unprivileged ? account.name : undefined),
+    minimumUid: options.minimumUid,
+    // The entry file is in dist/src.
+    installation: join(context.script, '../../..'),
+    umask: options.umask,
+    serverUser: options.serverUser,
+    jobExpiryHours: options.jobExpiryHours ?? 24,
+    configFile: options.configFile,
+    metricsIntervalSeconds: options.pluginMetricsIntervalSeconds,
+    maxMessageBytes: options.maxMessageSize,
+  })
+}
+
+/** Yields the data of a stream, and ends without an error if `signal` destroys the stream. */
+async function* requestsUntil(signal: AbortSignal, stdin: Readable): AsyncGenerator<Buffer> {
+  try {
+    yield* stdin
+  } catch (error) {
+    if (!signal.aborted) throw error
+  }
+}

@@ -1,0 +1,151 @@
+import { Argument, Command, Option } from 'commander'
+import { IDE_NAMES } from '../../sessions/session.ts'
+import { withConfig } from '../config-options.ts'
+import { CONNECT_HELP } from '../client/connect.ts'
+import type { CliContext } from '../context.ts'
+import { describe, withJson, type Teaching } from '../describe.ts'
+import { parseDuration, parseMoment } from '../times.ts'
+import {
+  keepSession,
+  listSessions,
+  openSession,
+  restartSession,
+  showPorts,
+  startSession,
+  stopSession,
+  type KeepOptions,
+  type Options,
+  type StartOptions,
+  type StopOptions,
+  type WaitOptions,
+} from '../session-actions.ts'
+import { withResources } from '../resource-flags.ts'
+import { withUser } from '../user-option.ts'
+
+/** `atelier session` */
+export function sessionCommand(context: CliContext): Command {
+  const leaf = (name: string, teaching: Teaching) =>
+    describe(withJson(withUser(withConfig(new Command(name)))), teaching).addHelpText(
+      'after',
+      CONNECT_HELP,
+    )
+  const session = new Argument('<session>', 'the id or name of the session')
+
+  const list = leaf('list', {
+    summary: 'show your sessions',
+    description:
+      'Shows your sessions, oldest first: id, name, IDE, state, since when, when Atelier will stop an unused session, and the reason for the state.',
+    examples: [
+      ['atelier session list', 'as a table'],
+      ['atelier session list --json', 'with all fields of the API'],
+    ],
+  }).action((options: Options) => listSessions(context, options))
+
+  const startLeaf = leaf('start', {
+    summary: 'start a session',
+    description:
+      'Starts a session, which is a running IDE. It survives restarts of Atelier. Open it with "atelier session open" or from the home page.',
+    examples: [
+      ['atelier session start jupyterlab', 'prints the id and state of the session'],
+      ['atelier session start vscode --name thesis --wait', 'waits until the session is ready'],
+      ['atelier session start vscode --node node-2 --wait', 'tests a drained node'],
+      [
+        'atelier session start jupyterlab --cluster Slurm --queue gpu --gpus 1 --time 8h',
+        'runs on a host of the Launcher cluster Slurm',
+      ],
+    ],
+  })
+  const start = withResources(startLeaf, 'session')
+    .addArgument(new Argument('<ide>', 'the IDE to run').choices(IDE_NAMES))
+    .option('--name <name>', 'a name for the session')
+    .option('--python <id>', 'the Python version, an id from "atelier versions"')
+    .option('--r <id>', 'the R version, an id from "atelier versions"')
+    .option(
+      '--node <name>',
+      'for administrators: the node that runs the session, even if it is drained',
+    )
+    .option('--wait', 'wait until the session is ready; exit with code 1 if it fails')
+    .action((ide: string, options: Options & StartOptions) => startSession(context, ide, options))
+
+  const open = leaf('open', {
+    summary: 'print a link that opens a session in a browser',
+    description:
+      'Prints a link that signs in a browser and opens the session. The link works once, within a day. With an API token, or if users sign in another way, it prints the plain address of the session, for a browser that is already signed in.',
+    examples: [['atelier session open thesis', 'prints a link for the session named thesis']],
+  })
+    .addArgument(session)
+    .action((wanted: string, options: Options) => openSession(context, wanted, options))
+
+  const stop = leaf('stop', {
+    summary: 'stop a session',
+    description:
+      'Stops the IDE of a session, and kills it if that takes longer than sessions.stop_timeout_seconds. If the session has already ended, the command removes it from the list.',
+    examples: [
+      ['atelier session stop thesis', 'shuts down the IDE cleanly'],
+      ['atelier session stop thesis --force', 'kills an IDE that hangs'],
+    ],
+  })
+    .addArgument(session)
+    .option('--force', 'kill the IDE at once')
+    .action((wanted: string, options: Options & StopOptions) =>
+      stopSession(context, wanted, options),
+    )
+
+  const restart = leaf('restart', {
+    summary: 'start a session again that has ended or is lost',
+    description:
+      'Starts a session again that was stopped, has failed or is lost. It keeps its id, so that an open browser tab connects again and can save its work. A lost session starts on another node if one is available.',
+    examples: [
+      ['atelier session restart thesis', 'prints the id and state of the session'],
+      ['atelier session restart thesis --wait', 'waits until the session is ready'],
+    ],
+  })
+    .addArgument(session)
+    .option('--wait', 'wait until the session is ready; exit with code 1 if it fails')
+    .action((wanted: string, options: Options & WaitOptions) =>
+      restartSession(context, wanted, options),
+    )
+
+  const keep = leaf('keep', {
+    summary: 'keep an unused session running',
+    description:
+      'Keeps a session running until a given time, despite sessions.stop_idle_after_seconds and sessions.maximum_age_seconds. The maximum is sessions.keep_at_most_seconds.',
+    examples: [
+      ['atelier session keep thesis --for 4h', 'for four hours from now'],
+      ['atelier session keep thesis --until 18:00', 'today, or tomorrow if that time has passed'],
+      ['atelier session keep thesis --no-longer', 'applies the normal limits again'],
+    ],
+  })
+    .addArgument(session)
+    .addOption(
+      new Option('--until <time>', 'a time, such as 18:00 or 2026-11-24T18:00')
+        .argParser((text) => parseMoment(text, new Date()))
+        .conflicts(['for', 'longer']),
+    )
+    .addOption(
+      new Option('--for <duration>', 'a duration, such as 90m, 4h or 2d')
+        .argParser(parseDuration)
+        .conflicts(['longer']),
+    )
+    .option('--no-longer', 'apply the normal limits again')
+    .action((wanted: string, options: Options & KeepOptions) =>
+      keepSession(context, wanted, options),
+    )
+
+  const ports = leaf('ports', {
+    summary: 'show the web apps of a session',
+    description:
+      'Shows the programs of a session that listen on a loopback port, such as Shiny, Streamlit or TensorBoard, and the address that opens each of them in the browser. It does not show programs started outside the session.',
+    examples: [['atelier session ports thesis', 'lists the ports of the session named thesis']],
+  })
+    .addArgument(session)
+    .action((wanted: string, options: Options) => showPorts(context, wanted, options))
+
+  const command = new Command('session')
+    .summary('list, start, open and stop your sessions')
+    .description(
+      'Your sessions on this machine, as on the home page. The account that runs Atelier needs no sign-in. With an API token in the environment, these commands work with any server.',
+    )
+  for (const each of [list, start, open, keep, stop, restart, ports]) command.addCommand(each)
+  return command
+}

@@ -1,0 +1,184 @@
+import t from 'tap'
+import { formatAgo } from '../../../src/cli/times.ts'
+import { fakeApi, type Answer } from '../fixtures/fake-api.ts'
+import { run, runWith } from '../fixtures/run.ts'
+
+const node = {
+  name: 'node-1',
+  state: 'alive',
+  draining: false,
+  version: '0.1.0',
+  url: 'http://127.0.0.1:8788',
+  self: true,
+  sessions: 2,
+  jobs: 0,
+  load: 0.256,
+  joinedAt: '2026-11-01T00:00:00.000Z',
+  startedAt: '2026-11-02T00:00:00.123Z',
+  seenAt: '2026-11-04T00:00:00.000Z',
+  leftAt: null,
+  lostAt: null,
+  roundTripMs: 1.5,
+  unreachable: [] as string[],
+  databaseMs: 2,
+  listening: true,
+}
+const failed = {
+  ...node,
+  name: 'node-2',
+  state: 'lost',
+  draining: true,
+  self: false,
+  load: null,
+  lostAt: '2026-11-03T00:00:00.123Z',
+}
+
+t.test('node list prints a table, or the API response with --json', async (t) => {
+  const seenAt = new Date(Date.now() - 300_000).toISOString()
+  const items = [node, failed].map((each) => ({ ...each, seenAt }))
+  const { environment } = await fakeApi(t, () => [200, { items }])
+  const { code, stdout } = await runWith(environment, 'node', 'list')
+  t.equal(code, 0)
+  const [headings, first, second] = stdout.split('\n')
+  t.match(headings, /^NAME +STATE +VERSION +SESSIONS +JOBS +LOAD +SEEN +SINCE$/)
+  t.match(
+    first,
+    /^node-1 {2}alive +0\.1\.0 {4}2 +0 +0\.26 {2}5m ago {2}2026-11-0[12]T\d\d:\d\d:00[+-]\d\d:\d\d$/,
+  )
+  t.match(
+    second,
+    /^node-2 {2}lost, draining {2}0\.1\.0 {4}2 +0 {9,}5m ago {2}2026-11-0[23]T\d\d:\d\d:00[+-]\d\d:\d\d$/,
+  )
+  const asJson = await runWith(environment, 'node', 'list', '--json')
+  t.strictSame(JSON.parse(asJson.stdout), { items })
+})
+
+t.test('the list of nodes names pairs of nodes without a connection', async (t) => {
+  const items = [
+    { ...node, unreachable: ['node-2'] },
+    { ...node, name: 'node-2', unreachable: ['node-1', 'node-3'] },
+  ]
+  const { environment } = await fakeApi(t, () => [200, { items }])
+  const { stdout } = await runWith(environment, 'node', 'list')
+  t.match(stdout, /^node-1 {2}alive, no connection to node-2 /m)
+  t.match(stdout, /^node-2 {2}alive, no connection to node-1 and node-3 /m)
+})
+
+t.test('the state of a node says that its clock is wrong', async (t) => {
+  const ahead = { ...node, clockAheadMs: 41_000 }
+  const behind = { ...node, name: 'node-2', draining: true, clockAheadMs: -7000 }
+  const right = { ...node, name: 'node-3', clockAheadMs: 900 }
+  const { environment } = await fakeApi(t, () => [200, { items: [ahead, behind, right] }])
+  const { stdout } = await runWith(environment, 'node', 'list')
+  t.match(stdout, /^node-1 {2}alive, clock 41 s ahead {2}/m)
+  t.match(stdout, /^node-2 {2}alive, draining, clock 7 s behind {2}/m)
+  t.match(stdout, /^node-3 {2}alive {2}/m)
+})
+
+t.test('drains, undrains and removes a node by its name', async (t) => {
+  const { environment, asked } = await fakeApi(t, (line) =>
+    line.startsWith('DELETE') ? [204, null] : [200, { ...node, draining: line.endsWith('/drain') }],
+  )
+  t.match(await runWith(environment, 'node', 'drain', 'node-1'), {
+    code: 0,
+    stdout: 'node-1  alive, draining  2 sessions\n',
+    stderr: '',
+  })
+  t.match(await runWith(environment, 'node', 'undrain', 'node-1'), {
+    stdout: 'node-1  alive  2 sessions\n',
+  })
+  t.match(await runWith(environment, 'node', 'remove', 'a/b'), { stdout: 'a/b  removed\n' })
+  const asJson = await runWith(environment, 'node', 'remove', 'a/b', '--json')
+  t.strictSame(JSON.parse(asJson.stdout), { name: 'a/b', removed: true })
+  t.strictSame(asked.slice(0, 3), [
+    'POST /api/v1/nodes/node-1/drain',
+    'POST /api/v1/nodes/node-1/undrain',
+    'DELETE /api/v1/nodes/a%2Fb',
+  ])
+})
+
+t.test(
+  'node drain --wait waits until the node has no sessions and jobs, and reports the rest',
+  async (t) => {
+    const left = [[2, 1], [2, 1], 'restarts', [1, 0], [0, 2], [0, 0]] as const
+    const api = () => {
+      let step = 0
+      return fakeApi(t, (line) => {
+        if (line.startsWith('POST')) return [200, { ...node, draining: true, jobs: 1 }]
+        const now = left[step++] ?? [0, 0]
+        if (now === 'restarts') return [503, failure('NODE_STOPPING', 'It restarts.')]
+        const [sessions, jobs] = now
+        return [200, { items: [failed, { ...node, draining: true, sessions, jobs }] }]
+      })
+    }
+    const drain = ['node', 'drain', 'node-1', '--wait']
+    t.match(await runWith((await api()).environment, ...drain), {
+      code: 0,
+      stdout: 'node-1  alive, draining  0 sessions\n',
+      stderr:
+        'node-1 still has 2 sessions and 1 job.\nnode-1 still has 1 session.\nnode-1 still has 0 sessions and 2 jobs.\n',
+    })
+    const asJson = await runWith((await api()).environment, ...drain, '--json')
+    t.equal(asJson.stderr, '')
+    t.match(JSON.parse(asJson.stdout), { name: 'node-1', sessions: 0 })
+  },
+)
+
+t.test('node drain --wait ends if the node cannot be drained', async (t) => {
+  const cases: [answer: Answer, code: string][] = [
+    [[200, { items: [node] }], 'NODE_UNDRAINED'],
+    [[200, { items: [failed] }], 'NODE_NOT_FOUND'],
+    [[401, failure('TOKEN_INVALID', 'It was revoked.')], 'TOKEN_INVALID'],
+  ]
+  for (const [answer, expected] of cases) {
+    const { environment } = await fakeApi(t, (line) =>
+      line.startsWith('POST') ? [200, { ...node, draining: true }] : answer,
+    )
+    const drain = ['node', 'drain', 'node-1', '--wait', '--json']
+    const { code, stderr } = await runWith(environment, ...drain)
+    t.equal(code, 1)
+    t.match(JSON.parse(stderr), { error: { code: expected } })
+  }
+})
+
+t.test('prints API errors unchanged', async (t) => {
+  const { environment } = await fakeApi(t, () => [409, failure('NODE_ONLINE', 'It is online.')])
+  t.match(await runWith(environment, 'node', 'remove', 'node-1'), {
+    code: 1,
+    stdout: '',
+    stderr: 'atelier: It is online.\n',
+  })
+  const asJson = await runWith(environment, 'node', 'remove', 'node-1', '--json')
+  t.strictSame(JSON.parse(asJson.stderr), failure('NODE_ONLINE', 'It is online.'))
+})
+
+t.test('accepts options before or after the name of the subcommand', async (t) => {
+  const none = ['--set', 'data.directory="/nowhere/a"']
+  const places: readonly string[][] = [
+    ['node', ...none, 'list'],
+    ['node', 'list', ...none],
+    ['node', '--set', 'data.directory="/nowhere/b"', 'list', ...none],
+  ]
+  for (const args of places) {
+    t.match(await run(...args), { code: 1, stderr: /Atelier has not run on \/nowhere\/a,/ })
+  }
+  t.match(await run('node', 'lst'), { code: 2, stderr: /See: npm run atelier -- node --help/ })
+})
+
+t.test('formats the time since an event', (t) => {
+  const cases: [ms: number, text: string][] = [
+    [-5000, '0s'],
+    [0, '0s'],
+    [1999, '1s'],
+    [119_999, '119s'],
+    [120_000, '2m'],
+    [3_600_000, '1h'],
+    [200 * 3_600_000, '8d'],
+  ]
+  for (const [ms, text] of cases) t.equal(formatAgo(ms), text)
+  t.end()
+})
+
+function failure(code: string, message: string) {
+  return { error: { code, message } }
+}
