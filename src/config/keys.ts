@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { Config } from '../config.ts'
-import type { TomlPath } from './key-lines.ts'
-import { rightValue } from './right-value.ts'
+import type { TomlPath } from './diagnostics/key-lines.ts'
+import { rightValue } from './diagnostics/right-value.ts'
 import { KEY_FACTS, type KeyFacts } from './key-facts.ts'
 import { configSchema } from './schema.ts'
 

@@ -1,6 +1,6 @@
 import { ConfigError } from '../config.ts'
-import { describeIssues } from './describe-issues.ts'
-import { lineOf, type KeyLine, type TomlPath } from './key-lines.ts'
+import { describeIssues } from './diagnostics/describe-issues.ts'
+import { lineOf, type KeyLine, type TomlPath } from './diagnostics/key-lines.ts'
 import { readDocument, type Problem } from './read-document.ts'
 import { configSchema, type Config } from './schema.ts'
 import { readSecretFiles, type Mistake } from './secret-files.ts'

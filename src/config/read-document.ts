@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { parse, TomlError } from 'smol-toml'
-import { correctLine } from './correct-line.ts'
+import { correctLine } from './diagnostics/correct-line.ts'
 import { decodeText } from './decode-text.ts'
-import { keyLines, type KeyLine, type TomlPath } from './key-lines.ts'
+import { keyLines, type KeyLine, type TomlPath } from './diagnostics/key-lines.ts'
 import { whyUnread } from './secret-files.ts'
 import type { Table } from './settings.ts'
 

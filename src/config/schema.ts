@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { LOG_LEVELS } from '../log.ts'
-import { authTable, contradiction } from './auth-table.ts'
+import { authTable, contradiction } from './tables/auth-table.ts'
 import {
   clusterTable,
   gossipTable,
@@ -8,15 +8,15 @@ import {
   peerTable,
   placementTable,
   routingTable,
-} from './cluster-tables.ts'
-import { idesTable, pythonTable, rTable } from './ide-tables.ts'
+} from './tables/cluster-tables.ts'
+import { idesTable, pythonTable, rTable } from './tables/ide-tables.ts'
 import { ABSOLUTE_PATH, absolutePath, KEY_FACTS, perMinute } from './key-facts.ts'
-import { jobsTable } from './jobs-table.ts'
-import { launcherTable } from './launcher-table.ts'
-import { limitsTable } from './limits-table.ts'
-import { metricsTable } from './metrics-table.ts'
-import { serverTable } from './server-table.ts'
-import { profilesTable, sessionsTable } from './session-tables.ts'
+import { jobsTable } from './tables/jobs-table.ts'
+import { launcherTable } from './tables/launcher-table.ts'
+import { limitsTable } from './tables/limits-table.ts'
+import { metricsTable } from './tables/metrics-table.ts'
+import { serverTable } from './tables/server-table.ts'
+import { profilesTable, sessionsTable } from './tables/session-tables.ts'
 
 /** Refuses passwords with "#", "/" or "?", which would end the host or the whole address early. */
 const POSTGRES_URL =

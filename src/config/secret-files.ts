@@ -3,7 +3,7 @@ import { isAbsolute } from 'node:path'
 import { systemCode } from '../errors.ts'
 import { closedToNode, closeToOthers, letNodeRead } from '../system/secret-access.ts'
 import { decodeText } from './decode-text.ts'
-import type { TomlPath } from './key-lines.ts'
+import type { TomlPath } from './diagnostics/key-lines.ts'
 import { configKeys } from './keys.ts'
 import { isTable, type Table } from './settings.ts'
 

@@ -1,5 +1,5 @@
 import { parse } from 'smol-toml'
-import type { TomlPath } from './key-lines.ts'
+import type { TomlPath } from './diagnostics/key-lines.ts'
 
 /** A table of a TOML document. */
 export type Table = Record<string, unknown>

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { SIGN_IN_METHODS } from '../../config/auth-table.ts'
+import { SIGN_IN_METHODS } from '../../config/tables/auth-table.ts'
 
 /** How users sign in on this server. */
 export const waysAnswer = z

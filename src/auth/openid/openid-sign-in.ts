@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { parse, serialize } from 'cookie'
-import type { AccountSourceName } from '../../config/auth-table.ts'
+import type { AccountSourceName } from '../../config/tables/auth-table.ts'
 import type { LiveConfig } from '../../config/live-config.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'

@@ -5,7 +5,7 @@ import t from 'tap'
 env['ATELIER_TEST_RUNS'] = '30'
 let loaded: (value?: unknown) => void = () => undefined
 t.test('all files are loaded', () => new Promise((resolve) => (loaded = resolve)))
-await import('../../config/key-lines.test.ts')
+await import('../../config/diagnostics/key-lines.test.ts')
 await import('../../config/load.test.ts')
 await import('../../config/settings.test.ts')
 await import('../../jobs/output/output-writer.test.ts')

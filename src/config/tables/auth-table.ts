@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from './key-facts.ts'
-import { A_NETWORK, networks } from './networks.ts'
+import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
+import { A_NETWORK, networks } from '../networks.ts'
 
 const YEAR_SECONDS = 365 * 86_400
 

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { LOG_LEVELS } from '../log.ts'
-import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from './key-facts.ts'
+import { LOG_LEVELS } from '../../log.ts'
+import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
 
 const oneLine = z.string().regex(/^[^\r\n]*$/)
 

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { IDE_NAMES } from '../sessions/session.ts'
-import { CLUSTER_NAME, KEY_FACTS } from './key-facts.ts'
+import { IDE_NAMES } from '../../sessions/session.ts'
+import { CLUSTER_NAME, KEY_FACTS } from '../key-facts.ts'
 
 // As the name service allows them; group names may contain spaces.
 const NAME = /^(\*|@[^\0:/\r\n]{1,255}|[^-@*\0:/\s][^\0:/\s]{0,255})$/

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { jobCommandsTable } from './job-commands-table.ts'
-import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from './key-facts.ts'
+import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
 
 const DECADE_DAYS = 3650
 

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { z } from 'zod'
-import { rightValue } from '../../src/config/right-value.ts'
+import { rightValue } from '../../../src/config/diagnostics/right-value.ts'
 
 t.test('describes the valid values of a schema', (t) => {
   const cases: [schema: z.ZodType, right: string, unit?: string][] = [

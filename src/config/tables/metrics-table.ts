@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { KEY_FACTS } from './key-facts.ts'
+import { KEY_FACTS } from '../key-facts.ts'
 
 /** `[metrics]`: the metrics that Prometheus reads from a node. */
 export const metricsTable = z

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { launcherClustersTable } from './launcher-clusters-table.ts'
-import { SERVICE_NAME } from '../system/pam/service-files.ts'
-import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from './key-facts.ts'
+import { SERVICE_NAME } from '../../system/pam/service-files.ts'
+import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
 
 /** `[launcher]`: the service that starts jobs. */
 export const launcherTable = z

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { CLUSTER_NAME, KEY_FACTS, seconds, secondsOrNever } from './key-facts.ts'
+import { CLUSTER_NAME, KEY_FACTS, seconds, secondsOrNever } from '../key-facts.ts'
 
 /** `[sessions]`: timeouts and time limits. */
 export const sessionsTable = z

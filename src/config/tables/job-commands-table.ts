@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from './key-facts.ts'
+import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
 
 const argument = z.string().regex(/^[^\0]*$/)
 

@@ -1,6 +1,6 @@
 import type { TomlPath } from './key-lines.ts'
-import { configKeys, configTables, keyAt, type ConfigKey } from './keys.ts'
-import { isTable, tryParse } from './settings.ts'
+import { configKeys, configTables, keyAt, type ConfigKey } from '../keys.ts'
+import { isTable, tryParse } from '../settings.ts'
 
 /** A line that TOML refuses, corrected. */
 interface Correction {

@@ -1,9 +1,14 @@
 import assert from 'node:assert/strict'
-import { fc, runs } from '../fixtures/properties.ts'
+import { fc, runs } from '../../fixtures/properties.ts'
 import { parse } from 'smol-toml'
 import t from 'tap'
-import { keyLines, lineOf, type KeyLine, type TomlPath } from '../../src/config/key-lines.ts'
-import { tomlDocuments, written } from './fixtures/toml-documents.ts'
+import {
+  keyLines,
+  lineOf,
+  type KeyLine,
+  type TomlPath,
+} from '../../../src/config/diagnostics/key-lines.ts'
+import { tomlDocuments, written } from '../fixtures/toml-documents.ts'
 
 t.test('finds the line of each key, table and list element', (t) => {
   const text = `# a comment with [brackets]

@@ -1,7 +1,7 @@
 import t from 'tap'
-import { addressesIn } from '../../src/config/networks.ts'
-import { loadConfig } from '../../src/config/load.ts'
-import { ConfigError } from '../../src/config.ts'
+import { addressesIn } from '../../../src/config/networks.ts'
+import { loadConfig } from '../../../src/config/load.ts'
+import { ConfigError } from '../../../src/config.ts'
 
 const problemsOf = (...settings: string[]): readonly string[] => {
   try {

@@ -1,10 +1,10 @@
 import type { z } from 'zod'
 import type { TomlPath } from './key-lines.ts'
-import { configKeys, configTables, keyAt } from './keys.ts'
-import { namedTable } from './named-tables.ts'
+import { configKeys, configTables, keyAt } from '../keys.ts'
+import { namedTable } from '../named-tables.ts'
 import { nearest } from './nearest.ts'
-import type { Mistake } from './secret-files.ts'
-import { isTable } from './settings.ts'
+import type { Mistake } from '../secret-files.ts'
+import { isTable } from '../settings.ts'
 
 const LONGEST_VALUE = 60
 

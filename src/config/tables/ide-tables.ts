@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { IDE_NAMES } from '../sessions/session.ts'
-import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from './key-facts.ts'
+import { IDE_NAMES } from '../../sessions/session.ts'
+import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
 
 const languagePlaces = (language: string, example: string) =>
   z

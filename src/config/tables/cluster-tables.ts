@@ -7,7 +7,7 @@ import {
   AN_ACCOUNT,
   KEY_FACTS,
   nodeUrl,
-} from './key-facts.ts'
+} from '../key-facts.ts'
 
 /** `[node]`: this node. */
 export const nodeTable = z
