@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { createLog } from '../../src/log.ts'
 import { connectionConfig, Database } from '../../src/database/connect.ts'
-import { PostgresSessionStore } from '../../src/database/session-store.ts'
+import { PostgresSessionStore } from '../../src/database/stores/session-store.ts'
 import { arrivals, now } from './arrivals.ts'
 import { hintingDatabase } from './hinting-database.ts'
 import type { Change, Order, RoutableArguments, Written } from './routable-messages.ts'

@@ -5,7 +5,7 @@ import { AtelierError } from '../errors.ts'
 import type { Log } from '../log.ts'
 import { OutageLog } from '../system/repeated-errors.ts'
 import { databaseError, describeError, isTimeout } from './database-errors.ts'
-import type { LocalConnection } from './server-answer.ts'
+import type { LocalConnection } from './embedded/server-answer.ts'
 import { urlProblem } from './url-problem.ts'
 
 /** The oldest supported major version of Postgres. */

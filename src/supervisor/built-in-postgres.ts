@@ -1,7 +1,7 @@
 import { dataPaths, type Config } from '../config.ts'
 import type { Log } from '../log.ts'
 import { ensureNodeAccount } from '../system/node-account.ts'
-import { EmbeddedPostgres } from '../database/embedded.ts'
+import { EmbeddedPostgres } from '../database/embedded/embedded.ts'
 
 /**
  * Returns the built-in Postgres of a data directory without starting it. Under root, it runs as the nodes' account,

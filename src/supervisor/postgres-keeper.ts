@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Log } from '../log.ts'
-import type { EmbeddedPostgres, RunningPostgres } from '../database/embedded.ts'
+import type { EmbeddedPostgres, RunningPostgres } from '../database/embedded/embedded.ts'
 
 const RETRY_MS = 500
 

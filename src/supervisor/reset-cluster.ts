@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { dataPaths } from '../config.ts'
 import { systemCode } from '../errors.ts'
 import type { Database } from '../database/connect.ts'
-import { PostgresNodeStore } from '../database/node-store.ts'
+import { PostgresNodeStore } from '../database/stores/node-store.ts'
 import { neverRan } from './instance-file.ts'
 import { withOwnDatabase, type OwnDatabaseContext } from './own-database.ts'
 

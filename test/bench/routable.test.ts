@@ -9,7 +9,7 @@ import {
   routableTimes,
 } from '../../bench/routable/routable-result.ts'
 import type { Database } from '../../src/database/connect.ts'
-import { PostgresSessionStore } from '../../src/database/session-store.ts'
+import { PostgresSessionStore } from '../../src/database/stores/session-store.ts'
 
 const measured = (changes: Partial<RoutableMeasurement> = {}): RoutableMeasurement => ({
   hinting: 'own statement',

@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { SessionStore } from '../../src/sessions/session-store.ts'
-import { PostgresSessionStore } from '../../src/database/session-store.ts'
+import { PostgresSessionStore } from '../../src/database/stores/session-store.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
 import { memberOf } from '../cluster/cluster-of.ts'
 import { sessionsOn } from '../fixtures/sessions-on.ts'

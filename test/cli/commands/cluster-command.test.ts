@@ -1,5 +1,5 @@
 import t from 'tap'
-import { PostgresNodeStore } from '../../../src/database/node-store.ts'
+import { PostgresNodeStore } from '../../../src/database/stores/node-store.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { database, migrated } from '../../fixtures/database.ts'
 import { run } from '../fixtures/run.ts'

@@ -1,4 +1,4 @@
-import { PostgresNodeStore } from '../../../database/node-store.ts'
+import { PostgresNodeStore } from '../../../database/stores/node-store.ts'
 import { NODE_CONNECTIONS } from '../../../database/connect.ts'
 import { formatCount } from '../../../system/format-count.ts'
 import { failed, ok, warning, type Check } from '../check.ts'

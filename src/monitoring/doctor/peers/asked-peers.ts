@@ -6,7 +6,7 @@ import type { NodeRow } from '../../../nodes/cluster-node.ts'
 import { PeerClient } from '../../../nodes/peers/peer-client.ts'
 import { readPeerTrust } from '../../../nodes/peers/peer-tls.ts'
 import { SealedHops } from '../../../nodes/peers/sealed-hops.ts'
-import { PostgresNodeStore } from '../../../database/node-store.ts'
+import { PostgresNodeStore } from '../../../database/stores/node-store.ts'
 import { CheckSkipped } from '../check-skipped.ts'
 
 const LIMIT_MS = 30_000

@@ -1,0 +1,170 @@
+import type { ClusterRow, NewNode, NodeRow, NodeStore, Renewal } from '../../nodes/cluster-node.ts'
+import type { Database } from '../connect.ts'
+import { sendHint } from '../hints.ts'
+import { storableText } from '../storable-text.ts'
+
+/** A row of the table `atelier.nodes` with the columns of `NODE_COLUMNS`. */
+type NodeTableRow = {
+  readonly name: string
+  readonly installation: string
+  readonly boot_id: string
+  readonly url: string
+  readonly gossip_address: string | null
+  readonly version: string
+  readonly epoch: number
+  readonly draining: boolean
+  readonly joined_at: Date
+  readonly started_at: Date
+  readonly renewed_at: Date
+  readonly lease_until: Date
+  readonly leased: boolean
+  readonly now: Date
+  readonly left_at: Date | null
+  readonly lost_at: Date | null
+  readonly database_ms: number | null
+  readonly listening: boolean | null
+  readonly clock_ahead_ms: number | null
+}
+
+/** SQL condition for a valid lease. A node that shut down normally has none. */
+const LEASED = 'nodes.lease_until > now() and nodes.left_at is null'
+
+/** The columns to read: the whole row, and whether its lease is valid. */
+const NODE_COLUMNS = `nodes.*, ${LEASED} as leased, now() as now`
+
+/** Converts a row to a node. */
+function toNode(row: NodeTableRow): NodeRow {
+  return {
+    name: row.name,
+    installation: row.installation,
+    bootId: row.boot_id,
+    url: row.url,
+    gossipAddress: row.gossip_address,
+    version: row.version,
+    epoch: row.epoch,
+    draining: row.draining,
+    joinedAt: row.joined_at,
+    startedAt: row.started_at,
+    renewedAt: row.renewed_at,
+    leaseUntil: row.lease_until,
+    leased: row.leased,
+    now: row.now,
+    leftAt: row.left_at,
+    lostAt: row.lost_at,
+    databaseMs: row.database_ms,
+    listening: row.listening,
+    clockAheadMs: row.clock_ahead_ms,
+  }
+}
+
+const LEASE = (place: string): string => `now() + ${place} * interval '1 millisecond'`
+
+/** Stores nodes and the identity of their cluster. Implements NodeStore. */
+export class PostgresNodeStore implements NodeStore {
+  readonly #database: Pick<Database, 'query'>
+
+  constructor(options: { readonly database: Pick<Database, 'query'> }) {
+    this.#database = options.database
+  }
+
+  async cluster(own: { keyFingerprint: string; protocol: number }): Promise<ClusterRow> {
+    await this.#database.query(
+      `insert into atelier.cluster (key_fingerprint, protocol) values ($1, $2) on conflict do nothing`,
+      [own.keyFingerprint, own.protocol],
+    )
+    const [row] = await this.#database.query<ClusterRow>(
+      `select id, key_fingerprint as "keyFingerprint", protocol, clock_timestamp() as now
+       from atelier.cluster`,
+    )
+    if (row === undefined) throw new Error('the row of the cluster is missing')
+    return row
+  }
+
+  async resetCluster(): Promise<boolean> {
+    const rows = await this.#database.query(
+      `delete from atelier.cluster
+       where not exists (select from atelier.nodes where ${LEASED}) returning id`,
+    )
+    return rows.length > 0
+  }
+
+  async all(): Promise<readonly NodeRow[]> {
+    const rows = await this.#database.query<NodeTableRow>(
+      `select ${NODE_COLUMNS} from atelier.nodes order by name`,
+    )
+    return rows.map(toNode)
+  }
+
+  async register({ name, installation, bootId, url, gossipAddress, version, lease }: NewNode) {
+    const values = [name, installation, bootId, url, gossipAddress, version]
+    return this.#change(
+      `insert into atelier.nodes
+         (name, installation, boot_id, url, gossip_address, version, lease_until)
+       values ($1, $2, $3, $4, $5, $6, ${LEASE('$7')})
+       on conflict (name) do update set
+         installation = excluded.installation, boot_id = excluded.boot_id, url = excluded.url,
+         gossip_address = excluded.gossip_address, version = excluded.version,
+         epoch = nodes.epoch + 1, started_at = now(), renewed_at = now(),
+         lease_until = excluded.lease_until, left_at = null, lost_at = null,
+         database_ms = null, listening = null, clock_ahead_ms = null
+       where nodes.lease_until <= now() or nodes.left_at is not null
+         or nodes.installation = excluded.installation
+       returning ${NODE_COLUMNS}`,
+      [...values.map((value) => (value === null ? null : storableText(value))), lease],
+    )
+  }
+
+  async renew({ name, bootId, lease, ...state }: Renewal): Promise<NodeRow | undefined> {
+    const { url = null, gossipAddress = null, databaseMs = null, listening = null } = state
+    const { clockAheadMs = null } = state
+    // Send no hint, because leases are renewed every few seconds.
+    const [row] = await this.#database.query<NodeTableRow>(
+      `update atelier.nodes set renewed_at = now(), lease_until = ${LEASE('$3')},
+         lost_at = null, left_at = null, database_ms = $4, listening = $5,
+         url = coalesce($6, url), gossip_address = coalesce($7, gossip_address),
+         clock_ahead_ms = $8
+       where name = $1 and boot_id = $2 returning ${NODE_COLUMNS}`,
+      [storableText(name), bootId, lease, databaseMs, listening, url, gossipAddress, clockAheadMs],
+    )
+    return row && toNode(row)
+  }
+
+  async release({ name, bootId }: Pick<NodeRow, 'name' | 'bootId'>): Promise<void> {
+    await this.#change(
+      `update atelier.nodes set left_at = now()
+       where name = $1 and boot_id = $2 returning ${NODE_COLUMNS}`,
+      [storableText(name), bootId],
+    )
+  }
+
+  async lose({ name, epoch }: Pick<NodeRow, 'name' | 'epoch'>): Promise<NodeRow | undefined> {
+    return this.#change(
+      `update atelier.nodes set epoch = epoch + 1, lost_at = now()
+       where name = $1 and epoch = $2 and lease_until <= now() and lost_at is null
+       returning ${NODE_COLUMNS}`,
+      [storableText(name), epoch],
+    )
+  }
+
+  async setDraining(name: string, draining: boolean): Promise<NodeRow | undefined> {
+    return this.#change(
+      `update atelier.nodes set draining = $2 where name = $1 returning ${NODE_COLUMNS}`,
+      [storableText(name), draining],
+    )
+  }
+
+  async remove(name: string): Promise<boolean> {
+    const removed = await this.#change(
+      `delete from atelier.nodes where name = $1 and not (${LEASED}) returning ${NODE_COLUMNS}`,
+      [storableText(name)],
+    )
+    return removed !== undefined
+  }
+
+  async #change(sql: string, values: readonly unknown[]): Promise<NodeRow | undefined> {
+    const [row] = await this.#database.query<NodeTableRow>(sql, values)
+    if (row === undefined) return undefined
+    sendHint(this.#database, { kind: 'node', id: row.name, version: row.epoch })
+    return toNode(row)
+  }
+}

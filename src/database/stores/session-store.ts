@@ -1,0 +1,276 @@
+import type {
+  EarlierStart,
+  Idempotency,
+  NewGrant,
+  NewSession,
+  SessionChanges,
+  SessionStore,
+  TakenShare,
+} from '../../sessions/session-store.ts'
+import { limitSentence } from '../../sessions/limit-sentence.ts'
+import { lostSentence, stoppedWhileLost } from '../../sessions/lost-sentences.ts'
+import { AtelierError } from '../../errors.ts'
+import type { Session } from '../../sessions/session.ts'
+import type { Database } from '../connect.ts'
+import { sendHint } from '../hints.ts'
+import { assignments, type SessionRow, toSession } from './session-row.ts'
+import { storableText } from '../storable-text.ts'
+
+const KEY_LIFE = "interval '24 hours'"
+/**
+ * Checks the node in the statement itself, with a lock, so that a draining node gets no session
+ * that was placed a moment earlier.
+ */
+const nodeOf = (name: string, evenIfDrained = 'false'): string => `with node as materialized (
+  select (draining and not ${evenIfDrained}) or left_at is not null or lost_at is not null as closed from atelier.nodes where name = ${name} for share)`
+const ONCE = 'on conflict (user_name, idempotency_key) where idempotency_key is not null do nothing'
+
+/** The result of an insert: the new row, or the reason why there is none. */
+type InsertedRow = SessionRow & { readonly used: number | null; readonly closed: boolean }
+
+/** Stores sessions. Implements SessionStore. */
+export class PostgresSessionStore implements SessionStore {
+  readonly #database: Pick<Database, 'query'>
+
+  constructor(options: { readonly database: Pick<Database, 'query'> }) {
+    this.#database = options.database
+  }
+
+  async all(): Promise<readonly Session[]> {
+    const rows = await this.#database.query<SessionRow>('select * from atelier.sessions')
+    return rows.map(toSession)
+  }
+
+  async some(ids: readonly string[]): Promise<readonly Session[]> {
+    const rows = await this.#database.query<SessionRow>(
+      'select * from atelier.sessions where id = any($1)',
+      [ids.map(storableText)],
+    )
+    return rows.map(toSession)
+  }
+
+  /**
+   * Inserts a session. Throws NO_NODE if its node accepts no sessions, and LIMIT_REACHED above the
+   * limit.
+   */
+  async insert(session: NewSession, most: number | null = null): Promise<Session> {
+    const inserted = await this.#insert(session, most, '', [])
+    // The node was draining during the insert, but no longer when it was checked.
+    if (inserted === undefined) throw new AtelierError('NO_NODE')
+    return inserted
+  }
+
+  /**
+   * Inserts unless the user has used the key within 24 hours. Of several simultaneous calls, only
+   * one inserts.
+   */
+  async insertOnce(
+    session: NewSession,
+    once: Idempotency,
+    most: number | null = null,
+  ): Promise<Session | undefined> {
+    await this.#database.query(
+      `update atelier.sessions set idempotency_key = null
+       where user_name = $1 and idempotency_key = $2 and created_at <= now() - ${KEY_LIFE}`,
+      [session.user, once.key].map(storableText),
+    )
+    return this.#insert(session, most, ONCE, [once.key, once.fingerprint])
+  }
+
+  /** Finds by user and key, within 24 hours. */
+  async startedWith(user: string, key: string): Promise<EarlierStart | undefined> {
+    const [row] = await this.#database.query<SessionRow>(
+      `select * from atelier.sessions
+       where user_name = $1 and idempotency_key = $2 and created_at > now() - ${KEY_LIFE}`,
+      [user, key].map(storableText),
+    )
+    return row && { session: toSession(row), fingerprint: row.idempotency_fingerprint ?? '' }
+  }
+
+  /** Keeps the version and sends no hint, because the session itself stays the same. */
+  async releaseKey(id: string): Promise<void> {
+    await this.#database.query('update atelier.sessions set idempotency_key = null where id = $1', [
+      storableText(id),
+    ])
+  }
+
+  /** Compares the version and updates in one statement. */
+  async update(id: string, version: number, changes: SessionChanges): Promise<Session | undefined> {
+    const { sql, values } = assignments(changes, 3)
+    const rows = await this.#database.query<SessionRow>(
+      `update atelier.sessions set ${sql} where id = $1 and version = $2 returning *`,
+      [storableText(id), version, ...values],
+    )
+    return this.#hint(rows)[0]
+  }
+
+  /**
+   * Checks the node in the same statement, so that a node that returns at that moment loses
+   * nothing.
+   */
+  async lose(node: string): Promise<readonly Session[]> {
+    const rows = await this.#database.query<SessionRow>(
+      `update atelier.sessions set version = version + 1, state_at = now(),
+         state = case when desired = 'running' then 'Lost' else 'Stopped' end,
+         reason = case when desired = 'running' then $2 else coalesce(stop_reason, $3) end,
+         location = case when desired = 'running' then location end
+       where node = $1 and state in ('Starting', 'Active', 'Idle', 'Stopping')
+         and cluster is null
+         and not exists (select from atelier.nodes where name = $1 and lost_at is null)
+       returning *`,
+      [storableText(node), lostSentence(node), stoppedWhileLost('owner')],
+    )
+    return this.#hint(rows)
+  }
+
+  /** Checks the node in the same statement, so that a node that returns keeps its sessions. */
+  async takeOver({ from, to, most }: TakenShare): Promise<readonly Session[]> {
+    const rows = await this.#database.query<SessionRow>(
+      `with taken as (
+         select id from atelier.sessions
+         where node = $1 and cluster is not null and state not in ('Stopped', 'Failed')
+           and not exists (select from atelier.nodes where name = $1 and lost_at is null)
+         order by id limit $3 for update skip locked)
+       update atelier.sessions as session set node = $2, version = version + 1
+       from taken where session.id = taken.id returning session.*`,
+      [storableText(from), storableText(to), most],
+    )
+    return this.#hint(rows)
+  }
+
+  /** Compares the version, and checks the node and the limit, in one statement. */
+  async restart(
+    id: string,
+    version: number,
+    node: string,
+    grant?: NewGrant,
+  ): Promise<Session | undefined> {
+    const { user = null, most = null, profile = null, cluster = null } = grant ?? {}
+    const [limits, options] = [grant?.limits, grant?.options].map((value) =>
+      value == null ? null : JSON.stringify(value),
+    )
+    const granted = [profile, limits ?? null, cluster, options ?? null]
+    const [row] = await this.#database.query<InsertedRow>(
+      `${nodeOf('$3')},
+         used as materialized (select case when $4::int is not null then atelier.count_sessions($5) end as count),
+         restarted as (
+           update atelier.sessions set
+             node = $3, epoch = epoch + 1, version = version + 1, desired = 'running',
+             state = 'Starting', state_at = now(), last_used_at = now(),
+             profile = case when $6 then $7 else profile end,
+             limits = case when $6 then $8::jsonb else limits end,
+             cluster = case when $6 then $9 else cluster end,
+             options = case when $6 then $10::jsonb else options end,
+             reason = null, log_tail = null, job_id = null, location = null, stop_reason = null
+           from used
+           where id = $1 and version = $2 and not coalesce((select closed from node), false)
+             and coalesce(count < $4::int, true)
+           returning sessions.*)
+       select restarted.*, used.count as used, coalesce((select closed from node), false) as closed
+       from used left join restarted on true`,
+      [
+        storableText(id),
+        version,
+        storableText(node),
+        most,
+        user === null ? null : storableText(user),
+        grant !== undefined,
+        ...granted.map((value) => (value === null ? null : storableText(value))),
+      ],
+    )
+    if (row?.id) return this.#hint([row])[0]
+    if (row?.closed) throw new AtelierError('NO_NODE')
+    if (row?.used == null || most === null || row.used < most) return undefined
+    // Another request may have restarted the session that reached the limit.
+    const [now] = await this.some([id])
+    if (now?.version !== version) return undefined
+    throw new AtelierError('LIMIT_REACHED', limitSentence(row.used, most))
+  }
+
+  async remove(id: string, version: number): Promise<boolean> {
+    const rows = await this.#database.query<SessionRow>(
+      'delete from atelier.sessions where id = $1 and version = $2 returning *',
+      [storableText(id), version],
+    )
+    return this.#hint(rows).length > 0
+  }
+
+  /** Deletes up to 200 rows. Several nodes can do it at once, with different rows. */
+  async prune(days: number): Promise<void> {
+    const rows = await this.#database.query<SessionRow>(
+      `delete from atelier.sessions where id in (
+         select id from atelier.sessions
+         where state in ('Stopped', 'Failed') and state_at < now() - make_interval(days => $1)
+         order by state_at limit 200 for update skip locked) returning *`,
+      [days],
+    )
+    this.#hint(rows)
+  }
+
+  /**
+   * Writes times that are newer than the stored ones, limited to the database's time; stored times
+   * in the future are corrected. Rows are locked in a fixed order, so that two nodes cannot
+   * deadlock.
+   */
+  async touch(times: ReadonlyMap<string, Date>, what: 'used' | 'busy' = 'used'): Promise<void> {
+    if (times.size === 0) return
+    const column = what === 'used' ? 'last_used_at' : 'last_busy_at'
+    const isOlder = `(${column} is null or ${column} < at or ${column} > now())`
+    await this.#database.query(
+      `with touched as (select id, least(at, now()) as at
+                        from unnest($1::text[], $2::timestamptz[]) as touched (id, at)),
+            locked as (select id, at from atelier.sessions join touched using (id)
+                       where ${isOlder} order by id for update of sessions)
+       update atelier.sessions set ${column} = at from locked
+       where sessions.id = locked.id and ${isOlder}`,
+      [[...times.keys()].map(storableText), [...times.values()]],
+    )
+  }
+
+  // Counting requires a lock per user, so it is skipped for users without a limit.
+  async #insert(
+    session: NewSession,
+    most: number | null,
+    conflict: string,
+    marks: readonly [] | readonly [key: string, fingerprint: string],
+  ): Promise<Session | undefined> {
+    const { id, user, name, ide, python, r, profile, limits = null, folder = null, node } = session
+    const { cluster = null, options = null } = session
+    const [key = null, fingerprint = null] = marks
+    const granted = limits === null ? null : JSON.stringify(limits)
+    const chosen = options === null ? null : JSON.stringify(options)
+    const texts = [id, user, name, ide, python, r, profile, node, key, fingerprint, granted, folder]
+    const [row] = await this.#database.query<InsertedRow>(
+      `${nodeOf('$8', '$14::boolean')},
+         used as materialized (select case when $13::int is not null then atelier.count_sessions($2) end as count),
+         inserted as (
+           insert into atelier.sessions
+             (id, user_name, name, ide, python, r, profile, node, idempotency_key, idempotency_fingerprint, limits, folder,
+              cluster, options)
+           select $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11::jsonb, $12, $15, $16::jsonb from used
+           where not coalesce((select closed from node), false) and coalesce(count < $13::int, true)
+           ${conflict} returning *)
+       select inserted.*, used.count as used, coalesce((select closed from node), false) as closed
+       from used left join inserted on true`,
+      [
+        ...texts.map((value) => (value === null ? null : storableText(value))),
+        most,
+        session.evenIfDrained ?? false,
+        ...[cluster, chosen].map((value) => (value === null ? null : storableText(value))),
+      ],
+    )
+    if (row?.id) return this.#hint([row])[0]
+    if (row?.closed) throw new AtelierError('NO_NODE')
+    if (row?.used == null || most === null || row.used < most) return undefined
+    // This request itself may already have started the session that reached the limit.
+    if (key !== null && (await this.startedWith(user, key)) !== undefined) return undefined
+    throw new AtelierError('LIMIT_REACHED', limitSentence(row.used, most))
+  }
+
+  #hint(rows: readonly SessionRow[]): readonly Session[] {
+    for (const { id, version } of rows) {
+      sendHint(this.#database, { kind: 'session', id, version })
+    }
+    return rows.map(toSession)
+  }
+}
