@@ -36,7 +36,7 @@ const programs = {
 const agent = {
   entryPoints: {
     'src/agent': 'src/launcher/agent/main.ts',
-    'src/files': 'src/api/files/server/main.ts',
+    'src/files': 'src/files/main.ts',
   },
   format: 'cjs',
   banner: {

@@ -9,7 +9,7 @@ import { isFinalStatus } from '../../launcher/service/job.ts'
 import type { Launcher } from '../../launcher/service/launcher.ts'
 import { connectToIde, ideConnector, type IdePlace } from '../../sessions/ide-connection.ts'
 import type { OwnProgram } from '../../sessions/ides/ide.ts'
-import { FILE_ERRORS } from './server/problems.ts'
+import { FILE_ERRORS } from '../../files/problems.ts'
 
 /** HTTP needs a host, which a unix socket does not have. */
 const ORIGIN = 'http://files'

@@ -7,15 +7,15 @@ import { geteuid } from 'node:process'
 import { Readable } from 'node:stream'
 import type { Test } from 'tap'
 import { FileServers } from '../../../src/api/files/file-servers.ts'
-import { fileServer } from '../../../src/api/files/server/file-server.ts'
+import { fileServer } from '../../../src/files/file-server.ts'
 import type {
   BinEntry,
   FolderPage,
   FolderQuery,
   Moved,
   UploadPart,
-} from '../../../src/api/files/server/protocol.ts'
-import type { UploadState } from '../../../src/api/files/server/uploads.ts'
+} from '../../../src/files/protocol.ts'
+import type { UploadState } from '../../../src/files/uploads.ts'
 import type { Job } from '../../../src/launcher/service/job.ts'
 import { z } from 'zod'
 

@@ -1,7 +1,7 @@
 import { Button, Group, Modal, Skeleton, Stack, Text } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
-import type { BinEntry } from '../../../api/files/server/protocol.ts'
+import type { BinEntry } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
 import { useNow } from '../../live/use-now.ts'
 import { Ago } from '../../shell/ago.tsx'

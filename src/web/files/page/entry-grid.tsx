@@ -9,7 +9,7 @@ import {
 } from '@tabler/icons-react'
 import { useEffect, useRef, useState, type KeyboardEvent, type ReactNode } from 'react'
 import { Link } from 'wouter'
-import type { FileEntry } from '../../../api/files/server/protocol.ts'
+import type { FileEntry } from '../../../files/protocol.ts'
 import { formatChange, formatExactly } from '../../format/format-moment.ts'
 import { formatBytes } from '../../format/format-usage.ts'
 import { KIND_LOOKS } from '../../jobs/job-kinds.ts'

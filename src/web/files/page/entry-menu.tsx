@@ -1,7 +1,7 @@
 import { ActionIcon, Menu } from '@mantine/core'
 import { IconDots, IconDownload, IconPencil, IconPlayerPlay, IconTrash } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
-import type { FileEntry } from '../../../api/files/server/protocol.ts'
+import type { FileEntry } from '../../../files/protocol.ts'
 import type { IdeName } from '../../../sessions/session.ts'
 import { IdeIcon } from '../../ides/ide-icon.tsx'
 import { IDE_TITLES } from '../../ides/ide-titles.ts'

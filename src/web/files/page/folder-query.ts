@@ -1,5 +1,5 @@
 import { keepPreviousData, useQueries, type UseQueryResult } from '@tanstack/react-query'
-import type { FolderPage } from '../../../api/files/server/protocol.ts'
+import type { FolderPage } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
 
 /** The number of entries in one request. */

@@ -1,7 +1,7 @@
 import { Alert, Button, Group, Modal, Stack, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState, type FormEvent, type ReactNode } from 'react'
-import type { Place } from '../../../api/files/server/protocol.ts'
+import type { Place } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
 import { FOLDERS } from './folder-query.ts'
 

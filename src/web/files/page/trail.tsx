@@ -2,7 +2,7 @@ import { ActionIcon } from '@mantine/core'
 import { IconHome } from '@tabler/icons-react'
 import { Fragment, type ReactNode } from 'react'
 import { Link } from 'wouter'
-import type { Place } from '../../../api/files/server/protocol.ts'
+import type { Place } from '../../../files/protocol.ts'
 import { folderAddress } from './addresses.ts'
 import styles from './page.module.css'
 

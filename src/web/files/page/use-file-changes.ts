@@ -1,6 +1,6 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import type { Moved, Place } from '../../../api/files/server/protocol.ts'
+import type { Moved, Place } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
 import { showProblem } from '../../shell/show-problem.ts'
 import { FOLDERS } from './folder-query.ts'

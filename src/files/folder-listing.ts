@@ -2,8 +2,8 @@ import { constants, type Stats } from 'node:fs'
 import { access, lstat, readdir, stat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { AtelierError, systemCode } from '../../../errors.ts'
-import { type Bytes, onDisk, readPath, shownText, writePath } from '../path-text.ts'
+import { AtelierError, systemCode } from '../errors.ts'
+import { type Bytes, onDisk, readPath, shownText, writePath } from '../api/files/path-text.ts'
 import type { FileEntry, FolderPage, FolderQuery, Place } from './protocol.ts'
 
 /** How many entries are examined at the same time. */
