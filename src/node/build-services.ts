@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events'
-import { Notices } from '../api/notices/notices.ts'
+import { Notices } from '../notices/notices.ts'
 import { ApiTokens } from '../auth/api-tokens.ts'
 import { dataPaths } from '../config.ts'
 import { PostgresApiTokens } from '../database/stores/api-tokens.ts'

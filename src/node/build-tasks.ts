@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os'
-import type { Notices } from '../api/notices/notices.ts'
-import { PublishNotices } from '../api/notices/publish-notices.ts'
+import type { Notices } from '../notices/notices.ts'
+import { PublishNotices } from '../notices/publish-notices.ts'
 import { EndSignIns } from '../auth/sign-ins.ts'
 import { sendHint } from '../database/hints.ts'
 import { PostgresJobRetention } from '../database/stores/job-retention.ts'

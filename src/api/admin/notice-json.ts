@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { SEVERITIES, type Notice } from '../notices/notice.ts'
+import { SEVERITIES, type Notice } from '../../notices/notice.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
 const time = z.iso.datetime()

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import type { NewNotice } from '../notices/notice.ts'
-import type { Notices } from '../notices/notices.ts'
+import type { NewNotice } from '../../notices/notice.ts'
+import type { Notices } from '../../notices/notices.ts'
 import type { Api } from '../api.ts'
 import {
   noticeAnswer,

@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander'
 import { formatTime } from '../../system/format-time.ts'
-import { SEVERITIES } from '../../api/notices/notice.ts'
+import { SEVERITIES } from '../../notices/notice.ts'
 import { ClusterNotices, type ClusterNotice } from '../client/cluster-notices.ts'
 import { withConfig, type ConfigOptions } from '../config-options.ts'
 import { connect, CONNECT_HELP } from '../client/connect.ts'

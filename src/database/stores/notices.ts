@@ -1,5 +1,5 @@
-import type { NewNotice, Notice } from '../../api/notices/notice.ts'
-import type { NoticeStore } from '../../api/notices/notice-store.ts'
+import type { NewNotice, Notice } from '../../notices/notice.ts'
+import type { NoticeStore } from '../../notices/notice-store.ts'
 import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 import { storableText } from '../storable-text.ts'

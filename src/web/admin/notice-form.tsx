@@ -10,7 +10,7 @@ import {
 } from '@mantine/core'
 import { IconAlertTriangle } from '@tabler/icons-react'
 import { useState, type FormEvent, type ReactNode } from 'react'
-import { SEVERITIES, type Severity } from '../../api/notices/notice.ts'
+import { SEVERITIES, type Severity } from '../../notices/notice.ts'
 import styles from './admin.module.css'
 import { useCreateNotice } from './use-all-notices.ts'
 

@@ -1,7 +1,7 @@
 import { Button, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { NoticeJson } from '../../api/admin/notice-json.ts'
-import { isShown } from '../../api/notices/notice.ts'
+import { isShown } from '../../notices/notice.ts'
 import { formatMoment } from '../format/format-moment.ts'
 import { Cell } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'

@@ -2,7 +2,7 @@ import { Alert, VisuallyHidden } from '@mantine/core'
 import { IconAlertOctagon, IconAlertTriangle, IconInfoCircle, type Icon } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import type { NoticeJson } from '../../api/admin/notice-json.ts'
-import type { Severity } from '../../api/notices/notice.ts'
+import type { Severity } from '../../notices/notice.ts'
 import styles from './notices.module.css'
 import { useNotices } from './use-notices.ts'
 

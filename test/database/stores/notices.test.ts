@@ -1,5 +1,5 @@
 import t from 'tap'
-import { Notices } from '../../../src/api/notices/notices.ts'
+import { Notices } from '../../../src/notices/notices.ts'
 import { HintListener } from '../../../src/database/hints.ts'
 import { PostgresNotices } from '../../../src/database/stores/notices.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events'
 import { customAlphabet } from 'nanoid'
-import { AtelierError } from '../../errors.ts'
-import type { Log } from '../../log.ts'
+import { AtelierError } from '../errors.ts'
+import type { Log } from '../log.ts'
 import { inOrder, isShown, type NewNotice, type Notice } from './notice.ts'
 import type { NoticeHints, NoticeStore } from './notice-store.ts'
 
