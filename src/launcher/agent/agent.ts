@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { constants } from 'node:os'
 import { basename, join } from 'node:path'
 import { systemCode } from '../../errors.ts'
-import { JOB_ID_VARIABLE, signalAll, sweep } from '../plugins/local/processes.ts'
+import { JOB_ID_VARIABLE, signalAll, sweep } from '../plugins/kit/processes.ts'
 import { createPrivateFolder, Guard } from './private-folder.ts'
 import { SessionProcesses } from './session-processes.ts'
 

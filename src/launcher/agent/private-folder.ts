@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { JOB_ID_VARIABLE } from '../plugins/local/processes.ts'
+import { JOB_ID_VARIABLE } from '../plugins/kit/processes.ts'
 
 const PREFIX = 'atelier-'
 /** IDEs create sockets up to 60 bytes below the folder, and the path of a socket has at most 107 bytes. */

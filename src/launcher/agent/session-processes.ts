@@ -12,7 +12,7 @@ import {
   readMemory,
   readStat,
   type UsageSample,
-} from '../plugins/local/processes.ts'
+} from '../plugins/kit/processes.ts'
 import { servedPorts } from '../plugins/local/served-ports.ts'
 
 /** Reading all of /proc is slow, and the usage of a shorter time says little, in ms. */

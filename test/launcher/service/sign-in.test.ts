@@ -5,7 +5,7 @@ import { execa } from 'execa'
 import t from 'tap'
 import { LauncherService } from '../../../src/launcher/service/service.ts'
 import type { Log } from '../../../src/log.ts'
-import { readStat } from '../../../src/launcher/plugins/local/processes.ts'
+import { readStat } from '../../../src/launcher/plugins/kit/processes.ts'
 import { isRoot, makeAccount } from '../../fixtures/accounts.ts'
 import { BY_PASSWORD, makePamService } from '../../fixtures/pam-service.ts'
 import {

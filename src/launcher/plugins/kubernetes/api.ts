@@ -6,7 +6,7 @@ import { Exec, KubeConfig } from '@kubernetes/client-node'
 import { Agent, type Dispatcher, ProxyAgent, request } from 'undici'
 import type { z } from 'zod'
 import { RELOAD_ERROR } from '../../service/protocol.ts'
-import { PluginConfigError } from '../plugin-server.ts'
+import { PluginConfigError } from '../kit/plugin-server.ts'
 import { apiStatus } from './objects.ts'
 
 /** Kubernetes refuses a request. `message` is its own explanation. */

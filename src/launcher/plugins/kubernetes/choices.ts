@@ -1,6 +1,6 @@
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
-import { readLimits } from '../local/job-record.ts'
+import { readLimits } from '../kit/job-record.ts'
 import type { KubernetesConfig, PodSettings } from './plugin-config.ts'
 
 const MIB = 1024 * 1024

@@ -1,6 +1,6 @@
 import type { ClusterOffers } from '../../cluster-offers.ts'
 import { RESPONSE } from '../../service/protocol.ts'
-import type { Answer } from '../answers.ts'
+import type { Answer } from '../kit/answers.ts'
 import type { KubernetesApi } from './api.ts'
 import { ANY_IMAGE, GPU_LIMIT, namedImages } from './choices.ts'
 import { type ApiNode, apiNode, pageOf, quantity } from './objects.ts'

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { JOB_STATUSES, type JobStatus } from '../../service/job.ts'
 import { signalSentence } from '../slurm/job-state.ts'
-import { memoryMessage } from '../local/job-record.ts'
+import { memoryMessage } from '../kit/job-record.ts'
 import { MARKS } from './labels.ts'
 import type { ApiEvent, ApiJob, ApiPod, ContainerStatus } from './objects.ts'
 import { CONTAINER } from './pod-patch.ts'

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { Log } from '../../../log.ts'
 import { isFinalStatus } from '../../service/job.ts'
-import { type JobRecord, jobRecord } from '../local/job-record.ts'
+import { type JobRecord, jobRecord } from '../kit/job-record.ts'
 import { type JobState, POD_MISSING, startedPod, stateOf, type SeenPod } from './job-state.ts'
 import { MARKS } from './labels.ts'
 import type { ApiEvent, ApiJob, ApiPod } from './objects.ts'

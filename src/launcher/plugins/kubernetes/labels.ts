@@ -1,4 +1,4 @@
-import type { JobRecord } from '../local/job-record.ts'
+import type { JobRecord } from '../kit/job-record.ts'
 
 /** The labels and annotations of our objects. */
 export const MARKS = {

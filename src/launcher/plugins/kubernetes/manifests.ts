@@ -1,5 +1,5 @@
-import type { JobRecord } from '../local/job-record.ts'
-import { JOB_ID_VARIABLE } from '../local/processes.ts'
+import type { JobRecord } from '../kit/job-record.ts'
+import { JOB_ID_VARIABLE } from '../kit/processes.ts'
 import type { Choices } from './choices.ts'
 import { labelsOf, MARKS } from './labels.ts'
 import type { KubernetesConfig, PodSettings } from './plugin-config.ts'

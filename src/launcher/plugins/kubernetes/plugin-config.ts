@@ -3,7 +3,7 @@ import { parse } from 'smol-toml'
 import { z } from 'zod'
 import { systemCode } from '../../../errors.ts'
 import { RELOAD_ERROR } from '../../service/protocol.ts'
-import { PluginConfigError } from '../plugin-server.ts'
+import { PluginConfigError } from '../kit/plugin-server.ts'
 import { patchMistake } from './pod-patch.ts'
 
 const ABSOLUTE = 'must be an absolute path'

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, rmdirSync, statSync, writeFileSyn
 import { join } from 'node:path'
 import { systemCode } from '../../../errors.ts'
 import { type CgroupPlaces, OWN_LEAF } from './cgroup-places.ts'
-import { type Limits, NO_LIMITS } from './job-record.ts'
+import { type Limits, NO_LIMITS } from '../kit/job-record.ts'
 
 /** The share of its memory limit that a cgroup has used when a request for several pages fails. */
 const ALMOST_ALL = 0.99

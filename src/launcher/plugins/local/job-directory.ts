@@ -15,8 +15,8 @@ import {
 import { basename, dirname, join } from 'node:path'
 import { systemCode } from '../../../errors.ts'
 import type { Account } from '../../../system/accounts.ts'
-import type { Leader } from './processes.ts'
-import { jobRecord, type JobRecord, type Limits, processLimits } from './job-record.ts'
+import type { Leader } from '../kit/processes.ts'
+import { jobRecord, type JobRecord, type Limits, processLimits } from '../kit/job-record.ts'
 
 /** The start of a job: its leader, and the id of the system boot. */
 export type Beginning = Leader & { readonly bootId: string }

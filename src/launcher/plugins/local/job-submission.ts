@@ -21,9 +21,9 @@ import {
   newRecord,
   readLimits,
   refuseUnsupported,
-} from './job-record.ts'
+} from '../kit/job-record.ts'
 import type { LocalJob } from './job.ts'
-import { bootId, JOB_ID_VARIABLE } from './processes.ts'
+import { bootId, JOB_ID_VARIABLE } from '../kit/processes.ts'
 import type { TrackingCgroups, UnitCgroups } from './tracking-cgroups.ts'
 
 /** A short id in lower case, because it is part of a socket's path. */

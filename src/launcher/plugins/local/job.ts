@@ -7,7 +7,7 @@ import type { Log } from '../../../log.ts'
 import { isFinalStatus, type JobOperation } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { Command } from './job-command.ts'
-import { type Ending, endingOf, type JobRecord } from './job-record.ts'
+import { type Ending, endingOf, type JobRecord } from '../kit/job-record.ts'
 import type { JobConfinement } from './tracking-cgroups.ts'
 import type { Beginning, JobDirectory } from './job-directory.ts'
 import {
@@ -20,7 +20,7 @@ import {
   signalAll,
   suspend,
   sweep,
-} from './processes.ts'
+} from '../kit/processes.ts'
 import { OutputFile } from './job-files.ts'
 import { WriteOrder } from './write-order.ts'
 

@@ -8,11 +8,11 @@ import { type JobAccounts, JobSubmission, type PamSessions } from './job-submiss
 import type { JobCgroups } from './job-cgroups.ts'
 import { JobConfinement, type TrackingCgroups, type UnitCgroups } from './tracking-cgroups.ts'
 import { JobDirectory } from './job-directory.ts'
-import { type JobRecord, maySee } from './job-record.ts'
+import { type JobRecord, maySee } from '../kit/job-record.ts'
 import { LocalJob } from './job.ts'
 import { Orphans } from './orphans.ts'
-import { ScratchLock } from './scratch-lock.ts'
-import { bootId, ProcessTable } from './processes.ts'
+import { ScratchLock } from '../kit/scratch-lock.ts'
+import { bootId, ProcessTable } from '../kit/processes.ts'
 
 /** The time between two checks of all jobs, in ms. */
 const CHECK_EVERY = 250

@@ -3,8 +3,8 @@ import type { Log } from '../../../log.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { RequestOf } from '../../service/plugin-requests.ts'
 import { LATENCY_BUCKETS, RESPONSE } from '../../service/protocol.ts'
-import { type Answer, type Answers, Subscribers } from '../answers.ts'
-import type { JobRecord } from './job-record.ts'
+import { type Answer, type Answers, Subscribers } from '../kit/answers.ts'
+import type { JobRecord } from '../kit/job-record.ts'
 import type { LocalJob } from './job.ts'
 import type { LocalJobs } from './jobs.ts'
 import {
@@ -15,7 +15,7 @@ import {
   type Process,
   readMemory,
   type UsageSample,
-} from './processes.ts'
+} from '../kit/processes.ts'
 
 /** Durations, counted in the buckets of the protocol. */
 interface LatencySample {

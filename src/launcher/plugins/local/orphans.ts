@@ -1,5 +1,5 @@
 import type { Log } from '../../../log.ts'
-import { listProcesses, type Process, readJobDirectory, sweep } from './processes.ts'
+import { listProcesses, type Process, readJobDirectory, sweep } from '../kit/processes.ts'
 import type { TrackingCgroups } from './tracking-cgroups.ts'
 
 /** The dependencies of `Orphans`. */

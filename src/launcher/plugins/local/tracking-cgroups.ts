@@ -12,8 +12,8 @@ import {
   processesMessage,
   readLimits,
   SERVER_MEMORY,
-} from './job-record.ts'
-import { signal } from './processes.ts'
+} from '../kit/job-record.ts'
+import { signal } from '../kit/processes.ts'
 
 /** How many ms a cgroup may take to freeze, which only waits for processes in the kernel. */
 const FREEZE_LIMIT = 200

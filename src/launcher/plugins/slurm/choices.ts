@@ -1,6 +1,6 @@
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
-import { readLimits } from '../local/job-record.ts'
+import { readLimits } from '../kit/job-record.ts'
 
 /** The settings of a job that Posit's protocol has no fields for, by their names in its `config`. */
 export const SETTINGS = ['account', 'qos', 'constraint', 'gpuType', 'timeLimitSeconds'] as const

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { Account } from '../../../system/accounts.ts'
-import { type JobRecord, jobRecord } from '../local/job-record.ts'
+import { type JobRecord, jobRecord } from '../kit/job-record.ts'
 
 const moment = z.string().nullable().default(null)
 

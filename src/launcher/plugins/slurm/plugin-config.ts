@@ -5,7 +5,7 @@ import {
   PluginConfigError,
   readPluginConfig,
   readSettings,
-} from '../plugin-server.ts'
+} from '../kit/plugin-server.ts'
 import type { Site } from './site.ts'
 
 /** The settings in the plugin's own configuration file. */

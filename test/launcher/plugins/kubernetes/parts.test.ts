@@ -22,7 +22,7 @@ import {
 } from '../../../../src/launcher/plugins/kubernetes/plugin-config.ts'
 import { patched } from '../../../../src/launcher/plugins/kubernetes/pod-patch.ts'
 import { idOf } from '../../../../src/launcher/plugins/kubernetes/submission.ts'
-import { newRecord } from '../../../../src/launcher/plugins/local/job-record.ts'
+import { newRecord } from '../../../../src/launcher/plugins/kit/job-record.ts'
 import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 import { silent } from '../../../fixtures/silent-log.ts'
 

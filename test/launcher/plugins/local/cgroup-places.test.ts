@@ -10,7 +10,7 @@ import {
   processLimits,
   readLimits,
   type Limits,
-} from '../../../../src/launcher/plugins/local/job-record.ts'
+} from '../../../../src/launcher/plugins/kit/job-record.ts'
 
 const V1 = `32 31 0:29 / /sys/fs/cgroup/cpu rw,relatime - cgroup cgroup rw,cpu,cpuacct
 35 31 0:32 / /sys/fs/cgroup/memory rw,relatime shared:9 - cgroup cgroup rw,memory

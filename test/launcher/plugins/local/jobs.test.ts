@@ -21,15 +21,11 @@ import {
 import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 import { jobCommand, PLAIN_LOGIN } from '../../../../src/launcher/plugins/local/job-command.ts'
 import { JobDirectory } from '../../../../src/launcher/plugins/local/job-directory.ts'
-import type { JobRecord } from '../../../../src/launcher/plugins/local/job-record.ts'
+import type { JobRecord } from '../../../../src/launcher/plugins/kit/job-record.ts'
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
 import { LocalJobs } from '../../../../src/launcher/plugins/local/jobs.ts'
 import { plainJobs } from './fixtures/plain-jobs.ts'
-import {
-  bootId,
-  listProcesses,
-  readStat,
-} from '../../../../src/launcher/plugins/local/processes.ts'
+import { bootId, listProcesses, readStat } from '../../../../src/launcher/plugins/kit/processes.ts'
 import { TrackingCgroups } from '../../../../src/launcher/plugins/local/tracking-cgroups.ts'
 import {
   ACCOUNT,

@@ -5,7 +5,7 @@ import {
   parseListeners,
   portsOf,
 } from '../../../../src/launcher/plugins/local/served-ports.ts'
-import { parseSocketLink } from '../../../../src/launcher/plugins/local/processes.ts'
+import { parseSocketLink } from '../../../../src/launcher/plugins/kit/processes.ts'
 
 const LOOPBACK = '0100007F'
 const ANY = '00000000'

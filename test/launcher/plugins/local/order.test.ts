@@ -7,7 +7,7 @@ import {
   newLines,
   type Run,
 } from '../../../../src/launcher/plugins/local/arrange-writes.ts'
-import type { Answers } from '../../../../src/launcher/plugins/answers.ts'
+import type { Answers } from '../../../../src/launcher/plugins/kit/answers.ts'
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
 import { LocalJobs } from '../../../../src/launcher/plugins/local/jobs.ts'
 import { OutputStream } from '../../../../src/launcher/plugins/local/output-stream.ts'

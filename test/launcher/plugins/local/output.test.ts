@@ -11,7 +11,7 @@ import {
   MAX_OUTPUT_BYTES,
   OutputFile,
 } from '../../../../src/launcher/plugins/local/job-files.ts'
-import { OutputDecoder } from '../../../../src/launcher/plugins/output-decoder.ts'
+import { OutputDecoder } from '../../../../src/launcher/plugins/kit/output-decoder.ts'
 import { shortDirectory } from '../../service/fixtures/launcher-fixture.ts'
 
 /** Returns numbered lines of 100 bytes each, with at least this many bytes in total. */

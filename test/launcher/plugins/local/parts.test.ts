@@ -6,7 +6,7 @@ import { type Account, parsePasswd } from '../../../../src/system/accounts.ts'
 import { PluginError } from '../../../../src/launcher/service/plugin-error.ts'
 import { refusal } from '../../../../src/launcher/plugins/local/job-submission.ts'
 import { jobCommand } from '../../../../src/launcher/plugins/local/job-command.ts'
-import { endingOf } from '../../../../src/launcher/plugins/local/job-record.ts'
+import { endingOf } from '../../../../src/launcher/plugins/kit/job-record.ts'
 import {
   cpuPercent,
   cpuSeconds,
@@ -14,7 +14,7 @@ import {
   parseMemory,
   type Process,
   processesOfJob,
-} from '../../../../src/launcher/plugins/local/processes.ts'
+} from '../../../../src/launcher/plugins/kit/processes.ts'
 import { isLive, parseStat } from '../../../../src/system/proc-stat.ts'
 
 const login = { umask: '0022', homeMarker: undefined, pam: undefined }

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { ProcessTable } from '../../../../src/launcher/plugins/local/processes.ts'
+import { ProcessTable } from '../../../../src/launcher/plugins/kit/processes.ts'
 
 t.test('callers at about the same time share one process list', async (t) => {
   let [now, looks] = [0, 0]

@@ -3,7 +3,7 @@ import { openSync, closeSync, readdirSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { pid } from 'node:process'
 import t from 'tap'
-import { readDescriptors } from '../../../../src/launcher/plugins/local/processes.ts'
+import { readDescriptors } from '../../../../src/launcher/plugins/kit/processes.ts'
 import { findHolders } from '../../../../src/launcher/plugins/local/served-ports.ts'
 
 /** Returns fake processes with these descriptors, and counts the descriptors that are read. */

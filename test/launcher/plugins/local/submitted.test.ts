@@ -8,8 +8,8 @@ import {
   onlyFields,
   userOf,
   refuseUnsupported,
-} from '../../../../src/launcher/plugins/local/job-record.ts'
-import { jobsAnswer } from '../../../../src/launcher/plugins/answers.ts'
+} from '../../../../src/launcher/plugins/kit/job-record.ts'
+import { jobsAnswer } from '../../../../src/launcher/plugins/kit/answers.ts'
 import { networkAnswer } from '../../../../src/launcher/plugins/local/plugin.ts'
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
 import { plainJobs } from './fixtures/plain-jobs.ts'
@@ -18,7 +18,7 @@ import { LocalJobs } from '../../../../src/launcher/plugins/local/jobs.ts'
 import {
   parsePluginConfig,
   readPluginConfig,
-} from '../../../../src/launcher/plugins/plugin-server.ts'
+} from '../../../../src/launcher/plugins/kit/plugin-server.ts'
 import { submittedProgram } from '../../../../src/launcher/plugins/local/job-command.ts'
 import { ACCOUNT, shortDirectory, SILENT, until } from '../../service/fixtures/launcher-fixture.ts'
 

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import t from 'tap'
-import { listProcesses } from '../../../../src/launcher/plugins/local/processes.ts'
-import { countTerminalPrograms } from '../../../../src/launcher/plugins/local/processes.ts'
+import { listProcesses } from '../../../../src/launcher/plugins/kit/processes.ts'
+import { countTerminalPrograms } from '../../../../src/launcher/plugins/kit/processes.ts'
 import { parseStat } from '../../../../src/system/proc-stat.ts'
 import { until } from '../../../fixtures/until.ts'
 

@@ -1,19 +1,19 @@
 import { readFileSync } from 'node:fs'
 import type { Writable } from 'node:stream'
-import { systemCode } from '../../errors.ts'
-import type { Log } from '../../log.ts'
-import { FrameDecoder, MAX_MESSAGE_BYTES, ProtocolError } from '../service/frames.ts'
-import { isFinalStatus, isWantedJob, JOB_OPERATIONS, type JobOperation } from '../service/job.ts'
-import { PLUGIN_ERROR, PluginError } from '../service/plugin-error.ts'
+import { systemCode } from '../../../errors.ts'
+import type { Log } from '../../../log.ts'
+import { FrameDecoder, MAX_MESSAGE_BYTES, ProtocolError } from '../../service/frames.ts'
+import { isFinalStatus, isWantedJob, JOB_OPERATIONS, type JobOperation } from '../../service/job.ts'
+import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import {
   type Request,
   request as requestSchema,
   type RequestOf,
   type SubmittedJob,
-} from '../service/plugin-requests.ts'
-import { API_VERSION, RELOAD_ERROR, REQUEST, RESPONSE } from '../service/protocol.ts'
+} from '../../service/plugin-requests.ts'
+import { API_VERSION, RELOAD_ERROR, REQUEST, RESPONSE } from '../../service/protocol.ts'
 import { type Answer, type Answers, jobsAnswer, StatusStream } from './answers.ts'
-import { type JobRecord, userOf } from './local/job-record.ts'
+import { type JobRecord, userOf } from './job-record.ts'
 
 /** The options of the plugins for other clusters. */
 export interface ClusterPluginOptions {

@@ -1,11 +1,11 @@
 import { once } from 'node:events'
 import { hostname } from 'node:os'
 import type { Writable } from 'node:stream'
-import { encodeFrame, MAX_MESSAGE_BYTES } from '../service/frames.ts'
-import { PLUGIN_ERROR, PluginError } from '../service/plugin-error.ts'
-import type { RequestOf } from '../service/plugin-requests.ts'
-import { RESPONSE } from '../service/protocol.ts'
-import { type JobRecord, maySee, onlyFields } from './local/job-record.ts'
+import { encodeFrame, MAX_MESSAGE_BYTES } from '../../service/frames.ts'
+import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import type { RequestOf } from '../../service/plugin-requests.ts'
+import { RESPONSE } from '../../service/protocol.ts'
+import { type JobRecord, maySee, onlyFields } from './job-record.ts'
 
 /** A response without its ids. */
 export interface Answer {
