@@ -141,7 +141,7 @@ const parts = [
       ...filesBelow('src/web'),
       'src/sessions/session.ts',
       'src/sessions/ides/ide.ts',
-      'src/sessions/ides/language-version.ts',
+      'src/sessions/ides/environments/language-version.ts',
       ...shared,
     ],
     stamp: 'dist/.pages-built',

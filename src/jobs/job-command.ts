@@ -1,6 +1,6 @@
 import { dirname } from 'node:path'
 import { AtelierError } from '../errors.ts'
-import type { ChosenVersions } from '../sessions/ides/language-version.ts'
+import type { ChosenVersions } from '../sessions/ides/environments/language-version.ts'
 import type { Program } from '../sessions/ides/ide.ts'
 import { type AllowedCommands, allowedWords } from './allowed-commands.ts'
 import { notebookScript, pythonScript, rScript, shellScript } from './job-scripts.ts'

@@ -3,17 +3,20 @@ import {
   chosenPrograms,
   type EnvironmentContext,
   jobEnvironment,
-} from '../sessions/ides/environment-lines.ts'
-import type { ChosenVersions, LanguageVersion } from '../sessions/ides/language-version.ts'
+} from '../sessions/ides/environments/environment-lines.ts'
+import type {
+  ChosenVersions,
+  LanguageVersion,
+} from '../sessions/ides/environments/language-version.ts'
 import type { Program } from '../sessions/ides/ide.ts'
-import { R_KERNEL, R_OF_JOB } from '../sessions/ides/r-lines.ts'
+import { R_KERNEL, R_OF_JOB } from '../sessions/ides/environments/r-lines.ts'
 import {
   LOGIN_SHELL,
   moduleLines,
   shellQuote,
   versionLines,
 } from '../sessions/ides/script-lines.ts'
-import { KERNELS_VARIABLE, START_KERNEL } from '../sessions/ides/start-kernel.ts'
+import { KERNELS_VARIABLE, START_KERNEL } from '../sessions/ides/jupyter/start-kernel.ts'
 
 // These sh scripts run the files of jobs: $1 is the file, followed by its arguments. They exit with
 // the status of the program they run.

@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import { dataPaths, type Config } from '../config.ts'
-import { isInstallable, type InstallableIde } from '../sessions/ides/installed.ts'
+import { isInstallable, type InstallableIde } from '../sessions/ides/install/installed.ts'
 import { Ides } from '../sessions/ides/ides.ts'
-import { installInTerminal, type Terminal } from '../sessions/ides/install-terminal.ts'
+import { installInTerminal, type Terminal } from '../sessions/ides/install/terminal.ts'
 import type { Log } from '../log.ts'
 import { IDE_NAMES } from '../sessions/session.ts'
 

@@ -1,9 +1,13 @@
 import { execa } from 'execa'
 import { findAccount, SESSION_ACCOUNT } from '../system/accounts.ts'
 import type { Config } from '../config.ts'
-import { parseVersions, versionJson, versionLines } from '../sessions/ides/language-version.ts'
+import {
+  parseVersions,
+  versionJson,
+  versionLines,
+} from '../sessions/ides/environments/language-version.ts'
 import { versionPlaces } from '../sessions/ides/ides.ts'
-import { versionsScript } from '../sessions/ides/versions-script.ts'
+import { versionsScript } from '../sessions/ides/environments/versions-script.ts'
 
 /** The PATH with which a session starts. */
 const JOB_PATH = '/usr/local/bin:/usr/bin:/bin'

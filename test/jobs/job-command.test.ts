@@ -11,7 +11,7 @@ import {
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { Ides } from '../../src/sessions/ides/ides.ts'
-import type { LanguageVersion } from '../../src/sessions/ides/language-version.ts'
+import type { LanguageVersion } from '../../src/sessions/ides/environments/language-version.ts'
 import { checkRequest } from '../../src/jobs/check-request.ts'
 import { JobCommands } from '../../src/jobs/job-commands.ts'
 import { jobCommand, type JobContext } from '../../src/jobs/job-command.ts'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { versionJson } from '../../sessions/ides/language-version.ts'
+import { versionJson } from '../../sessions/ides/environments/language-version.ts'
 import type { Versions } from '../../sessions/ides/ides.ts'
 import type { Api } from '../api.ts'
 

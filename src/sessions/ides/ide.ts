@@ -1,5 +1,5 @@
 import type { IdeName } from '../session.ts'
-import type { ChosenVersions } from './language-version.ts'
+import type { ChosenVersions } from './environments/language-version.ts'
 
 /**
  * The command line program of Atelier, for use in sessions: absolute paths, or `$NAME` for the value of an environment

@@ -8,14 +8,14 @@ import {
   type InstallableIde,
   isInstallable,
   ownProgram,
-} from './installed.ts'
-import { describeInstallState, readInstallState } from './install-state.ts'
-import { Jupyter } from './jupyter.ts'
-import { RStudio } from './rstudio.ts'
-import { RStudioServer } from './rstudio-server.ts'
+} from './install/installed.ts'
+import { describeInstallState, readInstallState } from './install/state.ts'
+import { Jupyter } from './jupyter/jupyter.ts'
+import { RStudio } from './rstudio/rstudio.ts'
+import { RStudioServer } from './rstudio/rstudio-server.ts'
 import { repairHome } from './script-lines.ts'
 import { OLDEST_VERSIONS, programInImage, SystemPrograms } from './system-programs.ts'
-import { VsCode } from './vscode.ts'
+import { VsCode } from './vscode/vscode.ts'
 import { type Config, dataPaths } from '../../config.ts'
 import {
   type ChosenVersions,
@@ -23,8 +23,8 @@ import {
   type Language,
   type LanguageVersion,
   parseVersions,
-} from './language-version.ts'
-import { type VersionPlaces, versionsScript } from './versions-script.ts'
+} from './environments/language-version.ts'
+import { type VersionPlaces, versionsScript } from './environments/versions-script.ts'
 
 /** Folders with programs for all accounts, in order of preference. */
 export const SYSTEM_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/lib/rstudio-server/bin'

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path'
 import type { IdeContext, OwnProgram } from './ide.ts'
-import type { ChosenVersions, LanguageVersion } from './language-version.ts'
+import type { ChosenVersions, LanguageVersion } from './environments/language-version.ts'
 
 /** Quotes any text as a single word for a POSIX shell. */
 export function shellQuote(text: string): string {

@@ -1,4 +1,4 @@
-import type { Language, VersionView } from '../../sessions/ides/language-version.ts'
+import type { Language, VersionView } from '../../sessions/ides/environments/language-version.ts'
 import type { JobKind } from '../../jobs/workbench-job.ts'
 import { type VersionOffer, versionOption } from '../new-session/offered-versions.ts'
 

@@ -1,4 +1,8 @@
-import { HOME, type Language, type VersionView } from '../../sessions/ides/language-version.ts'
+import {
+  HOME,
+  type Language,
+  type VersionView,
+} from '../../sessions/ides/environments/language-version.ts'
 import type { IdeName } from '../../sessions/session.ts'
 
 /** An option of a select. */

@@ -1,4 +1,4 @@
-import type { Language, VersionView } from '../../sessions/ides/language-version.ts'
+import type { Language, VersionView } from '../../sessions/ides/environments/language-version.ts'
 import type { IdeName } from '../../sessions/session.ts'
 import { offeredVersions } from './offered-versions.ts'
 

@@ -1,7 +1,7 @@
 import { NativeSelect } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { IDE_NAMES } from '../../sessions/session.ts'
-import type { Language } from '../../sessions/ides/language-version.ts'
+import type { Language } from '../../sessions/ides/environments/language-version.ts'
 import { useVersions } from '../api/queries.ts'
 import { IDE_TITLES } from '../ides/ide-titles.ts'
 import { versionOption } from '../new-session/offered-versions.ts'

@@ -8,9 +8,9 @@ import {
   describeInstallState,
   readInstallState,
   writeInstallState,
-} from '../../../src/sessions/ides/install-state.ts'
-import type { InstallState } from '../../../src/sessions/ides/install-state.ts'
-import { InstallReport } from '../../../src/sessions/ides/install-report.ts'
+} from '../../../src/sessions/ides/install/state.ts'
+import type { InstallState } from '../../../src/sessions/ides/install/state.ts'
+import { InstallReport } from '../../../src/sessions/ides/install/report.ts'
 import { usableByAll } from '../../../src/sessions/ides/system-programs.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'

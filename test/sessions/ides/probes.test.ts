@@ -3,8 +3,12 @@ import { fc } from '../../fixtures/properties.ts'
 import t from 'tap'
 import { AtelierError } from '../../../src/errors.ts'
 import type { Probe } from '../../../src/sessions/ides/ide.ts'
-import { isComputing, jupyterBusy, jupyterReady } from '../../../src/sessions/ides/jupyter.ts'
-import { VsCode } from '../../../src/sessions/ides/vscode.ts'
+import {
+  isComputing,
+  jupyterBusy,
+  jupyterReady,
+} from '../../../src/sessions/ides/jupyter/jupyter.ts'
+import { VsCode } from '../../../src/sessions/ides/vscode/vscode.ts'
 
 const kernels = (...states: string[]) =>
   JSON.stringify(states.map((state) => ({ id: 'k', execution_state: state })))

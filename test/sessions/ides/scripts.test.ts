@@ -12,11 +12,11 @@ import {
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import type { IdeContext } from '../../../src/sessions/ides/ide.ts'
-import { jupyterScript } from '../../../src/sessions/ides/jupyter-script.ts'
-import type { ChosenVersions } from '../../../src/sessions/ides/language-version.ts'
-import { rstudioScript } from '../../../src/sessions/ides/rstudio-script.ts'
-import type { RServer } from '../../../src/sessions/ides/rstudio-server.ts'
-import { vscodeScript } from '../../../src/sessions/ides/vscode-script.ts'
+import { jupyterScript } from '../../../src/sessions/ides/jupyter/jupyter-script.ts'
+import type { ChosenVersions } from '../../../src/sessions/ides/environments/language-version.ts'
+import { rstudioScript } from '../../../src/sessions/ides/rstudio/rstudio-script.ts'
+import type { RServer } from '../../../src/sessions/ides/rstudio/rstudio-server.ts'
+import { vscodeScript } from '../../../src/sessions/ides/vscode/vscode-script.ts'
 import { printer } from './fixtures/build.ts'
 
 const rserver: RServer = {

@@ -1,8 +1,8 @@
 import t from 'tap'
 import type { BrowserFrame } from '../../../src/sessions/ides/ide.ts'
-import { isJupyterUse, isJupyterUseFrame } from '../../../src/sessions/ides/jupyter.ts'
-import { isRStudioUse, isRStudioUseFrame } from '../../../src/sessions/ides/rstudio.ts'
-import { isVsCodeUse, isVsCodeUseFrame } from '../../../src/sessions/ides/vscode.ts'
+import { isJupyterUse, isJupyterUseFrame } from '../../../src/sessions/ides/jupyter/jupyter.ts'
+import { isRStudioUse, isRStudioUseFrame } from '../../../src/sessions/ides/rstudio/rstudio.ts'
+import { isVsCodeUse, isVsCodeUseFrame } from '../../../src/sessions/ides/vscode/vscode.ts'
 
 // Requests and frames recorded from JupyterLab 4, Notebook 7 and code-server 4 in Chromium with a notebook, a terminal
 // and a file open, both in use and idle. The RStudio requests come from its source code.
