@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { nanoid } from 'nanoid'
 import { AtelierError } from '../errors.ts'
-import type { Task } from '../node/task.ts'
+import type { Task } from '../system/task.ts'
 import { refreshAccounts } from '../system/accounts.ts'
 import type { AccountCache, Role } from './account-access.ts'
 import {

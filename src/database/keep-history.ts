@@ -1,7 +1,7 @@
 import { THINNINGS, type SampleStore } from './history/cluster-sample.ts'
 import type { HistoryStore } from './history/history-store.ts'
 import type { SessionStore } from '../sessions/session-store.ts'
-import type { Task } from '../node/task.ts'
+import type { Task } from '../system/task.ts'
 
 /** How many days an ended session stays in its owner's list. */
 const ENDED_DAYS = 30

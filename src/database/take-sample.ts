@@ -1,5 +1,5 @@
 import { SAMPLE_SECONDS, type SampleStore } from './history/cluster-sample.ts'
-import type { Task } from '../node/task.ts'
+import type { Task } from '../system/task.ts'
 
 /** Writes a sample of the cluster once a minute. Every node tries, and one succeeds. */
 export class TakeSample implements Task {

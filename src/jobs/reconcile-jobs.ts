@@ -7,7 +7,7 @@ import type { RunningJobs } from './running-jobs.ts'
 import { isFinalJob, type WorkbenchJob } from './workbench-job.ts'
 import type { Log } from '../log.ts'
 import type { UserLimits } from '../sessions/limits.ts'
-import type { Task } from '../node/task.ts'
+import type { Task } from '../system/task.ts'
 
 /** What `ReconcileJobs` needs. */
 interface ReconcileJobsParts {

@@ -2,7 +2,7 @@ import { RETENTION_BATCH, type JobRetention, type KeptDays } from './job-retenti
 import type { JobStore } from './job-store.ts'
 import type { OutputDirectories } from './output/output-directories.ts'
 import type { Log } from '../log.ts'
-import type { Task } from '../node/task.ts'
+import type { Task } from '../system/task.ts'
 
 /** Output without a known job is deleted only after this time, because its job may be new. */
 const UNKNOWN_AFTER_MS = 24 * 60 * 60_000

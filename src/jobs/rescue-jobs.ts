@@ -6,7 +6,7 @@ import type { ExternalClusters } from '../launcher/external-clusters.ts'
 import type { Log } from '../log.ts'
 import type { KnownNodes } from '../nodes/known-nodes.ts'
 import type { Placement } from '../sessions/placement.ts'
-import type { Task } from '../node/task.ts'
+import type { Task } from '../system/task.ts'
 
 /** What `RescueJobs` needs. */
 interface RescueJobsParts {

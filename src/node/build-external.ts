@@ -8,7 +8,7 @@ import { reconcilerOf, ReconcileSessions } from '../sessions/reconcile-sessions.
 import type { JobServices } from './build-jobs.ts'
 import type { SessionServices } from './build-sessions.ts'
 import type { OpenedNode } from './joined-cluster.ts'
-import type { Task } from './task.ts'
+import type { Task } from '../system/task.ts'
 
 /**
  * Creates the tasks that manage sessions and jobs on external clusters; none if no such cluster is

@@ -27,7 +27,7 @@ import { nodeState } from '../nodes/nodes.ts'
 import type { PeerLinks } from '../nodes/peers/peer-links.ts'
 import { SessionStarts } from '../sessions/session-reports.ts'
 import { isFinal } from '../sessions/session.ts'
-import type { TaskDriver } from './task.ts'
+import type { TaskDriver } from '../system/task.ts'
 
 /** How long a scrape waits for the Launcher, in ms. Prometheus waits 10 s in total. */
 const LAUNCHER_LIMIT_MS = 2000

@@ -26,7 +26,7 @@ import { buildPlacement, buildSessions, buildSignIn } from './build-sessions.ts'
 import { actOnChanges, buildTasks } from './build-tasks.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import { NodeServers } from './servers.ts'
-import type { TaskDriver } from './task.ts'
+import type { TaskDriver } from '../system/task.ts'
 
 /** The services of a node. Nothing is started. */
 export type NodeServices = ReturnType<typeof buildServices>

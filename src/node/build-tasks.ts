@@ -30,7 +30,7 @@ import { externalTasks } from './build-external.ts'
 import type { HistoryServices, JobServices, ScheduleServices } from './build-jobs.ts'
 import type { PlacementServices, SessionServices, SignInServices } from './build-sessions.ts'
 import type { OpenedNode } from './joined-cluster.ts'
-import { TaskDriver } from './task.ts'
+import { TaskDriver } from '../system/task.ts'
 
 /** Time without hints in ms after which a test hint is sent. */
 const HINT_SILENCE_MS = 10_000

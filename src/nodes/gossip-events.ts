@@ -3,7 +3,7 @@ import { type Member, type Membership, type Rejection, REJECTIONS } from '../../
 import type { LauncherClusters } from '../launcher/service/launcher.ts'
 import type { LoadBalancerNode } from '../launcher/service/job-schemas.ts'
 import type { Log } from '../log.ts'
-import type { Task } from '../node/task.ts'
+import type { Task } from '../system/task.ts'
 
 const QUIET_MS = 60_000
 

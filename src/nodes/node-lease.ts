@@ -1,7 +1,7 @@
 import { loadavg } from 'node:os'
 import type { Membership } from '../../cluster/index.ts'
 import type { Log } from '../log.ts'
-import type { Task } from '../node/task.ts'
+import type { Task } from '../system/task.ts'
 import type { SessionCache } from '../sessions/session-cache.ts'
 import type { SessionStore } from '../sessions/session-store.ts'
 import { isFinal } from '../sessions/session.ts'

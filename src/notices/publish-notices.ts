@@ -1,5 +1,5 @@
 import type { Notices } from './notices.ts'
-import type { Task } from '../node/task.ts'
+import type { Task } from '../system/task.ts'
 
 /** Publishes notices when they begin or end. */
 export class PublishNotices implements Task {

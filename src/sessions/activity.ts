@@ -1,4 +1,4 @@
-import type { Task } from '../node/task.ts'
+import type { Task } from '../system/task.ts'
 import type { SessionStore } from './session-store.ts'
 
 /**

@@ -1,5 +1,5 @@
 import type { Log } from '../log.ts'
-import type { Task } from '../node/task.ts'
+import type { Task } from '../system/task.ts'
 import type { Activity } from './activity.ts'
 import type { IdleWatch, StopCause } from './idle-watch.ts'
 import type { IdleLimits } from './limits.ts'

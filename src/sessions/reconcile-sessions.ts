@@ -9,7 +9,7 @@ import { nextStep, type Step, type StepLimits } from './next-step.ts'
 import { isFinal, type Location, type Session } from './session.ts'
 import { jobFinder, type SessionJob, type SessionJobs } from './session-jobs.ts'
 import type { SessionChanges, SessionStore } from './session-store.ts'
-import type { Task } from '../node/task.ts'
+import type { Task } from '../system/task.ts'
 
 const ORPHAN_AFTER_MS = 60_000
 

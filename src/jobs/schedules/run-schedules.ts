@@ -7,7 +7,7 @@ import { afterRefusal } from './refusal.ts'
 import type { DueSchedule, ScheduleStore, TickOutcome } from './schedule-store.ts'
 import type { Placement } from '../../sessions/placement.ts'
 import { Tally } from '../../monitoring/tally.ts'
-import type { Task } from '../../node/task.ts'
+import type { Task } from '../../system/task.ts'
 
 /** The problem of a schedule whose tick no server could start in time. */
 const MISSED = 'A run was missed because no server could start it in time.'

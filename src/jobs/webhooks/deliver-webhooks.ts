@@ -6,7 +6,7 @@ import { Tally } from '../../monitoring/tally.ts'
 import type { Delivery, DeliveryStore } from './delivery-store.ts'
 import type { sendWebhook, SentWebhook } from './send-webhook.ts'
 import type { WebhookSecrets } from './webhook-secrets.ts'
-import type { Task } from '../../node/task.ts'
+import type { Task } from '../../system/task.ts'
 
 const SECOND = 1000
 const MINUTE = 60 * SECOND

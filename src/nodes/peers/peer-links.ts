@@ -3,7 +3,7 @@ import { connect, isIP } from 'node:net'
 import { type Member, type Membership, MetaTooLargeError } from '../../../cluster/index.ts'
 import { systemCode } from '../../errors.ts'
 import type { Log } from '../../log.ts'
-import type { Task } from '../../node/task.ts'
+import type { Task } from '../../system/task.ts'
 
 /** Long enough for a second SYN, which the system sends after 1 s. */
 const CONNECT_MS = 1200

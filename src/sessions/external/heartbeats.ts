@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Task } from '../../node/task.ts'
+import type { Task } from '../../system/task.ts'
 import { runningTime } from '../../system/running-time.ts'
 import type { SessionCache } from '../session-cache.ts'
 import type { Session } from '../session.ts'

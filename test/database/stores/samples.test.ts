@@ -5,7 +5,7 @@ import { PostgresRunningWorkStore } from '../../../src/database/stores/running-w
 import { PostgresSampleStore } from '../../../src/database/stores/sample-store.ts'
 import { KeepHistory } from '../../../src/database/keep-history.ts'
 import { TakeSample } from '../../../src/database/take-sample.ts'
-import { TaskDriver } from '../../../src/node/task.ts'
+import { TaskDriver } from '../../../src/system/task.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'

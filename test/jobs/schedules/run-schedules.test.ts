@@ -6,7 +6,7 @@ import type { ScheduleStore } from '../../../src/jobs/schedules/schedule-store.t
 import type { Schedule } from '../../../src/jobs/schedules/schedule.ts'
 import { tickAfter } from '../../../src/jobs/schedules/ticks.ts'
 import { RunSchedules } from '../../../src/jobs/schedules/run-schedules.ts'
-import { TaskDriver } from '../../../src/node/task.ts'
+import { TaskDriver } from '../../../src/system/task.ts'
 import { database, migrated } from '../../fixtures/database.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
