@@ -12,7 +12,7 @@ import { StartPage } from './start/start-page.tsx'
 import { TokensPage } from './tokens/tokens-page.tsx'
 
 // Loaded on demand: the code that shows output is large, and sessions do not need it.
-const JobPage = pageLater(async () => (await import('./job/job-page.tsx')).JobPage)
+const JobPage = pageLater(async () => (await import('./jobs/detail/job-page.tsx')).JobPage)
 
 // Loaded on demand: sessions and jobs do not need what shows files.
 const FilesPage = pageLater(async () => (await import('./files/page/files-page.tsx')).FilesPage)

@@ -3,7 +3,7 @@ import { JOB_KINDS, JOB_STATES } from '../../src/jobs/workbench-job.ts'
 import { isEnded } from '../../src/web/api/job-state.ts'
 import type { JobView } from '../../src/web/api/job-view.ts'
 import type { FolderView } from '../../src/web/files/file-view.ts'
-import type { JobChoices } from '../../src/web/new-job/job-choices.ts'
+import type { JobChoices } from '../../src/web/jobs/new/job-choices.ts'
 import type { ScheduleView } from '../../src/web/schedules/schedule-view.ts'
 import { json, refuse } from './answers.ts'
 

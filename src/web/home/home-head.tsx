@@ -3,7 +3,7 @@ import type { ReactNode, RefObject } from 'react'
 import { Link } from 'wouter'
 import { isFinal } from '../../sessions/session.ts'
 import { useSessions } from '../api/queries.ts'
-import { useUnfinishedCount } from '../job-list/use-job-list.ts'
+import { useUnfinishedCount } from '../jobs/list/use-job-list.ts'
 import { useSchedules } from '../schedules/use-schedules.ts'
 import styles from './home-head.module.css'
 

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react'
-import { JobsSection } from '../job-list/jobs-section.tsx'
+import { JobsSection } from '../jobs/list/jobs-section.tsx'
 import { Projects } from '../projects/projects.tsx'
 import { SchedulesSection } from '../schedules/schedules-section.tsx'
 import { SharedApps } from '../web-apps/shared-apps.tsx'

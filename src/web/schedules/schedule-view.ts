@@ -1,4 +1,4 @@
-import type { KnownRequest } from '../new-job/job-draft.ts'
+import type { KnownRequest } from '../jobs/new/job-draft.ts'
 
 /** A schedule as the API shows it; times are ISO 8601. */
 export interface ScheduleView {

@@ -11,7 +11,7 @@ import type { JobView } from '../api/job-view.ts'
 import { RequestKeys } from '../api/request-keys.ts'
 import { useServices } from '../api/services.tsx'
 import type { Items } from '../api/session-view.ts'
-import type { JobBody, JobChanges } from '../new-job/job-draft.ts'
+import type { JobBody, JobChanges } from '../jobs/new/job-draft.ts'
 import { showProblem } from '../shell/show-problem.ts'
 import type { ScheduleRules, ScheduleView } from './schedule-view.ts'
 

@@ -3,7 +3,7 @@ import t from 'tap'
 import { JOB_KEYS, JobCache } from '../../../src/web/api/job-cache.ts'
 import { newerJob, withJob } from '../../../src/web/api/job-list.ts'
 import { isEnded } from '../../../src/web/api/job-state.ts'
-import { jobView } from '../job/job-view.ts'
+import { jobView } from '../jobs/detail/job-view.ts'
 
 t.test('never replaces a job with an older version', async (t) => {
   const [old, now] = [jobView({ version: 1 }), jobView({ version: 2 })]

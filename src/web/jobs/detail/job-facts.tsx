@@ -1,0 +1,104 @@
+import type { ReactNode } from 'react'
+import { Link } from 'wouter'
+import type { JobView } from '../../api/job-view.ts'
+import { useMe, useVersions } from '../../api/queries.ts'
+import { formatExactly, formatMoment } from '../../format/format-moment.ts'
+import { formatProfile } from '../../format/format-profile.ts'
+import { KIND_LOOKS } from '../job-kinds.ts'
+import { RanFor } from '../ran-for.tsx'
+import { useNow } from '../../live/use-now.ts'
+import { exitWords } from './exit-words.ts'
+import { commandLineOf, usedWords } from './job-facts-words.ts'
+import styles from './job.module.css'
+
+/** The details of a job as a list of terms. */
+export function JobFacts({ job }: { job: JobView }): ReactNode {
+  const me = useMe().data?.user
+  return (
+    <dl className={styles['facts']}>
+      <Fact term={KIND_LOOKS[job.kind].title} wide>
+        <code>{commandLineOf(job)}</code>
+      </Fact>
+      <Fact term="Exit code">{exitWords(job)}</Fact>
+      <Fact term={job.endedAt === null ? 'Running for' : 'Ran for'}>
+        {job.startedAt === null ? null : <RanFor job={job} />}
+      </Fact>
+      <Fact term="Usage">{usedWords(job)}</Fact>
+      <Fact term="Limits">
+        <Limits job={job} />
+      </Fact>
+      <Fact term="Submitted">
+        <Moment time={job.createdAt} />
+        {job.session !== null && ', from a session'}
+        {job.schedule !== null && (
+          <>
+            , by a <Link href="/schedules">schedule</Link>
+          </>
+        )}
+      </Fact>
+      <Fact term="Started">{job.startedAt === null ? null : <Moment time={job.startedAt} />}</Fact>
+      <Fact term="Ended">{job.endedAt === null ? null : <Moment time={job.endedAt} />}</Fact>
+      <Fact term="Where">{whereOf(job)}</Fact>
+      <Fact term="Versions">
+        <Versions job={job} />
+      </Fact>
+      <Fact term="Folder">{job.workingDirectory}</Fact>
+      <Fact term="Variables">
+        {job.environmentNames.length === 0 ? null : job.environmentNames.join(', ')}
+      </Fact>
+      <Fact term="Webhook">{job.webhook}</Fact>
+      <Fact term="Owner">{me === undefined || job.user === me ? null : job.user}</Fact>
+    </dl>
+  )
+}
+
+// Unknown facts are left out.
+function Fact({
+  term,
+  wide = false,
+  children,
+}: {
+  term: string
+  wide?: boolean
+  children: ReactNode
+}): ReactNode {
+  if (children === null) return null
+  return (
+    <div data-wide={wide || undefined}>
+      <dt>{term}</dt>
+      <dd>{children}</dd>
+    </div>
+  )
+}
+
+function Moment({ time }: { time: string }): ReactNode {
+  const now = useNow(60_000)
+  return (
+    <time dateTime={time} title={formatExactly(time)}>
+      {formatMoment(Date.parse(time), now)}
+    </time>
+  )
+}
+
+function Limits({ job }: { job: JobView }): ReactNode {
+  const { profile, limits, cluster, options } = job
+  const { cpus, memoryBytes } = limits
+  if (profile === null && cpus === null && memoryBytes === null && options?.gpus == null) {
+    return cluster === null ? 'none' : 'defaults of the cluster'
+  }
+  return formatProfile({ title: profile ?? 'Custom', cpus, memoryBytes, options })
+}
+
+function Versions({ job }: { job: JobView }): ReactNode {
+  const { data: versions = [] } = useVersions()
+  const chosen = [job.python, job.r].filter((id) => id !== null)
+  if (chosen.length === 0) {
+    return job.kind === 'python' ? 'Default Python' : job.kind === 'r' ? 'Default R' : 'Default'
+  }
+  return chosen.map((id) => versions.find((version) => version.id === id)?.label ?? id).join(', ')
+}
+
+function whereOf({ cluster, host, node }: JobView): string {
+  const place = host === null || host === node ? node : `${host}, through ${node}`
+  return cluster === null ? place : `${place}, in ${cluster}`
+}

@@ -1,0 +1,77 @@
+import { useMemo } from 'react'
+import { useJobPages } from '../../api/job-queries.ts'
+import { isEnded } from '../../api/job-state.ts'
+import type { JobView } from '../../api/job-view.ts'
+import { useServices } from '../../api/services.tsx'
+import { listQueries, NO_FILTER, type JobFilter } from './job-filter.ts'
+
+/** The jobs that match a filter: jobs that have not ended, then ended ones, both latest first. */
+interface JobList {
+  /** Undefined until loaded. */
+  readonly jobs: readonly JobView[] | undefined
+  /** The number of jobs that have not ended. */
+  readonly unfinished: number
+  readonly error: Error | null
+  /** True if there are more on the server. */
+  readonly hasMore: boolean
+  readonly loadingMore: boolean
+  readonly loadMore: () => void
+  readonly retry: () => void
+}
+
+/** Reads the jobs that match a filter, and keeps them up to date. */
+export function useJobList(filter: JobFilter): JobList {
+  const { clock } = useServices()
+  const queries = useMemo(() => listQueries(filter, clock.now()), [filter, clock])
+  const unfinished = useJobPages(queries.unfinished)
+  const ended = useJobPages(queries.ended)
+  const parts = [
+    ...(queries.unfinished === null ? [] : [unfinished]),
+    ...(queries.ended === null ? [] : [ended]),
+  ]
+  const jobs = useMemo(
+    () =>
+      (queries.unfinished !== null && unfinished.data === undefined) ||
+      (queries.ended !== null && ended.data === undefined)
+        ? undefined
+        : runningFirst([unfinished.data, ended.data].flatMap((data) => data?.pages ?? [])),
+    [queries, unfinished.data, ended.data],
+  )
+  const next = parts.find(({ hasNextPage }) => hasNextPage)
+  return {
+    jobs,
+    unfinished: jobs?.filter(({ state }) => !isEnded(state)).length ?? 0,
+    error: parts.find(({ error }) => error !== null)?.error ?? null,
+    hasMore: next !== undefined,
+    loadingMore: parts.some(({ isFetchingNextPage }) => isFetchingNextPage),
+    loadMore: () => void next?.fetchNextPage(),
+    retry: () => parts.forEach((part) => void part.refetch()),
+  }
+}
+
+/** Returns the number of the user's jobs that have not ended, as text; null until known. */
+export function useUnfinishedCount(): string | null {
+  const { clock } = useServices()
+  const query = useMemo(() => listQueries(NO_FILTER, clock.now()).unfinished, [clock])
+  const { data, hasNextPage } = useJobPages(query)
+  if (data === undefined) return null
+  const count = data.pages.flatMap(({ items }) => items).filter(({ state }) => !isEnded(state))
+  return `${count.length}${hasNextPage ? '+' : ''}`
+}
+
+// For a moment, a job that has just ended may be in both lists, or still in the list of running ones.
+function runningFirst(
+  pages: readonly { readonly items: readonly JobView[] }[],
+): readonly JobView[] {
+  const byId = new Map<string, JobView>()
+  for (const job of pages.flatMap(({ items }) => items)) {
+    const known = byId.get(job.id)
+    if (known === undefined || known.version <= job.version) byId.set(job.id, job)
+  }
+  return [...byId.values()].toSorted(
+    (a, b) =>
+      Number(isEnded(a.state)) - Number(isEnded(b.state)) ||
+      b.createdAt.localeCompare(a.createdAt) ||
+      b.id.localeCompare(a.id),
+  )
+}

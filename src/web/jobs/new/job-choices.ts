@@ -1,0 +1,19 @@
+import type { ClusterView } from '../../resources/resource-draft.ts'
+
+/** The number of jobs of a user, and the limit; `most` is null if there is none. */
+interface JobCount {
+  readonly used: number
+  readonly most: number | null
+}
+
+/** The choices for a job, and the user's limits. */
+export interface JobChoices {
+  readonly clusters: readonly ClusterView[]
+  readonly commands: readonly {
+    readonly name: string
+    readonly title: string
+    /** True if it accepts additional arguments. */
+    readonly arguments: boolean
+  }[]
+  readonly limits: { readonly running: JobCount; readonly waiting: JobCount }
+}

@@ -1,0 +1,227 @@
+import type { JobKind } from '../../../jobs/workbench-job.ts'
+import type { ResourceOptions } from '../../../sessions/resource-options.ts'
+import { kindOfFile } from '../../files/runnable.ts'
+import { RESOURCE_FIELDS, type WantedResources } from '../../resources/resource-draft.ts'
+import { argumentsText, parseArguments } from './arguments.ts'
+
+/** An environment variable in the form; values are never stored in the browser. */
+export interface VariableDraft {
+  /** Identifies the row. */
+  readonly key: number
+  readonly name: string
+  readonly value: string
+}
+
+/** The content of the job form. */
+export interface JobDraft {
+  readonly what: 'file' | 'command'
+  readonly script: string
+  /** The kind of the file, if its extension is unknown. */
+  readonly kind: Exclude<JobKind, 'command'> | null
+  readonly command: string
+  readonly args: string
+  readonly environment: readonly VariableDraft[]
+  readonly workingDirectory: string
+  readonly name: string
+  readonly webhook: string
+}
+
+/** The request of an existing job or schedule, to fill the form with. */
+export interface KnownRequest {
+  readonly name: string
+  readonly kind: JobKind
+  readonly script: string | null
+  readonly command: string | null
+  readonly args: readonly string[]
+  readonly environmentNames: readonly string[]
+  readonly workingDirectory: string | null
+  readonly python: string | null
+  readonly r: string | null
+  readonly cluster: string | null
+  /** Missing in the response of an earlier version. */
+  readonly options?: ResourceOptions | null
+  readonly profile: string | null
+  readonly webhook: string | null
+}
+
+/** The body of the API request for a new job. */
+export interface JobBody extends WantedResources {
+  readonly script?: string
+  readonly kind?: JobKind
+  readonly command?: string
+  readonly name?: string
+  readonly args: readonly string[]
+  readonly environment?: Readonly<Record<string, string>>
+  readonly workingDirectory?: string
+  readonly python?: string
+  readonly r?: string
+  readonly webhook?: string
+}
+
+/** The fields of the form that can show a problem. */
+export const JOB_FIELDS = [
+  'script',
+  'kind',
+  'command',
+  'args',
+  'environment',
+  'workingDirectory',
+  'python',
+  'r',
+  ...RESOURCE_FIELDS,
+  'name',
+  'webhook',
+] as const
+
+/** A field of the form. */
+export type JobField = (typeof JOB_FIELDS)[number]
+
+/** The empty form. */
+export const EMPTY_DRAFT: JobDraft = {
+  what: 'file',
+  script: '',
+  kind: null,
+  command: '',
+  args: '',
+  environment: [],
+  workingDirectory: '',
+  name: '',
+  webhook: '',
+}
+
+/** Fills a form from an existing job. The API never returns environment values, so they are empty. */
+export function draftLike(known: KnownRequest): JobDraft {
+  const script = known.script ?? ''
+  const { kind } = known
+  return {
+    what: known.command === null ? 'file' : 'command',
+    script,
+    kind: kind === 'command' || kindOfFile(script) === kind ? null : kind,
+    command: known.command ?? '',
+    args: argumentsText(known.args),
+    environment: known.environmentNames.map((name, key) => ({ key, name, value: '' })),
+    workingDirectory: known.workingDirectory ?? '',
+    // The default name comes from the file, so it must follow a new file.
+    name: known.name === baseName(script || known.command || '') ? '' : known.name,
+    webhook: known.webhook ?? '',
+  }
+}
+
+/** Returns the kind of a job; null until it is known. */
+export function kindOf(draft: Pick<JobDraft, 'what' | 'script' | 'kind'>): JobKind | null {
+  if (draft.what === 'command') return 'command'
+  return draft.kind ?? kindOfFile(draft.script.trim())
+}
+
+/** Returns a message for each invalid field; empty if the draft is valid. */
+export function problemsOf(draft: JobDraft): Partial<Record<JobField, string>> {
+  const { what, script, command, args, environment, workingDirectory, webhook } = draft
+  const problems: Partial<Record<JobField, string>> = {}
+  if (what === 'file') {
+    if (script.trim() === '') problems.script = 'Choose a file or type its path.'
+    else if (!script.trim().startsWith('/')) problems.script = 'Enter a path that starts with /.'
+    else if (script.trim().endsWith('/')) problems.script = 'This is a folder. Choose a file.'
+    else if (kindOf(draft) === null) problems.kind = 'Choose the file type.'
+  } else if (command === '') problems.command = 'Choose a command.'
+  const { problem } = parseArguments(args)
+  if (problem !== null) problems.args = problem
+  const names = environment.map(({ name }) => name.trim())
+  const wrong = environment.find(({ name, value }) => !isName(name.trim()) && name + value !== '')
+  const double = names.find((name, n) => name !== '' && names.indexOf(name) !== n)
+  if (wrong !== undefined) {
+    problems.environment = `“${wrong.name}” is not a valid name. Use letters, digits and _, and do not start with a digit.`
+  } else if (double !== undefined) problems.environment = `${double} is set twice.`
+  if (workingDirectory.trim() !== '' && !workingDirectory.trim().startsWith('/')) {
+    problems.workingDirectory = 'Enter a path that starts with /.'
+  }
+  if (webhook.trim() !== '' && !/^https?:\/\/[^\s/]/i.test(webhook.trim())) {
+    problems.webhook = 'Enter a URL that starts with https:// or http://.'
+  }
+  return problems
+}
+
+/** Builds the API request from a valid draft. */
+export function bodyOf(
+  draft: JobDraft,
+  chosen: {
+    readonly python: string | null
+    readonly r: string | null
+    readonly resources: WantedResources
+  },
+): JobBody {
+  const { what, script, kind, command, args, environment } = draft
+  const isFile = what === 'file'
+  return {
+    ...(isFile ? { script: script.trim(), ...(kind !== null && { kind }) } : { command }),
+    args: kindOf(draft) === 'notebook' ? [] : parseArguments(args).args,
+    environment: Object.fromEntries(
+      environment
+        .filter(({ name }) => name.trim() !== '')
+        .map(({ name, value }) => [name.trim(), value]),
+    ),
+    ...filled({
+      name: draft.name.trim(),
+      workingDirectory: draft.workingDirectory.trim(),
+      webhook: draft.webhook.trim(),
+      python: chosen.python ?? '',
+      r: chosen.r ?? '',
+    }),
+    ...chosen.resources,
+  }
+}
+
+/** Changes to the request of a schedule: null removes a field, and missing fields stay as they are. */
+export type JobChanges = Omit<
+  { readonly [K in keyof JobBody]: JobBody[K] | null },
+  'name' | 'environment'
+> & { readonly environment: Readonly<Record<string, string | null>> }
+
+/**
+ * Builds the changes that make the request of a schedule match the draft. Existing variables without a typed value keep
+ * their value, which the API never returns.
+ */
+export function changesOf(
+  draft: JobDraft,
+  known: Pick<KnownRequest, 'environmentNames' | 'options'>,
+  chosen: Parameters<typeof bodyOf>[1],
+): JobChanges {
+  const { environment = {}, name: _, ...body } = bodyOf(draft, chosen)
+  const gone = known.environmentNames.filter((name) => !(name in environment))
+  const typed = Object.entries(environment).filter(
+    ([name, value]) => value !== '' || !known.environmentNames.includes(name),
+  )
+  return {
+    script: null,
+    command: null,
+    kind: kindOf(draft),
+    workingDirectory: null,
+    python: null,
+    r: null,
+    cluster: null,
+    profile: null,
+    // Nodes of an earlier version refuse this field.
+    ...(known.options != null && { options: null }),
+    webhook: null,
+    ...body,
+    environment: Object.fromEntries([...gone.map((name) => [name, null] as const), ...typed]),
+  }
+}
+
+/** Returns the last part of a path. */
+export function baseName(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1)
+}
+
+/** Returns the folder of a file. */
+export function folderOf(path: string): string {
+  return path.slice(0, path.lastIndexOf('/')) || '/'
+}
+
+function isName(name: string): boolean {
+  return /^[A-Za-z_][A-Za-z0-9_]*$/.test(name)
+}
+
+function filled<K extends string>(fields: Readonly<Record<K, string>>): Partial<Record<K, string>> {
+  const entries = Object.entries<string>(fields).filter(([, value]) => value !== '')
+  return Object.fromEntries(entries) as Partial<Record<K, string>>
+}

@@ -1,0 +1,55 @@
+import { Modal, Skeleton, Stack } from '@mantine/core'
+import type { ReactNode } from 'react'
+import { useJob } from '../../api/job-queries.ts'
+import { LoadProblem } from '../../shell/load-problem.tsx'
+import type { JobDraft } from './job-draft.ts'
+import { JobForm } from './job-form.tsx'
+
+/** The dialog for a new job or schedule, which may start as a copy of another job. */
+export function NewJobDialog({
+  opened,
+  scheduled,
+  like,
+  start,
+  onClose,
+}: {
+  opened: boolean
+  scheduled: boolean
+  /** The id of the job to copy; null for an empty form. */
+  like: string | null
+  /** Fields that an empty form starts with. */
+  start?: Partial<JobDraft>
+  onClose: () => void
+}): ReactNode {
+  return (
+    <Modal
+      opened={opened}
+      onClose={onClose}
+      title={scheduled ? 'New schedule' : like === null ? 'New job' : 'Run again with changes'}
+      size="xl"
+      // A click outside must not discard typed text.
+      closeOnClickOutside={false}
+    >
+      {like === null ? (
+        <JobForm like={null} start={start} scheduled={scheduled} onClose={onClose} />
+      ) : (
+        <LikeJob id={like} onClose={onClose} />
+      )}
+    </Modal>
+  )
+}
+
+function LikeJob({ id, onClose }: { id: string; onClose: () => void }): ReactNode {
+  const { data, error, refetch } = useJob(id)
+  if (data !== undefined) return <JobForm like={data} scheduled={false} onClose={onClose} />
+  if (error !== null) {
+    return <LoadProblem title="The job could not be loaded" error={error} onRetry={refetch} />
+  }
+  return (
+    <Stack gap="sm" aria-busy>
+      <Skeleton height={36} radius="md" />
+      <Skeleton height={64} radius="md" />
+      <Skeleton height={64} radius="md" />
+    </Stack>
+  )
+}

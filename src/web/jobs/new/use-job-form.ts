@@ -1,0 +1,73 @@
+import { useState } from 'react'
+import { jobVersions } from './job-versions.ts'
+import { useVersionChoice, type VersionsChoice } from '../../new-session/version-choice.tsx'
+import {
+  bodyOf,
+  changesOf,
+  draftLike,
+  EMPTY_DRAFT,
+  JOB_FIELDS,
+  kindOf,
+  problemsOf,
+  type JobBody,
+  type JobChanges,
+  type JobDraft,
+  type JobField,
+  type KnownRequest,
+} from './job-draft.ts'
+import { type ClusterView, NO_CHOICE, resourcesLike } from '../../resources/resource-draft.ts'
+import { type ResourceChoice, useResources } from '../../resources/use-resources.ts'
+import { problemsByField } from './problems-by-field.ts'
+
+/** The state of the job form. */
+export interface JobForm {
+  readonly draft: JobDraft
+  readonly change: (changes: Partial<JobDraft>) => void
+  readonly versions: VersionsChoice
+  readonly resources: ResourceChoice
+  /** Messages by field; before the first attempt to submit, only those of the server. */
+  readonly problems: Partial<Record<JobField, string>>
+  /** Checks the form; returns true if it can be submitted, and shows its problems from then on. */
+  readonly attempt: () => boolean
+  /** Builds the API request for a new job. */
+  readonly body: () => JobBody
+  /** Builds the changes to an existing request. */
+  readonly changes: (known: KnownRequest) => JobChanges
+}
+
+/**
+ * Manages the job form, filled from `like` if given, else from `start`; `error` is the last error of
+ * the server. `clusters` is undefined until known.
+ */
+export function useJobForm(
+  like: KnownRequest | null,
+  error: Error | null,
+  clusters: readonly ClusterView[] | undefined,
+  start: Partial<JobDraft> = {},
+): JobForm {
+  const [draft, setDraft] = useState(() =>
+    like === null ? { ...EMPTY_DRAFT, ...start } : draftLike(like),
+  )
+  const [tried, setTried] = useState(false)
+  const kind = kindOf(draft)
+  const versions = useVersionChoice((language, all) => jobVersions(kind, language, all), like)
+  const resources = useResources(clusters, like === null ? NO_CHOICE : resourcesLike(like))
+  const chosen = { ...versions.wanted, resources: resources.wanted }
+  const found = { ...resources.problems, ...problemsOf(draft) }
+  const reported = problemsByField(error, JOB_FIELDS).fields
+  return {
+    draft,
+    change: (changes) => setDraft((before) => ({ ...before, ...changes })),
+    versions,
+    resources,
+    problems: tried ? { ...reported, ...found } : reported,
+    attempt: () => {
+      setTried(true)
+      if (versions.isLoading || Object.keys(found).length > 0) return false
+      versions.remember()
+      return true
+    },
+    body: () => bodyOf(draft, chosen),
+    changes: (known) => changesOf(draft, known, chosen),
+  }
+}

@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict'
+import { fc, runs } from '../../../fixtures/properties.ts'
+import t from 'tap'
+import { argumentsText, parseArguments } from '../../../../src/web/jobs/new/arguments.ts'
+
+t.test('splits arguments like a shell', async (t) => {
+  const cases: [text: string, args: string[]][] = [
+    ['', []],
+    ['  \n\t ', []],
+    ['a  b\nc', ['a', 'b', 'c']],
+    ['--title "A report" --empty ""', ['--title', 'A report', '--empty', '']],
+    [`'it''s' "a \\"b\\" \\n"`, ['its', 'a "b" \\n']],
+    [`a\\ b c\\`, ['a b', 'c\\']],
+    [`x='$HOME *'`, ['x=$HOME *']],
+  ]
+  for (const [text, args] of cases) t.same(parseArguments(text), { args, problem: null }, text)
+})
+
+t.test('reports an unclosed quote', async (t) => {
+  t.match(parseArguments('a "b c').problem, /double quote/)
+  t.match(parseArguments("a 'b c").problem, /single quote/)
+})
+
+t.test('parses any arguments back from their text', async (t) => {
+  fc.assert(
+    fc.property(fc.array(fc.string({ unit: 'binary' })), (args) => {
+      assert.deepEqual(parseArguments(argumentsText(args)), { args, problem: null })
+    }),
+    { numRuns: runs(100) },
+  )
+  t.equal(
+    argumentsText(['--year', 'A report', '']),
+    '--year "A report" ""',
+    'quotes only where needed',
+  )
+})
