@@ -1,6 +1,6 @@
 import t from 'tap'
 import { BALANCERS } from '../../fixtures/balancers.ts'
-import { nodesApart, vanishedServer } from '../../system/cluster/stories/dead-links.ts'
+import { nodesApart, vanishedServer } from '../../e2e/cluster/stories/dead-links.ts'
 
 t.test('behind any balancer the WebSockets through a vanished server are closed', (t) =>
   vanishedServer(t, BALANCERS),

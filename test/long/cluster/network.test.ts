@@ -1,9 +1,9 @@
 import t from 'tap'
-import { databaseAway } from '../../system/cluster/stories/database-away.ts'
-import { hostileDatagrams } from '../../system/cluster/stories/hostile-datagrams.ts'
-import { lostDatagrams } from '../../system/cluster/stories/lost-datagrams.ts'
-import { lostNode } from '../../system/cluster/stories/lost-node.ts'
-import { partition } from '../../system/cluster/stories/partition.ts'
+import { databaseAway } from '../../e2e/cluster/stories/database-away.ts'
+import { hostileDatagrams } from '../../e2e/cluster/stories/hostile-datagrams.ts'
+import { lostDatagrams } from '../../e2e/cluster/stories/lost-datagrams.ts'
+import { lostNode } from '../../e2e/cluster/stories/lost-node.ts'
+import { partition } from '../../e2e/cluster/stories/partition.ts'
 
 t.test('the cluster recovers from a partition of 30 s', (t) => partition(t, 30_000))
 

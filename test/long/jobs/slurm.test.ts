@@ -5,8 +5,8 @@ import t from 'tap'
 import { startSlurm } from '../../launcher/plugins/slurm/fixtures/slurm-cluster.ts'
 import { job, jobsOn, ownerOfJobs } from '../../launcher/plugins/slurm/fixtures/slurm-jobs.ts'
 import { shortDirectory } from '../../launcher/service/fixtures/launcher-fixture.ts'
-import { startSlurmNodes } from '../../system/slurm/slurm-nodes.ts'
-import { kill, manyJobs, untilSaved } from '../../system/slurm/stories/many-jobs.ts'
+import { startSlurmNodes } from '../../e2e/slurm/slurm-nodes.ts'
+import { kill, manyJobs, untilSaved } from '../../e2e/slurm/stories/many-jobs.ts'
 import { until } from '../../fixtures/until.ts'
 
 t.test(
