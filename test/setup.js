@@ -91,7 +91,7 @@ async function makeDebians() {
   const isMade = existsSync(cache) && readdirSync(cache).some((name) => /^debian-\w+$/.test(name))
   if (!isMade)
     say('creating a small Debian for the tests of systemd units, which takes some minutes')
-  const recipe = join(project, 'test/fixtures/debian-root.sh')
+  const recipe = join(project, 'test/fixtures/hosts/debian-root.sh')
   for (const packages of DEBIANS) await run('sh', [recipe, cache, packages.join(' ')])
 }
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { withBuiltInDatabase } from '../../test/fixtures/built-in-database.ts'
+import { withBuiltInDatabase } from '../../test/fixtures/postgres/built-in-database.ts'
 import { fillHistory } from '../jobs-history/fill-history.ts'
 import { measureRoutes, type RouteTimes } from '../jobs-history/measure-routes.ts'
 import { startWholeAtelier } from '../session-start/started-atelier.ts'

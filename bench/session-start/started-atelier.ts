@@ -3,7 +3,7 @@ import { homedir } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { type ApiUser, signIn } from '../../test/fixtures/api.ts'
-import { misbehavingIde } from '../../test/fixtures/misbehaving-ide.ts'
+import { misbehavingIde } from '../../test/fixtures/sessions/misbehaving-ide.ts'
 import type { Workplace } from '../workplace.ts'
 
 const MAIN = fileURLToPath(new URL('../../src/main.js', import.meta.url))

@@ -8,7 +8,7 @@ import {
   type ApiDocument,
   operationsOf,
   type Schema,
-} from '../fixtures/api-document.ts'
+} from '../fixtures/clients/api-document.ts'
 
 /** Stands for nearly every dependency, as the routes use only the method of sign-in before a request. */
 const anything: unknown = new Proxy(() => undefined, { get: () => anything })

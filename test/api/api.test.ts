@@ -11,7 +11,7 @@ import { errorAnswers } from '../../src/api/middleware.ts'
 import { OpenStreams } from '../../src/api/event-stream.ts'
 import { queryInteger, queryList } from '../../src/api/request-fields.ts'
 import { AtelierError } from '../../src/errors.ts'
-import { ApiContract, type ApiDocument } from '../fixtures/api-document.ts'
+import { ApiContract, type ApiDocument } from '../fixtures/clients/api-document.ts'
 import { silent } from '../fixtures/silent-log.ts'
 
 const book = z.object({ title: z.string() }).meta({ id: 'Book' })

@@ -6,7 +6,7 @@ import {
   preconditionOf,
 } from '../../src/api/sessions/session-json.ts'
 import { fingerprintOf, idempotencyKey } from '../../src/api/request-fields.ts'
-import { session } from '../fixtures/session.ts'
+import { session } from '../fixtures/sessions/session.ts'
 
 t.test('reads versions from an ETag header', (t) => {
   const cases: [header: string, isHeader: boolean, names7: boolean][] = [

@@ -11,7 +11,7 @@ import type { ProxiedUser } from '../../src/auth/clients.ts'
 import type { AccountStanding } from '../../src/auth/account-access.ts'
 import { SignOuts } from '../../src/auth/sign-outs.ts'
 import { AtelierError } from '../../src/errors.ts'
-import { session } from '../fixtures/session.ts'
+import { session } from '../fixtures/sessions/session.ts'
 
 const MINUTE = 60_000
 const HOUR = 60 * MINUTE

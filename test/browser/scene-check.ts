@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core'
 import type { Test } from 'tap'
-import { axeViolations, overflowOf, type RuleSet } from '../fixtures/axe.ts'
+import { axeViolations, overflowOf, type RuleSet } from '../fixtures/clients/axe.ts'
 import type { TestBrowser } from '../fixtures/browser.ts'
 import { answerWith, type Answers } from './scenes.ts'
 import { sharedBrowser } from './shared-browser.ts'

@@ -5,7 +5,7 @@ import tap, { type Test } from 'tap'
 import { type ApiUser, signIn } from '../fixtures/api.ts'
 import { dataDirectory, startTestAtelier, type TestAtelier } from '../fixtures/atelier.ts'
 import { openBrowser, type TestBrowser } from '../fixtures/browser.ts'
-import { placePlainIde } from '../fixtures/plain-ide.ts'
+import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 import { until } from '../fixtures/until.ts'
 
 /** An Atelier and a Chromium that several test files use. */

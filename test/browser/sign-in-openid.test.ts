@@ -1,10 +1,14 @@
 import type { Page } from 'playwright-core'
 import t from 'tap'
-import { isRoot, makeAccount } from '../fixtures/accounts.ts'
-import { startBalancer } from '../fixtures/balancers.ts'
+import { isRoot, makeAccount } from '../fixtures/identity/accounts.ts'
+import { startBalancer } from '../fixtures/network/balancers.ts'
 import { openBrowser } from '../fixtures/browser.ts'
 import { startTestCluster } from '../fixtures/cluster.ts'
-import { CLIENT, clientSecretFile, startIdentityProvider } from '../fixtures/identity-provider.ts'
+import {
+  CLIENT,
+  clientSecretFile,
+  startIdentityProvider,
+} from '../fixtures/identity/identity-provider.ts'
 
 t.test('users sign in at an identity provider', { skip: !isRoot }, async (t) => {
   const provider = await startIdentityProvider(t)

@@ -1,10 +1,10 @@
 import type { Page } from 'playwright-core'
 import t from 'tap'
-import { isRoot, makeAccount } from '../fixtures/accounts.ts'
+import { isRoot, makeAccount } from '../fixtures/identity/accounts.ts'
 import { openBrowser } from '../fixtures/browser.ts'
 import { startTestCluster } from '../fixtures/cluster.ts'
-import { BY_PASSWORD, makePamService } from '../fixtures/pam-service.ts'
-import { signInByPassword } from '../fixtures/sign-in.ts'
+import { BY_PASSWORD, makePamService } from '../fixtures/identity/pam-service.ts'
+import { signInByPassword } from '../fixtures/identity/sign-in.ts'
 import { json, refuse } from './answers.ts'
 import { checkPage } from './scene-check.ts'
 

@@ -4,7 +4,7 @@ import t from 'tap'
 import { signIn } from '../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../fixtures/atelier.ts'
 import { openBrowser } from '../fixtures/browser.ts'
-import { placePlainIde } from '../fixtures/plain-ide.ts'
+import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 import { startSlurm } from '../launcher/plugins/slurm/fixtures/slurm-cluster.ts'
 
 t.test('a user chooses where a session runs, and with which resources', async (t) => {

@@ -4,7 +4,7 @@ import t from 'tap'
 import { connectDatabase } from '../../src/database/connect.ts'
 import { migrate, missingMigrations } from '../../src/database/migrate.ts'
 import { database } from '../fixtures/database.ts'
-import { overTcp, pgbouncer } from '../fixtures/pgbouncer.ts'
+import { overTcp, pgbouncer } from '../fixtures/postgres/pgbouncer.ts'
 import { silent } from '../fixtures/silent-log.ts'
 
 const server = await database(t, 'empty')

@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import type { SessionAnswer } from '../fixtures/api.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
-import { withBuiltInDatabase } from '../fixtures/built-in-database.ts'
+import { withBuiltInDatabase } from '../fixtures/postgres/built-in-database.ts'
 import { TestCli } from '../fixtures/cli.ts'
 import { sendAnything, startDocumentedAtelier } from '../fixtures/documented-atelier.ts'
-import { send, type RawAnswer } from '../fixtures/raw-request.ts'
+import { send, type RawAnswer } from '../fixtures/clients/raw-request.ts'
 import { until } from '../fixtures/until.ts'
 
 const A_NODE_THAT_ENDED = `

@@ -5,7 +5,7 @@ import t from 'tap'
 import { signIn } from '../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../fixtures/atelier.ts'
 import { TestCli } from '../fixtures/cli.ts'
-import { placePlainIde } from '../fixtures/plain-ide.ts'
+import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 
 t.test('backup and restore', async (t) => {
   const settings = [`ides.directory="${await placePlainIde(await dataDirectory(t))}"`]

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { dataDirectory } from '../fixtures/atelier.ts'
-import { placePreparedServer } from '../fixtures/prepared-server.ts'
+import { placePreparedServer } from '../fixtures/hosts/prepared-server.ts'
 import { until } from '../fixtures/until.ts'
 
 t.test('Atelier shuts down when its terminal closes, but SIGHUP alone reloads', async (t) => {

@@ -3,7 +3,7 @@ import t from 'tap'
 import { signIn, type ApiUser } from '../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../fixtures/atelier.ts'
 import { TestCli } from '../fixtures/cli.ts'
-import { placePlainIde } from '../fixtures/plain-ide.ts'
+import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 import { until } from '../fixtures/until.ts'
 
 interface Node {

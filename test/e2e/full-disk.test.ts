@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import t from 'tap'
 import { signIn } from '../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../fixtures/atelier.ts'
-import { leavesNothing } from '../fixtures/leaves-nothing.ts'
-import { placePlainIde } from '../fixtures/plain-ide.ts'
+import { leavesNothing } from '../fixtures/hosts/leaves-nothing.ts'
+import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 
 const cannotMount = process.getuid?.() === 0 ? false : 'needs root, to mount a small disk'
 

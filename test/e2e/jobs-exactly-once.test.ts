@@ -1,5 +1,5 @@
 import t from 'tap'
-import { exactlyOnce } from '../fixtures/exactly-once.ts'
+import { exactlyOnce } from '../fixtures/jobs/exactly-once.ts'
 
 // The most critical step for each process. test/long/jobs covers the other steps.
 t.test('a job runs exactly once even if the node, the Launcher or Postgres dies', (t) =>

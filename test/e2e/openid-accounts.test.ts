@@ -9,7 +9,11 @@ import { LiveConfig } from '../../src/config/live-config.ts'
 import { loadConfig } from '../../src/config/load.ts'
 import { findAccount, groupsOf, nameService, setAccountSources } from '../../src/system/accounts.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
-import { CLIENT, PlainBrowser, startIdentityProvider } from '../fixtures/identity-provider.ts'
+import {
+  CLIENT,
+  PlainBrowser,
+  startIdentityProvider,
+} from '../fixtures/identity/identity-provider.ts'
 import { silent } from '../fixtures/silent-log.ts'
 
 const ADDRESS = 'http://127.0.0.1:8787'

@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import type { Job } from '../../src/launcher/service/job.ts'
-import { isRoot, makeAccount, runAs, type TestAccount } from '../fixtures/accounts.ts'
-import { jobCgroups } from '../fixtures/cgroups.ts'
+import { isRoot, makeAccount, runAs, type TestAccount } from '../fixtures/identity/accounts.ts'
+import { jobCgroups } from '../fixtures/hosts/cgroups.ts'
 import { until } from '../fixtures/until.ts'
 import {
   isRunning,

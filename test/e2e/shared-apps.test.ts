@@ -8,18 +8,18 @@ import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { WebSocket } from 'ws'
 import { SignInLinks } from '../../src/database/stores/sign-in-links.ts'
-import { isRoot, makeAccount } from '../fixtures/accounts.ts'
+import { isRoot, makeAccount } from '../fixtures/identity/accounts.ts'
 import { type ApiUser, signIn } from '../fixtures/api.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
-import { authority } from '../fixtures/authority.ts'
+import { authority } from '../fixtures/network/authority.ts'
 import { startTestCluster, type TestNode } from '../fixtures/cluster.ts'
-import { placePlainIde } from '../fixtures/plain-ide.ts'
+import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 import { until } from '../fixtures/until.ts'
 
 // The clients do not know the test's certificate authority.
 env['NODE_TLS_REJECT_UNAUTHORIZED'] = '0'
 
-const SOURCE = fileURLToPath(new URL('../fixtures/web-app.py', import.meta.url))
+const SOURCE = fileURLToPath(new URL('../fixtures/sessions/web-app.py', import.meta.url))
 const DOMAIN = 'apps.example'
 
 t.test('owners open web apps for others, through every node', { skip: !isRoot }, async (t) => {

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
-import { isRoot, makeAccount } from '../fixtures/accounts.ts'
+import { isRoot, makeAccount } from '../fixtures/identity/accounts.ts'
 import { ApiUser, type SessionAnswer, signIn as signInByLink } from '../fixtures/api.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { startTestCluster } from '../fixtures/cluster.ts'
@@ -11,8 +11,8 @@ import {
   type IdentityProvider,
   PlainBrowser,
   startIdentityProvider,
-} from '../fixtures/identity-provider.ts'
-import { placePlainIde } from '../fixtures/plain-ide.ts'
+} from '../fixtures/identity/identity-provider.ts'
+import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 
 const BEGIN = '/api/v1/sign-in/openid/begin'
 const FINISH = '/api/v1/sign-in/openid'

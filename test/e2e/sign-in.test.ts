@@ -3,13 +3,13 @@ import { join } from 'node:path'
 import { execa } from 'execa'
 import { customAlphabet } from 'nanoid'
 import t from 'tap'
-import { isRoot, makeAccount } from '../fixtures/accounts.ts'
+import { isRoot, makeAccount } from '../fixtures/identity/accounts.ts'
 import { ApiUser, type SessionAnswer } from '../fixtures/api.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { startTestCluster } from '../fixtures/cluster.ts'
-import { BY_PASSWORD, makePamService } from '../fixtures/pam-service.ts'
-import { placePlainIde } from '../fixtures/plain-ide.ts'
-import { post, signInByPassword, tryPassword } from '../fixtures/sign-in.ts'
+import { BY_PASSWORD, makePamService } from '../fixtures/identity/pam-service.ts'
+import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
+import { post, signInByPassword, tryPassword } from '../fixtures/identity/sign-in.ts'
 
 const newName = customAlphabet('abcdefghijklmnopqrstuvwxyz', 8)
 const newGroup = () => `t-${newName()}`

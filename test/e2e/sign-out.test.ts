@@ -4,7 +4,7 @@ import { WebSocket } from 'ws'
 import { ApiUser } from '../fixtures/api.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { startTestCluster } from '../fixtures/cluster.ts'
-import { placePlainIde } from '../fixtures/plain-ide.ts'
+import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 import { until } from '../fixtures/until.ts'
 
 t.test('a sign-out applies to all nodes and all open connections', async (t) => {

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import t from 'tap'
 import { signIn, type ApiUser, type SessionAnswer } from '../fixtures/api.ts'
 import { jobProcesses, startTestAtelier, type ProcessName } from '../fixtures/atelier.ts'
-import { openKernel, startKernel, type Kernel } from '../fixtures/kernel.ts'
+import { openKernel, startKernel, type Kernel } from '../fixtures/sessions/kernel.ts'
 import { until } from '../fixtures/until.ts'
 
 /** Counts until the test creates a file, so that the kernel is busy while a process is killed. */

@@ -4,7 +4,7 @@ import t, { type Test } from 'tap'
 import { expiryWarning, readCertificatePair } from '../../src/gateway/certificate-pair.ts'
 import { LiveCertificate } from '../../src/gateway/live-certificate.ts'
 import type { Log } from '../../src/log.ts'
-import { authority, type SignedFiles } from '../fixtures/authority.ts'
+import { authority, type SignedFiles } from '../fixtures/network/authority.ts'
 import { silent } from '../fixtures/silent-log.ts'
 
 /** Creates the certificate files of a server. `put` replaces one of them, as a renewal does. */

@@ -7,7 +7,7 @@ import { closeServer, listen } from '../../src/gateway/listen.ts'
 import { createHttpServer, createSecureServer } from '../../src/gateway/http-server.ts'
 import { connectPlanes } from '../../src/gateway/request-guard.ts'
 import { readCertificatePair } from '../../src/gateway/certificate-pair.ts'
-import { authority } from '../fixtures/authority.ts'
+import { authority } from '../fixtures/network/authority.ts'
 import { silent } from '../fixtures/silent-log.ts'
 import { until } from '../fixtures/until.ts'
 

@@ -7,7 +7,7 @@ import { createHttpServer, createSecureServer } from '../../src/gateway/http-ser
 import { connectPlanes } from '../../src/gateway/request-guard.ts'
 import { StalledBodies } from '../../src/gateway/client-limits.ts'
 import { readCertificatePair } from '../../src/gateway/certificate-pair.ts'
-import { authority } from '../fixtures/authority.ts'
+import { authority } from '../fixtures/network/authority.ts'
 import { until } from '../fixtures/until.ts'
 
 const LIMIT_MS = 1000

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { readCertificatePair } from '../../src/gateway/certificate-pair.ts'
 import { isFromHere, toHttps } from '../../src/gateway/redirects.ts'
-import { authority } from '../fixtures/authority.ts'
+import { authority } from '../fixtures/network/authority.ts'
 
 t.test('browsers are redirected to HTTPS only at a host that the certificate covers', async (t) => {
   const names =

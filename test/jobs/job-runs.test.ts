@@ -2,7 +2,7 @@ import t from 'tap'
 import { AtelierError } from '../../src/errors.ts'
 import { JobRuns, NO_LOOK } from '../../src/jobs/job-runs.ts'
 import type { Job, JobQuery, JobSpec } from '../../src/launcher/service/job.ts'
-import { launcherJob, workbenchJob } from '../fixtures/job.ts'
+import { launcherJob, workbenchJob } from '../fixtures/jobs/job.ts'
 
 /** A fake Launcher with two clusters: Local, the default, and Slurm. */
 function launcherOf(jobs: Job[], away: readonly string[] = []) {

@@ -3,7 +3,7 @@ import { nextJobStep, type JobFacts, type SeenJob } from '../../src/jobs/next-jo
 import { FORGOTTEN, NOT_KNOWN } from '../../src/jobs/job-sentences.ts'
 import { noAnswerSentence } from '../../src/sessions/lost-sentences.ts'
 import type { WorkbenchJob } from '../../src/jobs/workbench-job.ts'
-import { launcherJob, workbenchJob } from '../fixtures/job.ts'
+import { launcherJob, workbenchJob } from '../fixtures/jobs/job.ts'
 
 const NOW = Date.parse('2026-01-01T13:00:00Z')
 const HANDED = { submittedAt: new Date(NOW - 60_000) }

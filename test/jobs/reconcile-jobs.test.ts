@@ -15,8 +15,8 @@ import {
   type JobSpec,
 } from '../../src/launcher/service/job.ts'
 import { ReconcileJobs } from '../../src/jobs/reconcile-jobs.ts'
-import { launcherJob, workbenchJob } from '../fixtures/job.ts'
-import { MemoryJobStore } from '../fixtures/memory-job-store.ts'
+import { launcherJob, workbenchJob } from '../fixtures/jobs/job.ts'
+import { MemoryJobStore } from '../fixtures/jobs/memory-job-store.ts'
 import { silent } from '../fixtures/silent-log.ts'
 import { until } from '../fixtures/until.ts'
 

@@ -7,7 +7,7 @@ import { PostgresJobRetention } from '../../src/database/stores/job-retention.ts
 import { PostgresJobStore } from '../../src/database/stores/job-store.ts'
 import { RemoveOutputs } from '../../src/jobs/remove-outputs.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
-import { newJob } from '../fixtures/job.ts'
+import { newJob } from '../fixtures/jobs/job.ts'
 import { silent } from '../fixtures/silent-log.ts'
 
 const db = await sharedDatabase(t)

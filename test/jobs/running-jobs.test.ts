@@ -2,7 +2,7 @@ import t from 'tap'
 import { JobReader } from '../../src/jobs/job-reader.ts'
 import { RunningJobs } from '../../src/jobs/running-jobs.ts'
 import type { WorkbenchJob } from '../../src/jobs/workbench-job.ts'
-import { workbenchJob } from '../fixtures/job.ts'
+import { workbenchJob } from '../fixtures/jobs/job.ts'
 import { silent } from '../fixtures/silent-log.ts'
 import { until } from '../fixtures/until.ts'
 

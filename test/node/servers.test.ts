@@ -8,7 +8,7 @@ import { loadConfig } from '../../src/config/load.ts'
 import { NodeServers } from '../../src/node/servers.ts'
 import { readPeerTls } from '../../src/nodes/peers/peer-tls.ts'
 import { freePorts } from '../../src/supervisor/start-cluster.ts'
-import { authority } from '../fixtures/authority.ts'
+import { authority } from '../fixtures/network/authority.ts'
 import { SILENT } from '../launcher/service/fixtures/launcher-fixture.ts'
 
 t.test('measures responses on the port for browsers and on the port for nodes', async (t) => {

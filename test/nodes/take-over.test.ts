@@ -5,8 +5,8 @@ import type { NodeRow } from '../../src/nodes/cluster-node.ts'
 import { TakeOver } from '../../src/nodes/take-over.ts'
 import { SessionCache } from '../../src/sessions/session-cache.ts'
 import type { TakenShare } from '../../src/sessions/session-store.ts'
-import { workbenchJob } from '../fixtures/job.ts'
-import { session } from '../fixtures/session.ts'
+import { workbenchJob } from '../fixtures/jobs/job.ts'
+import { session } from '../fixtures/sessions/session.ts'
 import { silent } from '../fixtures/silent-log.ts'
 
 /** The shares that node `n1` asks for, with these draining nodes beside it and the lost node `n9`. */

@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { stepsOf } from '../fixtures/follow-page.ts'
-import { INSTALLATION_PAGES } from '../fixtures/installation.ts'
+import { stepsOf } from '../fixtures/clients/follow-page.ts'
+import { INSTALLATION_PAGES } from '../fixtures/hosts/installation.ts'
 
 /** The pages for running a cluster, with the servers that each names. */
 const OPERATION_PAGES = {

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import t from 'tap'
 import { type SessionAnswer, signIn } from '../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../fixtures/atelier.ts'
-import { placePlainIde, told } from '../fixtures/plain-ide.ts'
-import { placePreparedServer } from '../fixtures/prepared-server.ts'
+import { placePlainIde, told } from '../fixtures/sessions/plain-ide.ts'
+import { placePreparedServer } from '../fixtures/hosts/prepared-server.ts'
 import { PROJECT, tarballName } from './tarball-contents.ts'
 
 const { dependencies, optionalDependencies } = JSON.parse(

@@ -3,7 +3,7 @@ import type { JobUsage } from '../../src/launcher/service/job.ts'
 import { Heartbeats } from '../../src/sessions/external/heartbeats.ts'
 import { SessionAgents } from '../../src/sessions/external/session-agents.ts'
 import type { Session } from '../../src/sessions/session.ts'
-import { session } from '../fixtures/session.ts'
+import { session } from '../fixtures/sessions/session.ts'
 import { startAgent } from '../launcher/agent/fixtures/running-agent.ts'
 
 t.test('the agent of a session measures it, and its silence says that it has ended', async (t) => {

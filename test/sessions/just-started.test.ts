@@ -1,7 +1,7 @@
 import t from 'tap'
 import { PostgresSessionStore } from '../../src/database/stores/session-store.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
-import { sessionsOn } from '../fixtures/sessions-on.ts'
+import { sessionsOn } from '../fixtures/sessions/sessions-on.ts'
 
 const wanted = { ide: 'vscode', name: null, python: null, r: null, profile: null } as const
 

@@ -7,7 +7,7 @@ import {
 } from '../../src/sessions/external/next-external-step.ts'
 import type { Step } from '../../src/sessions/next-step.ts'
 import type { Session } from '../../src/sessions/session.ts'
-import { job, session } from '../fixtures/session.ts'
+import { job, session } from '../fixtures/sessions/session.ts'
 
 const USUAL: Step = { do: 'set', state: 'Failed', reason: 'the usual step' }
 const NOTHING = { do: 'nothing' }

@@ -3,7 +3,7 @@ import type { Job } from '../../src/launcher/service/job.ts'
 import { nextStep } from '../../src/sessions/next-step.ts'
 import { probeDelay } from '../../src/sessions/reconcile-sessions.ts'
 import type { Session } from '../../src/sessions/session.ts'
-import { job, session } from '../fixtures/session.ts'
+import { job, session } from '../fixtures/sessions/session.ts'
 
 const limits = { startTimeout: 60_000, stopTimeout: 10_000 }
 const created = session().createdAt.getTime()

@@ -1,7 +1,7 @@
 import t from 'tap'
 import type { MeasuredUse } from '../../src/database/history/running-work.ts'
 import { NoteUsage } from '../../src/sessions/usage.ts'
-import { session } from '../fixtures/session.ts'
+import { session } from '../fixtures/sessions/session.ts'
 
 t.test(
   'a node stores the usage of its own sessions and jobs, including sessions that have just ended',

@@ -10,7 +10,7 @@ import {
 } from '../../src/sessions/placement.ts'
 import type { Session, SessionState } from '../../src/sessions/session.ts'
 import { memberOf, META } from '../cluster/cluster-of.ts'
-import { session } from '../fixtures/session.ts'
+import { session } from '../fixtures/sessions/session.ts'
 import { silent } from '../fixtures/silent-log.ts'
 
 const member = (name: string, meta: Partial<MemberMeta> = {}, changed: Partial<Member> = {}) =>

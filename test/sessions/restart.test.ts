@@ -5,7 +5,7 @@ import type { Session } from '../../src/sessions/session.ts'
 import type { SessionChanges } from '../../src/sessions/session-store.ts'
 import { memberOf } from '../cluster/cluster-of.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
-import { sessionsOn } from '../fixtures/sessions-on.ts'
+import { sessionsOn } from '../fixtures/sessions/sessions-on.ts'
 
 const db = await sharedDatabase(t)
 const store = new PostgresSessionStore({ database: db })

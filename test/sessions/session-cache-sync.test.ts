@@ -2,7 +2,7 @@ import t from 'tap'
 import { AtelierError } from '../../src/errors.ts'
 import { SessionCache, SessionCacheSync } from '../../src/sessions/session-cache.ts'
 import type { Session } from '../../src/sessions/session.ts'
-import { session } from '../fixtures/session.ts'
+import { session } from '../fixtures/sessions/session.ts'
 import { silent } from '../fixtures/silent-log.ts'
 import { until } from '../fixtures/until.ts'
 

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { SessionCache } from '../../src/sessions/session-cache.ts'
-import { session } from '../fixtures/session.ts'
+import { session } from '../fixtures/sessions/session.ts'
 
 t.test('a late update does not restore a removed session', async (t) => {
   const sessionCache = new SessionCache()

@@ -1,7 +1,7 @@
 import t from 'tap'
 import type { JobPort } from '../../src/launcher/service/job.ts'
 import { SessionPorts } from '../../src/sessions/session-ports.ts'
-import { session } from '../fixtures/session.ts'
+import { session } from '../fixtures/sessions/session.ts'
 import { until } from '../fixtures/until.ts'
 
 const one = session({ state: 'Active', jobId: 'job-1' })

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { SessionCache } from '../../src/sessions/session-cache.ts'
 import { SessionStarts } from '../../src/sessions/session-reports.ts'
-import { session } from '../fixtures/session.ts'
+import { session } from '../fixtures/sessions/session.ts'
 
 t.test('a stop by an administrator does not count as a stop by a limit', async (t) => {
   const sessionCache = new SessionCache()

@@ -3,7 +3,7 @@ import type { SessionStore } from '../../src/sessions/session-store.ts'
 import { PostgresSessionStore } from '../../src/database/stores/session-store.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
 import { memberOf } from '../cluster/cluster-of.ts'
-import { sessionsOn } from '../fixtures/sessions-on.ts'
+import { sessionsOn } from '../fixtures/sessions/sessions-on.ts'
 
 const db = await sharedDatabase(t)
 const store = new PostgresSessionStore({ database: db })

@@ -5,7 +5,7 @@ import { BusySigns, StopIdle } from '../../src/sessions/idle-sessions.ts'
 import { IdleWatch } from '../../src/sessions/idle-watch.ts'
 import { SessionCache } from '../../src/sessions/session-cache.ts'
 import type { Session } from '../../src/sessions/session.ts'
-import { session } from '../fixtures/session.ts'
+import { session } from '../fixtures/sessions/session.ts'
 
 const HOUR = 60 * 60_000
 const { signal } = new AbortController()

@@ -19,7 +19,7 @@ import { loadConfig } from '../../src/config/load.ts'
 import { LiveConfig } from '../../src/config/live-config.ts'
 import { nodeIdentity } from '../../src/supervisor/node-identity.ts'
 import { lastingPath } from '../../src/supervisor/program-copy.ts'
-import { isRoot, runAs } from '../fixtures/accounts.ts'
+import { isRoot, runAs } from '../fixtures/identity/accounts.ts'
 import { silent } from '../fixtures/silent-log.ts'
 
 /** Creates a fake installation, as after `npm ci` and a build, and the path of its data directory. */

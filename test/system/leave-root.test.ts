@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import t from 'tap'
 import { ensureAccount } from '../../src/system/accounts.ts'
-import { isRoot } from '../fixtures/accounts.ts'
+import { isRoot } from '../fixtures/identity/accounts.ts'
 import { compiled } from '../fixtures/compiled.ts'
 
 const module = compiled(new URL('../../src/system/leave-root.ts', import.meta.url))

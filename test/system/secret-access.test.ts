@@ -2,7 +2,7 @@ import { chownSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { closedToNode, closeToOthers, letNodeRead } from '../../src/system/secret-access.ts'
-import { isRoot } from '../fixtures/accounts.ts'
+import { isRoot } from '../fixtures/identity/accounts.ts'
 
 const asRoot = { skip: !isRoot && 'only root can give files away' }
 

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { rootCertificates } from 'node:tls'
 import t from 'tap'
 import { trustedCertificates } from '../../src/system/trusted-certificates.ts'
-import { authority } from '../fixtures/authority.ts'
+import { authority } from '../fixtures/network/authority.ts'
 
 t.test('nodes also trust the authorities that NODE_EXTRA_CA_CERTS names', async (t) => {
   const { file } = authority(t)

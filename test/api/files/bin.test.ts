@@ -8,7 +8,7 @@ import {
 } from 'node:fs'
 import { basename, join } from 'node:path'
 import t from 'tap'
-import { isRoot } from '../../fixtures/accounts.ts'
+import { isRoot } from '../../fixtures/identity/accounts.ts'
 import { fillDisk, mountSmallDisk, testFiles } from './fixtures.ts'
 
 t.test('removed files are in the bin that file managers know', async (t) => {

@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { isRoot } from '../../fixtures/accounts.ts'
+import { isRoot } from '../../fixtures/identity/accounts.ts'
 import { until } from '../../fixtures/until.ts'
 import { testFiles } from './fixtures.ts'
 

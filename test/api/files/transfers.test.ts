@@ -16,7 +16,7 @@ import { PassThrough } from 'node:stream'
 import t from 'tap'
 import { partOf } from '../../../src/files/file-content.ts'
 import { problemWith } from '../../../src/files/problems.ts'
-import { isRoot } from '../../fixtures/accounts.ts'
+import { isRoot } from '../../fixtures/identity/accounts.ts'
 import { until } from '../../fixtures/until.ts'
 import { bytesOf, fillDisk, mountSmallDisk, testFiles } from './fixtures.ts'
 

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { jobFor, jobsOf } from '../../../src/api/jobs/others-jobs.ts'
 import { AtelierError } from '../../../src/errors.ts'
-import { workbenchJob } from '../../fixtures/job.ts'
+import { workbenchJob } from '../../fixtures/jobs/job.ts'
 
 const ann = { user: 'ann', role: 'user', scopes: ['read', 'jobs', 'admin'] } as const
 const root = { user: 'root', role: 'administrator', scopes: ['read', 'jobs', 'admin'] } as const

@@ -8,9 +8,9 @@ import { RunningJobs } from '../../../src/jobs/running-jobs.ts'
 import type { NodeStore } from '../../../src/nodes/cluster-node.ts'
 import { Nodes } from '../../../src/nodes/nodes.ts'
 import { SessionCache } from '../../../src/sessions/session-cache.ts'
-import { workbenchJob } from '../../fixtures/job.ts'
+import { workbenchJob } from '../../fixtures/jobs/job.ts'
 import { nodeView } from '../../fixtures/node.ts'
-import { session } from '../../fixtures/session.ts'
+import { session } from '../../fixtures/sessions/session.ts'
 import { until } from '../../fixtures/until.ts'
 
 const at = (second: number) => new Date(Date.UTC(2026, 0, 1, 12, 0, second))

@@ -8,7 +8,7 @@ import t from 'tap'
 import { readCursor, writeCursor } from '../../../src/api/request-fields.ts'
 import { sessionJson, type SessionJson } from '../../../src/api/sessions/session-json.ts'
 import type { Session } from '../../../src/sessions/session.ts'
-import { session } from '../../fixtures/session.ts'
+import { session } from '../../fixtures/sessions/session.ts'
 
 const extras = {
   report: ({ id, lastUsedAt }: Session) => ({

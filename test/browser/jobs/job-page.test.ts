@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { dataDirectory } from '../../fixtures/atelier.ts'
-import { JobScripts, submit } from '../../fixtures/jobs.ts'
+import { JobScripts, submit } from '../../fixtures/jobs/jobs.ts'
 import { readOutput } from '../read-output.ts'
 import { goTo, sharedBrowser } from '../shared-browser.ts'
 

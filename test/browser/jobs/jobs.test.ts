@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { submit } from '../../fixtures/jobs.ts'
+import { submit } from '../../fixtures/jobs/jobs.ts'
 import { until } from '../../fixtures/until.ts'
 import { makeHomeFiles } from '../home-files.ts'
 import { manyJobs } from '../job-scenes.ts'

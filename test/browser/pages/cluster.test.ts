@@ -1,5 +1,5 @@
 import t from 'tap'
-import { withBuiltInDatabase } from '../../fixtures/built-in-database.ts'
+import { withBuiltInDatabase } from '../../fixtures/postgres/built-in-database.ts'
 import { until } from '../../fixtures/until.ts'
 import { SPREAD_SESSIONS, THREE_NODES } from '../cluster-scenes.ts'
 import { answerWith } from '../scenes.ts'

@@ -2,7 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { dataDirectory } from '../../fixtures/atelier.ts'
-import { runInSession } from '../../fixtures/plain-ide.ts'
+import { runInSession } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
 import { sharedBrowser } from '../shared-browser.ts'
 

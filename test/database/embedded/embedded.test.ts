@@ -11,8 +11,8 @@ import type { LocalConnection } from '../../../src/database/embedded/server-answ
 import { spawnServer } from '../../../src/database/embedded/server-process.ts'
 import { compiled } from '../../fixtures/compiled.ts'
 import { databaseDirectory, heldOpen } from '../../fixtures/database.ts'
-import { placePreparedServer } from '../../fixtures/prepared-server.ts'
-import { testAccount } from '../../fixtures/server-account.ts'
+import { placePreparedServer } from '../../fixtures/hosts/prepared-server.ts'
+import { testAccount } from '../../fixtures/hosts/server-account.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
 
@@ -20,7 +20,7 @@ const account = await testAccount()
 /** Tests that do not need a new database share this one or copy a prepared one, because initdb is slow. */
 const shared = await databaseDirectory(t)
 await placePreparedServer(shared)
-const starter = compiled(new URL('../../fixtures/start-postgres.ts', import.meta.url))
+const starter = compiled(new URL('../../fixtures/postgres/start-postgres.ts', import.meta.url))
 
 t.test('rows survive a restart of the server', async (t) => {
   const server = newServer(t, shared)

@@ -7,7 +7,7 @@ import t from 'tap'
 import { copyNativeTree } from '../../../src/database/embedded/native-copy.ts'
 import { findNativeTree } from '../../../src/database/embedded/native-tree.ts'
 import { commandAs } from '../../../src/database/embedded/server-account.ts'
-import { testAccount } from '../../fixtures/server-account.ts'
+import { testAccount } from '../../fixtures/hosts/server-account.ts'
 
 const account = await testAccount()
 const installed = dirname(

@@ -4,7 +4,7 @@ import { JOB_KINDS, JOB_STATES, type WorkbenchJob } from '../../../src/jobs/work
 import { PostgresJobStore } from '../../../src/database/stores/job-store.ts'
 import { PostgresNodeStore } from '../../../src/database/stores/node-store.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
-import { newJob } from '../../fixtures/job.ts'
+import { newJob } from '../../fixtures/jobs/job.ts'
 
 const db = await sharedDatabase(t)
 const store = new PostgresJobStore({ database: db })

@@ -7,7 +7,7 @@ import { PostgresSessionStore } from '../../../src/database/stores/session-store
 import { DOCTOR_SESSION } from '../../../src/sessions/session.ts'
 import type { NewSession } from '../../../src/sessions/session-store.ts'
 import { databaseAway, sharedDatabase } from '../../fixtures/database.ts'
-import { newJob } from '../../fixtures/job.ts'
+import { newJob } from '../../fixtures/jobs/job.ts'
 
 const db = await sharedDatabase(t)
 const store = new PostgresSessionStore({ database: db })

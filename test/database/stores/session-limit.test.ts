@@ -5,7 +5,7 @@ import { PostgresSessionStore } from '../../../src/database/stores/session-store
 import type { NewSession } from '../../../src/sessions/session-store.ts'
 import { SESSION_STATES } from '../../../src/sessions/session.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
-import { sessionsOn } from '../../fixtures/sessions-on.ts'
+import { sessionsOn } from '../../fixtures/sessions/sessions-on.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
 

@@ -2,7 +2,7 @@ import { chmod, mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { fillDisk, mountSmallDisk } from '../../api/files/fixtures.ts'
-import { isRoot } from '../../fixtures/accounts.ts'
+import { isRoot } from '../../fixtures/identity/accounts.ts'
 import type { ApiUser } from '../../fixtures/api.ts'
 import { sharedCluster } from '../../fixtures/shared-cluster.ts'
 

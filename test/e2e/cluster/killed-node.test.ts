@@ -1,11 +1,11 @@
 import t from 'tap'
 import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
 import type { TestNode } from '../../fixtures/cluster.ts'
-import { startOnEach, untilAllSeeAll, untilSeen } from '../../fixtures/cluster-view.ts'
-import { told } from '../../fixtures/plain-ide.ts'
+import { startOnEach, untilAllSeeAll, untilSeen } from '../../fixtures/clients/cluster-view.ts'
+import { told } from '../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../fixtures/shared-cluster.ts'
-import { steadyRequests } from '../../fixtures/steady-requests.ts'
-import { threeOf } from '../../fixtures/three-of.ts'
+import { steadyRequests } from '../../fixtures/clients/steady-requests.ts'
+import { threeOf } from '../../fixtures/clients/three-of.ts'
 import { until } from '../../fixtures/until.ts'
 
 interface ErrorAnswer {

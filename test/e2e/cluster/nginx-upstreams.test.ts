@@ -3,7 +3,7 @@ import { chmod, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { BUILT_PROGRAM, type TestNode } from '../../fixtures/cluster.ts'
-import { startNginx } from '../../fixtures/nginx.ts'
+import { startNginx } from '../../fixtures/network/nginx.ts'
 import { NEEDS_NETWORK, sharedCluster } from '../../fixtures/shared-cluster.ts'
 import { until } from '../../fixtures/until.ts'
 

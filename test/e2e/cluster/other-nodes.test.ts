@@ -1,6 +1,6 @@
 import t from 'tap'
-import { echoSocket } from '../../fixtures/echo-socket.ts'
-import { told } from '../../fixtures/plain-ide.ts'
+import { echoSocket } from '../../fixtures/network/echo-socket.ts'
+import { told } from '../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../fixtures/shared-cluster.ts'
 import { until } from '../../fixtures/until.ts'
 

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { dataDirectory } from '../../fixtures/atelier.ts'
-import { untilAllSeeAll } from '../../fixtures/cluster-view.ts'
-import { JobScripts } from '../../fixtures/jobs.ts'
+import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
+import { JobScripts } from '../../fixtures/jobs/jobs.ts'
 import { sharedCluster } from '../../fixtures/shared-cluster.ts'
 import { until } from '../../fixtures/until.ts'
 

@@ -1,9 +1,9 @@
 import t from 'tap'
 import type { SessionAnswer } from '../../fixtures/api.ts'
 import { configurableAtelier } from '../../fixtures/configurable-atelier.ts'
-import { leavesNothing } from '../../fixtures/leaves-nothing.ts'
-import { changeIde } from '../../fixtures/misbehaving-ide.ts'
-import { usePlainIde } from '../../fixtures/plain-ide.ts'
+import { leavesNothing } from '../../fixtures/hosts/leaves-nothing.ts'
+import { changeIde } from '../../fixtures/sessions/misbehaving-ide.ts'
+import { usePlainIde } from '../../fixtures/sessions/plain-ide.ts'
 
 interface ErrorAnswer {
   readonly error: { readonly code: string; readonly message: string }

@@ -3,7 +3,7 @@ import t from 'tap'
 import { groupsOf } from '../../../src/system/accounts.ts'
 import type { SessionAnswer } from '../../fixtures/api.ts'
 import { configurableAtelier } from '../../fixtures/configurable-atelier.ts'
-import { runInSession, told } from '../../fixtures/plain-ide.ts'
+import { runInSession, told } from '../../fixtures/sessions/plain-ide.ts'
 import { endSession } from '../../fixtures/shared-atelier.ts'
 import { until } from '../../fixtures/until.ts'
 

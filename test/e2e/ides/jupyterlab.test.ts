@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import t from 'tap'
 import { jobProcesses, TEST_CACHE } from '../../fixtures/atelier.ts'
 import { TestCli } from '../../fixtures/cli.ts'
-import { jobFromSession, openTerminal } from '../../fixtures/job-from-session.ts'
-import { startKernel } from '../../fixtures/kernel.ts'
-import { realIdes } from '../../fixtures/real-ides.ts'
+import { jobFromSession, openTerminal } from '../../fixtures/jobs/job-from-session.ts'
+import { startKernel } from '../../fixtures/sessions/kernel.ts'
+import { realIdes } from '../../fixtures/sessions/real-ides.ts'
 import { until } from '../../fixtures/until.ts'
 
 interface VersionList {

@@ -5,8 +5,8 @@ import t from 'tap'
 import { WebSocket } from 'ws'
 import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
 import { jobProcesses } from '../../fixtures/atelier.ts'
-import { jobFromSession } from '../../fixtures/job-from-session.ts'
-import { realIdes } from '../../fixtures/real-ides.ts'
+import { jobFromSession } from '../../fixtures/jobs/job-from-session.ts'
+import { realIdes } from '../../fixtures/sessions/real-ides.ts'
 import { until } from '../../fixtures/until.ts'
 
 t.test('RStudio through Atelier', async (t) => {

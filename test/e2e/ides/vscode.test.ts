@@ -1,5 +1,5 @@
 import t from 'tap'
-import { realIdes } from '../../fixtures/real-ides.ts'
+import { realIdes } from '../../fixtures/sessions/real-ides.ts'
 import { endSession } from '../../fixtures/shared-atelier.ts'
 
 t.test('VS Code uses the port proxy of Atelier', async (t) => {

@@ -2,9 +2,9 @@ import t from 'tap'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
 import { NO_SERVER, turnSentence } from '../../../src/jobs/job-sentences.ts'
 import type { TestNode } from '../../fixtures/cluster.ts'
-import { nodeStates } from '../../fixtures/cluster-view.ts'
-import { jobCluster } from '../../fixtures/job-cluster.ts'
-import { jobNow, submit, untilJob } from '../../fixtures/jobs.ts'
+import { nodeStates } from '../../fixtures/clients/cluster-view.ts'
+import { jobCluster } from '../../fixtures/jobs/job-cluster.ts'
+import { jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { until } from '../../fixtures/until.ts'
 
 const { one, two, scripts, at } = await jobCluster()

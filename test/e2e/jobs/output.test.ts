@@ -1,9 +1,9 @@
 import t, { type Test } from 'tap'
 import type { ApiUser } from '../../fixtures/api.ts'
 import type { TestNode } from '../../fixtures/cluster.ts'
-import { jobCluster } from '../../fixtures/job-cluster.ts'
-import { followToEnd, keepsOutputWhole } from '../../fixtures/job-output.ts'
-import { submit, untilJob } from '../../fixtures/jobs.ts'
+import { jobCluster } from '../../fixtures/jobs/job-cluster.ts'
+import { followToEnd, keepsOutputWhole } from '../../fixtures/jobs/job-output.ts'
+import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { until } from '../../fixtures/until.ts'
 
 const MIB = 1_048_576

@@ -4,7 +4,7 @@ import type { ScheduleJson } from '../../../src/api/jobs/schedule-json.ts'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
 import { tickAfter } from '../../../src/jobs/schedules/ticks.ts'
 import type { TestNode } from '../../fixtures/cluster.ts'
-import { jobCluster } from '../../fixtures/job-cluster.ts'
+import { jobCluster } from '../../fixtures/jobs/job-cluster.ts'
 import { until } from '../../fixtures/until.ts'
 
 const CRON = '*/2 * * * * *'

@@ -2,8 +2,8 @@ import { createHmac } from 'node:crypto'
 import type { AddressInfo } from 'node:net'
 import t from 'tap'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
-import { jobCluster } from '../../fixtures/job-cluster.ts'
-import { submit, untilJob } from '../../fixtures/jobs.ts'
+import { jobCluster } from '../../fixtures/jobs/job-cluster.ts'
+import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { until } from '../../fixtures/until.ts'
 
 interface Got {

@@ -2,7 +2,7 @@ import t from 'tap'
 import { signIn, type SessionAnswer } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { TestCli } from '../../fixtures/cli.ts'
-import { runInSession } from '../../fixtures/plain-ide.ts'
+import { runInSession } from '../../fixtures/sessions/plain-ide.ts'
 import { sharedAtelier } from '../../fixtures/shared-atelier.ts'
 
 t.test('sessions from the command line', async (t) => {

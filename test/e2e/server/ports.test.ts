@@ -11,11 +11,11 @@ import { ownTrackingPlace } from '../../../src/launcher/plugins/local/cgroup-pla
 import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { TestCli } from '../../fixtures/cli.ts'
-import { runInSession } from '../../fixtures/plain-ide.ts'
+import { runInSession } from '../../fixtures/sessions/plain-ide.ts'
 import { endSession, sharedAtelier } from '../../fixtures/shared-atelier.ts'
 import { until } from '../../fixtures/until.ts'
 
-const SOURCE = fileURLToPath(new URL('../../fixtures/web-app.py', import.meta.url))
+const SOURCE = fileURLToPath(new URL('../../fixtures/sessions/web-app.py', import.meta.url))
 
 interface Told {
   readonly path: string

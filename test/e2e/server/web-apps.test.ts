@@ -10,7 +10,7 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { TestCli } from '../../fixtures/cli.ts'
 import { endSession, sharedAtelier } from '../../fixtures/shared-atelier.ts'
 
-const SOURCE = fileURLToPath(new URL('../../fixtures/web-app.py', import.meta.url))
+const SOURCE = fileURLToPath(new URL('../../fixtures/sessions/web-app.py', import.meta.url))
 const NAVIGATION = {
   accept: 'text/html',
   'sec-fetch-mode': 'navigate',

@@ -4,7 +4,7 @@ import type { Test } from 'tap'
 import type { ApiUser } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { startTestCluster, type TestCluster, type TestNode } from '../../fixtures/cluster.ts'
-import { untilAllSeeAll } from '../../fixtures/cluster-view.ts'
+import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import {
   type SlurmCluster,
   startSlurm,

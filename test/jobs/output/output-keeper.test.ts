@@ -9,10 +9,10 @@ import { JobOutputs } from '../../../src/jobs/output/job-outputs.ts'
 import { outputFiles, type OutputFiles } from '../../../src/jobs/output/output-files.ts'
 import { OutputKeeper } from '../../../src/jobs/output/output-keeper.ts'
 import type { Job, JobOutput, JobUsage } from '../../../src/launcher/service/job.ts'
-import { launcherJob } from '../../fixtures/job.ts'
+import { launcherJob } from '../../fixtures/jobs/job.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
-import { storedText, withFiles } from '../../fixtures/output-files.ts'
+import { storedText, withFiles } from '../../fixtures/jobs/output-files.ts'
 
 const run = promisify(execFile)
 const out = (output: string): JobOutput => ({ type: 'stdout', output })

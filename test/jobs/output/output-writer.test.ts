@@ -18,7 +18,7 @@ import {
   reading,
   storedText,
   withFiles,
-} from '../../fixtures/output-files.ts'
+} from '../../fixtures/jobs/output-files.ts'
 
 /** Where a writer is interrupted in an append: in the stream record, in the output bytes, or in the index. */
 type Broken = { readonly after: number; readonly at: 'record' | 'bytes' | 'index'; part: number }

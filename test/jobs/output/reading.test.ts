@@ -7,7 +7,7 @@ import { OutputWriter } from '../../../src/jobs/output/output-writer.ts'
 import { searchLines, type FoundLines } from '../../../src/jobs/output/search-lines.ts'
 import type { OutputFiles } from '../../../src/jobs/output/output-files.ts'
 import { dispositionOf } from '../../../src/api/jobs/job-download.ts'
-import { anyPrinted, plainLines, reading, withFiles } from '../../fixtures/output-files.ts'
+import { anyPrinted, plainLines, reading, withFiles } from '../../fixtures/jobs/output-files.ts'
 
 const search = { from: 0, limit: 100, isCaseSensitive: false, isOver: () => false }
 

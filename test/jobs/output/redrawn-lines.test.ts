@@ -11,7 +11,7 @@ import { searchLines } from '../../../src/jobs/output/search-lines.ts'
 import type { JobOutput } from '../../../src/launcher/service/job.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { fc, runs } from '../../fixtures/properties.ts'
-import { reading, withFiles } from '../../fixtures/output-files.ts'
+import { reading, withFiles } from '../../fixtures/jobs/output-files.ts'
 
 const RED = '\u001b[31m'
 const RESET = '\u001b[0m'

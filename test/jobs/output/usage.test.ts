@@ -2,7 +2,7 @@ import { truncate } from 'node:fs/promises'
 import t from 'tap'
 import { SAMPLES_MOST, thinned } from '../../../src/jobs/output/usage-samples.ts'
 import { readUsage, UsageWriter } from '../../../src/jobs/output/usage-writer.ts'
-import { withFiles } from '../../fixtures/output-files.ts'
+import { withFiles } from '../../fixtures/jobs/output-files.ts'
 
 const measured = (at: number, cpuSeconds: number, residentBytes = 1e6) => ({
   at,

@@ -12,7 +12,7 @@ import {
   findAgent,
 } from '../../../src/launcher/agent/agent-client.ts'
 import { type AgentDestination, agentPorts } from '../../../src/launcher/agent/agent-protocol.ts'
-import { isRoot } from '../../fixtures/accounts.ts'
+import { isRoot } from '../../fixtures/identity/accounts.ts'
 import { until } from '../../fixtures/until.ts'
 import { pidsWith } from '../service/fixtures/launcher-fixture.ts'
 import { IDE, type RunningAgent, startAgent, untilReady } from './fixtures/running-agent.ts'

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { runAgent } from '../../../src/launcher/agent/agent.ts'
 import { createPrivateFolder } from '../../../src/launcher/agent/private-folder.ts'
-import { isRoot } from '../../fixtures/accounts.ts'
+import { isRoot } from '../../fixtures/identity/accounts.ts'
 import { until } from '../../fixtures/until.ts'
 import { AGENT, type RunningAgent, startAgent } from './fixtures/running-agent.ts'
 

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { isRoot, makeAccount } from '../../fixtures/accounts.ts'
+import { isRoot, makeAccount } from '../../fixtures/identity/accounts.ts'
 import { conformance, LOCAL, LOCAL_LACKS, passes } from './fixtures/conformance.ts'
 
 t.test('the local plugin passes the conformance suite', async (t) => {

@@ -6,8 +6,8 @@ import t from 'tap'
 import { LauncherService } from '../../../src/launcher/service/service.ts'
 import type { Log } from '../../../src/log.ts'
 import { readStat } from '../../../src/launcher/plugins/kit/processes.ts'
-import { isRoot, makeAccount } from '../../fixtures/accounts.ts'
-import { BY_PASSWORD, makePamService } from '../../fixtures/pam-service.ts'
+import { isRoot, makeAccount } from '../../fixtures/identity/accounts.ts'
+import { BY_PASSWORD, makePamService } from '../../fixtures/identity/pam-service.ts'
 import {
   clientOf,
   keyPath,

@@ -2,7 +2,7 @@ import t from 'tap'
 import { type ApiUser, signIn } from '../../fixtures/api.ts'
 import { startTestAtelier } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
-import { startKernel } from '../../fixtures/kernel.ts'
+import { startKernel } from '../../fixtures/sessions/kernel.ts'
 import { until } from '../../fixtures/until.ts'
 
 const APP = `

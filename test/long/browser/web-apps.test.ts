@@ -6,7 +6,7 @@ import t from 'tap'
 import { type ApiUser, type SessionAnswer, signIn } from '../../fixtures/api.ts'
 import { dataDirectory, startTestAtelier, TEST_CACHE } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
-import { placePlainIde, runInSession } from '../../fixtures/plain-ide.ts'
+import { placePlainIde, runInSession } from '../../fixtures/sessions/plain-ide.ts'
 import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 
 const project = new URL('../../../', import.meta.url)

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { overflowOf } from '../../fixtures/axe.ts'
+import { overflowOf } from '../../fixtures/clients/axe.ts'
 import { has } from '../../browser/admin-scenes.ts'
 import { someNotices } from '../../browser/dashboard-scenes.ts'
 import { nodeSessions, someNodes } from '../../browser/node-scenes.ts'

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
-import { loadPage, renameAssets } from '../../fixtures/page-assets.ts'
+import { loadPage, renameAssets } from '../../fixtures/clients/page-assets.ts'
 
 const PROJECT = fileURLToPath(new URL('../../..', import.meta.url))
 

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { BALANCERS } from '../../fixtures/balancers.ts'
+import { BALANCERS } from '../../fixtures/network/balancers.ts'
 import { nodesApart, vanishedServer } from '../../e2e/cluster/stories/dead-links.ts'
 
 t.test('behind any balancer the WebSockets through a vanished server are closed', (t) =>

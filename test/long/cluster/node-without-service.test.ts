@@ -1,5 +1,5 @@
 import t from 'tap'
-import { BALANCERS } from '../../fixtures/balancers.ts'
+import { BALANCERS } from '../../fixtures/network/balancers.ts'
 import { nodeWithoutService, OBSTACLES } from '../../e2e/cluster/stories/node-without-service.ts'
 
 t.test('users behind any load balancer do not notice a node that cannot serve', (t) =>

@@ -4,10 +4,10 @@ import t from 'tap'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { TestCli } from '../../fixtures/cli.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
-import { untilAllSeeAll } from '../../fixtures/cluster-view.ts'
+import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { database, connected } from '../../fixtures/database.ts'
-import { placePlainIde, told } from '../../fixtures/plain-ide.ts'
-import { steadyRequests } from '../../fixtures/steady-requests.ts'
+import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
+import { steadyRequests } from '../../fixtures/clients/steady-requests.ts'
 import { until } from '../../fixtures/until.ts'
 
 t.test('a backup restores a lost database on another server', async (t) => {

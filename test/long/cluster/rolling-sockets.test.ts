@@ -1,10 +1,10 @@
 import t from 'tap'
 import { startTestCluster } from '../../fixtures/cluster.ts'
-import { untilAllSeeAll } from '../../fixtures/cluster-view.ts'
-import { FaithfulSocket } from '../../fixtures/faithful-socket.ts'
-import { startKernel } from '../../fixtures/kernel.ts'
-import { rollNodes, traces, unexpected } from '../../fixtures/rolling.ts'
-import { steadyLoad } from '../../fixtures/steady-load.ts'
+import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
+import { FaithfulSocket } from '../../fixtures/network/faithful-socket.ts'
+import { startKernel } from '../../fixtures/sessions/kernel.ts'
+import { rollNodes, traces, unexpected } from '../../fixtures/hosts/rolling.ts'
+import { steadyLoad } from '../../fixtures/clients/steady-load.ts'
 import { until } from '../../fixtures/until.ts'
 
 t.test('nodes with inherited sockets refuse no connection during a rolling restart', async (t) => {

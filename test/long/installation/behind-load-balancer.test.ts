@@ -4,12 +4,16 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
-import { builtPackage, newerPackage } from '../../fixtures/built-package.ts'
-import { FaithfulSocket } from '../../fixtures/faithful-socket.ts'
-import { type Following, installation, INSTALLATION_PAGES } from '../../fixtures/installation.ts'
-import { type Kernel, startKernel } from '../../fixtures/kernel.ts'
-import { keepLoading } from '../../fixtures/page-assets.ts'
-import { steadyLoad } from '../../fixtures/steady-load.ts'
+import { builtPackage, newerPackage } from '../../fixtures/hosts/built-package.ts'
+import { FaithfulSocket } from '../../fixtures/network/faithful-socket.ts'
+import {
+  type Following,
+  installation,
+  INSTALLATION_PAGES,
+} from '../../fixtures/hosts/installation.ts'
+import { type Kernel, startKernel } from '../../fixtures/sessions/kernel.ts'
+import { keepLoading } from '../../fixtures/clients/page-assets.ts'
+import { steadyLoad } from '../../fixtures/clients/steady-load.ts'
 import { until } from '../../fixtures/until.ts'
 
 const PER_SECOND = 50

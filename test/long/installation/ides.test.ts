@@ -1,10 +1,10 @@
 import { basename, join } from 'node:path'
 import t from 'tap'
 import { dataDirectory } from '../../fixtures/atelier.ts'
-import { builtPackage } from '../../fixtures/built-package.ts'
-import { debianHost } from '../../fixtures/debian-host.ts'
-import { network } from '../../fixtures/network.ts'
-import { registries, REGISTRY_FILES } from '../../fixtures/registries.ts'
+import { builtPackage } from '../../fixtures/hosts/built-package.ts'
+import { debianHost } from '../../fixtures/hosts/debian-host.ts'
+import { network } from '../../fixtures/network/network.ts'
+import { registries, REGISTRY_FILES } from '../../fixtures/hosts/registries.ts'
 
 const IDES = '/var/lib/atelier/ides'
 const VSCODE = `${IDES}/vscode/node/bin/node ${IDES}/vscode/node_modules/code-server/out/node/entry.js`

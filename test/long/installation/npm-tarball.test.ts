@@ -12,7 +12,7 @@ import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
 import { signIn } from '../../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
-import { placePlainIde, told } from '../../fixtures/plain-ide.ts'
+import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
 import { PROJECT, tarballName } from '../../packages/tarball-contents.ts'
 
 const BUILDS_PROGRAMS =

@@ -1,8 +1,8 @@
 import t from 'tap'
 import { dataDirectory } from '../../fixtures/atelier.ts'
-import { builtPackage } from '../../fixtures/built-package.ts'
-import { installation, INSTALLATION_PAGES, SITE } from '../../fixtures/installation.ts'
-import { startKernel } from '../../fixtures/kernel.ts'
+import { builtPackage } from '../../fixtures/hosts/built-package.ts'
+import { installation, INSTALLATION_PAGES, SITE } from '../../fixtures/hosts/installation.ts'
+import { startKernel } from '../../fixtures/sessions/kernel.ts'
 
 const FOLDER = '/srv/first'
 

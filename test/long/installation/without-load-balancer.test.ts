@@ -3,9 +3,9 @@ import { join } from 'node:path'
 import t from 'tap'
 import { ApiUser, type SessionAnswer } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
-import { builtPackage } from '../../fixtures/built-package.ts'
-import { installation, INSTALLATION_PAGES, SITE } from '../../fixtures/installation.ts'
-import { type Kernel, startKernel } from '../../fixtures/kernel.ts'
+import { builtPackage } from '../../fixtures/hosts/built-package.ts'
+import { installation, INSTALLATION_PAGES, SITE } from '../../fixtures/hosts/installation.ts'
+import { type Kernel, startKernel } from '../../fixtures/sessions/kernel.ts'
 
 const FOLDER = '/srv/first'
 

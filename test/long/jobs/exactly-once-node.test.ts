@@ -1,4 +1,4 @@
 import t from 'tap'
-import { deathsOf, exactlyOnce } from '../../fixtures/exactly-once.ts'
+import { deathsOf, exactlyOnce } from '../../fixtures/jobs/exactly-once.ts'
 
 t.test('a job runs exactly once whenever the node dies', (t) => exactlyOnce(t, deathsOf('node')))

@@ -2,9 +2,9 @@ import { join } from 'node:path'
 import t from 'tap'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
-import { untilAllSeeAll } from '../../fixtures/cluster-view.ts'
-import { keepsOutputWhole } from '../../fixtures/job-output.ts'
-import { JobScripts } from '../../fixtures/jobs.ts'
+import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
+import { keepsOutputWhole } from '../../fixtures/jobs/job-output.ts'
+import { JobScripts } from '../../fixtures/jobs/jobs.ts'
 
 t.test('100 MiB of output are stored and streamed even if the node is killed', async (t) => {
   const directory = await dataDirectory(t)

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { jobNow, submit } from '../../fixtures/jobs.ts'
-import { steadyLoad } from '../../fixtures/steady-load.ts'
+import { jobNow, submit } from '../../fixtures/jobs/jobs.ts'
+import { steadyLoad } from '../../fixtures/clients/steady-load.ts'
 import { until } from '../../fixtures/until.ts'
 import { Release } from './chart-release.ts'
 

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { SUITE } from '../../../src/launcher/conformance/suite.ts'
-import { makeAccount } from '../../fixtures/accounts.ts'
+import { makeAccount } from '../../fixtures/identity/accounts.ts'
 import { kubernetesNamespace } from '../../fixtures/kubernetes/cluster.ts'
 import { conformance, LOCAL, passes } from '../../launcher/conformance/fixtures/conformance.ts'
 

@@ -1,8 +1,8 @@
 import type { Test } from 'tap'
 import type { ApiUser } from '../../fixtures/api.ts'
 import { startTestCluster, type TestCluster, type TestNode } from '../../fixtures/cluster.ts'
-import { untilAllSeeAll } from '../../fixtures/cluster-view.ts'
-import { JobScripts } from '../../fixtures/jobs.ts'
+import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
+import { JobScripts } from '../../fixtures/jobs/jobs.ts'
 import { kubernetesNamespace, type KubernetesNamespace } from '../../fixtures/kubernetes/cluster.ts'
 
 /** Two nodes of Atelier whose Launcher cluster `pods` is the real Kubernetes. */

@@ -11,8 +11,8 @@ import { fileURLToPath } from 'node:url'
 import t, { type Test } from 'tap'
 import { Client, request } from 'undici'
 import type { Job } from '../../../src/launcher/service/job.ts'
-import { makeAccount, isRoot, type TestAccount } from '../../fixtures/accounts.ts'
-import { jobCgroups } from '../../fixtures/cgroups.ts'
+import { makeAccount, isRoot, type TestAccount } from '../../fixtures/identity/accounts.ts'
+import { jobCgroups } from '../../fixtures/hosts/cgroups.ts'
 import { until } from '../../fixtures/until.ts'
 import {
   isRunning,
@@ -22,7 +22,7 @@ import {
 } from '../../launcher/service/fixtures/launcher-fixture.ts'
 
 const USERS = 10
-const IDE = fileURLToPath(new URL('../../fixtures/plain-ide/ide.mjs', import.meta.url))
+const IDE = fileURLToPath(new URL('../../fixtures/sessions/plain-ide/ide.mjs', import.meta.url))
 
 t.test('50 sessions survive kills of the Launcher and its plugin', { skip: !isRoot }, async (t) => {
   const outer = t

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { isRoot, makeAccount } from '../../fixtures/accounts.ts'
+import { isRoot, makeAccount } from '../../fixtures/identity/accounts.ts'
 import {
   atelier,
   becomeOrdinary,

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import { steadyLoad } from '../../fixtures/steady-load.ts'
+import { steadyLoad } from '../../fixtures/clients/steady-load.ts'
 import { until } from '../../fixtures/until.ts'
 import { runningUnits } from '../../systemd/fixtures/running-units.ts'
 

@@ -2,7 +2,7 @@ import t from 'tap'
 import { signIn } from '../../fixtures/api.ts'
 import { startTestAtelier } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
-import { jobFromSession } from '../../fixtures/job-from-session.ts'
+import { jobFromSession } from '../../fixtures/jobs/job-from-session.ts'
 import { until } from '../../fixtures/until.ts'
 
 t.test('atelier job submit works in a terminal of VS Code', async (t) => {

@@ -2,7 +2,7 @@ import t from 'tap'
 import { freePorts } from '../../../src/supervisor/start-cluster.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { database, migrated } from '../../fixtures/database.ts'
-import { overTcp, pgbouncer } from '../../fixtures/pgbouncer.ts'
+import { overTcp, pgbouncer } from '../../fixtures/postgres/pgbouncer.ts'
 import { doctor, examined } from './doctor.ts'
 
 t.test('problems with a real Postgres', async (t) => {

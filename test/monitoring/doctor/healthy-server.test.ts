@@ -10,8 +10,8 @@ import {
   type TestAtelier,
 } from '../../fixtures/atelier.ts'
 import { signIn } from '../../fixtures/api.ts'
-import { BY_PASSWORD, makePamService } from '../../fixtures/pam-service.ts'
-import { isRoot } from '../../fixtures/accounts.ts'
+import { BY_PASSWORD, makePamService } from '../../fixtures/identity/pam-service.ts'
+import { isRoot } from '../../fixtures/identity/accounts.ts'
 import { until } from '../../fixtures/until.ts'
 import { doctor, examined, type Keys } from './doctor.ts'
 

@@ -1,11 +1,11 @@
 import { chmod, chown } from 'node:fs/promises'
 import t from 'tap'
-import { isRoot } from '../../fixtures/accounts.ts'
+import { isRoot } from '../../fixtures/identity/accounts.ts'
 import {
   CLIENT,
   clientSecretFile,
   startIdentityProvider,
-} from '../../fixtures/identity-provider.ts'
+} from '../../fixtures/identity/identity-provider.ts'
 import { examined } from './doctor.ts'
 
 t.test('the doctor checks the identity provider', { skip: !isRoot }, async (t) => {

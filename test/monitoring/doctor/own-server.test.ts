@@ -1,12 +1,12 @@
 import { join } from 'node:path'
 import t from 'tap'
 import { freePorts } from '../../../src/supervisor/start-cluster.ts'
-import { isRoot, makeAccount } from '../../fixtures/accounts.ts'
+import { isRoot, makeAccount } from '../../fixtures/identity/accounts.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
-import { misbehavingIde } from '../../fixtures/misbehaving-ide.ts'
-import { placePlainIde } from '../../fixtures/plain-ide.ts'
-import { BY_PASSWORD, makePamService } from '../../fixtures/pam-service.ts'
+import { misbehavingIde } from '../../fixtures/sessions/misbehaving-ide.ts'
+import { placePlainIde } from '../../fixtures/sessions/plain-ide.ts'
+import { BY_PASSWORD, makePamService } from '../../fixtures/identity/pam-service.ts'
 import { doctor } from './doctor.ts'
 
 t.test(

@@ -7,7 +7,7 @@ import t from 'tap'
 import { ensureAccount } from '../../../src/system/accounts.ts'
 import { freePorts } from '../../../src/supervisor/start-cluster.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
-import { isRoot, makeAccount } from '../../fixtures/accounts.ts'
+import { isRoot, makeAccount } from '../../fixtures/identity/accounts.ts'
 import { doctor, examined } from './doctor.ts'
 
 t.test('the error for a port in use names the program that uses it', async (t) => {

@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process'
 import { chmod, chown } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import { isRoot, makeAccount } from '../../fixtures/accounts.ts'
+import { isRoot, makeAccount } from '../../fixtures/identity/accounts.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
-import { BY_PASSWORD, makePamService } from '../../fixtures/pam-service.ts'
+import { BY_PASSWORD, makePamService } from '../../fixtures/identity/pam-service.ts'
 import { examined } from './doctor.ts'
 
 t.test(

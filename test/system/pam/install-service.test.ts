@@ -5,8 +5,8 @@ import { installService, pamStyle } from '../../../src/system/pam/install-servic
 import { hasService, serviceTrouble, SERVICE_NAME } from '../../../src/system/pam/service-files.ts'
 import { serviceText } from '../../../src/system/pam/service-text.ts'
 import { run } from '../../cli/fixtures/run.ts'
-import { isRoot, makeAccount } from '../../fixtures/accounts.ts'
-import { makePamService } from '../../fixtures/pam-service.ts'
+import { isRoot, makeAccount } from '../../fixtures/identity/accounts.ts'
+import { makePamService } from '../../fixtures/identity/pam-service.ts'
 import { signInBy } from '../../launcher/service/fixtures/sign-in-by.ts'
 
 t.test('the service file follows the style of the system and is never replaced', async (t) => {

@@ -9,9 +9,9 @@ import { DatagramSeal } from '../../../../cluster/sealed-datagram.ts'
 import { ClusterKey } from '../../../../src/auth/cluster-key.ts'
 import { HOSTILE } from '../../../cluster/hostile-datagrams.ts'
 import type { TestCluster, TestNode } from '../../../fixtures/cluster.ts'
-import { nodeStates, untilAllSeeAll } from '../../../fixtures/cluster-view.ts'
+import { nodeStates, untilAllSeeAll } from '../../../fixtures/clients/cluster-view.ts'
 import { sharedCluster } from '../../../fixtures/shared-cluster.ts'
-import { steadyRequests } from '../../../fixtures/steady-requests.ts'
+import { steadyRequests } from '../../../fixtures/clients/steady-requests.ts'
 import { until } from '../../../fixtures/until.ts'
 
 const KINDS = 5

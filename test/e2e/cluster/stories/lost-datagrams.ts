@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Test } from 'tap'
 import type { LogLine } from '../../../fixtures/cluster.ts'
-import { sessionsAt, startOnEach, untilAllSeeAll } from '../../../fixtures/cluster-view.ts'
-import { told } from '../../../fixtures/plain-ide.ts'
+import { sessionsAt, startOnEach, untilAllSeeAll } from '../../../fixtures/clients/cluster-view.ts'
+import { told } from '../../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../../fixtures/shared-cluster.ts'
 import { until } from '../../../fixtures/until.ts'
 

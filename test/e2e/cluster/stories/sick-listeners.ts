@@ -1,10 +1,10 @@
 import type { Test } from 'tap'
 import type { ApiUser } from '../../../fixtures/api.ts'
 import type { TestNode } from '../../../fixtures/cluster.ts'
-import { GhostSessions } from '../../../fixtures/ghost-sessions.ts'
-import { followSessions } from '../../../fixtures/session-news.ts'
+import { GhostSessions } from '../../../fixtures/sessions/ghost-sessions.ts'
+import { followSessions } from '../../../fixtures/clients/session-news.ts'
 import { sharedCluster } from '../../../fixtures/shared-cluster.ts'
-import { ListeningBackends } from '../../../fixtures/sick-listeners.ts'
+import { ListeningBackends } from '../../../fixtures/network/sick-listeners.ts'
 import { until } from '../../../fixtures/until.ts'
 
 /**

@@ -1,12 +1,12 @@
 import type { Test } from 'tap'
 import type { ApiUser, SessionAnswer } from '../../../fixtures/api.ts'
-import { BALANCERS, startBalancer } from '../../../fixtures/balancers.ts'
+import { BALANCERS, startBalancer } from '../../../fixtures/network/balancers.ts'
 import type { LogLine, TestNode } from '../../../fixtures/cluster.ts'
-import { startOnEach, untilAllSeeAll } from '../../../fixtures/cluster-view.ts'
-import { FaithfulSocket } from '../../../fixtures/faithful-socket.ts'
-import { told } from '../../../fixtures/plain-ide.ts'
+import { startOnEach, untilAllSeeAll } from '../../../fixtures/clients/cluster-view.ts'
+import { FaithfulSocket } from '../../../fixtures/network/faithful-socket.ts'
+import { told } from '../../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../../fixtures/shared-cluster.ts'
-import { steadyLoad } from '../../../fixtures/steady-load.ts'
+import { steadyLoad } from '../../../fixtures/clients/steady-load.ts'
 import { until } from '../../../fixtures/until.ts'
 
 const PER_SECOND = 5

@@ -17,9 +17,9 @@ import { pamStyle } from '../../../../src/system/pam/install-service.ts'
 import { serviceText } from '../../../../src/system/pam/service-text.ts'
 import type { Login } from '../../../../src/launcher/plugins/local/job-command.ts'
 import { listProcesses } from '../../../../src/launcher/plugins/kit/processes.ts'
-import { isRoot, makeAccount } from '../../../fixtures/accounts.ts'
-import { hangFolder } from '../../../fixtures/hanging-folder.ts'
-import { BY_PASSWORD, makePamService } from '../../../fixtures/pam-service.ts'
+import { isRoot, makeAccount } from '../../../fixtures/identity/accounts.ts'
+import { hangFolder } from '../../../fixtures/hosts/hanging-folder.ts'
+import { BY_PASSWORD, makePamService } from '../../../fixtures/identity/pam-service.ts'
 import { shortDirectory, until } from '../../service/fixtures/launcher-fixture.ts'
 import {
   allStart,

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { SUITE } from '../../../../src/launcher/conformance/suite.ts'
-import { isRoot, makeAccount } from '../../../fixtures/accounts.ts'
+import { isRoot, makeAccount } from '../../../fixtures/identity/accounts.ts'
 import { conformance, LOCAL, passes, SLURM_LACKS } from '../../conformance/fixtures/conformance.ts'
 import { startSlurm } from './fixtures/slurm-cluster.ts'
 

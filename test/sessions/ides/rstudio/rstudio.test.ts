@@ -8,7 +8,7 @@ import { Agent, request } from 'undici'
 import { Ides } from '../../../../src/sessions/ides/ides.ts'
 import { optionsIn } from '../../../../src/sessions/ides/rstudio/rstudio-server.ts'
 import { silent } from '../../../fixtures/silent-log.ts'
-import { placeRServer } from '../../../fixtures/rserver.ts'
+import { placeRServer } from '../../../fixtures/sessions/rserver.ts'
 import { until } from '../../../fixtures/until.ts'
 import { PREFIX, startIde, type RunningIde } from '../fixtures/running-ide.ts'
 
