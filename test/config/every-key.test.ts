@@ -495,7 +495,7 @@ t.test('every configuration key has a proof that it is used', async (t) => {
 
 const tests = join(import.meta.dirname, '..')
 /** The files that a proof can name: tests with real processes and their fixtures. */
-const FILES = ['system', 'long', 'fixtures'].flatMap((folder) =>
+const FILES = ['e2e', 'long', 'fixtures'].flatMap((folder) =>
   readdirSync(join(tests, folder), { encoding: 'utf8', recursive: true }).map((path) =>
     join(folder, path),
   ),

@@ -6,9 +6,9 @@ import { compiled } from './compile.js'
 
 /** Test files with a process of their own, because they take long or change settings of the whole process. */
 const SEPARATE =
-  /^test\/((browser|system)\/[^/]*$|(cluster|long|monitoring\/doctor|systemd)\/|launcher\/service\/sign-in\.|launcher\/plugins\/local\/login|database\/embedded)/
+  /^test\/((browser|e2e)\/[^/]*$|(cluster|long|monitoring\/doctor|systemd)\/|launcher\/service\/sign-in\.|launcher\/plugins\/local\/login|database\/embedded\/embedded)/
 /** The slowest tests. They start first, so that no processor is idle at the end. */
-const SLOW = /^test\/(browser|system|packages)/
+const SLOW = /^test\/(browser|e2e|packages)/
 
 /** Returns the processes for these test files. Each has a name for reports and the script that it runs. */
 export function processesFor(project, files) {
