@@ -139,6 +139,7 @@ const parts = [
     name: 'pages',
     sources: () => [
       ...filesBelow('src/web'),
+      'src/config/ide-names.ts',
       'src/sessions/session.ts',
       'src/sessions/ides/ide.ts',
       'src/sessions/ides/environments/language-version.ts',

@@ -1,4 +1,4 @@
-/** Lists every error that a user or a client can get: its HTTP status and its message. */
+/** Lists every error code of the API, with its HTTP status and its default message. */
 export const ERRORS = {
   BAD_REQUEST: { status: 400, message: 'The server could not understand the request.' },
   NOT_SIGNED_IN: { status: 401, message: 'You are not signed in.' },

@@ -1,5 +1,5 @@
 import { pino } from 'pino'
-import { RepeatedErrors } from './system/repeated-errors.ts'
+import { RepeatedErrors } from './log/repeated-errors.ts'
 
 /** The methods of pino that Atelier uses, so that tests can pass their own logger. */
 export type Log = Pick<pino.Logger, 'debug' | 'info' | 'warn' | 'error'>

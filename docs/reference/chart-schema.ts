@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { configKeys } from '../../src/config/keys.ts'
 import { configSchema } from '../../src/config/schema.ts'
-import { IDE_NAMES } from '../../src/sessions/session.ts'
+import { IDE_NAMES } from '../../src/config/ide-names.ts'
 
 const text = z.string()
 const texts = z.record(z.string(), z.string())

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import { isMultiUser } from '../auth/session-users.ts'
+import { isMultiUser } from './session-users.ts'
 import { type Config, dataPaths } from '../config.ts'
 import type { ClusterOptions } from '../launcher/service/cluster.ts'
 import { positConf, positFlags } from '../launcher/service/posit-options.ts'

@@ -13,7 +13,7 @@ import {
 import { posix } from 'node:path'
 import { AtelierError, systemCode } from '../errors.ts'
 import { makeFolder } from '../system/make-folder.ts'
-import { type Bytes, onDisk, readPath, shownText, writePath } from '../api/files/path-text.ts'
+import { type Bytes, onDisk, readPath, shownText, writePath } from './path-text.ts'
 import { moveTo } from './changes.ts'
 import { entryOf } from './folder-listing.ts'
 import { about, problemWith } from './problems.ts'

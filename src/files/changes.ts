@@ -2,14 +2,7 @@ import { link, lstat, mkdir, rename, unlink } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError, systemCode } from '../errors.ts'
 import { makeFolder } from '../system/make-folder.ts'
-import {
-  type Bytes,
-  onDisk,
-  readName,
-  readPath,
-  shownText,
-  writePath,
-} from '../api/files/path-text.ts'
+import { type Bytes, onDisk, readName, readPath, shownText, writePath } from './path-text.ts'
 import { about } from './problems.ts'
 import type { Place } from './protocol.ts'
 

@@ -2,7 +2,7 @@ import { constants } from 'node:fs'
 import { type FileHandle, open, stat } from 'node:fs/promises'
 import type { Readable } from 'node:stream'
 import { AtelierError } from '../errors.ts'
-import { type Bytes, onDisk, readPath, shownText } from '../api/files/path-text.ts'
+import { type Bytes, onDisk, readPath, shownText } from './path-text.ts'
 import { about } from './problems.ts'
 
 const CHUNK_BYTES = 256 * 1024

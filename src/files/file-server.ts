@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { pipeline } from 'node:stream/promises'
 import { Readable } from 'node:stream'
 import { asAtelierError } from '../errors.ts'
-import type { Bytes } from '../api/files/path-text.ts'
+import type { Bytes } from './path-text.ts'
 import { FileBin } from './bin.ts'
 import { createFolder, renameFile } from './changes.ts'
 import { type ContentQuery, openContent } from './file-content.ts'

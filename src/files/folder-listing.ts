@@ -3,7 +3,7 @@ import { access, lstat, readdir, stat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { AtelierError, systemCode } from '../errors.ts'
-import { type Bytes, onDisk, readPath, shownText, writePath } from '../api/files/path-text.ts'
+import { type Bytes, onDisk, readPath, shownText, writePath } from './path-text.ts'
 import type { FileEntry, FolderPage, FolderQuery, Place } from './protocol.ts'
 
 /** How many entries are examined at the same time. */

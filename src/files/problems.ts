@@ -1,5 +1,5 @@
 import { AtelierError, type ErrorCode, systemCode } from '../errors.ts'
-import { type Bytes, shownText } from '../api/files/path-text.ts'
+import { type Bytes, shownText } from './path-text.ts'
 
 /** The errors that a file server reports. */
 export const FILE_ERRORS = [

@@ -16,14 +16,7 @@ import { posix } from 'node:path'
 import type { Readable } from 'node:stream'
 import { AtelierError } from '../errors.ts'
 import { makeFolder } from '../system/make-folder.ts'
-import {
-  type Bytes,
-  onDisk,
-  readName,
-  readPath,
-  shownText,
-  writePath,
-} from '../api/files/path-text.ts'
+import { type Bytes, onDisk, readName, readPath, shownText, writePath } from './path-text.ts'
 import { moveTo } from './changes.ts'
 import { about, problemWith } from './problems.ts'
 import type { UploadPart, UploadPlace } from './protocol.ts'

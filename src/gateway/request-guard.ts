@@ -5,7 +5,6 @@ import { readSessionBearer } from '../auth/bearer.ts'
 import { type Clients, forwardedHost } from '../auth/clients.ts'
 import type { Config } from '../config.ts'
 import { AtelierError } from '../errors.ts'
-import type { AnswerTimes } from '../monitoring/metrics/traffic-metrics.ts'
 import type { NodeRow } from '../nodes/cluster-node.ts'
 import type { KnownNodes } from '../nodes/known-nodes.ts'
 import { HOP_HEADER, OWN_NODE_HEADER } from '../nodes/peers/sealed-hops.ts'
@@ -85,8 +84,13 @@ export function connectPlanes(
   })
 }
 
+/** Records after how many ms a response began. */
+export interface AnswerTimer {
+  add(plane: 'control' | 'sessions', hop: 'here' | 'other-node', status: number, ms: number): void
+}
+
 /** Measures how long the responses of a server take to begin, by plane and by the node that answers. */
-export function measureAnswers(server: Server, times: Pick<AnswerTimes, 'add'>): void {
+export function measureAnswers(server: Server, times: AnswerTimer): void {
   onResponses(server, (response, status, ms) => {
     const plane = isSessionTraffic(response.req.url) ? 'sessions' : 'control'
     times.add(plane, isForwarded(response) ? 'other-node' : 'here', status, ms)

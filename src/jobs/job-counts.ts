@@ -1,4 +1,4 @@
-import { Tally } from '../monitoring/tally.ts'
+import { Tally } from '../system/tally.ts'
 import type { RunningJobs } from './running-jobs.ts'
 import { isFinalJob, JOB_STATES } from './workbench-job.ts'
 

@@ -1,5 +1,5 @@
 import type { Log } from '../log.ts'
-import { HintedReader } from '../database/hinted-reader.ts'
+import { HintedReader } from '../system/hinted-reader.ts'
 import type { JobHints, JobStore } from './job-store.ts'
 import type { RunningJobs } from './running-jobs.ts'
 

@@ -4,7 +4,6 @@ import type { RunningJobs } from './running-jobs.ts'
 import type { WorkbenchJob } from './workbench-job.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
 import type { Log } from '../log.ts'
-import type { KnownNodes } from '../nodes/known-nodes.ts'
 import type { Placement } from '../sessions/placement.ts'
 import type { Task } from '../system/task.ts'
 
@@ -12,7 +11,10 @@ import type { Task } from '../system/task.ts'
 interface RescueJobsParts {
   readonly store: Pick<JobStore, 'lose' | 'move'>
   readonly unfinished: RunningJobs
-  readonly nodes: Pick<KnownNodes, 'get' | 'readAll'>
+  readonly nodes: {
+    get(name: string): { readonly lostAt: Date | null } | undefined
+    readAll(): Promise<void>
+  }
   readonly placement: Pick<Placement, 'place'>
   readonly externalClusters: Pick<ExternalClusters, 'has' | 'names'>
   readonly log: Log

@@ -1,4 +1,3 @@
-import type { Config } from '../config.ts'
 import { AtelierError } from '../errors.ts'
 import type { LauncherClusters } from './service/launcher.ts'
 
@@ -14,7 +13,10 @@ export class ExternalClusters {
   readonly #launcher: Pick<LauncherClusters, 'status'>
 
   constructor(parts: {
-    configured: Pick<Config['launcher'], 'clusters' | 'default_cluster'>
+    configured: {
+      readonly clusters: Readonly<Record<string, { readonly type: string }>>
+      readonly default_cluster?: string | undefined
+    }
     launcher: Pick<LauncherClusters, 'status'>
   }) {
     const { clusters, default_cluster: standard = null } = parts.configured

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto'
 import { accessSync, chownSync, constants, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
-import { join } from 'node:path'
 import type { SecureContext } from 'node:tls'
 import { nanoid } from 'nanoid'
 import { type ClusterKey, readClusterKey } from '../auth/cluster-key.ts'
@@ -15,6 +14,7 @@ import { refuseOpenKeyFile, shareKeyFile } from '../system/key-file.ts'
 import { makeFolderSync } from '../system/make-folder.ts'
 import { closedToNode } from '../system/secret-access.ts'
 import { ownCommand } from '../system/own-command.ts'
+import { nodeName } from '../nodes/node-name.ts'
 
 const MACHINE_ID = '/etc/machine-id'
 const GOSSIP_KEY_BYTES = 32
@@ -87,33 +87,6 @@ function firstFiles(config: Config): Pick<NodeFiles, 'node' | 'installation' | '
     const message = `The current account cannot read or create the node's files in ${directory} and its cluster key in ${clusterKey}. Start the Launcher as root, which creates them for node.user. If the Launcher is already running, find the cause with: ${ownCommand('doctor --only server')}`
     throw new Error(message, { cause: error })
   }
-}
-
-/**
- * Returns the name of this node: the configured one, or the host name at the first start, which is
- * stored in the data directory. Sessions belong to a node by name, so the name must not change with
- * the host name.
- */
-export function nodeName(config: Pick<Config, 'node' | 'data'>): string {
-  const known = knownNodeName(config)
-  if (known !== undefined) return known
-  writeFileSync(nameFile(config), `${hostname()}\n`)
-  return hostname()
-}
-
-/** Returns the configured or stored name of this node; undefined before the first start. */
-export function knownNodeName(config: Pick<Config, 'node' | 'data'>): string | undefined {
-  if (config.node.name !== undefined) return config.node.name
-  try {
-    const name = readFileSync(nameFile(config), 'utf8').trim()
-    return name === '' ? undefined : name
-  } catch {
-    return undefined
-  }
-}
-
-function nameFile({ data }: Pick<Config, 'data'>): string {
-  return join(data.directory, 'node.name')
 }
 
 /**

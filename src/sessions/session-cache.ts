@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events'
 import type { Log } from '../log.ts'
 import type { Task } from '../system/task.ts'
-import { HintedReader } from '../database/hinted-reader.ts'
+import { HintedReader } from '../system/hinted-reader.ts'
 import type { SessionHints, SessionStore } from './session-store.ts'
 import type { Session } from './session.ts'
 

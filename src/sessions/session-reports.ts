@@ -1,13 +1,14 @@
 import { EventEmitter } from 'node:events'
 import { z } from 'zod'
-import { Durations } from '../monitoring/durations.ts'
-import { Tally } from '../monitoring/tally.ts'
+import { Durations } from '../system/durations.ts'
+import { Tally } from '../system/tally.ts'
 import type { Activity } from './activity.ts'
 import type { IdleWatch } from './idle-watch.ts'
 import { stoppedBy } from './lost-sentences.ts'
 import { START_FAILURES, startFailure } from './next-step.ts'
 import type { SessionCache } from './session-cache.ts'
-import { IDE_NAMES, type IdeName, isFinal, type Session } from './session.ts'
+import { type IdeName, isFinal, type Session } from './session.ts'
+import { IDE_NAMES } from '../config/ide-names.ts'
 import type { Usage } from './usage.ts'
 
 const STALE_MS = 20_000

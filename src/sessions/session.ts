@@ -1,7 +1,5 @@
 import type { ClusterOptions } from '../launcher/cluster-options.ts'
-
-/** The IDEs that a session can run. */
-export const IDE_NAMES = ['jupyterlab', 'jupyter-notebook', 'vscode', 'rstudio'] as const
+import type { IDE_NAMES } from '../config/ide-names.ts'
 
 /** The name of an IDE, as in the API and the sessions table. */
 export type IdeName = (typeof IDE_NAMES)[number]

@@ -1,5 +1,4 @@
 import { EventEmitter } from 'node:events'
-import type { MeasuredUse, RunningWorkStore } from '../database/history/running-work.ts'
 import type { JobUsage } from '../launcher/service/job.ts'
 import type { Launcher } from '../launcher/service/launcher.ts'
 import type { Task } from '../system/task.ts'
@@ -116,12 +115,24 @@ interface MeasuredJob {
   readonly jobId: string | null
 }
 
+/** The resource use of a session or job, as measured by its node. */
+export interface MeasuredUse {
+  readonly kind: 'session' | 'job'
+  readonly id: string
+  readonly epoch: number
+  /** Percent of one processor. */
+  readonly cpuPercent: number
+  readonly memoryBytes: number
+  /** Since the start. */
+  readonly cpuSeconds: number
+}
+
 /** The dependencies of `NoteUsage`. */
 interface NoteUsageParts {
   readonly node: string
   readonly sessionCache: Pick<SessionCache, 'all'>
   readonly usage: Pick<Usage, 'of'>
-  readonly unfinished: Pick<RunningWorkStore, 'note'>
+  readonly unfinished: { note(uses: readonly MeasuredUse[]): Promise<void> }
   /** Returns this node's jobs that have not ended. */
   readonly jobs: () => Promise<readonly MeasuredJob[]>
   /** Returns the current time in ms since 1970. */

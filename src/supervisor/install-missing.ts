@@ -4,7 +4,7 @@ import { isInstallable, type InstallableIde } from '../sessions/ides/install/ins
 import { Ides } from '../sessions/ides/ides.ts'
 import { installInTerminal, type Terminal } from '../sessions/ides/install/terminal.ts'
 import type { Log } from '../log.ts'
-import { IDE_NAMES } from '../sessions/session.ts'
+import { IDE_NAMES } from '../config/ide-names.ts'
 
 const INSTALLABLE = IDE_NAMES.filter(isInstallable).join(', ')
 

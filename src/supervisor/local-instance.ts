@@ -1,5 +1,5 @@
 import type { Config } from '../config.ts'
-import { isMultiUser } from '../auth/session-users.ts'
+import { isMultiUser } from '../config/session-users.ts'
 import { addressOf } from './address.ts'
 import { findInstance, neverRan, type Instance } from './instance-file.ts'
 

@@ -1,5 +1,5 @@
 import { chooseSessionAccount } from '../system/accounts.ts'
-import { isMultiUser } from '../auth/session-users.ts'
+import { isMultiUser } from '../config/session-users.ts'
 import type { StartContext } from './start-context.ts'
 
 /**

@@ -1,7 +1,10 @@
 import { ensureAccount, findAccount, type Account } from './accounts.ts'
-import type { Config } from '../config.ts'
 
-type Keys = Pick<Config, 'node' | 'launcher'>
+/** The configuration keys that name the accounts of the node and of sessions. */
+interface Keys {
+  readonly node: { readonly user: string }
+  readonly launcher: { readonly user?: string | undefined }
+}
 
 /**
  * Returns the account that a node runs as if root starts Atelier (node.user). Throws an error with a clear message if

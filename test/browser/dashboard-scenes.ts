@@ -6,7 +6,7 @@ import type { ProjectJson } from '../../src/api/files/project-json.ts'
 import { SAMPLE_FIGURES } from '../../src/database/history/cluster-sample.ts'
 import { END_STATES } from '../../src/database/history/history-entry.ts'
 import { JOB_KINDS } from '../../src/jobs/workbench-job.ts'
-import { IDE_NAMES } from '../../src/sessions/session.ts'
+import { IDE_NAMES } from '../../src/config/ide-names.ts'
 import { json, refuse } from './answers.ts'
 import { clusterNode } from './node-scenes.ts'
 

@@ -1,5 +1,5 @@
 import type { Page } from 'playwright-core'
-import { IDE_NAMES } from '../../src/sessions/session.ts'
+import { IDE_NAMES } from '../../src/config/ide-names.ts'
 import type { NodeSessionView, NodeView } from '../../src/web/nodes/node-view.ts'
 import { json, refuse } from './answers.ts'
 

@@ -19,7 +19,7 @@ import { launcherClusters, type PluginHost } from '../../src/config/launcher-clu
 import { memberOf } from '../cluster/cluster-of.ts'
 import { nodeAccount } from '../../src/system/node-account.ts'
 import { keptDays } from '../../src/jobs/job-retention.ts'
-import { nodeName } from '../../src/node/files.ts'
+import { nodeName } from '../../src/nodes/node-name.ts'
 import { buildSignIn } from '../../src/node/build-sessions.ts'
 import { SealedHops } from '../../src/nodes/peers/sealed-hops.ts'
 import { configuredPlacement } from '../../src/sessions/placement-program.ts'

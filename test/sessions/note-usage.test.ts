@@ -1,6 +1,5 @@
 import t from 'tap'
-import type { MeasuredUse } from '../../src/database/history/running-work.ts'
-import { NoteUsage } from '../../src/sessions/usage.ts'
+import { type MeasuredUse, NoteUsage } from '../../src/sessions/usage.ts'
 import { session } from '../fixtures/sessions/session.ts'
 
 t.test(

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { loadConfig } from '../../src/config/load.ts'
 import { nodeAccount } from '../../src/system/node-account.ts'
-import { isMultiUser, jobUser, singleUser } from '../../src/auth/session-users.ts'
+import { isMultiUser, jobUser, singleUser } from '../../src/config/session-users.ts'
 
 const configOf = (...settings: string[]) => loadConfig({ settings, dataDirectory: '/nowhere' })
 const of = (...settings: string[]) => nodeAccount(configOf(...settings))

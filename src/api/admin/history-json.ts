@@ -7,7 +7,7 @@ import {
   type UserUse,
 } from '../../database/history/history-entry.ts'
 import { JOB_KINDS } from '../../jobs/workbench-job.ts'
-import { IDE_NAMES } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
 const time = z.iso.datetime()

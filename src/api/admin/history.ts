@@ -7,7 +7,7 @@ import {
   WORK_KINDS,
 } from '../../database/history/history-entry.ts'
 import type { HistoryStore } from '../../database/history/history-store.ts'
-import { IDE_NAMES } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { Api } from '../api.ts'
 import { queryInteger, queryList, readCursor, writeCursor } from '../request-fields.ts'
 import { HISTORY_CSV_HEAD, historyCsv } from './history-csv.ts'

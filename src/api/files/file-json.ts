@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { PATH_PATTERN } from './path-text.ts'
+import { PATH_PATTERN } from '../../files/path-text.ts'
 
 /** A path in a request. */
 export const filePath = z

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { NODE_STATES, type NodeView } from '../../nodes/cluster-node.ts'
-import { IDE_NAMES, SESSION_STATES, type Session } from '../../sessions/session.ts'
+import { SESSION_STATES, type Session } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import type { SessionExtras } from '../sessions/session-json.ts'
 

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { IdeStatus } from '../../sessions/ides/ide.ts'
-import { IDE_NAMES } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { Api } from '../api.ts'
 
 /** Dependencies of the IDE list. */

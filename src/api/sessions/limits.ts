@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import type { Limits } from '../../sessions/limits.ts'
-import { IDE_NAMES, isFinal } from '../../sessions/session.ts'
+import { isFinal } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'

@@ -1,13 +1,8 @@
 import { z } from 'zod'
 import type { Precondition } from '../../sessions/sessions.ts'
 import type { SessionReport } from '../../sessions/session-reports.ts'
-import {
-  IDE_NAMES,
-  isFinal,
-  type Session,
-  SESSION_DESIRES,
-  SESSION_STATES,
-} from '../../sessions/session.ts'
+import { isFinal, type Session, SESSION_DESIRES, SESSION_STATES } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
 import { type ClusterOutlook, NO_OUTLOOK, type Outlook, outlookFields } from './cluster-outlook.ts'

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { SESSION_SORTS, sessionPage } from './session-page.ts'
-import { IDE_NAMES, isFinal, type Session, SESSION_STATES } from '../../sessions/session.ts'
+import { isFinal, type Session, SESSION_STATES } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
 import { fingerprintOf, idempotencyKey, queryInteger, queryList } from '../request-fields.ts'

@@ -1,5 +1,5 @@
 import { Argument, Command, Option } from 'commander'
-import { IDE_NAMES } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import { withConfig } from '../config-options.ts'
 import { CONNECT_HELP } from '../client/connect.ts'
 import type { CliContext } from '../context.ts'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { IDE_NAMES } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../ide-names.ts'
 import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
 
 const languagePlaces = (language: string, example: string) =>

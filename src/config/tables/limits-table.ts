@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { IDE_NAMES } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../ide-names.ts'
 import { CLUSTER_NAME, KEY_FACTS } from '../key-facts.ts'
 
 // As the name service allows them; group names may contain spaces.

@@ -1,16 +1,5 @@
+import type { MeasuredUse } from '../../sessions/usage.ts'
 import type { WorkKind } from './history-entry.ts'
-
-/** The resource use of a session or job, as measured by its node. */
-export interface MeasuredUse {
-  readonly kind: WorkKind
-  readonly id: string
-  readonly epoch: number
-  /** Percent of one processor. */
-  readonly cpuPercent: number
-  readonly memoryBytes: number
-  /** Since the start. */
-  readonly cpuSeconds: number
-}
 
 /** A session or job that has not ended, of any user. */
 export interface RunningWork {

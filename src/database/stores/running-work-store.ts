@@ -3,8 +3,8 @@ import type {
   RunningTotals,
   RunningUser,
   RunningWork,
-  MeasuredUse,
 } from '../history/running-work.ts'
+import type { MeasuredUse } from '../../sessions/usage.ts'
 import type { Database } from '../connect.ts'
 import { UNFINISHED_WORK } from './running-work-sql.ts'
 import { storableText } from '../storable-text.ts'

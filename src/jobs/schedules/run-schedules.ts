@@ -6,7 +6,7 @@ import { nextTick, type TickStep } from './next-tick.ts'
 import { afterRefusal } from './refusal.ts'
 import type { DueSchedule, ScheduleStore, TickOutcome } from './schedule-store.ts'
 import type { Placement } from '../../sessions/placement.ts'
-import { Tally } from '../../monitoring/tally.ts'
+import { Tally } from '../../system/tally.ts'
 import type { Task } from '../../system/task.ts'
 
 /** The problem of a schedule whose tick no server could start in time. */

@@ -1,4 +1,7 @@
-import type { ClusterKey } from '../../auth/cluster-key.ts'
+/** Derives keys from the cluster key. */
+interface KeySource {
+  derive(purpose: string): Buffer
+}
 
 /** The seeds from which a user's secrets are derived. */
 export interface SecretSeeds {
@@ -21,9 +24,9 @@ export interface SecretStore {
  */
 export class WebhookSecrets {
   readonly #store: SecretStore
-  readonly #clusterKey: Pick<ClusterKey, 'derive'>
+  readonly #clusterKey: KeySource
 
-  constructor(parts: { store: SecretStore; clusterKey: Pick<ClusterKey, 'derive'> }) {
+  constructor(parts: { store: SecretStore; clusterKey: KeySource }) {
     this.#store = parts.store
     this.#clusterKey = parts.clusterKey
   }

@@ -13,7 +13,7 @@ import {
   readStat,
   type UsageSample,
 } from '../plugins/kit/processes.ts'
-import { servedPorts } from '../plugins/local/served-ports.ts'
+import { servedPorts } from '../plugins/kit/served-ports.ts'
 
 /** Reading all of /proc is slow, and the usage of a shorter time says little, in ms. */
 const USAGE_APART_MS = 1_000

@@ -3,7 +3,7 @@ import { Agent, type Dispatcher } from 'undici'
 import { ZodError, type z } from 'zod'
 import { AtelierError, ERRORS, type ErrorCode } from '../../errors.ts'
 import { failure, KEY_HEADER, keyHeader, USER_HEADER } from './api-schemas.ts'
-import type { OutageLog } from '../../system/repeated-errors.ts'
+import type { OutageLog } from '../../log/repeated-errors.ts'
 import type { User } from './job.ts'
 import { fromLines } from './live-stream.ts'
 

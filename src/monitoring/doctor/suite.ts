@@ -1,4 +1,5 @@
-import { IDE_NAMES, type IdeName } from '../../sessions/session.ts'
+import type { IdeName } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import { nodeCertificate } from './certificates/node-certificate.ts'
 import { peerCertificate } from './certificates/peer-certificate.ts'
 import { publicCertificate } from './certificates/public-certificate.ts'

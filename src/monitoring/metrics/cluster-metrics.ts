@@ -1,6 +1,6 @@
 import type { DatagramCounts, Member } from '../../../cluster/index.ts'
 import { NODE_STATES, type NodeState } from '../../nodes/cluster-node.ts'
-import { Tally } from '../tally.ts'
+import { Tally } from '../../system/tally.ts'
 import { by, type Metric } from './metric.ts'
 
 /** The data for metrics of the cluster, as this node sees it. */

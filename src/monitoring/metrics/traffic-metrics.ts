@@ -1,4 +1,4 @@
-import { Durations } from '../durations.ts'
+import { Durations } from '../../system/durations.ts'
 import { by, type Metric, type Reading, type Took } from './metric.ts'
 
 const PLANES = ['control', 'sessions'] as const

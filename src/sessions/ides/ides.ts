@@ -1,6 +1,7 @@
 import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
-import { IDE_NAMES, type IdeName } from '../session.ts'
+import type { IdeName } from '../session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { Ide, IdeStatus, Program } from './ide.ts'
 import {
   familyOf,

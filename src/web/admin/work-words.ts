@@ -1,6 +1,6 @@
 import type { RunningJson } from '../../api/admin/dashboard-json.ts'
 import { JOB_KINDS } from '../../jobs/workbench-job.ts'
-import { IDE_NAMES } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import { IDE_TITLES } from '../ides/ide-titles.ts'
 import { KIND_LOOKS } from '../jobs/job-kinds.ts'
 

@@ -1,7 +1,7 @@
 import { NativeSelect, TextInput } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { END_STATES, WORK_KINDS } from '../../database/history/history-entry.ts'
-import { IDE_NAMES } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import { IDE_TITLES } from '../ides/ide-titles.ts'
 import type { HistoryFilter } from './history-filter.ts'
 import styles from './history.module.css'

@@ -4,7 +4,8 @@ import {
   type EndState,
   type WorkKind,
 } from '../../database/history/history-entry.ts'
-import { IDE_NAMES, type IdeName } from '../../sessions/session.ts'
+import type { IdeName } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 
 /** The filter of the history. */
 export interface HistoryFilter {

@@ -1,6 +1,7 @@
 import { NativeSelect } from '@mantine/core'
 import type { ReactNode, RefObject } from 'react'
-import { IDE_NAMES, SESSION_STATES } from '../../sessions/session.ts'
+import { SESSION_STATES } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import { IDE_TITLES } from '../ides/ide-titles.ts'
 import styles from '../list/list-tools.module.css'
 import { SearchField } from '../list/search-field.tsx'

@@ -1,10 +1,5 @@
-import {
-  IDE_NAMES,
-  type IdeName,
-  isFinal,
-  SESSION_STATES,
-  type SessionState,
-} from '../../sessions/session.ts'
+import { type IdeName, isFinal, SESSION_STATES, type SessionState } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { IDE_TITLES } from '../ides/ide-titles.ts'
 import { NEWEST_FIRST, parseSort, type SessionSort, sortWord } from './session-sort.ts'

@@ -1,4 +1,5 @@
-import { IDE_NAMES, type IdeName } from '../../sessions/session.ts'
+import type { IdeName } from '../../sessions/session.ts'
+import { IDE_NAMES } from '../../config/ide-names.ts'
 
 /** The colour schemes; `auto` follows the system. */
 export const COLOURS = ['auto', 'light', 'dark'] as const

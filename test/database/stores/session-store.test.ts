@@ -1,7 +1,7 @@
 import t from 'tap'
 import { PostgresSessionStore } from '../../../src/database/stores/session-store.ts'
 import type { NewSession, SessionChanges } from '../../../src/sessions/session-store.ts'
-import { IDE_NAMES } from '../../../src/sessions/session.ts'
+import { IDE_NAMES } from '../../../src/config/ide-names.ts'
 import { database, migrated } from '../../fixtures/database.ts'
 import { until } from '../../fixtures/until.ts'
 

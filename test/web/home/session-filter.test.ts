@@ -1,7 +1,8 @@
 import { deepStrictEqual } from 'node:assert/strict'
 import { fc } from '../../fixtures/properties.ts'
 import t from 'tap'
-import { IDE_NAMES, SESSION_STATES } from '../../../src/sessions/session.ts'
+import { SESSION_STATES } from '../../../src/sessions/session.ts'
+import { IDE_NAMES } from '../../../src/config/ide-names.ts'
 import {
   filterQuery,
   isHiding,

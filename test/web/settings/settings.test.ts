@@ -9,7 +9,7 @@ import {
   parseSettings,
 } from '../../../src/web/settings/settings.ts'
 import { SETTINGS_KEY, SettingsStore } from '../../../src/web/settings/settings-store.ts'
-import { IDE_NAMES } from '../../../src/sessions/session.ts'
+import { IDE_NAMES } from '../../../src/config/ide-names.ts'
 
 const settings = fc.record(
   {

@@ -191,7 +191,7 @@ export function endingOf(facts: {
     return { status: 'Failed', statusMessage: trouble, exitCode: null }
   }
   if (exitCode !== undefined) {
-    return { status: 'Finished', statusMessage: signalMessage(exitCode), exitCode }
+    return { status: 'Finished', statusMessage: signalSentence(exitCode), exitCode }
   }
   const statusMessage = rebooted
     ? 'The server restarted while the job was running.'
@@ -214,7 +214,8 @@ export function processesMessage(limit: number): string {
   return `The job reached its limit of ${limit} processes and threads, and the system refused a new one.`
 }
 
-function signalMessage(exitCode: number): string {
+/** Returns the message for a program that a signal has ended; empty for all others. */
+export function signalSentence(exitCode: number): string {
   const [name] =
     Object.entries(constants.signals).find(([, number]) => number === exitCode - 128) ?? []
   return name === undefined ? '' : `Ended by ${name}.`

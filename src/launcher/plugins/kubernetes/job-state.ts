@@ -1,7 +1,6 @@
 import { z } from 'zod'
 import { JOB_STATUSES, type JobStatus } from '../../service/job.ts'
-import { signalSentence } from '../slurm/job-state.ts'
-import { memoryMessage } from '../kit/job-record.ts'
+import { signalSentence, memoryMessage } from '../kit/job-record.ts'
 import { MARKS } from './labels.ts'
 import type { ApiEvent, ApiJob, ApiPod, ContainerStatus } from './objects.ts'
 import { CONTAINER } from './pod-patch.ts'

@@ -1,7 +1,7 @@
 import type { Account } from '../../../system/accounts.ts'
 import { AGENT_TAG, INSTALLATION, NODE_PROGRAM } from '../../service/job.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
-import { submittedProgram } from '../local/job-command.ts'
+import { submittedProgram } from '../kit/submitted-program.ts'
 import type { JobRecord } from '../kit/job-record.ts'
 import type { KubernetesConfig, Mount, PodSettings } from './plugin-config.ts'
 import type { Group } from './user-groups.ts'

@@ -3,7 +3,7 @@ import type { ClusterOffers } from '../../cluster-offers.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import { RESPONSE } from '../../service/protocol.ts'
 import type { Answer } from '../kit/answers.ts'
-import type { JobAccounts } from '../local/job-submission.ts'
+import type { JobAccounts } from '../kit/job-accounts.ts'
 import { type Choices, GPU_COUNT, SETTINGS } from './choices.ts'
 import type { SlurmCommands } from './commands.ts'
 import {

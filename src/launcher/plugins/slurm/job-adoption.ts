@@ -1,6 +1,6 @@
 import type { z } from 'zod'
 import { type Account, parsePasswd } from '../../../system/accounts.ts'
-import type { JobAccounts } from '../local/job-submission.ts'
+import type { JobAccounts } from '../kit/job-accounts.ts'
 import type { SlurmCommands } from './commands.ts'
 import { countingCopy } from './copies.ts'
 import { type FolderContent, folderPlace, type JobFolders } from './job-folders.ts'

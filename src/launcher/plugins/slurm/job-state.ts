@@ -2,6 +2,7 @@ import { constants } from 'node:os'
 import type { JobStatus } from '../../service/job.ts'
 import type { SeenJob } from './listing.ts'
 import { waitSentence } from './wait-reasons.ts'
+import { signalSentence } from '../kit/job-record.ts'
 
 /** Our own states for a job that Slurm has forgotten: it has left no exit code, or has never begun. */
 export const NO_RESULT = 'NO_RESULT'
@@ -127,11 +128,4 @@ function active(status: JobStatus, statusMessage = ''): JobState {
 
 function ended(status: JobStatus, statusMessage: string): JobState {
   return { status, statusMessage, exitCode: null }
-}
-
-/** Returns the message for a program that a signal has ended; empty for all others. */
-export function signalSentence(exitCode: number): string {
-  const [name] =
-    Object.entries(constants.signals).find(([, number]) => number === exitCode - 128) ?? []
-  return name === undefined ? '' : `Ended by ${name}.`
 }

@@ -1,5 +1,5 @@
 import { findAccount, groupsOf } from '../../../system/accounts.ts'
-import { isMultiUser } from '../../../auth/session-users.ts'
+import { isMultiUser } from '../../../config/session-users.ts'
 import { failed, ok, skipped, type Check } from '../check.ts'
 import { accountLookedAt } from './checked-account.ts'
 

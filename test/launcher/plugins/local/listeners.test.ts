@@ -4,7 +4,7 @@ import {
   type Listener,
   parseListeners,
   portsOf,
-} from '../../../../src/launcher/plugins/local/served-ports.ts'
+} from '../../../../src/launcher/plugins/kit/served-ports.ts'
 import { parseSocketLink } from '../../../../src/launcher/plugins/kit/processes.ts'
 
 const LOOPBACK = '0100007F'

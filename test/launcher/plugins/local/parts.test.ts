@@ -4,7 +4,7 @@ import { fc } from '../../../fixtures/properties.ts'
 import t from 'tap'
 import { type Account, parsePasswd } from '../../../../src/system/accounts.ts'
 import { PluginError } from '../../../../src/launcher/service/plugin-error.ts'
-import { refusal } from '../../../../src/launcher/plugins/local/job-submission.ts'
+import { refusal } from '../../../../src/launcher/plugins/kit/job-accounts.ts'
 import { jobCommand } from '../../../../src/launcher/plugins/local/job-command.ts'
 import { endingOf } from '../../../../src/launcher/plugins/kit/job-record.ts'
 import {

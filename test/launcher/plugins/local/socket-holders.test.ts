@@ -4,7 +4,7 @@ import { createServer } from 'node:net'
 import { pid } from 'node:process'
 import t from 'tap'
 import { readDescriptors } from '../../../../src/launcher/plugins/kit/processes.ts'
-import { findHolders } from '../../../../src/launcher/plugins/local/served-ports.ts'
+import { findHolders } from '../../../../src/launcher/plugins/kit/served-ports.ts'
 
 /** Returns fake processes with these descriptors, and counts the descriptors that are read. */
 function processes(...open: readonly Iterable<string | undefined>[]) {

@@ -2,7 +2,7 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
-import { Latencies } from '../../../../src/launcher/plugins/local/measurements.ts'
+import { Latencies } from '../../../../src/launcher/plugins/kit/metrics.ts'
 import {
   detailsOf,
   onlyFields,
@@ -19,7 +19,7 @@ import {
   parsePluginConfig,
   readPluginConfig,
 } from '../../../../src/launcher/plugins/kit/plugin-server.ts'
-import { submittedProgram } from '../../../../src/launcher/plugins/local/job-command.ts'
+import { submittedProgram } from '../../../../src/launcher/plugins/kit/submitted-program.ts'
 import { ACCOUNT, shortDirectory, SILENT, until } from '../../service/fixtures/launcher-fixture.ts'
 
 t.test('a job has either an exe or a command', async (t) => {

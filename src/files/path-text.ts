@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { posix } from 'node:path'
-import { AtelierError } from '../../errors.ts'
+import { AtelierError } from '../errors.ts'
 
 /**
  * A path or name with one character for each of its bytes (latin1). Names on Linux can have any bytes except slash and

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { OutageLog, RepeatedErrors } from '../../src/system/repeated-errors.ts'
+import { OutageLog, RepeatedErrors } from '../../src/log/repeated-errors.ts'
 
 t.test(
   'an error is recognised while it recurs, and is new after a minute or an hour',

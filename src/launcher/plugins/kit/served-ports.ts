@@ -5,7 +5,7 @@ import {
   readDescriptors,
   readName,
   readTcpTables,
-} from '../kit/processes.ts'
+} from './processes.ts'
 
 /** A listening TCP socket, from a line of /proc/net/tcp or tcp6. */
 export interface Listener {

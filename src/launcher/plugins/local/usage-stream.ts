@@ -1,8 +1,7 @@
-import { memoryUsage } from 'node:process'
 import type { Log } from '../../../log.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { RequestOf } from '../../service/plugin-requests.ts'
-import { LATENCY_BUCKETS, RESPONSE } from '../../service/protocol.ts'
+import { RESPONSE } from '../../service/protocol.ts'
 import { type Answer, type Answers, Subscribers } from '../kit/answers.ts'
 import type { JobRecord } from '../kit/job-record.ts'
 import type { LocalJob } from './job.ts'
@@ -16,87 +15,6 @@ import {
   readMemory,
   type UsageSample,
 } from '../kit/processes.ts'
-
-/** Durations, counted in the buckets of the protocol. */
-interface LatencySample {
-  /** The number of durations in each bucket of LATENCY_BUCKETS. */
-  readonly buckets: readonly number[]
-  /** The sum of all durations, in seconds. */
-  readonly sum: number
-}
-
-/** Counts durations until the next report. */
-export class Latencies {
-  #buckets = LATENCY_BUCKETS.map(() => 0)
-  #sum = 0
-
-  /** Adds a duration in seconds. */
-  observe(seconds: number): void {
-    const place = LATENCY_BUCKETS.findIndex((bound) => seconds <= bound)
-    // Durations above the last bound only count in the sum.
-    this.#buckets = this.#buckets.map((count, index) => (index === place ? count + 1 : count))
-    this.#sum += seconds
-  }
-
-  /** Returns the durations since the last call. */
-  drain(): LatencySample {
-    const sample = { buckets: this.#buckets, sum: this.#sum }
-    this.#buckets = LATENCY_BUCKETS.map(() => 0)
-    this.#sum = 0
-    return sample
-  }
-}
-
-/** Regularly reports the metrics of the plugin: its uptime, its memory, and how long jobs take to start. */
-export class Metrics {
-  readonly #answers: Answers
-  readonly #interval: number
-  readonly #log: Log
-  readonly #latencies = new Latencies()
-  readonly #begin = performance.now()
-  #timer: NodeJS.Timeout | undefined
-
-  /** `interval` is the time between two reports in ms; 0 means never. */
-  constructor({ answers, interval, log }: { answers: Answers; interval: number; log: Log }) {
-    this.#answers = answers
-    this.#interval = interval
-    this.#log = log
-  }
-
-  /** Starts to report. */
-  start(): void {
-    if (this.#interval === 0 || this.#timer !== undefined) return
-    this.#timer = setInterval(() => void this.#report(), this.#interval).unref()
-  }
-
-  /** Stops reporting. */
-  stop(): void {
-    clearInterval(this.#timer)
-  }
-
-  /** Measures the duration of `work` and returns its result. */
-  async measure<T>(work: () => Promise<T>): Promise<T> {
-    const begin = performance.now()
-    try {
-      return await work()
-    } finally {
-      this.#latencies.observe((performance.now() - begin) / 1000)
-    }
-  }
-
-  async #report(): Promise<void> {
-    try {
-      await this.#answers.sendUnrequested({
-        messageType: RESPONSE.metrics,
-        uptimeSeconds: Math.floor((performance.now() - this.#begin) / 1000),
-        memoryUsageBytes: memoryUsage.rss(),
-        clusterInteractionLatencySample: this.#latencies.drain(),
-      })
-    } catch (error) {
-      this.#log.warn({ err: error }, 'Cannot report metrics')
-    }
-  }
-}
 
 const MEGABYTE = 1_048_576
 
