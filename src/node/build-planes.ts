@@ -1,6 +1,7 @@
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
 import { controlApp } from '../api/app.ts'
+import type { ControlParts } from '../api/control-parts.ts'
 import { HOME_VIEW } from '../api/files/home-view.ts'
 import { jobFor } from '../api/jobs/others-jobs.ts'
 import type { PeerExamination } from '../api/nodes/peer-examination.ts'
@@ -134,92 +135,78 @@ export function buildControlPlane(
   parts: PlaneParts,
   apiForwarder: ApiForwarder,
 ): ReturnType<typeof controlApp> {
-  const { live, node, nodeStore, joined, peerClient } = opened
-  const { sessionServices, jobServices, sessions, peers } = parts
-  const { placementServices, signInServices, scheduleServices, history, metrics } = parts
-  const { ides, sessionCache, reports, secretOf, sessionTokens, usage } = sessionServices
-  const { membership, news } = joined
-  const nodes = new Nodes({
-    store: nodeStore,
-    membership,
-    sessionCache,
-    jobs: jobServices.unfinished,
-    externalClusters: sessionServices.externalClusters,
-  })
+  const { launcher, stopping } = parts
+  const common = { ...opened, launcher, stopping, apiForwarder }
   return controlApp({
-    live,
-    clusterKey: opened.clusterKey,
-    database: opened.database,
-    log: opened.log,
-    version: opened.version,
-    webDirectory: opened.webDirectory,
-    sessions,
-    apiTokens: parts.apiTokens,
-    launcher: parts.launcher,
-    notices: parts.notices,
-    signInLinks: parts.signInLinks,
-    stopping: parts.stopping,
-    workbenchJobs: parts.workbenchJobs,
-    ides,
-    sessionCache,
-    reports,
-    sessionTokens,
-    usage,
-    externalClusters: sessionServices.externalClusters,
-    fileServers: sessionServices.fileServers,
-    jobs: sessionServices.jobs,
-    profiles: sessionServices.profiles,
-    projects: sessionServices.projects,
-    sharing: sessionServices.sharing,
-    userLimits: sessionServices.userLimits,
-    versions: sessionServices.versions,
-    fallbackNode: placementServices.fallbackNode,
-    ready: placementServices.ready,
-    history: history.history,
-    samples: history.samples,
-    unfinished: history.unfinished,
-    accounts: signInServices.accounts,
-    clientOf: signInServices.clientOf,
-    cookie: signInServices.cookie,
-    isFromPeer: signInServices.isFromPeer,
-    isSecure: signInServices.isSecure,
-    proxiedUser: signInServices.proxiedUser,
-    signIns: signInServices.signIns,
-    ways: signInServices.ways,
-    wrongSecrets: signInServices.wrongSecrets,
-    deliveries: scheduleServices.deliveries,
-    schedules: scheduleServices.schedules,
-    webhookSecrets: scheduleServices.webhookSecrets,
-    metricsToken: metrics.parts.metricsToken,
-    scrape: metrics.parts.scrape,
-    scrapeTargets: metrics.parts.scrapeTargets,
-    ports: new WebAppPorts({
-      ports: sessionServices.ports,
-      connect: appConnector(sessionServices),
-    }),
-    nodes,
-    nodeNews: news,
-    nodeWatch: new NodeWatch({ nodes, news }),
+    signIn: signInGroup(common, parts),
+    sessions: sessionsGroup(common, parts),
+    jobs: jobsGroup(common, parts),
+    cluster: clusterGroup(common, parts),
+    admin: { ...parts.history, notices: parts.notices },
+  })
+}
+
+/** What every subject of the API can use. */
+type CommonParts = OpenedNode &
+  Pick<PlaneParts, 'launcher' | 'stopping'> & { readonly apiForwarder: ApiForwarder }
+
+function signInGroup(
+  common: CommonParts,
+  { signInServices, apiTokens, signInLinks, sessionServices }: PlaneParts,
+): ControlParts['signIn'] {
+  const { live, node } = common
+  return {
+    ...common,
+    ...signInServices,
+    apiTokens,
+    signInLinks,
+    sessionTokens: sessionServices.sessionTokens,
     host: node,
-    ideWatch: new IdeWatch({ ides }),
-    apiForwarder,
-    addressesOf,
-    peerAssets: new PeerAssets({
-      others: () => peers.others(node),
-      client: peerClient,
-    }),
-    examination: buildExamination(opened, sessionServices.runAs),
     limits: {
       requests: () => live.config.api.requests_per_minute,
       signIns: () => live.config.api.sign_ins_per_minute,
     },
+  }
+}
+
+function sessionsGroup(
+  common: CommonParts,
+  { sessionServices, sessions, peers }: PlaneParts,
+): ControlParts['sessions'] {
+  const { live, node } = common
+  const { ides, ports, reports, sessionCache, secretOf, sessionTokens } = sessionServices
+  return {
+    ...common,
+    ...sessionServices,
+    sessions,
+    ports: new WebAppPorts({ ports, connect: appConnector(sessionServices) }),
+    ideWatch: new IdeWatch({ ides }),
     appDomain: () => live.config.routing.app_domain,
     extras: {
       report: (session) => reports.of(session),
       keepUntilAtMost: () => sessions.keepUntilAtMost(),
       isReachable: (session) => isReachable(session, node, peers),
     },
-    jobFor: (asking, id) => jobFor(parts.workbenchJobs, asking, id),
+    scrub: (id, text) => {
+      const session = sessionCache.get(id)
+      if (session === undefined) return text
+      const secrets = [secretOf(session), sessionTokens.tokenOf(session)]
+      return secrets.reduce((scrubbed, secret) => scrubbed.replaceAll(secret, '…'), text)
+    },
+  }
+}
+
+function jobsGroup(
+  common: CommonParts,
+  { jobServices, scheduleServices, workbenchJobs, sessionServices, peers }: PlaneParts,
+): ControlParts['jobs'] {
+  const { live, node } = common
+  const { usage } = sessionServices
+  return {
+    ...common,
+    ...scheduleServices,
+    workbenchJobs,
+    jobFor: (asking, id) => jobFor(workbenchJobs, asking, id),
     jobsShared: live.config.jobs.shared,
     jobFiles: jobServices.filesOf,
     isJobComplete: (id) => isComplete(id, jobServices),
@@ -232,13 +219,34 @@ export function buildControlPlane(
       },
       isReachable: (job) => job.node === node || peers.get(job.node)?.failed === false,
     },
-    scrub: (id, text) => {
-      const session = sessionCache.get(id)
-      if (session === undefined) return text
-      const secrets = [secretOf(session), sessionTokens.tokenOf(session)]
-      return secrets.reduce((scrubbed, secret) => scrubbed.replaceAll(secret, '…'), text)
-    },
+  }
+}
+
+function clusterGroup(
+  common: CommonParts,
+  { placementServices, metrics, sessionServices, jobServices, peers }: PlaneParts,
+): ControlParts['cluster'] {
+  const { node, nodeStore, joined, peerClient } = common
+  const { membership, news } = joined
+  const { sessionCache, externalClusters, runAs } = sessionServices
+  const nodes = new Nodes({
+    store: nodeStore,
+    membership,
+    sessionCache,
+    jobs: jobServices.unfinished,
+    externalClusters,
   })
+  return {
+    ...common,
+    ...placementServices,
+    ...metrics.parts,
+    nodes,
+    nodeNews: news,
+    nodeWatch: new NodeWatch({ nodes, news }),
+    addressesOf,
+    peerAssets: new PeerAssets({ others: () => peers.others(node), client: peerClient }),
+    examination: buildExamination(common, runAs),
+  }
 }
 
 /**

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process'
 import t from 'tap'
 import { apiDocument } from '../../src/api/api-document.ts'
-import { apiOf, type ControlParts } from '../../src/api/app.ts'
+import { apiOf } from '../../src/api/app.ts'
+import type { ControlParts } from '../../src/api/control-parts.ts'
 import { SCOPES } from '../../src/auth/api-token.ts'
 import {
   ApiContract,
@@ -14,10 +15,11 @@ import {
 const anything: unknown = new Proxy(() => undefined, { get: () => anything })
 const limits = { requests: () => 1, signIns: () => 1 }
 const live = { config: { auth: { method: 'link' } } }
-const parts = new Proxy(
+const group = new Proxy(
   { limits, live },
   { get: (known, name) => Reflect.get(known, name) ?? anything },
 )
+const parts = new Proxy({}, { get: () => group })
 const { operations } = apiOf(parts as unknown as ControlParts)
 const text = JSON.stringify(apiDocument(operations, { version: '1', cookieName: 'c' }))
 const document = JSON.parse(text) as ApiDocument & { readonly tags: readonly { name: string }[] }
