@@ -1,5 +1,5 @@
-// Installs what the tests need besides npm packages: Chromium, R, load balancers and more from Debian, and JupyterLab and code-server
-// with Atelier's own installer. Skips what is already installed, and installs independent parts at the same time.
+// Installs what the tests need besides npm packages: Chromium, R, load balancers and more from Debian, and JupyterLab, code-server
+// and RStudio with Atelier's own installer. Skips what is already installed, and installs independent parts at the same time.
 // Only root can install Debian packages. For other users, this script unpacks Chromium into their cache folder.
 import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -42,15 +42,23 @@ const PARTS = [
     for: 'web apps',
   },
   { name: 'r-cran-shiny', file: '/usr/lib/R/site-library/shiny/DESCRIPTION', for: 'web apps' },
+  {
+    name: 'r-cran-rmarkdown',
+    file: '/usr/lib/R/site-library/rmarkdown/DESCRIPTION',
+    for: 'knitting',
+  },
 ]
 const project = dirname(dirname(fileURLToPath(import.meta.url)))
 
 /** The extra packages of each small Debian in which `npm test` starts systemd units. */
 const DEBIANS = [['postgresql']]
 
+const debian = fromDebian()
 const outcomes = await Promise.allSettled([
-  fromDebian().then(() => Promise.all([makeDebians(), makeKubernetes().then(makeHelm)])),
-  installIdes(),
+  debian.then(() => Promise.all([makeDebians(), makeKubernetes().then(makeHelm)])),
+  installIdes('JupyterLab and code-server', { jupyter: 'jupyterlab', vscode: 'vscode' }),
+  // Waits for Debian's R, because RStudio's installer would otherwise download another one.
+  debian.then(() => installIdes('RStudio', { rstudio: 'rstudio' })),
 ])
 const failed = outcomes.filter(({ status }) => status === 'rejected')
 for (const { reason } of failed) {
@@ -109,11 +117,12 @@ async function makeHelm() {
   await run(process.execPath, [join(project, 'test/helm/setup.js')])
 }
 
-async function installIdes() {
+/** `ides` names one IDE of each family. */
+async function installIdes(title, ides) {
   const directory = join(cache, 'ides')
-  const isThere = ['jupyter', 'vscode'].every((family) => existsSync(join(directory, family)))
-  if (!isThere) say('installing JupyterLab and code-server, which takes some minutes')
-  const command = ['dist/src/main.js', 'ide', 'install', '--missing', 'jupyterlab', 'vscode']
+  const isThere = Object.keys(ides).every((family) => existsSync(join(directory, family)))
+  if (!isThere) say(`installing ${title}, which takes some minutes`)
+  const command = ['dist/src/main.js', 'ide', 'install', '--missing', ...Object.values(ides)]
   await run(process.execPath, [...command, '--set', `ides.directory=${directory}`])
 }
 

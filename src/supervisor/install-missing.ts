@@ -1,12 +1,10 @@
 import { z } from 'zod'
 import { dataPaths, type Config } from '../config.ts'
-import { isInstallable, type InstallableIde } from '../sessions/ides/install/installed.ts'
 import { Ides } from '../sessions/ides/ides.ts'
 import { installInTerminal, type Terminal } from '../sessions/ides/install/terminal.ts'
 import type { Log } from '../log.ts'
 import { IDE_NAMES } from '../config/ide-names.ts'
-
-const INSTALLABLE = IDE_NAMES.filter(isInstallable).join(', ')
+import type { IdeName } from '../sessions/session.ts'
 
 /** What an installation needs from the process. */
 export interface InstallContext {
@@ -27,16 +25,13 @@ export async function installMissing(context: InstallContext): Promise<void> {
     rserver: config.ides.rserver,
     log,
   }).list()
-  const missing = statuses
-    .filter(({ state }) => state !== 'installed')
-    .map(({ name }) => name)
-    .filter(isInstallable)
+  const missing = statuses.filter(({ state }) => state !== 'installed').map(({ name }) => name)
   if (missing.length > 0) await install(missing, context)
 }
 
 /**
  * Installs these IDEs, and with `update` also newer versions of installed ones. Returns false if one fails. Throws if a
- * name is unknown or Atelier does not install that IDE.
+ * name is unknown.
  */
 export async function installNamed(
   names: readonly string[],
@@ -44,17 +39,14 @@ export async function installNamed(
 ): Promise<boolean> {
   const wanted = names.map((name) => {
     const known = z.enum(IDE_NAMES).safeParse(name)
-    if (!known.success) throw new Error(`Unknown IDE ${name}. Valid names are: ${INSTALLABLE}`)
-    if (isInstallable(known.data)) return known.data
-    throw new Error(
-      `Atelier does not install ${name}. Install RStudio Server 2024.12 or newer yourself.`,
-    )
+    if (known.success) return known.data
+    throw new Error(`Unknown IDE ${name}. Valid names are: ${IDE_NAMES.join(', ')}`)
   })
   return install(wanted, context)
 }
 
 function install(
-  names: readonly InstallableIde[],
+  names: readonly IdeName[],
   context: InstallContext & { readonly update?: boolean },
 ): Promise<boolean> {
   const { config, ...rest } = context

@@ -3,17 +3,11 @@ import type { Log } from '../../log.ts'
 import type { IdeName } from '../session.ts'
 import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { Ide, IdeStatus, Program } from './ide.ts'
-import {
-  familyOf,
-  familyPaths,
-  type InstallableIde,
-  isInstallable,
-  ownProgram,
-} from './install/installed.ts'
+import { familyOf, familyPaths, ownProgram } from './install/installed.ts'
 import { describeInstallState, readInstallState } from './install/state.ts'
 import { Jupyter } from './jupyter/jupyter.ts'
 import { RStudio } from './rstudio/rstudio.ts'
-import { RStudioServer } from './rstudio/rstudio-server.ts'
+import { RStudioFinder } from './rstudio/find-rstudio.ts'
 import { repairHome } from './script-lines.ts'
 import { OLDEST_VERSIONS, programInImage, SystemPrograms } from './system-programs.ts'
 import { VsCode } from './vscode/vscode.ts'
@@ -30,11 +24,15 @@ import { type VersionPlaces, versionsScript } from './environments/versions-scri
 /** Folders with programs for all accounts, in order of preference. */
 export const SYSTEM_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/lib/rstudio-server/bin'
 
-/** Finds the available IDEs. It prefers Atelier's own installation to that of the system. */
+/** An IDE that is a single program. RStudio comes in two kinds. */
+type ProgramIde = Exclude<IdeName, 'rstudio'>
+
+/** Finds the available IDEs. It prefers Atelier's own installation to that of the system, except for RStudio Server. */
 export class Ides {
   readonly #directory: string
   readonly #system: SystemPrograms
-  readonly #rstudio: RStudioServer
+  readonly #rstudio: RStudioFinder
+  readonly #namesServer: boolean
   readonly #inImages: readonly IdeName[]
   readonly #ides: Readonly<Record<IdeName, Ide>>
   /** See `IdeContext.kit`. */
@@ -55,19 +53,24 @@ export class Ides {
     this.#directory = options.directory
     this.#system = new SystemPrograms({ path: options.path ?? SYSTEM_PATH, log: options.log })
     this.#inImages = options.inImages ?? []
-    this.#rstudio = new RStudioServer({
+    this.#namesServer = options.rserver !== undefined
+    this.#rstudio = new RStudioFinder({
+      directory: options.directory,
       system: this.#system,
       file: options.rserver,
       isInImages: this.#inImages.includes('rstudio'),
     })
     this.kit = familyPaths(options.directory, 'jupyter').link
     const shared = { before: repairHome(options.directory), kit: this.kit }
-    const parts = (name: InstallableIde) => ({ find: () => this.#require(name), ...shared })
+    const parts = (name: ProgramIde) => ({ find: () => this.#require(name), ...shared })
     this.#ides = {
       jupyterlab: new Jupyter({ name: 'jupyterlab', ...parts('jupyterlab') }),
       'jupyter-notebook': new Jupyter({ name: 'jupyter-notebook', ...parts('jupyter-notebook') }),
       vscode: new VsCode(parts('vscode')),
-      rstudio: new RStudio({ find: () => this.#rstudio.require(), ...shared }),
+      rstudio: new RStudio({
+        find: async () => (await this.#rstudio.find()) ?? this.#refuse('rstudio'),
+        ...shared,
+      }),
     }
   }
 
@@ -88,29 +91,38 @@ export class Ides {
 
   async #status(name: IdeName): Promise<IdeStatus> {
     const { title } = this.#ides[name]
-    if (!isInstallable(name)) return { name, title, ...(await this.#rstudio.status()) }
-    const program = await this.#find(name)
-    if (program !== undefined) {
-      const { version } = program
-      const nothing = { step: null, percent: null, message: null, mend: null }
-      return { name, title, state: 'installed', version, ...nothing }
+    const nothing = { version: null, step: null, percent: null, message: null, mend: null }
+    const found = await (name === 'rstudio' ? this.#rstudio.find() : this.#find(name))
+    if (found !== undefined) {
+      return { name, title, state: 'installed', ...nothing, version: found.version }
+    }
+    if (name === 'rstudio' && this.#namesServer) {
+      const message = (await this.#rstudio.serverProblem()) ?? null
+      return { name, title, state: 'missing', ...nothing, message }
     }
     const state = await readInstallState(familyPaths(this.#directory, familyOf(name)).state)
     const status = { name, title, ...describeInstallState(name, state) }
-    const old = status.state === 'missing' ? await this.#system.findOutdated(name) : undefined
-    if (old === undefined) return status
-    const message = `${old.words[0]} is version ${old.version}, but sessions need ${OLDEST_VERSIONS[name]} or newer.`
-    return { ...status, message }
+    const message = status.state === 'missing' ? await this.#whyOutdated(name) : undefined
+    return message === undefined ? status : { ...status, message }
   }
 
-  async #find(name: InstallableIde): Promise<Program | undefined> {
+  async #whyOutdated(name: IdeName): Promise<string | undefined> {
+    if (name === 'rstudio') return this.#rstudio.serverProblem()
+    const old = await this.#system.findOutdated(name)
+    if (old === undefined) return undefined
+    return `${old.words[0]} is version ${old.version}, but sessions need ${OLDEST_VERSIONS[name]} or newer.`
+  }
+
+  async #find(name: ProgramIde): Promise<Program | undefined> {
     const installed = (await ownProgram(this.#directory, name)) ?? (await this.#system.find(name))
     return installed ?? (this.#inImages.includes(name) ? programInImage(name) : undefined)
   }
 
-  async #require(name: InstallableIde): Promise<Program> {
-    const program = await this.#find(name)
-    if (program !== undefined) return program
+  async #require(name: ProgramIde): Promise<Program> {
+    return (await this.#find(name)) ?? this.#refuse(name)
+  }
+
+  async #refuse(name: IdeName): Promise<never> {
     const { title, state, percent, message, mend } = await this.#status(name)
     if (state === 'installing') {
       throw new AtelierError(
@@ -118,10 +130,8 @@ export class Ides {
         `${title} is still being installed (${percent ?? 0} %). Try again shortly.`,
       )
     }
-    throw new AtelierError(
-      'IDE_MISSING',
-      `${title} is not available. ${message ?? ''} An administrator can fix this: ${mend ?? ''}`,
-    )
+    const advice = mend === null ? '' : ` An administrator can fix this: ${mend}`
+    throw new AtelierError('IDE_MISSING', `${title} is not available. ${message ?? ''}${advice}`)
   }
 }
 

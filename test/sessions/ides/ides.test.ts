@@ -114,7 +114,6 @@ t.test('an IDE of container images needs no installation on the node', async (t)
     'the container finds it by name',
   )
   t.match(await scriptOf('vscode'), /^exec 'code-server' /m)
-  t.match(await scriptOf('rstudio'), "'/usr/lib/rstudio-server/bin/rserver'")
   t.match(await ides.jupyter(), { words: ['jupyter-lab'] }, 'runs notebooks as jobs')
 })
 

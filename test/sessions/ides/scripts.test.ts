@@ -20,6 +20,7 @@ import { vscodeScript } from '../../../src/sessions/ides/vscode/vscode-script.ts
 import { printer } from './fixtures/build.ts'
 
 const rserver: RServer = {
+  kind: 'server',
   file: '/p',
   version: null,
   options: new Set(['www-socket', 'rsession-config-file', 'rsession-path']),

@@ -1,5 +1,6 @@
 import type { Log } from '../../../log.ts'
-import type { InstallableIde, Installed } from './installed.ts'
+import type { Installed } from './installed.ts'
+import type { IdeName } from '../../session.ts'
 import type { InstallStep } from './steps.ts'
 
 /** What the steps of a build work with. */
@@ -32,5 +33,5 @@ export interface InstallPlan {
   /** Returns whether a new build would contain nothing newer than this one. Throws CommandFailed if that is unknown. */
   isNewest(build: InstallBuild): Promise<boolean>
   /** Installs an IDE in another way after the steps failed. Returns whether this IDE is now available. */
-  rescue?(build: InstallBuild, ide: InstallableIde): Promise<boolean>
+  rescue?(build: InstallBuild, ide: IdeName): Promise<boolean>
 }

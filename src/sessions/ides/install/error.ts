@@ -1,4 +1,5 @@
-import { type InstallableIde, installCommand } from './installed.ts'
+import { installCommand } from './installed.ts'
+import type { IdeName } from '../../session.ts'
 import { CommandFailed } from './command.ts'
 
 /** A failed installation: a message for users, without paths or addresses, and the command that fixes it. */
@@ -33,11 +34,7 @@ export function knownMishap(output: string): string | undefined {
 }
 
 /** Converts any error of an installation to an InstallError. An abort gets its own message. */
-export function asInstallError(
-  error: unknown,
-  ide: InstallableIde,
-  signal: AbortSignal,
-): InstallError {
+export function asInstallError(error: unknown, ide: IdeName, signal: AbortSignal): InstallError {
   if (signal.aborted) {
     return new InstallError('The installation was stopped.', installCommand(ide), { cause: error })
   }

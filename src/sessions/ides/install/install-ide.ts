@@ -6,10 +6,10 @@ import {
   familyPaths,
   type FamilyPaths,
   type IdeFamily,
-  type InstallableIde,
   installCommand,
   readInstalled,
 } from './installed.ts'
+import type { IdeName } from '../../session.ts'
 import type { InstallBuild, InstallPlan } from './build.ts'
 import { prepareIdesDirectory } from './directory.ts'
 import { asInstallError, InstallError } from './error.ts'
@@ -17,6 +17,7 @@ import { jupyterPlan } from '../jupyter/install-jupyter.ts'
 import { buildIn, installFamily } from './family.ts'
 import { isInstalling, readInstallState } from './state.ts'
 import type { InstallOptions } from './options.ts'
+import { rstudioPlan } from '../rstudio/install-rstudio.ts'
 import { vscodePlan } from '../vscode/install-vscode.ts'
 import { dirname } from 'node:path'
 import { CommandFailed } from './command.ts'
@@ -24,7 +25,7 @@ import { CommandFailed } from './command.ts'
 /** The plan for each family. */
 export type InstallPlans = Readonly<Record<IdeFamily, InstallPlan>>
 
-const PLANS: InstallPlans = { jupyter: jupyterPlan, vscode: vscodePlan }
+const PLANS: InstallPlans = { jupyter: jupyterPlan, vscode: vscodePlan, rstudio: rstudioPlan }
 
 /** How often a waiting installer checks the progress of the other one, in ms. */
 const FOLLOW_MS = 300
@@ -90,11 +91,7 @@ async function follow(options: InstallOptions, paths: FamilyPaths): Promise<Held
  * Returns whether the other installer has succeeded. If it failed, this throws its error, because an immediate retry is
  * useless. A killed installer leaves no result.
  */
-async function sharedSuccess(
-  ide: InstallableIde,
-  paths: FamilyPaths,
-  since: string,
-): Promise<boolean> {
+async function sharedSuccess(ide: IdeName, paths: FamilyPaths, since: string): Promise<boolean> {
   const state = await readInstallState(paths.state)
   if (state === undefined || state.time < since) return false
   if (state.state !== 'failed') return state.state === 'installed'

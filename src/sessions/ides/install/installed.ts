@@ -6,23 +6,15 @@ import { ownCommand } from '../../../system/own-command.ts'
 import type { Program } from '../ide.ts'
 
 /** IDEs that are installed together. JupyterLab and Jupyter Notebook share a Python environment. */
-export type IdeFamily = 'jupyter' | 'vscode'
-
-/** An IDE that Atelier can install. Administrators install RStudio Server themselves. */
-export type InstallableIde = Exclude<IdeName, 'rstudio'>
-
-/** Returns whether Atelier can install this IDE. */
-export function isInstallable(name: IdeName): name is InstallableIde {
-  return name !== 'rstudio'
-}
+export type IdeFamily = 'jupyter' | 'vscode' | 'rstudio'
 
 /** Returns the family that this IDE is installed with. */
-export function familyOf(name: InstallableIde): IdeFamily {
-  return name === 'vscode' ? 'vscode' : 'jupyter'
+export function familyOf(name: IdeName): IdeFamily {
+  return name === 'jupyterlab' || name === 'jupyter-notebook' ? 'jupyter' : name
 }
 
 /** Returns the command with which users install an IDE. */
-export function installCommand(name: InstallableIde): string {
+export function installCommand(name: IdeName): string {
   return ownCommand(`ide install ${name}`)
 }
 
@@ -66,10 +58,7 @@ export type Installed = z.infer<typeof schema>
  * Returns the IDE that Atelier installed, or undefined. The path of its program leads to the build itself, so that a
  * session keeps its files after an update. `binDirectory` leads through the link, because users keep such paths.
  */
-export async function ownProgram(
-  directory: string,
-  name: InstallableIde,
-): Promise<Program | undefined> {
+export async function ownProgram(directory: string, name: IdeName): Promise<Program | undefined> {
   const found = await readInstalled(directory, familyOf(name))
   const version = found?.installed.versions[name]
   if (found === undefined || version === undefined) return undefined
@@ -93,13 +82,11 @@ export async function readInstalled(
 }
 
 /** Returns the path of an IDE in a build. */
-export function programIn(
-  build: string,
-  name: InstallableIde,
-): Pick<Program, 'words' | 'binDirectory'> {
+export function programIn(build: string, name: IdeName): Pick<Program, 'words' | 'binDirectory'> {
   const bin = join(build, 'venv', 'bin')
   if (name === 'jupyterlab') return { words: [join(bin, 'jupyter-lab')], binDirectory: bin }
   if (name === 'jupyter-notebook') return { words: [join(bin, name)], binDirectory: bin }
+  if (name === 'rstudio') return { words: [rsessionIn(build)], binDirectory: null }
   return {
     words: [nodeIn(build), join(codeServerIn(build), 'out/node/entry.js')],
     binDirectory: null,
@@ -115,3 +102,16 @@ export function nodeIn(build: string): string {
 export function codeServerIn(build: string): string {
   return join(build, 'node_modules', 'code-server')
 }
+
+/** Returns the path of rsession in a build of RStudio. */
+export function rsessionIn(build: string): string {
+  return join(build, 'env', 'lib', 'rstudio', 'bin', 'rsession')
+}
+
+/** Returns the path of the link to an R that works with the rsession in a build of RStudio. */
+export function defaultRIn(build: string): string {
+  return join(build, 'default-r')
+}
+
+/** The program of the R in a build of RStudio. Only builds for a server without a suitable R have it. */
+export const OWN_R = 'r/bin/R'

@@ -1,10 +1,10 @@
 import type { Log } from '../../../log.ts'
-import type { InstallableIde } from './installed.ts'
+import type { IdeName } from '../../session.ts'
 import type { InstallProgress } from './steps.ts'
 
 /** The options of an installation. */
 export interface InstallOptions {
-  readonly ide: InstallableIde
+  readonly ide: IdeName
   /** Where to install IDEs: `dataPaths(config).ides`. */
   readonly directory: string
   /** The caller's environment: PATH, HOME and the package registry. */

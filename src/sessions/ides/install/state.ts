@@ -1,7 +1,8 @@
 import { readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { nanoid } from 'nanoid'
 import { z } from 'zod'
-import { type InstallableIde, installCommand } from './installed.ts'
+import { installCommand } from './installed.ts'
+import type { IdeName } from '../../session.ts'
 import type { IdeStatus } from '../ide.ts'
 
 const schema = z.object({
@@ -54,7 +55,7 @@ export function isInstalling({ state, time }: InstallState, now = Date.now()): b
 
 /** Describes the status of a missing IDE from the state file. */
 export function describeInstallState(
-  name: InstallableIde,
+  name: IdeName,
   state: InstallState | undefined,
   now = Date.now(),
 ): Omit<IdeStatus, 'name' | 'title'> {

@@ -1,6 +1,7 @@
 import { stdout } from 'node:process'
 import { Listr } from 'listr2'
-import { familyOf, type IdeFamily, type InstallableIde } from './installed.ts'
+import { familyOf, type IdeFamily } from './installed.ts'
+import type { IdeName } from '../../session.ts'
 import { InstallError } from './error.ts'
 import { installIde } from './install-ide.ts'
 import type { InstallOptions } from './options.ts'
@@ -17,6 +18,7 @@ type Installer = (options: InstallOptions) => Promise<string>
 const TITLES: Readonly<Record<IdeFamily, string>> = {
   jupyter: 'JupyterLab and Jupyter Notebook',
   vscode: 'VS Code',
+  rstudio: 'RStudio',
 }
 
 const BAR_CELLS = 24
@@ -26,14 +28,14 @@ const BAR_CELLS = 24
  * failures with the command that fixes them. Returns whether all succeeded, and never throws.
  */
 export async function installInTerminal(
-  names: readonly InstallableIde[],
+  names: readonly IdeName[],
   options: Omit<InstallOptions, 'ide' | 'report'> & { readonly terminal?: Terminal },
   install: Installer = installIde,
 ): Promise<boolean> {
   const { terminal = stdout, ...rest } = options
   const families = new Map(names.map((name) => [familyOf(name), name]))
   const failures: string[] = []
-  const run = async (family: IdeFamily, ide: InstallableIde, report: InstallOptions['report']) => {
+  const run = async (family: IdeFamily, ide: IdeName, report: InstallOptions['report']) => {
     try {
       return await install({ ...rest, ide, report })
     } catch (error) {
@@ -46,13 +48,9 @@ export async function installInTerminal(
   return failures.length === 0
 }
 
-type Run = (
-  family: IdeFamily,
-  ide: InstallableIde,
-  report: InstallOptions['report'],
-) => Promise<string>
+type Run = (family: IdeFamily, ide: IdeName, report: InstallOptions['report']) => Promise<string>
 
-async function showBars(families: ReadonlyMap<IdeFamily, InstallableIde>, run: Run): Promise<void> {
+async function showBars(families: ReadonlyMap<IdeFamily, IdeName>, run: Run): Promise<void> {
   const tasks = [...families].map(([family, ide]) => ({
     title: TITLES[family],
     async task(_: unknown, task: { output: string; title: string }) {
@@ -71,7 +69,7 @@ async function showBars(families: ReadonlyMap<IdeFamily, InstallableIde>, run: R
 }
 
 async function showLines(
-  families: ReadonlyMap<IdeFamily, InstallableIde>,
+  families: ReadonlyMap<IdeFamily, IdeName>,
   run: Run,
   terminal: Terminal,
 ): Promise<void> {

@@ -1,12 +1,12 @@
 import { access, constants, realpath, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { execa } from 'execa'
-import { AtelierError } from '../../../errors.ts'
-import type { IdeStatus, Program } from '../ide.ts'
+import type { Program } from '../ide.ts'
 import { type SystemPrograms, usableByAll } from '../system-programs.ts'
 
 /** An RStudio Server that can run sessions. */
 export interface RServer {
+  readonly kind: 'server'
   readonly file: string
   readonly version: string | null
   /** The supported options, without dashes. */
@@ -24,12 +24,6 @@ const REQUIRED_OPTIONS = [
   'www-socket',
 ]
 
-/** Where the packages of RStudio Server install it. */
-const STANDARD_FILE = '/usr/lib/rstudio-server/bin/rserver'
-
-const WANTED = 'RStudio Server 2024.12 or newer'
-const PLACES = "/usr/lib/rstudio-server/bin, in the system's PATH, or at ides.rserver"
-
 /** Finds the RStudio Server of the system. Atelier uses it but does not install it. */
 export class RStudioServer {
   readonly #system: SystemPrograms
@@ -39,7 +33,7 @@ export class RStudioServer {
 
   /**
    * `file` is the RStudio Server from the configuration, if it names one. `isInImages` says whether the container images
-   * of sessions contain one at that place, or at the standard one.
+   * of sessions contain one at that place.
    */
   constructor(parts: { system: SystemPrograms; file: string | undefined; isInImages?: boolean }) {
     this.#system = parts.system
@@ -47,50 +41,39 @@ export class RStudioServer {
     this.#isInImages = parts.isInImages ?? false
   }
 
-  /** Returns its status without name and title. */
-  async status(): Promise<Omit<IdeStatus, 'name' | 'title'>> {
-    const found = await this.#find()
-    const problem = found === undefined ? this.#notFound() : problemOf(found)
-    return {
-      state: problem === null ? 'installed' : 'missing',
-      version: found?.version ?? null,
-      step: null,
-      percent: null,
-      message: problem,
-      mend: null,
+  /** Returns the server that can run sessions, or undefined. */
+  async find(): Promise<RServer | undefined> {
+    const found = await this.#installed()
+    return found !== undefined && isNewEnough(found) ? found : undefined
+  }
+
+  /** Explains why an installed or configured server cannot run sessions. Returns undefined if there is none. */
+  async problem(): Promise<string | undefined> {
+    const found = await this.#installed()
+    if (found === undefined) {
+      return this.#file === undefined
+        ? undefined
+        : `ides.rserver is ${this.#file}, which is not a program that every account can run.`
     }
+    if (isNewEnough(found)) return undefined
+    return `The installed RStudio Server (${found.version ?? 'unknown version'}) does not support private sockets. Sessions need 2024.12 or newer.`
   }
 
-  /** Returns the server to start. Throws AtelierError IDE_MISSING with advice. */
-  async require(): Promise<RServer> {
-    const found = await this.#find()
-    const problem = found === undefined ? this.#notFound() : problemOf(found)
-    if (found === undefined || problem !== null) {
-      throw new AtelierError('IDE_MISSING', `RStudio is not available. ${problem ?? ''}`)
-    }
-    return found
-  }
-
-  #notFound(): string {
-    return this.#file === undefined
-      ? `An administrator can install ${WANTED} and R. Atelier searches in ${PLACES}.`
-      : `ides.rserver is ${this.#file}, which is not a program that every account can run.`
-  }
-
-  async #find(): Promise<RServer | undefined> {
+  async #installed(): Promise<RServer | undefined> {
     const program = await this.#program()
-    if (program === undefined) return this.#isInImages ? this.#inImage() : undefined
+    if (program === undefined) return this.#inImage()
     const { words, version } = program
     const [file] = words
     const [options, rsession] = await Promise.all([this.#optionsOf(file), rsessionBeside(file)])
-    return { file, version, options, rsession }
+    return { kind: 'server', file, version, options, rsession }
   }
 
   /** Returns the server of a container image. Its options are unknown, because it cannot run here. */
-  #inImage(): RServer {
-    const file = this.#file ?? STANDARD_FILE
+  #inImage(): RServer | undefined {
+    const file = this.#file
+    if (!this.#isInImages || file === undefined) return undefined
     const rsession = join(dirname(file), 'rsession')
-    return { file, version: null, options: { has: () => true }, rsession }
+    return { kind: 'server', file, version: null, options: { has: () => true }, rsession }
   }
 
   async #program(): Promise<Program | undefined> {
@@ -119,9 +102,8 @@ export function optionsIn(help: string): ReadonlySet<string> {
   )
 }
 
-function problemOf({ version, options }: RServer): string | null {
-  if (REQUIRED_OPTIONS.every((name) => options.has(name))) return null
-  return `The installed RStudio Server (${version ?? 'unknown version'}) does not support private sockets. An administrator can install ${WANTED}.`
+function isNewEnough({ options }: RServer): boolean {
+  return REQUIRED_OPTIONS.every((name) => options.has(name))
 }
 
 async function rsessionBeside(file: string): Promise<string | null> {

@@ -8,10 +8,12 @@ import type {
   IdeRequest,
   Probe,
 } from '../ide.ts'
+import { AtelierError } from '../../../errors.ts'
+import type { RSession } from './find-rstudio.ts'
 import { rstudioScript } from './rstudio-script.ts'
 import type { RServer } from './rstudio-server.ts'
 
-type RStudioParts = Omit<IdeParts, 'find'> & { readonly find: () => Promise<RServer> }
+type RStudioParts = Omit<IdeParts, 'find'> & { readonly find: () => Promise<RServer | RSession> }
 
 /** RStudio as RStudio Server on a unix socket, with one server per session. The proxy removes the prefix. */
 export class RStudio implements Ide {
@@ -31,7 +33,11 @@ export class RStudio implements Ide {
   /** Returns the command of a session. Throws like `Ide.command`. */
   async command(context: IdeContext): Promise<IdeCommand> {
     const { find, before = '', kit } = this.#parts
-    const script = rstudioScript(await find(), { ...(kit && { kit }), ...context })
+    const found = await find()
+    if (found.kind === 'session') {
+      throw new AtelierError('IDE_MISSING', 'RStudio is not available without RStudio Server.')
+    }
+    const script = rstudioScript(found, { ...(kit && { kit }), ...context })
     return { script: before + script, environment: {} }
   }
 

@@ -18,7 +18,7 @@ const JUPYTER = join(TEST_CACHE, 'ides/jupyter/venv/lib')
 
 /** Plans that build a small Jupyter quickly: a new virtual environment that uses the packages of the real one. */
 function smallJupyter(ides: string, version: string): InstallPlans {
-  const { jupyter, vscode } = plans('', version)
+  const { jupyter, ...others } = plans('', version)
   const steps: (typeof jupyter)['steps'] = (build) => [
     {
       title: 'Building',
@@ -42,7 +42,7 @@ function smallJupyter(ides: string, version: string): InstallPlans {
       },
     },
   ]
-  return { vscode, jupyter: { ...jupyter, steps } }
+  return { ...others, jupyter: { ...jupyter, steps } }
 }
 
 /** Creates a folder for IDEs and a home directory. Their paths are short, because kernel sockets need short paths. */

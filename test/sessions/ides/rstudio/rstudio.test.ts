@@ -37,8 +37,13 @@ t.test('finds RStudio Server, or says what to install', async (t) => {
   t.match(await statusOf(inPath), { state: 'installed' })
 
   const none = new Ides({ directory, path: '', log })
-  const message = /install RStudio Server 2024.12 or newer and R\./
-  t.match(await statusOf(none), { state: 'missing', version: null, message, mend: null })
+  const message = /It is not installed\./
+  t.match(await statusOf(none), {
+    state: 'missing',
+    version: null,
+    message,
+    mend: /ide install rstudio$/,
+  })
   await t.rejects(none.get('rstudio').command(context), { code: 'IDE_MISSING', message })
 
   const wrong = new Ides({ directory, path: '', rserver: join(directory, 'none'), log })
@@ -50,7 +55,6 @@ t.test('finds RStudio Server, or says what to install', async (t) => {
   )
   t.match(await statusOf(there), {
     state: 'missing',
-    version: '2023.06.1+524',
     message: /\(2023\.06\.1\+524\) does not support .* 2024\.12 or newer/,
   })
   await t.rejects(there.get('rstudio').command(context), { code: 'IDE_MISSING' })

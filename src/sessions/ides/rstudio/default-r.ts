@@ -1,0 +1,46 @@
+import { readdir } from 'node:fs/promises'
+import { delimiter, isAbsolute, join } from 'node:path'
+import type { InstallBuild } from '../install/build.ts'
+import { CommandFailed } from '../install/command.ts'
+import { rsessionIn } from '../install/installed.ts'
+import { usableByAll } from '../system-programs.ts'
+import { canRunR } from './usable-r.ts'
+
+const SYSTEM_FOLDERS = ['/usr/local/bin', '/usr/bin']
+const SIDE_BY_SIDE = '/opt/R'
+
+/**
+ * Returns an R of the server that works with the build's rsession, or undefined. Root needs one that every account can
+ * run. The first in the PATH wins, then the newest in /opt/R.
+ */
+export async function findSystemR(build: InstallBuild): Promise<string | undefined> {
+  for (const program of await candidates(build)) {
+    if (build.root && !(await usableByAll(program))) continue
+    if (await worksWithR(build, program)) return program
+  }
+  return undefined
+}
+
+/** Returns whether the build's rsession can load this R. That also needs R's shared library. */
+export async function worksWithR(build: InstallBuild, program: string): Promise<boolean> {
+  try {
+    const version = /^R version (\S+)/m.exec(await build.run([program, '--version']))?.[1]
+    if (version === undefined || !canRunR(version)) return false
+    // R CMD puts R's libraries on the search path. The variable makes the loader resolve all functions at once.
+    const environment = { LD_BIND_NOW: '1' }
+    await build.run([program, 'CMD', rsessionIn(build.directory), '--version'], { environment })
+    return true
+  } catch (error) {
+    if (error instanceof CommandFailed) return false
+    throw error
+  }
+}
+
+async function candidates(build: InstallBuild): Promise<readonly string[]> {
+  const path = (build.environment['PATH'] ?? '').split(delimiter).filter(isAbsolute)
+  const sideBySide = (await readdir(SIDE_BY_SIDE).catch((): string[] => []))
+    .sort((a, b) => b.localeCompare(a, 'en', { numeric: true }))
+    .map((name) => join(SIDE_BY_SIDE, name, 'bin'))
+  const folders = build.root ? [...SYSTEM_FOLDERS, ...path] : [...path, ...SYSTEM_FOLDERS]
+  return [...new Set([...folders, ...sideBySide])].map((folder) => join(folder, 'R'))
+}

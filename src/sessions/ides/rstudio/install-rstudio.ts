@@ -1,0 +1,79 @@
+import { mkdir, readFile, rm, symlink } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { InstallPlan } from '../install/build.ts'
+import { type Conda, findConda } from '../install/conda.ts'
+import { InstallError } from '../install/error.ts'
+import { defaultRIn, installCommand, OWN_R } from '../install/installed.ts'
+import { findSystemR, worksWithR } from './default-r.ts'
+import { NEWEST_R } from './usable-r.ts'
+
+/** Contains rsession and the front end. Its dependencies (Qt, Java, Quarto, R) cannot be solved and are not needed. */
+const RSTUDIO = 'rstudio-desktop=2024.04.2'
+
+/** The libraries that rsession links, and what RStudio needs for spelling, knitting and formulas. */
+const PACKAGES = [
+  'libboost=1.84',
+  'yaml-cpp=0.6.3',
+  'soci-core=4.0.3',
+  'soci-sqlite=4.0.3',
+  'soci-postgresql=4.0.3',
+  'openssl>=3.3,<4',
+  'libuuid',
+  'hunspell-en',
+  'pandoc',
+  'mathjax=2.7',
+]
+
+/** The R for servers that have none that rsession can run. Knitting needs stringr. */
+const R_PACKAGES = [`r-base=${NEWEST_R}`, 'r-irkernel', 'r-rmarkdown', 'r-shiny', 'r-stringr']
+
+/** Installs RStudio's rsession and front end from conda-forge, and an R if the server has none that works with them. */
+export const rstudioPlan: InstallPlan = {
+  recipe: `${[RSTUDIO, ...PACKAGES, ...R_PACKAGES].join(' ')} (1)`,
+  steps: (build) => {
+    const env = join(build.directory, 'env')
+    const scratch = join(build.directory, 'scratch')
+    let chosen: Conda | undefined
+    const conda = async () => {
+      chosen ??= await findConda(build, scratch)
+      if (chosen !== undefined) return chosen
+      throw new InstallError('There is no micromamba, mamba or conda.', installCommand('rstudio'))
+    }
+    return [
+      {
+        title: 'Installing libraries and pandoc',
+        seconds: 20,
+        async run() {
+          await mkdir(scratch, { mode: 0o700 })
+          await (await conda()).create(env, PACKAGES)
+        },
+      },
+      {
+        title: 'Installing RStudio',
+        seconds: 6,
+        run: async () => (await conda()).addAlone(env, RSTUDIO),
+      },
+      {
+        title: 'Preparing R',
+        seconds: 30,
+        async run() {
+          const system = await findSystemR(build)
+          if (system === undefined) {
+            await (await conda()).create(join(build.directory, 'r'), R_PACKAGES)
+          }
+          await symlink(system ?? OWN_R, defaultRIn(build.directory))
+          await rm(scratch, { recursive: true })
+        },
+      },
+    ]
+  },
+  async versions(build) {
+    if (!(await worksWithR(build, defaultRIn(build.directory)))) {
+      throw new Error('rsession cannot load R')
+    }
+    const version = await readFile(join(build.directory, 'env/lib/rstudio/VERSION'), 'utf8')
+    return { rstudio: version.trim() }
+  },
+  // RStudio's version is fixed, so only an R that was upgraded or removed makes a build outdated.
+  isNewest: (build) => worksWithR(build, defaultRIn(build.directory)),
+}
