@@ -1,6 +1,6 @@
 # Two images of Atelier, for a cluster of containers or Kubernetes. Build them in this folder:
 #   docker build --target atelier --tag atelier .      the node and the Launcher, without IDEs
-#   docker build --target sessions --tag atelier-sessions .   the same, with JupyterLab, VS Code, Python and R
+#   docker build --target sessions --tag atelier-sessions .   the same, with JupyterLab, VS Code, RStudio, Python and R
 # Both run as the account atelier (uid 1000) and write only to /var/lib/atelier, /home and /tmp.
 ARG NODE_IMAGE=docker.io/library/node:24-bookworm-slim
 ARG DEBIAN_IMAGE=docker.io/library/debian:bookworm-slim
@@ -35,12 +35,13 @@ FROM base AS sessions
 RUN apt-get update \
   && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
     ca-certificates curl fonts-dejavu-core git less nano openssh-client procps python3 python3-pip python3-venv \
-    r-base r-cran-irkernel \
+    r-base r-cran-irkernel r-cran-rmarkdown r-cran-shiny \
   && rm -rf /var/lib/apt/lists/* /var/cache/apt/*
 COPY --from=build /program/usr/lib/atelier /usr/lib/atelier
 COPY --from=build /program/usr/bin/atelier /usr/bin/atelier
-# In pods, sessions start their IDE by its name.
+# In pods, sessions start Jupyter and VS Code by their names. RStudio exists only for x86-64.
 RUN atelier ide install jupyterlab jupyter-notebook vscode \
+  && if [ "$(uname -m)" = x86_64 ]; then atelier ide install rstudio; fi \
   && ln -s /opt/atelier/ides/jupyter/venv/bin/jupyter-lab /opt/atelier/ides/jupyter/venv/bin/jupyter-notebook /usr/local/bin/ \
   && rm -rf /root/.npm /root/.cache /tmp/* /var/lib/apt/lists/* /var/cache/apt/*
 COPY docker/code-server /usr/local/bin/code-server

@@ -48,7 +48,7 @@ sessionPods:
   # The images that users can choose. The first one is the default. An empty list means the image atelier-sessions beside `image`.
   images: []
   # The IDEs in these images.
-  ides: [jupyterlab, jupyter-notebook, vscode]
+  ides: [jupyterlab, jupyter-notebook, vscode, rstudio]
   # The namespace of these pods. It must exist. Empty means that of the release.
   namespace: ''
   # More settings of the Kubernetes plugin, with the tables and keys of docs/kubernetes.md. For example:

@@ -1,5 +1,6 @@
 import { readdir } from 'node:fs/promises'
 import { delimiter, isAbsolute, join } from 'node:path'
+import type { IdeName } from '../../session.ts'
 import type { InstallBuild } from './build.ts'
 import { InstallError } from './error.ts'
 import { installCommand } from './installed.ts'
@@ -15,9 +16,9 @@ const QUESTION =
 /**
  * Finds a Python from 3.9 on that can create virtual environments. Root needs one that every account can run, prefers
  * the system's, and installs Debian's if there is none. Other users get the first one in their PATH. Throws
- * InstallError.
+ * an InstallError with the command that installs Python and `ide`.
  */
-export async function choosePython(build: InstallBuild): Promise<string> {
+export async function choosePython(build: InstallBuild, ide: IdeName): Promise<string> {
   const found = await findPython(build)
   if (found !== undefined) return found
   if (await canInstallPackages(build)) {
@@ -27,7 +28,7 @@ export async function choosePython(build: InstallBuild): Promise<string> {
   }
   throw new InstallError(
     'There is no Python 3.9 or newer that can create virtual environments.',
-    `sudo apt-get install -y python3 python3-venv && ${installCommand('jupyterlab')}`,
+    `sudo apt-get install -y python3 python3-venv && ${installCommand(ide)}`,
   )
 }
 

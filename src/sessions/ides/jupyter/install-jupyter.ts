@@ -24,7 +24,7 @@ export const jupyterPlan: InstallPlan = {
         title: 'Creating a Python environment',
         seconds: 5,
         async run() {
-          const base = await choosePython(build)
+          const base = await choosePython(build, 'jupyterlab')
           // With access to the system's packages, Jupyter also finds extensions that users have installed in their homes.
           await build.run([base, '-m', 'venv', '--system-site-packages', venv])
         },

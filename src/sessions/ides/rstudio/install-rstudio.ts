@@ -1,9 +1,8 @@
 import { mkdir, readFile, rm, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { InstallPlan } from '../install/build.ts'
-import { type Conda, findConda } from '../install/conda.ts'
-import { InstallError } from '../install/error.ts'
-import { defaultRIn, installCommand, OWN_R } from '../install/installed.ts'
+import { chooseConda, type Conda } from '../install/conda.ts'
+import { defaultRIn, OWN_R } from '../install/installed.ts'
 import { findSystemR, worksWithR } from './default-r.ts'
 import { NEWEST_R } from './usable-r.ts'
 
@@ -34,11 +33,7 @@ export const rstudioPlan: InstallPlan = {
     const env = join(build.directory, 'env')
     const scratch = join(build.directory, 'scratch')
     let chosen: Conda | undefined
-    const conda = async () => {
-      chosen ??= await findConda(build, scratch)
-      if (chosen !== undefined) return chosen
-      throw new InstallError('There is no micromamba, mamba or conda.', installCommand('rstudio'))
-    }
+    const conda = async () => (chosen ??= await chooseConda(build, { scratch, ide: 'rstudio' }))
     return [
       {
         title: 'Installing libraries and pandoc',
