@@ -55,7 +55,7 @@ const DEBIANS = [['postgresql']]
 
 const debian = fromDebian()
 const outcomes = await Promise.allSettled([
-  debian.then(() => Promise.all([makeDebians(), makeKubernetes().then(makeHelm)])),
+  debian.then(() => Promise.all([makeDebians(), makeKubernetes(), makeHelm()])),
   installIdes('JupyterLab and code-server', { jupyter: 'jupyterlab', vscode: 'vscode' }),
   // Waits for Debian's R, because RStudio's installer would otherwise download another one.
   debian.then(() => installIdes('RStudio', { rstudio: 'rstudio' })),
@@ -103,18 +103,17 @@ async function makeDebians() {
   for (const packages of DEBIANS) await run('sh', [recipe, cache, packages.join(' ')])
 }
 
-/** Builds Kubernetes, because Debian has its servers only as source code. */
 async function makeKubernetes() {
   if (!root) return say('Kubernetes needs root, so its tests will fail')
-  const isMade = existsSync(join(cache, 'kubernetes', 'bin', 'kube-proxy'))
-  if (!isMade) say('building the servers of Kubernetes, which takes some minutes')
-  await run('bash', [join(project, 'test/fixtures/kubernetes/build.sh')])
+  const isMade = existsSync(join(cache, 'kubernetes', 'programs', 'specs'))
+  if (!isMade) say('installing Kubernetes from conda-forge')
+  await run('bash', [join(project, 'test/fixtures/kubernetes/install.sh')])
 }
 
-/** Installs helm and the schemas. Runs after `makeKubernetes`, which already installs helm. */
 async function makeHelm() {
-  if (!existsSync(join(cache, 'helm'))) say("fetching helm and the schemas of Kubernetes' objects")
-  await run(process.execPath, [join(project, 'test/helm/setup.js')])
+  if (!existsSync(join(cache, 'helm-4')))
+    say("fetching helm and the schemas of Kubernetes' objects")
+  await run('bash', [join(project, 'test/helm/install.sh'), cache])
 }
 
 /** `ides` names one IDE of each family. */

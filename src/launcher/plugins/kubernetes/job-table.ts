@@ -92,7 +92,7 @@ export class JobTable {
     this.end(id, { ...known.state, status: 'Killed', statusMessage: message, since: '' })
   }
 
-  seePod(pod: ApiPod, isGone = false): void {
+  seePod(pod: ApiPod, isGone = isRemovedByForce(pod)): void {
     const id = pod.metadata.labels[MARKS.id]
     if (id === undefined) return
     const pods = this.#pods.get(id) ?? new Map<string, SeenPod>()
@@ -192,6 +192,14 @@ export class JobTable {
     if (isSame || !isReleased(job)) return
     for (const listener of this.#listeners) listener(record)
   }
+}
+
+/**
+ * Returns whether Kubernetes has stopped waiting for the node of a deleted pod. The finalizer of the pod's Job keeps the
+ * object until the node reports an end, which a lost node never does.
+ */
+function isRemovedByForce({ metadata }: ApiPod): boolean {
+  return metadata.deletionGracePeriodSeconds === 0
 }
 
 /** A node may report the container of a pod that it removes as if it had not started. Until the pod ends, it still runs. */

@@ -23,6 +23,7 @@ const metadata = z.object({
   creationTimestamp: text,
   /** Set as soon as the object is being deleted. */
   deletionTimestamp: z.string().nullish(),
+  deletionGracePeriodSeconds: z.number().nullish(),
   labels: texts,
   annotations: texts,
 })

@@ -39,7 +39,7 @@ t.test('jobs on Kubernetes', { skip: !isRoot && 'needs root for accounts' }, asy
     'a job that two Launchers submit runs once, and both know it': submittedTwice,
     'another Launcher completes a submission that broke off': brokenOff,
     'secrets are only in a Secret, until the program has started': secrets,
-    'a pod that replaces a deleted one cannot start': replaced,
+    'a job ends if its pod is deleted by force, and gets no other pod': removedByForce,
     'a job says why it waits': waits,
     'a job says why it ended': ends,
     'the pod of an ended job remains, with its output': remains,
@@ -115,7 +115,7 @@ async function secrets(t: Test, { plane, kubeconfig, user, node }: Cluster): Pro
   await node.end(id, 0)
 }
 
-async function replaced(t: Test, { plane, kubeconfig, user, node }: Cluster): Promise<void> {
+async function removedByForce(t: Test, { plane, kubeconfig, user, node }: Cluster): Promise<void> {
   const jobs = await jobsOn(t, kubeconfig)
   const { id } = await jobs.submit(job(user))
   await node.start(id)
@@ -127,7 +127,6 @@ async function replaced(t: Test, { plane, kubeconfig, user, node }: Cluster): Pr
   await node.remove(pod?.metadata.name ?? '')
   const statusMessage = 'The pod of the job was deleted in Kubernetes.'
   await says(t, jobs, id, { status: 'Killed', statusMessage })
-  // This version of Kubernetes replaces the pod, until the Launcher tells it not to.
   await until(async () =>
     (await podsOf(plane, id)).every(({ metadata }) => metadata.deletionTimestamp),
   )
@@ -219,7 +218,6 @@ async function controlled(t: Test, { plane, kubeconfig, user, node }: Cluster): 
   const killed = await start()
   await t.rejects(jobs.control(killed.request, 'cancel'), /cancel is not possible/)
   await other.control(killed.request, 'kill')
-  // This version of Kubernetes may have created another pod already.
   const pods = await podsOf(plane, killed.id)
   const pod = pods.find(({ metadata }) => metadata.deletionTimestamp)
   t.ok(pod)
