@@ -67,6 +67,12 @@ export class Jobs {
     return this.reaches(id, 'Running')
   }
 
+  /** Submits a short job and waits until it has begun. A cluster may report its end before a request sees it run. */
+  async begun(script: string): Promise<ReportedJob> {
+    const { id } = await this.submit(script)
+    return this.reaches(id, 'Running', 'Finished')
+  }
+
   /** Submits a job and waits until it has ended. */
   async ended(script: string, more: object = {}): Promise<ReportedJob> {
     const { id } = await this.submit(script, more)
@@ -87,9 +93,13 @@ export class Jobs {
   }
 
   /** Waits until a job has this status. Throws CheckFailure if it ends with another one. */
-  async reaches(id: string, status: ReportedJob['status']): Promise<ReportedJob> {
+  async reaches(
+    id: string,
+    status: ReportedJob['status'],
+    orLater?: ReportedJob['status'],
+  ): Promise<ReportedJob> {
     return this.#when(id, `the status ${status} of a job`, (job) => {
-      if (job.status === status) return true
+      if (job.status === status || job.status === orLater) return true
       if (!isFinalStatus(job.status)) return false
       const { statusMessage = '', exitCode } = job
       const about = [statusMessage, exitCode === undefined ? '' : `exit code ${exitCode}`]

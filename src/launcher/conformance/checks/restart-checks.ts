@@ -58,7 +58,7 @@ export const restartChecks: readonly Check[] = [
     async run({ bench }) {
       const place = bench.newPlace()
       const first = await started(bench, place)
-      const { id } = await first.jobs.running('echo before; sleep 2; echo after')
+      const { id } = await first.jobs.begun('echo before; sleep 2; echo after')
       await end(first.plugin, 'SIGKILL')
       const second = await started(bench, place)
       const output = await wholeOutput(second, id, 0)
@@ -76,7 +76,7 @@ export const restartChecks: readonly Check[] = [
     async run({ bench }) {
       const place = bench.newPlace()
       const first = await started(bench, place)
-      const { id } = await first.jobs.running('sleep 1; exit 6')
+      const { id } = await first.jobs.begun('sleep 1; exit 6')
       await end(first.plugin, 'SIGKILL')
       // There is no plugin to ask in the meantime.
       await delay(AWAY)

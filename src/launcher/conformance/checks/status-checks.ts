@@ -75,7 +75,7 @@ export const statusChecks: readonly Check[] = [
     behaviour: 'numbers the responses of each status stream',
     says: 'A status has `sequences`, with the id and the own `seqId` of each request that it belongs to.',
     async run({ plugin, jobs }) {
-      const { id } = await jobs.running('sleep 0.5')
+      const { id } = await jobs.begun('sleep 0.5')
       const streams = [1, 2].map(() => statusStream({ plugin, jobs }, id))
       for (const stream of streams) {
         const reported = await stream.until(
