@@ -12,7 +12,7 @@ import { runProcesses } from './runner/run-processes.js'
 const project = dirname(dirname(fileURLToPath(import.meta.url)))
 /** Folders whose tests need no built or installed programs, so that they can start at once. */
 const NEEDS_NOTHING =
-  /^test\/((api|auth|bench|cluster|config|nodes|web)\/|(gateway\/proxy|sessions)\/[^/]*$)/
+  /^test\/((api|auth|bench|cluster|config|nodes|runner|web)\/|(gateway\/proxy|sessions)\/[^/]*$)/
 const SLOWEST = 15
 
 const [first, ...rest] = process.argv.slice(2)
@@ -31,10 +31,13 @@ if (chosen.some((file) => !NEEDS_NOTHING.test(file))) {
   step('build.js', '--if-stale')
   step('test/setup.js')
 }
-if (chosen.some((file) => file.startsWith('test/long/kubernetes/chart'))) {
+if (chosen.some((file) => file.startsWith('test/long/chart/'))) {
   // Not part of the test, whose time limit is too short for the first build.
   say('Building the image of Atelier')
-  step('test/long/kubernetes/chart-images.js', 'atelier')
+  step('test/long/chart/chart-images.sh', 'atelier')
+}
+if (chosen.some((file) => file.startsWith('test/long/upgrade/'))) {
+  step('test/fixtures/releases/build.sh')
 }
 if (chosen.includes('test/long/browser/web-apps.test.ts')) {
   step('test/long/browser/install-frameworks.js')
@@ -96,7 +99,8 @@ function testsIn(path) {
 }
 
 function step(script, ...args) {
-  const { status } = spawnSync(process.execPath, [join(project, script), ...args], {
+  const program = script.endsWith('.sh') ? 'bash' : process.execPath
+  const { status } = spawnSync(program, [join(project, script), ...args], {
     stdio: 'inherit',
   })
   if (status !== 0) process.exit(1)

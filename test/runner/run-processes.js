@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path'
 const SECONDS_AT_MOST = 1800
 
 /** Tests that run one after the other. They share one Kubernetes, and some of them kill its API server or fill its node. */
-const SHARES_KUBERNETES = /^test\/long\/kubernetes\//
+const SHARES_KUBERNETES = /^test\/long\/(chart|kubernetes|kubernetes-load)\//
 
 /** Runs the processes, `atOnce` of them at the same time. Calls `onEnd` with the result of each. */
 export async function runProcesses(processes, { project, atOnce, environment, onEnd }) {
@@ -40,7 +40,8 @@ export async function runProcesses(processes, { project, atOnce, environment, on
 const ALONE = `ip link set lo up && exec "$@"`
 const isolated = (name, command) =>
   process.getuid() !== 0 ||
-  /^test\/long\/(installation|kubernetes)\//.test(name) ||
+  name.startsWith('test/long/installation/') ||
+  SHARES_KUBERNETES.test(name) ||
   !name.startsWith('test/')
     ? command
     : ['unshare', '--net', 'sh', '-c', ALONE, 'sh', ...command]

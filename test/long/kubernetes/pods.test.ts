@@ -5,13 +5,11 @@ import type { JobJson } from '../../../src/api/jobs/job-json.ts'
 import { jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { placePlainIde } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
-import { startPodCluster } from './pod-cluster.ts'
+import { startPodCluster } from '../../fixtures/kubernetes/pod-cluster.ts'
 
 const MINUTE = 60_000
 /** The disk space of each pod. Its node removes a pod that uses more. */
 const DISK = { limits: { 'ephemeral-storage': '50Mi' } }
-/** What later versions of Kubernetes say in the pod before they evict it. This version only deletes it. */
-const EVICTION = { type: 'DisruptionTarget', status: 'True', reason: 'EvictionByEvictionAPI' }
 
 interface Pod {
   readonly metadata: { readonly name: string; readonly deletionTimestamp?: string }
@@ -38,16 +36,11 @@ t.test('the end of a pod', async (t) => {
   }
   const remove = (pod: string) => kubectl('delete', 'pod', pod, '--wait=false')
   const evict = async (pod: string) => {
-    const eviction = { apiVersion: 'policy/v1beta1', kind: 'Eviction', metadata: { name: pod } }
+    const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: pod } }
     const file = join(directory, `${pod}.json`)
     writeFileSync(file, JSON.stringify(eviction))
     const path = `/api/v1/namespaces/${name}/pods/${pod}/eviction`
     await kubectl('create', '--raw', path, '--filename', file)
-  }
-  const evictAsLaterVersions = async (pod: string) => {
-    const status = JSON.stringify({ status: { conditions: [EVICTION] } })
-    await kubectl('patch', 'pod', pod, '--subresource=status', '--patch', status)
-    await evict(pod)
   }
   /** Runs until something else ends it. */
   const endless = 'sleep 100000'
@@ -70,10 +63,6 @@ t.test('the end of a pod', async (t) => {
     },
     'was evicted': {
       by: evict,
-      says: { state: 'Killed', reason: 'The pod of the job was deleted in Kubernetes.' },
-    },
-    'was evicted by a later version of Kubernetes': {
-      by: evictAsLaterVersions,
       says: { state: 'Killed', reason: 'An administrator has drained the node of the job.' },
     },
     'used too much disk space': {
@@ -102,7 +91,7 @@ t.test('the end of a pod', async (t) => {
     })
   }
 
-  await t.test('no job runs a second time in the pod that replaces the first one', async (t) => {
+  await t.test('no job runs a second time', async (t) => {
     await until(async () => (await runningPods()).length === 0, 2 * MINUTE)
     for (const at of Object.keys(ends).keys()) {
       t.equal(await scripts.runs(join(scripts.directory, `${at}.sh`)), 1)

@@ -5,7 +5,7 @@ import { jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { startKernel } from '../../fixtures/sessions/kernel.ts'
 import { steadyLoad } from '../../fixtures/clients/steady-load.ts'
 import { until } from '../../fixtures/until.ts'
-import { startPodCluster } from './pod-cluster.ts'
+import { startPodCluster } from '../../fixtures/kubernetes/pod-cluster.ts'
 import { secretsIn, textsOf } from './session-secrets.ts'
 
 /** How long JupyterLab may take to start in a pod on a busy machine, in ms. */

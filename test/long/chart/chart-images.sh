@@ -1,7 +1,7 @@
 #!/bin/bash
-# Builds the images for the tests of the Helm chart, and loads them into the Kubernetes for tests. Needs root. It uses no image
-# registry, and makes stand-ins for three published images: Debian, Node and Postgres. These are made once. The images of Atelier
-# are built each time, with cached layers.
+# Builds the images for the tests of the Helm chart, and loads them into the Kubernetes for tests. Needs root. Each argument is a
+# target of the Dockerfile, and becomes localhost/atelier-test/TARGET:1. Targets are built each time, with cached layers.
+# The script uses no image registry. It makes stand-ins for three published images once: Debian, Node and Postgres.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 image=$PWD/test/fixtures/kubernetes/image.sh
@@ -25,6 +25,8 @@ trap 'rm -rf "$work"' EXIT
 # path, because the images have their own at the usual one.
 authorities=/etc/ssl/certs/ca-certificates.crt
 registries=(--volume "$authorities:/registries.crt:ro")
+# py-rattler has no such setting, and trusts the image's certificates. Debian adds those of this folder to them.
+if [ -d /usr/local/share/ca-certificates ]; then registries+=(--volume /usr/local/share/ca-certificates:/usr/local/share/ca-certificates:ro); fi
 for place in /etc/npmrc /usr/local/etc/npmrc /root/.npmrc /etc/pip.conf; do
   [ -e "$place" ] || continue
   sed "s#$authorities#/registries.crt#" "$place" >"$work/${place//\//_}"

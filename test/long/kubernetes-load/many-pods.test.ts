@@ -6,7 +6,7 @@ import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
 import { untilJob } from '../../fixtures/jobs/jobs.ts'
 import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
-import { startPodCluster } from './pod-cluster.ts'
+import { startPodCluster } from '../../fixtures/kubernetes/pod-cluster.ts'
 
 const MANY = 100
 /** How long a busy machine may take to start all pods, in ms. */
