@@ -1,0 +1,49 @@
+/**
+ * The parts of the long tests, and the code that each of them tests. A path counts for all files that begin with it. Each
+ * part is also the folder of its name in test/long/.
+ */
+export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
+  browser: ['src/web/', 'src/sessions/', 'src/gateway/web-apps'],
+  chart: ['Dockerfile', 'docker/', 'helm/', 'test/fixtures/kubernetes/'],
+  cluster: ['cluster/', 'nginx/', 'src/gateway/', 'src/node/', 'src/nodes/'],
+  installation: ['build.js', 'deb/', 'docs/install-', 'src/sessions/ides/install/', 'systemd/'],
+  jobs: ['src/jobs/', 'src/launcher/'],
+  kubernetes: [
+    'src/launcher/agent/',
+    'src/launcher/plugins/kubernetes/',
+    'src/sessions/external/',
+    'test/fixtures/kubernetes/',
+  ],
+  'kubernetes-load': [
+    'src/launcher/plugins/kubernetes/submission.ts',
+    'src/launcher/plugins/kubernetes/watched.ts',
+  ],
+  server: ['src/api/', 'src/auth/', 'src/files/', 'src/launcher/conformance/', 'src/system/'],
+  upgrade: ['src/database/', 'src/supervisor/', 'test/fixtures/releases/'],
+}
+
+/**
+ * Returns the part with the most files in the newest commit that changed any part. `commits` lists the files of each commit,
+ * newest first. CI does not know where a submission begins, but its commits are the newest. So if a submission has changed
+ * any parts, the result is one of them.
+ */
+export function changedPart(commits: readonly (readonly string[])[]): string | undefined {
+  for (const files of commits) {
+    const parts = files.flatMap(partsOf)
+    const count = (part: string) => parts.filter((each) => each === part).length
+    const [most] = [...new Set(parts)].toSorted((a, b) => count(b) - count(a))
+    if (most !== undefined) return most
+  }
+  return undefined
+}
+
+/** Returns the parts with the longest path that matches a file. */
+function partsOf(file: string): readonly string[] {
+  const matches = Object.entries(LONG_PARTS).flatMap(([part, paths]) =>
+    [`test/long/${part}/`, ...paths]
+      .filter((path) => file.startsWith(path))
+      .map(({ length }) => ({ part, length })),
+  )
+  const longest = Math.max(...matches.map(({ length }) => length))
+  return matches.filter(({ length }) => length === longest).map(({ part }) => part)
+}
