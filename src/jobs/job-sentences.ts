@@ -1,6 +1,5 @@
 import { formatCount } from '../system/format-count.ts'
 import type { Job } from '../launcher/service/job.ts'
-import { stoppedBy } from '../sessions/lost-sentences.ts'
 
 /** Explains to the owner why a job is Lost. */
 export function lostJobSentence(node: string): string {
@@ -20,14 +19,6 @@ export function jobsLimitSentence(most: number): string {
  */
 export function turnSentence(most: number): string {
   return `The limit of ${formatCount(most, 'running job')} is reached. This job starts when another one ends.`
-}
-
-/**
- * Rewrites a stored reason of an earlier version that addressed the owner. Administrators and the
- * receivers of webhooks read reasons too.
- */
-export function forAnyReader(reason: string | null): string | null {
-  return reason === 'You stopped it.' ? stoppedBy('owner', 'Stopped') : reason
 }
 
 /** The reason of a job that the Launcher no longer knows. */

@@ -1,6 +1,5 @@
 import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import { systemCode } from '../errors.ts'
 import { connectDatabase, type Database } from '../database/connect.ts'
 import { appliedMigrations, migrateWithin } from '../database/migrate.ts'
 import { restoreTables } from '../database/restore.ts'
@@ -81,16 +80,10 @@ async function checkFree(database: Database, replace: boolean): Promise<void> {
 }
 
 async function leasedNodes(database: Database): Promise<readonly string[]> {
-  try {
-    const rows = await database.query<{ name: string }>(
-      'select name from atelier.nodes where lease_until > now() and left_at is null order by name',
-    )
-    return rows.map(({ name }) => name)
-  } catch (error) {
-    // Old versions did not have this table.
-    if (systemCode(error) === '42P01') return []
-    throw error
-  }
+  const rows = await database.query<{ name: string }>(
+    'select name from atelier.nodes where lease_until > now() and left_at is null order by name',
+  )
+  return rows.map(({ name }) => name)
 }
 
 function inUse(what: string): Error {

@@ -121,7 +121,6 @@ t.test('bob cannot access a session of alice', { skip: !isRoot }, async (t) => {
       }
       t.match(await connectAs(whose, socketPath(directory)), /EACCES/, 'the Launcher')
       t.not((await shAs(whose, `cat '${keyPath(directory)}'`)).exitCode, 0, 'its key')
-      t.match(await connectAs(whose, join(scratch, 'lock')), /EACCES/, 'the lock of the plugin')
     }
     t.not((await shAs(bob, `ls '${own}'`)).exitCode, 0, 'bob cannot list her private directory')
     t.not((await shAs(bob, `echo > '${own}/new'`)).exitCode, 0, 'bob cannot write to it')

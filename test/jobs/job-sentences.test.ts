@@ -1,7 +1,6 @@
 import t from 'tap'
 import {
   endSentence,
-  forAnyReader,
   jobsLimitSentence,
   turnSentence,
   withLastError,
@@ -70,10 +69,4 @@ t.test('the messages name the limit', async (t) => {
   )
   t.match(jobsLimitSentence(1), /^You have 1 job running or waiting/)
   t.equal(jobsLimitSentence(0), 'Your administrator does not allow you any jobs.')
-})
-
-t.test('a reason that an earlier version stored for the owner suits every reader', async (t) => {
-  t.equal(forAnyReader('You stopped it.'), 'Stopped by its owner.')
-  t.equal(forAnyReader('An administrator stopped it.'), 'An administrator stopped it.')
-  t.equal(forAnyReader(null), null)
 })

@@ -9,12 +9,10 @@ const nodeBody = z.looseObject({
   draining: z.boolean(),
   version: z.string(),
   sessions: z.int(),
-  // Nodes of version 0.1 do not send it.
-  jobs: z.int().default(0),
+  jobs: z.int(),
   load: z.number().nullable(),
-  // Nodes of version 0.1 do not send it.
+  // Nodes of release e6071a9 do not send these two.
   unreachable: z.array(z.string()).default([]),
-  // Older nodes do not send it.
   clockAheadMs: z.number().nullish(),
   startedAt: z.string(),
   seenAt: z.string(),

@@ -28,7 +28,7 @@ const jobBody = z.looseObject({
   profile: text,
   node: z.string(),
   host: text,
-  // Nodes of an earlier version do not have these.
+  // Nodes of release e6071a9 do not have these.
   waitsFor: text.optional(),
   expectedStart: text.optional(),
   endsAt: text.optional(),

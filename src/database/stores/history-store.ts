@@ -7,7 +7,6 @@ import type {
   WorkKind,
 } from '../history/history-entry.ts'
 import type { HistoryStore } from '../history/history-store.ts'
-import { forAnyReader } from '../../jobs/job-sentences.ts'
 import { DOCTOR_SESSION } from '../../sessions/session.ts'
 import type { Database } from '../connect.ts'
 import { ENDED_JOB_STATES, JOB_END_STATE, sqlWords } from './running-work-sql.ts'
@@ -167,7 +166,7 @@ function toEntry(row: EntryRow): HistoryEntry {
     startedAt: row.started_at,
     endedAt: row.ended_at,
     state: row.state,
-    reason: forAnyReader(row.reason),
+    reason: row.reason,
     exitCode: row.exit_code,
     cpuSeconds: row.cpu_seconds,
     peakMemoryBytes: row.peak_memory_bytes,

@@ -1,4 +1,3 @@
-import { forAnyReader } from '../../jobs/job-sentences.ts'
 import type { JobChanges, NewJob } from '../../jobs/job-store.ts'
 import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
 import type { SessionLimits } from '../../sessions/session.ts'
@@ -73,7 +72,7 @@ export function toJob(row: JobRow): WorkbenchJob {
     version: row.version,
     desired: row.desired,
     state: row.state,
-    reason: forAnyReader(row.reason),
+    reason: row.reason,
     host: row.host,
     workingDirectory: row.working_directory,
     submittedAt: row.submitted_at,

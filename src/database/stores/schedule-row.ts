@@ -34,7 +34,7 @@ export function toSchedule(row: ScheduleRow): Schedule {
     missed: row.missed,
     overlap: row.overlap,
     enabled: row.enabled,
-    // Older versions stored requests without options.
+    // Release e6071a9 stores requests without options.
     request: { ...row.request, options: row.request.options ?? null },
     nextAt: row.next_at,
     lastAt: row.last_at,

@@ -22,7 +22,7 @@ export class LineCutter {
 
   /**
    * Starts at the given line start or redraw; default: the beginning of the output. Outputs of
-   * earlier versions count redraws as a part of the length, so that long ones are split.
+   * release e6071a9 count redraws as a part of the length, so that long ones are split.
    */
   constructor({
     line = 0,

@@ -23,7 +23,7 @@ export interface LineRecord {
   readonly offset: number
 }
 
-/** The first line record, except in outputs of earlier versions, which split redrawn lines. */
+/** The first line record, except in outputs of release e6071a9, which splits redrawn lines. */
 export const FIRST_LINE: LineRecord = { line: 0, offset: 0 }
 
 /** True if an output with this first line record splits redrawn lines. */

@@ -5,7 +5,7 @@ import type { ClusterView } from '../resources/resource-draft.ts'
 
 /** A session as the API shows it to its owner; times are ISO 8601, of the server's clock. */
 export type SessionView = Omit<SessionJson, 'startedAt'> &
-  // Nodes of an earlier version leave it out.
+  // Nodes of release e6071a9 leave it out.
   Partial<Pick<SessionJson, 'startedAt'>>
 
 /** What runs in a session. */

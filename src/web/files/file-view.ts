@@ -1,7 +1,7 @@
 /** One entry of a folder. */
 export interface FileEntry {
   readonly name: string
-  /** Does not begin with a slash if the path is not text. Nodes of older versions do not send it. */
+  /** Does not begin with a slash if the path is not text. Nodes of release e6071a9 do not send it. */
   readonly path?: string
   readonly kind: 'directory' | 'file' | 'other'
   /** In bytes; null if the entry has no size. */

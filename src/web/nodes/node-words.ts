@@ -28,7 +28,7 @@ type Noticed = Pick<
   NodeView,
   'state' | 'draining' | 'sessions' | 'jobs' | 'seenAt' | 'leaseUntil' | 'lostAt' | 'leftAt'
 > &
-  // Nodes of version 0.1 do not send it.
+  // Nodes of release e6071a9 do not send it.
   Partial<Pick<NodeView, 'unreachable'>>
 
 /** Explains the state of a node in sentences; none if all is well. `now` is the server's time in ms. */

@@ -1,6 +1,6 @@
 import { formatLeft, formatMoment } from '../format/format-moment.ts'
 
-/** The fields of a session or job that only its Launcher cluster knows. Earlier versions lack them. */
+/** The fields of a session or job that only its Launcher cluster knows. Release e6071a9 lacks them. */
 export interface OutlookView {
   readonly waitsFor?: string | null
   readonly expectedStart?: string | null

@@ -7,7 +7,7 @@ import {
   optionProblems,
 } from '../../sessions/cluster-choices.ts'
 
-/** A Launcher cluster as the API returns it. Nodes of an earlier version return only the first fields. */
+/** A Launcher cluster as the API returns it. Nodes of release e6071a9 return only the first fields. */
 export type ClusterView = Pick<ClusterChoice, 'name' | 'isDefault' | 'available'> &
   Partial<ClusterChoice>
 

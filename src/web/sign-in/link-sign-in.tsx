@@ -8,7 +8,7 @@ import { SignInProblem } from './sign-in-problem.tsx'
 export function LinkSignIn({
   error,
   onRetry,
-  // Nodes of an earlier release do not name the command.
+  // Nodes of release e6071a9 do not name the command.
   command = 'atelier sign-in',
 }: {
   error: Error | null

@@ -118,12 +118,12 @@ t.test('each stream has its own lines, but a message can replace a progress bar'
   })
 })
 
-t.test('the outputs of earlier versions keep their line numbers', async (t) => {
+t.test('the outputs of release e6071a9 keep their line numbers', async (t) => {
   await withFiles(async (files) => {
     const writer = await OutputWriter.open(files)
     await writer.append('stderr', Buffer.from(`${'\rstep'.repeat(4000)}\nend\n`))
     await writer.close()
-    // Earlier versions had no record for the first line.
+    // This release writes no record for the first line.
     const lines = await readFile(files.lines)
     await writeFile(files.lines, lines.subarray(12))
     const again = await OutputWriter.open(files)

@@ -39,7 +39,7 @@ function isSet(value: unknown): boolean {
   return !isEmpty && !(Array.isArray(value) && value.length === 0)
 }
 
-/** The record of a job on disk, including those of earlier versions. */
+/** The record of a job on disk. */
 export const jobRecord = z.object({
   id: z.string(),
   name: z.string(),
@@ -47,9 +47,9 @@ export const jobRecord = z.object({
   uid: z.int(),
   tags: z.array(z.string()),
   /** The limits from the submission. */
-  resourceProfile: z.string().default(''),
-  resourceLimits: z.array(z.object({ type: z.string(), value: z.string() })).default([]),
-  details: jobDetails.default({}),
+  resourceProfile: z.string(),
+  resourceLimits: z.array(z.object({ type: z.string(), value: z.string() })),
+  details: jobDetails,
   status: z.enum(JOB_STATUSES),
   statusMessage: z.string(),
   exitCode: z.int().nullable(),

@@ -62,7 +62,7 @@ export class LocalJobs {
     this.#private = new PrivateDirectories({ root })
     const { tracking, log } = options
     this.#orphans = new Orphans({ root, tracking, wanted: () => this.#wanted(), log })
-    this.#lock = new ScratchLock({ path: join(options.scratchPath, 'lock') })
+    this.#lock = new ScratchLock({ directory: options.scratchPath })
     this.#submission = new JobSubmission({
       ...options,
       directories: this.#private,

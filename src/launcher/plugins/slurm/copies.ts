@@ -5,8 +5,8 @@ import type { QueuedJob } from './listing.ts'
 export const NO_PERMIT = 125
 
 /** Returns whether Slurm has started a job that may have had no permit. The program could have the same exit code. */
-export function mayLackPermit({ state, exitCode, comment }: QueuedJob): boolean {
-  return state === 'FAILED' && exitCode === NO_PERMIT && comment.attempt !== ''
+export function mayLackPermit({ state, exitCode }: QueuedJob): boolean {
+  return state === 'FAILED' && exitCode === NO_PERMIT
 }
 
 /**

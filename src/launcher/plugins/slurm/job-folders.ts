@@ -18,10 +18,10 @@ export const KILL_FILE = 'kill'
 
 /**
  * Returns the name of the empty directory that allows an attempt to begin. There is one for each job, and the process that renames it
- * decides: the job's script begins, or another attempt takes over. Earlier versions had one name for all attempts.
+ * decides: the job's script begins, or another attempt takes over.
  */
 export function permitOf(attempt: string): string {
-  return attempt === '' ? 'permit' : `permit-${attempt}`
+  return `permit-${attempt}`
 }
 
 /** Returns the beginning of the name that the permit gets when the Slurm job with this id begins. */
@@ -59,7 +59,6 @@ echo taken`
 /** Removes the permit $2 and the folder $1, if the attempt has not begun. A file server may repeat a request that it has answered. */
 const WITHDRAW = `cd -- "$1" 2>/dev/null || { [ -d "$3" ] && [ ! -e "$1" ] && echo withdrawn; exit; }
 rmdir -- "$2" 2>/dev/null || {
-  [ "$2" = permit ] && { echo begun; exit; }
   for any in run-* permit-*; do [ -e "$any" ] && { echo begun; exit; }; done
 }
 cd /
@@ -170,8 +169,7 @@ export class JobFolders {
 
   /** Removes the folder of a job. */
   async remove(job: SlurmRecord): Promise<Outcome> {
-    const isOld = job.attempt === ''
-    const marks = isOld ? [''] : [permitOf(job.attempt), begunBy(job.slurmId ?? '')]
+    const marks = [permitOf(job.attempt), begunBy(job.slurmId ?? '')]
     return this.#run(placeOf(job), REMOVE, marks)
   }
 

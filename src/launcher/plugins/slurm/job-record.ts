@@ -8,8 +8,8 @@ const moment = z.string().nullable().default(null)
 export const slurmRecord = jobRecord.extend({
   /** Slurm's id of the job; null until Slurm has confirmed the submission. */
   slurmId: z.string().nullable(),
-  /** The attempt to submit the job. It is empty for jobs of earlier versions. */
-  attempt: z.string().default(''),
+  /** The attempt to submit the job. */
+  attempt: z.string(),
   /** Whether this Launcher has submitted the job. */
   isOwn: z.boolean().default(true),
   /** The node that runs the job; empty until it starts. */

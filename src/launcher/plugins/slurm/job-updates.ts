@@ -82,8 +82,7 @@ export class JobUpdates {
    * Returns whether the folder may know more about a job than Slurm. A controller that was killed restarts with an older state: it
    * may start jobs again that have begun, cancel them, or not know that they have ended.
    */
-  #isDoubtful({ id, attempt, status }: SlurmRecord, { state, hasStarted }: QueuedJob): boolean {
-    if (attempt === '') return false
+  #isDoubtful({ id, status }: SlurmRecord, { state, hasStarted }: QueuedJob): boolean {
     if (state === 'PENDING') return status !== 'Pending'
     if (state === 'RUNNING') return this.#doubtful.delete(id)
     return hasStarted && (state === 'NODE_FAIL' || state === 'CANCELLED')
@@ -142,8 +141,6 @@ export class JobUpdates {
 
   /** Returns the copy that counts, or undefined if that is unknown. */
   async #choose(job: SlurmRecord, copies: readonly QueuedJob[]): Promise<QueuedJob | undefined> {
-    // Comments of earlier versions do not prove who has submitted the job.
-    if (job.attempt === '') return copies.find(({ slurmId }) => slurmId === job.slurmId)
     const [first] = copies
     if (first === undefined) return undefined
     if (copies.length === 1 && !mayLackPermit(first)) return first

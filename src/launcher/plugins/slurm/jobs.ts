@@ -70,7 +70,7 @@ export class SlurmJobs {
     this.#jobs = jobs
     this.#folders = folders
     this.#queue = new SlurmQueue({ commands, folders })
-    this.#lock = new ScratchLock({ path: join(scratchPath, 'lock') })
+    this.#lock = new ScratchLock({ directory: scratchPath })
     this.#adoption = new JobAdoption({ ...parts, folders })
     this.#submission = new JobSubmission({ ...parts, jobs, folders, refresh, recall })
     const resubmit = (job: SlurmRecord) => this.#submission.resubmit(job)
@@ -135,7 +135,7 @@ export class SlurmJobs {
       if (job.status !== 'Pending') {
         const found = await this.#folders.inspect(placeOf(job))
         const names = typeof found === 'object' ? found.names : []
-        if (job.attempt === '' || hasBegun(job.slurmId ?? '', names)) return job
+        if (hasBegun(job.slurmId ?? '', names)) return job
         pause = Math.min(2 * pause, BEGIN_EVERY)
       }
       await delay(pause, undefined, { signal }).catch(() => undefined)

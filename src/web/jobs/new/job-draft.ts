@@ -38,7 +38,7 @@ export interface KnownRequest {
   readonly python: string | null
   readonly r: string | null
   readonly cluster: string | null
-  /** Missing in the response of an earlier version. */
+  /** Missing in the response of release e6071a9. */
   readonly options?: ResourceOptions | null
   readonly profile: string | null
   readonly webhook: string | null
@@ -199,7 +199,7 @@ export function changesOf(
     r: null,
     cluster: null,
     profile: null,
-    // Nodes of an earlier version refuse this field.
+    // Nodes of release e6071a9 refuse this field.
     ...(known.options != null && { options: null }),
     webhook: null,
     ...body,

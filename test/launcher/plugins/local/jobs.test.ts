@@ -114,7 +114,7 @@ t.test('a job that was recorded but not started is removed and cannot start late
   mkdirSync(join(scratch, 'run', ID), { recursive: true })
   const jobs = await startJobs(t, scratch)
   t.same(jobs.list(), [])
-  t.same([readdirSync(scratch).sort(), readdirSync(join(scratch, 'run'))], [['lock', 'run'], []])
+  t.same([readdirSync(scratch).sort(), readdirSync(join(scratch, 'run'))], [['run'], []])
   await runLeader(path, `touch ${join(scratch, 'ran')}`)
   t.notOk(existsSync(join(scratch, 'ran')))
 })
@@ -125,7 +125,7 @@ t.test('a job whose start was blocked is removed when the plugin starts', async 
   t.ok(directory.forbidBeginning())
   await runLeader(directory.path, `touch ${join(scratch, 'ran')}`)
   t.same((await startJobs(t, scratch)).list(), [])
-  t.same(readdirSync(scratch).sort(), ['lock', 'run'], 'the job did not run')
+  t.same(readdirSync(scratch).sort(), ['run'], 'the job did not run')
 })
 
 t.test('a removed job never runs, even if its leader starts late', async (t) => {
@@ -222,7 +222,7 @@ t.test('removes the files of an interrupted submission, but keeps an unreadable 
   mkdirSync(join(scratch, 'run', '0123456789ab'), { recursive: true })
   mkdirSync(join(scratch, 'run', ID))
   await startJobs(t, scratch)
-  t.same(readdirSync(scratch).sort(), [ID, 'lock', 'run'])
+  t.same(readdirSync(scratch).sort(), [ID, 'run'])
   t.same(readdirSync(join(scratch, 'run')), [ID])
 })
 
@@ -237,7 +237,7 @@ t.test('ended jobs are removed after the expiry time', async (t) => {
     jobs.list().map((job) => job.record.id),
     ['recently0000'],
   )
-  t.same(readdirSync(scratch).sort(), ['lock', 'recently0000', 'run'])
+  t.same(readdirSync(scratch).sort(), ['recently0000', 'run'])
 })
 
 t.test('a second plugin waits until the first has released the lock on the jobs', async (t) => {
@@ -260,7 +260,7 @@ t.test(
       errorCode: 2,
       message: /data\.directory to a shorter path/,
     })
-    t.same(readdirSync(scratch).sort(), ['lock', 'run'])
+    t.same(readdirSync(scratch).sort(), ['run'])
   },
 )
 
@@ -268,7 +268,7 @@ t.test('a command that is too long for the system is refused and leaves no files
   const scratch = shortDirectory(t)
   const jobs = await startJobs(t, scratch)
   await t.rejects(jobs.submit(shell('x'.repeat(200_000))), { errorCode: 0, message: /E2BIG/ })
-  t.same([readdirSync(scratch).sort(), readdirSync(join(scratch, 'run'))], [['lock', 'run'], []])
+  t.same([readdirSync(scratch).sort(), readdirSync(join(scratch, 'run'))], [['run'], []])
 })
 
 t.test(
@@ -493,7 +493,7 @@ t.test('a job with an invalid limit is refused and leaves no files', async (t) =
   ] as const) {
     await t.rejects(jobs.submit(shell('true', limited(type, value))), { message: /resource limit/ })
   }
-  t.same(readdirSync(scratch).sort(), ['lock', 'run'])
+  t.same(readdirSync(scratch).sort(), ['run'])
 })
 
 function isWritable(folder: string): boolean {

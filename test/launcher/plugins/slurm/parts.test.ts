@@ -168,7 +168,7 @@ t.test('names and comments of users cannot pretend to be the jobs of others', as
 t.test('the comment of a job keeps its tags, and refuses too many', async (t) => {
   const comment = { id: ID, attempt: 'one', tags: ['session:a b', 'key:é%|"'] }
   t.same(parseComment(commentOf(comment)), comment)
-  t.same(parseComment('atelier:0123456789ab'), { id: '0123456789ab', attempt: '', tags: [] })
+  t.equal(parseComment(`atelier:${ID}`), undefined)
   t.equal(parseComment('a job of mine'), undefined)
   t.equal(parseComment(`atelier:${ID}:one %E9`), undefined)
   t.throws(() => commentOf({ ...comment, tags: ['x'.repeat(1000)] }), /too long for Slurm/)
