@@ -28,6 +28,7 @@ export class NoAnswer extends Error {
 /** How long the API may take to answer, in ms. It is shorter than the Launcher's time limit for a request. */
 const ANSWER_WITHIN = 10_000
 
+const FORBIDDEN = 403
 const PATCH = 'application/merge-patch+json'
 
 type Query = Readonly<Record<string, string | number | boolean | undefined>>
@@ -152,7 +153,31 @@ export class KubernetesApi {
     }
   }
 
-  async #send(
+  /** An API server that starts forbids everything until it has read its roles. So only a ready server's refusal counts. */
+  async #send(method: Dispatcher.HttpMethod, path: string, more: ApiRequest, silence: number) {
+    const send = () => this.#sendOnce(method, path, more, silence)
+    try {
+      return await send()
+    } catch (error) {
+      if (!isForbidden(error)) throw error
+    }
+    try {
+      const { body } = await this.#sendOnce(
+        'GET',
+        '/readyz',
+        { signal: more.signal },
+        this.#answerWithin,
+      )
+      await body.dump()
+    } catch (error) {
+      if (error instanceof NoAnswer || isForbidden(error)) {
+        throw new NoAnswer('The API server is not ready.', { cause: error })
+      }
+    }
+    return send()
+  }
+
+  async #sendOnce(
     method: Dispatcher.HttpMethod,
     path: string,
     { query = {}, body, signal }: ApiRequest,
@@ -213,6 +238,10 @@ export class KubernetesApi {
     const headers: Record<string, string> = { ...Object.fromEntries(own), ...basic }
     return { dispatcher: this.#connection.dispatcher, headers }
   }
+}
+
+function isForbidden(error: unknown): boolean {
+  return error instanceof ApiRefusal && error.status === FORBIDDEN
 }
 
 function messageIn(said: string): string {
