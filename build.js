@@ -129,7 +129,7 @@ const parts = [
       })
       writeFileSync(join(root, 'dist/src/licenses.md'), licenses(Object.keys(metafile.inputs)))
       for (const file of filesBelow('src').filter((name) =>
-        /(\.(sql|sh|py)|-extension\.js)$/.test(name),
+        /(\.(sql|sh|py|R)|-extension\.js)$/.test(name),
       )) {
         cpSync(join(root, file), join(root, 'dist', file))
       }

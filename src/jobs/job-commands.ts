@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
-import type { Ides, Versions } from '../sessions/ides/ides.ts'
+import type { Ides } from '../sessions/ides/ides.ts'
+import type { Versions } from '../sessions/ides/environments/versions.ts'
 import type { AllowedCommands } from './allowed-commands.ts'
 import { jobCommand, type JobCommand } from './job-command.ts'
 import type { JobRequest } from './workbench-job.ts'

@@ -30,7 +30,8 @@ import { SessionAgents } from '../sessions/external/session-agents.ts'
 import { AppSharing } from '../sessions/app-sharing.ts'
 import { Activity } from '../sessions/activity.ts'
 import { Grants, Profiles } from '../sessions/grants.ts'
-import { configuredIdes, versionPlaces, Versions } from '../sessions/ides/ides.ts'
+import { configuredIdes } from '../sessions/ides/ides.ts'
+import { versionPlaces, Versions } from '../sessions/ides/environments/versions.ts'
 import { BusySigns } from '../sessions/idle-sessions.ts'
 import { IdleWatch } from '../sessions/idle-watch.ts'
 import { Limits } from '../sessions/limits.ts'
@@ -80,6 +81,7 @@ export function buildSessions(
   const versions = new Versions({
     places: versionPlaces(config),
     runAs: runAsBy({ launcher, homeOf }),
+    read: (output) => ides.readVersions(output),
     log,
   })
   const limits = new Limits({ configured: () => live.config, groupsOf })

@@ -1,5 +1,5 @@
 import { nanoid } from 'nanoid'
-import type { RunAs } from './ides/ides.ts'
+import type { RunAs } from './ides/environments/versions.ts'
 import type { Launcher } from '../launcher/service/launcher.ts'
 
 const LIMIT_MS = 60_000

@@ -1,7 +1,7 @@
 import { AtelierError } from '../errors.ts'
 import { withOptions } from '../launcher/cluster-options.ts'
 import type { Ide, OwnProgram } from './ides/ide.ts'
-import type { Versions } from './ides/ides.ts'
+import type { Versions } from './ides/environments/versions.ts'
 import {
   isFinalStatus,
   type Job,

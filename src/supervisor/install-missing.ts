@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { dataPaths, type Config } from '../config.ts'
+import { needsInstallation } from '../sessions/ides/ide.ts'
 import { Ides } from '../sessions/ides/ides.ts'
 import { installInTerminal, type Terminal } from '../sessions/ides/install/terminal.ts'
 import type { Log } from '../log.ts'
@@ -25,7 +26,7 @@ export async function installMissing(context: InstallContext): Promise<void> {
     rserver: config.ides.rserver,
     log,
   }).list()
-  const missing = statuses.filter(({ state }) => state !== 'installed').map(({ name }) => name)
+  const missing = statuses.filter(needsInstallation).map(({ name }) => name)
   if (missing.length > 0) await install(missing, context)
 }
 

@@ -1,12 +1,10 @@
 import { execa } from 'execa'
 import { findAccount, SESSION_ACCOUNT } from '../system/accounts.ts'
 import type { Config } from '../config.ts'
-import {
-  parseVersions,
-  versionJson,
-  versionLines,
-} from '../sessions/ides/environments/language-version.ts'
-import { versionPlaces } from '../sessions/ides/ides.ts'
+import { versionJson, versionLines } from '../sessions/ides/environments/language-version.ts'
+import { createLog } from '../log.ts'
+import { configuredIdes } from '../sessions/ides/ides.ts'
+import { versionPlaces } from '../sessions/ides/environments/versions.ts'
 import { versionsScript } from '../sessions/ides/environments/versions-script.ts'
 
 /** The PATH with which a session starts. */
@@ -27,7 +25,10 @@ export interface VersionContext {
  * `GET /api/v1/versions`. Throws an Error if the account does not exist.
  */
 export async function listVersions(context: VersionContext): Promise<string> {
-  const versions = parseVersions(await scan(context))
+  const versions = await configuredIdes(
+    context.config,
+    createLog('silent', 'versions'),
+  ).readVersions(await scan(context))
   if (context.json) return JSON.stringify({ items: versions.map(versionJson) }, null, 2)
   return versionLines(versions)
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { versionJson } from '../../sessions/ides/environments/language-version.ts'
-import type { Versions } from '../../sessions/ides/ides.ts'
+import type { Versions } from '../../sessions/ides/environments/versions.ts'
 import type { Api } from '../api.ts'
 
 /** Dependencies of the version list. */
@@ -21,6 +21,16 @@ const versionAnswer = z
       .describe(
         "True if pip refuses to install packages for it, because the system's package manager does that.",
       ),
+    outsidePath: z
+      .literal(true)
+      .optional()
+      .describe(
+        'True for an R that is not in the PATH. Jupyter, VS Code and jobs use it only if it is chosen.',
+      ),
+    rstudioProblem: z
+      .string()
+      .optional()
+      .describe('Why RStudio cannot run this R. Missing if it can.'),
     folders: z
       .array(z.string())
       .optional()

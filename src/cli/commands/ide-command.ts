@@ -22,9 +22,10 @@ export function ideCommand(context: CliContext): Command {
   const install = describe(withJson(withConfig(new Command('install'))), {
     summary: 'install IDEs',
     description:
-      'Installs IDEs, or updates installed ones to their newest versions. Running sessions keep the version they have. If an installation fails, the installed version stays. For VS Code, it installs the version that this release of Atelier was tested with. "atelier start" installs missing IDEs automatically.',
+      'Installs IDEs, or updates installed ones to their newest versions. Running sessions keep the version they have. If an installation fails, the installed version stays. For VS Code and RStudio, it installs the versions that this release of Atelier was tested with. "atelier start" installs missing IDEs automatically.',
     examples: [
       ['atelier ide install vscode', 'VS Code (code-server)'],
+      ['atelier ide install rstudio', 'RStudio, and R if no suitable one is installed'],
       ['atelier ide install jupyterlab jupyter-notebook', 'two IDEs'],
       ['atelier ide install --missing jupyterlab', 'for scripts: does not update an installed IDE'],
     ],
@@ -41,11 +42,11 @@ export function ideCommand(context: CliContext): Command {
 
 async function listIdes(context: CliContext, options: ConfigOptions & JsonOption): Promise<void> {
   const items = await statuses(context, options)
-  const rows = items.map(({ name, title, state, version, mend }) => [
+  const rows = items.map(({ name, title, state, version, message, mend }) => [
     name,
     title,
     state,
-    version ?? (mend === null ? '' : `fix: ${mend}`),
+    version ?? (mend === null ? (message ?? '') : `fix: ${mend}`),
   ])
   const text = textTable(['IDE', 'NAME', 'STATE', 'VERSION'], rows)
   print(context, options, { text, json: { items } })

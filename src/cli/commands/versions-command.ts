@@ -15,6 +15,7 @@ const answer = z.object({
       label: z.string(),
       kernel: z.boolean(),
       managed: z.boolean().optional(),
+      rstudioProblem: z.string().optional(),
     }),
   ),
 })

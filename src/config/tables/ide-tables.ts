@@ -48,8 +48,10 @@ export const idesTable = z
         example: ['jupyterlab', 'vscode'],
       }),
     rserver: absolutePath.optional().register(KEY_FACTS, {
-      description: 'The program of RStudio Server 2024.12 or newer. Atelier does not install it.',
-      otherwise: "rserver on the system's PATH, or /usr/lib/rstudio-server/bin/rserver",
+      description:
+        'The program of RStudio Server 2024.12 or newer. Sessions then use only this server, and "atelier start" does not install RStudio.',
+      otherwise:
+        "rserver on the system's PATH or in /usr/lib/rstudio-server/bin, else the RStudio that Atelier installs",
       example: '/opt/rstudio-server/bin/rserver',
       right: ABSOLUTE_PATH,
     }),

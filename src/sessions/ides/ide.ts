@@ -132,6 +132,11 @@ export interface IdeStatus {
   readonly mend: string | null
 }
 
+/** Returns whether an IDE is not available yet, and an installation by Atelier would change that. */
+export function needsInstallation({ state, mend }: IdeStatus): boolean {
+  return state !== 'installed' && !(state === 'missing' && mend === null)
+}
+
 /** An installed IDE, from Atelier's folder or from the system. */
 export interface Program {
   /** The command line, starting with an absolute path. */

@@ -147,7 +147,7 @@ function environmentOf({ source, prefix, name }: LanguageVersion): readonly stri
 }
 
 /** Matches the path of a build of any Atelier, in a command's first line or in JSON. */
-const BUILD = String.raw`/[^"#!:]*/\.(jupyter|vscode)-[[:alnum:]]{6}/`
+const BUILD = String.raw`/[^"#!:]*/\.(jupyter|vscode|rstudio)-[[:alnum:]]{6}/`
 
 /**
  * Returns shell lines that repair the user's commands and kernels if they name a removed build in the IDEs' folder

@@ -11,7 +11,7 @@ export interface VersionOption {
   readonly label: string
 }
 
-/** The versions of a language, or a note if there is no choice. Both are empty if the IDE does not use the language. */
+/** The versions of a language, and a note if there is no choice or some are left out. Both are empty if the IDE does not use the language. */
 export interface VersionOffer {
   readonly options: readonly VersionOption[]
   readonly note: string | null
@@ -32,14 +32,41 @@ export function offeredVersions(
   const found = versions.filter((version) => version.language === language)
   const isForKernel = language === 'python' && (ide === 'jupyterlab' || ide === 'jupyter-notebook')
   if (isForKernel) return jupyterPythons(found)
+  if (ide === 'rstudio') return rstudioRs(found)
   const [only] = found
   if (only === undefined) {
-    const none = language === 'python' ? 'No Python was found on the server.' : 'No R was found.'
-    return ide === 'rstudio' || language === 'python' ? { options: [], note: none } : NOTHING
+    return language === 'python'
+      ? { options: [], note: 'No Python was found on the server.' }
+      : NOTHING
   }
-  return found.length === 1
+  return found.length === 1 && !only.outsidePath
     ? { options: [], note: `${only.label} is the only version.` }
     : { options: found.map(versionOption), note: null }
+}
+
+/** If only one R works, RStudio uses it without a choice: the search also finds the R that RStudio was installed with. */
+function rstudioRs(found: readonly VersionView[]): VersionOffer {
+  if (found.length === 0) return { options: [], note: 'No R was found.' }
+  const usable = found.filter(({ rstudioProblem }) => rstudioProblem === undefined)
+  const notes = whyMissing(found)
+  const [only] = usable
+  if (only !== undefined && usable.length === 1) {
+    const use =
+      notes.length === 0 ? `${only.label} is the only version.` : `RStudio uses ${only.label}.`
+    return { options: [], note: [use, ...notes].join(' ') }
+  }
+  return { options: usable.map(versionOption), note: notes.length === 0 ? null : notes.join(' ') }
+}
+
+const list = new Intl.ListFormat('en')
+
+/** Returns a sentence for each reason why RStudio cannot run some of these Rs. */
+function whyMissing(found: readonly VersionView[]): readonly string[] {
+  const problems = new Set(found.flatMap(({ rstudioProblem }) => rstudioProblem ?? []))
+  return [...problems].map((problem) => {
+    const labels = found.filter((r) => r.rstudioProblem === problem).map(({ label }) => label)
+    return `${list.format(labels)} ${labels.length === 1 ? 'is' : 'are'} not offered, because ${problem}.`
+  })
 }
 
 function jupyterPythons(found: readonly VersionView[]): VersionOffer {

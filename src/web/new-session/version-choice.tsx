@@ -89,6 +89,7 @@ export function VersionChoice({ choice }: { choice: VersionsChoice }): ReactNode
               key={language}
               label={TITLES[language]}
               options={options}
+              note={note}
               value={value}
               onChange={choose}
             />

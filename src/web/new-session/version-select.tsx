@@ -5,16 +5,20 @@ import type { VersionOption } from './offered-versions.ts'
 const USUAL: VersionOption = { value: '', label: 'Default' }
 // Short lists use the native select, which works best on phones.
 const MANY = 10
+// The note is below the select, so that selects side by side stay level.
+const ORDER: ('label' | 'input' | 'description')[] = ['label', 'input', 'description']
 
 /** A select of versions; a long list can be searched. */
 export function VersionSelect({
   label,
   options,
+  note = null,
   value,
   onChange,
 }: {
   label: string
   options: readonly VersionOption[]
+  note?: string | null
   value: string
   onChange: (id: string) => void
 }): ReactNode {
@@ -23,6 +27,8 @@ export function VersionSelect({
     return (
       <NativeSelect
         label={label}
+        description={note}
+        inputWrapperOrder={ORDER}
         data={data}
         value={value}
         onChange={(event) => onChange(event.currentTarget.value)}
@@ -32,6 +38,8 @@ export function VersionSelect({
   return (
     <Select
       label={label}
+      description={note}
+      inputWrapperOrder={ORDER}
       data={data}
       value={value}
       onChange={(id) => onChange(id ?? '')}

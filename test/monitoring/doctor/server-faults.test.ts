@@ -1,12 +1,12 @@
 import { execFileSync } from 'node:child_process'
-import { chmod, chown, mkdir, writeFile } from 'node:fs/promises'
+import { chmod, chown, mkdir, symlink, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import t from 'tap'
 import { ensureAccount } from '../../../src/system/accounts.ts'
 import { freePorts } from '../../../src/supervisor/start-cluster.ts'
-import { dataDirectory } from '../../fixtures/atelier.ts'
+import { dataDirectory, TEST_CACHE } from '../../fixtures/atelier.ts'
 import { isRoot, makeAccount } from '../../fixtures/identity/accounts.ts'
 import { doctor, examined } from './doctor.ts'
 
@@ -140,3 +140,24 @@ t.test(
     t.match(found.of('data-directory'), `chmod o+x ${closed}`)
   },
 )
+
+t.test('warns if RStudio has lost its R, or ides.rserver does not work', async (t) => {
+  const directory = await dataDirectory(t)
+  for (const family of ['jupyter', 'vscode']) {
+    await symlink(join(TEST_CACHE, 'ides', family), join(directory, family))
+  }
+  const build = join(directory, 'rstudio')
+  await mkdir(build)
+  await writeFile(join(build, 'installed.json'), '{"recipe":"","versions":{"rstudio":"1.0"}}')
+  const says = async (more = {}) =>
+    (await examined(['ides'], { 'ides.directory': directory, ...more })).of('ides')
+  const useR = (version: string) =>
+    writeFile(join(build, 'default-r'), `#!/bin/sh\necho R version ${version}\n`, { mode: 0o755 })
+
+  t.match(await says(), /^warning: .* installed with is missing\. .* ide install rstudio$/)
+  await useR('4.5.1')
+  t.match(await says(), /^warning: RStudio needs R 3\.6 to 4\.4, .* is now 4\.5\.1\. /)
+  await useR('4.4.3')
+  t.match(await says(), /^ok: Installed: .* RStudio 1\.0\.$/)
+  t.match(await says({ 'ides.rserver': '/nowhere' }), /^warning: .* ides\.rserver is \/nowhere/)
+})

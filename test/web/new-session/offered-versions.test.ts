@@ -81,3 +81,23 @@ t.test('an option says so if pip refuses to install packages there', async (t) =
     ['Python 1', 'Python 2, without pip install'],
   )
 })
+
+t.test('RStudio is offered only the Rs that it can run, and a note names the others', async (t) => {
+  const tooNew = ['4.5', '4.6'].map((id) => ({ ...r(id), rstudioProblem: 'it needs 4.4' }))
+  const why = 'R 4.5 and R 4.6 are not offered, because it needs 4.4.'
+  t.strictSame(offeredVersions('rstudio', 'r', [r('4.2'), r('4.4'), ...tooNew]), {
+    options: ['4.2', '4.4'].map((id) => ({ value: id, label: `R ${id}` })),
+    note: why,
+  })
+  t.strictSame(offeredVersions('rstudio', 'r', [...tooNew, r('4.4')]), {
+    options: [],
+    note: `RStudio uses R 4.4. ${why}`,
+  })
+  t.strictSame(offeredVersions('rstudio', 'r', tooNew), { options: [], note: why })
+  t.equal(offeredVersions('jupyterlab', 'r', tooNew).options.length, 2)
+})
+
+t.test('the only R can be chosen if sessions would not find it in the PATH', async (t) => {
+  const { options } = offeredVersions('jupyterlab', 'r', [{ ...r('4.4'), outsidePath: true }])
+  t.strictSame(options, [{ value: '4.4', label: 'R 4.4' }])
+})

@@ -1,4 +1,9 @@
-import { configuredIdes } from '../../../sessions/ides/ides.ts'
+import { execa } from 'execa'
+import type { Config } from '../../../config.ts'
+import { needsInstallation } from '../../../sessions/ides/ide.ts'
+import { configuredIdes, type Ides } from '../../../sessions/ides/ides.ts'
+import { defaultRIn, installCommand } from '../../../sessions/ides/install/installed.ts'
+import { canRunR, NEWEST_R, OLDEST_R } from '../../../sessions/ides/rstudio/usable-r.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { failed, ok, warning, type Check } from '../check.ts'
 
@@ -11,12 +16,14 @@ export const ides: Check = {
   looksAt: 'which IDEs are installed',
   async run({ config, log, bringsAll, life }) {
     const { install } = config.ides
-    const all = await configuredIdes(config, log).list()
+    const found = configuredIdes(config, log)
+    const all = await found.list()
     const there = all.filter(({ state }) => state === 'installed')
     const says = there.map(({ title, version }) => (version ? `${title} ${version}` : title))
-    // Atelier does not install RStudio, so its absence is no problem.
-    const missed = all.filter(({ name, state }) => state !== 'installed' && name !== 'rstudio')
-    if (missed.length === 0) return ok(`Installed: ${list.format(says)}.`)
+    const missed = all.filter(needsInstallation)
+    if (missed.length === 0) {
+      return (await rstudioFinding(found, config)) ?? ok(`Installed: ${list.format(says)}.`)
+    }
     const missing = list.format(missed.map(({ title }) => title))
     if (bringsAll && install && (await life()) === 'new') {
       return ok(`"${ownCommand('start')}" will install ${missing}.`)
@@ -25,4 +32,25 @@ export const ides: Check = {
     if (there.length === 0) return failed(`No IDE is installed, so sessions cannot start.`, mend)
     return warning(`Installed: ${list.format(says)}. Not installed: ${missing}.`, mend)
   },
+}
+
+/** Reports an `ides.rserver` that does not work, or an R that was upgraded or removed after RStudio was installed. */
+async function rstudioFinding(found: Ides, config: Config) {
+  const status = (await found.list()).find(({ name }) => name === 'rstudio')
+  if (config.ides.rserver !== undefined && status?.state === 'missing') {
+    return warning(
+      `RStudio is not available. ${status.message ?? ''}`,
+      'Set ides.rserver to RStudio Server 2024.12 or newer, or remove the key to use the RStudio that Atelier installs.',
+    )
+  }
+  const own = await found.ownRStudio()
+  if (own === undefined) return undefined
+  const options = { stdin: 'ignore', timeout: 20_000, reject: false } as const
+  const { stdout } = await execa(defaultRIn(own.build), ['--version'], options)
+  const version = /^R version (\S+)/m.exec(stdout ?? '')?.[1]
+  if (version !== undefined && canRunR(version)) return undefined
+  return warning(
+    `RStudio needs R ${OLDEST_R} to ${NEWEST_R}, but the R that it was installed with is ${version === undefined ? 'missing' : `now ${version}`}.`,
+    `Install RStudio again, which also installs a suitable R: ${installCommand('rstudio')}`,
+  )
 }

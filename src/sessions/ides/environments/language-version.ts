@@ -59,6 +59,10 @@ export interface LanguageVersion {
   readonly kernel: boolean
   /** True if pip refuses to install packages for this Python, because the system's package manager does that. */
   readonly managed?: true
+  /** True for an R without the shared library libR.so. */
+  readonly static?: true
+  /** Why RStudio cannot run this R, as a clause: "RStudio needs R 3.6 to 4.4". */
+  readonly rstudioProblem?: string
   /** The folders whose sessions use this environment, because it was chosen there. */
   readonly folders?: readonly string[]
 }
@@ -66,8 +70,11 @@ export interface LanguageVersion {
 /** The public fields of a version. */
 export type VersionView = Pick<
   LanguageVersion,
-  'id' | 'language' | 'version' | 'label' | 'kernel' | 'managed' | 'folders'
->
+  'id' | 'language' | 'version' | 'label' | 'kernel' | 'managed' | 'rstudioProblem' | 'folders'
+> & {
+  /** True for an R that is not in the PATH, so that sessions and jobs use it only if it is chosen. */
+  readonly outsidePath?: true
+}
 
 /** Returns the public fields of a version. */
 export function versionJson({
@@ -76,10 +83,17 @@ export function versionJson({
   version,
   label,
   kernel,
+  source,
   managed,
+  rstudioProblem,
   folders,
 }: LanguageVersion): VersionView {
-  const more = { ...(managed && { managed }), ...(folders && { folders }) }
+  const more = {
+    ...(managed && { managed }),
+    ...(language === 'r' && source !== 'path' && { outsidePath: true as const }),
+    ...(rstudioProblem !== undefined && { rstudioProblem }),
+    ...(folders && { folders }),
+  }
   return { id, language, version, label, kernel, ...more }
 }
 
@@ -87,15 +101,17 @@ export function versionJson({
 export function versionLines(
   versions: readonly (Pick<LanguageVersion, 'id' | 'label' | 'kernel'> & {
     readonly managed?: boolean | undefined
+    readonly rstudioProblem?: string | undefined
   })[],
 ): string {
   if (versions.length === 0) return 'No version of Python or R was found.'
   const width = Math.max(...versions.map(({ label }) => label.length))
   return versions
-    .map(({ id, label, kernel, managed }) => {
+    .map(({ id, label, kernel, managed, rstudioProblem }) => {
       const notes = [
         ...(kernel ? [] : ['not for Jupyter: ipykernel is missing']),
         ...(managed ? ['pip cannot install packages'] : []),
+        ...(rstudioProblem === undefined ? [] : [rstudioProblem]),
       ]
       return `${label.padEnd(width)}  ${id}${notes.length === 0 ? '' : `  (${notes.join('; ')})`}`
     })
@@ -115,6 +131,9 @@ export const VERSION_MARK = 'atelier-version'
 
 /** The first word of each line with a folder and the environment that it remembers. */
 export const FOLDER_MARK = 'atelier-folder'
+
+/** The line of a scan that says that RStudio Server is installed where the scan ran. */
+export const RSERVER_MARK = 'atelier-rserver'
 
 const TITLES: Readonly<Record<Language, string>> = { python: 'Python', r: 'R' }
 
@@ -148,7 +167,7 @@ function foldersIn(lines: readonly string[]): ReadonlyMap<string, readonly strin
 }
 
 function parseLine(line: string): LanguageVersion | undefined {
-  const [mark, language, source, name, program, version, prefix, kernel, managed] = line.split('\t')
+  const [mark, language, source, name, program, version, prefix, kernel, flag] = line.split('\t')
   if (mark !== VERSION_MARK || (language !== 'python' && language !== 'r')) return undefined
   const known = VERSION_SOURCES.find((each) => each === source)
   if (known === undefined || !name || !program?.startsWith('/') || !prefix) return undefined
@@ -156,8 +175,11 @@ function parseLine(line: string): LanguageVersion | undefined {
   const label = `${TITLES[language]} ${version} (${whereabouts(known, name)})`
   const id = known === 'module' ? `module:${name}` : program
   const place = { source: known, name, program, prefix }
-  const installs = managed === 'managed' ? { managed: true as const } : {}
-  return { id, language, version, label, ...place, kernel: kernel === '1', ...installs }
+  const flags = {
+    ...(flag === 'managed' && { managed: true as const }),
+    ...(flag === 'static' && { static: true as const }),
+  }
+  return { id, language, version, label, ...place, kernel: kernel === '1', ...flags }
 }
 
 function whereabouts(source: VersionSource, name: string): string {

@@ -1,4 +1,4 @@
-import { FOLDER_MARK, HOME, VERSION_MARK } from './language-version.ts'
+import { FOLDER_MARK, HOME, RSERVER_MARK, VERSION_MARK } from './language-version.ts'
 import { LOAD_MODULE, shellQuote } from '../script-lines.ts'
 
 /** More places with versions of Python or R, in addition to the standard ones. */
@@ -16,6 +16,8 @@ export interface LanguagePlaces {
 export interface VersionPlaces {
   /** Jupyter's build, which lends ipykernel to environments; see `IdeContext.kit`. */
   readonly kit?: string
+  /** RStudio's build, by the path that updates keep. Its default R counts as a version. */
+  readonly rstudio?: string
   readonly python: LanguagePlaces
   readonly r: LanguagePlaces
 }
@@ -32,7 +34,7 @@ print("%d.%d.%d" % sys.version_info[:3], sys.prefix, int(u.find_spec("ipykernel"
  * Returns a script that prints a line for each Python and R that the current account can run. `opt` is the folder with
  * versions side by side, such as /opt/python/3.12.1 and /opt/R/4.4.1.
  */
-export function versionsScript({ kit, python, r }: VersionPlaces, opt = '/opt'): string {
+export function versionsScript({ kit, rstudio, python, r }: VersionPlaces, opt = '/opt'): string {
   return [
     LOAD_MODULE,
     `kit=${shellQuote(kit ?? '/nonexistent')}`,
@@ -49,6 +51,7 @@ export function versionsScript({ kit, python, r }: VersionPlaces, opt = '/opt'):
     `for folder in ${shellQuote(opt)}/R/*; do ask_r opt "$folder" "$folder/bin/R"; done`,
     ...r.paths.map((path) => `for place in ${glob(path)}; do ask_place r "$place"; done`),
     ...r.modules.map((name) => `ask_module r ${shellQuote(name)}`),
+    ...(rstudio === undefined ? [] : [`rstudio=${shellQuote(rstudio)}`, R_OF_RSTUDIO]),
     'exit 0',
     '',
   ].join('\n')
@@ -79,7 +82,9 @@ ask_r() {
   if [ ! -x "$3" ] || [ -d "$3" ]; then return 0; fi
   reported=$(timeout ${PATIENCE} "$3" --version 2>/dev/null </dev/null | sed -n 's/^R version \\([0-9.]*\\).*/\\1/p')
   home=$(timeout ${PATIENCE} "$3" RHOME 2>/dev/null </dev/null) || return 0
-  tell r "$1" "$2" "$3" "$(printf '%s\\t%s\\t1' "$reported" "$home")"
+  linking=static
+  if [ -e "$home/lib/libR.so" ]; then linking=shared; fi
+  tell r "$1" "$2" "$3" "$(printf '%s\\t%s\\t1\\t%s' "$reported" "$home" "$linking")"
 }
 found_in_path() {
   saved=$IFS
@@ -109,6 +114,12 @@ ask_module() {
     "ask_$1" module "$2" "$program"
   )
 }`
+
+/** Finds the Rs of RStudio's build, and notes whether RStudio Server is at its standard place. */
+const R_OF_RSTUDIO = `ask_r other 'installed with RStudio' "$rstudio/r/bin/R"
+program=$(readlink -- "$rstudio/default-r")
+case "$program" in /*) ask_r other "\${program%/*}" "$program" ;; esac
+if [ -x /usr/lib/rstudio-server/bin/rserver ]; then echo ${RSERVER_MARK}; fi`
 
 /** How many seconds a search through the home directory may take. */
 const SEARCH_SECONDS = 5

@@ -19,12 +19,14 @@ export function knownMishap(output: string): string | undefined {
   if (/EACCES|Permission denied/i.test(output))
     return 'There is no write access to a file or folder.'
   if (
-    /SELF_SIGNED_CERT|UNABLE_TO_VERIFY|UNABLE_TO_GET_ISSUER|CERTIFICATE_VERIFY_FAILED/.test(output)
+    /SELF_SIGNED_CERT|UNABLE_TO_VERIFY|UNABLE_TO_GET_ISSUER|CERTIFICATE_VERIFY_FAILED|UnknownIssuer|SSL certificate problem|SSL peer certificate/.test(
+      output,
+    )
   ) {
     return 'The certificate of the package registry is not trusted.'
   }
   if (
-    /ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ERR_SOCKET_TIMEOUT|Temporary failure|Failed to establish|timed out|Could not fetch|Unable to locate package/i.test(
+    /ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT|ERR_SOCKET_TIMEOUT|Temporary failure|Failed to establish|timed out|Could not fetch|Unable to locate package|Could not resolve|Could not connect|HTTP 000|error sending request/i.test(
       output,
     )
   ) {

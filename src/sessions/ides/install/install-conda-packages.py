@@ -3,11 +3,35 @@
 Usage: install-conda-packages.py create|add-alone CHANNEL CACHE PREFIX SPEC...
 """
 
+import ast
 import asyncio
+import os
+import ssl
+import subprocess
 import sys
 from pathlib import Path
 
 from rattler import Gateway, PrefixRecord, VirtualPackage, install, solve
+
+
+def pip_setting(name):
+    listed = subprocess.check_output([sys.executable, "-m", "pip", "config", "list"], text=True)
+    settings = dict(line.split("=", 1) for line in listed.splitlines() if "=" in line)
+    value = settings.get(f":env:.{name}") or settings.get(f"global.{name}")
+    return value and ast.literal_eval(value)
+
+
+def connect_like_pip(cache):
+    """Uses the proxy and the additional authorities with which pip has just downloaded py-rattler."""
+    proxy = pip_setting("proxy")
+    if proxy and "https_proxy" not in os.environ:
+        os.environ.setdefault("HTTPS_PROXY", proxy)
+    authorities = pip_setting("cert")
+    if authorities:
+        files = [Path(file) for file in (ssl.get_default_verify_paths().cafile, authorities) if file]
+        bundle = Path(cache, "authorities.pem")
+        bundle.write_bytes(b"\n".join(file.read_bytes() for file in files if file.is_file()))
+        os.environ["SSL_CERT_FILE"] = str(bundle)
 
 
 async def with_dependencies(gateway, channel, specs):
@@ -25,6 +49,7 @@ async def added_alone(gateway, channel, specs, prefix):
 
 
 async def main(action, channel, cache, prefix, *specs):
+    connect_like_pip(cache)
     gateway = Gateway(cache_dir=Path(cache, "repodata"))
     if action == "create":
         records = await with_dependencies(gateway, channel, specs)

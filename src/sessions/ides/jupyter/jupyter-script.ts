@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { ENTER, sessionEnvironment } from '../environments/environment-lines.ts'
 import type { IdeContext } from '../ide.ts'
 import { classicPageLines, OLD_WORKSPACES, pageLines, workspaceOption } from './jupyter-pages.ts'
@@ -142,6 +143,8 @@ unset file
  */
 function kernelLines({ versions }: IdeContext): readonly string[] {
   const python = versions?.python
+  const r = versions?.r
+  const ownKernels = r === undefined ? '' : ` ${shellQuote(join(r.program, '../../share/jupyter'))}`
   const [before = '', after = ''] = JSON.stringify({
     argv: ['/usr/bin/env', 'python3', '-c', START_KERNEL, '-f', '{connection_file}'],
     display_name: LABEL,
@@ -156,8 +159,8 @@ function kernelLines({ versions }: IdeContext): readonly string[] {
     `  ${KERNELS_VARIABLE}=$kit/environments`,
     `  export ${KERNELS_VARIABLE}`,
     'fi',
-    // Replaces the command of an installed kernel only.
-    'for place in /usr/local/share/jupyter /usr/share/jupyter; do',
+    // Replaces the command of an installed kernel only. An R from conda has its kernel in its own environment.
+    `for place in /usr/local/share/jupyter /usr/share/jupyter${ownKernels}; do`,
     '  if [ -d "$place/kernels/ir" ] && [ ! -e "$home/.local/share/jupyter/kernels/ir" ]; then',
     `    printf %s ${shellQuote(R_SPEC)} >"$share/kernels/ir/kernel.json"`,
     '  fi',

@@ -26,8 +26,8 @@ export async function worksWithR(build: InstallBuild, program: string): Promise<
   try {
     const version = /^R version (\S+)/m.exec(await build.run([program, '--version']))?.[1]
     if (version === undefined || !canRunR(version)) return false
-    // R CMD puts R's libraries on the search path. The variable makes the loader resolve all functions at once.
-    const environment = { LD_BIND_NOW: '1' }
+    // R CMD puts R's libraries on the search path. The loader resolves all functions at once, and the log stays out of the home.
+    const environment = { LD_BIND_NOW: '1', RS_LOGGER_TYPE: 'stderr' }
     await build.run([program, 'CMD', rsessionIn(build.directory), '--version'], { environment })
     return true
   } catch (error) {

@@ -13,6 +13,15 @@ export interface RSession {
 /** Where the image for sessions has RStudio. */
 const IN_IMAGE: RSession = { kind: 'session', build: '/opt/atelier/ides/rstudio', version: null }
 
+/** The advice for processors for which Atelier cannot install RStudio. */
+export const INSTALL_SERVER = 'Install R and RStudio Server 2024.12 or newer.'
+
+/** Explains why Atelier cannot install RStudio for a processor such as `process.arch`. Returns undefined if it can. */
+export function processorProblem(processor: string): string | undefined {
+  if (processor === 'x64') return undefined
+  return `Atelier installs RStudio only on x86-64 processors, and this one is ${processor}.`
+}
+
 interface FinderParts {
   /** Where Atelier installs IDEs. */
   readonly directory: string
@@ -21,6 +30,7 @@ interface FinderParts {
   readonly file: string | undefined
   /** Whether the container images of sessions contain RStudio. */
   readonly isInImages: boolean
+  readonly processor: string
 }
 
 /** Finds the RStudio for sessions. RStudio Server comes first, because it is newer and runs every R. */
@@ -41,6 +51,26 @@ export class RStudioFinder {
     const own = await readInstalled(directory, 'rstudio')
     if (own === undefined) return isInImages ? IN_IMAGE : undefined
     return { kind: 'session', build: own.build, version: own.installed.versions['rstudio'] ?? null }
+  }
+
+  /** Like `find`, but only for a build on this server. */
+  async findOwn(): Promise<RSession | undefined> {
+    const found = await this.find()
+    return found?.kind === 'session' && found !== IN_IMAGE ? found : undefined
+  }
+
+  /** Returns whether sessions use RStudio Server. `isWhereTheyRun` counts only for images, which the node cannot read. */
+  async usesServer(isWhereTheyRun: boolean): Promise<boolean> {
+    const found = await this.find()
+    return found === IN_IMAGE ? isWhereTheyRun : found?.kind === 'server'
+  }
+
+  /** Explains why an installation by Atelier would not make a missing RStudio available. Returns undefined if it would. */
+  async obstacle(): Promise<string | undefined> {
+    const { file, processor } = this.#parts
+    if (file !== undefined) return this.serverProblem()
+    const problem = processorProblem(processor)
+    return problem === undefined ? undefined : `${problem} ${INSTALL_SERVER}`
   }
 
   /** Explains why an installed or configured RStudio Server cannot run sessions, if there is one. */

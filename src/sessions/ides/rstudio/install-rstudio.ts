@@ -1,10 +1,13 @@
 import { mkdir, readFile, rm, symlink } from 'node:fs/promises'
 import { join } from 'node:path'
+import { arch } from 'node:process'
 import type { InstallPlan } from '../install/build.ts'
 import { chooseConda, type Conda } from '../install/conda.ts'
+import { InstallError } from '../install/error.ts'
 import { defaultRIn, OWN_R } from '../install/installed.ts'
 import { findSystemR, worksWithR } from './default-r.ts'
-import { NEWEST_R } from './usable-r.ts'
+import { INSTALL_SERVER, processorProblem } from './find-rstudio.ts'
+import { installOwnR, R_PACKAGES, replacesOwnR } from './own-r.ts'
 
 /** Contains rsession and the front end. Its dependencies (Qt, Java, Quarto, R) cannot be solved and are not needed. */
 const RSTUDIO = 'rstudio-desktop=2024.04.2'
@@ -23,9 +26,6 @@ const PACKAGES = [
   'mathjax=2.7',
 ]
 
-/** The R for servers that have none that rsession can run. Knitting needs stringr. */
-const R_PACKAGES = [`r-base=${NEWEST_R}`, 'r-irkernel', 'r-rmarkdown', 'r-shiny', 'r-stringr']
-
 /** Installs RStudio's rsession and front end from conda-forge, and an R if the server has none that works with them. */
 export const rstudioPlan: InstallPlan = {
   recipe: `${[RSTUDIO, ...PACKAGES, ...R_PACKAGES].join(' ')} (1)`,
@@ -39,6 +39,8 @@ export const rstudioPlan: InstallPlan = {
         title: 'Installing libraries and pandoc',
         seconds: 20,
         async run() {
+          const problem = processorProblem(arch)
+          if (problem !== undefined) throw new InstallError(problem, INSTALL_SERVER)
           await mkdir(scratch, { mode: 0o700 })
           await (await conda()).create(env, PACKAGES)
         },
@@ -50,11 +52,11 @@ export const rstudioPlan: InstallPlan = {
       },
       {
         title: 'Preparing R',
-        seconds: 30,
+        seconds: 20,
         async run() {
           const system = await findSystemR(build)
-          if (system === undefined) {
-            await (await conda()).create(join(build.directory, 'r'), R_PACKAGES)
+          if (system === undefined || (await replacesOwnR(build.directory))) {
+            await installOwnR(await conda(), build.directory)
           }
           await symlink(system ?? OWN_R, defaultRIn(build.directory))
           await rm(scratch, { recursive: true })

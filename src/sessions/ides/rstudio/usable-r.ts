@@ -1,5 +1,3 @@
-// Has no imports, because the pages use it too.
-
 /** The oldest R that RStudio 2024.04 supports. */
 export const OLDEST_R = '3.6'
 
@@ -12,4 +10,10 @@ export function canRunR(version: string): boolean {
   if (series === undefined) return false
   const compare = (other: string) => series.localeCompare(other, 'en', { numeric: true })
   return compare(OLDEST_R) >= 0 && compare(NEWEST_R) <= 0
+}
+
+/** Says in a clause why that rsession cannot run an R. Returns undefined if it can. */
+export function problemWithR(r: { version: string; static?: boolean }): string | undefined {
+  if (!canRunR(r.version)) return `RStudio needs R ${OLDEST_R} to ${NEWEST_R} on this server`
+  return r.static ? 'RStudio needs an R that was built with --enable-R-shlib' : undefined
 }

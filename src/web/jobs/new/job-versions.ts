@@ -18,7 +18,7 @@ export function jobVersions(
     // A notebook needs a Python with a kernel.
     .filter(({ kernel }) => language === 'r' || kind !== 'notebook' || kernel)
   const [only] = found
-  if (only === undefined || (found.length === 1 && kind !== 'notebook')) {
+  if (only === undefined || (found.length === 1 && !only.outsidePath && kind !== 'notebook')) {
     return only === undefined || kind === 'shell'
       ? NOTHING
       : { options: [], note: `${only.label} is the only version.` }

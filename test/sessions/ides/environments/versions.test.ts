@@ -19,7 +19,8 @@ import {
   type LanguagePlaces,
   versionsScript,
 } from '../../../../src/sessions/ides/environments/versions-script.ts'
-import { Versions } from '../../../../src/sessions/ides/ides.ts'
+import { Versions } from '../../../../src/sessions/ides/environments/versions.ts'
+import { Ides } from '../../../../src/sessions/ides/ides.ts'
 import { silent } from '../../../fixtures/silent-log.ts'
 
 const NOWHERE: LanguagePlaces = { paths: [], modules: [] }
@@ -61,7 +62,7 @@ function run(script: string, folder: string, environment: Record<string, string>
 
 function scan(
   folder: string,
-  places: { python?: LanguagePlaces; r?: LanguagePlaces },
+  places: { python?: LanguagePlaces; r?: LanguagePlaces; rstudio?: string },
   environment: Record<string, string> = {},
 ) {
   const script = versionsScript({ python: NOWHERE, r: NOWHERE, ...places }, join(folder, 'opt'))
@@ -375,4 +376,37 @@ t.test('parses the output of a scan even if a shell profile prints other lines',
       }
     }),
   )
+})
+
+t.test('finds the Rs of RStudio, by the path that updates keep', async (t) => {
+  const folder = t.testdir()
+  r(`${folder}/.rstudio-abcdef/r`, '4.4.3')
+  symlinkSync(r(`${folder}/unlisted`, '4.3.1'), `${folder}/.rstudio-abcdef/default-r`)
+  symlinkSync('.rstudio-abcdef', `${folder}/rstudio`)
+  mkdirSync(`${folder}/rstudio/r/lib/R/lib`, { recursive: true })
+  writeFileSync(`${folder}/rstudio/r/lib/R/lib/libR.so`, '')
+  t.strictSame(
+    scan(folder, { rstudio: `${folder}/rstudio` }).map((r) => [r.id, r.label, r.static]),
+    [
+      [`${folder}/rstudio/r/bin/R`, 'R 4.4.3 (installed with RStudio)', undefined],
+      [`${folder}/unlisted/bin/R`, `R 4.3.1 (${folder}/unlisted/bin)`, true],
+    ],
+  )
+})
+
+t.test('rejects an R that RStudio cannot run, but only for RStudio', async (t) => {
+  const ides = new Ides({ directory: t.testdir(), path: '', log: silent })
+  const versions = new Versions({
+    places: { python: NOWHERE, r: NOWHERE },
+    runAs: async () => `${VERSION_MARK}\tr\tpath\t/usr/bin\t/usr/bin/R\t4.5.1\t/usr/lib/R\t1\n`,
+    read: (output) => ides.readVersions(output),
+    log: silent,
+  })
+  const wanted = { python: null, r: '/usr/bin/R' }
+  await t.rejects(versions.choose('ada', 'rstudio', wanted), {
+    code: 'VERSION_UNUSABLE',
+    message:
+      'R 4.5.1 (/usr/bin) cannot be used, because RStudio needs R 3.6 to 4.4 on this server.',
+  })
+  t.match(await versions.choose('ada', 'jupyterlab', wanted), { r: { version: '4.5.1' } })
 })

@@ -17,3 +17,7 @@ t.test('offers only versions that the kind of job can use', async (t) => {
   t.same(idsOf('command', 'python', ALL), [])
   t.same(idsOf(null, 'r', ALL), [])
 })
+
+t.test('the only R can be chosen if jobs would not find it in the PATH', async (t) => {
+  t.same(idsOf('r', 'r', [{ ...version('r1', 'r'), outsidePath: true }]), ['r1'])
+})
