@@ -13,6 +13,7 @@ import { queryInteger, queryList } from '../../src/api/request-fields.ts'
 import { AtelierError } from '../../src/errors.ts'
 import { ApiContract, type ApiDocument } from '../fixtures/clients/api-document.ts'
 import { silent } from '../fixtures/silent-log.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const book = z.object({ title: z.string() }).meta({ id: 'Book' })
 
@@ -151,20 +152,30 @@ t.test('the OpenAPI document describes every operation', (t) => {
   const document = apiDocument(books().operations, { version: '1', cookieName: 'c' })
   const plain = JSON.parse(JSON.stringify(document)) as ApiDocument
   t.strictSame(new ApiContract(plain).formProblems(), [])
-  t.match(plain.paths['/shelves/{shelf}']?.['post'], {
-    operationId: 'writeBook',
-    security: [{ signIn: [] }, { accessToken: ['sessions'] }],
-    parameters: [
-      { name: 'shelf', in: 'path', required: true, schema: { type: 'string', maxLength: 3 } },
-      { name: 'copies', in: 'query', required: false, schema: { minimum: 1, default: 1 } },
-      { name: 'in', explode: false, schema: { type: 'array', items: { enum: ['en', 'de'] } } },
-      { name: 'if-match', in: 'header', required: false },
-    ],
-    requestBody: {
-      content: { 'application/json': { schema: { $ref: '#/components/schemas/Book' } } },
-    },
-    responses: { 201: { headers: { Location: {} } }, 400: {}, 401: {}, 403: {}, 413: {}, 429: {} },
-  })
+  t.match(
+    plain.paths['/shelves/{shelf}']?.['post'],
+    strictly({
+      operationId: 'writeBook',
+      security: [{ signIn: [] }, { accessToken: ['sessions'] }],
+      parameters: [
+        { name: 'shelf', in: 'path', required: true, schema: { type: 'string', maxLength: 3 } },
+        { name: 'copies', in: 'query', required: false, schema: { minimum: 1, default: 1 } },
+        { name: 'in', explode: false, schema: { type: 'array', items: { enum: ['en', 'de'] } } },
+        { name: 'if-match', in: 'header', required: false },
+      ],
+      requestBody: {
+        content: { 'application/json': { schema: { $ref: '#/components/schemas/Book' } } },
+      },
+      responses: {
+        201: { headers: { Location: Object } },
+        400: Object,
+        401: Object,
+        403: Object,
+        413: Object,
+        429: Object,
+      },
+    }),
+  )
   t.strictSame(plain.paths['/shelves/{shelf}']?.['delete']?.security, [])
   t.match(plain.paths['/books']?.['get']?.responses[200]?.content?.['text/event-stream'], {
     'x-events': { book: { $ref: '#/components/schemas/Book' } },

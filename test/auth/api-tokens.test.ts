@@ -4,6 +4,7 @@ import { newBearerToken } from '../../src/auth/bearer.ts'
 import { SCOPES } from '../../src/auth/api-token.ts'
 import type { ErrorCode } from '../../src/errors.ts'
 import { until } from '../fixtures/until.ts'
+import { strictly } from '../fixtures/strictly.ts'
 import { TokenRows } from './fixtures/token-rows.ts'
 
 const MINUTE = 60_000
@@ -14,7 +15,7 @@ t.test('reads a token at most every 30 s, and stores its use at most once a minu
   const { tokens, store, clock } = stage()
   const header = await make(tokens)
   for (let request = 0; request < 5; request++) {
-    t.match(await tokens.verify(header), { user: 'ann', scopes: ['read'] })
+    t.match(await tokens.verify(header), strictly({ user: 'ann', scopes: ['read'] }))
   }
   t.equal(store.finds, 1)
   t.equal(store.touches.length, 1)

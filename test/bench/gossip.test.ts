@@ -8,6 +8,7 @@ import { jsonLines } from '../../bench/report/json-lines.ts'
 import type { Result } from '../../bench/report/result.ts'
 import { resultTable } from '../../bench/report/table.ts'
 import { verdicts } from '../../bench/report/targets.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const saw = (name: string, state: Sighting['state'], at: number): Sighting => ({
   type: 'saw',
@@ -109,10 +110,10 @@ t.test('each cluster size has its own grid in the table and the JSON lines', asy
   ])
   t.match(
     result.grids?.map(({ title, rows }) => [title, rows.length]),
-    [
+    strictly([
       [/^3 members, measured/, 2],
       [/^50 members, measured/, 1],
-    ],
+    ]),
   )
   const table = resultTable(result)
   t.match(table, /death: first +death: all +news: all +leave: all/)
@@ -130,7 +131,7 @@ t.test('each cluster size has its own grid in the table and the JSON lines', asy
 t.test('documented values of memberlist are marked as not measured', async (t) => {
   const { title, rows } = documentedGrid([3, 50])
   t.match(title, /arithmetic, not measured/)
-  t.match(rows, [{ name: '3 members' }, { name: '50 members' }])
+  t.match(rows, strictly([{ name: '3 members' }, { name: '50 members' }]))
 })
 
 t.test(
@@ -138,18 +139,30 @@ t.test(
   async (t) => {
     const slow = [{ first: 4000, last: 5001 }]
     const judge = (...clusters: ClusterMeasurements[]) => verdicts([resultOf(clusters)])
-    t.match(judge(measured(), measured({ size: 50, cpuPercent: 2 })), [
-      { value: 3500, holds: true },
-      { value: 2, holds: true },
-    ])
-    t.match(judge(measured({ deaths: slow }), measured({ size: 50, cpuPercent: 2.1 })), [
-      { value: 5001, holds: false },
-      { value: 2.1, holds: false },
-    ])
-    t.match(judge(measured(), measured({ contender: 'memberlist', size: 50, deaths: slow })), [
-      { value: 3500, holds: true },
-      { value: 1.5, holds: true },
-    ])
-    t.match(judge(measured({ contender: 'memberlist' })), [{ holds: false }, { holds: false }])
+    t.match(
+      judge(measured(), measured({ size: 50, cpuPercent: 2 })),
+      strictly([
+        { value: 3500, holds: true },
+        { value: 2, holds: true },
+      ]),
+    )
+    t.match(
+      judge(measured({ deaths: slow }), measured({ size: 50, cpuPercent: 2.1 })),
+      strictly([
+        { value: 5001, holds: false },
+        { value: 2.1, holds: false },
+      ]),
+    )
+    t.match(
+      judge(measured(), measured({ contender: 'memberlist', size: 50, deaths: slow })),
+      strictly([
+        { value: 3500, holds: true },
+        { value: 1.5, holds: true },
+      ]),
+    )
+    t.match(
+      judge(measured({ contender: 'memberlist' })),
+      strictly([{ holds: false }, { holds: false }]),
+    )
   },
 )

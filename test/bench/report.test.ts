@@ -3,6 +3,7 @@ import { jsonLines } from '../../bench/report/json-lines.ts'
 import { middle, ratio, type Result, type Series } from '../../bench/report/result.ts'
 import { columns, resultTable, short } from '../../bench/report/table.ts'
 import { verdicts } from '../../bench/report/targets.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const series = (contender: string, rates: readonly number[], cpu?: number): Series => ({
   contender,
@@ -62,19 +63,22 @@ t.test('the JSON lines contain the same data', async (t) => {
 })
 
 t.test('only targets of benchmarks that ran are checked', async (t) => {
-  t.match(verdicts([result]), [
-    { target: /2 times the rate of configurable/, value: 3, holds: true },
-    { target: /4 times the CPU time of nginx/, value: 3, holds: true },
-  ])
+  t.match(
+    verdicts([result]),
+    strictly([
+      { target: /2 times the rate of configurable/, value: 3, holds: true },
+      { target: /4 times the CPU time of nginx/, value: 3, holds: true },
+    ]),
+  )
   t.same(verdicts([]), [])
   const start = (value: number): Result => ({
     ...result,
     benchmark: 'session-start',
     figures: [{ name: 'overhead, p50', value, unit: 'ms' }],
   })
-  t.match(verdicts([start(149)]), [{ holds: true }])
-  t.match(verdicts([start(150)]), [{ holds: false }])
-  t.match(verdicts([{ ...start(1), figures: [] }]), [{ value: undefined, holds: false }])
+  t.match(verdicts([start(149)]), strictly([{ holds: true }]))
+  t.match(verdicts([start(150)]), strictly([{ holds: false }]))
+  t.match(verdicts([{ ...start(1), figures: [] }]), strictly([{ value: undefined, holds: false }]))
 })
 
 t.test('numbers are short and columns line up', async (t) => {

@@ -10,6 +10,7 @@ import {
 } from '../../bench/routable/routable-result.ts'
 import type { Database } from '../../src/database/connect.ts'
 import { PostgresSessionStore } from '../../src/database/stores/session-store.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const measured = (changes: Partial<RoutableMeasurement> = {}): RoutableMeasurement => ({
   hinting: 'own statement',
@@ -85,21 +86,24 @@ t.test('only rounds with the same settings are merged into one row', async (t) =
     measured({ commitDelayMs: 5 }),
   ])
   t.equal(all.length, 4)
-  t.match(all[0], { routableMs: [4, 2, 3, 9], commitMs: [1, 2, 1, 7], perSecond: 95 })
-  t.match(routableGrids(all), [
-    {
-      title: '100 changes/s',
-      rows: [
-        { name: 'hint own statement', cells: [3, 9, 4, 1, 7, 95] },
-        { name: 'hint in the transaction', cells: [3, 4, 3, 1, 2, 100] },
-      ],
-    },
-    {
-      title: /^as many changes as/,
-      rows: [{ cells: [undefined, undefined, undefined, 1, 2, 100] }],
-    },
-    { title: '100 changes/s, each commit 5 ms slower', rows: [{}] },
-  ])
+  t.match(all[0], strictly({ routableMs: [4, 2, 3, 9], commitMs: [1, 2, 1, 7], perSecond: 95 }))
+  t.match(
+    routableGrids(all),
+    strictly([
+      {
+        title: '100 changes/s',
+        rows: [
+          { name: 'hint own statement', cells: [3, 9, 4, 1, 7, 95] },
+          { name: 'hint in the transaction', cells: [3, 4, 3, 1, 2, 100] },
+        ],
+      },
+      {
+        title: /^as many changes as/,
+        rows: [{ cells: [undefined, undefined, undefined, 1, 2, 100] }],
+      },
+      { title: '100 changes/s, each commit 5 ms slower', rows: [Object] },
+    ]),
+  )
 })
 
 t.test('the figures use only separate hints and no added commit delay', async (t) => {

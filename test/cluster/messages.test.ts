@@ -1,4 +1,5 @@
 import { fc } from '../fixtures/properties.ts'
+import { strictly } from '../fixtures/strictly.ts'
 import t from 'tap'
 import { MAX_META_BYTES, MetaTooLargeError } from '../../cluster/index.ts'
 import { metaFromWire, parseDatagram, toWire, wireMetaSchema } from '../../cluster/messages.ts'
@@ -13,7 +14,11 @@ t.test(
     for (const [what, payload] of HOSTILE) {
       const { messages, malformed } = parseDatagram(payload, NOW)
       if (what === 'ping-req to a stranger') {
-        t.match(messages, [{ type: 'pingreq', data: { destination: '127.0.0.9:53' } }], what)
+        t.match(
+          messages,
+          strictly([{ type: 'pingreq', data: { destination: '127.0.0.9:53' } }]),
+          what,
+        )
       } else {
         t.same(messages, [], what)
         t.ok(malformed > 0, what)
@@ -27,10 +32,13 @@ t.test('valid messages next to invalid ones are accepted', async (t) => {
     compound(message(10, { seq: 7 }), message(14, null), GHOST, message(99, {})),
     NOW,
   )
-  t.match(messages, [
-    { type: 'ping', data: { seq: 7 } },
-    { type: 'update', data: { state: 0 } },
-  ])
+  t.match(
+    messages,
+    strictly([
+      { type: 'ping', data: { seq: 7 } },
+      { type: 'update', data: { state: 0 } },
+    ]),
+  )
   t.equal(malformed, 2)
 })
 

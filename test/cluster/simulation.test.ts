@@ -8,6 +8,7 @@ import {
   standingStillIsNoDeath,
   viewsBecomeEqual,
 } from './stories.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 t.test('all members mark a dead member as failed, in small and large clusters', (t) =>
   deathIsNoticed(t, [2, 3, 10]),
@@ -229,11 +230,14 @@ t.test('a member retries the seeds after any error', async (t) => {
       },
     })
     await time.until(() => cluster.agrees())
-    t.match(problems, [
-      'cannot get the seeds of the cluster',
-      'invalid seed "nonsense": expected host:port',
-      'cannot resolve the seed "nobody.invalid:7946"',
-    ])
+    t.match(
+      problems,
+      strictly([
+        'cannot get the seeds of the cluster',
+        'invalid seed "nonsense": expected host:port',
+        'cannot resolve the seed "nobody.invalid:7946"',
+      ]),
+    )
   })
 })
 

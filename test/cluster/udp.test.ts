@@ -11,6 +11,7 @@ import {
   UdpTransport,
 } from '../../cluster/index.ts'
 import { until } from '../fixtures/until.ts'
+import { strictly } from '../fixtures/strictly.ts'
 import { alive, failed, KEY, META, partsOf } from './cluster-of.ts'
 
 /** A UDP transport that records its datagrams and lets a test drop them. */
@@ -169,7 +170,10 @@ t.test('an immediate restart at the same address is recognized by the boot id', 
   })
   await until(() => [a, b].every(({ member }) => member.get('n2')?.bootId === 'second'))
   t.equal(again.member.local.meta.version, '0.2.0')
-  t.match([a.events.at(-1), b.events.at(-1)], [/^(restart|join) n2$/, /^(restart|join) n2$/])
+  t.match(
+    [a.events.at(-1), b.events.at(-1)],
+    strictly([/^(restart|join) n2$/, /^(restart|join) n2$/]),
+  )
   t.equal(a.member.get('n2')?.meta.version, '0.2.0')
 })
 

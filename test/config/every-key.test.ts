@@ -31,6 +31,7 @@ import { AppSharing } from '../../src/sessions/app-sharing.ts'
 import { Profiles } from '../../src/sessions/grants.ts'
 import { userLimits } from '../../src/sessions/limits.ts'
 import { silent } from '../fixtures/silent-log.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const configOf = (...settings: string[]): Config =>
   loadConfig({ settings, dataDirectory: '/nowhere' })
@@ -399,7 +400,10 @@ const PROOFS: Readonly<Record<string, Proof>> = {
       async (t: Test) => {
         const { profiles } = configOf(`profiles.large.${key}=${value}`)
         const limits = { of: async () => userLimits({}, 'ada', []) }
-        t.match(await new Profiles({ configured: () => profiles, limits }).list('ada'), [expected])
+        t.match(
+          await new Profiles({ configured: () => profiles, limits }).list('ada'),
+          strictly([expected]),
+        )
       },
     ]),
   ),
@@ -407,7 +411,10 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     Object.entries(LIMIT_CHOICES).map(([key, [value, expected]]) => [
       `limits.<name>.${key}`,
       (t: Test) => {
-        t.match(userLimits(configOf(`limits.ada.${key}=${value}`).limits, 'ada', []), expected)
+        t.match(
+          userLimits(configOf(`limits.ada.${key}=${value}`).limits, 'ada', []),
+          strictly(expected),
+        )
       },
     ]),
   ),
@@ -461,7 +468,10 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     t.strictSame(nightly('exe = "/n"', 'args = ["-q"]').words().args, ['-q'])
   },
   'jobs.commands.<name>.title': (t) => {
-    t.match(nightly('exe = "/n"', 'title = "Nightly report"').choices, [{ title: /report/ }])
+    t.match(
+      nightly('exe = "/n"', 'title = "Nightly report"').choices,
+      strictly([{ title: /report/ }]),
+    )
   },
   'jobs.commands.<name>.arguments': (t) => {
     t.throws(() => nightly('exe = "/n"').words('more'), { code: 'BAD_REQUEST' })

@@ -6,6 +6,7 @@ import {
   positConfOf,
   type PluginHost,
 } from '../../src/config/launcher-clusters.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const CLUSTER = 'launcher.clusters.'
 
@@ -37,8 +38,8 @@ function mistakesOf(...settings: string[]): readonly string[] {
 
 t.test('the default is one cluster, Local, with the local plugin', async (t) => {
   const clusters = launcherClusters(hostOf())
-  t.match(clusters, [{ name: 'Local', command: '/node', isRequired: true }])
-  t.match(clusters[0]?.args, ['atelier', 'plugin', 'local'])
+  t.match(clusters, strictly([{ name: 'Local', command: '/node', isRequired: true }]))
+  t.strictSame(clusters[0]?.args.slice(0, 3), ['atelier', 'plugin', 'local'])
   t.ok(clusters[0]?.args.includes('--scratch-path=/d/jobs'))
   t.ok(clusters[0]?.args.includes('--user=ada'))
 })
@@ -82,13 +83,16 @@ t.test(
     t.same(slurm?.args.slice(0, 3), ['atelier', 'plugin', 'slurm'])
     t.ok(slurm?.args.includes('--config-file=/c'))
     t.ok(slurm?.args.includes('--user=ada'))
-    t.match(mistakesOf('Local.type=slurm'), [/Local\.type: .*runs sessions on this server/])
+    t.match(
+      mistakesOf('Local.type=slurm'),
+      strictly([/Local\.type: .*runs sessions on this server/]),
+    )
   },
 )
 
 t.test('with another default cluster, this server runs no sessions itself', async (t) => {
   const host = hostOf('K.type=kubernetes', 'K.config_file=/c')
-  t.match(launcherClusters(host), [{ name: 'Local' }, { name: 'K', isRequired: false }])
+  t.match(launcherClusters(host), strictly([{ name: 'Local' }, { name: 'K', isRequired: false }]))
   const auth = { ...host.config.auth, method: 'pam' as const }
   const launcher = { ...host.config.launcher, default_cluster: 'K' }
   const pod = { ...host, root: false, config: { ...host.config, auth, launcher } }
@@ -98,7 +102,10 @@ t.test('with another default cluster, this server runs no sessions itself', asyn
   t.ok(only?.args.includes('--config-file=/c'))
   // The account of the Launcher is not that of the pods.
   t.notOk(only?.args.some((arg) => arg.startsWith('--user=')))
-  t.match(mistakesOf('Local.type=kubernetes'), [/Local\.type: .*runs sessions on this server/])
+  t.match(
+    mistakesOf('Local.type=kubernetes'),
+    strictly([/Local\.type: .*runs sessions on this server/]),
+  )
 })
 
 t.test("launcher.conf has Posit's format", async (t) => {
@@ -113,11 +120,15 @@ t.test("launcher.conf has Posit's format", async (t) => {
 })
 
 t.test('explains an invalid setting', async (t) => {
-  t.match(mistakesOf('S.type=plugin'), [/exe: is missing; set it to the program of the plugin/])
-  t.match(mistakesOf('S.type=local', 'S.exe=/p'), [/exe: applies to type "plugin" only/])
-  t.match(mistakesOf('S.exe=p'), [/S\.exe: is "p"; it must be an absolute path/])
-  t.match(mistakesOf('S.exe=/p', 'S.job_expiry=1'), [
-    /did you mean launcher\.clusters\.S\.job_expiry_hours/,
-  ])
-  t.match(mistakesOf('"a:b".exe=/p'), [/a:b: is not a valid name for a Launcher cluster/])
+  t.match(
+    mistakesOf('S.type=plugin'),
+    strictly([/exe: is missing; set it to the program of the plugin/]),
+  )
+  t.match(mistakesOf('S.type=local', 'S.exe=/p'), strictly([/exe: applies to type "plugin" only/]))
+  t.match(mistakesOf('S.exe=p'), strictly([/S\.exe: is "p"; it must be an absolute path/]))
+  t.match(
+    mistakesOf('S.exe=/p', 'S.job_expiry=1'),
+    strictly([/did you mean launcher\.clusters\.S\.job_expiry_hours/]),
+  )
+  t.match(mistakesOf('"a:b".exe=/p'), strictly([/a:b: is not a valid name for a Launcher cluster/]))
 })

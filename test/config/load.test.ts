@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { chmodSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fc, runs } from '../fixtures/properties.ts'
+import { strictly } from '../fixtures/strictly.ts'
 import t, { type Test } from 'tap'
 import { loadConfig } from '../../src/config/load.ts'
 import { ConfigError, type Config } from '../../src/config.ts'
@@ -25,7 +26,8 @@ t.test('--set overrides the file, and the last --set wins', (t) => {
     [['node.name=a\nserver.port=5'], { node: { name: 'a\nserver.port=5' }, server: { port: 1 } }],
     [['data.directory=/other'], { data: { directory: '/other' } }],
   ]
-  for (const [settings, part] of cases) t.match(load(file, settings), part, settings.join(' '))
+  for (const [settings, part] of cases)
+    t.match(load(file, settings), strictly(part), settings.join(' '))
   t.end()
 })
 
@@ -78,13 +80,16 @@ t.test('names the table in mistakes of a user-defined table', (t) => {
     t,
     '[profiles]\nsmall = 3\n[profiles.large]\ncpu = 4\nmemory_mib = "8 GB"\n[profiles.Bad]\n',
   )
-  t.match(problemsOf(file, ['profiles.tiny.cpus=0']), [
-    /line 2: profiles\.small: is 3; it must be a table of keys/,
-    /line 4: profiles\.large\.cpu: unknown key; did you mean profiles\.large\.cpus\?/,
-    /line 5: profiles\.large\.memory_mib: is "8 GB"; it must be a whole number of MiB/,
-    /line 6: profiles\.Bad: is not a valid name; it must .*begin with a letter/,
-    /--set profiles\.tiny\.cpus: profiles\.tiny\.cpus: is 0; it must be a number from 0\.01/,
-  ])
+  t.match(
+    problemsOf(file, ['profiles.tiny.cpus=0']),
+    strictly([
+      /line 2: profiles\.small: is 3; it must be a table of keys/,
+      /line 4: profiles\.large\.cpu: unknown key; did you mean profiles\.large\.cpus\?/,
+      /line 5: profiles\.large\.memory_mib: is "8 GB"; it must be a whole number of MiB/,
+      /line 6: profiles\.Bad: is not a valid name; it must .*begin with a letter/,
+      /--set profiles\.tiny\.cpus: profiles\.tiny\.cpus: is 0; it must be a number from 0\.01/,
+    ]),
+  )
   t.end()
 })
 
@@ -100,9 +105,10 @@ t.test('the strategy custom needs a program', (t) => {
     `--set placement.strategy: ${missing}`,
   ])
   const relative = problemsOf(undefined, ['placement.strategy=custom', 'placement.program=x'])
-  t.match(relative, [
-    /^--set placement\.program: placement\.program: is "x"; it must be an absolute/,
-  ])
+  t.match(
+    relative,
+    strictly([/^--set placement\.program: placement\.program: is "x"; it must be an absolute/]),
+  )
   t.equal(relative.length, 1)
   const right = load(undefined, ['placement.strategy=custom', 'placement.program=/x'])
   t.match(right.placement, { strategy: 'custom', program: '/x', timeout_seconds: 2 })
@@ -111,9 +117,9 @@ t.test('the strategy custom needs a program', (t) => {
 
 t.test('reports an unreadable file together with the other mistakes', (t) => {
   const broken = fileWith(t, '[server]\nport = \n')
-  t.match(problemsOf(broken, ['x']), [/--set x: write it/, /line 2: /])
-  t.match(problemsOf(join(t.testdir(), 'none'), []), [/none: the file does not exist$/])
-  t.match(problemsOf(t.testdir(), []), [/: the file is a directory$/])
+  t.match(problemsOf(broken, ['x']), strictly([/--set x: write it/, /line 2: /]))
+  t.match(problemsOf(join(t.testdir(), 'none'), []), strictly([/none: the file does not exist$/]))
+  t.match(problemsOf(t.testdir(), []), strictly([/: the file is a directory$/]))
   t.end()
 })
 
@@ -187,6 +193,14 @@ t.test('names the first line of a table or key that is repeated', (t) => {
       '[server]\nport = 80\nhost = "::"\nport = 81',
       'line 4: server.port is already set in line 2; keep only one of them',
     ],
+    [
+      '[server]\r\nport = 80\r\n[server]\r\n',
+      'line 3: the table [server] already begins in line 1; move the keys below this line there',
+    ],
+    [
+      '[cluster]\nseeds = []\nseeds = ["a:1", "b:1"]',
+      'line 3: cluster.seeds is already set in line 2; keep only one of them',
+    ],
   ]
   for (const [text, says] of cases) {
     const file = fileWith(t, text)
@@ -217,7 +231,10 @@ t.test('reports a missing value, a crowded line and a missing name', (t) => {
 t.test('rejects a database URL whose password needs codes', (t) => {
   const user = 'postgres://atelier'
   for (const url of [':a#b@h/d', ':a/b@h/d', ':a?b@h/d', ':a@b/c@h/d']) {
-    t.match(problemsOf(undefined, [`database.url=${user}${url}`]), [/as codes, such as %23 for #$/])
+    t.match(
+      problemsOf(undefined, [`database.url=${user}${url}`]),
+      strictly([/as codes, such as %23 for #$/]),
+    )
   }
   for (const url of [
     ':a%23b@h:5432/d',
@@ -243,13 +260,16 @@ t.test('reports mistakes after a line that is not valid TOML', (t) => {
     t,
     '[server]\nhost = 0.0.0.0\nport = eighty\n[log]\nlevel = info\nlevl = 3\n[node]\nname = "a\n',
   )
-  t.match(problemsOf(file, []), [
-    /line 2: this line needs quotes around text; write it as: host = "0\.0\.0\.0"$/,
-    /line 3: server\.port: is eighty; it must be a whole number from 0 to 65535$/,
-    /line 5: this line needs quotes around text; write it as: level = "info"$/,
-    /line 6: log\.levl: unknown key; did you mean log\.level\?$/,
-    /line 8: node\.name: is "a; it must be a string in quotes of 1 to 63 characters$/,
-  ])
+  t.match(
+    problemsOf(file, []),
+    strictly([
+      /line 2: this line needs quotes around text; write it as: host = "0\.0\.0\.0"$/,
+      /line 3: server\.port: is eighty; it must be a whole number from 0 to 65535$/,
+      /line 5: this line needs quotes around text; write it as: level = "info"$/,
+      /line 6: log\.levl: unknown key; did you mean log\.level\?$/,
+      /line 8: node\.name: is "a; it must be a string in quotes of 1 to 63 characters$/,
+    ]),
+  )
   t.end()
 })
 
@@ -279,11 +299,14 @@ t.test('says that a name with dots needs quotes, with the correct line', (t) => 
     t,
     '[limits.ada.lovelace]\nsessions = 1\n[limits.a.b.c]\njobs = 1\n[profiles.large.more]\ncpus = 1\n',
   )
-  t.match(problemsOf(file, []), [
-    /line 1: limits\.ada\.lovelace: a name with dots needs quotes; write it as: \[limits\."ada\.lovelace"\]$/,
-    /line 3: limits\.a\.b: a name with dots needs quotes; write it as: \[limits\."a\.b\.c"\]$/,
-    /line 5: profiles\.large\.more: unknown table/,
-  ])
+  t.match(
+    problemsOf(file, []),
+    strictly([
+      /line 1: limits\.ada\.lovelace: a name with dots needs quotes; write it as: \[limits\."ada\.lovelace"\]$/,
+      /line 3: limits\.a\.b: a name with dots needs quotes; write it as: \[limits\."a\.b\.c"\]$/,
+      /line 5: profiles\.large\.more: unknown table/,
+    ]),
+  )
   t.end()
 })
 
@@ -295,7 +318,8 @@ t.test('rejects a fraction for a key that needs a whole number', (t) => {
     ['profiles.a.memory_mib=8.192', /for 8\.192, write 8192$/],
     ['server.port=80.5', /is 80\.5; it must be a whole number from 0 to 65535$/],
   ]
-  for (const [setting, says] of cases) t.match(problemsOf(undefined, [setting]), [says], setting)
+  for (const [setting, says] of cases)
+    t.match(problemsOf(undefined, [setting]), strictly([says]), setting)
   const short = load(undefined, ['sessions.stop_timeout_seconds=1.5', 'profiles.a.cpus=0.5'])
   t.match(short, { sessions: { stop_timeout_seconds: 1.5 }, profiles: { a: { cpus: 0.5 } } })
   t.end()
@@ -328,9 +352,10 @@ t.test('rejects a file that is not UTF-8', (t) => {
   const named = [`database.url_file=${secret}`]
   t.equal(load(undefined, named).database.url, 'postgres://u:bücher@h/d')
   writeFileSync(secret, 'postgres://u:bücher@h/d', 'latin1')
-  t.match(problemsOf(undefined, named), [
-    /which is not saved as UTF-8; save it as UTF-8 \(line 1\)$/,
-  ])
+  t.match(
+    problemsOf(undefined, named),
+    strictly([/which is not saved as UTF-8; save it as UTF-8 \(line 1\)$/]),
+  )
   t.end()
 })
 
@@ -358,15 +383,25 @@ t.test('reads a secret from a file, unless every user can read the file', (t) =>
     ['none', /url_file: names .*none, which does not exist$/],
   ]
   for (const [name, problem] of cases) {
-    t.match(problemsOf(undefined, [`database.url_file=${path(name)}`]), [problem], name)
+    t.match(problemsOf(undefined, [`database.url_file=${path(name)}`]), strictly([problem]), name)
   }
-  t.match(problemsOf(undefined, ['database.url_file=relative']), [/the absolute path of a file/])
-  t.match(problemsOf(undefined, ['database.url_file=7']), [/the absolute path of a file/])
-  t.match(problemsOf(file, ['database.url=postgres://h/d']), [/is set together with database.url;/])
-  t.match(problemsOf(undefined, ['log.level_file=/x']), [/unknown key/], 'not a secret key')
+  t.match(
+    problemsOf(undefined, ['database.url_file=relative']),
+    strictly([/the absolute path of a file/]),
+  )
+  t.match(problemsOf(undefined, ['database.url_file=7']), strictly([/the absolute path of a file/]))
+  t.match(
+    problemsOf(file, ['database.url=postgres://h/d']),
+    strictly([/is set together with database.url;/]),
+  )
+  t.match(
+    problemsOf(undefined, ['log.level_file=/x']),
+    strictly([/unknown key/]),
+    'not a secret key',
+  )
 
   writeFileSync(path('url'), 'mysql://h/d')
-  t.match(problemsOf(file, []), [/^.*, line 2: database.url: is not valid; /])
+  t.match(problemsOf(file, []), strictly([/^.*, line 2: database.url: is not valid; /]))
   t.end()
 })
 

@@ -3,6 +3,7 @@ import { LiveConfig } from '../../src/config/live-config.ts'
 import { loadConfig } from '../../src/config/load.ts'
 import { planReload } from '../../src/config/reload.ts'
 import { ConfigError, type Config } from '../../src/config.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const config = (...settings: string[]) => loadConfig({ settings, dataDirectory: '/data' })
 
@@ -28,21 +29,21 @@ t.test('keeps the last valid configuration if the new one is invalid', (t) => {
   const wrong = () => {
     throw new ConfigError(['log.level: is "x"'])
   }
-  t.match(live.reload(wrong), [{ level: 'error', about: ['log.level: is "x"'] }])
+  t.match(live.reload(wrong), strictly([{ level: 'error', about: ['log.level: is "x"'] }]))
   t.strictSame(live.config, config())
   t.strictSame(heard, [])
 
   t.match(
     live.reload(() => config('log.level=warn', 'server.port=1')),
-    [
+    strictly([
       { level: 'info', about: ['log.level'] },
       { level: 'warn', about: ['server.port'] },
-    ],
+    ]),
   )
   t.strictSame(heard, [config('log.level=warn')])
   t.match(
     live.reload(() => config('log.level=warn')),
-    [{ level: 'info', about: [] }],
+    strictly([{ level: 'info', about: [] }]),
   )
   t.equal(heard.length, 1, 'does not call listeners if nothing has changed')
   t.throws(() => live.reload(() => JSON.parse('{')), SyntaxError, 'other errors are thrown')

@@ -10,6 +10,7 @@ import { database } from '../fixtures/database.ts'
 import { silent } from '../fixtures/silent-log.ts'
 import { tlsDatabase } from '../fixtures/postgres/tls-database.ts'
 import { until } from '../fixtures/until.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const applicationName = 'atelier test'
 const server = await database(t)
@@ -31,7 +32,7 @@ t.test(
     await pending
     t.match(
       lines,
-      [[{ err: Error }, 'the database is unavailable; open sessions continue']],
+      strictly([[{ err: Error }, 'the database is unavailable; open sessions continue']]),
       'the interrupted query begins the outage, although other queries succeeded while it ran',
     )
     await t.rejects(db.query('select 1'), { code: 'DATABASE_UNAVAILABLE', status: 503 })

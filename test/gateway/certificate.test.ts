@@ -6,6 +6,7 @@ import { LiveCertificate } from '../../src/gateway/live-certificate.ts'
 import type { Log } from '../../src/log.ts'
 import { authority, type SignedFiles } from '../fixtures/network/authority.ts'
 import { silent } from '../fixtures/silent-log.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 /** Creates the certificate files of a server. `put` replaces one of them, as a renewal does. */
 function served(t: Test, first: SignedFiles) {
@@ -29,7 +30,7 @@ t.test(
     const { sign } = authority(t)
     const [one, two] = [sign('one', 'DNS:a.example'), sign('two', 'DNS:a.example')]
     const { files, put } = served(t, one)
-    t.match(readCertificatePair(files), { names: ['a.example'] })
+    t.match(readCertificatePair(files), strictly({ names: ['a.example'] }))
 
     const whole = readFileSync(one.certificate_file, 'utf8')
     writeFileSync(files.certificate_file, `${whole}${whole.slice(0, whole.length / 2)}`)

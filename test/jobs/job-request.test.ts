@@ -1,5 +1,6 @@
 import t from 'tap'
 import { jobRequest } from '../../src/jobs/job-request.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 t.test('derives the kind of a job from the file extension', async (t) => {
   for (const [script, kind] of [
@@ -18,7 +19,7 @@ t.test('derives the kind of a job from the file extension', async (t) => {
 
 t.test('a job runs either a file or a command', async (t) => {
   t.match(jobRequest({ command: 'nightly', name: 'Mine' }), { kind: 'command', name: 'Mine' })
-  t.match(jobRequest({ command: 'nightly' }), { script: null, name: 'nightly', args: [] })
+  t.match(jobRequest({ command: 'nightly' }), strictly({ script: null, name: 'nightly', args: [] }))
   for (const wish of [
     {},
     { script: '/a.sh', command: 'nightly' },

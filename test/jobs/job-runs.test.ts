@@ -3,6 +3,7 @@ import { AtelierError } from '../../src/errors.ts'
 import { JobRuns, NO_LOOK } from '../../src/jobs/job-runs.ts'
 import type { Job, JobQuery, JobSpec } from '../../src/launcher/service/job.ts'
 import { launcherJob, workbenchJob } from '../fixtures/jobs/job.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 /** A fake Launcher with two clusters: Local, the default, and Slurm. */
 function launcherOf(jobs: Job[], away: readonly string[] = []) {
@@ -122,20 +123,23 @@ t.test('submits a job with its limits and a key that contains its epoch', async 
       limits: { cpus: 2, memoryBytes: 2 ** 30, processes: null, openFiles: null, nice: null },
     }),
   )
-  t.match(launcher.submitted, [
-    {
-      key: 'job.a.3',
-      spec: {
-        user: 'ann',
-        cluster: 'Slurm',
-        exe: '/bin/sh',
-        tags: ['atelier-job:c1', 'workbench-job:a', 'epoch:3'],
-        resourceProfile: 'large',
-        resourceLimits: [
-          { type: 'cpuCount', value: '2' },
-          { type: 'memory', value: '1024' },
-        ],
+  t.match(
+    launcher.submitted,
+    strictly([
+      {
+        key: 'job.a.3',
+        spec: {
+          user: 'ann',
+          cluster: 'Slurm',
+          exe: '/bin/sh',
+          tags: ['atelier-job:c1', 'workbench-job:a', 'epoch:3', /^keep-output:/],
+          resourceProfile: 'large',
+          resourceLimits: [
+            { type: 'cpuCount', value: '2' },
+            { type: 'memory', value: '1024' },
+          ],
+        },
       },
-    },
-  ])
+    ]),
+  )
 })

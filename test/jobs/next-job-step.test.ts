@@ -4,6 +4,7 @@ import { FORGOTTEN, NOT_KNOWN } from '../../src/jobs/job-sentences.ts'
 import { noAnswerSentence } from '../../src/sessions/lost-sentences.ts'
 import type { WorkbenchJob } from '../../src/jobs/workbench-job.ts'
 import { launcherJob, workbenchJob } from '../fixtures/jobs/job.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const NOW = Date.parse('2026-01-01T13:00:00Z')
 const HANDED = { submittedAt: new Date(NOW - 60_000) }
@@ -229,7 +230,7 @@ const TABLE: readonly Row[] = [
 for (const [when, job, told, step, more] of TABLE) {
   t.test(`the next step of a job that ${when}`, async (t) => {
     const next = nextJobStep(workbenchJob(job), told, { ...facts, ...more })
-    t.match(next, step)
+    t.match(next, strictly(step))
     t.equal(next.do, 'do' in step ? step.do : undefined)
   })
 }

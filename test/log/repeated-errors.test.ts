@@ -1,5 +1,6 @@
 import t from 'tap'
 import { OutageLog, RepeatedErrors } from '../../src/log/repeated-errors.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 t.test(
   'an error is recognised while it recurs, and is new after a minute or an hour',
@@ -47,7 +48,10 @@ t.test('an outage is logged once, and its end with its duration', async (t) => {
   t.ok(errors.has([{ err: fail(1) }, 'another task failed']), 'the outage explains it')
   now = 70_000
   fail(1)
-  t.match(lines, [[{ err: Error }, 'the database is unavailable; open sessions continue']])
+  t.match(
+    lines,
+    strictly([[{ err: Error }, 'the database is unavailable; open sessions continue']]),
+  )
   t.equal(lines.length, 1)
   now = 71_000
   outage.worked()
@@ -55,5 +59,5 @@ t.test('an outage is logged once, and its end with its duration', async (t) => {
   now = 76_000
   outage.worked()
   t.notOk(outage.isOut)
-  t.match(lines[1], [{ away_seconds: 61 }, 'the database is available again'])
+  t.match(lines[1], strictly([{ away_seconds: 61 }, 'the database is available again']))
 })

@@ -1,6 +1,7 @@
 import t from 'tap'
 import { noDatagrams } from '../../cluster/membership.ts'
 import { silent } from '../fixtures/silent-log.ts'
+import { strictly } from '../fixtures/strictly.ts'
 import { AtelierError } from '../../src/errors.ts'
 import type { LoadBalancerNode } from '../../src/launcher/service/job-schemas.ts'
 import { memberOf } from '../cluster/cluster-of.ts'
@@ -19,10 +20,13 @@ t.test('new rejected datagrams are logged by reason, with a possible fix', async
   rejected = { ...rejected, 'unknown-key': 7, replayed: 1 }
   await task.activate()
   await task.activate()
-  t.match(told, [
-    { reason: 'unknown-key', datagrams: 7, mend: /gossip key/ },
-    { reason: 'replayed', datagrams: 1, mend: undefined },
-  ])
+  t.match(
+    told,
+    strictly([
+      { reason: 'unknown-key', datagrams: 7, mend: /gossip key/ },
+      { reason: 'replayed', datagrams: 1, mend: undefined },
+    ]),
+  )
   t.equal(told.length, 2, 'the same datagrams are not logged again')
   rejected = { ...rejected, 'unknown-key': 9 }
   await task.activate()
@@ -69,5 +73,5 @@ t.test('if the Launcher is unavailable, it gets the list of nodes later', async 
   await task.activate()
   isAway = false
   await task.activate()
-  t.match(told, [[{ host: 'one' }]])
+  t.match(told, strictly([[{ host: 'one' }]]))
 })

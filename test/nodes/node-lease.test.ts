@@ -5,6 +5,7 @@ import type { NodeStore, Renewal } from '../../src/nodes/cluster-node.ts'
 import { lostNodes, NodeLease } from '../../src/nodes/node-lease.ts'
 import { nodeView } from '../fixtures/node.ts'
 import { silent } from '../fixtures/silent-log.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const now = new Date('2026-01-01T12:00:00Z')
 const past = new Date(now.getTime() - 1)
@@ -57,7 +58,10 @@ t.test(
     aheadMs = 45_000
     await lease.renew()
     await lease.renew()
-    t.match(lines, [/^The clock of this server is 45 s ahead of the database's clock\. .*NTP/])
+    t.match(
+      lines,
+      strictly([/^The clock of this server is 45 s ahead of the database's clock\. .*NTP/]),
+    )
     t.equal(lines.length, 1)
     t.equal(Math.round((renewals.at(-1)?.clockAheadMs ?? 0) / 1000), 45)
     t.equal(Math.round(lease.clockAheadMs / 1000), 45)

@@ -8,6 +8,7 @@ import type { TakenShare } from '../../src/sessions/session-store.ts'
 import { workbenchJob } from '../fixtures/jobs/job.ts'
 import { session } from '../fixtures/sessions/session.ts'
 import { silent } from '../fixtures/silent-log.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 /** The shares that node `n1` asks for, with these draining nodes beside it and the lost node `n9`. */
 async function sharesOf(drained: readonly string[]): Promise<readonly TakenShare[]> {
@@ -54,11 +55,11 @@ async function sharesOf(drained: readonly string[]): Promise<readonly TakenShare
 
 t.test('the nodes share the sessions and jobs on external clusters of a lost node', async (t) => {
   const share = { from: 'n9', to: 'n1', most: 2 }
-  t.match(await sharesOf([]), [share, { ...share, clusters: ['hpc'] }])
+  t.match(await sharesOf([]), strictly([share, { ...share, clusters: ['hpc'] }]))
 })
 
 t.test('a draining node takes part only if no other node can', async (t) => {
   t.strictSame(await sharesOf(['n1']), [])
-  t.match(await sharesOf(['n2']), [{ most: 3 }, { most: 3 }])
-  t.match(await sharesOf(['n1', 'n2']), [{ most: 3 }, { most: 3 }])
+  t.match(await sharesOf(['n2']), strictly([{ most: 3 }, { most: 3 }]))
+  t.match(await sharesOf(['n1', 'n2']), strictly([{ most: 3 }, { most: 3 }]))
 })

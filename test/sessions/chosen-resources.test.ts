@@ -2,6 +2,7 @@ import t from 'tap'
 import { loadConfig } from '../../src/config/load.ts'
 import { Grants, Profiles } from '../../src/sessions/grants.ts'
 import { userLimits } from '../../src/sessions/limits.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const MIB = 2 ** 20
 
@@ -128,8 +129,9 @@ t.test('users see only profiles whose cluster, queue and image they may use', as
   }
   t.same(await offered('clusters = ["Local"]'), [])
   t.same(await offered('queues = ["short"]'), [])
-  t.match(await offered('gpus = 1, time_limit_seconds = 60'), [
-    { options: { gpus: 1, timeLimitSeconds: 60 } },
-  ])
+  t.match(
+    await offered('gpus = 1, time_limit_seconds = 60'),
+    strictly([{ options: { gpus: 1, timeLimitSeconds: 60 } }]),
+  )
   t.equal((await offered('gpus = 0'))[0]?.options?.gpus, undefined)
 })

@@ -8,6 +8,7 @@ import {
   optionProblems,
 } from '../../src/sessions/cluster-choices.ts'
 import { userLimits } from '../../src/sessions/limits.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const described: DescribedCluster = {
   queues: ['short', 'gpu'],
@@ -32,28 +33,37 @@ const choice = (limits: Parameters<typeof userLimits>[0][string] = {}, info = de
   clusterChoice(slurm, info, userLimits({ '*': limits }, 'ada', []), [])
 
 t.test('offers what the cluster has, within the limits of the user', (t) => {
-  t.match(choice(), {
-    queues: ['short', 'gpu'],
-    queueDetails: [
-      { name: 'short', isDefault: true, maxCpus: 8, maxSeconds: 3600, gpus: [] },
-      { name: 'gpu', isDefault: false, gpus: [{ type: 'a100', max: 4 }], features: ['nvlink'] },
-    ],
-    accounts: ['lab', 'course'],
-    custom: true,
-  })
-  t.match(choice({ queues: ['gpu', 'other'], cpus: 2, gpus: 0, images: ['lab/r*'] }), {
-    queues: ['gpu'],
-    queueDetails: [{ isDefault: true, maxCpus: 2, gpus: [] }],
-    images: ['lab/r:4'],
-  })
+  t.match(
+    choice(),
+    strictly({
+      queues: ['short', 'gpu'],
+      queueDetails: [
+        { name: 'short', isDefault: true, maxCpus: 8, maxSeconds: 3600, gpus: [] },
+        { name: 'gpu', isDefault: false, gpus: [{ type: 'a100', max: 4 }], features: ['nvlink'] },
+      ],
+      accounts: ['lab', 'course'],
+      custom: true,
+    }),
+  )
+  t.match(
+    choice({ queues: ['gpu', 'other'], cpus: 2, gpus: 0, images: ['lab/r*'] }),
+    strictly({
+      queues: ['gpu'],
+      queueDetails: [{ isDefault: true, maxCpus: 2, gpus: [] }],
+      images: ['lab/r:4'],
+    }),
+  )
   t.end()
 })
 
 t.test('a plugin without details offers the limits that it reports for all queues', (t) => {
   const plain = { ...described, offers: clusterOffers.parse({}) }
-  t.match(choice({}, plain), {
-    queueDetails: [{ name: 'short', isDefault: true, maxCpus: 64, maxMemoryMib: null }, {}],
-  })
+  t.match(
+    choice({}, plain),
+    strictly({
+      queueDetails: [{ name: 'short', isDefault: true, maxCpus: 64, maxMemoryMib: null }, Object],
+    }),
+  )
   t.end()
 })
 

@@ -5,6 +5,7 @@ import { SessionAgents } from '../../src/sessions/external/session-agents.ts'
 import type { Session } from '../../src/sessions/session.ts'
 import { session } from '../fixtures/sessions/session.ts'
 import { startAgent } from '../launcher/agent/fixtures/running-agent.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 t.test('the agent of a session measures it, and its silence says that it has ended', async (t) => {
   const agent = startAgent(t, ['sleep', '1000'])
@@ -27,7 +28,7 @@ t.test('the agent of a session measures it, and its silence says that it has end
   })
   const { signal } = new AbortController()
   await beats.activate(signal)
-  t.match(measured, [{ id: 'hpc:1', cpuSeconds: Number, residentBytes: Number }])
+  t.match(measured, strictly([{ id: 'hpc:1', cpuSeconds: Number, residentBytes: Number }]))
   t.match(beats.of(open), { answer: 'answers' })
   t.strictSame(news, [], 'that it lives is no news')
   agent.process.kill('SIGTERM')

@@ -1,4 +1,5 @@
 import { fc } from '../fixtures/properties.ts'
+import { strictly } from '../fixtures/strictly.ts'
 import t from 'tap'
 import { loadConfig } from '../../src/config/load.ts'
 import { limitSentence } from '../../src/sessions/limit-sentence.ts'
@@ -40,7 +41,7 @@ t.test('each limit comes from the most specific table for the user', async (t) =
     ['a group named "*"', 'eve', ['*'], { sessions: 2, maximumAge: null }],
   ]
   for (const [what, user, groups, expected] of cases) {
-    t.match(userLimits(limits, user, groups), expected, what)
+    t.match(userLimits(limits, user, groups), strictly(expected), what)
   }
 })
 

@@ -8,6 +8,7 @@ import {
 import type { Step } from '../../src/sessions/next-step.ts'
 import type { Session } from '../../src/sessions/session.ts'
 import { job, session } from '../fixtures/sessions/session.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const USUAL: Step = { do: 'set', state: 'Failed', reason: 'the usual step' }
 const NOTHING = { do: 'nothing' }
@@ -103,7 +104,7 @@ const cases: [
 
 for (const [title, changes, found, agent, expected] of cases) {
   t.test(title, async (t) => {
-    t.match(nextExternalStep(session(changes), found, agent, USUAL), expected)
+    t.match(nextExternalStep(session(changes), found, agent, USUAL), strictly(expected))
   })
 }
 

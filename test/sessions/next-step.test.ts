@@ -4,6 +4,7 @@ import { nextStep } from '../../src/sessions/next-step.ts'
 import { probeDelay } from '../../src/sessions/reconcile-sessions.ts'
 import type { Session } from '../../src/sessions/session.ts'
 import { job, session } from '../fixtures/sessions/session.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const limits = { startTimeout: 60_000, stopTimeout: 10_000 }
 const created = session().createdAt.getTime()
@@ -226,7 +227,11 @@ const cases: [string, Partial<Session>, Job | undefined, after: number, expected
 
 t.test('the next step depends on the desired state and the state of the job', async (t) => {
   for (const [name, changes, itsJob, after, expected] of cases) {
-    t.match(nextStep(session(changes), itsJob, created + after, created, limits), expected, name)
+    t.match(
+      nextStep(session(changes), itsJob, created + after, created, limits),
+      strictly(expected),
+      name,
+    )
   }
 })
 

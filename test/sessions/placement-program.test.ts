@@ -7,6 +7,7 @@ import { PlacementProgram } from '../../src/sessions/placement-program.ts'
 import { memberOf, META } from '../cluster/cluster-of.ts'
 import { silent } from '../fixtures/silent-log.ts'
 import { until } from '../fixtures/until.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const NEVER_MS = 3_600_000
 const members = [
@@ -174,7 +175,7 @@ t.test('if the program fails, logs a warning and uses the placement strategy', a
       log: { ...silent, warn: (what: unknown) => void warned.push(what) },
     }).place({ user: 'ada', seed: 's' }, async (node) => node)
   t.equal(await placement('/nowhere/choose'), 'a')
-  t.match(warned, [{ problem: 'cannot run (ENOENT)' }])
+  t.match(warned, strictly([{ problem: 'cannot run (ENOENT)' }]))
   t.equal(await placement(program(t, sh('echo drained')).file), 'a')
   t.equal(warned.length, 2)
   t.equal(await placement(program(t, sh('echo c')).file), 'c')

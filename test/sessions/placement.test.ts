@@ -12,6 +12,7 @@ import type { Session, SessionState } from '../../src/sessions/session.ts'
 import { memberOf, META } from '../cluster/cluster-of.ts'
 import { session } from '../fixtures/sessions/session.ts'
 import { silent } from '../fixtures/silent-log.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const member = (name: string, meta: Partial<MemberMeta> = {}, changed: Partial<Member> = {}) =>
   memberOf(name, { meta: { ...META, ...meta }, ...changed })
@@ -304,7 +305,7 @@ t.test('if the program fails, logs one warning and uses the strategy', async (t)
   const program = { choose: () => Promise.reject(new Error('printed nothing')) }
   const { start, warned } = placing('sessions', [member('a'), member('b')], [held('a')], program)
   t.equal(await start(), 'b')
-  t.match(warned, [{ problem: 'printed nothing' }])
+  t.match(warned, strictly([{ problem: 'printed nothing' }]))
   t.equal(warned.length, 1)
 })
 

@@ -6,6 +6,7 @@ import type { SessionChanges } from '../../src/sessions/session-store.ts'
 import { memberOf } from '../cluster/cluster-of.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
 import { sessionsOn } from '../fixtures/sessions/sessions-on.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const db = await sharedDatabase(t)
 const store = new PostgresSessionStore({ database: db })
@@ -109,7 +110,7 @@ t.test(
     t.strictSame(both.map(({ status }) => status).toSorted(), ['fulfilled', 'rejected'])
     const refused = both.find((each) => each.status === 'rejected')
     t.match(refused?.reason, { code: 'SESSION_NOT_LOST' })
-    t.match(await store.some([session.id]), [{ epoch: 2, version: session.version + 1 }])
+    t.match(await store.some([session.id]), strictly([{ epoch: 2, version: session.version + 1 }]))
   },
 )
 
@@ -136,7 +137,10 @@ t.test('an ended session restarts with the same id and the current limits', asyn
       logTail: null,
       jobId: null,
     }
-    t.match(restarted, { id: session.id, epoch: 2, ...fresh, createdAt: session.createdAt })
+    t.match(
+      restarted,
+      strictly({ id: session.id, epoch: 2, ...fresh, createdAt: session.createdAt }),
+    )
     t.ok(restarted.startedAt > session.startedAt, 'its maximum age begins again')
     t.ok(restarted.limits, 'it has the limits of today')
     await store.update(session.id, restarted.version, { state: 'Failed' })
@@ -147,7 +151,7 @@ t.test('an ended session restarts with the same id and the current limits', asyn
   await t.rejects(sessionsOn(store, options).sessions.restartSession('ida', ended.id), {
     code: 'LIMIT_REACHED',
   })
-  t.match(await store.some([ended.id]), [{ state: 'Failed', version: ended.version }])
+  t.match(await store.some([ended.id]), strictly([{ state: 'Failed', version: ended.version }]))
 })
 
 t.test('a session says whether its owner or an administrator stopped it', async (t) => {

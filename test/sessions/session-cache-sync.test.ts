@@ -5,6 +5,7 @@ import type { Session } from '../../src/sessions/session.ts'
 import { session } from '../fixtures/sessions/session.ts'
 import { silent } from '../fixtures/silent-log.ts'
 import { until } from '../fixtures/until.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 /** A sessions table in memory that can simulate an outage. */
 function table() {
@@ -51,7 +52,7 @@ t.test('a full read keeps changes that were made during the read', async (t) => 
   }
   const reader = new SessionCacheSync({ store: { ...store, all }, sessionCache, log: silent })
   await reader.readAll()
-  t.match(sessionCache.all(), [{ id: 'a', version: 3 }])
+  t.match(sessionCache.all(), strictly([{ id: 'a', version: 3 }]))
   t.equal(sessionCache.all().length, 1)
 })
 

@@ -11,6 +11,7 @@ import { text } from 'node:stream/consumers'
 import t, { type Test } from 'tap'
 import { Balancer, inTurn } from '../../src/supervisor/balancer.ts'
 import { until } from '../fixtures/until.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 t.test('tries targets in turn, and those that have just refused last', (t) => {
   const cases: [
@@ -135,12 +136,12 @@ t.test('forwards a connection reset in both directions', async (t) => {
   const one = await open()
   const nodeHears = once(one.node, 'error')
   one.client.resetAndDestroy()
-  t.match(await nodeHears, [reset])
+  t.match(await nodeHears, strictly([reset]))
 
   const two = await open()
   const clientHears = once(two.client, 'error')
   two.node.resetAndDestroy()
-  t.match(await clientHears, [reset])
+  t.match(await clientHears, strictly([reset]))
 })
 
 t.test('closes its connections when it stops, and reports a port that is in use', async (t) => {

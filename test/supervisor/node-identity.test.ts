@@ -21,6 +21,7 @@ import { nodeIdentity } from '../../src/supervisor/node-identity.ts'
 import { lastingPath } from '../../src/supervisor/program-copy.ts'
 import { isRoot, runAs } from '../fixtures/identity/accounts.ts'
 import { silent } from '../fixtures/silent-log.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 /** Creates a fake installation, as after `npm ci` and a build, and the path of its data directory. */
 function program(t: Test): { script: string; data: string; root: string } {
@@ -90,7 +91,7 @@ t.test('root', { skip: !isRoot && 'only root starts a node as another account' }
       const made = program(t)
       chownSync(made.root, 0, account.gid)
       chmodSync(made.root, 0o750)
-      t.match(await identity(made), { said: [/^Copying Atelier to .* cannot read /] })
+      t.match(await identity(made), strictly({ said: [/^Copying Atelier to .* cannot read /] }))
     },
   )
 
@@ -101,7 +102,7 @@ t.test('root', { skip: !isRoot && 'only root starts a node as another account' }
       chmodSync(made.root, 0o700)
       chmodSync(join(made.root, 'dist/src/main.js'), 0o600)
       const { found, said } = await identity(made)
-      t.match(said, [/^Copying Atelier to .* cannot read /])
+      t.match(said, strictly([/^Copying Atelier to .* cannot read /]))
       const copy = join(dirname(found?.script ?? ''), '../..')
       t.equal(dirname(copy), join(made.data, 'program'))
       const all = await runAs(account, ['find', copy, '-type', 'f', '!', '-readable'])

@@ -4,6 +4,7 @@ import { historyJson, useJson } from '../../../src/api/admin/history-json.ts'
 import { noticeBody, noticeChanges } from '../../../src/api/admin/notice-json.ts'
 import { askedUser, requireAdministrator } from '../../../src/api/sessions/others-sessions.ts'
 import type { HistoryEntry } from '../../../src/database/history/history-entry.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const at = (minute: number) => new Date(Date.UTC(2026, 0, 1, 12, minute))
 const entry: HistoryEntry = {
@@ -85,7 +86,7 @@ t.test('a notice is plain text without control characters', (t) => {
   t.equal(noticeBody.safeParse({ text: 'x', html: true }).success, false)
   t.match(
     noticeBody.parse({ text: 'x', until: '2026-01-01T10:00:00+02:00' }).until,
-    new Date('2026-01-01T08:00:00Z'),
+    strictly(new Date('2026-01-01T08:00:00Z')),
   )
   t.strictSame(noticeChanges.parse({ until: null }), { until: null })
   t.end()

@@ -9,6 +9,7 @@ import {
 import { basename, join } from 'node:path'
 import t from 'tap'
 import { isRoot } from '../../fixtures/identity/accounts.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 import { fillDisk, mountSmallDisk, testFiles } from './fixtures.ts'
 
 t.test('removed files are in the bin that file managers know', async (t) => {
@@ -94,15 +95,21 @@ t.test('on a full disk, files can only be deleted for good', { skip: !isRoot }, 
   await move('restore', [put?.newPath ?? ''])
   fillDisk(join(small, 'large'))
   const paths = [join(small, 'large'), join(small, 'old')]
-  t.match(await move('remove', paths), [
-    { newPath: null, code: 'DISK_FULL', problem: /^The bin cannot take .*\/large, because/ },
-    { newPath: null, code: 'DISK_FULL' },
-  ])
+  t.match(
+    await move('remove', paths),
+    strictly([
+      { newPath: null, code: 'DISK_FULL', problem: /^The bin cannot take .*\/large, because/ },
+      { newPath: null, code: 'DISK_FULL' },
+    ]),
+  )
   t.strictSame(await bin(small), [], 'nothing is half in the bin')
-  t.match(await move('remove', paths, { forGood: true }), [
-    { newPath: null, problem: null, code: null },
-    { newPath: null, problem: null, code: null },
-  ])
+  t.match(
+    await move('remove', paths, { forGood: true }),
+    strictly([
+      { newPath: null, problem: null, code: null },
+      { newPath: null, problem: null, code: null },
+    ]),
+  )
   t.notOk(paths.some((path) => existsSync(path)))
 })
 
@@ -115,12 +122,15 @@ t.test('deleting for good keeps the targets of links, and the home directory', a
   symlinkSync('..', join(home, 'above'))
   const other = join(home, 'above', basename(home))
   const deleted = await move('remove', ['/', home, other, join(home, 'link')], { forGood: true })
-  t.match(deleted, [
-    { code: 'FILE_CLOSED' },
-    { code: 'FILE_CLOSED' },
-    { code: 'FILE_CLOSED' },
-    { problem: null },
-  ])
+  t.match(
+    deleted,
+    strictly([
+      { code: 'FILE_CLOSED' },
+      { code: 'FILE_CLOSED' },
+      { code: 'FILE_CLOSED' },
+      { problem: null },
+    ]),
+  )
   t.strictSame(readdirSync(home).toSorted(), ['above', 'data'])
   t.ok(existsSync(join(home, 'data/precious')))
 })

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { isRoot } from '../../fixtures/identity/accounts.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 import { testFiles } from './fixtures.ts'
 
 t.test('lists directories first, and resolves links', async (t) => {
@@ -54,7 +55,7 @@ t.test('lists a large folder in pages, in the wanted order', async (t) => {
   t.equal(first.entries.at(-1)?.name, 'f299')
   t.strictSame([last.entries.length, last.more, last.entries.at(-1)?.name], [100, false, 'f699'])
   const largest = await list(home, { limit: 1, sort: 'size', descending: true })
-  t.match(largest.entries, [{ name: 'f6', size: 6 }])
+  t.match(largest.entries, strictly([{ name: 'f6', size: 6 }]))
   t.match(await list(home, { filter: 'F69' }), { total: 11 })
   writeFileSync(join(home, '.new'), '')
   t.equal((await list(home, { limit: 300 })).total, 701, 'a change is seen at once')
@@ -84,7 +85,10 @@ t.test('every name that Linux allows can be opened, renamed and removed', async 
   const [folder] = entries
   t.match(folder, { name: 'odd\ufffd\n\ufffd', path: /^base64:/, kind: 'directory' })
   const within = await list(folder?.path)
-  t.match(within, { path: folder?.path, parent: home, entries: [{ name: '\ufffd', size: 6 }] })
+  t.match(
+    within,
+    strictly({ path: folder?.path, parent: home, entries: [{ name: '\ufffd', size: 6 }] }),
+  )
   const renamed = await ask('rename', { path: within.entries[0]?.path, name: 'plain' })
   t.match(renamed, { name: 'plain', path: /^base64:/ })
   const removed = await move(

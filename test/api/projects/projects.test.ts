@@ -6,6 +6,7 @@ import { parseProjects } from '../../../src/api/projects/parse-projects.ts'
 import { PROJECTS_SCRIPT } from '../../../src/api/projects/projects-script.ts'
 import { Projects } from '../../../src/api/projects/projects.ts'
 import { silent } from '../../fixtures/silent-log.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 /** Creates a home directory, with functions that write files and find projects in it. */
 function homeOf(t: Test) {
@@ -150,7 +151,7 @@ t.test(
     t.equal(asked, 2)
     now = 61_000
     answer = 'ATELIER-PROJECT\tgit\t1\t/home/a/x\tmain\n'
-    t.match(await projects.list('a'), { complete: false, projects: [{ name: 'x' }] })
+    t.match(await projects.list('a'), strictly({ complete: false, projects: [{ name: 'x' }] }))
     now = 200_000
     await projects.list('a')
     t.equal(asked, 3, 'a scan that hangs may leave a process behind')
@@ -172,6 +173,6 @@ t.test('a named pipe without a writer does not block the scan', (t) => {
     mkdirSync(dirname(join(home, list)), { recursive: true })
     execFileSync('mkfifo', [join(home, list)])
   }
-  t.match(found(), { complete: true, projects: [{ name: 'a' }] })
+  t.match(found(), strictly({ complete: true, projects: [{ name: 'a' }] }))
   t.end()
 })

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { accountLines, PublishedAccounts } from '../../../src/auth/openid/published-accounts.ts'
 import type { Account } from '../../../src/system/accounts.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const accountOf = (name: string, uid = 1000): Account => ({
   name,
@@ -39,7 +40,7 @@ t.test('names cannot add lines or fields', (t) => {
   ]
   const { passwd, group } = accountLines(users)
   t.strictSame(passwd, ['ada:x:1000:1000::/home/ada:/bin/bash'])
-  t.match(group, [/^ok:x:\d+:ada$/])
+  t.match(group, strictly([/^ok:x:\d+:ada$/]))
   t.equal(group.length, 1)
   t.end()
 })

@@ -8,6 +8,7 @@ import { namedAtelier } from '../../../src/cli/client/connect.ts'
 import { CommandFailure } from '../../../src/cli/failure.ts'
 import { readLifetime } from '../../../src/cli/times.ts'
 import { runWith } from '../fixtures/run.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const TOKEN = `atl_${'x'.repeat(43)}`
 const listed = {
@@ -24,9 +25,10 @@ t.test('token create prints only the token, so that it can be piped', async (t) 
   const create = ['token', 'create', '--name', 'ci', '--scope', 'read', '--scope', 'sessions']
   const made = await runWith(api.environment, ...create, '--expires', '30d')
   t.strictSame(made, { code: 0, stdout: 'atl_new\n', stderr: '' })
-  t.match(api.requests, [
-    { line: 'POST /api/v1/tokens', headers: { authorization: `Bearer ${TOKEN}` } },
-  ])
+  t.match(
+    api.requests,
+    strictly([{ line: 'POST /api/v1/tokens', headers: { authorization: `Bearer ${TOKEN}` } }]),
+  )
   const scopes = ['read', 'sessions']
   t.strictSame(api.requests[0]?.body, { name: 'ci', scopes, expiresInDays: 30 })
 
@@ -59,7 +61,7 @@ t.test('with a token, session open prints a URL without a sign-in link', async (
   })
   const { stdout } = await runWith(api.environment, 'session', 'open', 'one')
   t.equal(stdout, `${api.environment.ATELIER_ADDRESS}/s/aaa/\n`)
-  t.match(api.requests, [{ headers: { authorization: `Bearer ${TOKEN}` } }])
+  t.match(api.requests, strictly([{ headers: { authorization: `Bearer ${TOKEN}` } }]))
 })
 
 t.test('explains an invalid token command', async (t) => {

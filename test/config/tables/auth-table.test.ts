@@ -2,6 +2,7 @@ import t from 'tap'
 import { addressesIn } from '../../../src/config/networks.ts'
 import { loadConfig } from '../../../src/config/load.ts'
 import { ConfigError } from '../../../src/config.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const problemsOf = (...settings: string[]): readonly string[] => {
   try {
@@ -17,15 +18,18 @@ const FROM = 'auth.proxied_from=["10.0.0.5"]'
 const SECRET = 'auth.proxied_secret=shown-by-the-proxy'
 
 t.test('by default, users sign in with a link and stay signed in for days', (t) => {
-  t.match(loadConfig({ dataDirectory: '/data' }).auth, {
-    method: 'link',
-    required_group: undefined,
-    admin_group: undefined,
-    idle_seconds: 259_200,
-    lifetime_seconds: 2_592_000,
-    proxied_header: 'x-atelier-user',
-    proxied_from: [],
-  })
+  t.match(
+    loadConfig({ dataDirectory: '/data' }).auth,
+    strictly({
+      method: 'link',
+      required_group: undefined,
+      admin_group: undefined,
+      idle_seconds: 259_200,
+      lifetime_seconds: 2_592_000,
+      proxied_header: 'x-atelier-user',
+      proxied_from: [],
+    }),
+  )
   t.end()
 })
 

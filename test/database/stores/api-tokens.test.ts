@@ -7,6 +7,7 @@ import { HintListener } from '../../../src/database/hints.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const db = await sharedDatabase(t)
 const store = new PostgresApiTokens({ database: db })
@@ -14,7 +15,7 @@ const store = new PostgresApiTokens({ database: db })
 t.test('finds a token by its hash; the database stores only the hash', async (t) => {
   const token = newBearerToken()
   const made = await store.insert(wanted({ id: 'one', hash: bearerTokenHash(token) }))
-  t.match(made, { id: 'one', user: 'ann', name: 'ci', scopes: ['read', 'sessions'] })
+  t.match(made, strictly({ id: 'one', user: 'ann', name: 'ci', scopes: ['read', 'sessions'] }))
   t.strictSame([made.expiresAt, made.lastUsedAt], [null, null])
   t.strictSame(await store.find(bearerTokenHash(token)), made)
   t.equal(await store.find(bearerTokenHash(newBearerToken())), undefined)

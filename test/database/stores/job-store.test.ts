@@ -5,6 +5,7 @@ import { PostgresJobStore } from '../../../src/database/stores/job-store.ts'
 import { PostgresNodeStore } from '../../../src/database/stores/node-store.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
 import { newJob } from '../../fixtures/jobs/job.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const db = await sharedDatabase(t)
 const store = new PostgresJobStore({ database: db })
@@ -44,17 +45,20 @@ t.test('stores a new job unchanged, in the state Pending', async (t) => {
     tick: new Date('2026-01-02T03:04:05Z'),
   })
   const job = await store.insert(wanted)
-  t.match(job, {
-    ...wanted,
-    desired: 'running',
-    state: 'Pending',
-    reason: null,
-    epoch: 1,
-    version: 1,
-    submittedAt: null,
-    jobId: null,
-    outputBytes: null,
-  })
+  t.match(
+    job,
+    strictly({
+      ...wanted,
+      desired: 'running',
+      state: 'Pending',
+      reason: null,
+      epoch: 1,
+      version: 1,
+      submittedAt: null,
+      jobId: null,
+      outputBytes: null,
+    }),
+  )
   t.same(job.stateAt.getTime() - job.createdAt.getTime() < 1, true)
   t.same(await store.get('new'), job)
   t.same(await store.some(['new', 'unknown']), [job])
@@ -92,7 +96,7 @@ t.test('stores every kind and state, and updates every changeable column', async
     outputRemovedAt: new Date(4),
   }
   const changed = await store.update('changes', job.version, changes)
-  t.match(changed, { ...changes, reason: 'why\uFFFD', version: job.version + 1 })
+  t.match(changed, strictly({ ...changes, reason: 'why\uFFFD', version: job.version + 1 }))
   t.equal(
     await store.update('changes', job.version, { reason: null }),
     undefined,
@@ -242,11 +246,14 @@ t.test('another node takes over the jobs on external clusters of a lost node', a
   const share = { from: 'away', to: 'taker', most: 10, clusters }
   t.same(await store.takeOver(share), [], 'the node is not marked as lost')
   await loseNode('away')
-  t.match(await store.lose('away', clusters), [{ id: 'near', state: 'Lost' }])
-  t.match(await store.takeOver(share), [
-    { id: 'far-1', node: 'taker', state: 'Pending', epoch: 1 },
-    { id: 'far-2', node: 'taker', state: 'Pending', epoch: 1 },
-  ])
+  t.match(await store.lose('away', clusters), strictly([{ id: 'near', state: 'Lost' }]))
+  t.match(
+    await store.takeOver(share),
+    strictly([
+      { id: 'far-1', node: 'taker', state: 'Pending', epoch: 1 },
+      { id: 'far-2', node: 'taker', state: 'Pending', epoch: 1 },
+    ]),
+  )
 })
 
 t.test('lists the jobs that have not ended, oldest first', async (t) => {

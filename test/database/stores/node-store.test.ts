@@ -4,6 +4,7 @@ import { PostgresSessionStore } from '../../../src/database/stores/session-store
 import { silent } from '../../fixtures/silent-log.ts'
 import { NodeLease } from '../../../src/nodes/node-lease.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const db = await sharedDatabase(t)
 const store = new PostgresNodeStore({ database: db })
@@ -115,7 +116,7 @@ t.test('if a node is lost, its sessions are lost, but no sessions of other nodes
   await start('r1', 'removed')
   t.match(
     await sessions.lose('removed'),
-    [{ id: 'r1', state: 'Lost' }],
+    strictly([{ id: 'r1', state: 'Lost' }]),
     'sessions of a removed node are lost too',
   )
 })
@@ -136,17 +137,20 @@ t.test('another node takes over the sessions on external clusters of a lost node
     sessions.takeOver({ ...share, to: 'other' }),
   ])
   const taken = shares.flat().sort((a, b) => (a.id < b.id ? -1 : 1))
-  t.match(taken, [
-    { id: 't1', state: 'Starting', epoch: 1, version: 2 },
-    { id: 't2', state: 'Active', epoch: 1, version: 3, location, jobId: 'hpc:1' },
-    { id: 't3', state: 'Starting', epoch: 1, version: 2 },
-  ])
+  t.match(
+    taken,
+    strictly([
+      { id: 't1', state: 'Starting', epoch: 1, version: 2 },
+      { id: 't2', state: 'Active', epoch: 1, version: 3, location, jobId: 'hpc:1' },
+      { id: 't3', state: 'Starting', epoch: 1, version: 2 },
+    ]),
+  )
   t.notOk(taken.some((each) => each.node === 'away'))
   t.ok(
     shares.every(({ length }) => length <= 2),
     'nobody takes more than the share',
   )
-  t.match(await sessions.lose('away'), [{ id: 't0' }], 'the others are lost')
+  t.match(await sessions.lose('away'), strictly([{ id: 't0' }]), 'the others are lost')
 })
 
 t.test('a draining node gets no new sessions, even from concurrent starts', async (t) => {

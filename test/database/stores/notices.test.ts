@@ -5,6 +5,7 @@ import { PostgresNotices } from '../../../src/database/stores/notices.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const db = await sharedDatabase(t)
 const store = new PostgresNotices({ database: db })
@@ -22,14 +23,17 @@ t.test('creates, changes and removes a notice, and increments its version', asyn
   t.ok(Math.abs(created.beginsAt.getTime() - Date.now()) < 60_000)
   const endsAt = new Date('2040-01-01T00:00:00Z')
   const changed = await store.update('a', { endsAt, severity: 'critical', dismissible: false })
-  t.match(changed, {
-    ...notice,
-    beginsAt: created.beginsAt,
-    endsAt,
-    severity: 'critical',
-    dismissible: false,
-    version: 2,
-  })
+  t.match(
+    changed,
+    strictly({
+      ...notice,
+      beginsAt: created.beginsAt,
+      endsAt,
+      severity: 'critical',
+      dismissible: false,
+      version: 2,
+    }),
+  )
   t.match(await store.update('a', { endsAt: null }), { endsAt: null, version: 3 })
   t.equal(await store.update('none', { text: 'x' }), undefined)
   t.equal(await store.remove('a'), true)
@@ -55,7 +59,7 @@ t.test('each node reports when a notice changes, begins or ends', async (t) => {
   })
   await until(() => listening)
   const { id } = await here.createNotice('root', notice)
-  t.match(here.shown(), [{ id }])
+  t.match(here.shown(), strictly([{ id }]))
   await until(() => told === 1)
   const soon = new Date(now + 3_600_000)
   await here.createNotice('root', {
@@ -67,7 +71,7 @@ t.test('each node reports when a notice changes, begins or ends', async (t) => {
   })
   await until(async () => (await there.listNotices()).length === 2)
   await there.look()
-  t.match(there.shown(), [{ id }])
+  t.match(there.shown(), strictly([{ id }]))
   now += 3_700_000
   await until(async () => {
     there.resync()
@@ -76,7 +80,7 @@ t.test('each node reports when a notice changes, begins or ends', async (t) => {
   })
   t.match(
     there.shown().map(({ text }) => text),
-    ['Soon.', 'Maintenance on Friday.'],
+    strictly(['Soon.', 'Maintenance on Friday.']),
     'the most severe first',
   )
   now += 3_700_000
@@ -84,7 +88,7 @@ t.test('each node reports when a notice changes, begins or ends', async (t) => {
   t.equal(told, 3)
   await here.changeNotice(id, { text: 'Changed.' })
   await until(() => told === 4)
-  t.match(there.shown(), [{ text: 'Changed.', version: 2 }])
+  t.match(there.shown(), strictly([{ text: 'Changed.', version: 2 }]))
   await here.removeNotice(id)
   await until(() => told === 5)
   t.strictSame(there.shown(), [])

@@ -9,6 +9,7 @@ import { TaskDriver } from '../../../src/system/task.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const db = await sharedDatabase(t)
 const samples = new PostgresSampleStore({ database: db })
@@ -64,7 +65,10 @@ t.test('takes samples of a cluster without sessions and jobs', async (t) => {
   await db.query(`update atelier.jobs set state = 'Finished'`)
   await db.query('delete from atelier.samples')
   t.equal(await samples.take(3600), true)
-  t.match(await samples.between(EVER, LATER, 3600), [{ sessionsActive: 0, users: 0, nodes: 2 }])
+  t.match(
+    await samples.between(EVER, LATER, 3600),
+    strictly([{ sessionsActive: 0, users: 0, nodes: 2 }]),
+  )
 })
 
 t.test('several nodes take exactly one sample per interval', async (t) => {
@@ -147,11 +151,14 @@ t.test(
       cpuPercent: 240,
       memoryBytes: 7e9,
     })
-    t.match(await unfinished.users(10), [
-      { user: 'ann', sessions: 1, jobs: 1, waiting: 0, cpuPercent: 240 },
-      { user: 'bob', sessions: 1, jobs: 0, cpuPercent: 0 },
-      { user: 'eve', sessions: 0, jobs: 0, waiting: 1 },
-    ])
+    t.match(
+      await unfinished.users(10),
+      strictly([
+        { user: 'ann', sessions: 1, jobs: 1, waiting: 0, cpuPercent: 240 },
+        { user: 'bob', sessions: 1, jobs: 0, cpuPercent: 0 },
+        { user: 'eve', sessions: 0, jobs: 0, waiting: 1 },
+      ]),
+    )
     t.equal((await unfinished.list({ limit: 3 })).length, 3)
     const [bobs] = await unfinished.list({ user: 'bob', limit: 3 })
     t.match(bobs, {

@@ -5,6 +5,7 @@ import type { Schedule } from '../../../src/jobs/schedules/schedule.ts'
 import { databaseAway, sharedDatabase } from '../../fixtures/database.ts'
 import { until } from '../../fixtures/until.ts'
 import { newJob, newSchedule, request } from '../../jobs/schedules/fixtures/schedules.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const db = await sharedDatabase(t)
 const store = new PostgresScheduleStore({ database: db })
@@ -38,15 +39,18 @@ t.test('stores a schedule unchanged, and updates it only in its current version'
     request: request({ args: ['a\0b', 'ü'], environment: { KEY: 'secret' } }),
   })
   const made = await store.insert(wanted, null)
-  t.match(made, {
-    ...wanted,
-    request: { args: ['a\uFFFDb', 'ü'], environment: { KEY: 'secret' } },
-    lastAt: null,
-    lastJob: null,
-    lastProblem: null,
-    attempts: 0,
-    version: 1,
-  })
+  t.match(
+    made,
+    strictly({
+      ...wanted,
+      request: { args: ['a\uFFFDb', 'ü'], environment: { KEY: 'secret' } },
+      lastAt: null,
+      lastJob: null,
+      lastProblem: null,
+      attempts: 0,
+      version: 1,
+    }),
+  )
   t.strictSame(await store.get('kept'), made)
   t.strictSame(await store.list('ann'), [made])
   t.strictSame(await store.list('bob'), [])
@@ -61,7 +65,7 @@ t.test('stores a schedule unchanged, and updates it only in its current version'
     nextAt: null,
   } as const
   t.equal(await store.update('kept', 7, changes), undefined, 'rejects another version')
-  t.match(await store.update('kept', 1, changes), { ...changes, version: 2 })
+  t.match(await store.update('kept', 1, changes), strictly({ ...changes, version: 2 }))
   t.equal(await store.get('other\0'), undefined)
   t.equal(await store.remove('kept'), true)
   t.equal(await store.remove('kept'), false)
@@ -118,15 +122,21 @@ t.test(
     if (first === undefined) throw new Error('no job was created')
     t.strictSame(others, [])
     t.equal(made.filter(({ did }) => did === 'nothing').length, 19)
-    t.match(first, { user: 'ann', schedule: 'race', tick: DUE, state: 'Pending', version: 1 })
+    t.match(
+      first,
+      strictly({ user: 'ann', schedule: 'race', tick: DUE, state: 'Pending', version: 1 }),
+    )
     t.strictSame(await jobs.list({ schedule: 'race', limit: 10 }), [first])
-    t.match(await present('race'), {
-      nextAt: NEXT,
-      lastAt: DUE,
-      lastJob: first.id,
-      lastProblem: null,
-      version: 2,
-    })
+    t.match(
+      await present('race'),
+      strictly({
+        nextAt: NEXT,
+        lastAt: DUE,
+        lastJob: first.id,
+        lastProblem: null,
+        version: 2,
+      }),
+    )
   },
 )
 
@@ -139,7 +149,7 @@ t.test('creates a job only if the schedule is due, enabled and unchanged', async
   t.match(await run(ahead), { did: 'nothing' }, 'not due by the clock of the database')
   const paused = await store.insert(newSchedule({ id: 'cas-paused', enabled: false }), null)
   t.match(await run(paused), { did: 'nothing' })
-  t.match(await jobs.list({ schedule: 'cas', limit: 10 }), [])
+  t.strictSame(await jobs.list({ schedule: 'cas', limit: 10 }), [])
   t.match(await run(schedule), { did: 'run' })
 })
 
@@ -150,7 +160,7 @@ t.test('does not create a second job for the same scheduled time', async (t) => 
   const back = await present('again')
   t.match(await run(back), { did: 'exists' })
   t.equal(await store.pass(back, NEXT, null), true)
-  t.match(await present('again'), { nextAt: NEXT, lastProblem: null })
+  t.match(await present('again'), strictly({ nextAt: NEXT, lastProblem: null }))
 })
 
 t.test(
@@ -198,17 +208,17 @@ t.test('stores the last problem, and clears it after a successful run', async (t
   t.equal(await store.postpone({ ...schedule, version: 9 }, 1, 'x'), false)
   t.equal(await store.postpone(schedule, 300_000, 'Not yet.'), true)
   const later = await present('noted')
-  t.match(later, { nextAt: DUE, attempts: 1, lastProblem: 'Not yet.', version: 2 })
+  t.match(later, strictly({ nextAt: DUE, attempts: 1, lastProblem: 'Not yet.', version: 2 }))
   t.ok(later.lastProblemAt)
   t.notOk((await store.claim(100, 1)).some(({ schedule: { id } }) => id === 'noted'))
   t.equal(await store.pass(later, NEXT, 'Missed.'), true)
   const passed = await present('noted')
-  t.match(passed, { nextAt: NEXT, attempts: 0, lastProblem: 'Missed.', version: 3 })
+  t.match(passed, strictly({ nextAt: NEXT, attempts: 0, lastProblem: 'Missed.', version: 3 }))
   t.equal(await store.pass(later, NEXT, 'Twice.'), false)
   t.match(await run(passed), { did: 'run' })
   t.match(await present('noted'), { lastProblem: null, lastProblemAt: null })
   await store.ran('noted', 'by-hand')
-  t.match(await present('noted'), { lastJob: 'by-hand', lastAt: NEXT })
+  t.match(await present('noted'), strictly({ lastJob: 'by-hand', lastAt: NEXT }))
 })
 
 t.test('changing the time of a schedule clears its problem and its retry delay', async (t) => {
@@ -216,7 +226,7 @@ t.test('changing the time of a schedule clears its problem and its retry delay',
   await store.postpone(schedule, 300_000, 'Not yet.')
   const nextAt = new Date('2026-02-02T00:00:00Z')
   await store.update('edited', 2, { cron: '0 0 * * *', nextAt })
-  t.match(await present('edited'), { nextAt, attempts: 0, lastProblem: null })
+  t.match(await present('edited'), strictly({ nextAt, attempts: 0, lastProblem: null }))
   t.ok((await store.claim(100, 1)).some(({ schedule: { id } }) => id === 'edited'))
 })
 

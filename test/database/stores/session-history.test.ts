@@ -8,6 +8,7 @@ import { DOCTOR_SESSION } from '../../../src/sessions/session.ts'
 import type { NewSession } from '../../../src/sessions/session-store.ts'
 import { databaseAway, sharedDatabase } from '../../fixtures/database.ts'
 import { newJob } from '../../fixtures/jobs/job.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const db = await sharedDatabase(t)
 const store = new PostgresSessionStore({ database: db })
@@ -41,29 +42,32 @@ t.test(
     const ended = await store.update('a', 4, { state: 'Failed', reason: 'It broke.' })
     const [run, ...more] = await runsOf('a')
     t.strictSame(more, [])
-    t.match(run, {
-      kind: 'session',
-      run: 'a.1',
-      user: 'ann',
-      name: 'a of ann',
-      ide: 'vscode',
-      jobKind: null,
-      node: 'n1',
-      profile: 'large',
-      createdAt: active?.createdAt,
-      startedAt: active?.stateAt,
-      endedAt: ended?.stateAt,
-      state: 'Failed',
-      reason: 'It broke.',
-      cpuSeconds: null,
-      peakMemoryBytes: null,
-    })
+    t.match(
+      run,
+      strictly({
+        kind: 'session',
+        run: 'a.1',
+        user: 'ann',
+        name: 'a of ann',
+        ide: 'vscode',
+        jobKind: null,
+        node: 'n1',
+        profile: 'large',
+        createdAt: active?.createdAt,
+        startedAt: active?.stateAt,
+        endedAt: ended?.stateAt,
+        state: 'Failed',
+        reason: 'It broke.',
+        cpuSeconds: null,
+        peakMemoryBytes: null,
+      }),
+    )
     t.ok(idle)
     await store.update('a', 5, { reason: 'Told again.' })
     t.equal(await store.remove('a', 6), true)
     t.match(
       await runsOf('a'),
-      [{ state: 'Failed', reason: 'It broke.' }],
+      strictly([{ state: 'Failed', reason: 'It broke.' }]),
       'removing the session keeps the entry',
     )
   },
@@ -72,13 +76,13 @@ t.test(
 t.test('a session that was never ready has no start time', async (t) => {
   await start('b')
   await store.update('b', 1, { state: 'Stopped', reason: 'Stopped by its owner.' })
-  t.match(await runsOf('b'), [{ startedAt: null, state: 'Stopped' }])
+  t.match(await runsOf('b'), strictly([{ startedAt: null, state: 'Stopped' }]))
 })
 
 t.test('a session that is deleted while it runs also gets a history entry', async (t) => {
   await start('c')
   await db.query(`delete from atelier.sessions where id = 'c'`)
-  t.match(await runsOf('c'), [{ state: 'Stopped', reason: 'It was removed.' }])
+  t.match(await runsOf('c'), strictly([{ state: 'Stopped', reason: 'It was removed.' }]))
 })
 
 t.test('removing a session does not restore its expired history entry', async (t) => {
@@ -95,13 +99,17 @@ t.test('removing a session does not restore its expired history entry', async (t
 t.test('a lost session has a history entry until its server returns', async (t) => {
   await start('d', { node: 'gone' })
   await store.update('d', 1, { state: 'Active' })
-  t.match(await store.lose('gone'), [{ id: 'd', state: 'Lost' }])
-  t.match(await runsOf('d'), [{ run: 'd.1', state: 'Lost' }])
+  t.match(await store.lose('gone'), strictly([{ id: 'd', state: 'Lost' }]))
+  t.match(await runsOf('d'), strictly([{ run: 'd.1', state: 'Lost' }]))
   await store.update('d', 3, { state: 'Active', reason: null })
   t.strictSame(await runsOf('d'), [])
   await store.lose('gone')
   await store.update('d', 5, { state: 'Stopped', reason: 'Stopped by its owner.' })
-  t.match(await runsOf('d'), [{ run: 'd.1', state: 'Stopped' }], 'one entry for the whole run')
+  t.match(
+    await runsOf('d'),
+    strictly([{ run: 'd.1', state: 'Stopped' }]),
+    'one entry for the whole run',
+  )
 })
 
 t.test('each restart on another node is a separate run', async (t) => {
@@ -140,9 +148,9 @@ t.test('the history entry includes the usage, even if it is reported after the e
   await unfinished.note([use])
   await unfinished.note([{ ...use, memoryBytes: 1e9, cpuSeconds: 9 }])
   await store.update('g', 1, { state: 'Stopped' })
-  t.match(await runsOf('g'), [{ cpuSeconds: 9, peakMemoryBytes: 3e9 }])
+  t.match(await runsOf('g'), strictly([{ cpuSeconds: 9, peakMemoryBytes: 3e9 }]))
   await unfinished.note([{ ...use, cpuSeconds: 11 }])
-  t.match(await runsOf('g'), [{ cpuSeconds: 11, peakMemoryBytes: 3e9 }])
+  t.match(await runsOf('g'), strictly([{ cpuSeconds: 11, peakMemoryBytes: 3e9 }]))
 })
 
 t.test('the migration adds sessions that ended earlier to the history', async (t) => {
@@ -158,7 +166,7 @@ t.test('the migration adds sessions that ended earlier to the history', async (t
   // The last statement of the migration.
   await db.query(`select atelier.write_session_history(sessions, state, reason, state_at) from atelier.sessions
     where state in ('Stopped', 'Failed', 'Lost')`)
-  t.match(await runsOf('h'), [{ state: 'Failed', reason: 'Before.' }])
+  t.match(await runsOf('h'), strictly([{ state: 'Failed', reason: 'Before.' }]))
 })
 
 t.test('pages of the history have no gaps or duplicates, with every filter', async (t) => {

@@ -4,6 +4,7 @@ import type { NewSession, SessionChanges } from '../../../src/sessions/session-s
 import { IDE_NAMES } from '../../../src/config/ide-names.ts'
 import { database, migrated } from '../../fixtures/database.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const server = await database(t)
 const db = await migrated(t, server)
@@ -79,7 +80,7 @@ t.test('requests with the same key start one session per user and day', async (t
   t.match(await store.startedWith('ann', 'k'), { session: { id: 'next-day' }, fingerprint: 'g' })
   await store.releaseKey('next-day')
   t.equal(await store.startedWith('ann', 'k'), undefined)
-  t.match(await store.some(['next-day']), [{ version: 1 }], 'the session is unchanged')
+  t.match(await store.some(['next-day']), strictly([{ version: 1 }]), 'the session is unchanged')
 })
 
 t.test('an update changes only the given columns', async (t) => {
@@ -99,7 +100,7 @@ t.test('an update changes only the given columns', async (t) => {
     stopReason: 'Stopped after 8 hours without use.',
   }
   const after = await store.update('columns', 1, changes)
-  t.match(after, { ...changes, version: 2, createdAt: before.createdAt })
+  t.match(after, strictly({ ...changes, version: 2, createdAt: before.createdAt }))
   t.same(await store.some(['columns']), [after])
   const emptied = {
     name: null,
@@ -158,7 +159,10 @@ t.test('a node that is draining or has left accepts no new sessions', async (t) 
     await t.rejects(store.insertOnce(session, once), { code: 'NO_NODE' }, name)
     await store.insert({ ...newSession, id: `to-${name}` })
     await t.rejects(store.restart(`to-${name}`, 1, name), { code: 'NO_NODE' }, name)
-    t.match(await store.some([`on-${name}`, `to-${name}`]), [{ node: 'n1', version: 1, epoch: 1 }])
+    t.match(
+      await store.some([`on-${name}`, `to-${name}`]),
+      strictly([{ node: 'n1', version: 1, epoch: 1 }]),
+    )
   }
   t.match(await store.insert({ ...newSession, id: 'on-open', node: 'open' }), { node: 'open' })
   await node('open', 'draining = true')
@@ -196,21 +200,24 @@ t.test('a move restarts the session on another node in the next epoch', async (t
   const [moved, ...others] = moves.filter((each) => each !== undefined)
   t.same(others, [], 'only one of two concurrent moves succeeds')
   if (moved === undefined) throw new Error('the session was not moved')
-  t.match(moved, {
-    name: 'Mine',
-    profile: 'p',
-    epoch: 2,
-    version: 3,
-    desired: 'running',
-    state: 'Starting',
-    reason: null,
-    logTail: null,
-    jobId: null,
-    location: null,
-    stopReason: null,
-    createdAt,
-    keepUntil: new Date('2026-11-24T18:00:00Z'),
-  })
+  t.match(
+    moved,
+    strictly({
+      name: 'Mine',
+      profile: 'p',
+      epoch: 2,
+      version: 3,
+      desired: 'running',
+      state: 'Starting',
+      reason: null,
+      logTail: null,
+      jobId: null,
+      location: null,
+      stopReason: null,
+      createdAt,
+      keepUntil: new Date('2026-11-24T18:00:00Z'),
+    }),
+  )
   t.same(moved.lastUsedAt, moved.stateAt, 'a restart counts as use')
   t.ok(moved.stateAt >= createdAt)
   t.same(await store.some(['moved']), [moved])

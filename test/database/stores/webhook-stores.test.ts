@@ -6,6 +6,7 @@ import type { Delivery } from '../../../src/jobs/webhooks/delivery-store.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
 import { until } from '../../fixtures/until.ts'
 import { newJob } from '../../jobs/schedules/fixtures/schedules.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const db = await sharedDatabase(t)
 const jobs = new PostgresJobStore({ database: db })
@@ -26,7 +27,7 @@ t.test('a job gets one webhook delivery when it ends', async (t) => {
   t.strictSame(await store.ofJob('unfinished'), [], 'a lost job has not ended')
   await jobs.update('unfinished', 3, { state: 'Failed' })
   const [delivery, ...others] = await store.ofJob('unfinished')
-  t.match(delivery, { user: 'ann', url, state: 'waiting', attempts: 0, tries: [] })
+  t.match(delivery, strictly({ user: 'ann', url, state: 'waiting', attempts: 0, tries: [] }))
   t.match(delivery?.id, /^msg_[0-9a-f]{32}$/)
   t.strictSame(others, [])
   await jobs.update('unfinished', 4, { outputBytes: 5 })
@@ -48,7 +49,10 @@ t.test(
     if (first === undefined) throw new Error('no delivery was claimed')
     const told = { at: new Date(0).toISOString(), status: 500, problem: 'It failed.' }
     await store.retry(first, 3_600_000, told)
-    t.match(await store.ofJob(first.job), [{ id: first.id, state: 'waiting', tries: [told] }])
+    t.match(
+      await store.ofJob(first.job),
+      strictly([{ id: first.id, state: 'waiting', tries: [told] }]),
+    )
     const again: Delivery[] = []
     await until(async () => again.push(...(await store.claim(10, 60_000))) >= 2)
     const silent = taken.map(({ job }) => job).filter((job) => job !== first.job)
@@ -63,12 +67,15 @@ t.test(
     await store.finish({ ...second, attempts: 1 }, 'failed', told)
     t.match(
       await store.ofJob(second.job),
-      [{ state: 'waiting' }],
+      strictly([{ state: 'waiting' }]),
       'ignores the result of an earlier attempt',
     )
     await store.finish(second, 'delivered', { ...told, status: 204, problem: null })
     await store.finish(second, 'failed', told)
-    t.match(await store.ofJob(second.job), [{ state: 'delivered', tries: [{ status: 204 }] }])
+    t.match(
+      await store.ofJob(second.job),
+      strictly([{ state: 'delivered', tries: [{ status: 204 }] }]),
+    )
     const wait = (await store.untilDue()) ?? 0
     t.ok(wait > 0 && wait <= 60_000, `${wait} ms`)
   },

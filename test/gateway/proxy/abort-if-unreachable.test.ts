@@ -4,6 +4,7 @@ import type { AtelierError } from '../../../src/errors.ts'
 import { abortIfUnreachable } from '../../../src/gateway/proxy/exchange.ts'
 import type { Target } from '../../../src/gateway/proxy/target.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const EVERY_MS = 5
 const peer = { name: 'node-2', url: 'http://node-2', failed: false }
@@ -29,7 +30,7 @@ t.test('a request is aborted when its node becomes unreachable', async (t) => {
   abortIfUnreachable(exchange, EVERY_MS)
   await until(() => told.length > 0)
   t.equal(looks, 3, 'the request continues while the node is reachable')
-  t.match(told, [{ code: 'IDE_UNREACHABLE' }], 'this error prevents a retry')
+  t.match(told, strictly([{ code: 'IDE_UNREACHABLE' }]), 'this error prevents a retry')
 })
 
 t.test(

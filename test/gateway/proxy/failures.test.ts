@@ -3,6 +3,7 @@ import { type IncomingMessage, request as httpRequest, type ServerResponse } fro
 import { connect, createServer as createNetServer } from 'node:net'
 import t from 'tap'
 import { ask, echo, session, stage, until, upstream } from './stage.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 t.test('a 503 response of the IDE is forwarded without a retry', async (t) => {
   const ide = await upstream(t)
@@ -29,7 +30,7 @@ t.test(
       t.notMatch(String(body), /no-such|ENOENT|\/tmp/)
     }
     t.equal(logged.length, 1)
-    t.match(logged[0], ['warn', { code: 'IDE_UNREACHABLE', session: 'one' }])
+    t.match(logged[0], strictly(['warn', { code: 'IDE_UNREACHABLE', session: 'one' }]))
   },
 )
 

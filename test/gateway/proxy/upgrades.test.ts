@@ -4,6 +4,7 @@ import t from 'tap'
 import type { WebSocket } from 'ws'
 import { ask, raw, session, stage, until, upstream } from './stage.ts'
 import { begin, browse, rawIde, UPGRADE, webSocketIde } from './web-sockets.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 t.test("messages are forwarded in both directions, with the IDE's own handshake", async (t) => {
   const ide = await webSocketIde(t, {
@@ -239,7 +240,7 @@ t.test(
       t.equal(status, 426)
       t.match(String(body), /load balancer removed the Upgrade header/)
     }
-    t.match(logged, [['warn', /Configure the load balancer to use HTTP\/1\.1/]])
+    t.match(logged, strictly([['warn', /Configure the load balancer to use HTTP\/1\.1/]]))
     t.equal(ide.requests.length, 0)
   },
 )

@@ -13,6 +13,7 @@ import { launcherJob } from '../../fixtures/jobs/job.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
 import { storedText, withFiles } from '../../fixtures/jobs/output-files.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const run = promisify(execFile)
 const out = (output: string): JobOutput => ({ type: 'stdout', output })
@@ -123,7 +124,11 @@ t.test(
     await until(() => said.length > 0)
     await rm(join(root, 'ballast'))
     await done
-    t.match(said, [/cannot store the output/, /works again/], 'logs the problem and its end once')
+    t.match(
+      said,
+      strictly([/cannot store the output/, /works again/]),
+      'logs the problem and its end once',
+    )
     t.match(await storedText(files), { stdout: lines.repeat(150), stderr: 'oh' })
   },
 )

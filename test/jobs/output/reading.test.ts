@@ -8,6 +8,7 @@ import { searchLines, type FoundLines } from '../../../src/jobs/output/search-li
 import type { OutputFiles } from '../../../src/jobs/output/output-files.ts'
 import { dispositionOf } from '../../../src/api/jobs/job-download.ts'
 import { anyPrinted, plainLines, reading, withFiles } from '../../fixtures/jobs/output-files.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const search = { from: 0, limit: 100, isCaseSensitive: false, isOver: () => false }
 
@@ -130,10 +131,13 @@ t.test('output starts at the next complete character', async (t) => {
     const signal = new AbortController().signal
     const parts = { open: () => OutputReader.open(files), isComplete: async () => true, signal }
     for await (const event of followOutput({ ...parts, from: 1 })) events.push(event)
-    t.match(events, [
-      { kind: 'size', size: { lines: 1, bytes: 6, complete: true } },
-      { kind: 'output', reported: { from: 3, to: 6, pieces: [{ type: 'stdout', text: 'uro' }] } },
-    ])
+    t.match(
+      events,
+      strictly([
+        { kind: 'size', size: { lines: 1, bytes: 6, complete: true } },
+        { kind: 'output', reported: { from: 3, to: 6, pieces: [{ type: 'stdout', text: 'uro' }] } },
+      ]),
+    )
   })
 })
 

@@ -6,6 +6,7 @@ import t, { type Test } from 'tap'
 import type { Lookup } from '../../../src/jobs/webhooks/guarded-agent.ts'
 import { sendWebhook, type SentWebhook } from '../../../src/jobs/webhooks/send-webhook.ts'
 import { signatureHeaders } from '../../../src/jobs/webhooks/signature.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const secrets = [randomBytes(32)]
 const message = { id: 'msg_1', sentAt: new Date(1_700_000_000_000), body: '{"id":"j1"}' }
@@ -44,16 +45,19 @@ t.test('sends the body with signature headers', async (t) => {
   })
   const sent = await send(`http://127.0.0.1:${port}/hook?a=b`)
   t.strictSame(sent, { status: 204, problem: null })
-  t.match(got, [
-    {
-      method: 'POST',
-      url: '/hook?a=b',
-      body: message.body,
-      'content-type': 'application/json',
-      'user-agent': 'Atelier/1',
-      ...signatureHeaders(message, secrets),
-    },
-  ])
+  t.match(
+    got,
+    strictly([
+      {
+        method: 'POST',
+        url: '/hook?a=b',
+        body: message.body,
+        'content-type': 'application/json',
+        'user-agent': 'Atelier/1',
+        ...signatureHeaders(message, secrets),
+      },
+    ]),
+  )
 })
 
 t.test('only a 2xx response is a success, and redirects are not followed', async (t) => {

@@ -15,6 +15,7 @@ import { type AgentDestination, agentPorts } from '../../../src/launcher/agent/a
 import { isRoot } from '../../fixtures/identity/accounts.ts'
 import { until } from '../../fixtures/until.ts'
 import { pidsWith } from '../service/fixtures/launcher-fixture.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 import { IDE, type RunningAgent, startAgent, untilReady } from './fixtures/running-agent.ts'
 
 /** Starts a server that accepts connections and never answers. */
@@ -55,10 +56,13 @@ t.test('a node reaches the web apps of the session, and no other program', async
     return found.length === 2 && found
   })
   const [first, second] = ports
-  t.match(ports, [
-    { address: '127.0.0.1', process: 'node' },
-    { address: '::1', process: 'node' },
-  ])
+  t.match(
+    ports,
+    strictly([
+      { address: '127.0.0.1', process: 'node' },
+      { address: '::1', process: 'node' },
+    ]),
+  )
   t.equal(first?.port, second?.port)
   t.not(first?.listener, second?.listener, 'each socket has its own name')
   if (first === undefined || second === undefined) return

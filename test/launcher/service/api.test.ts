@@ -2,6 +2,7 @@ import t from 'tap'
 import type { LauncherClient } from '../../../src/launcher/service/client.ts'
 import { shellJob, until } from './fixtures/launcher-fixture.ts'
 import { twoClusters } from './fixtures/two-clusters.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const NEVER = new AbortController().signal
 
@@ -61,8 +62,8 @@ t.test('two Launcher clusters', async (t) => {
       code: 'BAD_REQUEST',
       message: /bob cannot start a job for ada/,
     })
-    t.match(await take(bob.watch(NEVER), 1), [{ id: 'bobs' }])
-    t.match(await take(ada.usage(NEVER), 1), [{ id: 'one', cpuPercent: 12.5 }])
+    t.match(await take(bob.watch(NEVER), 1), strictly([{ id: 'bobs' }]))
+    t.match(await take(ada.usage(NEVER), 1), strictly([{ id: 'one', cpuPercent: 12.5 }]))
   })
 
   t.test('the plugin of the selected cluster gets all fields of a submitted job', async (t) => {
@@ -88,7 +89,10 @@ t.test('two Launcher clusters', async (t) => {
       resourceProfile: 'large',
     }
     const job = await ada.submit(spec, 'k')
-    t.match(job, { id: 'Odd:new', cluster: 'Odd', user: 'ada', command: 'echo hi', queues: ['q'] })
+    t.match(
+      job,
+      strictly({ id: 'Odd:new', cluster: 'Odd', user: 'ada', command: 'echo hi', queues: ['q'] }),
+    )
     t.notOk('environment' in job || 'stdin' in job, 'the response contains no secrets')
     const { exe: _, environment: __, args: ___, tags: ____, ...rest } = spec
     const told = JSON.parse(
@@ -97,7 +101,10 @@ t.test('two Launcher clusters', async (t) => {
         ?.slice(7) ?? '',
     )
     t.match(told, { username: 'ada', requestUsername: 'ada' })
-    t.match(told.job, { ...rest, environment: [{ name: 'A', value: '1' }], tags: ['x', 'key:k'] })
+    t.match(
+      told.job,
+      strictly({ ...rest, environment: [{ name: 'A', value: '1' }], tags: ['x', 'key:k'] }),
+    )
     t.notOk('exe' in told.job, 'empty fields are omitted')
     for (const wrong of [{ exe: '/bin/true' }, { command: '', container: undefined }]) {
       await t.rejects(ada.submit({ ...spec, ...wrong }, 'k2'), { code: 'BAD_REQUEST' })
@@ -111,22 +118,29 @@ t.test('two Launcher clusters', async (t) => {
       notes().filter((line) => line.startsWith('control')),
       ['control one 0 ada', 'control one 4 *'],
     )
-    t.match(await ada.network('Odd:one'), { host: 'h', ipAddresses: ['10.0.0.1'], socket: null })
-    t.match(await take(ada.usageOf('Odd:one', NEVER), 1), [
-      { id: 'one', residentBytes: 2_097_152, virtualBytes: 4_194_304 },
-    ])
+    t.match(
+      await ada.network('Odd:one'),
+      strictly({ host: 'h', ipAddresses: ['10.0.0.1'], socket: null }),
+    )
+    t.match(
+      await take(ada.usageOf('Odd:one', NEVER), 1),
+      strictly([{ id: 'one', residentBytes: 2_097_152, virtualBytes: 4_194_304 }]),
+    )
     await t.rejects(take(ada.usageOf('Odd:two', NEVER), 1), { code: 'JOB_STATE' })
     const read = async (type?: 'stdout' | 'stderr') =>
       (await take(ada.output('Odd:one', NEVER, type), 9)).map(({ output }) => output)
     t.same(await read(), ['stdout\n', 'stderr\n'])
     t.same(await read('stdout'), ['stdout\n'])
     t.same(await read('stderr'), ['stderr\n'])
-    t.match(await take(ada.follow('Odd:two', NEVER), 9), [{ id: 'Odd:two', status: 'Finished' }])
+    t.match(
+      await take(ada.follow('Odd:two', NEVER), 9),
+      strictly([{ id: 'Odd:two', status: 'Finished' }]),
+    )
   })
 
   t.test('the description of a cluster depends on the user', async (t) => {
-    t.match(await ada.clusterInfo('Odd'), { queues: ['ada'], supportsContainers: false })
-    t.match(await client.clusterInfo(), { queues: ['*'], resourceLimits: [] })
+    t.match(await ada.clusterInfo('Odd'), strictly({ queues: ['ada'], supportsContainers: false }))
+    t.match(await client.clusterInfo(), strictly({ queues: ['*'], resourceLimits: [] }))
     await t.rejects(client.clusterInfo('None'), { code: 'NOT_FOUND' })
   })
 })
@@ -165,7 +179,7 @@ t.test('the Launcher provides the metrics that plugins report', async (t) => {
     return odd?.reports === 2 ? odd : undefined
   })
   t.match(metrics, { uptimeSeconds: 8, memoryBytes: 10, restarts: 0 })
-  t.match(metrics.latency, { counts: [1, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0], sumSeconds: 0.5 })
+  t.match(metrics.latency, strictly({ counts: [1, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0], sumSeconds: 0.5 }))
 })
 
 t.test('the first request has the ID 0, as in the Launcher of Posit', async (t) => {

@@ -7,6 +7,7 @@ import { makeKeyFile, readKeyFile } from '../../../src/system/key-file.ts'
 import { Gate, LauncherKey } from '../../../src/launcher/service/service.ts'
 import type { Log } from '../../../src/log.ts'
 import { shortDirectory, SILENT } from './fixtures/launcher-fixture.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 /** Starts a server behind a gate. Tests set the account of the client in `peer` and the time in `clock`. */
 async function guarded(t: Test) {
@@ -67,7 +68,7 @@ t.test('refused connections are logged once a minute, with their number', async 
   const { ask, peer, clock, told } = await guarded(t)
   peer.uid = 1000
   for (let again = 0; again < 4; again++) await ask()
-  t.match(told, [{ peer: { uid: 1000 }, refused: 1 }])
+  t.match(told, strictly([{ peer: { uid: 1000 }, refused: 1 }]))
   clock.ms = 59_999
   await ask()
   t.equal(told.length, 1)

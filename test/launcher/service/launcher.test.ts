@@ -13,6 +13,7 @@ import {
   until,
   type Fixture,
 } from './fixtures/launcher-fixture.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 /** Runs until it is stopped. */
 const SLEEP = 'echo up; sleep 1000 & wait'
@@ -59,7 +60,7 @@ t.test('one Launcher', async (t) => {
 
   t.test('jobs are found by ID or by tags, which must all match', async (t) => {
     const job = await launcher.run(SLEEP, 'tags')
-    t.match(job, { status: 'Running', cluster: 'Local', tags: ['test', 'key:tags'] })
+    t.match(job, strictly({ status: 'Running', cluster: 'Local', tags: ['test', 'key:tags'] }))
     t.same(await client.get(job.id), job)
     t.same(await client.list(['key:tags', 'test']), [job])
     t.same(await client.list(['key:tags', 'other']), [])
@@ -91,7 +92,7 @@ t.test('one Launcher', async (t) => {
       [v6, '::1'],
     ] as const) {
       const { port, served } = await seen(job)
-      t.match(served, [{ port, address, process: /^python3/, listener: /^\d+$/ }])
+      t.match(served, strictly([{ port, address, process: /^python3/, listener: /^\d+$/ }]))
       t.equal(served.length, 1)
     }
     await t.rejects(client.ports('nonesuch'), { code: 'NOT_FOUND' })

@@ -13,6 +13,7 @@ import {
   socketPath,
   until,
 } from './fixtures/launcher-fixture.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const HEARTBEAT = 300
 
@@ -57,7 +58,8 @@ t.test(
     await service.start()
     const pause = new Int32Array(new SharedArrayBuffer(4))
     Atomics.wait(pause, 0, 0, 5 * HEARTBEAT)
-    for (let asked = 0; asked < 3; asked++) t.match(await client.list([]), [{ id: 'one' }])
+    for (let asked = 0; asked < 3; asked++)
+      t.match(await client.list([]), strictly([{ id: 'one' }]))
     t.equal(starts(), 1)
   },
 )
@@ -70,7 +72,7 @@ t.test('a plugin is not killed while a busy server leaves the Launcher little ti
     Atomics.wait(pause, 0, 0, 1.9 * HEARTBEAT)
     await setImmediate()
   }
-  t.match(await client.list([]), [{ id: 'one' }])
+  t.match(await client.list([]), strictly([{ id: 'one' }]))
   t.equal(starts(), 1)
 })
 

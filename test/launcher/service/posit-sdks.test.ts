@@ -14,6 +14,7 @@ import {
   socketPath,
   until,
 } from './fixtures/launcher-fixture.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const PLUGIN = fileURLToPath(new URL('fixtures/sdk-plugin.mjs', import.meta.url))
 const NEVER = new AbortController().signal
@@ -51,7 +52,7 @@ for (const sdk of ['go', 'cpp'] as const) {
       const status = await client.status()
       return status.status === 'Green' ? status : undefined
     })
-    t.match(states, [{ name: 'Slurm', isDefault: true, restarts: 0 }])
+    t.match(states, strictly([{ name: 'Slurm', isDefault: true, restarts: 0 }]))
 
     const ada = client.as('ada')
     const spec = { ...shellJob('exit 0'), user: 'ada' }
@@ -75,7 +76,7 @@ for (const sdk of ['go', 'cpp'] as const) {
     const running = await ada.submit(command, 'k3')
     await until(async () => (await ada.get(running.id))?.status === 'Running')
     await t.rejects(ada.control(running.id, 'suspend'), { code: 'BAD_REQUEST' })
-    t.match(await ada.network(running.id), { host: 'node', ipAddresses: ['127.0.0.1'] })
+    t.match(await ada.network(running.id), strictly({ host: 'node', ipAddresses: ['127.0.0.1'] }))
     for await (const { output } of ada.output(running.id, NEVER)) {
       t.equal(output, 'Line from hostname\n')
     }
@@ -93,12 +94,12 @@ for (const sdk of ['go', 'cpp'] as const) {
       found.jobs.map(({ id }) => id),
       ['job-2', 'job-3'],
     )
-    t.match(await ada.clusterInfo(), { queues: ['default'], resourceLimits: [] })
+    t.match(await ada.clusterInfo(), strictly({ queues: ['default'], resourceLimits: [] }))
     await client.setNodes([
       { host: 'a', ipv4: '', port: '1', lastSeen: '2026-01-02T03:04:05Z', status: 'Online' },
     ])
     await until(async () => (await ada.clusterInfo()).queues.includes('a'))
     await service.reload()
-    t.match(await client.status(), { status: 'Green', clusters: [{ restarts: 0 }] })
+    t.match(await client.status(), strictly({ status: 'Green', clusters: [{ restarts: 0 }] }))
   })
 }

@@ -4,6 +4,7 @@ import { KnownPeers } from '../../../src/nodes/peers/known-peers.ts'
 import type { Relay } from '../../../src/nodes/peers/peer-links.ts'
 import { memberOf } from '../../cluster/cluster-of.ts'
 import { nodeView } from '../../fixtures/node.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const now = new Date('2026-01-01T12:00:00Z')
 const ago = (ms: number) => new Date(now.getTime() - ms)
@@ -61,6 +62,6 @@ t.test(
     const through = peers({ name: 'relay', url: 'http://relay' })
     t.match(through.get('n'), { name: 'n', url: 'http://relay', via: 'relay', failed: false })
     t.strictSame(through.others('own'), [], 'this node cannot ask it itself')
-    t.match(peers().get('n'), { failed: true, since })
+    t.match(peers().get('n'), strictly({ failed: true, since }))
   },
 )

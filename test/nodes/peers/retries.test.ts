@@ -9,6 +9,7 @@ import { WebSocket } from 'ws'
 import { ask, echo, session, type Teardown, until, upstream } from '../../gateway/proxy/stage.ts'
 import { browse, webSocketIde } from '../../gateway/proxy/web-sockets.ts'
 import { hopFrom, TestNodes } from './nodes.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const SMALL = 'x'.repeat(64 * 1024)
 
@@ -234,7 +235,7 @@ t.test(
     t.ok(a.admitted.length > 6, 'the requests were retried')
     t.match(
       a.logged,
-      [['warn', { node: 'b', code: 'NODE_UNREACHABLE' }]],
+      strictly([['warn', { node: 'b', code: 'NODE_UNREACHABLE' }]]),
       'the problem is logged once',
     )
   },

@@ -14,6 +14,7 @@ import { InstallReport } from '../../../src/sessions/ides/install/report.ts'
 import { usableByAll } from '../../../src/sessions/ides/system-programs.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const state = (more: Partial<InstallState>): InstallState => ({
   state: 'installing',
@@ -51,7 +52,7 @@ for (const [what, given, now, expected] of [
     { state: 'missing' },
   ],
 ] as const) {
-  t.match(describeInstallState('vscode', given, now), expected, what)
+  t.match(describeInstallState('vscode', given, now), strictly(expected), what)
 }
 
 t.test(
@@ -114,7 +115,7 @@ t.test('an IDE of container images needs no installation on the node', async (t)
     'the container finds it by name',
   )
   t.match(await scriptOf('vscode'), /^exec 'code-server' /m)
-  t.match(await ides.jupyter(), { words: ['jupyter-lab'] }, 'runs notebooks as jobs')
+  t.match(await ides.jupyter(), strictly({ words: ['jupyter-lab'] }), 'runs notebooks as jobs')
 })
 
 t.test('ignores invalid state files', async (t) => {
@@ -123,7 +124,7 @@ t.test('ignores invalid state files', async (t) => {
     vscode: { 'installed.json': '[]' },
   })
   const ides = new Ides({ directory, path: '', log: silent })
-  t.match(await ides.list(), [{}, {}, { state: 'missing' }, {}])
+  t.match(await ides.list(), strictly([Object, Object, { state: 'missing' }, Object]))
 })
 
 /** Creates a folder that all accounts can access, with an executable in it. */

@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import t from 'tap'
 import { bindPort } from '../../../src/system/linux/bind-port.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 for (const [address, family] of [
   ['127.0.0.1', 4],
@@ -18,7 +19,11 @@ for (const [address, family] of [
 
     const fd = bindPort({ address, family, port })
     const early = connect(port, address)
-    t.match(await once(early, 'error'), [{ code: 'ECONNREFUSED' }], 'it does not listen yet')
+    t.match(
+      await once(early, 'error'),
+      strictly([{ code: 'ECONNREFUSED' }]),
+      'it does not listen yet',
+    )
     const server = createServer((socket) => socket.end('hello')).listen({ fd })
     t.teardown(() => server.close())
     await once(server, 'listening')

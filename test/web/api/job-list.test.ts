@@ -4,6 +4,7 @@ import { JOB_KEYS, JobCache } from '../../../src/web/api/job-cache.ts'
 import { newerJob, withJob } from '../../../src/web/api/job-list.ts'
 import { isEnded } from '../../../src/web/api/job-state.ts'
 import { jobView } from '../jobs/detail/job-view.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 t.test('never replaces a job with an older version', async (t) => {
   const [old, now] = [jobView({ version: 1 }), jobView({ version: 2 })]
@@ -40,9 +41,12 @@ t.test('an update of a job reaches its page and all lists', async (t) => {
   await cache.apply(ended)
   t.strictSame(cache.known('job1'), ended)
   t.strictSame(queries.getQueryData(JOB_KEYS.job('job1')), ended)
-  t.match(queries.getQueryData(JOB_KEYS.list('state=Running')), {
-    pages: [{ items: [{ state: 'Finished' }] }],
-  })
+  t.match(
+    queries.getQueryData(JOB_KEYS.list('state=Running')),
+    strictly({
+      pages: [{ items: [{ state: 'Finished' }] }],
+    }),
+  )
   t.equal(
     queries.getQueryState(JOB_KEYS.list('state=Running'))?.isInvalidated,
     true,

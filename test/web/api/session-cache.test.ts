@@ -2,6 +2,7 @@ import { QueryClient } from '@tanstack/react-query'
 import t from 'tap'
 import { KEYS, SessionCache } from '../../../src/web/api/session-cache.ts'
 import type { SessionUsage, SessionView } from '../../../src/web/api/session-view.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 t.test('events about usage do not delay the next read of all sessions', async (t) => {
   const queries = new QueryClient()
@@ -11,7 +12,7 @@ t.test('events about usage do not delay the next read of all sessions', async (t
 
   new SessionCache({ queries }).usage([{ id: 'a', cpuPercent: 50 } as SessionUsage])
 
-  t.match(queries.getQueryData(KEYS.sessions), [{ id: 'a', cpuPercent: 50 }])
+  t.match(queries.getQueryData(KEYS.sessions), strictly([{ id: 'a', cpuPercent: 50 }]))
   t.equal(queries.getQueryState(KEYS.sessions)?.dataUpdatedAt, readAt)
   queries.clear()
 })

@@ -3,6 +3,7 @@ import { ApiError } from '../../../src/web/api/api.ts'
 import type { SentPart } from '../../../src/web/files/upload/send-part.ts'
 import { uploadId, UploadQueue } from '../../../src/web/files/upload/upload-queue.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const MIB = 1024 * 1024
 
@@ -69,7 +70,7 @@ t.test('a full disk ends the upload with the reason', async (t) => {
   const { queue, asked } = standIn([new ApiError('DISK_FULL', 507, 'The disk is full.')])
   queue.add('/home/ada', [{ file: new File(['x'], 'x'), name: 'x' }])
   await until(() => queue.uploads()[0]?.state === 'failed')
-  t.match(queue.uploads(), [{ problem: 'The disk is full.' }])
+  t.match(queue.uploads(), strictly([{ problem: 'The disk is full.' }]))
   queue.remove(new Set([1]))
   t.strictSame(asked, ['DELETE uploads'], 'a cancelled upload leaves nothing on the server')
 })
@@ -82,7 +83,7 @@ t.test('a file that changes on its computer during the upload is not sent again'
   Object.assign(file, { slice })
   queue.add('/home/ada', [{ file, name: 'x' }])
   await until(() => queue.uploads()[0]?.state === 'failed')
-  t.match(queue.uploads(), [{ problem: /changed or removed on your computer/ }])
+  t.match(queue.uploads(), strictly([{ problem: /changed or removed on your computer/ }]))
   t.equal(pauses(), 0)
 })
 

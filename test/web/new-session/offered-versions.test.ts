@@ -1,6 +1,7 @@
 import t from 'tap'
 import type { VersionView } from '../../../src/sessions/ides/environments/language-version.ts'
 import { offeredVersions } from '../../../src/web/new-session/offered-versions.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const python = (id: string, kernel: boolean): VersionView => ({
   id,
@@ -69,7 +70,7 @@ for (const [what, ide, language, versions, said] of [
   ['RStudio has no R', 'rstudio', 'r', [], /No R/],
 ] as const) {
   t.test(`explains why there is no choice: ${what}`, async (t) => {
-    t.match(offeredVersions(ide, language, versions), { options: [], note: said })
+    t.match(offeredVersions(ide, language, versions), strictly({ options: [], note: said }))
   })
 }
 

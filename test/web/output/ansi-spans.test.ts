@@ -2,6 +2,7 @@ import { DEFAULT_THEME } from '@mantine/core'
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { fc, runs } from '../../fixtures/properties.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 import t from 'tap'
 import { ANSI_NAMES, GROUNDS, paletteColour } from '../../../src/web/output/ansi-colours.ts'
 import { spansOf, type Span } from '../../../src/web/output/ansi-spans.ts'
@@ -28,7 +29,10 @@ t.test('splits a line into spans with one style each', async (t) => {
 })
 
 t.test('a line starts with the styles of the previous line', async (t) => {
-  t.match(spansOf('text', `${E}[31m${E}[1m`), [{ text: 'text', colour: 'red', styles: ['bold'] }])
+  t.match(
+    spansOf('text', `${E}[31m${E}[1m`),
+    strictly([{ text: 'text', colour: 'red', styles: ['bold'] }]),
+  )
   t.strictSame(spansOf('', `${E}[31m`), [])
 })
 

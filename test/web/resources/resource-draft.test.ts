@@ -56,7 +56,8 @@ function form(
 
 t.test('without another cluster and profiles there is nothing to choose', (t) => {
   for (const clusters of [[LOCAL], []]) {
-    t.match(form({}, { clusters }), { labels: [], problems: {}, wanted: {} })
+    const { labels, problems, wanted } = form({}, { clusters })
+    t.strictSame({ labels, problems, wanted }, { labels: [], problems: {}, wanted: {} })
   }
   t.same(form({}, { clusters: [LOCAL], profiles: [profile('small')] }).wanted, { profile: 'small' })
   t.end()

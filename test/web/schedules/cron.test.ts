@@ -1,6 +1,7 @@
 import t from 'tap'
 import { choiceOf, cronOf, PRESETS, USUAL_CHOICE } from '../../../src/web/schedules/cron-choice.ts'
 import { cronWords, readCron } from '../../../src/web/schedules/cron-reading.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const NOW = Date.parse('2026-03-27T12:00:00Z')
 
@@ -47,7 +48,10 @@ t.test(
 )
 
 t.test('explains an invalid expression', async (t) => {
-  t.match(readCron('* * *', 'UTC', NOW), { words: null, next: [], problem: /five fields/ })
+  t.match(
+    readCron('* * *', 'UTC', NOW),
+    strictly({ words: null, next: [], problem: /five fields/ }),
+  )
   t.equal(readCron('61 * * * *', 'UTC', NOW).problem, '"61" is not a valid minute. Use 0 to 59.')
   t.match(readCron('0 0 * * *', 'Mars/Base', NOW).problem, /does not know the time zone Mars/)
   t.match(readCron('0 0 30 2 *', 'UTC', NOW).problem, /never occurs/)

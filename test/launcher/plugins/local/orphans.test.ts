@@ -31,6 +31,7 @@ import {
   SILENT,
   until,
 } from '../../service/fixtures/launcher-fixture.ts'
+import { strictly } from '../../../fixtures/strictly.ts'
 
 const V1 = '/sys/fs/cgroup'
 
@@ -176,7 +177,7 @@ t.test(
     })
     t.teardown(() => second.stop())
     await second.start()
-    t.match(warned, [/no records of any job/])
+    t.match(warned, strictly([/no records of any job/]))
     t.ok(isRunning(pid))
   },
 )

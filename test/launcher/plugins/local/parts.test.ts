@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { shareTail } from '../../../../src/launcher/plugins/local/output-stream.ts'
 import { fc } from '../../../fixtures/properties.ts'
+import { strictly } from '../../../fixtures/strictly.ts'
 import t from 'tap'
 import { type Account, parsePasswd } from '../../../../src/system/accounts.ts'
 import { PluginError } from '../../../../src/launcher/service/plugin-error.ts'
@@ -175,8 +176,8 @@ t.test('derives the final status of a job from its exit code and other records',
     ['Finished', 3, ''],
     'the exit code shows that the job started',
   )
-  t.match(end(), ['Failed', null, /exit code is unknown/])
-  t.match(end(undefined, false, true), ['Failed', null, /server restarted/])
+  t.match(end(), strictly(['Failed', null, /exit code is unknown/]))
+  t.match(end(undefined, false, true), strictly(['Failed', null, /server restarted/]))
 })
 
 t.test('computes CPU usage from two measurements', async (t) => {

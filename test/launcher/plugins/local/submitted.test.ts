@@ -21,11 +21,12 @@ import {
 } from '../../../../src/launcher/plugins/kit/plugin-server.ts'
 import { submittedProgram } from '../../../../src/launcher/plugins/kit/submitted-program.ts'
 import { ACCOUNT, shortDirectory, SILENT, until } from '../../service/fixtures/launcher-fixture.ts'
+import { strictly } from '../../../fixtures/strictly.ts'
 
 t.test('a job has either an exe or a command', async (t) => {
   const program = (job: object) => submittedProgram({ ...submittedJob.parse({}), ...job })
   t.same(program({ exe: '/bin/ls', args: ['-l'] }), { exe: '/bin/ls', args: ['-l'] })
-  t.match(program({ command: 'ls' }), { exe: '/bin/sh', args: ['-c', 'ls'] })
+  t.match(program({ command: 'ls' }), strictly({ exe: '/bin/sh', args: ['-c', 'ls', 'sh'] }))
   t.throws(() => program({}), { errorCode: 2, message: /neither/ })
   t.throws(() => program({ exe: '/bin/ls', command: 'ls' }), { errorCode: 2, message: /both/ })
 })
@@ -80,14 +81,14 @@ t.test('a list of many jobs stays small, even if the jobs have very long argumen
     [],
   )
   t.ok(JSON.stringify(many).length < 100_000)
-  t.match(jobsAnswer([record], 'Local', []), { jobs: [{ args: [/^x+$/] }] })
+  t.match(jobsAnswer([record], 'Local', []), strictly({ jobs: [{ args: [/^x+$/] }] }))
   t.same(onlyFields({ id: 'a', name: 'b', user: 'c' }, ['name']), { id: 'a', name: 'b' })
 })
 
 t.test('the endpoints of a job include its exposed ports', async (t) => {
   const exposedPorts = [{ targetPort: 80 }, { targetPort: 81, publishedPort: 8081 }]
   const endpoints = [/^unix:\/s$/, /^tcp:.*:80$/, /^tcp:.*:8081$/]
-  t.match(networkAnswer('/s', { exposedPorts }), { endpoints })
+  t.match(networkAnswer('/s', { exposedPorts }), strictly({ endpoints }))
 })
 
 t.test(

@@ -16,6 +16,7 @@ import {
   SILENT,
   socketPath,
 } from '../../service/fixtures/launcher-fixture.ts'
+import { strictly } from '../../../fixtures/strictly.ts'
 import { startSlurm, type SlurmCluster } from './fixtures/slurm-cluster.ts'
 import { job, jobsOn, outputOf, type Owner, ownerOfJobs } from './fixtures/slurm-jobs.ts'
 
@@ -227,7 +228,10 @@ async function others(t: Test, slurm: SlurmCluster, owner: Owner): Promise<void>
   // A Launcher without any records finds the job in Slurm.
   const third = await jobsOn(t, slurm)
   const { host } = find(here, id)
-  t.match(find(third, id), { name: 'shared', tags, user: owner.name, status: 'Running', host })
+  t.match(
+    find(third, id),
+    strictly({ name: 'shared', tags, user: owner.name, status: 'Running', host }),
+  )
   await third.control({ jobId: id, username: owner.name }, 'kill')
   for (const each of [here, there, third]) {
     t.match(await ended(each, id), { status: 'Killed', exitCode: 137, statusMessage: '' })

@@ -23,6 +23,7 @@ import {
 import { readSlurmConfig } from '../../../../src/launcher/plugins/slurm/plugin-config.ts'
 import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 import { fc } from '../../../fixtures/properties.ts'
+import { strictly } from '../../../fixtures/strictly.ts'
 import { SITE } from './fixtures/slurm-jobs.ts'
 
 const text = fc.oneof(
@@ -115,7 +116,7 @@ t.test('each way in which a job ends has its exit code or a sentence', async (t)
     BOOT_FAIL: ['Failed', /could not start a node/],
   }
   for (const [state, [status, sentence]] of Object.entries(sentences)) {
-    t.match(endOf(`${state}|0|n1|None|0`), [status, null, sentence], state)
+    t.match(endOf(`${state}|0|n1|None|0`), strictly([status, null, sentence]), state)
   }
   t.equal(jobState(seen('NEW_STATE|0|n1|None|0'), { killRequested: false }), undefined)
 })
@@ -211,13 +212,16 @@ t.test('the configuration file names the commands, the cluster and the queue', a
   const lines = ['# ours', 'slurm-bin-path = /opt/slurm/bin', 'slurm-conf=/etc/s.conf']
   const more = ['default-queue=long', 'poll-interval-seconds=5', 'job-expiry-hours=1']
   const site = ['modules=R/4.3 python', 'image-directory=/images']
-  t.match(configOf([...lines, ...more, ...site].join('\n')), {
-    binPath: '/opt/slurm/bin',
-    slurmConf: '/etc/s.conf',
-    pollSeconds: 5,
-    jobExpiryHours: 1,
-    site: { defaultQueue: 'long', modules: ['R/4.3', 'python'], imageDirectory: '/images' },
-  })
+  t.match(
+    configOf([...lines, ...more, ...site].join('\n')),
+    strictly({
+      binPath: '/opt/slurm/bin',
+      slurmConf: '/etc/s.conf',
+      pollSeconds: 5,
+      jobExpiryHours: 1,
+      site: { defaultQueue: 'long', modules: ['R/4.3', 'python'], imageDirectory: '/images' },
+    }),
+  )
   t.throws(() => configOf('slurm-conf=s.conf'), /slurm-conf must be an absolute path/)
   t.throws(() => configOf('poll-interval-seconds=0'), /must be a number from 0.1 to 3600/)
 })

@@ -22,6 +22,7 @@ import {
 import { Versions } from '../../../../src/sessions/ides/environments/versions.ts'
 import { Ides } from '../../../../src/sessions/ides/ides.ts'
 import { silent } from '../../../fixtures/silent-log.ts'
+import { strictly } from '../../../fixtures/strictly.ts'
 
 const NOWHERE: LanguagePlaces = { paths: [], modules: [] }
 
@@ -139,11 +140,14 @@ t.test('finds the environments in the home directory by the names of their proje
     'Python 3.9.7 (conda big)',
     'R 4.4.2 (pixi maps)',
   ])
-  t.match(found.get('Python 3.11.2 (your environment)'), {
-    id: `${personal}/bin/python3`,
-    kernel: true,
-    folders: ['~', '/srv/shared'],
-  })
+  t.match(
+    found.get('Python 3.11.2 (your environment)'),
+    strictly({
+      id: `${personal}/bin/python3`,
+      kernel: true,
+      folders: ['~', '/srv/shared'],
+    }),
+  )
   t.match(found.get('Python 3.12.4 (venv my thesis)'), { kernel: false, folders: undefined })
 })
 
