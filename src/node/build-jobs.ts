@@ -11,7 +11,7 @@ import { PostgresSampleStore } from '../database/stores/sample-store.ts'
 import { PostgresScheduleStore } from '../database/stores/schedule-store.ts'
 import { PostgresWebhookSecrets } from '../database/stores/webhook-secrets.ts'
 import { AtelierError } from '../errors.ts'
-import { JobCommands } from '../jobs/job-commands.ts'
+import { CommandResolver } from '../jobs/command-resolver.ts'
 import { JobReader } from '../jobs/job-reader.ts'
 import { JobRuns } from '../jobs/job-runs.ts'
 import { JobWatch } from '../jobs/job-watch.ts'
@@ -59,7 +59,7 @@ export function buildJobs(
   const filesOf = (id: string) => outputFiles(directory, id)
   const outputLimit = () => live.config.jobs.output_limit_mib * MIB
   const commands = () => live.config.jobs.commands
-  const jobCommands = new JobCommands({ homeOf, versions, ides, commands })
+  const resolver = new CommandResolver({ homeOf, versions, ides, commands })
   return {
     store,
     unfinished,
@@ -81,7 +81,7 @@ export function buildJobs(
     commands,
     runs: new JobRuns({
       launcher,
-      commandOf: (job) => jobCommands.of(job),
+      commandOf: (job) => resolver.of(job),
       cluster: clusterKey.fingerprint,
       // Keep a little more than the limit, so that readers can detect that the output exceeds it.
       keptOutput: () => outputLimit() + MIB,

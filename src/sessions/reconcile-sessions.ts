@@ -71,9 +71,9 @@ export class ReconcileSessions implements Task {
   async activate(signal: AbortSignal): Promise<void> {
     // Read the rows first, so that the list of jobs cannot miss the job of a session.
     const sessions = this.#parts.sessionCache.all().filter((each) => this.#parts.isOwn(each))
-    const questions = new Set(sessions.map(questionOf))
-    for (const question of this.#askedSince.keys()) {
-      if (!questions.has(question)) this.#askedSince.delete(question)
+    const probeKeys = new Set(sessions.map(probeKey))
+    for (const key of this.#askedSince.keys()) {
+      if (!probeKeys.has(key)) this.#askedSince.delete(key)
     }
     const jobs = await this.#parts.jobs.list().catch(async (error: unknown) => {
       await this.#sayWaiting(sessions)
@@ -82,7 +82,7 @@ export class ReconcileSessions implements Task {
     const jobOf = jobFinder(jobs)
     for (const session of sessions) {
       if (this.#busy.has(session.id)) continue
-      const since = this.#askedSince.get(questionOf(session))
+      const since = this.#askedSince.get(probeKey(session))
       const job = jobOf(session)
       const now = runningTime()
       const step =
@@ -121,9 +121,9 @@ export class ReconcileSessions implements Task {
     } else if (step.do === 'kill') {
       await this.#parts.jobs.control(step.job, 'kill', session)
     } else if (step.do === 'stop') {
-      if (this.#askedSince.has(questionOf(session))) return
+      if (this.#askedSince.has(probeKey(session))) return
       await this.#parts.jobs.control(step.job, 'stop', session)
-      this.#askedSince.set(questionOf(session), runningTime())
+      this.#askedSince.set(probeKey(session), runningTime())
     } else if (step.do === 'set') {
       const logTail = step.withLog
         ? await this.#parts.jobs.lastLines(session, step.withLog)
@@ -145,8 +145,8 @@ export class ReconcileSessions implements Task {
   // Probes repeatedly within one step, so that the state changes at most 0.1 s after the IDE is
   // ready.
   async #awaitReady(session: Session, job: Job, signal: AbortSignal): Promise<void> {
-    const since = this.#askedSince.get(questionOf(session)) ?? runningTime()
-    this.#askedSince.set(questionOf(session), since)
+    const since = this.#askedSince.get(probeKey(session)) ?? runningTime()
+    this.#askedSince.set(probeKey(session), since)
     const deadline = Date.now() + this.period
     let location: Location | undefined
     while (
@@ -167,7 +167,7 @@ export class ReconcileSessions implements Task {
     if (changed === undefined) return
     this.#parts.sessionCache.apply([changed])
     if (changed.state === session.state) return
-    this.#askedSince.delete(questionOf(session))
+    this.#askedSince.delete(probeKey(session))
     const { id, ide, state, reason } = changed
     const after_ms = changed.stateAt.getTime() - session.stateAt.getTime()
     this.#parts.log.info(
@@ -206,14 +206,14 @@ export class ReconcileSessions implements Task {
     for (const { job, session: id, epoch } of jobs) {
       const isYoung = now - Date.parse(job.submissionTime) < ORPHAN_AFTER_MS
       const known = this.#parts.sessionCache.get(id)
-      const isWanted = known !== undefined && !isForsaken(known, epoch)
+      const isWanted = known !== undefined && !isSuperseded(known, epoch)
       if (isWanted || isFinalStatus(job.status) || (isYoung && known === undefined)) {
         this.#orphanSince.delete(job.id)
         continue
       }
       // Check the table, because the cache may be out of date.
       const [row] = await this.#parts.store.some([id])
-      if (row !== undefined && !isForsaken(row, epoch)) continue
+      if (row !== undefined && !isSuperseded(row, epoch)) continue
       const since = this.#orphanSince.get(job.id)
       if (since === undefined) {
         this.#orphanSince.set(job.id, runningTime())
@@ -233,7 +233,7 @@ export class ReconcileSessions implements Task {
  * Identifies one start of a session in one state. After a restart on another node, the session may
  * return to this one.
  */
-function questionOf({ id, epoch, state }: Pick<Session, 'id' | 'epoch' | 'state'>): string {
+function probeKey({ id, epoch, state }: Pick<Session, 'id' | 'epoch' | 'state'>): string {
   return `${id}.${epoch}.${state}`
 }
 
@@ -241,7 +241,7 @@ function questionOf({ id, epoch, state }: Pick<Session, 'id' | 'epoch' | 'state'
  * True if the session no longer uses the job of this epoch. Compare only the epoch, which every
  * restart elsewhere increases: after a rename, a node still runs the sessions of its old name.
  */
-function isForsaken(session: Session, epoch: number): boolean {
+function isSuperseded(session: Session, epoch: number): boolean {
   if (session.epoch !== epoch) return true
   return session.state === 'Stopped' && session.desired === 'stopped'
 }

@@ -13,11 +13,12 @@ import t, { type Test } from 'tap'
 import { Ides } from '../../src/sessions/ides/ides.ts'
 import type { LanguageVersion } from '../../src/sessions/ides/environments/language-version.ts'
 import { checkRequest } from '../../src/jobs/check-request.ts'
-import { JobCommands } from '../../src/jobs/job-commands.ts'
+import { CommandResolver } from '../../src/jobs/command-resolver.ts'
 import { jobCommand, type JobContext } from '../../src/jobs/job-command.ts'
 import type { JobKind, JobRequest } from '../../src/jobs/workbench-job.ts'
 import { TEST_CACHE } from '../fixtures/atelier.ts'
 import { silent } from '../fixtures/silent-log.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const ODD = [
   'two words',
@@ -88,7 +89,7 @@ async function run(
   const directory = place(t)
   const script = join(directory, file.name)
   if (file.text !== undefined) writeFileSync(script, file.text)
-  const commands = new JobCommands({
+  const commands = new CommandResolver({
     homeOf: async () => '/home/ada',
     versions: { choose: async () => more.versions ?? {} },
     ides: new Ides({ directory: join(TEST_CACHE, 'ides'), path: '', log: silent }),
@@ -327,13 +328,16 @@ t.test('executes a notebook until a cell fails, and stores the outputs so far', 
   t.match(ran.stderr, /^oops$/m)
   t.match(ran.stderr, /ZeroDivisionError[^]*atelier: Cell 4 failed/)
   t.equal(ran.status, 1)
-  t.match(executed(ran.directory), [
-    [{ output_type: 'stream' }, { output_type: 'stream' }],
-    [{ output_type: 'execute_result' }],
-    [{ output_type: 'execute_result' }],
-    [{ output_type: 'error' }],
-    [],
-  ])
+  t.match(
+    executed(ran.directory),
+    strictly([
+      [{ output_type: 'stream' }, { output_type: 'stream' }],
+      [{ output_type: 'execute_result' }],
+      [{ output_type: 'execute_result' }],
+      [{ output_type: 'error' }],
+      [],
+    ]),
+  )
 })
 
 t.test('executes a notebook with a byte-order mark', async (t) => {

@@ -10,7 +10,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
-import { JobCommands } from '../../../../src/jobs/job-commands.ts'
+import { CommandResolver } from '../../../../src/jobs/command-resolver.ts'
 import type { JobKind } from '../../../../src/jobs/workbench-job.ts'
 import { Ides } from '../../../../src/sessions/ides/ides.ts'
 import { silent } from '../../../fixtures/silent-log.ts'
@@ -23,7 +23,7 @@ const uv = join(ides.kit, 'venv/bin/uv')
 
 /** Runs a file as a job of the account with this home directory, and returns what it prints. */
 async function runJob(t: Test, kind: JobKind, home: string, script: string): Promise<string> {
-  const commands = new JobCommands({
+  const commands = new CommandResolver({
     homeOf: async () => home,
     versions: { choose: async () => ({}) },
     ides,

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import t, { type Test } from 'tap'
-import { JobCommands } from '../../../../src/jobs/job-commands.ts'
+import { CommandResolver } from '../../../../src/jobs/command-resolver.ts'
 import { Ides } from '../../../../src/sessions/ides/ides.ts'
 import { type InstallPlans, installIde } from '../../../../src/sessions/ides/install/install-ide.ts'
 import { ownProgram } from '../../../../src/sessions/ides/install/installed.ts'
@@ -82,7 +82,7 @@ async function submitNotebook({ ides, home, own }: { ides: string; home: string;
     script,
     JSON.stringify({ nbformat: 4, nbformat_minor: 5, metadata: { kernelspec }, cells }),
   )
-  const commands = new JobCommands({
+  const commands = new CommandResolver({
     homeOf: async () => home,
     versions: { choose: async () => ({}) },
     ides: new Ides({ directory: ides, path: '', log: silent }),

@@ -7,8 +7,7 @@ import type { JobRequest } from './workbench-job.ts'
 
 const RUNNER = new URL('run-notebook.py', import.meta.url)
 
-/** What `JobCommands` needs. */
-interface JobCommandsParts {
+interface CommandResolverParts {
   readonly homeOf: (user: string) => Promise<string>
   readonly versions: Pick<Versions, 'choose'>
   readonly ides: Pick<Ides, 'jupyter' | 'kit'>
@@ -19,10 +18,10 @@ interface JobCommandsParts {
 /**
  * Builds the commands of jobs after looking up the home directory, the chosen versions and Jupyter.
  */
-export class JobCommands {
-  readonly #parts: JobCommandsParts
+export class CommandResolver {
+  readonly #parts: CommandResolverParts
 
-  constructor(parts: JobCommandsParts) {
+  constructor(parts: CommandResolverParts) {
     this.#parts = parts
   }
 
