@@ -1,10 +1,11 @@
-import { Title } from '@mantine/core'
+import { Title, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { AdminHead } from '../admin/admin-head.tsx'
 import { AdministratorsOnly } from '../admin/administrators-only.tsx'
+import { formatElapsed } from '../format/format-time.ts'
 import { usePageHeading } from '../shell/page.tsx'
 import { HistoryList } from './history-list.tsx'
-import { MonthUse } from './month-use.tsx'
+import { useMonth } from './use-history.ts'
 
 /** The user's own history, with the usage of this month. */
 export function HistoryPage(): ReactNode {
@@ -36,5 +37,21 @@ function Everybodys(): ReactNode {
       <AdminHead title="History" heading={heading} />
       <HistoryList path="/admin/history" everybody />
     </>
+  )
+}
+
+/** The user's usage of this month in a sentence. */
+function MonthUse(): ReactNode {
+  const { data } = useMonth()
+  if (data === undefined) return null
+  const part = (count: number, what: string, seconds: number): string =>
+    `${count} ${what}${count === 1 ? '' : 's'} (${formatElapsed(seconds * 1000)})`
+  const { sessions, jobs } = data
+  return (
+    <Text mb="md">
+      This month: {part(sessions.count, 'session', sessions.seconds)},{' '}
+      {part(jobs.count, 'job', jobs.seconds)}. Measured CPU time:{' '}
+      {formatElapsed((sessions.cpuSeconds + jobs.cpuSeconds) * 1000)}.
+    </Text>
   )
 }

@@ -1,7 +1,15 @@
 import { Text } from '@mantine/core'
+import {
+  IconAlertTriangle,
+  IconCircleCheck,
+  IconCircleOff,
+  IconCloudOff,
+  IconHandStop,
+} from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { HistoryJson } from '../../api/admin/history-json.ts'
+import type { EndState } from '../../database/history/history-entry.ts'
 import { formatExactly, formatMoment } from '../format/format-moment.ts'
 import { formatElapsed } from '../format/format-time.ts'
 import { formatBytes } from '../format/format-usage.ts'
@@ -9,7 +17,7 @@ import { IDE_TITLES } from '../ides/ide-titles.ts'
 import { KIND_LOOKS } from '../jobs/job-kinds.ts'
 import { Cell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
-import { EndSign } from './end-sign.tsx'
+import { Sign, type SignLook } from '../shell/sign.tsx'
 import styles from './history.module.css'
 
 const OWN_COLUMNS = [
@@ -131,4 +139,18 @@ function What({
       </Text>
     </>
   )
+}
+
+const LOOKS: Readonly<Record<EndState, SignLook>> = {
+  Stopped: { icon: IconCircleOff, tone: 'quiet' },
+  Finished: { icon: IconCircleCheck, tone: 'good' },
+  Failed: { icon: IconAlertTriangle, tone: 'bad' },
+  Killed: { icon: IconHandStop, tone: 'warn' },
+  Canceled: { icon: IconCircleOff, tone: 'quiet' },
+  Lost: { icon: IconCloudOff, tone: 'bad' },
+}
+
+/** The final state of a session or job, as a word with an icon. */
+function EndSign({ state }: { state: EndState }): ReactNode {
+  return <Sign look={LOOKS[state]} word={state} />
 }

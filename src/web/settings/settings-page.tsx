@@ -1,13 +1,15 @@
-import { Stack, Title } from '@mantine/core'
+import { Stack, Title, useMantineColorScheme } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { Link } from 'wouter'
+import { useMe } from '../api/queries.ts'
+import { ShortcutList } from '../keyboard/shortcut-list.tsx'
 import { usePageHeading } from '../shell/page.tsx'
-import { AboutSection } from './about-section.tsx'
-import { AppearanceSection } from './appearance-section.tsx'
 import { NewSessionsSection } from './new-sessions-section.tsx'
 import { NotifySetting } from './notify-setting.tsx'
-import { OpenSetting } from './open-setting.tsx'
 import { Section } from './section.tsx'
-import { ShortcutsSetting } from './shortcuts-setting.tsx'
+import styles from './settings.module.css'
+import { SwitchSetting } from './switch-setting.tsx'
+import { useSettings } from './use-settings.ts'
 
 /** The page with the settings of this browser. */
 export function SettingsPage(): ReactNode {
@@ -28,5 +30,134 @@ export function SettingsPage(): ReactNode {
       </Section>
       <AboutSection />
     </Stack>
+  )
+}
+
+/** The version and server, with links to the API. */
+function AboutSection(): ReactNode {
+  const me = useMe().data
+  return (
+    <>
+      <Section title="API">
+        <div>
+          Scripts can use Atelier through its API, with <Link href="/tokens">API tokens</Link>. For
+          all operations, see the{' '}
+          <a href="/api/v1/openapi.json" target="_blank" rel="noopener">
+            OpenAPI document
+          </a>
+          .
+        </div>
+      </Section>
+      <Section title="About">
+        <dl className={styles['facts']}>
+          <dt>Version</dt>
+          <dd>Atelier {me?.version ?? '…'}</dd>
+          <dt>Server</dt>
+          <dd>{me?.host ?? '…'}</dd>
+          <dt>Signed in as</dt>
+          <dd>{me?.user ?? '…'}</dd>
+          <dt>Settings</dt>
+          <dd>Kept in this browser only.</dd>
+        </dl>
+      </Section>
+    </>
+  )
+}
+
+/** The settings for colours and the density of lists. */
+function AppearanceSection(): ReactNode {
+  const { colorScheme, setColorScheme } = useMantineColorScheme()
+  const [{ density }, change] = useSettings()
+  return (
+    <Section title="Appearance">
+      <RadioSetting
+        label="Colours"
+        name="colours"
+        options={[
+          { value: 'auto', label: 'Match system' },
+          { value: 'light', label: 'Light' },
+          { value: 'dark', label: 'Dark' },
+        ]}
+        value={colorScheme}
+        onChange={setColorScheme}
+      />
+      <RadioSetting
+        label="List density"
+        name="density"
+        options={[
+          { value: 'comfortable', label: 'Comfortable' },
+          { value: 'compact', label: 'Compact' },
+        ]}
+        value={density}
+        onChange={(value) => change({ density: value })}
+      />
+    </Section>
+  )
+}
+
+/** The choice of the tab in which sessions open. */
+function OpenSetting(): ReactNode {
+  const [{ openIn }, change] = useSettings()
+  return (
+    <RadioSetting
+      label="Open sessions in"
+      name="open-in"
+      options={[
+        { value: 'new-tab', label: 'A new tab' },
+        { value: 'same-tab', label: 'The same tab' },
+      ]}
+      value={openIn}
+      onChange={(value) => change({ openIn: value })}
+    />
+  )
+}
+
+/** The switch for single-key shortcuts. Users of speech input may need to turn them off. */
+function ShortcutsSetting(): ReactNode {
+  const [{ shortcuts }, change] = useSettings()
+  return (
+    <>
+      <SwitchSetting
+        label="Keyboard shortcuts"
+        description="Single keys that work while you are not typing."
+        checked={shortcuts}
+        onChange={(checked) => change({ shortcuts: checked })}
+      />
+      {shortcuts && <ShortcutList />}
+    </>
+  )
+}
+
+/** A setting with a few options, shown as radio buttons. */
+function RadioSetting<T extends string>({
+  label,
+  name,
+  options,
+  value,
+  onChange,
+}: {
+  label: string
+  name: string
+  options: readonly { readonly value: T; readonly label: string }[]
+  value: T
+  onChange: (value: T) => void
+}): ReactNode {
+  return (
+    <fieldset className={styles['group']}>
+      <legend className={styles['legend']}>{label}</legend>
+      <div className={styles['options']}>
+        {options.map((option) => (
+          <label key={option.value} className={styles['option']}>
+            <input
+              type="radio"
+              name={name}
+              checked={option.value === value}
+              onChange={() => onChange(option.value)}
+            />
+            {option.label}
+          </label>
+        ))}
+      </div>
+    </fieldset>
   )
 }

@@ -1,15 +1,16 @@
+import { Button, Skeleton, Text } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
-import type { ReactNode } from 'react'
-import { useLocation } from 'wouter'
+import { type ReactNode, useEffect, useState } from 'react'
+import { useLocation, Link } from 'wouter'
 import { useMe } from '../api/queries.ts'
+import type { Me } from '../api/session-view.ts'
 import { ShortcutsDialog } from '../keyboard/shortcuts-dialog.tsx'
 import { useShortcuts } from '../keyboard/use-shortcuts.ts'
 import { useServerEvents } from '../live/use-server-events.ts'
 import { Notices } from '../notices/notices.tsx'
-import { ConnectionBanner } from './connection-banner.tsx'
 import { ErrorBoundary } from './error-boundary.tsx'
-import { Header } from './header.tsx'
 import styles from './shell.module.css'
+import { UserMenu } from './user-menu.tsx'
 
 /** The frame around all pages for signed-in users, which receives the server's events. */
 export function Shell({ children }: { children: ReactNode }): ReactNode {
@@ -33,5 +34,54 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
       </ErrorBoundary>
       <ShortcutsDialog opened={helping} onClose={help.close} />
     </>
+  )
+}
+
+const BACK_SHOWN_MS = 4000
+
+/** Says that the server cannot be reached, and then briefly that it can be reached again. */
+function ConnectionBanner({ lost, onRetry }: { lost: boolean; onRetry: () => void }): ReactNode {
+  const [wasLost, setWasLost] = useState(false)
+  if (lost && !wasLost) setWasLost(true)
+  const back = wasLost && !lost
+  useEffect(() => {
+    if (!back) return undefined
+    const timer = setTimeout(() => setWasLost(false), BACK_SHOWN_MS)
+    return () => clearTimeout(timer)
+  }, [back])
+  return (
+    <div className={styles['banner']} data-lost={lost}>
+      <span role="status">
+        {lost && 'The server cannot be reached. Reconnecting… Open sessions may still work.'}
+        {back && 'Connected again. Everything is up to date.'}
+      </span>
+      {lost && (
+        <Button size="compact-sm" variant="default" onClick={onRetry}>
+          Retry now
+        </Button>
+      )}
+    </div>
+  )
+}
+
+/** The header of all pages for signed-in users; `me` is undefined until known. */
+function Header({ me, onShortcuts }: { me: Me | undefined; onShortcuts: () => void }): ReactNode {
+  return (
+    <header className={styles['header']}>
+      <div className={styles['headerInner']}>
+        <Link href="/" className={styles['brand']} aria-label="Atelier: home">
+          <img src="/favicon.svg" alt="" width={26} height={26} />
+          <span>Atelier</span>
+        </Link>
+        {me === undefined ? (
+          <Skeleton height={16} width={90} aria-hidden />
+        ) : (
+          <Text size="sm" c="dimmed" className={styles['host']} title={`Server ${me.host}`}>
+            {me.host}
+          </Text>
+        )}
+        {me !== undefined && <UserMenu me={me} onShortcuts={onShortcuts} />}
+      </div>
+    </header>
   )
 }

@@ -1,16 +1,18 @@
 import { Loader, Paper, Stack, Text, Title } from '@mantine/core'
+import { useQuery, type UseQueryResult } from '@tanstack/react-query'
 import { useCallback, useState, type ReactNode } from 'react'
 import { useHistoryState } from 'wouter/use-browser-location'
+import type { SignInWays } from '../../api/sign-in/sign-in-ways.ts'
+import { useServices } from '../api/services.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
 import { LinkProblem, LinkSignIn } from './link-sign-in.tsx'
+import { OpenIdSignIn } from './openid-sign-in.tsx'
 import { PasswordForm } from './password-form.tsx'
 import { ProxiedSignIn } from './proxied-sign-in.tsx'
 import styles from './sign-in-page.module.css'
-import { OpenIdSignIn } from './openid-sign-in.tsx'
 import { hasSignedOut, reasonHere, reasonText } from './sign-in-reason.ts'
 import { useSignIn } from './use-sign-in.ts'
-import { useSignInWays } from './use-sign-in-ways.ts'
 
 /** The sign-in page, for the configured method or a link with a token in the address. */
 export function SignInPage(): ReactNode {
@@ -85,4 +87,17 @@ export function SignInPage(): ReactNode {
       </Paper>
     </main>
   )
+}
+
+const RETRY_MS = 3000
+
+/** Reads the sign-in method of the server. */
+function useSignInWays(): UseQueryResult<SignInWays> {
+  const { api } = useServices()
+  return useQuery({
+    queryKey: ['sign-in-ways'],
+    queryFn: ({ signal }) => api.request<SignInWays>('GET', '/sign-in', { signal }),
+    staleTime: Infinity,
+    refetchInterval: ({ state }) => (state.status === 'error' ? RETRY_MS : false),
+  })
 }

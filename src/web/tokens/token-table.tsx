@@ -6,10 +6,11 @@ import { useNow } from '../live/use-now.ts'
 import { Ago } from '../shell/ago.tsx'
 import { Cell } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
-import { RevokeDialog } from './revoke-dialog.tsx'
-import styles from './tokens.module.css'
-import { expiryOf, SCOPE_WORDS } from './token-words.ts'
+import { QuestionDialog } from '../shell/question-dialog.tsx'
 import type { TokenView } from './token-view.ts'
+import { expiryOf, SCOPE_WORDS } from './token-words.ts'
+import styles from './tokens.module.css'
+import { useRevokeToken } from './use-tokens.ts'
 
 const COLUMNS = ['Name', 'Permissions', 'Created', 'Expires', 'Last used'] as const
 
@@ -122,5 +123,39 @@ function Expiry({ token, now }: { token: TokenView; now: number }): ReactNode {
       <IconAlertTriangle size={16} aria-hidden />
       {expiry === 'expired' ? `Expired ${day}` : `Soon: ${day}`}
     </span>
+  )
+}
+
+/** Asks for confirmation before a token is revoked; calls `onGone` after the closing animation. */
+function RevokeDialog({
+  token,
+  opened,
+  onClose,
+  onGone,
+}: {
+  token: TokenView
+  opened: boolean
+  onClose: () => void
+  onGone: () => void
+}): ReactNode {
+  const revoke = useRevokeToken()
+  return (
+    <QuestionDialog
+      title={`Revoke ${token.name}?`}
+      button="Revoke"
+      dangerous
+      problem="The token could not be revoked"
+      pending={revoke.isPending}
+      error={revoke.error}
+      opened={opened}
+      onConfirm={() => revoke.mutate(token, { onSuccess: onClose })}
+      onClose={onClose}
+      onGone={onGone}
+    >
+      <Text>
+        Programs that use this token lose access immediately. This cannot be undone, but you can
+        create a new token.
+      </Text>
+    </QuestionDialog>
   )
 }

@@ -2,7 +2,6 @@ import { Anchor, Button, Group, Stack, Switch, Text, TextInput } from '@mantine/
 import { useState, type FormEvent, type ReactNode } from 'react'
 import { openingPath } from '../../sessions/app-address.ts'
 import { CopyButton } from '../shell/copy-button.tsx'
-import { audienceWords, namesIn } from './audience.ts'
 import { useShareApp, type AppAudience, type WebAppList } from './use-web-apps.ts'
 
 /** A web app of a session, with its link and the users who can open it. */
@@ -137,4 +136,14 @@ function AudienceForm({
       </Stack>
     </form>
   )
+}
+
+/** Reads user names that are separated by spaces or commas. */
+function namesIn(text: string): readonly string[] {
+  return [...new Set(text.split(/[\s,;]+/).filter((name) => name !== ''))]
+}
+
+/** Describes which users can open a web app. */
+function audienceWords({ everyone, users }: AppAudience): string {
+  return everyone ? 'Open for everybody who is signed in' : `Open for ${users.join(', ')}`
 }

@@ -1,6 +1,7 @@
-import { Button, Skeleton, Text, Title } from '@mantine/core'
+import { Button, Skeleton, Text, Title, VisuallyHidden } from '@mantine/core'
 import { IconArrowLeft, IconDownload } from '@tabler/icons-react'
 import { useQuery } from '@tanstack/react-query'
+import Markdown, { sanitizer } from 'markdown-to-jsx/react'
 import { useState, type ReactNode } from 'react'
 import { Link, useSearch } from 'wouter'
 import { useServices } from '../../api/services.tsx'
@@ -8,9 +9,7 @@ import { formatBytes } from '../../format/format-usage.ts'
 import { LoadProblem } from '../../shell/load-problem.tsx'
 import { usePageHeading } from '../../shell/page.tsx'
 import { contentAddress, downloadAddress, folderAddress, isTextPath } from '../page/addresses.ts'
-import { FormattedText } from './formatted-text.tsx'
-import { NotebookView } from './notebook-view.tsx'
-import { parseNotebook } from './parse-notebook.ts'
+import { parseNotebook, type Cell } from './parse-notebook.ts'
 import { parseTable } from './parse-table.ts'
 import { TableView } from './table-view.tsx'
 import { textOf, viewOf } from './view-of.ts'
@@ -128,5 +127,60 @@ function Shown({
     <pre className={styles['text']} tabIndex={0} role="region" aria-label={`Text of ${name}`}>
       {text}
     </pre>
+  )
+}
+
+/** The cells of a notebook with their outputs. */
+function NotebookView({ cells }: { cells: readonly Cell[] }): ReactNode {
+  return (
+    <div className={styles['notebook']}>
+      {cells.map((cell, n) => (
+        <section key={n} aria-label={`Cell ${n + 1}`}>
+          {cell.kind === 'markdown' ? (
+            <FormattedText text={cell.source} />
+          ) : (
+            <div className={styles['code']}>
+              <span className={styles['count']}>{cell.count !== null && `[${cell.count}]`}</span>
+              <pre tabIndex={0}>{cell.source}</pre>
+            </div>
+          )}
+          {cell.outputs.map((output, at) =>
+            output.kind === 'picture' ? (
+              <img key={at} src={output.url} alt={`Output of cell ${n + 1}`} />
+            ) : (
+              <pre key={at} tabIndex={0} data-error={output.isError} className={styles['output']}>
+                {output.isError && <VisuallyHidden>Error output: </VisuallyHidden>}
+                {output.text}
+              </pre>
+            ),
+          )}
+        </section>
+      ))}
+    </div>
+  )
+}
+
+/**
+ * HTML in the text stays text, and pictures must be part of it, so that a file neither adds anything else to the page nor
+ * sends requests.
+ */
+const OPTIONS = {
+  disableParsingRawHTML: true,
+  forceBlock: true,
+  sanitizer: (value: string, tag: string, attribute: string) =>
+    tag === 'img' && !value.startsWith('data:image/') ? null : sanitizer(value, tag, attribute),
+  overrides: {
+    a: { props: { target: '_blank', rel: 'noopener noreferrer' } },
+    // The first heading of the page is the name of the file.
+    h1: { component: 'h2' },
+  },
+} as const
+
+/** Markdown as formatted text. */
+function FormattedText({ text }: { text: string }): ReactNode {
+  return (
+    <div className={styles['formatted']}>
+      <Markdown options={OPTIONS}>{text}</Markdown>
+    </div>
   )
 }

@@ -1,22 +1,27 @@
-import { Group, Skeleton, Stack, Text, Title } from '@mantine/core'
-import type { ReactNode } from 'react'
+import { Group, Skeleton, Stack, Text, Title, Button } from '@mantine/core'
+import { type ReactNode, Suspense } from 'react'
+import { Link } from 'wouter'
 import { ApiError } from '../../api/api.ts'
-import { useJob } from '../../api/job-queries.ts'
+import { useJob, useJobUsage } from '../../api/job-queries.ts'
+import { isEnded } from '../../api/job-state.ts'
 import type { JobView } from '../../api/job-view.ts'
+import { useNow } from '../../live/use-now.ts'
+import { NoOutput, ReadingOutput } from '../../output/no-output.tsx'
+import { OutputPanel } from '../../output/output-panel.tsx'
+import { useJobOutput } from '../../output/use-job-output.ts'
+import { TimeLimit } from '../../resources/time-limit.tsx'
+import { CommandLine } from '../../shell/command-line.tsx'
+import { partLater } from '../../shell/load-later.tsx'
+import { LoadProblem } from '../../shell/load-problem.tsx'
+import { Announcement, usePageHeading } from '../../shell/page.tsx'
 import { JobSign } from '../job-sign.tsx'
 import { isStopping, reasonOf } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
-import { useNow } from '../../live/use-now.ts'
-import { TimeLimit } from '../../resources/time-limit.tsx'
-import { CommandLine } from '../../shell/command-line.tsx'
-import { LoadProblem } from '../../shell/load-problem.tsx'
-import { Announcement, usePageHeading } from '../../shell/page.tsx'
 import { JobButtons } from './job-buttons.tsx'
 import { JobFacts } from './job-facts.tsx'
-import { JobOutputSection } from './job-output.tsx'
 import styles from './job.module.css'
-import { MissingJob } from './missing-job.tsx'
-import { UsageSection } from './usage-section.tsx'
+import { nothingWords, removedWords } from './nothing-words.ts'
+import { usagePoints } from './usage-points.ts'
 
 /** The page of a job: its state, details, output and usage. */
 export function JobPage({ id }: { id: string }): ReactNode {
@@ -74,4 +79,66 @@ function JobParts({ job }: { job: JobView }): ReactNode {
 
 function stateWord(job: JobView): string {
   return isStopping(job) ? 'Stopping' : job.state
+}
+
+/** The output of a job, or the reason why there is none. */
+function JobOutputSection({ job }: { job: JobView }): ReactNode {
+  if (job.outputRemovedAt !== null) {
+    return <NoOutput>{removedWords(job.outputRemovedAt, job.endedAt)}</NoOutput>
+  }
+  return <KeptOutput job={job} />
+}
+
+function KeptOutput({ job }: { job: JobView }): ReactNode {
+  const output = useJobOutput(job.id)
+  const { size, error } = output.state
+  const ended = isEnded(job.state)
+  if (size === null) {
+    return error === null ? (
+      <ReadingOutput />
+    ) : (
+      <NoOutput>The output could not be loaded: {error.message} Retrying…</NoOutput>
+    )
+  }
+  if (size.lines === 0) return <NoOutput>{nothingWords(job)}</NoOutput>
+  return (
+    <OutputPanel
+      jobId={job.id}
+      output={output}
+      startAtEnd={!ended || job.state !== 'Finished' || job.exitCode !== 0}
+    />
+  )
+}
+
+/** Explains why a job cannot be found. */
+function MissingJob(): ReactNode {
+  return (
+    <Stack gap="lg" align="flex-start">
+      <Text>The job ended long ago and was removed, or it belongs to another user.</Text>
+      <Button component={Link} href="/jobs" variant="default">
+        Go to my jobs
+      </Button>
+    </Stack>
+  )
+}
+
+// Loaded on demand, because the chart library is large.
+const UsageCharts = partLater(async () => (await import('./usage-charts.tsx')).UsageCharts)
+
+/** The usage of a job over time; empty until there are two samples to draw a line between. */
+function UsageSection({ job }: { job: JobView }): ReactNode {
+  const { data: samples = [] } = useJobUsage(job)
+  if (job.startedAt === null || samples.length < 2) return null
+  return (
+    <div>
+      <Title order={2} size="h4" mb="xs">
+        Usage
+      </Title>
+      <div className={styles['usage']}>
+        <Suspense fallback={null}>
+          <UsageCharts points={usagePoints(samples, job.startedAt)} limits={job.limits} />
+        </Suspense>
+      </div>
+    </div>
+  )
 }

@@ -1,21 +1,25 @@
-import { Button, Group, Text } from '@mantine/core'
+import { Button, Group, Text, Paper, Stack, Title } from '@mantine/core'
 import { useDeferredValue, useRef, type ReactNode } from 'react'
+import type { JobView } from '../../api/job-view.ts'
 import { useMe } from '../../api/queries.ts'
+import { RequestKeys } from '../../api/request-keys.ts'
+import { useServices } from '../../api/services.tsx'
+import { useShortcuts } from '../../keyboard/use-shortcuts.ts'
+import type { Bulk } from '../../list/bulk.ts'
 import { ListLoading } from '../../list/list-loading.tsx'
 import { NoMatch } from '../../list/no-match.tsx'
 import { SelectionBar } from '../../list/selection-bar.tsx'
 import { useSelection } from '../../list/use-selection.ts'
 import { changedJobs, useAnnouncedChanges } from '../../live/use-announced-changes.ts'
-import { useShortcuts } from '../../keyboard/use-shortcuts.ts'
-import { useJobChoices } from '../new/use-job-choices.ts'
+import { useSchedules } from '../../schedules/use-schedules.ts'
+import { CommandLine } from '../../shell/command-line.tsx'
 import { LoadProblem } from '../../shell/load-problem.tsx'
 import { Announcement } from '../../shell/page.tsx'
-import { EmptyJobs } from './empty-jobs.tsx'
+import { useJobChoices } from '../new/use-job-choices.ts'
+import { computes, isMeant, JOB_ACTIONS, JOB_WORDS, type JobAction } from './job-bulk.ts'
 import { JobFilterBar } from './job-filter-bar.tsx'
 import { isHiding, NO_FILTER, type JobFilter } from './job-filter.ts'
 import { JobTable } from './job-table.tsx'
-import { ScheduleNotice } from './schedule-notice.tsx'
-import { useJobBulk } from './use-job-bulk.ts'
 import { useJobList } from './use-job-list.ts'
 
 /** The jobs that match a filter, with search, filters and selection. */
@@ -122,4 +126,71 @@ export function JobList({
 function countOf({ jobs = [], unfinished, hasMore }: ReturnType<typeof useJobList>): string {
   const all = jobs.length === 1 && !hasMore ? '1 job' : `${jobs.length}${hasMore ? '+' : ''} jobs`
   return unfinished === 0 ? all : `${unfinished} running or waiting, ${all}`
+}
+
+/** Explains jobs to a user who has none. */
+function EmptyJobs(): ReactNode {
+  return (
+    <Paper withBorder radius="lg" p="xl">
+      <Stack gap="sm" align="flex-start" maw={620}>
+        <Title order={2} size="h3">
+          Run your first job
+        </Title>
+        <Text>
+          A job is a script or notebook that runs on the server until it is done, such as an
+          analysis that takes all night, a report or a model. It works with your files, under your
+          own account. You can close your sessions and your browser.
+        </Text>
+        <Text>
+          Here you see its state, output and usage, and you can stop it or run it again. A schedule
+          runs it automatically.
+        </Text>
+        <Text>Click New job above, or type this in a terminal of any session:</Text>
+        <CommandLine command="atelier job submit script.R" />
+      </Stack>
+    </Paper>
+  )
+}
+
+/** Says that the list shows only the runs of a schedule, with a button to show all jobs. */
+function ScheduleNotice({ id, onClear }: { id: string; onClear: () => void }): ReactNode {
+  const name = useSchedules().data?.find((schedule) => schedule.id === id)?.name
+  return (
+    <Group gap="md" mb="sm">
+      <Text>{name === undefined ? 'Runs of a schedule' : `Runs of the schedule “${name}”`}</Text>
+      <Button size="compact-md" fz="sm" variant="default" onClick={onClear}>
+        Show all jobs
+      </Button>
+    </Group>
+  )
+}
+
+/** The bulk actions for jobs. */
+function useJobBulk(): Bulk<JobView, JobAction> {
+  const { api, jobs } = useServices()
+  const me = useMe().data?.user
+  // With these keys a retried request does not run a job twice.
+  const keys = useRef(new Map<string, RequestKeys>())
+  return {
+    noun: 'job',
+    actions: JOB_ACTIONS,
+    words: JOB_WORDS,
+    labelOf: ({ name }) => name,
+    isMeant: (action, job) => isMeant(action, job, me),
+    computes,
+    latest: (job) => jobs.known(job.id) ?? job,
+    act: async (action, { id }) => {
+      if (action !== 'again') {
+        const body = { force: action === 'force' }
+        await jobs.apply(await api.request<JobView>('POST', `/jobs/${id}/stop`, { body }))
+        return
+      }
+      const own = keys.current.get(id) ?? new RequestKeys()
+      keys.current.set(id, own)
+      const idempotencyKey = own.of(id)
+      const job = await api.request<JobView>('POST', `/jobs/${id}/run-again`, { idempotencyKey })
+      own.done()
+      await jobs.apply(job)
+    },
+  }
 }

@@ -1,19 +1,28 @@
-import { Alert, Button, Checkbox, Group, Stack } from '@mantine/core'
-import { IconAlertTriangle } from '@tabler/icons-react'
+import { Alert, Button, Checkbox, Group, Stack, Text } from '@mantine/core'
+import { IconAlertTriangle, IconInfoCircle } from '@tabler/icons-react'
+import { useMutation, useQueryClient, type UseMutationResult } from '@tanstack/react-query'
 import { useEffect, useRef, useState, type FormEvent, type ReactNode } from 'react'
+import { useLocation } from 'wouter'
+import type { JobView } from '../../api/job-view.ts'
+import { RequestKeys } from '../../api/request-keys.ts'
+import { useServices } from '../../api/services.tsx'
 import { cronOf, USUAL_CHOICE } from '../../schedules/cron-choice.ts'
 import { ownTimeZone, readCron } from '../../schedules/cron-reading.ts'
 import { TimingFields, type TimingDraft } from '../../schedules/timing-fields.tsx'
 import { useCreateSchedule } from '../../schedules/use-schedules.ts'
-import { baseName, JOB_FIELDS, type JobDraft, type KnownRequest } from './job-draft.ts'
+import {
+  baseName,
+  JOB_FIELDS,
+  type JobDraft,
+  type KnownRequest,
+  type JobBody,
+} from './job-draft.ts'
 import { JobFields } from './job-fields.tsx'
-import { jobsLeft } from './jobs-left.ts'
-import { JobsNotice } from './jobs-notice.tsx'
+import { jobsLeft, type JobsLeft } from './jobs-left.ts'
 import styles from './new-job.module.css'
 import { problemsByField } from './problems-by-field.ts'
 import { useJobChoices } from './use-job-choices.ts'
 import { useJobForm } from './use-job-form.ts'
-import { useSubmitJob } from './use-submit-job.ts'
 
 const FIELDS = [...JOB_FIELDS, 'cron', 'timeZone'] as const
 
@@ -128,4 +137,46 @@ export function JobForm({
       </Stack>
     </form>
   )
+}
+
+/** Warns that a limit is near, that the new job will wait, or that no further job is possible. */
+function JobsNotice({ left: { isReached, waits, text } }: { left: JobsLeft }): ReactNode {
+  if (text === null) return null
+  if (!isReached && !waits) {
+    return (
+      <Text size="sm" c="dimmed">
+        {text}
+      </Text>
+    )
+  }
+  return (
+    <Alert
+      color={isReached ? 'var(--atelier-warn)' : 'var(--atelier-busy)'}
+      icon={<IconInfoCircle />}
+      title={isReached ? 'You cannot submit another job now' : 'The job will not start immediately'}
+      role="status"
+    >
+      {text}
+    </Alert>
+  )
+}
+
+/** Submits a job and opens its page. The caller reports a failure. */
+function useSubmitJob(): UseMutationResult<JobView, Error, JobBody> {
+  const { api, jobs } = useServices()
+  const queries = useQueryClient()
+  const [, navigate] = useLocation()
+  const [keys] = useState(() => new RequestKeys())
+  return useMutation({
+    // The request may contain secrets, so it is not kept.
+    gcTime: 0,
+    mutationFn: (body: JobBody) =>
+      api.request<JobView>('POST', '/jobs', { body, idempotencyKey: keys.of(body) }),
+    onSuccess: async (job) => {
+      keys.done()
+      void queries.invalidateQueries({ queryKey: ['job-choices'] })
+      await jobs.apply(job)
+      navigate(`/jobs/${job.id}`)
+    },
+  })
 }
