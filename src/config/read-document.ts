@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { parse, TomlError } from 'smol-toml'
 import { correctLine } from './diagnostics/correct-line.ts'
 import { decodeText } from './decode-text.ts'
-import { keyLines, type KeyLine, type TomlPath } from './diagnostics/key-lines.ts'
+import { keyLines, type KeyLine, pathOfRow, type TomlPath } from './diagnostics/key-lines.ts'
 import { whyUnread } from './secret-files.ts'
 import type { Table } from './settings.ts'
 
@@ -59,14 +59,18 @@ function parseDocument(file: string, text: string): Document {
 
 /** Explains a line that defines a key or a table again. Returns undefined if the line has another mistake. */
 function repeated(rows: readonly string[], line: number): string | undefined {
-  const found = keyLines(rows.slice(0, line).join('\n'))
-  const last = found.findLast((each) => each.line === line)
-  const first = last && found.find(({ path }) => isEqual(path, last.path))
-  if (last === undefined || first === undefined || first.line === line) return undefined
-  const name = last.path
+  const before = rows
+    .slice(0, line - 1)
+    .map((row) => `${row}\n`)
+    .join('')
+  const row = rows[line - 1] ?? ''
+  const path = pathOfRow(before, row.trimEnd())
+  const first = path && keyLines(before).find((each) => isEqual(each.path, path))
+  if (first === undefined) return undefined
+  const name = first.path
     .map((part) => (/^[\w-]+$/.test(String(part)) ? part : JSON.stringify(part)))
     .join('.')
-  return /^\s*\[/.test(rows[line - 1] ?? '')
+  return /^\s*\[/.test(row)
     ? `the table [${name}] already begins in line ${first.line}; move the keys below this line there`
     : `${name} is already set in line ${first.line}; keep only one of them`
 }
