@@ -86,6 +86,9 @@ const ownPlaces = {
     }),
 }
 
+/** The licenses of the bundled packages, which this file and vite write with one heading for each package. */
+const licenseFiles = ['dist/src/licenses.md', 'dist/web/licenses.md']
+
 const parts = [
   {
     name: 'server',
@@ -112,8 +115,8 @@ const parts = [
         target: 'node20',
         logLevel: 'warning',
       }
-      await build({ ...common, ...agent })
-      const { metafile } = await build({
+      const single = await build({ ...common, ...agent })
+      const split = await build({
         ...common,
         entryPoints: programs,
         chunkNames: 'src/[name]-[hash]',
@@ -127,7 +130,8 @@ const parts = [
           js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
         },
       })
-      writeFileSync(join(root, 'dist/src/licenses.md'), licenses(Object.keys(metafile.inputs)))
+      const bundled = Object.keys({ ...single.metafile.inputs, ...split.metafile.inputs })
+      writeFileSync(join(root, 'dist/src/licenses.md'), licenses(bundled))
       for (const file of filesBelow('src').filter((name) =>
         /(\.(sql|sh|py|R)|-extension\.js)$/.test(name),
       )) {
@@ -148,6 +152,15 @@ const parts = [
     stamp: 'dist/.pages-built',
     async build() {
       run('vite', ['build', 'src/web', '--logLevel', 'warn'])
+    },
+  },
+  {
+    name: 'list of bundled packages',
+    sources: () => [...licenseFiles, 'package.json'],
+    stamp: 'dist/.list-built',
+    async build() {
+      const text = JSON.stringify(billOfMaterials(), undefined, 2)
+      writeFileSync(join(root, 'dist/src/atelier.cdx.json'), `${text}\n`)
     },
   },
 ]
@@ -185,6 +198,29 @@ function licenses(files) {
       return `## ${name} ${version} (${license})\n\n${text}\n`
     })
     .join('\n')
+}
+
+/** Lists the bundled packages in the format CycloneDX, because scanners for vulnerabilities do not see them in a bundle. */
+function billOfMaterials() {
+  const components = new Map()
+  for (const file of licenseFiles) {
+    const text = readFileSync(join(root, file), 'utf8')
+    const headings = [...text.matchAll(/^## (\S+) (?:- )?(\d+\.\d+\.\S+)(?: \((.+)\))?$/gm)]
+    if (headings.length === 0) throw new Error(`${file} names no package: see build.js`)
+    for (const [, name, version, expression] of headings) {
+      const purl = `pkg:npm/${name.replace('@', '%40')}@${encodeURIComponent(version)}`
+      const licenses = expression && [{ expression }]
+      components.set(purl, { type: 'library', name, version, purl, licenses })
+    }
+  }
+  const { name, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  return {
+    bomFormat: 'CycloneDX',
+    specVersion: '1.6',
+    version: 1,
+    metadata: { component: { type: 'application', name, version } },
+    components: [...components.values()],
+  }
 }
 
 function isStale({ sources, stamp }) {

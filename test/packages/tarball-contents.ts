@@ -3,7 +3,7 @@ import type { Test } from 'tap'
 
 export const PROJECT = fileURLToPath(new URL('../..', import.meta.url))
 
-const NEEDED = ['dist/src/main.js', 'dist/web/index.html', 'LICENSE']
+const NEEDED = ['dist/src/main.js', 'dist/src/atelier.cdx.json', 'dist/web/index.html', 'LICENSE']
 const PLACES = [
   'LICENSE',
   'README.md',

@@ -34,6 +34,17 @@ t.test('the tarball depends only on packages with native binaries', async (t) =>
   const user = await signIn(atelier.signInLink)
   t.equal((await user.fetch('/')).status, 200)
 
+  await t.test('it lists the packages in the bundles of the server and the pages', async (t) => {
+    const read = (file: string) => JSON.parse(readFileSync(file, 'utf8'))
+    const list = read(join(place, 'package/dist/src/atelier.cdx.json'))
+    const urls = (list.components as { purl: string }[]).map(({ purl }) => purl)
+    for (const name of ['koa', '@koa/router', 'react', '@mantine/core']) {
+      const { version } = read(join(PROJECT, 'node_modules', name, 'package.json'))
+      t.ok(urls.includes(`pkg:npm/${name.replace('@', '%40')}@${version}`), name)
+    }
+    t.notMatch(urls.join(' '), 'pkg:npm/tap@', 'it leaves out the tools for development')
+  })
+
   await t.test('it starts sessions', async (t) => {
     const session: SessionAnswer = await user.start('jupyterlab')
     t.match(await told(user, session), { remembered: 0 })
