@@ -95,7 +95,7 @@ t.test('another account uses that R in a job and as a kernel', async (t) => {
   const knit = `library(shiny); setwd(tempdir()); writeLines("\`r 6 * 7\` in \`r R.home()\`", "a.Rmd")
     cat(readLines(rmarkdown::render("a.Rmd", "html_fragment", quiet = TRUE)))`
   await writeFile(file, knit)
-  const { id } = await submit(user, { kind: 'r', file, r: ownR })
+  const { id } = await submit(user, { kind: 'r', script: file, r: ownR })
   await untilJob(user, id, { exitCode: 0 })
   const output = await (await user.fetch(`/api/v1/jobs/${id}/output`)).text()
   t.match(output, /<p>42 in\s\S+\/\.rstudio-\w+\/r\/lib\/R<\/p>/)
