@@ -99,6 +99,8 @@ t.test('RStudio is offered only the Rs that it can run, and a note names the oth
 })
 
 t.test('the only R can be chosen if sessions would not find it in the PATH', async (t) => {
-  const { options } = offeredVersions('jupyterlab', 'r', [{ ...r('4.4'), outsidePath: true }])
-  t.strictSame(options, [{ value: '4.4', label: 'R 4.4' }])
+  for (const ide of ['jupyterlab', 'rstudio'] as const) {
+    const { options } = offeredVersions(ide, 'r', [{ ...r('4.4'), outsidePath: true }])
+    t.strictSame(options, [{ value: '4.4', label: 'R 4.4' }], ide)
+  }
 })

@@ -126,7 +126,7 @@ const SEARCH_SECONDS = 5
 
 /**
  * Finds the environments in the home directory, and those that conda has noted. It reads their descriptions, because
- * starting each Python would take too long.
+ * starting each Python would take too long. It skips the builds of RStudio, whose real paths do not survive updates.
  */
 const HOME_ENVIRONMENTS = `version_in_records() {
   version=
@@ -166,7 +166,7 @@ read_environment() {
 }
 {
   timeout ${SEARCH_SECONDS} find "$HOME" -maxdepth 5 \
-    '(' -name node_modules -o -name site-packages -o -name pkgs -o -name .cache -o -name .git ')' -prune \
+    '(' -name node_modules -o -name site-packages -o -name pkgs -o -name .cache -o -name .git -o -name '.rstudio-??????' ')' -prune \
     -o '(' -name pyvenv.cfg -o -name conda-meta ')' -print
   for mark in "$HOME"/.cache/pypoetry/virtualenvs/*/pyvenv.cfg; do printf '%s\n' "$mark"; done
   if [ -f "$HOME/.conda/environments.txt" ]; then sed 's,$,/conda-meta,' "$HOME/.conda/environments.txt"; fi

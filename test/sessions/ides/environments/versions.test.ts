@@ -383,14 +383,18 @@ t.test('parses the output of a scan even if a shell profile prints other lines',
 })
 
 t.test('finds the Rs of RStudio, by the path that updates keep', async (t) => {
-  const folder = t.testdir()
+  const root = t.testdir()
+  // Without root, the IDEs may be in the home directory, which is searched for conda environments.
+  const folder = join(root, 'home')
   r(`${folder}/.rstudio-abcdef/r`, '4.4.3')
+  mkdirSync(`${folder}/.rstudio-abcdef/r/conda-meta`)
+  writeFileSync(`${folder}/.rstudio-abcdef/r/conda-meta/r-base-4.4.3-0.json`, '')
   symlinkSync(r(`${folder}/unlisted`, '4.3.1'), `${folder}/.rstudio-abcdef/default-r`)
   symlinkSync('.rstudio-abcdef', `${folder}/rstudio`)
   mkdirSync(`${folder}/rstudio/r/lib/R/lib`, { recursive: true })
   writeFileSync(`${folder}/rstudio/r/lib/R/lib/libR.so`, '')
   t.strictSame(
-    scan(folder, { rstudio: `${folder}/rstudio` }).map((r) => [r.id, r.label, r.static]),
+    scan(root, { rstudio: `${folder}/rstudio` }).map((r) => [r.id, r.label, r.static]),
     [
       [`${folder}/rstudio/r/bin/R`, 'R 4.4.3 (installed with RStudio)', undefined],
       [`${folder}/unlisted/bin/R`, `R 4.3.1 (${folder}/unlisted/bin)`, true],
