@@ -96,6 +96,14 @@ t.test('helm finds nothing to improve', (t) => {
   t.end()
 })
 
+t.test('the chart accepts Kubernetes 1.20, and makes the same kinds of objects for it', (t) => {
+  const values = INSTALLATIONS['a site with everything'] ?? {}
+  const kindsIn = (version: string) =>
+    manifests(values, '--kube-version', version).map((each) => `${each.apiVersion} ${each.kind}`)
+  t.strictSame(kindsIn('1.20.0'), kindsIn('1.34.0'))
+  t.end()
+})
+
 for (const [name, values] of Object.entries(INSTALLATIONS)) {
   t.test(`the objects of ${name}`, (t) => {
     const all = manifests(values)
