@@ -5,6 +5,7 @@ import { dataDirectory, startTestAtelier } from '../fixtures/atelier.ts'
 import { TestCli } from '../fixtures/cli.ts'
 import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 import { until } from '../fixtures/until.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 interface Node {
   readonly name: string
@@ -40,7 +41,7 @@ t.test('three nodes and a balancer on one machine', async (t) => {
     id = session.id
     t.equal(session.state, 'Active')
     const cli = new TestCli({ directory: atelier.directory })
-    t.match(await cli.json('session', 'list'), { items: [{ id, state: 'Active' }] })
+    t.match(await cli.json('session', 'list'), strictly({ items: [{ id, state: 'Active' }] }))
   })
 
   await t.test('a killed node causes no errors and restarts at the same address', async (t) => {

@@ -15,6 +15,7 @@ import {
   startIdentityProvider,
 } from '../fixtures/identity/identity-provider.ts'
 import { silent } from '../fixtures/silent-log.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const ADDRESS = 'http://127.0.0.1:8787'
 
@@ -64,7 +65,7 @@ t.test('a verified email address can name the account, and roles can be groups',
     .set('eve', { email: 'eve@example.net', email_verified: true })
     .set('bob', { email: 'bob@example.com', email_verified: false })
   t.match(await signIn('ann'), { user: 'ann', idToken: /^ey/ })
-  t.match(saved, [{ user: 'ann', groups: ['staff'] }])
+  t.match(saved, strictly([{ user: 'ann', groups: ['staff'] }]))
   await t.rejects(signIn('eve'), { message: 'Only users of example.com may sign in here.' })
   await t.rejects(signIn('bob'), { message: /not verified/ })
   t.equal(saved.length, 1, 'refused users are not stored')

@@ -21,6 +21,7 @@ import { dataDirectory, killJobs, startTestAtelier } from '../fixtures/atelier.t
 import { askLauncher } from '../fixtures/clients/launcher-talk.ts'
 import { placePlainIde, told } from '../fixtures/sessions/plain-ide.ts'
 import { until } from '../fixtures/until.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const script = fileURLToPath(new URL('../../dist/src/main.js', import.meta.url))
 const asRoot = { skip: !isRoot && 'only root can drop privileges' }
@@ -61,9 +62,14 @@ t.test('the node process runs without privileges', asRoot, async (t) => {
     t.same(status['Uid'], [uid, uid, uid, uid])
     t.same(status['Gid'], [gid, gid, gid, gid])
     t.same(status['Groups'], [gid], "it has none of root's groups")
-    for (const set of ['CapInh', 'CapPrm', 'CapEff', 'CapAmb']) t.match(status[set], [/^0+$/], set)
+    for (const set of ['CapInh', 'CapPrm', 'CapEff', 'CapAmb'])
+      t.match(status[set], strictly([/^0+$/]), set)
     t.same(status['NoNewPrivs'], ['1'], 'it cannot gain privileges from a setuid program')
-    t.match(statusOf(await atelier.pid('launcher'))['Uid'], ['0'], 'the Launcher runs as root')
+    t.match(
+      statusOf(await atelier.pid('launcher'))['Uid'],
+      strictly(['0', '0', '0', '0']),
+      'the Launcher runs as root',
+    )
   }
   await isWithoutRights(t)
   t.match(await runAs(account, ['cat', '/etc/shadow']), { exitCode: 1, output: /denied/ })

@@ -15,6 +15,7 @@ import { authority } from '../fixtures/network/authority.ts'
 import { startTestCluster, type TestNode } from '../fixtures/cluster.ts'
 import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 import { until } from '../fixtures/until.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 // The clients do not know the test's certificate authority.
 env['NODE_TLS_REJECT_UNAUTHORIZED'] = '0'
@@ -99,7 +100,7 @@ t.test('owners open web apps for others, through every node', { skip: !isRoot },
     t.equal((await alice.ask('PUT', sharing, {})).status, 400)
     t.equal((await alice.ask('PUT', sharing, { users: [guest.name] })).status, 200)
     const { body } = await bob.ask<{ items: object[] }>('GET', '/api/v1/shared-apps')
-    t.match(body.items, [{ owner: owner.name, url: `/apps/${session.id}/${port}/` }])
+    t.match(body.items, strictly([{ owner: owner.name, url: `/apps/${session.id}/${port}/` }]))
     const { code } = await until(async () => {
       const opened = await open(bob, second)
       return opened.code === undefined ? undefined : opened
@@ -141,9 +142,12 @@ t.test('owners open web apps for others, through every node', { skip: !isRoot },
     t.equal((await open(carol, first)).status, 302)
     const path = `/api/v1/sessions/${session.id}/ports`
     const { body } = await alice.ask<{ shared: object[] }>('GET', path)
-    t.match(body, {
-      shared: [{ port: Number(port), everyone: true, users: [] }],
-      sharing: 'everyone',
-    })
+    t.match(
+      body,
+      strictly({
+        shared: [{ port: Number(port), everyone: true, users: [] }],
+        sharing: 'everyone',
+      }),
+    )
   })
 })

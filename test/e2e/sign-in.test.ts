@@ -10,6 +10,7 @@ import { startTestCluster } from '../fixtures/cluster.ts'
 import { BY_PASSWORD, makePamService } from '../fixtures/identity/pam-service.ts'
 import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 import { post, signInByPassword, tryPassword } from '../fixtures/identity/sign-in.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 const newName = customAlphabet('abcdefghijklmnopqrstuvwxyz', 8)
 const newGroup = () => `t-${newName()}`
@@ -111,7 +112,7 @@ t.test('users sign in with user name and password', { skip: !isRoot }, async (t)
     const path = `/api/v1/sessions/${session.id}`
     for (const whose of [bob.name, '*']) {
       const { body } = await admin.ask<List>('GET', `/api/v1/sessions?user=${whose}`)
-      t.match(body.items, [{ id: session.id, user: bob.name, state: 'Active' }])
+      t.match(body.items, strictly([{ id: session.id, user: bob.name, state: 'Active' }]))
     }
     t.strictSame((await admin.ask<List>('GET', '/api/v1/sessions')).body.items, [])
     t.equal((await admin.fetch(`${session.url}api/status`)).status, 404)

@@ -6,6 +6,7 @@ import { dataDirectory } from '../fixtures/atelier.ts'
 import { startTestCluster } from '../fixtures/cluster.ts'
 import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 import { until } from '../fixtures/until.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 t.test('a sign-out applies to all nodes and all open connections', async (t) => {
   const ides = { directory: await placePlainIde(await dataDirectory(t)) }
@@ -30,7 +31,7 @@ t.test('a sign-out applies to all nodes and all open connections', async (t) => 
     const kept = await openAt(t, user.at(two.address), session.url)
     const { status, headers } = await leaving.ask('POST', '/api/v1/sign-out')
     t.equal(status, 204)
-    t.match(headers.getSetCookie(), [/^atelier-\w+=; Max-Age=0;/])
+    t.match(headers.getSetCookie(), strictly([/^atelier-\w+=; Max-Age=0;/]))
     t.equal(
       await refusal(leaving.at(one.address)),
       401,
@@ -98,7 +99,11 @@ t.test('a sign-out applies to all nodes and all open connections', async (t) => 
         },
       },
     })
-    t.match(answer.headers.getSetCookie(), [/Max-Age=0/], 'the response deletes the cookie')
+    t.match(
+      answer.headers.getSetCookie(),
+      strictly([/Max-Age=0/]),
+      'the response deletes the cookie',
+    )
     t.equal(await refusal(leaving.at(one.address)), 401)
     t.equal(await refusal(leaving.at(two.address)), 200, 'the other node does not know yet')
     t.equal(await ended, 'broken off')

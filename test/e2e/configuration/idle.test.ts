@@ -4,6 +4,7 @@ import t from 'tap'
 import type { SessionAnswer } from '../../fixtures/api.ts'
 import { configurableAtelier } from '../../fixtures/configurable-atelier.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 interface ErrorAnswer {
   readonly error: { readonly code: string; readonly message: string }
@@ -61,7 +62,7 @@ t.test('idle sessions are stopped unless their owner keeps them', async (t) => {
       [undefined, /until/],
     ] as const) {
       const { status, body } = await keep(wrong)
-      t.match([status, body.error.message], [400, message])
+      t.match([status, body.error.message], strictly([400, message]))
     }
     await configure(limits(2))
     await remove(await user.untilState(other.id, 'Stopped'))

@@ -6,6 +6,7 @@ import { configurableAtelier } from '../../fixtures/configurable-atelier.ts'
 import { runInSession, told } from '../../fixtures/sessions/plain-ide.ts'
 import { endSession } from '../../fixtures/shared-atelier.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 interface ErrorAnswer {
   readonly error: { readonly code: string; readonly message: string }
@@ -43,20 +44,26 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
         `[limits.${me}]\nprofiles = ["small", "large"]\nsessions = 2\nnice = 3`,
       ].join('\n'),
     )
-    t.match(await limits(), {
-      sessions: { used: 0, most: 2 },
-      cpus: 1,
-      memoryBytes: 300 * MIB,
-      processes: 60,
-      openFiles: 999,
-      nice: 3,
-      ides: ['jupyterlab', 'rstudio'],
-    })
+    t.match(
+      await limits(),
+      strictly({
+        sessions: { used: 0, most: 2 },
+        cpus: 1,
+        memoryBytes: 300 * MIB,
+        processes: 60,
+        openFiles: 999,
+        nice: 3,
+        ides: ['jupyterlab', 'rstudio'],
+      }),
+    )
     const { body } = await user.ask<{ items: object[] }>('GET', '/api/v1/profiles')
-    t.match(body.items, [
-      { name: 'small', cpus: 0.5, memoryBytes: 300 * MIB },
-      { name: 'large', title: 'Large', cpus: 1, memoryBytes: 300 * MIB },
-    ])
+    t.match(
+      body.items,
+      strictly([
+        { name: 'small', cpus: 0.5, memoryBytes: 300 * MIB },
+        { name: 'large', title: 'Large', cpus: 1, memoryBytes: 300 * MIB },
+      ]),
+    )
     const refused = await user.ask<ErrorAnswer>('POST', '/api/v1/sessions', { ide: 'vscode' })
     t.match(refused, { status: 403, body: { error: { code: 'IDE_NOT_ALLOWED' } } })
     t.match(refused.body.error.message, /You can start: jupyterlab, rstudio/)
@@ -92,7 +99,7 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
     const started = answers.filter(({ status }) => status === 201)
     t.equal(started.length, 1)
     for (const { status, body } of answers.filter((each) => each.status !== 201)) {
-      t.match([status, body.error.code], [409, 'LIMIT_REACHED'])
+      t.match([status, body.error.code], strictly([409, 'LIMIT_REACHED']))
       t.equal(body.error.message, 'You have 2 of 2 sessions; stop one first.')
     }
     t.match(await limits(), { sessions: { used: 2, most: 2 } })

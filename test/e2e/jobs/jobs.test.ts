@@ -6,6 +6,7 @@ import { nodeStates } from '../../fixtures/clients/cluster-view.ts'
 import { jobCluster } from '../../fixtures/jobs/job-cluster.ts'
 import { jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const { one, two, scripts, at } = await jobCluster()
 const user = at(one)
@@ -16,10 +17,16 @@ const drain = (node: string, verb = 'drain') => user.ask('POST', `/api/v1/nodes/
 t.test('a job submitted to one node can be read from the other', async (t) => {
   const script = await scripts.write('fit.sh', 'echo "$SECRET" "$@" > $0.said; exit 3')
   const job = await submit(user, { script, environment: { SECRET: 'x y' }, args: ['--n', 'a b'] })
-  t.match(job, { state: 'Pending', name: 'fit.sh', kind: 'shell', environmentNames: ['SECRET'] })
+  t.match(
+    job,
+    strictly({ state: 'Pending', name: 'fit.sh', kind: 'shell', environmentNames: ['SECRET'] }),
+  )
   t.notMatch(JSON.stringify(job), 'x y', 'the values of variables are not shown')
   const ended = await untilJob(other, job.id, { state: 'Finished' })
-  t.match(ended, { exitCode: 3, reason: 'It ended with exit code 3.', args: ['--n', 'a b'] })
+  t.match(
+    ended,
+    strictly({ exitCode: 3, reason: 'It ended with exit code 3.', args: ['--n', 'a b'] }),
+  )
   t.ok(ended.startedAt && ended.endedAt)
   t.equal(await scripts.runs(script), 1)
   const list = '/api/v1/jobs?q=FIT&state=Finished'

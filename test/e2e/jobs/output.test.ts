@@ -5,6 +5,7 @@ import { jobCluster } from '../../fixtures/jobs/job-cluster.ts'
 import { followToEnd, keepsOutputWhole } from '../../fixtures/jobs/job-output.ts'
 import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const MIB = 1_048_576
 const { cluster, one, two, scripts, at } = await jobCluster()
@@ -98,9 +99,9 @@ async function readsAll(t: Tap, user: ApiUser, path: string): Promise<void> {
   t.ok(body.lines.some(({ text, type }) => text === 'zwei Äpfel' && type === 'stderr'))
   t.ok(body.lines.some(({ text, type }) => text === 'last' && type === 'stdout'))
   const found = await user.ask('GET', `${path}/search?text=${encodeURIComponent('ÄPFEL')}`)
-  t.match(found.body, { matches: [{ text: 'zwei Äpfel' }], next: null })
+  t.match(found.body, strictly({ matches: [{ text: 'zwei Äpfel' }], next: null }))
   const none = await user.ask('GET', `${path}/search?case=true&text=${encodeURIComponent('ÄPFEL')}`)
-  t.match(none.body, { matches: [], next: null })
+  t.match(none.body, strictly({ matches: [], next: null }))
   let text = ''
   await followToEnd(
     () => user,

@@ -6,6 +6,7 @@ import { tickAfter } from '../../../src/jobs/schedules/ticks.ts'
 import type { TestNode } from '../../fixtures/cluster.ts'
 import { jobCluster } from '../../fixtures/jobs/job-cluster.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const CRON = '*/2 * * * * *'
 const { cluster, one, two, scripts, at } = await jobCluster()
@@ -92,7 +93,10 @@ t.test('a schedule is validated on creation and can be run manually', async (t) 
     timeZone: 'Europe/Berlin',
     request: { script, environment: { KEY: 'secret' } },
   })
-  t.match(made, { name: 'Nightly', request: { environmentNames: ['KEY'], kind: 'shell' } })
+  t.match(
+    made,
+    strictly({ name: 'Nightly', request: { environmentNames: ['KEY'], kind: 'shell' } }),
+  )
   t.notMatch(JSON.stringify(made), /secret/)
   const named = await create({ cron: ' @daily', timeZone: ' Europe/Berlin ' })
   t.match(named, { cron: '0 0 * * *', timeZone: 'Europe/Berlin' })
@@ -113,11 +117,14 @@ t.test('a schedule is validated on creation and can be run manually', async (t) 
     name: 'Daily',
     request: { args: ['--all'] },
   })
-  t.match(renamed.body, {
-    name: 'Daily',
-    nextAt: made.nextAt,
-    request: { args: ['--all'], environmentNames: ['KEY'], script },
-  })
+  t.match(
+    renamed.body,
+    strictly({
+      name: 'Daily',
+      nextAt: made.nextAt,
+      request: { args: ['--all'], environmentNames: ['KEY'], script },
+    }),
+  )
   const environment = { MORE: 'x', KEY: null, ALSO: 'y' }
   const changed = await user.ask<ScheduleJson>('PATCH', `/api/v1/schedules/${made.id}`, {
     request: { environment: { MORE: '1' } },
@@ -129,7 +136,7 @@ t.test('a schedule is validated on creation and can be run manually', async (t) 
   t.same(new Set(less.body.request.environmentNames), new Set(['MORE', 'ALSO']))
   const before = await scripts.runs(script)
   const job = await user.ask<JobJson>('POST', `/api/v1/schedules/${made.id}/run`)
-  t.match(job, { status: 201, body: { schedule: made.id, tick: null, args: ['--all'] } })
+  t.match(job, strictly({ status: 201, body: { schedule: made.id, tick: null, args: ['--all'] } }))
   await until(async () => (await scripts.runs(script)) === before + 1)
   const list = await user.ask<{ items: ScheduleJson[]; most: number }>('GET', '/api/v1/schedules')
   t.match(list.body, { most: 3, shortestIntervalSeconds: 1 })

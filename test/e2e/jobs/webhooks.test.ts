@@ -5,6 +5,7 @@ import type { JobJson } from '../../../src/api/jobs/job-json.ts'
 import { jobCluster } from '../../fixtures/jobs/job-cluster.ts'
 import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 interface Got {
   readonly path: string
@@ -71,13 +72,16 @@ t.test('the webhook of an ended job is signed and contains no secrets', async (t
   const [message] = await until(() => (gotAt('/told').length > 0 ? gotAt('/told') : undefined))
   if (message === undefined) throw new Error('no webhook arrived')
   const told = JSON.parse(message.body) as JobJson
-  t.match(told, {
-    id,
-    state: 'Finished',
-    exitCode: 3,
-    user: ended.user,
-    environmentNames: ['TOKEN'],
-  })
+  t.match(
+    told,
+    strictly({
+      id,
+      state: 'Finished',
+      exitCode: 3,
+      user: ended.user,
+      environmentNames: ['TOKEN'],
+    }),
+  )
   t.notMatch(message.body, /very-secret/)
   const key = await secret()
   t.ok(isSignedBy(key, message))
@@ -86,7 +90,10 @@ t.test('the webhook of an ended job is signed and contains no secrets', async (t
     const items = await deliveriesOf(id)
     return items[0]?.state === 'delivered' ? items : undefined
   })
-  t.match(delivery, { id: message.headers['webhook-id'], tries: [{ status: 204, problem: null }] })
+  t.match(
+    delivery,
+    strictly({ id: message.headers['webhook-id'], tries: [{ status: 204, problem: null }] }),
+  )
   t.equal(gotAt('/told').length, 1)
 })
 
@@ -115,9 +122,10 @@ t.test('a failed webhook is retried with the same id, but not after status 410',
   })
   t.equal(new Set(messages.map(({ headers }) => headers['webhook-id'])).size, 1)
   await until(async () => (await deliveriesOf(failing.id))[0]?.state === 'delivered')
-  t.match(await deliveriesOf(failing.id), [
-    { attempts: 2, tries: [{ status: 500, problem: /status 500/ }, { status: 204 }] },
-  ])
+  t.match(
+    await deliveriesOf(failing.id),
+    strictly([{ attempts: 2, tries: [{ status: 500, problem: /status 500/ }, { status: 204 }] }]),
+  )
   await until(async () => (await deliveriesOf(gone.id))[0]?.state === 'failed')
   t.equal(gotAt('/gone').length, 1)
 })

@@ -4,6 +4,7 @@ import { ApiUser, signIn, type SessionAnswer } from '../../fixtures/api.ts'
 import { TestCli } from '../../fixtures/cli.ts'
 import { endSession, sharedAtelier } from '../../fixtures/shared-atelier.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 interface ErrorAnswer {
   readonly error: { readonly code: string; readonly message: string }
@@ -32,7 +33,7 @@ t.test('the API of one server', async (t) => {
     'pages without an icon, such as those of some IDEs, get that of Atelier',
     async (t) => {
       const icon = await nobody.fetch('/favicon.ico')
-      t.match([icon.status, icon.headers.get('content-type')], [200, 'image/svg+xml'])
+      t.match([icon.status, icon.headers.get('content-type')], strictly([200, 'image/svg+xml']))
     },
   )
 
@@ -109,7 +110,10 @@ t.test('the API of one server', async (t) => {
     t.equal(headers.get('location'), `/api/v1/sessions/${body.id}`)
     t.equal(body.url, `/s/${body.id}/`)
     const early = await user.fetch(`${body.url}api/status`)
-    t.ok([503, 200].includes(early.status), 'the session responds with 503 until it is ready')
+    const { state } = await user.session(body.id)
+    // If the IDE has become ready in the meantime, the request may have come before or after.
+    if (state === 'Starting')
+      t.equal(early.status, 503, 'the session responds with 503 until it is ready')
 
     const active = await user.untilState(body.id, 'Active')
     t.notMatch(

@@ -14,6 +14,7 @@ import { TestCli } from '../../fixtures/cli.ts'
 import { runInSession } from '../../fixtures/sessions/plain-ide.ts'
 import { endSession, sharedAtelier } from '../../fixtures/shared-atelier.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const SOURCE = fileURLToPath(new URL('../../fixtures/sessions/web-app.py', import.meta.url))
 
@@ -79,7 +80,7 @@ t.test('web apps of sessions', async (t) => {
       'the port is not listed for another session',
     )
     const cli = new TestCli(atelier)
-    t.match(await cli.json('session', 'ports', one.id), { items: body.items })
+    t.match(await cli.json('session', 'ports', one.id), strictly({ items: body.items }))
     const table = await cli.run('session', 'ports', one.id)
     t.match(table.stdout, new RegExp(`${port} +python\\S* +/apps/${one.id}/${port}/`))
   })

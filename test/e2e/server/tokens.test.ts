@@ -7,6 +7,7 @@ import { withBuiltInDatabase } from '../../fixtures/postgres/built-in-database.t
 import { TestCli } from '../../fixtures/cli.ts'
 import { endSession, sharedAtelier } from '../../fixtures/shared-atelier.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 interface Token {
   readonly id: string
@@ -50,7 +51,7 @@ t.test('API tokens of one server', async (t) => {
 
   await t.test('only the response that creates a token contains its value', async (t) => {
     const token = await make(['read', 'read'], 30)
-    t.match(token, { name: 'test', scopes: ['read'], lastUsedAt: null })
+    t.match(token, strictly({ name: 'test', scopes: ['read'], lastUsedAt: null }))
     t.match(token.token, /^atl_[\w-]{43}$/)
     const days = (Date.parse(token.expiresAt ?? '') - Date.now()) / (24 * 3600 * 1000)
     t.ok(days > 29.9 && days < 30.1)
@@ -60,7 +61,7 @@ t.test('API tokens of one server', async (t) => {
       return body.items.find(({ id }) => id === token.id)?.lastUsedAt && body.items
     })
     const listed = items.find(({ id }) => id === token.id)
-    t.match(listed, { scopes: ['read'], expiresAt: token.expiresAt })
+    t.match(listed, strictly({ scopes: ['read'], expiresAt: token.expiresAt }))
     t.notMatch(JSON.stringify(items), token.token)
   })
 
