@@ -30,12 +30,13 @@ async function inside(command: string): Promise<string> {
   return stdout.trim()
 }
 
-t.test('a new server without npm, Python and a compiler can install IDEs', async (t) => {
+t.test('a new server without npm, Python, R and a compiler can install IDEs', async (t) => {
   await inside(`apt-get install -y /srv/${basename(file)}`)
   await inside('! command -v npm && ! command -v python3 && ! command -v g++')
   t.match(await inside('atelier ide list'), /: atelier ide install vscode$/m)
   await inside('useradd --create-home ada')
-  await inside('atelier ide install jupyterlab jupyter-notebook vscode')
+  await inside('atelier ide install jupyterlab jupyter-notebook vscode rstudio')
+  t.match(await inside(`runuser -u ada -- ${IDES}/rstudio/default-r --version`), /^R version 4\.4/)
   t.match(await inside(`runuser -u ada -- ${VSCODE} --version`), /^\d+\.\d+\.\d+ /m)
   for (const name of ['jupyter-lab', 'jupyter-notebook']) {
     const version = `runuser -u ada -- ${IDES}/jupyter/venv/bin/${name} --version`

@@ -28,7 +28,7 @@ await writeFile(join(place, 'R'), '#!/bin/sh\necho R version 4.5.1\n', { mode: 0
 
 /** Runs a command as ada, on a server whose only R is too new and whose PATH has no micromamba, mamba and conda. */
 async function asAda(...command: readonly string[]): Promise<string> {
-  const hide = `mount --bind ${place}/R /usr/bin/R && exec "$@"`
+  const hide = `mount --bind ${place}/R /usr/bin/R && mount -t tmpfs none /usr/lib/R && exec "$@"`
   const become = ['setpriv', `--reuid=${ada.uid}`, `--regid=${ada.gid}`, '--init-groups']
   const { stdout } = await execa(
     'unshare',

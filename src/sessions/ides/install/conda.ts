@@ -46,9 +46,11 @@ function condaProgram(program: string, build: InstallBuild, scratch: string): Co
     XDG_CACHE_HOME: join(scratch, 'cache'),
   }
   const channel = ['--override-channels', '--channel', CHANNEL]
+  // With --quiet, the other tools do not print why they fail.
+  const quiet = program === 'conda' ? ['--quiet'] : []
   const change = async (action: string, prefix: string, words: readonly string[]) => {
     // Without --copy, the tool would link files from the other caches in its configuration.
-    const options = ['--yes', '--quiet', '--copy', '--prefix', prefix, ...channel]
+    const options = ['--yes', ...quiet, '--copy', '--prefix', prefix, ...channel]
     try {
       await build.run([program, action, ...options, ...words], { environment })
     } finally {

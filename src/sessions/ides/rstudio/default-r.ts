@@ -26,8 +26,17 @@ export async function worksWithR(build: InstallBuild, program: string): Promise<
   try {
     const version = /^R version (\S+)/m.exec(await build.run([program, '--version']))?.[1]
     if (version === undefined || !canRunR(version)) return false
-    // R CMD puts R's libraries on the search path. The loader resolves all functions at once, and the log stays out of the home.
-    const environment = { LD_BIND_NOW: '1', RS_LOGGER_TYPE: 'stderr' }
+    const home = /^\/.*$/m.exec(await build.run([program, 'RHOME']))?.[0] ?? ''
+    // Without its own libR.so, the loader could take that of another R.
+    await build.run(['test', '-e', join(home, 'lib', 'libR.so')])
+    const environment = {
+      // R CMD sets up the other libraries, but the R of conda-forge omits this folder.
+      LD_LIBRARY_PATH: join(home, 'lib'),
+      // Makes the loader resolve all functions at once.
+      LD_BIND_NOW: '1',
+      // Keeps the log out of the home directory.
+      RS_LOGGER_TYPE: 'stderr',
+    }
     await build.run([program, 'CMD', rsessionIn(build.directory), '--version'], { environment })
     return true
   } catch (error) {
