@@ -163,8 +163,11 @@ def saver(notebook, target):
 
 def config_of():
     directory = os.environ.get("ATELIER_DIRECTORY", "")
-    if not directory or len(os.fsencode(directory)) > LONGEST_RUNTIME_DIRECTORY:
+    if not directory:
         return Config()
+    if len(os.fsencode(directory)) > LONGEST_RUNTIME_DIRECTORY:
+        # A descriptor of this process gives the folder a short path.
+        directory = f"/proc/{os.getpid()}/fd/{os.open(directory, os.O_RDONLY)}"
     # Only this account can access sockets in this folder, while every account can connect to TCP ports.
     os.environ["JUPYTER_RUNTIME_DIR"] = directory
     return Config({"KernelManager": {"transport": "ipc"}})
