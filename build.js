@@ -26,6 +26,7 @@ const programs = {
   'src/pam/account': 'src/system/pam/account.ts',
   'src/pam/authenticate': 'src/system/pam/authenticate.ts',
   'src/pam/session': 'src/system/pam/session.ts',
+  'src/rstudio-front': 'src/sessions/ides/rstudio/front/main.ts',
   'docs/examples/plugin': 'docs/examples/plugin.ts',
 }
 
@@ -133,7 +134,7 @@ const parts = [
       const bundled = Object.keys({ ...single.metafile.inputs, ...split.metafile.inputs })
       writeFileSync(join(root, 'dist/src/licenses.md'), licenses(bundled))
       for (const file of filesBelow('src').filter((name) =>
-        /(\.(sql|sh|py|R)|-extension\.js)$/.test(name),
+        /^src\/(?!web\/).*\.(sql|sh|py|R|js)$/.test(name),
       )) {
         cpSync(join(root, file), join(root, 'dist', file))
       }

@@ -1,6 +1,7 @@
 import { THINNINGS, type SampleStore } from './history/cluster-sample.ts'
 import type { HistoryStore } from './history/history-store.ts'
 import type { SessionStore } from '../sessions/session-store.ts'
+import type { Session } from '../sessions/session.ts'
 import type { Task } from '../system/task.ts'
 
 /** How many days an ended session stays in its owner's list. */
@@ -11,6 +12,8 @@ interface KeepHistoryParts {
   readonly samples: Pick<SampleStore, 'thin' | 'prune'>
   readonly history: Pick<HistoryStore, 'prune'>
   readonly sessions: Pick<SessionStore, 'prune'>
+  /** Deletes what a removed session has left in its owner's home directory. */
+  readonly removeState: (session: Session) => Promise<void>
   /** Returns how many days the history is kept. */
   readonly days: () => number
 }
@@ -31,6 +34,7 @@ export class KeepHistory implements Task {
     for (const thinning of THINNINGS) await this.#parts.samples.thin(thinning)
     await this.#parts.samples.prune(this.#parts.days())
     await this.#parts.history.prune(this.#parts.days())
-    await this.#parts.sessions.prune(Math.min(this.#parts.days(), ENDED_DAYS))
+    const ended = await this.#parts.sessions.prune(Math.min(this.#parts.days(), ENDED_DAYS))
+    for (const session of ended) await this.#parts.removeState(session)
   }
 }

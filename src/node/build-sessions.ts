@@ -37,6 +37,7 @@ import { IdleWatch } from '../sessions/idle-watch.ts'
 import { Limits } from '../sessions/limits.ts'
 import { configuredPlacement } from '../sessions/placement-program.ts'
 import { Placement } from '../sessions/placement.ts'
+import { stateRemover } from '../sessions/remove-state.ts'
 import { runAsBy } from '../sessions/run-as.ts'
 import { SessionCache, SessionCacheSync } from '../sessions/session-cache.ts'
 import { SessionJobs } from '../sessions/session-jobs.ts'
@@ -129,6 +130,11 @@ export function buildSessions(
     }),
     fileServers: new FileServers({ launcher, program }),
     runAs: runAsBy({ launcher, homeOf, name: 'doctor', limit: HOME_MS }),
+    removeState: stateRemover({
+      ideOf: (name) => ides.get(name),
+      runAs: runAsBy({ launcher, homeOf, name: 'clean-up' }),
+      log,
+    }),
     userLimits: limits,
     profiles,
     grants,

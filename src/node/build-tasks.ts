@@ -142,7 +142,12 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
         jobs: () => jobServices.store.unfinished(node),
       }),
       new TakeSample(history),
-      new KeepHistory({ ...history, sessions: store, days: () => live.config.jobs.history_days }),
+      new KeepHistory({
+        ...history,
+        sessions: store,
+        removeState: sessionServices.removeState,
+        days: () => live.config.jobs.history_days,
+      }),
       new PublishNotices(parts),
     ],
   })

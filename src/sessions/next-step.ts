@@ -1,6 +1,7 @@
 import { isFinalStatus, type Job } from '../launcher/service/job.ts'
 import { stoppedBy } from './lost-sentences.ts'
 import { isFinal, type Session, type SessionState } from './session.ts'
+import { losesWorkspace, NOT_SAVED } from './workspace-saves.ts'
 
 /** The next action of the reconciler for a session. */
 export type Step =
@@ -112,7 +113,9 @@ function stepToStop(
   if (job === undefined || !isLive(job)) {
     const reason =
       session.stopReason ?? stoppedBy('owner', session.desired === 'killed' ? 'Killed' : 'Stopped')
-    return { do: 'set', state: 'Stopped', reason }
+    if (job === undefined || !losesWorkspace(session, job))
+      return { do: 'set', state: 'Stopped', reason }
+    return { do: 'set', state: 'Stopped', reason: `${reason} ${NOT_SAVED}`, withLog: job }
   }
   if (session.state !== 'Stopping') return { do: 'set', state: 'Stopping', reason: null }
   if (session.desired === 'killed' || askedFor > stopTimeout) return { do: 'kill', job }

@@ -6,15 +6,21 @@ import { runningTime } from '../system/running-time.ts'
 import type { SessionCache } from './session-cache.ts'
 import { noAnswerSentence } from './lost-sentences.ts'
 import { nextStep, type Step, type StepLimits } from './next-step.ts'
-import { isFinal, type Location, type Session } from './session.ts'
+import { isFinal, type Location, savesWorkspace, type Session } from './session.ts'
 import { jobFinder, type SessionJob, type SessionJobs } from './session-jobs.ts'
 import type { SessionChanges, SessionStore } from './session-store.ts'
+import { isSaving, type Save, savingSentence, withReport } from './workspace-saves.ts'
 import type { Task } from '../system/task.ts'
 
 const ORPHAN_AFTER_MS = 60_000
+/** The shortest time between two changes of a row that report the progress of a save, in ms. */
+const PROGRESS_MS = 1000
 
 /** The jobs of the sessions in one Launcher cluster. */
-interface ReconciledJobs extends Pick<SessionJobs, 'list' | 'submit' | 'isReady' | 'lastLines'> {
+interface ReconciledJobs extends Pick<
+  SessionJobs,
+  'list' | 'submit' | 'isReady' | 'lastLines' | 'savedBytes'
+> {
   /** Returns where the session's job listens; undefined if that is not known yet. */
   location(job: Job, session: Session): Promise<Location | undefined>
   /** Controls a job. With `session`, the session must not have changed since its row was read. */
@@ -57,6 +63,7 @@ export class ReconcileSessions implements Task {
   readonly #busy = new Set<string>()
   /** When the IDE was first probed in its current state, or asked to stop, in running time. */
   readonly #askedSince = new Map<string, number>()
+  readonly #saves = new Map<string, Save | undefined>()
   readonly #orphanSince = new Map<string, number>()
 
   constructor(parts: ReconcileSessionsParts) {
@@ -72,8 +79,8 @@ export class ReconcileSessions implements Task {
     // Read the rows first, so that the list of jobs cannot miss the job of a session.
     const sessions = this.#parts.sessionCache.all().filter((each) => this.#parts.isOwn(each))
     const probeKeys = new Set(sessions.map(probeKey))
-    for (const key of this.#askedSince.keys()) {
-      if (!probeKeys.has(key)) this.#askedSince.delete(key)
+    for (const known of [this.#askedSince, this.#saves]) {
+      for (const key of known.keys()) if (!probeKeys.has(key)) known.delete(key)
     }
     const jobs = await this.#parts.jobs.list().catch(async (error: unknown) => {
       await this.#sayWaiting(sessions)
@@ -118,6 +125,11 @@ export class ReconcileSessions implements Task {
       await this.#write(session, { jobId: step.job.id })
     } else if (step.do === 'probe') {
       await this.#awaitReady(session, step.job, signal)
+    } else if (
+      (step.do === 'stop' || step.do === 'kill') &&
+      (await this.#isSaving(session, signal))
+    ) {
+      await delay(PROGRESS_MS, undefined, { signal })
     } else if (step.do === 'kill') {
       await this.#parts.jobs.control(step.job, 'kill', session)
     } else if (step.do === 'stop') {
@@ -140,6 +152,22 @@ export class ReconcileSessions implements Task {
         ...(logTail !== undefined && { logTail }),
       })
     }
+  }
+
+  /** Returns whether a stopping IDE is saving its workspace and needs more time. Shows its owner the progress. */
+  async #isSaving(session: Session, signal: AbortSignal): Promise<boolean> {
+    if (!savesWorkspace(session) || session.desired !== 'stopped') return false
+    const key = probeKey(session)
+    const bytes = await this.#parts.jobs.savedBytes(session, signal)
+    const now = runningTime()
+    // Another node, or this one before its restart, has asked for the stop. A second request would kill a job on another host.
+    if (bytes !== undefined && !this.#askedSince.has(key)) this.#askedSince.set(key, now)
+    const save = withReport(this.#saves.get(key), bytes ?? 0, now)
+    this.#saves.set(key, save)
+    if (save === undefined || !isSaving(save, now)) return false
+    const reason = savingSentence(save)
+    if (reason !== session.reason) await this.#write(session, { reason })
+    return true
   }
 
   // Probes repeatedly within one step, so that the state changes at most 0.1 s after the IDE is

@@ -194,6 +194,15 @@ export class SessionJobs {
     return found?.slice(0, MOST_RUNNING).map((path) => path.slice(0, WIDTH)) ?? []
   }
 
+  /** Returns how much of its workspace a stopping IDE has saved, in bytes; undefined if it does not report a stop. */
+  async savedBytes(session: Session, signal: AbortSignal): Promise<number | undefined> {
+    if (session.location === null) return undefined
+    const bytes = await this.#ask(session, session.location, signal, async (ide, ...asked) =>
+      ide.savedBytes?.(...asked),
+    )
+    return bytes ?? undefined
+  }
+
   /** Returns the last lines of the IDE's output; empty if they are not available. */
   async lastLines(session: Session, job: Job): Promise<string> {
     const output = await this.#parts.launcher.tail(job.id, TAIL_BYTES).catch(() => '')

@@ -113,8 +113,8 @@ export interface SessionStore {
   restart(id: string, version: number, node: string, grant?: NewGrant): Promise<Session | undefined>
   /** Deletes the row if it still has this version. */
   remove(id: string, version: number): Promise<boolean>
-  /** Deletes sessions that ended more than `days` days ago, oldest first and in batches. */
-  prune(days: number): Promise<void>
+  /** Deletes sessions that ended more than `days` days ago, oldest first and in batches. Returns them. */
+  prune(days: number): Promise<readonly Session[]>
   /**
    * Writes when sessions were last used or busy. Times only move forward; the version does not
    * change and no hint is sent.

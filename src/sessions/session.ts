@@ -113,6 +113,11 @@ export interface Session {
 /** The name of the sessions that `atelier doctor` starts and removes again. */
 export const DOCTOR_SESSION = 'atelier doctor'
 
+/** True if the IDE saves the user's variables when its session stops, and restores them when it starts again. */
+export function savesWorkspace({ ide }: Pick<Session, 'ide'>): boolean {
+  return ide === 'rstudio'
+}
+
 /** True for final states. */
 export function isFinal(state: SessionState): boolean {
   return state === 'Stopped' || state === 'Failed'

@@ -37,6 +37,8 @@ interface SessionsParts {
   /** How long a session can be kept in advance, in ms. */
   readonly keepAtMost: () => number
   readonly reconcile: () => void
+  /** Deletes what a removed session has left in its owner's home directory. */
+  readonly removeState?: (session: Session) => Promise<void>
 }
 
 /**
@@ -233,6 +235,7 @@ export class Sessions {
     for (let attempt = 0; isFinal(session.state) && attempt < ATTEMPTS; attempt++) {
       if (await this.#parts.store.remove(id, session.version)) {
         this.#parts.sessionCache.remove(id)
+        void this.#parts.removeState?.(session)
         return undefined
       }
       await this.#rows.readAgain(id)

@@ -79,7 +79,7 @@ export function sessionCommand(context: CliContext): Command {
   const stop = leaf('stop', {
     summary: 'stop a session',
     description:
-      'Stops the IDE of a session, and kills it if that takes longer than sessions.stop_timeout_seconds. If the session has already ended, the command removes it from the list.',
+      'Stops the IDE of a session, and kills it if that takes longer than sessions.stop_timeout_seconds. RStudio gets more time while R saves its workspace. If the session has already ended, the command removes it from the list, and deletes a saved workspace.',
     examples: [
       ['atelier session stop thesis', 'shuts down the IDE cleanly'],
       ['atelier session stop thesis --force', 'kills an IDE that hangs'],

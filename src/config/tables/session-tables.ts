@@ -12,7 +12,7 @@ export const sessionsTable = z
     stop_timeout_seconds: seconds(
       15,
       2,
-      'How long an IDE may take to stop. After that, Atelier kills it.',
+      'How long an IDE may take to stop. After that, Atelier kills it. RStudio gets more time while R saves its workspace.',
     ),
     idle_after_seconds: z.int().positive().max(86_400).default(900).register(KEY_FACTS, {
       description: 'A session becomes Idle after it is unused for this long and computes nothing.',

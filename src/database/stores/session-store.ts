@@ -196,7 +196,7 @@ export class PostgresSessionStore implements SessionStore {
   }
 
   /** Deletes up to 200 rows. Several nodes can do it at once, with different rows. */
-  async prune(days: number): Promise<void> {
+  async prune(days: number): Promise<readonly Session[]> {
     const rows = await this.#database.query<SessionRow>(
       `delete from atelier.sessions where id in (
          select id from atelier.sessions
@@ -204,7 +204,7 @@ export class PostgresSessionStore implements SessionStore {
          order by state_at limit 200 for update skip locked) returning *`,
       [days],
     )
-    this.#hint(rows)
+    return this.#hint(rows)
   }
 
   /**

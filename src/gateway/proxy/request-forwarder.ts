@@ -203,8 +203,8 @@ export class RequestForwarder {
     onFailed: (error: AtelierError) => void,
     more: { readonly body?: Buffer | undefined; readonly cookie?: string | undefined },
   ): Exchange {
-    const destination = request.headers['sec-fetch-dest']
-    const isUse = signs.isUse({ method: request.method ?? 'GET', path: rest, destination })
+    const { method = 'GET', headers } = request
+    const isUse = signs.isUse({ method, path: rest, headers })
     return new Exchange({
       request,
       response,

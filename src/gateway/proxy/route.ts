@@ -70,8 +70,8 @@ const MAY_BE_AMBIGUOUS = /%|\\|\.\.|\/\//
  * tab.
  */
 const APP_USE: Pick<Ide, 'isUse' | 'isUseFrame'> = {
-  isUse: ({ method, destination }) =>
-    (method !== 'GET' && method !== 'HEAD') || destination !== 'empty',
+  isUse: ({ method, headers }) =>
+    (method !== 'GET' && method !== 'HEAD') || headers?.['sec-fetch-dest'] !== 'empty',
   isUseFrame: () => true,
 }
 

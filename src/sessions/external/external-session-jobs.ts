@@ -120,6 +120,8 @@ export class ExternalSessionJobs {
 
   isReady: SessionJobs['isReady'] = (...asked) => this.#parts.jobs.isReady(...asked)
 
+  savedBytes: SessionJobs['savedBytes'] = (...asked) => this.#parts.jobs.savedBytes(...asked)
+
   lastLines: SessionJobs['lastLines'] = (...asked) => this.#parts.jobs.lastLines(...asked)
 
   /** Returns the agent's answer. After the end of the job, only an answer to a later question counts. */

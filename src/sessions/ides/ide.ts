@@ -63,8 +63,7 @@ export interface IdeRequest {
 
 /** A request from a browser to an IDE. `path` is the path as the IDE sees it, without any prefix but with the query. */
 export interface BrowserRequest {
-  /** The purpose of the request (Sec-Fetch-Dest of Fetch Metadata), if the browser sends it. */
-  readonly destination?: string | string[] | undefined
+  readonly headers?: Readonly<Record<string, string | string[] | undefined>>
   readonly method: string
   readonly path: string
 }
@@ -111,6 +110,13 @@ export interface Ide {
    * IDE does not report them.
    */
   running?(probe: Probe, prefix: string, signal: AbortSignal): Promise<readonly string[]>
+  /**
+   * Returns how many bytes of its workspace the IDE has saved since it was asked to stop, or null if it was not asked.
+   * Missing if the IDE saves nothing then. Such an IDE exits with 0 only if it has saved everything.
+   */
+  savedBytes?(probe: Probe, prefix: string, signal: AbortSignal): Promise<number | null>
+  /** Returns the script that deletes what a removed session has left in the home directory. Missing if it leaves nothing big. */
+  removalScript?(sessionId: string): string
   /** Returns whether a user's activity causes this request. Open pages also send requests without any activity. */
   isUse(request: BrowserRequest): boolean
   /** Like `isUse`, for a WebSocket frame. */

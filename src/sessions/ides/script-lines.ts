@@ -37,16 +37,23 @@ export function folderLines({
 
 /**
  * Exports `atelier` as a bash function, which bash passes to all child processes. Login shells reset PATH and would not
- * find the command otherwise. The terminals of Jupyter, RStudio and tmux are login shells.
+ * find the command otherwise. The terminals of Jupyter and tmux are login shells.
  */
 const FUNCTION = `BASH_FUNC_atelier%%=() { "$ATELIER_DIRECTORY/bin/atelier" "$@"; }`
+
+/** Returns the paths of Node and of Atelier's entry file as words for a shell. */
+export function programWords({
+  node,
+  script,
+}: OwnProgram): readonly [node: string, script: string] {
+  const word = (path: string) => (path.startsWith('$') ? `"${path}"` : shellQuote(path))
+  return [word(node), word(script)]
+}
 
 /** Returns shell lines that make `atelier` a command in the session. */
 export function ownProgramLines(program: OwnProgram | undefined): readonly string[] {
   if (program === undefined) return []
-  const [node, script] = [program.node, program.script].map((path) =>
-    path.startsWith('$') ? `"${path}"` : shellQuote(path),
-  )
+  const [node, script] = programWords(program)
   const file = `#!/bin/sh
 if [ ! -x ${node} ] || [ ! -r ${script} ]; then
   echo "atelier: Your account cannot run this program. An administrator must give all accounts read access to "${script}" and execute access to "${node}. >&2

@@ -8,7 +8,7 @@ export const BULK_WORDS: Readonly<Record<BulkAction, BulkWords>> = {
     doing: 'Stopping',
     done: 'stopping',
     outcome:
-      'Running code ends, and variables are lost. You can start the sessions again, and open tabs then connect again.',
+      'Running code ends, and variables are lost, except those of RStudio. You can start the sessions again, and open tabs then connect again.',
     isDangerous: true,
     isRed: false,
   },
@@ -26,7 +26,7 @@ export const BULK_WORDS: Readonly<Record<BulkAction, BulkWords>> = {
     doing: 'Removing',
     done: 'removed',
     outcome:
-      'Removes the sessions and their logs from this list. Your files are kept. This cannot be undone.',
+      'Removes the sessions and their logs from this list, and the saved variables and unsaved text of RStudio sessions. Your files are kept. This cannot be undone.',
     isDangerous: false,
     isRed: true,
   },

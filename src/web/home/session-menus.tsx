@@ -1,4 +1,4 @@
-import { ActionIcon, Menu } from '@mantine/core'
+import { ActionIcon, Menu, Text } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
 import {
   IconAppWindow,
@@ -9,9 +9,11 @@ import {
   IconTrash,
 } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
+import { savesWorkspace } from '../../sessions/session.ts'
 import { useStopSession } from '../api/actions.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { labelOf } from '../ides/ide-look.ts'
+import { QuestionDialog } from '../shell/question-dialog.tsx'
 import { ForceStopDialog } from './force-stop-dialog.tsx'
 import { KeepDialog } from './keep-dialog.tsx'
 import { LogDialog } from './log-dialog.tsx'
@@ -54,18 +56,39 @@ export function RunningMenu({ session }: { session: SessionView }): ReactNode {
 /** The menu of a session that has ended. */
 export function EndedMenu({ session }: { session: SessionView }): ReactNode {
   const [reading, read] = useDisclosure(false)
+  const [asking, ask] = useDisclosure(false)
   const remove = useStopSession()
+  const hasWorkspace = savesWorkspace(session)
   return (
     <>
       <MoreMenu session={session}>
         <Menu.Item leftSection={<IconFileText size={16} />} onClick={read.open}>
           Show log
         </Menu.Item>
-        <Menu.Item leftSection={<IconTrash size={16} />} onClick={() => remove.mutate({ session })}>
-          Remove
+        <Menu.Item
+          leftSection={<IconTrash size={16} />}
+          onClick={hasWorkspace ? ask.open : () => remove.mutate({ session })}
+        >
+          {hasWorkspace ? 'Remove…' : 'Remove'}
         </Menu.Item>
       </MoreMenu>
       <LogDialog session={session} opened={reading} onClose={read.close} />
+      <QuestionDialog
+        title={`Remove ${labelOf(session)}?`}
+        button="Remove"
+        dangerous
+        problem="The session could not be removed"
+        pending={remove.isPending}
+        error={null}
+        opened={asking}
+        onConfirm={() => remove.mutate({ session }, { onSettled: ask.close })}
+        onClose={ask.close}
+      >
+        <Text>
+          This deletes the variables that R has saved, and text that you have not saved. Your files
+          are kept. This cannot be undone.
+        </Text>
+      </QuestionDialog>
     </>
   )
 }

@@ -1,6 +1,7 @@
 import { List, Text } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
 import type { ReactNode } from 'react'
+import { savesWorkspace } from '../../sessions/session.ts'
 import { useStopSession } from '../api/actions.ts'
 import { useRunningCode } from '../api/queries.ts'
 import { useServices } from '../api/services.tsx'
@@ -49,8 +50,10 @@ function Risks({ session, now }: { session: SessionView; now: number }): ReactNo
       <Text>{stopRisks(session, now).join(' ')}</Text>
       <Running session={session} />
       <Text size="sm" c="dimmed">
-        Running code ends, and variables are lost. You can start the session again. A tab that is
-        still open then connects again and can save its changes.
+        {savesWorkspace(session)
+          ? 'Running code ends, and R saves its variables. They are back when you start the session again.'
+          : 'Running code ends, and variables are lost. You can start the session again.'}{' '}
+        A tab that is still open then connects again and can save its changes.
       </Text>
     </>
   )

@@ -104,7 +104,8 @@ t.test('merges old samples into 15-minute and then hourly averages', async (t) =
   const task = new KeepHistory({
     samples,
     history: { prune: async () => 0 },
-    sessions: { prune: async () => {} },
+    sessions: { prune: async () => [] },
+    removeState: async () => {},
     days: () => 30,
   })
   await Promise.all([task.activate(), task.activate(), task.activate()])

@@ -1,4 +1,5 @@
 import t from 'tap'
+import { KeepHistory } from '../../../src/database/keep-history.ts'
 import { PostgresSessionStore } from '../../../src/database/stores/session-store.ts'
 import type { NewSession, SessionChanges } from '../../../src/sessions/session-store.ts'
 import { IDE_NAMES } from '../../../src/config/ide-names.ts'
@@ -263,9 +264,19 @@ t.test('removes only sessions that ended long ago', async (t) => {
       [id, id === 'long-idle' ? 'Idle' : 'Stopped', age],
     )
   }
-  await Promise.all([store.prune(30), store.prune(30)])
+  const cleaned: string[] = []
+  const task = new KeepHistory({
+    samples: { thin: async () => {}, prune: async () => {} },
+    history: { prune: async () => 0 },
+    sessions: store,
+    removeState: async ({ id }) => void cleaned.push(id),
+    days: () => 365,
+  })
+  await Promise.all([task.activate(), task.activate()])
   const left = await store.some(Object.keys(days))
   t.same(new Set(left.map(({ id }) => id)), new Set(['just-ended', 'long-idle']))
+  const gone = Object.keys(days).filter((id) => !left.some((session) => session.id === id))
+  t.strictSame(cleaned.toSorted(), gone.toSorted(), 'the state of each one is deleted once')
 })
 
 t.test('does not store times of use in the future', async (t) => {

@@ -6,7 +6,6 @@ import {
   readFileSync,
   readlinkSync,
   rmSync,
-  statSync,
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
@@ -14,18 +13,8 @@ import t, { type Test } from 'tap'
 import type { IdeContext } from '../../../src/sessions/ides/ide.ts'
 import { jupyterScript } from '../../../src/sessions/ides/jupyter/jupyter-script.ts'
 import type { ChosenVersions } from '../../../src/sessions/ides/environments/language-version.ts'
-import { rstudioScript } from '../../../src/sessions/ides/rstudio/rstudio-script.ts'
-import type { RServer } from '../../../src/sessions/ides/rstudio/rstudio-server.ts'
 import { vscodeScript } from '../../../src/sessions/ides/vscode/vscode-script.ts'
 import { printer } from './fixtures/build.ts'
-
-const rserver: RServer = {
-  kind: 'server',
-  file: '/p',
-  version: null,
-  options: new Set(['www-socket', 'rsession-config-file', 'rsession-path']),
-  rsession: '/p/rsession',
-}
 
 /** Creates a session folder with a short path, because the paths of sockets are limited in length. */
 function shortPlace(t: Test): string {
@@ -95,20 +84,6 @@ for (const name of HOMES) {
   )
 }
 
-for (const name of HOMES) {
-  t.test(`RStudio starts in a home directory named ${name}`, async (t) => {
-    const { directory, home, context } = places(t, name)
-    const scratch = shortPlace(t)
-    const file = await printer(directory)
-    const lines = run(rstudioScript({ ...rserver, file }, context), scratch)
-    t.equal(lines[0], `PWD=${home}`)
-    t.ok(lines.includes(`--www-socket=${scratch}/the socket`))
-    t.ok(lines.includes(`--rsession-config-file=${scratch}/rstudio/rsession.conf`))
-    t.ok(lines.includes(`--rsession-path=${scratch}/rstudio/rsession`))
-    t.equal(statSync(join(scratch, 'rstudio/secure-cookie-key')).mode & 0o777, 0o600)
-  })
-}
-
 /** The options that sessions use. code-server 4.16 supports them all; it does not start with unknown options. */
 const CODE_SERVER_OPTIONS = [
   '--socket',
@@ -135,61 +110,6 @@ t.test(
     t.match(script, /^export CODE_SERVER_RECONNECTION_GRACE_TIME=1209600$/m)
   },
 )
-
-t.test('RStudio Server and its child processes can be interrupted', async (t) => {
-  const { directory, context } = places(t, 'home')
-  const scratch = shortPlace(t)
-  const file = join(directory, 'rserver')
-  writeFileSync(file, '#!/bin/sh\nsed -n s/^SigIgn://p /proc/$$/status\n', { mode: 0o755 })
-  const [ignored = ''] = run(rstudioScript({ ...rserver, file }, context), scratch)
-  t.equal(
-    Number.parseInt(ignored.slice(-2), 16) & 0b110,
-    0,
-    'neither SIGINT nor SIGQUIT is ignored',
-  )
-})
-
-t.test('each RStudio session has its own cookie key', async (t) => {
-  const { context } = places(t, 'home')
-  const key = () => {
-    const scratch = shortPlace(t)
-    run(rstudioScript({ ...rserver, file: '/bin/true' }, context), scratch)
-    return readFileSync(join(scratch, 'rstudio/secure-cookie-key'), 'utf8')
-  }
-  t.match(key(), /^[0-9a-f]{64}$/)
-  t.not(key(), key())
-})
-
-t.test(
-  'R gets the environment of the session, but variables set by RStudio Server take precedence',
-  async (t) => {
-    const { context } = places(t, 'home')
-    const scratch = shortPlace(t)
-    const rsession = '/usr/bin/env'
-    run(rstudioScript({ ...rserver, file: '/bin/true', rsession }, context), scratch, {
-      MINE: "it's\nmine",
-      R_HOME: '/mine',
-    })
-    const { stdout } = spawnSync(join(scratch, 'rstudio/rsession'), ['-0'], {
-      encoding: 'utf8',
-      env: { R_HOME: '/theirs', PATH: '/usr/bin:/bin' },
-    })
-    const lines = stdout.split('\0')
-    t.ok(lines.includes("MINE=it's\nmine"))
-    t.ok(lines.includes('R_HOME=/theirs'))
-    t.ok(
-      lines.includes(`ATELIER_DIRECTORY=${scratch}`),
-      'Atelier finds the processes of a session by this variable',
-    )
-  },
-)
-
-t.test('if the socket path is too long for R, the error names the folder', async (t) => {
-  const { scratch, context } = places(t, 'x'.repeat(50))
-  t.throws(() => run(rstudioScript(rserver, context), scratch), {
-    message: new RegExp(`too long.* data.directory to a shorter path: ${scratch}`),
-  })
-})
 
 const versions: ChosenVersions = {
   python: {
@@ -236,10 +156,6 @@ t.test('the chosen Python and R come first in each IDE', async (t) => {
     'r.rterm.linux': '/opt/R/4.4.1/bin/R',
     'terminal.integrated.env.linux': { PATH: '${env:ATELIER_PATH}${env:PATH}' },
   })
-
-  const rstudio = run(rstudioScript({ ...rserver, file: program }, chosen), scratch)
-  t.equal(rstudio[1], `PATH=${path}/usr/bin:/bin`)
-  t.ok(rstudio.includes(`--rsession-which-r=${scratch}/bin/R`))
 })
 
 t.test(
@@ -285,19 +201,6 @@ t.test('no start script contains the secret', async (t) => {
     t.notMatch(jupyterScript('/p', dialect, context), /hush/)
   }
   t.notMatch(vscodeScript(['/p'], context), /hush/)
-  t.notMatch(rstudioScript(rserver, context), /hush/)
-})
-
-t.test('kernels use private sockets, or TCP if the socket paths are too long', async (t) => {
-  const { directory, context } = places(t, 'home')
-  const script = jupyterScript(await printer(directory), 'lab', context)
-  const short = join('/tmp', `a${process.pid}`)
-  mkdirSync(short)
-  t.teardown(() => spawnSync('rm', ['-rf', short]))
-  t.ok(run(script, short).includes('--KernelManager.transport=ipc'))
-  const long = join(short, 'x'.repeat(60))
-  mkdirSync(long)
-  t.ok(run(script, long).includes('--KernelManager.transport=tcp'))
 })
 
 t.test('terminals use bash if the account has no login shell', async (t) => {

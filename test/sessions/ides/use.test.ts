@@ -5,7 +5,7 @@ import { isRStudioUse, isRStudioUseFrame } from '../../../src/sessions/ides/rstu
 import { isVsCodeUse, isVsCodeUseFrame } from '../../../src/sessions/ides/vscode/vscode.ts'
 
 // Requests and frames recorded from JupyterLab 4, Notebook 7 and code-server 4 in Chromium with a notebook, a terminal
-// and a file open, both in use and idle. The RStudio requests come from its source code.
+// and a file open, both in use and idle.
 const KERNEL = '/api/kernels/0b6cd3dc-1c54-4a67-9c9a-3a7a0cbbd3a2/channels?session_id=1'
 const VSCODE = '/stable-53c2f3253bcf32886706fc023e794bbeb253c90f?reconnection=false'
 
@@ -122,6 +122,8 @@ t.test('RStudio requests to R count as use, its long poll does not', async (t) =
   for (const [method, path, isUse] of [
     ['POST', '/events/get_events', false],
     ['POST', '/rpc/ping', false],
+    ['GET', '/auth-update-credentials?', false],
+    ['GET', '/.atelier/status', false],
     ['POST', '/rpc/set_client_state', false],
     ['POST', '/rpc/check_for_external_edit', false],
     ['POST', '/rpc/console_input', true],
@@ -130,6 +132,8 @@ t.test('RStudio requests to R count as use, its long poll does not', async (t) =
   ] as const) {
     t.equal(isRStudioUse({ method, path }), isUse, path)
   }
-  t.equal(isRStudioUseFrame(frame('/p/58fab3e4/terminal/1/', 't\r')), true)
-  t.equal(isRStudioUseFrame(frame('/p/58fab3e4/terminal/1/', 'k')), false)
+  const automatic = { 'x-rstudio-refresh-auth-creds': '0' }
+  t.equal(isRStudioUse({ method: 'POST', path: '/rpc/vcs_status', headers: automatic }), false)
+  t.equal(isRStudioUseFrame(frame('/p/58fab3e4/terminal/1/', 'a\r')), true)
+  t.equal(isRStudioUseFrame(frame('/p/58fab3e4/terminal/1/', 'b')), false)
 })

@@ -288,3 +288,12 @@ function enter(parts: {
 export const ENTER = `printf %s 'PATH=$ATELIER_PATH$PATH
 if [ -s "$ATELIER_DIRECTORY/notice" ]; then cat "$ATELIER_DIRECTORY/notice"; fi
 ' >"$ATELIER_DIRECTORY/enter"`
+
+/** Writes `$ATELIER_DIRECTORY/bashrc`, with which a terminal reads the files of a login shell and then `enter`. */
+export const BASH_RC = `printf %s 'if [ -r /etc/profile ]; then . /etc/profile; fi
+for file in ~/.bash_profile ~/.bash_login ~/.profile; do
+  if [ -r "$file" ]; then . "$file"; break; fi
+done
+unset file
+. "$ATELIER_DIRECTORY/enter"
+' >"$ATELIER_DIRECTORY/bashrc"`

@@ -1,14 +1,6 @@
 // Runs in the pages of JupyterLab 4 and Jupyter Notebook 7 as a prebuilt extension. It leads back to Atelier, shows notices,
 // warns before the session is stopped, and starts an ended session again, so that the open page can save its changes.
-// The pages have the origin of Atelier, so this script can use the API as the signed-in user.
-
-const [, id = ''] = /^\/s\/([^/]+)\//.exec(window.location.pathname) ?? []
-const LOOK_MS = 30_000
-const START_LOOK_MS = 1000
-const SOON_MS = 30 * 60_000
-const KEEP_MS = 8 * 3_600_000
-/** Notices that the user has dismissed, here or on a page of Atelier. */
-const DISMISSED = 'atelier-notices-put-away'
+// It uses page-api.js.
 
 /** The modules that JupyterLab shares with its extensions. */
 let shared = {}
@@ -70,30 +62,22 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
   let warning
 
   const look = async () => {
-    const session = await ask('GET', `/sessions/${id}`).catch(() => undefined)
+    const session = await ask('GET', `/sessions/${SESSION}`).catch(() => undefined)
     if (session === undefined) return undefined
     if (hasEnded(session)) void offerStart(session)
     else warn(session)
     return session
   }
 
-  const warn = ({ stopsAt, stopsFor, state }) => {
-    const left = stopsAt === null ? Infinity : Date.parse(stopsAt) - Date.now()
-    const isNear = left < SOON_MS && (state === 'Active' || state === 'Idle')
-    if (!isNear) {
-      if (warning !== undefined) Notification.dismiss(warning)
-      warning = undefined
-      return
+  const warn = (session) => {
+    const { message, canKeep } = stopWarning(session) ?? {}
+    if (message === warning?.message) return
+    if (warning !== undefined) Notification.dismiss(warning.id)
+    const actions = canKeep ? [{ label: KEEP, callback: () => void keep().then(look) }] : []
+    warning = message && {
+      message,
+      id: Notification.warning(message, { autoClose: false, actions }),
     }
-    const time = new Date(stopsAt).toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
-    const why = stopsFor === 'age' ? 'because it reaches its maximum age' : 'unless you use it'
-    const message = `Atelier stops this session at ${time}, ${why}.`
-    if (warning !== undefined) {
-      Notification.update({ id: warning, message })
-      return
-    }
-    const actions = [{ label: 'Keep for 8 hours', callback: () => void keep().then(look) }]
-    warning = Notification.warning(message, { autoClose: false, actions })
   }
 
   const showNotices = async () => {
@@ -125,14 +109,14 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
     })
     // Another page may start it meanwhile.
     const timer = setInterval(async () => {
-      const now = await ask('GET', `/sessions/${id}`).catch(() => session)
+      const now = await ask('GET', `/sessions/${SESSION}`).catch(() => session)
       if (!hasEnded(now)) dialog.reject()
     }, 3000)
     const { button } = await dialog.launch()
     clearInterval(timer)
     try {
-      if (button.accept) await ask('POST', `/sessions/${id}/restart`)
-      const now = await ask('GET', `/sessions/${id}`)
+      if (button.accept) await ask('POST', `/sessions/${SESSION}/restart`)
+      const now = await ask('GET', `/sessions/${SESSION}`)
       if (!hasEnded(now)) await untilReady()
     } catch (error) {
       Notification.error(`The session could not be started again. ${error.message}`, {
@@ -153,12 +137,7 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
     })
     void dialog.launch().catch(() => undefined)
     try {
-      for (;;) {
-        const { state, reason } = await ask('GET', `/sessions/${id}`)
-        if (state === 'Active' || state === 'Idle') break
-        if (state === 'Failed') throw new Error(reason)
-        await new Promise((resolve) => setTimeout(resolve, START_LOOK_MS))
-      }
+      await untilRunning()
     } finally {
       dialog.dispose()
     }
@@ -196,31 +175,6 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
   }
 }
 
-function hasEnded({ state }) {
-  return state === 'Stopped' || state === 'Failed' || state === 'Lost'
-}
-
-async function keep() {
-  const { keepUntilAtMost } = await ask('GET', `/sessions/${id}`)
-  const until = Math.min(Date.now() + KEEP_MS, Date.parse(keepUntilAtMost))
-  await ask('PUT', `/sessions/${id}/keep`, { until: new Date(until).toISOString() })
-}
-
-async function ask(method, path, body) {
-  const response = await fetch(`/api/v1${path}`, {
-    method,
-    ...(body !== undefined && {
-      body: JSON.stringify(body),
-      headers: { 'content-type': 'application/json' },
-    }),
-  })
-  const answer = await response.json()
-  if (!response.ok) throw new Error(answer.error?.message ?? response.statusText)
-  return answer
-}
-
-/** The names of the session's own host in links that programs print. In the browser, they mean another machine. */
-const OWN_HOST = /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\])$/
 const openWindow = window.open.bind(window)
 
 /** Leads links such as http://127.0.0.1:8050/, in terminals and in the output of notebooks, to the web app of this session. */
@@ -241,13 +195,6 @@ document.addEventListener(
   },
   true,
 )
-
-function appLink(link) {
-  if (!URL.canParse(link, window.location.href)) return link
-  const { hostname, port, pathname, search, hash } = new URL(link, window.location.href)
-  if (port === '' || port === window.location.port || !OWN_HOST.test(hostname)) return String(link)
-  return `${window.location.origin}/apps/${id}/${port}${pathname}${search}${hash}`
-}
 
 function withAppLinks(opened) {
   const location = {

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { withPageApi } from '../page-scripts.ts'
 import { shellQuote } from '../script-lines.ts'
 
 const EXTENSION = new URL('jupyter-extension.js', import.meta.url)
@@ -31,13 +32,14 @@ const PATHS = [
 let extension: string | undefined
 
 /** Returns shell lines that set up the pages of JupyterLab 4 and Notebook 7: Atelier's menu, and no secret in them. */
-export function pageLines(): readonly string[] {
-  extension ??= `(() => {${readFileSync(EXTENSION, 'utf8')}})()`
+export function pageLines(sessionId: string): readonly string[] {
+  extension ??= readFileSync(EXTENSION, 'utf8')
+  const script = `(() => {${withPageApi(sessionId, extension)}})()`
   return [
     'pages="$ATELIER_DIRECTORY/pages"',
     `printf %s ${shellQuote(JSON.stringify(PAGE_CONFIG))} >"$pages/labconfig/page_config.json"`,
     `printf %s ${shellQuote(JSON.stringify(MANIFEST))} >"$pages/labextensions/atelier/package.json"`,
-    `printf %s ${shellQuote(extension)} >"$pages/labextensions/atelier/static/extension.js"`,
+    `printf %s ${shellQuote(script)} >"$pages/labextensions/atelier/static/extension.js"`,
     ...PATHS,
   ]
 }

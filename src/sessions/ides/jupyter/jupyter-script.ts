@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { ENTER, sessionEnvironment } from '../environments/environment-lines.ts'
+import { BASH_RC, ENTER, sessionEnvironment } from '../environments/environment-lines.ts'
 import type { IdeContext } from '../ide.ts'
 import { classicPageLines, OLD_WORKSPACES, pageLines, workspaceOption } from './jupyter-pages.ts'
 import { R_KERNEL } from '../environments/r-lines.ts'
@@ -24,7 +24,7 @@ const LONGEST_RUNTIME_DIRECTORY = 107 - 50
 
 /**
  * Returns the script that starts a Jupyter server for one session. Kernels use sockets in the session's private folder,
- * so that other accounts cannot read their output. If the path is too long for that, they use TCP.
+ * so that other accounts cannot read their output.
  */
 export function jupyterScript(
   program: string,
@@ -51,7 +51,7 @@ export function jupyterScript(
     `--${app}.allow_root=True`,
     `--${app}.quit_button=False`,
     shellQuote(`--${app}.tornado_settings=${tornado}`),
-    '"--KernelManager.transport=$transport"',
+    '--KernelManager.transport=ipc',
     ...(dialect === 'classic' ? [] : QUIET_LAB),
     ...(dialect === 'lab' ? [workspaceOption(context.sessionId)] : []),
     ...(ownTerminals
@@ -66,13 +66,14 @@ export function jupyterScript(
     // Not a subfolder, because that would make the paths of the kernels' sockets longer.
     'JUPYTER_RUNTIME_DIR="$ATELIER_DIRECTORY"',
     'export JUPYTER_RUNTIME_DIR',
-    `if [ "\${#JUPYTER_RUNTIME_DIR}" -le ${LONGEST_RUNTIME_DIRECTORY} ]; then transport=ipc; else transport=tcp; fi`,
+    // A descriptor of Jupyter's process gives the folder a short path, which only this account can use.
+    `if [ "\${#JUPYTER_RUNTIME_DIR}" -gt ${LONGEST_RUNTIME_DIRECTORY} ]; then exec 7<"$ATELIER_DIRECTORY"; JUPYTER_RUNTIME_DIR=/proc/$$/fd/7; fi`,
     ...folderLines(context),
     ...sessionEnvironment(context, { kernel: true }),
     ...ownProgramLines(context.program),
     ...(ownTerminals ? [ENTER, BASH_RC, ...kernelLines(context)] : []),
     ...openLines(dialect, context),
-    ...(dialect === 'classic' ? classicPageLines() : pageLines()),
+    ...(dialect === 'classic' ? classicPageLines() : pageLines(context.sessionId)),
     ...(dialect === 'lab' ? [OLD_WORKSPACES] : []),
     `cd -- ${shellQuote(context.home)}`,
     ...(dialect === 'classic' ? ['set --'] : startJupyterLines(program)),
@@ -128,14 +129,6 @@ const TERMINAL = {
 esac`,
   ],
 }
-
-const BASH_RC = `printf %s 'if [ -r /etc/profile ]; then . /etc/profile; fi
-for file in ~/.bash_profile ~/.bash_login ~/.profile; do
-  if [ -r "$file" ]; then . "$file"; break; fi
-done
-unset file
-. "$ATELIER_DIRECTORY/enter"
-' >"$ATELIER_DIRECTORY/bashrc"`
 
 /**
  * Returns lines that make the session's Python the default kernel for notebooks in Python. Without an environment, that

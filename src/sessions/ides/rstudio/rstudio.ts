@@ -8,20 +8,24 @@ import type {
   IdeRequest,
   Probe,
 } from '../ide.ts'
-import { AtelierError } from '../../../errors.ts'
+import { z } from 'zod'
 import type { RSession } from './find-rstudio.ts'
-import { rstudioScript } from './rstudio-script.ts'
+import { STATUS_PATH } from './front/protocol.ts'
+import { removalScript, rstudioScript } from './rstudio-script.ts'
 import type { RServer } from './rstudio-server.ts'
 
 type RStudioParts = Omit<IdeParts, 'find'> & { readonly find: () => Promise<RServer | RSession> }
 
-/** RStudio as RStudio Server on a unix socket, with one server per session. The proxy removes the prefix. */
+const frontStatus = z.object({ busy: z.boolean(), savedBytes: z.number().nullable() })
+
+/** RStudio behind the front of its session (`front/`), with or without RStudio Server. The proxy removes the prefix. */
 export class RStudio implements Ide {
   readonly name = 'rstudio'
   readonly title = 'RStudio'
   readonly keepsPrefix = false
   readonly isUse = isRStudioUse
   readonly isUseFrame = isRStudioUseFrame
+  readonly removalScript = removalScript
   readonly cookies =
     /^(?:user-id|user-list-id|user-token|persist-auth|csrf-token|rs-csrf-token|port-token)(?:$|-)/
   readonly #parts: RStudioParts
@@ -34,10 +38,10 @@ export class RStudio implements Ide {
   async command(context: IdeContext): Promise<IdeCommand> {
     const { find, before = '', kit } = this.#parts
     const found = await find()
-    if (found.kind === 'session') {
-      throw new AtelierError('IDE_MISSING', 'RStudio is not available without RStudio Server.')
-    }
-    const script = rstudioScript(found, { ...(kit && { kit }), ...context })
+    const { program } = context
+    // Without the program, the caller only checks that RStudio is installed.
+    if (program === undefined) return { script: '', environment: {} }
+    const script = rstudioScript(found, { ...(kit && { kit }), ...context, program })
     return { script: before + script, environment: {} }
   }
 
@@ -54,7 +58,7 @@ export class RStudio implements Ide {
     return { 'x-rstudio-root-path': prefix, 'x-rstudio-request': url }
   }
 
-  /** Returns whether RStudio Server answers. R itself starts when the first page opens. */
+  /** Returns whether RStudio serves its page. R itself starts when the first page opens. */
   async ready(probe: Probe, _prefix: string, signal: AbortSignal): Promise<boolean> {
     try {
       const { status } = await probe('/', signal)
@@ -65,26 +69,38 @@ export class RStudio implements Ide {
     }
   }
 
-  /**
-   * Always returns false, because RStudio Server does not report whether R is busy. Asking R would disconnect the
-   * user's page or start R. Atelier detects computations by the CPU usage of the session's processes.
-   */
-  async busy(): Promise<boolean> {
-    return false
+  /** Returns whether R runs code, also if that code only waits. */
+  async busy(probe: Probe, _prefix: string, signal: AbortSignal): Promise<boolean> {
+    return (await statusOf(probe, signal)).busy
+  }
+
+  async running(probe: Probe, prefix: string, signal: AbortSignal): Promise<readonly string[]> {
+    return (await this.busy(probe, prefix, signal)) ? ['R console'] : []
+  }
+
+  async savedBytes(probe: Probe, _prefix: string, signal: AbortSignal): Promise<number | null> {
+    return (await statusOf(probe, signal)).savedBytes
   }
 }
 
-/** Requests that pages send without user activity: the long poll, the state, and checks for changed files. */
+async function statusOf(probe: Probe, signal: AbortSignal): Promise<z.infer<typeof frontStatus>> {
+  const { status, body } = await probe(STATUS_PATH, signal)
+  // A session that the releases e6071a9 or b05062c4 started has no front.
+  if (status !== 200) return { busy: false, savedBytes: null }
+  return frontStatus.parse(JSON.parse(body))
+}
+
+/** Requests that pages send without user activity: the long poll, the renewal of the sign-in, the state, and checks for changed files. */
 const BACKGROUND_REQUESTS =
-  /^\/(events\/|rpc\/(ping|set_client_state|update_session_persistent_state|check_for_external_edit|log_message)$)/
+  /^\/(\.atelier\/|auth-update-credentials$|events\/|rpc\/(ping|set_client_state|update_session_persistent_state|check_for_external_edit|log_message)$)/
 
-/** The first byte of a frame that keeps a terminal's connection alive. Frames with input begin with `t`. */
-const KEEP_ALIVE = 'k'.charCodeAt(0)
+/** The first byte of a frame that keeps a terminal's WebSocket alive. Frames with input begin with `a`. */
+const KEEP_ALIVE = 'b'.charCodeAt(0)
 
-/** Returns true for the page itself and all requests to R, except the long poll and periodic requests. */
-export function isRStudioUse({ path }: BrowserRequest): boolean {
+/** Returns true for the page itself and all requests to R, except those that a page sends on its own. RStudio marks most of them. */
+export function isRStudioUse({ path, headers }: BrowserRequest): boolean {
   const [place = ''] = path.split('?')
-  return !BACKGROUND_REQUESTS.test(place)
+  return !BACKGROUND_REQUESTS.test(place) && headers?.['x-rstudio-refresh-auth-creds'] !== '0'
 }
 
 /** Returns true for input to a terminal. */

@@ -1,15 +1,9 @@
 // Runs in the pages of VS Code as a web extension, so that it keeps running when the session has ended. It leads back to
-// Atelier, shows notices, warns before the session is stopped, and starts an ended session again. The pages have the origin
-// of Atelier, so this script can use the API as the signed-in user. `SESSION` is the id of the session.
+// Atelier, shows notices, warns before the session is stopped, and starts an ended session again. It uses page-api.js.
 
 const { commands, env, StatusBarAlignment, Uri, window } = require('vscode')
 
-const LOOK_MS = 30_000
-const START_LOOK_MS = 1000
-const SOON_MS = 30 * 60_000
-const KEEP_MS = 8 * 3_600_000
 const START_AGAIN = 'Start again'
-const KEEP = 'Keep for 8 hours'
 
 exports.activate = ({ subscriptions }) => {
   const way = window.createStatusBarItem('atelier.home', StatusBarAlignment.Left, 1000)
@@ -38,29 +32,24 @@ function look() {
 }
 
 async function lookAtSession() {
-  const { state, stateAt, reason, stopsAt, stopsFor } = await ask('GET', `/sessions/${SESSION}`)
-  if (state === 'Stopped' || state === 'Failed' || state === 'Lost') {
+  const session = await ask('GET', `/sessions/${SESSION}`)
+  const { stateAt, reason } = session
+  if (hasEnded(session)) {
     if (isTold(stateAt)) return
     const message = `This session has ended. ${reason ?? ''} Start it again to continue.`
     if ((await window.showErrorMessage(message, START_AGAIN)) === START_AGAIN) await startAgain()
     return
   }
-  if (stopsAt === null || Date.parse(stopsAt) - Date.now() > SOON_MS || isTold(stopsAt)) return
-  const time = new Date(stopsAt).toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
-  const why = stopsFor === 'age' ? 'because it reaches its maximum age' : 'unless you use it'
-  const message = `Atelier stops this session at ${time}, ${why}.`
-  if ((await window.showWarningMessage(message, KEEP)) === KEEP) await keep()
+  const warning = stopWarning(session)
+  if (warning === undefined || isTold(warning.message)) return
+  const actions = warning.canKeep ? [KEEP] : []
+  if ((await window.showWarningMessage(warning.message, ...actions)) === KEEP) await keep()
 }
 
 async function startAgain() {
   try {
     await ask('POST', `/sessions/${SESSION}/restart`)
-    for (;;) {
-      const { state, reason } = await ask('GET', `/sessions/${SESSION}`)
-      if (state === 'Failed') throw new Error(reason)
-      if (state === 'Active' || state === 'Idle') break
-      await new Promise((resolve) => setTimeout(resolve, START_LOOK_MS))
-    }
+    await untilRunning()
     // VS Code restores unsaved files when it loads.
     await commands.executeCommand('workbench.action.reloadWindow')
   } catch (error) {
@@ -80,23 +69,4 @@ function isTold(what) {
   const known = told.has(what)
   told.add(what)
   return known
-}
-
-async function keep() {
-  const { keepUntilAtMost } = await ask('GET', `/sessions/${SESSION}`)
-  const until = Math.min(Date.now() + KEEP_MS, Date.parse(keepUntilAtMost))
-  await ask('PUT', `/sessions/${SESSION}/keep`, { until: new Date(until).toISOString() })
-}
-
-async function ask(method, path, body) {
-  const response = await fetch(`${location.origin}/api/v1${path}`, {
-    method,
-    ...(body !== undefined && {
-      body: JSON.stringify(body),
-      headers: { 'content-type': 'application/json' },
-    }),
-  })
-  const answer = await response.json()
-  if (!response.ok) throw new Error(answer.error?.message ?? response.statusText)
-  return answer
 }

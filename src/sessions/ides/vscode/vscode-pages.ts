@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { withPageApi } from '../page-scripts.ts'
 import { shellQuote } from '../script-lines.ts'
 
 const EXTENSION = new URL('vscode-extension.js', import.meta.url)
@@ -34,7 +35,7 @@ let extension: string | undefined
 export function pageLines(program: readonly string[], sessionId: string): readonly string[] {
   extension ??= readFileSync(EXTENSION, 'utf8')
   const entry = shellQuote(program.at(-1) ?? '')
-  const script = `const SESSION = ${JSON.stringify(sessionId)}\n${extension}`
+  const script = withPageApi(sessionId, extension)
   return [
     `entry=$(readlink -f -- "$(command -v ${entry} || printf %s ${entry})") || entry=`,
     'set --',

@@ -1,0 +1,75 @@
+// What Atelier's scripts in the pages of all IDEs share. The pages have the origin of Atelier, so these functions can use the API
+// as the signed-in user. `SESSION` is the id of the session.
+
+/** How often a page asks for its session and for notices, in ms. */
+const LOOK_MS = 30_000
+const START_LOOK_MS = 1000
+const SOON_MS = 30 * 60_000
+const KEEP_MS = 8 * 3_600_000
+const KEEP = 'Keep for 8 hours'
+/** The key under which browsers store the notices that the user has dismissed, in an IDE or on a page of Atelier. */
+const DISMISSED = 'atelier-notices-put-away'
+
+async function ask(method, path, body) {
+  const response = await fetch(`${location.origin}/api/v1${path}`, {
+    method,
+    ...(body !== undefined && {
+      body: JSON.stringify(body),
+      headers: { 'content-type': 'application/json' },
+    }),
+  })
+  const answer = await response.json()
+  if (response.ok) return answer
+  const { code, message = response.statusText } = answer.error ?? {}
+  throw Object.assign(new Error(message), { code })
+}
+
+function hasEnded({ state }) {
+  return state === 'Stopped' || state === 'Failed' || state === 'Lost'
+}
+
+function isRunning({ state }) {
+  return state === 'Active' || state === 'Idle'
+}
+
+/** Returns the warning before the next automatic end of a session, or undefined if none is near. Users cannot extend a time limit. */
+function stopWarning(session) {
+  const { stopsAt, stopsFor, endsAt } = session
+  const [stops, ends] = [stopsAt, endsAt].map((time) => (time ? Date.parse(time) : Infinity))
+  const at = Math.min(stops, ends)
+  if (!isRunning(session) || at - Date.now() > SOON_MS) return undefined
+  const time = new Date(at).toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
+  if (ends <= stops) {
+    const message = `This session ends at ${time}, because it reaches its time limit. Save your work.`
+    return { message, canKeep: false }
+  }
+  const why = stopsFor === 'age' ? 'because it reaches its maximum age' : 'unless you use it'
+  return { message: `Atelier stops this session at ${time}, ${why}.`, canKeep: true }
+}
+
+async function keep() {
+  const { keepUntilAtMost } = await ask('GET', `/sessions/${SESSION}`)
+  const until = Math.min(Date.now() + KEEP_MS, Date.parse(keepUntilAtMost))
+  await ask('PUT', `/sessions/${SESSION}/keep`, { until: new Date(until).toISOString() })
+}
+
+/** Waits until the session runs. Throws its reason if it fails. */
+async function untilRunning() {
+  for (;;) {
+    const session = await ask('GET', `/sessions/${SESSION}`)
+    if (isRunning(session)) return
+    if (session.state === 'Failed') throw new Error(session.reason)
+    await new Promise((resolve) => setTimeout(resolve, START_LOOK_MS))
+  }
+}
+
+/** The names of the session's own host in links that programs print. In the browser, they mean another machine. */
+const OWN_HOST = /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\])$/
+
+/** Turns a link such as http://127.0.0.1:8050/ into that of the session's web app. Returns other links unchanged. */
+function appLink(link) {
+  if (!URL.canParse(link, location.href)) return link
+  const { hostname, port, pathname, search, hash } = new URL(link, location.href)
+  if (port === '' || port === location.port || !OWN_HOST.test(hostname)) return String(link)
+  return `${location.origin}/apps/${SESSION}/${port}${pathname}${search}${hash}`
+}

@@ -1,0 +1,93 @@
+import { once } from 'node:events'
+import {
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+  request as send,
+  type ServerResponse,
+} from 'node:http'
+import { connect, type Socket } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { pipeline } from 'node:stream/promises'
+import { adaptEvents } from './events.ts'
+import { withScript } from './page.ts'
+import type { SessionState } from './session-state.ts'
+
+/** Connects to a unix socket. Returns undefined if nothing listens there. */
+export async function tryConnect(path: string): Promise<Socket | undefined> {
+  const socket = connect(path)
+  try {
+    await once(socket, 'connect')
+    return socket
+  } catch {
+    return undefined
+  }
+}
+
+export function sendJson(response: ServerResponse, body: unknown): void {
+  const headers = { 'content-type': 'application/json', 'cache-control': 'no-store' }
+  response.writeHead(200, headers).end(JSON.stringify(body))
+}
+
+/** Makes the page hold a request back until the session runs again. */
+export function refuseWhileStopping(response: ServerResponse): void {
+  response.writeHead(503).end()
+}
+
+/** Returns the path of a request without its query. */
+export function pathOf({ url = '' }: IncomingMessage): string {
+  return url.split('?', 1)[0] ?? ''
+}
+
+/**
+ * Forwards a request to rsession or RStudio Server on a connection of its own. Changes the few responses that Atelier
+ * adapts, and streams all others. Rejects if the connection fails.
+ */
+export async function forward(
+  request: IncomingMessage,
+  response: ServerResponse,
+  to: {
+    readonly socket: Socket
+    readonly headers?: OutgoingHttpHeaders
+    readonly state: Pick<SessionState, 'protectProject'>
+    readonly stop: AbortSignal
+  },
+): Promise<void> {
+  const adapt = adapterOf(request, to.state)
+  const headers = {
+    ...request.headers,
+    ...to.headers,
+    ...(adapt && { 'accept-encoding': 'identity' }),
+    connection: 'close',
+  }
+  const { method, url: path } = request
+  const sent = send({ createConnection: () => to.socket, method, path, headers })
+  // Errors after the response has begun also end the response.
+  sent.on('error', () => {})
+  response.once('close', () => sent.destroy())
+  request.pipe(sent)
+  const [answer] = (await once(sent, 'response')) as [IncomingMessage]
+  const { connection: _, ...received } = answer.headers
+  const status = answer.statusCode ?? 502
+  if (adapt === undefined || status !== 200 || received['content-encoding'] !== undefined) {
+    return pipeline(answer, response.writeHead(status, received))
+  }
+  const body = adapt(await text(answer))
+  // R announces its save, and RStudio would then block the page with a progress message that never ends.
+  if (to.stop.aborted) return refuseWhileStopping(response)
+  const { 'transfer-encoding': __, ...rest } = received
+  response.writeHead(status, { ...rest, 'content-length': Buffer.byteLength(body) }).end(body)
+}
+
+function adapterOf(
+  request: IncomingMessage,
+  state: Pick<SessionState, 'protectProject'>,
+): ((body: string) => string) | undefined {
+  const path = pathOf(request)
+  if (path === '/') return withScript
+  if (path === '/events/get_events') return adaptEvents
+  if (path !== '/rpc/client_init') return undefined
+  return (body) => {
+    state.protectProject()
+    return body
+  }
+}

@@ -1,0 +1,106 @@
+import { createReadStream } from 'node:fs'
+import { readFile, stat } from 'node:fs/promises'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { extname, join, normalize } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { constants, createGzip } from 'node:zlib'
+import { pathOf } from './forward.ts'
+import { withScript } from './page.ts'
+
+const TEXT_TYPES: Readonly<Record<string, string>> = {
+  '.css': 'text/css',
+  '.htm': 'text/html',
+  '.html': 'text/html',
+  '.js': 'text/javascript',
+  '.json': 'application/json',
+  '.svg': 'image/svg+xml',
+}
+const OTHER_TYPES: Readonly<Record<string, string>> = {
+  '.gif': 'image/gif',
+  '.ico': 'image/x-icon',
+  '.png': 'image/png',
+  '.wasm': 'application/wasm',
+  '.woff': 'font/woff',
+}
+const CSRF_COOKIE = 'rs-csrf-token'
+
+/** Responses to requests that only RStudio Server, or the rsession that comes with it, understands. */
+const FIXED: Readonly<Record<string, string>> = {
+  // Atelier has its own notices and its own sign-in.
+  '/meta/get_init_messages': '{"result":null}',
+  '/auth-update-credentials': '{"result":null}',
+  // The page encrypts what users type into password dialogs, but this rsession cannot decrypt it. So passwords travel like all
+  // other input.
+  '/rpc/get_public_key': '{"result":{"exponent":"","modulo":""}}',
+  '/js/encrypt.min.js': 'window.encrypt = (text) => text',
+}
+
+/**
+ * Returns a function that responds with the pages and files of RStudio's front end in the folder `www`. It returns false
+ * for all other requests. rsession accepts requests whose header has the same token as their cookie.
+ */
+export function frontEnd(parts: {
+  readonly www: string
+  readonly prefix: string
+  readonly csrfToken: string
+}): (request: IncomingMessage, response: ServerResponse) => Promise<boolean> {
+  const { www, prefix, csrfToken } = parts
+  const marks: Readonly<Record<string, string>> = {
+    compiler_stack_mode: 'native',
+    csrf_token_meta: CSRF_COOKIE,
+    csrf_token: csrfToken,
+  }
+  const template = async (name: string) => {
+    const text = await readFile(join(www, name), 'utf8')
+    return text.replaceAll(/#!?([a-z_]+)#/g, (_, mark: string) => marks[mark] ?? '')
+  }
+  return async (request, response) => {
+    const path = pathOf(request)
+    const fixed = FIXED[path]
+    if (fixed !== undefined) {
+      const type = TEXT_TYPES[extname(path)] ?? 'application/json'
+      response.writeHead(200, { 'content-type': type, 'cache-control': 'no-store' }).end(fixed)
+      return true
+    }
+    if (request.method !== 'GET') return false
+    if (path !== '/' && path !== '/progress')
+      return sendFile(join(www, normalize(path)), request, response)
+    const page =
+      path === '/' ? withScript(await template('index.htm')) : await template('progress.htm')
+    response.writeHead(200, {
+      'content-type': 'text/html; charset=utf-8',
+      'cache-control': 'no-store',
+      'x-frame-options': 'SAMEORIGIN',
+      'set-cookie': `${CSRF_COOKIE}=${csrfToken}; Path=${prefix}/; HttpOnly; SameSite=Lax`,
+    })
+    response.end(page)
+    return true
+  }
+}
+
+async function sendFile(file: string, request: IncomingMessage, response: ServerResponse) {
+  const found = await stat(file).catch(() => undefined)
+  if (!found?.isFile()) return false
+  const text = TEXT_TYPES[extname(file)]
+  const compresses = text !== undefined && /\bgzip\b/.test(request.headers['accept-encoding'] ?? '')
+  const etag = `W/"${found.size}-${found.mtimeMs}"`
+  const caching = {
+    etag,
+    vary: 'Accept-Encoding',
+    // The names of these files contain a hash of their content.
+    'cache-control': file.includes('.cache.') ? 'private, max-age=31536000, immutable' : 'no-cache',
+  }
+  if (request.headers['if-none-match'] === etag) {
+    response.writeHead(304, caching).end()
+    return true
+  }
+  response.writeHead(200, {
+    ...caching,
+    'content-type': text ?? OTHER_TYPES[extname(file)] ?? 'application/octet-stream',
+    ...(compresses ? { 'content-encoding': 'gzip' } : { 'content-length': found.size }),
+  })
+  const steps = compresses ? [createGzip({ level: constants.Z_BEST_SPEED })] : []
+  // Fails if the browser leaves the page.
+  await pipeline([createReadStream(file), ...steps, response]).catch(() => undefined)
+  return true
+}

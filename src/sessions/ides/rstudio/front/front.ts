@@ -1,0 +1,101 @@
+import { once } from 'node:events'
+import { chmodSync, existsSync, rmSync } from 'node:fs'
+import { createServer, type RequestListener } from 'node:http'
+import type { Backend, BackendParts } from './backend.ts'
+import { refuseWhileStopping, sendJson } from './forward.ts'
+import { ownSession } from './own-session.ts'
+import { pageScript, SCRIPT_PATH } from './page.ts'
+import { type Environment, type FrontSettings, type FrontStatus, STATUS_PATH } from './protocol.ts'
+import { RProcess } from './r-process.ts'
+import { startServer } from './server-process.ts'
+import { writeRunFiles } from './run-files.ts'
+import { SessionState } from './session-state.ts'
+import { SavedWorkspace } from './saved-workspace.ts'
+
+/** The exit code if R could not save its workspace (EX_IOERR of sysexits.h). */
+const NOT_SAVED = 74
+
+/** The process in which the front runs. */
+interface FrontContext {
+  readonly settings: FrontSettings
+  /** The folder that RStudio opens at the first start of the session. */
+  readonly folder: string
+  readonly environment: Environment
+  /** Aborted when the session must stop. */
+  readonly stop: AbortSignal
+  readonly log: (line: string) => void
+}
+
+/**
+ * Serves RStudio on the session's socket until the session is stopped or RStudio Server ends. Then lets R save its
+ * workspace, and responds to the node meanwhile. Returns the exit code, which is 0 only if nothing was lost. Throws if
+ * RStudio cannot start.
+ */
+export async function runFront(context: FrontContext): Promise<number> {
+  const { settings, folder, environment, stop, log } = context
+  const { ATELIER_DIRECTORY: directory = '', ATELIER_SOCKET: socket = '' } = environment
+  const state = new SessionState({ ...settings, environment, log })
+  const isNew = state.open(folder)
+  const workspace = new SavedWorkspace({ state, log })
+  const lost = workspace.recover()
+  const r = new RProcess(directory)
+  const parts = { ...settings, directory, state, stop, log }
+  const prepare = (rsession: string | null, more: Environment = {}) => {
+    const start = { rsession, environment: { ...environment, ...more } }
+    const files = writeRunFiles({ ...parts, ...start, folder: isNew ? folder : undefined })
+    workspace.forgetVariables(files.ephemeral)
+    workspace.backUp()
+    return files
+  }
+  const backend = await startBackend(settings, { ...parts, environment, prepare })
+
+  const savedBytes = workspace.progress()
+  let isEnding = false
+  const status = (): FrontStatus => ({
+    busy: r.isAlive() && state.property('executing') === '1',
+    savedBytes: isEnding ? savedBytes() : null,
+    lost,
+  })
+  const script = pageScript(settings.sessionId)
+  const respond: RequestListener = (request, response) => {
+    if (request.url === STATUS_PATH) return sendJson(response, status())
+    if (request.url === SCRIPT_PATH) {
+      const headers = { 'content-type': 'text/javascript', 'cache-control': 'no-store' }
+      return void response.writeHead(200, headers).end(script)
+    }
+    if (stop.aborted) return refuseWhileStopping(response)
+    backend.respond(request, response).catch((error: unknown) => {
+      log(`RStudio cannot respond to ${request.url?.split('?')[0]}: ${String(error)}`)
+      response.destroy()
+    })
+  }
+  // Uploads have no time limit, and the node decides when to close its connections.
+  const server = createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, respond)
+  server.on('upgrade', backend.upgrade)
+  rmSync(socket, { force: true })
+  await once(server.listen(socket), 'listening')
+  // The group of the folder is that of the node.
+  chmodSync(socket, 0o660)
+
+  const stopped = stop.aborted ? Promise.resolve(0) : once(stop, 'abort').then(() => 0)
+  const exitCode = await Promise.race([stopped, backend.ended])
+  if (!state.isOwn()) {
+    log('This session was started again on another server, so R does not save its workspace here.')
+    await r.end('SIGKILL')
+    return exitCode
+  }
+  const hasWork = r.isAlive() && state.property('running') === '1'
+  isEnding = true
+  backend.close()
+  await r.end('SIGTERM')
+  if (workspace.finish({ hasWork })) return stop.aborted ? 0 : exitCode
+  log('R could not save its workspace. Check whether the home directory is full.')
+  return NOT_SAVED
+}
+
+function startBackend({ server, build }: FrontSettings, parts: BackendParts): Promise<Backend> {
+  if (server !== undefined && existsSync(server.file)) return startServer(server, parts)
+  if (build !== undefined && existsSync(build)) return ownSession(build, parts)
+  const places = [server?.file, build].filter((place) => place !== undefined).join(' or ')
+  throw new Error(`This host has no ${places}. An administrator must install RStudio here.`)
+}

@@ -1,0 +1,112 @@
+import { type ChildProcess, spawn } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { mkdirSync } from 'node:fs'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Socket } from 'node:net'
+import { userInfo } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { type Backend, type BackendParts, checkSocketPath } from './backend.ts'
+import { environmentOfR } from './choose-r.ts'
+import { forward, pathOf, refuseWhileStopping, sendJson, tryConnect } from './forward.ts'
+import { frontEnd } from './front-end.ts'
+
+/** The pause between two attempts to reach an rsession that is starting or ending, in ms. */
+const RETRY_MS = 25
+/** How often one request starts R. A second start is normal, because an R that is just ending does not count. */
+const STARTS = 2
+/** The exit codes of rsession after `q()`, before a restart or a switch of project, and after a save on request. */
+const NORMAL_ENDS: readonly (number | null)[] = [0, 100, 101]
+
+/** The errors of RStudio's JSON-RPC with which its page knows how to deal. */
+const CANNOT_CONNECT = {
+  code: 1,
+  message: 'R does not run. The log of this session has the reason.',
+}
+const UNAVAILABLE = { code: 2, message: 'Service unavailable' }
+
+/**
+ * Does the work of RStudio Server for the RStudio that Atelier installs. It serves the front end and starts rsession when
+ * a page needs R: at first, after "Restart R", after `q()` and after a switch of project. Throws if no R is usable.
+ */
+export async function ownSession(build: string, parts: BackendParts): Promise<Backend> {
+  const { prefix, directory, state, stop, log } = parts
+  const { username, uid } = userInfo()
+  const rstudio = join(build, 'env/lib/rstudio')
+  // All accounts may use the socket of rsession, so its folder is private.
+  const sockets = join(directory, 'r')
+  const socketPath = join(sockets, `${username}-d`)
+  checkSocketPath(socketPath)
+  mkdirSync(sockets, { recursive: true, mode: 0o700 })
+  const files = parts.prepare(join(rstudio, 'bin/rsession'), {
+    ...(await environmentOfR(build, parts)),
+    RS_SESSION_TMP_DIR: sockets,
+    RSTUDIO_LIMIT_RPC_CLIENT_UID: String(uid),
+    RSTUDIO_MINIMUM_USER_ID: '0',
+  })
+  const args = [
+    '--program-mode=server',
+    `--user-identity=${username}`,
+    `--config-file=${files.sessionConfig}`,
+    `--session-root-path=${prefix}`,
+    `--launcher-token=${randomBytes(4).toString('hex')}`,
+  ]
+  const serveFile = frontEnd({ www: join(rstudio, 'www'), prefix, csrfToken: state.secret('csrf') })
+  let child: ChildProcess | undefined
+
+  const start = (): void => {
+    const env = files.environment
+    child = spawn(files.rsession ?? '', args, { env, stdio: ['ignore', 'inherit', 'inherit'] })
+    child.on('error', (error) => {
+      log(`R cannot start: ${error.message}`)
+      child = undefined
+    })
+    child.once('exit', (code, signal) => {
+      const how = signal ?? `exit code ${code}`
+      if (!NORMAL_ENDS.includes(code)) log(`R has ended with ${how}.\n${state.logTail()}`)
+      child = undefined
+    })
+  }
+
+  const reach = async (response: ServerResponse): Promise<Socket | undefined> => {
+    for (let starts = 0; !stop.aborted && !response.destroyed; await delay(RETRY_MS)) {
+      const socket = await tryConnect(socketPath)
+      if (socket !== undefined) return socket
+      if (child !== undefined || stop.aborted) continue
+      if (starts++ === STARTS) break
+      start()
+    }
+    return undefined
+  }
+
+  return {
+    async respond(request, response) {
+      if (await serveFile(request, response)) return
+      const socket = await (startsR(request) ? reach(response) : tryConnect(socketPath))
+      if (socket === undefined)
+        return stop.aborted ? refuseWhileStopping(response) : refuse(request, response)
+      const headers = { 'x-rstudiouseridentity': username }
+      await forward(request, response, { socket, headers, state, stop }).catch(() =>
+        refuse(request, response),
+      )
+    },
+    // This rsession has no WebSockets below its own path.
+    upgrade: (_, socket) => void socket.end('HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n'),
+    ended: new Promise(() => {}),
+    close() {},
+  }
+}
+
+/** Returns false for requests that a page also sends after R has quit. */
+function startsR(request: IncomingMessage): boolean {
+  const isPoll = pathOf(request).startsWith('/events/')
+  return !isPoll && request.headers['x-rstudio-session-required'] === undefined
+}
+
+function refuse(request: IncomingMessage, response: ServerResponse): void {
+  const path = pathOf(request)
+  if (response.headersSent) response.destroy()
+  else if (path.startsWith('/events/')) sendJson(response, { error: UNAVAILABLE })
+  else if (path.startsWith('/rpc/')) sendJson(response, { error: CANNOT_CONNECT })
+  else response.writeHead(502, { 'content-type': 'text/plain' }).end(CANNOT_CONNECT.message)
+}

@@ -1,0 +1,48 @@
+// What nodes and the front of an RStudio session agree on. A session outlives upgrades of the nodes, so only add to the status.
+
+/** The settings of the front, which it gets as JSON in its first argument. The second one is the folder to open. */
+export interface FrontSettings {
+  readonly sessionId: string
+  /** The path of the session without a trailing slash: `/s/<id>`. */
+  readonly prefix: string
+  readonly home: string
+  /** The RStudio Server to use if its file exists. */
+  readonly server?: ServerSettings
+  /** The folder of the RStudio that Atelier installed. */
+  readonly build?: string
+}
+
+/** An RStudio Server. */
+export interface ServerSettings {
+  readonly file: string
+  /** The program that runs R; null if its place is unknown. */
+  readonly rsession: string | null
+  /** The options that the server lacks, without dashes. */
+  readonly lacks: readonly string[]
+}
+
+/** The path at which the front responds with its `FrontStatus`. */
+export const STATUS_PATH = '/.atelier/status'
+
+/** What R does now. */
+export interface FrontStatus {
+  /** True while R runs code, also if that code only waits. */
+  readonly busy: boolean
+  /** The bytes that R has saved since the session began to stop; null before the stop. */
+  readonly savedBytes: number | null
+  /** What the previous run of the session did not save; null if nothing. */
+  readonly lost: LostWorkspace | null
+}
+
+/** A workspace that R could not save. Times are in ms since 1970. */
+export interface LostWorkspace {
+  readonly foundAt: number
+  /** When the workspace was saved that R restores instead; null if there is none. */
+  readonly restoredFrom: number | null
+}
+
+/** The folder below the home directory in which each RStudio session has a folder with its id as the name. */
+export const STATES = '.local/share/atelier/rstudio'
+
+/** Environment variables by name. */
+export type Environment = Readonly<Record<string, string | undefined>>

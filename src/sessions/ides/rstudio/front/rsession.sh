@@ -1,0 +1,20 @@
+#!/bin/sh
+# Starts rsession for RStudio Server or the front. RStudio Server passes on almost none of its environment, so this script
+# restores that of the session. Variables of the caller take precedence.
+data=${0%/*}
+given=$(export -p)
+# shellcheck source=/dev/null
+. "$data/environment"
+eval "$given"
+# rsession would show its log in the console of R.
+unset RS_LOGGER_TYPE
+
+# The first project would override every later switch of project.
+if [ -e "$data/first-start" ]; then
+  # shellcheck source=/dev/null
+  . "$data/first-start"
+  rm -f -- "$data/first-start"
+fi
+
+cat "/proc/$$/stat" >"$data/process"
+exec "$ATELIER_RSESSION" "$@"

@@ -1,0 +1,159 @@
+// Runs in RStudio's page. It leads back to Atelier, shows notices, warns before the session is stopped, and starts an ended session
+// again. It uses page-api.js and page-requests.js.
+
+/** How long a lost connection is not worth a message, in ms. The restart of a node is often shorter. */
+const QUIET_MS = 2000
+
+const STYLE = `
+:host { all: initial; font: 13px/1.4 system-ui, sans-serif; color-scheme: light dark; }
+a { position: fixed; z-index: 50; top: 11px; right: 44px; padding: 1px 10px; border-radius: 10px; background: #1c4f9c; color: white; font-size: 12px; text-decoration: none; }
+a:hover { text-decoration: underline; }
+section { position: fixed; z-index: 2147483647; top: 40px; left: 50%; translate: -50%; width: min(36rem, 100vw - 16px); display: grid; gap: 8px; }
+div { display: flex; flex-wrap: wrap; gap: 8px; align-items: center; padding: 10px 12px; border-radius: 6px; background: Canvas; color: CanvasText;
+  border: 1px solid GrayText; border-left: 5px solid #1c7ed6; box-shadow: 0 2px 12px #0005; }
+.warning { border-left-color: #f08c00; }
+.critical { border-left-color: #e03131; }
+p { flex: 1 1 16rem; margin: 0; overflow-wrap: anywhere; }
+button { font: inherit; padding: 4px 10px; cursor: pointer; }`
+
+const element = (name, properties) => Object.assign(document.createElement(name), properties)
+const host = element('aside', { ariaLabel: 'Atelier' })
+const messages = element('section', { ariaLive: 'polite' })
+/** The messages on the page by their subject, and what each one says. */
+const shown = new Map()
+
+/** Shows a message instead of the previous one about this subject. `actions` has the functions of its buttons by their labels. */
+function show(subject, text, { severity = 'info', actions = {} } = {}) {
+  if (shown.get(subject)?.text === text) return
+  const box = element('div', {
+    className: severity,
+    role: severity === 'info' ? 'status' : 'alert',
+  })
+  const buttons = Object.entries(actions).map(([textContent, act]) =>
+    element('button', { textContent, onclick: () => attempt(act, box) }),
+  )
+  box.append(element('p', { textContent: text }), ...buttons)
+  hide(subject)
+  shown.set(subject, { text, box })
+  messages.append(box)
+}
+
+function hide(subject) {
+  shown.get(subject)?.box.remove()
+  shown.delete(subject)
+}
+
+/** Removes a message from the page, until its text changes. */
+function dismiss(box) {
+  box.remove()
+}
+
+async function attempt(act, box) {
+  try {
+    hide('failure')
+    await act(box)
+  } catch (error) {
+    show('failure', error.message, { severity: 'critical', actions: { Close: dismiss } })
+  }
+}
+
+let lostAt
+
+async function lookAtSession() {
+  const session = await ask('GET', `/sessions/${SESSION}`).catch((error) => ({ error }))
+  const [text, options] = stateMessage(session) ?? []
+  if (text === undefined) hide('state')
+  else show('state', text, options)
+  const warning = session.error ? undefined : stopWarning(session)
+  if (warning === undefined) return hide('warning')
+  const keeps = warning.canKeep && { [KEEP]: () => keep().then(lookAtSession) }
+  show('warning', warning.message, { severity: 'warning', actions: { ...keeps, Close: dismiss } })
+}
+
+/** Returns the text and the options of the message about a session that the page cannot use now. */
+function stateMessage({ error, state, reason, waitsFor }) {
+  if (error?.code === 'SESSION_NOT_FOUND') {
+    return [
+      'This session was removed. Copy any unsaved text from this page.',
+      { severity: 'critical' },
+    ]
+  }
+  if (error?.code === 'NOT_SIGNED_IN') {
+    const actions = { 'Sign in': () => window.open('/', 'atelier-home') }
+    return ['You are signed out. Sign in again to continue.', { severity: 'warning', actions }]
+  }
+  if (hasEnded({ state })) {
+    const what = state === 'Lost' ? '' : 'This session has ended.'
+    const text = `${what} ${reason ?? ''}`.trim()
+    return [text, { severity: 'critical', actions: { 'Start again': startAgain } }]
+  }
+  if (state === 'Stopping') return [reason ?? 'This session is stopping.', { severity: 'warning' }]
+  if (state === 'Starting') return [`This session is starting again. ${waitsFor ?? ''}`.trim()]
+  if (lostAt === undefined || performance.now() - lostAt < QUIET_MS) return undefined
+  return ['The connection to this session is interrupted. Reconnecting…', { severity: 'warning' }]
+}
+
+async function startAgain() {
+  await ask('POST', `/sessions/${SESSION}/restart`)
+  connection.attempts = 0
+  await lookAtSession()
+}
+
+async function showNotices() {
+  const { items } = await ask('GET', '/notices')
+  const dismissed = () => JSON.parse(localStorage.getItem(DISMISSED) ?? '[]')
+  const current = new Set()
+  for (const { id, version, text, severity, dismissible } of items) {
+    const mark = `${id}.${version}`
+    if (dismissible && dismissed().includes(mark)) continue
+    const close = (box) => {
+      if (dismissible) localStorage.setItem(DISMISSED, JSON.stringify([...dismissed(), mark]))
+      dismiss(box)
+    }
+    current.add(`notice ${id}`)
+    // Every notice can be closed for this page, because it covers a part of RStudio.
+    show(`notice ${id}`, text, { severity, actions: { Close: close } })
+  }
+  for (const subject of shown.keys()) {
+    if (subject.startsWith('notice ') && !current.has(subject)) hide(subject)
+  }
+}
+
+/** Says once for each run of the session that its workspace was lost. */
+async function showLost() {
+  const { lost } = (await frontStatus()) ?? {}
+  const key = `atelier-lost-${SESSION}`
+  if (!lost || localStorage.getItem(key) === String(lost.foundAt)) return
+  const restored = lost.restoredFrom && new Date(lost.restoredFrom).toLocaleString()
+  const text = `R could not save its workspace when this session last ended. ${
+    restored ? `The workspace of ${restored} was restored.` : 'Its variables are lost.'
+  }`
+  const close = (box) => {
+    localStorage.setItem(key, String(lost.foundAt))
+    dismiss(box)
+  }
+  show('lost', text, { severity: 'warning', actions: { Close: close } })
+}
+
+function start() {
+  const link = element('a', { href: '/', target: 'atelier-home', textContent: 'My Sessions' })
+  host
+    .attachShadow({ mode: 'open' })
+    .append(element('style', { textContent: STYLE }), link, messages)
+  // Not in the body, which RStudio hides from screen readers while a dialog is open.
+  document.documentElement.append(host)
+  const look = () => void Promise.allSettled([lookAtSession(), showNotices()])
+  look()
+  setInterval(look, LOOK_MS)
+  void showLost()
+  connection.addEventListener('change', () => {
+    lostAt = connection.isLost ? (lostAt ?? performance.now()) : undefined
+    void lookAtSession()
+    if (!connection.isLost) void showLost()
+  })
+}
+
+const openWindow = window.open.bind(window)
+window.open = (link, ...rest) => openWindow(link && appLink(link), ...rest)
+// RStudio's other windows, such as that of a Shiny app, name a view.
+if (!new URLSearchParams(location.search).has('view')) addEventListener('DOMContentLoaded', start)
