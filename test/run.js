@@ -42,6 +42,9 @@ if (chosen.some((file) => file.startsWith('test/long/upgrade/'))) {
 if (chosen.includes('test/long/browser/web-apps.test.ts')) {
   step('test/long/browser/install-frameworks.js')
 }
+if (chosen.includes('test/long/rstudio/everyday.test.ts')) {
+  step('test/fixtures/conda.sh', '/var/cache/atelier-test/r-4.4', 'r-base=4.4')
+}
 await compile(project)
 
 // Quick tests always check properties with the same examples. Long tests look for new ones.

@@ -18,6 +18,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/launcher/plugins/kubernetes/submission.ts',
     'src/launcher/plugins/kubernetes/watched.ts',
   ],
+  rstudio: ['src/sessions/ides/rstudio/', 'src/sessions/workspace-saves.ts'],
   server: ['src/api/', 'src/auth/', 'src/files/', 'src/launcher/conformance/', 'src/system/'],
   upgrade: ['src/database/', 'src/supervisor/', 'test/fixtures/releases/'],
 }

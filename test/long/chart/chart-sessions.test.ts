@@ -1,11 +1,13 @@
 import { readFileSync } from 'node:fs'
 import type { Page } from 'playwright-core'
 import t from 'tap'
+import { ApiUser } from '../../fixtures/api.ts'
 import { TEST_CACHE } from '../../fixtures/atelier.ts'
 import { authority } from '../../fixtures/network/authority.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { CLIENT, startIdentityProvider } from '../../fixtures/identity/identity-provider.ts'
 import { steadyLoad } from '../../fixtures/clients/steady-load.ts'
+import { RStudioPage } from '../../fixtures/sessions/rstudio-page.ts'
 import { until } from '../../fixtures/until.ts'
 import { Release } from './chart-release.ts'
 
@@ -13,20 +15,24 @@ const IMAGE = 'localhost/atelier-test/atelier'
 /** The address of this machine for pods, which test/fixtures/kubernetes/up.sh sets. */
 const MACHINE = '10.97.0.1'
 
-/** The pods use the machine's own JupyterLab, because an image with it takes long to build. */
-const JUPYTERLAB = {
-  volumes: [
-    { name: 'programs-of-machine', hostPath: { path: '/usr' } },
-    { name: 'ides-of-machine', hostPath: { path: TEST_CACHE } },
-  ],
+/** Folders of this machine by their places in pods. */
+const FOLDERS = Object.entries({
+  '/usr': '/usr',
+  '/etc/R': '/etc/R',
+  '/etc/alternatives': '/etc/alternatives',
+  '/etc/fonts': '/etc/fonts',
+  [TEST_CACHE]: TEST_CACHE,
+  '/opt/atelier/ides/rstudio': `${TEST_CACHE}/ides/rstudio/`,
+}).map(([mountPath, path], at) => ({ name: `machine-${at}`, mountPath, path }))
+
+/** The pods use the machine's own JupyterLab, RStudio and R, because an image with them takes long to build. */
+const IDES = {
+  volumes: FOLDERS.map(({ name, path }) => ({ name, hostPath: { path } })),
   containers: [
     {
       name: 'job',
       env: [{ name: 'PATH', value: `${TEST_CACHE}/ides/jupyter/venv/bin:/usr/bin:/bin` }],
-      volumeMounts: [
-        { name: 'programs-of-machine', mountPath: '/usr', readOnly: true },
-        { name: 'ides-of-machine', mountPath: TEST_CACHE, readOnly: true },
-      ],
+      volumeMounts: FOLDERS.map(({ name, mountPath }) => ({ name, mountPath, readOnly: true })),
     },
   ],
 }
@@ -55,8 +61,8 @@ t.test('people use sessions while their cluster changes', async (t) => {
     extraEnv: [{ name: 'NODE_EXTRA_CA_CERTS', value: `${secrets}/ca.pem` }],
     sessionPods: {
       images: [`${IMAGE}:1`],
-      ides: ['jupyterlab'],
-      plugin: { pods: { '*': { patch: { spec: JUPYTERLAB } } } },
+      ides: ['jupyterlab', 'rstudio'],
+      plugin: { pods: { '*': { patch: { spec: IDES } } } },
     },
     homes: { size: '1Gi', storageClass: release.namespace },
     jobOutput: { size: '' },
@@ -127,6 +133,20 @@ t.test('people use sessions while their cluster changes', async (t) => {
     })
   }
   t.equal(await key(), keyBefore, 'the cluster key stays the same')
+
+  await t.test('RStudio runs in a pod, and has its variables in the next one', async (t) => {
+    const user = new ApiUser({ address, cookie })
+    const started = await user.start('rstudio')
+    const rstudio = await RStudioPage.open(page, user, started)
+    const pod = await rstudio.value('x <- 42; plot(cars); Sys.info()[["nodename"]]')
+    await screenshot(page, 'chart-rstudio')
+    const path = `/api/v1/sessions/${started.id}`
+    await user.ask('DELETE', path)
+    t.equal((await user.untilState(started.id, 'Stopped')).reason, 'Stopped by its owner.')
+    await page.getByRole('button', { name: 'Start again' }).click()
+    t.equal(await rstudio.value('x'), '42')
+    t.not(await rstudio.value('Sys.info()[["nodename"]]'), pod)
+  })
 })
 
 /** Adds a cell below the current one, and starts to edit it. */
