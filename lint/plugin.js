@@ -1,7 +1,8 @@
 // The project's own rules for oxlint. .oxlintrc.json turns them on.
+import { loosePatterns } from './loose-patterns.js'
 import { roomOrder } from './rooms.js'
 
 export default {
   meta: { name: 'atelier' },
-  rules: { 'room-order': roomOrder },
+  rules: { 'no-loose-patterns': loosePatterns, 'room-order': roomOrder },
 }
