@@ -6,6 +6,7 @@ import { z } from 'zod'
 import { loadConfig } from '../../src/config/load.ts'
 import type { Config } from '../../src/config.ts'
 import { blocksOf, ROOT } from '../docs/fixtures/pages.ts'
+import { strictly } from '../fixtures/strictly.ts'
 import { CHART, helm, type Manifest, manifests, rendered, schemaCheck } from './fixtures/chart.ts'
 
 const CHECKS = ['1.30', '1.31', '1.32', '1.33', '1.34', '1.35'].map(
@@ -121,7 +122,7 @@ for (const [name, values] of Object.entries(INSTALLATIONS)) {
 
     for (const pod of all.filter(({ kind }) => kind === 'StatefulSet').map(podOf)) {
       t.match(pod, RESTRICTED_POD, 'pass the Pod Security standard "restricted"')
-      for (const container of pod.containers) t.match(container, RESTRICTED_CONTAINER)
+      for (const container of pod.containers) t.match(container, strictly(RESTRICTED_CONTAINER))
     }
 
     configOf(t, all)
@@ -191,9 +192,12 @@ t.test('the Ingress also leads to the own addresses of web apps', (t) => {
   const ingress = { enabled: true, host: 'a.example.com', tlsSecret: 'x' }
   const config = { routing: { app_domain: 'apps.example.com' } }
   const hosts = ['a.example.com', '*.apps.example.com']
-  t.match(named(manifests({ ingress, config }), 'Ingress'), {
-    spec: { tls: [{ hosts }], rules: hosts.map((host) => ({ host })) },
-  })
+  t.match(
+    named(manifests({ ingress, config }), 'Ingress'),
+    strictly({
+      spec: { tls: [{ hosts }], rules: hosts.map((host) => ({ host })) },
+    }),
+  )
   t.end()
 })
 

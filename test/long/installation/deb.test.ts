@@ -8,6 +8,7 @@ import { debianHost } from '../../fixtures/hosts/debian-host.ts'
 import { network } from '../../fixtures/network/network.ts'
 import { placePlainIde } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const NODE = '/usr/lib/atelier/node/bin/node'
 const UNITS = 'atelier-launcher.service atelier.socket atelier.service'
@@ -91,7 +92,7 @@ t.test('an upgrade restarts the node and the Launcher, but no session', async (t
     'both processes were restarted',
   )
   t.equal(await theIde(), ide)
-  t.match(await sessions(), [{ state: 'Active' }])
+  t.match(await sessions(), strictly([{ state: 'Active' }]))
   t.match(await inside('cat /etc/atelier/atelier.toml'), /database-url/)
 })
 

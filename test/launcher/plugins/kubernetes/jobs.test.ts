@@ -9,6 +9,7 @@ import { isRoot, makeAccount } from '../../../fixtures/identity/accounts.ts'
 import { anything, type Plane, startPlane } from '../../../fixtures/kubernetes/plane.ts'
 import { tcpRelay } from '../../../fixtures/network/tcp-relay.ts'
 import { until } from '../../../fixtures/until.ts'
+import { strictly } from '../../../fixtures/strictly.ts'
 import { HandMadeNode, podsOf, textOf } from './fixtures/hand-made-node.ts'
 import { job, jobsOn, launcherAccount, usagesOf } from './fixtures/kubernetes-jobs.ts'
 
@@ -68,7 +69,7 @@ async function submittedTwice(t: Test, { plane, node, kubeconfig, user }: Cluste
   await until(async () => (await textOf(plane, JOBS)).includes('atelier/result'))
   for (const { metadata } of await podsOf(plane, id)) await node.remove(metadata.name)
   const later = await jobsOn(t, kubeconfig)
-  t.match(recordOf(later, id), { status: 'Finished', exitCode: 7, tags: KEY.tags })
+  t.match(recordOf(later, id), strictly({ status: 'Finished', exitCode: 7, tags: KEY.tags }))
   t.match(await first.submit(job(user, 'x', KEY)), { id, status: 'Finished' })
   t.throws(() => second.find({ jobId: id, username: 'somebody' }), /does not exist/)
 }
@@ -210,7 +211,7 @@ async function controlled(t: Test, { plane, kubeconfig, user, node }: Cluster): 
   }
   const stopped = await start()
   await other.control(stopped.request, 'stop')
-  t.match(await podsOf(plane, stopped.id), [{ spec: { activeDeadlineSeconds: 1 } }])
+  t.match(await podsOf(plane, stopped.id), strictly([{ spec: { activeDeadlineSeconds: 1 } }]))
   await node.end(stopped.id, 143, {}, { reason: 'DeadlineExceeded' })
   await says(t, jobs, stopped.id, { status: 'Finished', exitCode: 143 })
   await t.rejects(jobs.control(stopped.request, 'stop'), /stop is not possible/)
@@ -284,7 +285,7 @@ async function usage(t: Test, { plane, kubeconfig, user, node }: Cluster): Promi
   const path = '/apis/metrics.k8s.io/v1beta1/namespaces/atelier/pods'
   await until(() => plane.api.create(path, measured, anything).catch(() => undefined))
   await stream.open(id)
-  t.match(stream.sent(), [{ cpuPercent: 150, residentMemory: 64, complete: false }])
+  t.match(stream.sent(), strictly([{ cpuPercent: 150, residentMemory: 64, complete: false }]))
   await node.end(id, 0)
 }
 
@@ -331,5 +332,5 @@ async function says(t: Test, jobs: KubernetesJobs, id: string, wanted: object): 
     )
   }
   await until(isSo, 20_000, `${id} is like ${JSON.stringify(wanted)}`).catch(() => undefined)
-  t.match(recordOf(jobs, id), wanted)
+  t.match(recordOf(jobs, id), strictly(wanted))
 }

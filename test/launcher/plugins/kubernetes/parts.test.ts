@@ -25,6 +25,7 @@ import { idOf } from '../../../../src/launcher/plugins/kubernetes/submission.ts'
 import { newRecord } from '../../../../src/launcher/plugins/kit/job-record.ts'
 import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 import { silent } from '../../../fixtures/silent-log.ts'
+import { strictly } from '../../../fixtures/strictly.ts'
 
 const ADA = { name: 'ada', uid: 1001, gid: 1001, home: '/home/ada', shell: '/bin/bash' }
 
@@ -67,9 +68,9 @@ t.test("the user's own table wins, then the last group, then everybody's", async
     [pods."@staff"]
     images = ["b"]
     max_cpus = 2`)
-  t.match(settingsFor(config, 'ada', ['staff']), { images: ['b'], max_cpus: 9 })
-  t.match(settingsFor(config, 'bob', ['staff']), { images: ['b'], max_cpus: 2 })
-  t.match(settingsFor(config, 'eve', []), { images: ['a'], max_cpus: 1 })
+  t.match(settingsFor(config, 'ada', ['staff']), strictly({ images: ['b'], max_cpus: 9 }))
+  t.match(settingsFor(config, 'bob', ['staff']), strictly({ images: ['b'], max_cpus: 2 }))
+  t.match(settingsFor(config, 'eve', []), strictly({ images: ['a'], max_cpus: 1 }))
 })
 
 t.test('the settings in the manual are valid', async (t) => {
@@ -138,6 +139,8 @@ t.test('people choose within what the administrator allows', async (t) => {
   for (const [more, message] of refusals) t.throws(() => choose(more), message)
 })
 
+const ACCOUNT_FILES = [{ mountPath: '/etc/passwd' }, { mountPath: '/etc/group' }]
+
 t.test('a pod has the account, the mounts and the places that the settings say', async (t) => {
   const spec = templateOf(
     `[queues.gpu]
@@ -151,27 +154,35 @@ t.test('a pod has the account, the mounts and the places that the settings say',
     containers = [{ name = "job", imagePullPolicy = "Always" }, { name = "logs", image = "l" }]`,
     { queues: ['gpu'], args: ['-c', 'echo $(HOME)'] },
   )
-  t.match(spec, {
-    restartPolicy: 'Never',
-    priorityClassName: 'low',
-    nodeSelector: { zone: 'a', pool: 'gpu' },
-    securityContext: { runAsUser: 1001, runAsGroup: 1001, supplementalGroups: [1001] },
-    volumes: [
-      { persistentVolumeClaim: { claimName: 'homes' } },
-      { nfs: { server: 'files', path: '/of/ada' } },
-    ],
-    containers: [
-      {
-        name: 'job',
-        image: 'r:4',
-        imagePullPolicy: 'Always',
-        // Kubernetes turns two dollar signs into one, and would otherwise replace the variable.
-        command: ['/bin/sh', '-c', 'echo $$(HOME)'],
-        volumeMounts: [{ mountPath: '/home' }, { mountPath: '/data', readOnly: true }],
-      },
-      { name: 'logs' },
-    ],
-  })
+  t.match(
+    spec,
+    strictly({
+      restartPolicy: 'Never',
+      priorityClassName: 'low',
+      nodeSelector: { zone: 'a', pool: 'gpu' },
+      securityContext: { runAsUser: 1001, runAsGroup: 1001, supplementalGroups: [1001] },
+      volumes: [
+        { persistentVolumeClaim: { claimName: 'homes' } },
+        { nfs: { server: 'files', path: '/of/ada' } },
+        { name: 'account' },
+      ],
+      containers: [
+        {
+          name: 'job',
+          image: 'r:4',
+          imagePullPolicy: 'Always',
+          // Kubernetes turns two dollar signs into one, and would otherwise replace the variable.
+          command: ['/bin/sh', '-c', 'echo $$(HOME)'],
+          volumeMounts: [
+            { mountPath: '/home' },
+            { mountPath: '/data', readOnly: true },
+            ...ACCOUNT_FILES,
+          ],
+        },
+        { name: 'logs' },
+      ],
+    }),
+  )
 })
 
 t.test('a pod can start with the Secret of another node, whose variables differ', async (t) => {
@@ -204,8 +215,8 @@ interface Variable {
 
 t.test('without a mount for it, the home directory is new and empty', async (t) => {
   const { volumes, containers } = templateOf('[pods."*"]\nimages = ["r:4"]')
-  t.match(volumes, [{ emptyDir: {} }])
-  t.match(containers, [{ volumeMounts: [{ mountPath: '/home/ada' }] }])
+  t.match(volumes, strictly([{ emptyDir: Object }, { name: 'account' }]))
+  t.match(containers, strictly([{ volumeMounts: [{ mountPath: '/home/ada' }, ...ACCOUNT_FILES] }]))
 })
 
 t.test('a session gets Node and the agent from the configured image', async (t) => {
@@ -216,13 +227,16 @@ t.test('a session gets Node and the agent from the configured image', async (t) 
   }
   const images = '[pods."*"]\nimages = ["r:4"]'
   const copied = templateOf(`programs.image = "atelier:1"\n${images}`, session)
-  t.match(copied['initContainers'], [{ name: 'programs', image: 'atelier:1' }])
-  const command = ['/run/atelier/node', '/run/atelier/dist/src/agent.js', '--']
-  t.match(copied['containers'], [{ command }])
+  t.match(copied['initContainers'], strictly([{ name: 'programs', image: 'atelier:1' }]))
+  const command = ['/run/atelier/node', '/run/atelier/dist/src/agent.js', '--', '/run/atelier/node']
+  t.match(copied['containers'], strictly([{ command }]))
   const mounted = templateOf(`programs.node = "/usr/bin/node"\n${images}`, session)
-  const inPlace = ['/usr/bin/node', '/usr/lib/atelier/dist/src/agent.js', '--']
-  t.match(mounted['containers'], [{ command: inPlace }])
-  t.match(templateOf(images, { ...session, tags: [] })['containers'], [{ command: ['{node}'] }])
+  const inPlace = ['/usr/bin/node', '/usr/lib/atelier/dist/src/agent.js', '--', '/usr/bin/node']
+  t.match(mounted['containers'], strictly([{ command: inPlace }]))
+  t.match(
+    templateOf(images, { ...session, tags: [] })['containers'],
+    strictly([{ command: [session.exe, ...session.args] }]),
+  )
 })
 
 t.test('the cluster offers what its largest node has, up to the limits', async (t) => {
@@ -240,20 +254,26 @@ t.test('the cluster offers what its largest node has, up to the limits', async (
     })
   const nodes = [node('1500m', {}), node('64', { size: 'big' }, { 'nvidia.com/gpu': '8' })]
   const answer = clusterAnswer(settingsFor(config, 'ada', []), config, nodes)
-  t.match(answer, {
-    images: ['r:4'],
-    defaultImage: 'r:4',
-    allowUnknownImages: true,
-    queues: ['small', 'big'],
-    offers: {
-      queues: [
-        { name: 'small', isDefault: true, maxCpus: 64, maxMemoryMib: 2048 },
-        { name: 'big', isDefault: false, maxCpus: 64, gpus: [{ type: '', max: 8 }] },
-      ],
-    },
-  })
+  t.match(
+    answer,
+    strictly({
+      images: ['r:4'],
+      defaultImage: 'r:4',
+      allowUnknownImages: true,
+      queues: ['small', 'big'],
+      offers: {
+        queues: [
+          { name: 'small', isDefault: true, maxCpus: 64, maxMemoryMib: 2048 },
+          { name: 'big', isDefault: false, maxCpus: 64, gpus: [{ type: '', max: 8 }] },
+        ],
+      },
+    }),
+  )
   const unknown = clusterAnswer(settingsFor(config, 'ada', []), config, [])
-  t.match(unknown, { offers: { queues: [{ maxCpus: null, maxMemoryMib: 2048, gpus: [] }, {}] } })
+  t.match(
+    unknown,
+    strictly({ offers: { queues: [{ maxCpus: null, maxMemoryMib: 2048, gpus: [] }, Object] } }),
+  )
 })
 
 t.test('the attempts of one submission have the same id, and no others', async (t) => {
