@@ -53,13 +53,16 @@ t.test('invalid names and services that need no password from root are refused',
   for (const name of ['good', 'a.b-c_9']) t.ok(hasService(name, [folder]), name)
 })
 
-t.test('users can sign in with the installed service', async (t) => {
-  if (!isRoot) return t.pass('only root can check the passwords of others with PAM')
-  const { name: user, password } = await makeAccount(t)
-  const authenticate = signInBy(makePamService(t, serviceText(pamStyle())))
-  t.strictSame(await authenticate(user, password), { user })
-  await t.rejects(authenticate(user, 'wrong'), { code: 'SIGN_IN_FAILED' })
-})
+t.test(
+  'users can sign in with the installed service',
+  { skip: !isRoot && 'only root can check the passwords of others with PAM' },
+  async (t) => {
+    const { name: user, password } = await makeAccount(t)
+    const authenticate = signInBy(makePamService(t, serviceText(pamStyle())))
+    t.strictSame(await authenticate(user, password), { user })
+    await t.rejects(authenticate(user, 'wrong'), { code: 'SIGN_IN_FAILED' })
+  },
+)
 
 t.test('pam install --print shows the service file without installing it', async (t) => {
   const { code, stdout } = await run('pam', 'install', '--print')

@@ -275,7 +275,8 @@ t.test(
   'on a full disk, no job starts, but the exit code of a running job is recorded',
   async (t) => {
     const scratch = shortDirectory(t)
-    if (!mountSmall(t, scratch)) return t.pass('skipped: no file system can be mounted here')
+    if (!mountSmall(t, scratch))
+      return t.pass('a full disk', { skip: 'no file system can be mounted here' })
     const jobs = await startJobs(t, scratch)
     const go = join(t.testdir(), 'go')
     const ending = await jobs.submit(shell(`until [ -e '${go}' ]; do sleep 0.1; done; exit 6`))
