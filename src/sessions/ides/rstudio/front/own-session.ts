@@ -21,7 +21,8 @@ const NORMAL_ENDS: readonly (number | null)[] = [0, 100, 101]
 /** The errors of RStudio's JSON-RPC with which its page knows how to deal. */
 const CANNOT_CONNECT = {
   code: 1,
-  message: 'R does not run. The log of this session has the reason.',
+  message:
+    'R has ended unexpectedly. Reload this page to start it again. If that fails, check your .Rprofile, your .RData and the memory limit of this session.',
 }
 const UNAVAILABLE = { code: 2, message: 'Service unavailable' }
 
