@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
-import { rm, stat } from 'node:fs/promises'
-import { join } from 'node:path'
+import { rm, stat, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
 import t from 'tap'
@@ -142,5 +142,35 @@ t.test('sessions of RStudio stop and start again', async (t) => {
     t.ok(existsSync(state))
     await question.getByRole('button', { name: 'Remove' }).click()
     await until(() => !existsSync(state))
+  })
+
+  await t.test('a full disk costs only the new save, and stops the next start', async (t) => {
+    const states = dirname(state)
+    await execa('mount', [
+      '-t',
+      'tmpfs',
+      '-o',
+      `size=30m,uid=${account.uid}`,
+      'atelier-test',
+      states,
+    ])
+    t.teardown(() => execa('umount', ['--lazy', states]))
+    const small = await start()
+    await small.rstudio.value('x <- "kept"')
+    await stop(small.session)
+    await startAgain(small.session)
+    await small.rstudio.value('x <- "lost"')
+    const fill = () =>
+      writeFile(join(states, 'fill'), Buffer.alloc(40e6), { flag: 'a' }).catch(() => {})
+    await fill()
+    t.match(await stop(small.session), 'R could not save its workspace.')
+    await fill()
+    await user.ask('POST', `/api/v1/sessions/${small.session.id}/restart`)
+    t.match((await user.untilState(small.session.id, 'Failed')).logTail, 'delete some files')
+    await rm(join(states, 'fill'))
+    await startAgain(small.session)
+    t.equal(await small.rstudio.value('x'), 'kept')
+    await stop(small.session)
+    await small.page.close()
   })
 })

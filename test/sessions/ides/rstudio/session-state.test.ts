@@ -97,7 +97,7 @@ const INCOMPLETE = {
 
 /** Begins a run of a session as the front does. */
 function beginRun(state: SessionState) {
-  const workspace = new SavedWorkspace({ state, log })
+  const workspace = new SavedWorkspace(state)
   const lost = workspace.recover()
   workspace.backUp()
   return { workspace, lost }
@@ -134,12 +134,24 @@ t.test('a complete save counts, even if the front is killed after it', async (t)
   const state = open(t.testdir(), 'one')
   write(state.folder, whole('1'))
   beginRun(state)
+  fs.rmSync(join(state.folder, SAVE, 'environment'))
   write(state.folder, whole('2'))
   const { lost, workspace } = beginRun(state)
   t.equal(lost, null)
   t.equal(read(state.folder, `${SAVE}/options`), 'options 2')
   t.equal(workspace.finish({ hasWork: false }), true)
   t.equal(workspace.finish({ hasWork: true }), false, 'R has ended without a save')
+})
+
+t.test('variables that are cut off do not replace the previous ones', async (t) => {
+  const state = open(t.testdir(), 'one')
+  write(state.folder, whole('1'))
+  const { workspace } = beginRun(state)
+  // R renames its new file over the old one.
+  fs.rmSync(join(state.folder, SAVE, 'environment'))
+  write(state.folder, { ...whole('2'), [`${SAVE}/environment`]: 'RDX3\nX\n and no end' })
+  t.equal(workspace.finish({ hasWork: true }), false)
+  t.equal(read(state.folder, `${SAVE}/environment`), 'variables 1')
 })
 
 t.test('an incomplete first save is removed', async (t) => {
@@ -154,7 +166,7 @@ t.test("a save forgets the variables of earlier runs, but not the user's", async
   write(state.folder, {
     [`${SAVE}/environment_vars`]: 'ATELIER_TOKEN="a"\nMINE="PATH=1"\nPATH="/old"\n',
   })
-  new SavedWorkspace({ state, log }).forgetVariables(['PATH'])
+  new SavedWorkspace(state).forgetVariables(['PATH'])
   t.equal(read(state.folder, `${SAVE}/environment_vars`), 'MINE="PATH=1"\n')
 })
 

@@ -1,38 +1,37 @@
 import * as fs from 'node:fs'
 import { basename, join } from 'node:path'
 import type { LostWorkspace } from './protocol.ts'
-import type { SessionState } from './session-state.ts'
+import { cannotWrite, type SessionState } from './session-state.ts'
 
-/** The file with R's variables. R writes it under another name and renames it, so it is always whole. */
+/** The file with R's variables. R writes it under another name and renames it, on a full disk even if it is incomplete. */
 const VARIABLES = 'environment'
 /** A file that R overwrites at the start of each save. */
 const FIRST_WRITTEN = 'rversion'
+/** The last bytes of R's uncompressed format: the end of a list (R Internals, 1.8). */
+const END_OF_VARIABLES = Buffer.of(0, 0, 0, 254)
 
-interface WorkspaceParts {
-  readonly state: Pick<SessionState, 'folder' | 'rSession' | 'property'>
-  readonly log: (line: string) => void
-}
+type State = Pick<SessionState, 'folder' | 'rSession' | 'property'>
 
 /**
- * The workspace that R saves when its session stops. R overwrites the smaller files of the previous save in place, so a
- * kill or a full disk would damage both saves. A backup of these files keeps the previous one until the new one is whole.
+ * The workspace that R saves when its session stops. R overwrites the previous save, so a kill or a full disk would
+ * damage both. A backup keeps the previous one until the new one is whole.
  */
 export class SavedWorkspace {
-  readonly #parts: WorkspaceParts
+  readonly #state: State
   readonly #backup: string
   /** The file that records a failed save until the next start. */
   readonly #failure: string
   #savedAtStart: number | undefined
 
-  constructor(parts: WorkspaceParts) {
-    this.#parts = parts
-    this.#backup = join(parts.state.folder, 'atelier-previous-save')
-    this.#failure = join(parts.state.folder, 'atelier-save-failed')
+  constructor(state: State) {
+    this.#state = state
+    this.#backup = join(state.folder, 'atelier-previous-save')
+    this.#failure = join(state.folder, 'atelier-save-failed')
   }
 
   /** Returns to the previous save if the last one is incomplete. Returns what the last run of the session has lost, if anything. */
   recover(): LostWorkspace | null {
-    const wasKilled = this.#parts.state.property('running') === '1'
+    const wasKilled = this.#state.property('running') === '1'
     const isLost = this.#undoIncomplete() || wasKilled || fs.existsSync(this.#failure)
     fs.rmSync(this.#failure, { force: true })
     this.#savedAtStart = this.#writtenAt(VARIABLES)
@@ -51,18 +50,25 @@ export class SavedWorkspace {
     if (kept.length < lines.length) fs.writeFileSync(file, kept.join('\n'))
   }
 
-  /** Copies the smaller files of the save. R must not run yet. */
+  /** Backs up the save before R runs. Throws if it cannot, because the next stop could then destroy the save. */
   backUp(): void {
     const draft = `${this.#backup}.new`
+    const variables = join(this.#save(), VARIABLES)
+    for (const old of [draft, this.#backup]) fs.rmSync(old, { recursive: true, force: true })
+    if (this.#savedAtStart === undefined) return
+    const filter = (path: string) => path !== variables
     try {
-      for (const old of [draft, this.#backup]) fs.rmSync(old, { recursive: true, force: true })
-      if (this.#savedAtStart === undefined) return
-      const filter = (path: string) => path !== join(this.#save(), VARIABLES)
       fs.cpSync(this.#save(), draft, { recursive: true, preserveTimestamps: true, filter })
-      fs.renameSync(draft, this.#backup)
-    } catch (error) {
-      this.#parts.log(`RStudio cannot back up the saved workspace: ${String(error)}`)
+    } catch (cause) {
+      fs.rmSync(draft, { recursive: true, force: true })
+      throw cannotWrite(this.#state.folder, cause)
     }
+    try {
+      fs.linkSync(variables, join(draft, VARIABLES))
+    } catch {
+      // This file system has no hard links, and a copy could take minutes.
+    }
+    fs.renameSync(draft, this.#backup)
   }
 
   /** Returns a function that reports how many bytes R has saved since this call. The number never decreases. */
@@ -96,17 +102,16 @@ export class SavedWorkspace {
   #undoIncomplete(): boolean {
     const save = this.#save()
     if (!fs.existsSync(save)) return false
-    const saved = this.#writtenAt(VARIABLES)
-    if (saved !== undefined && saved >= (this.#writtenAt(FIRST_WRITTEN) ?? 0)) return false
-    const hasBackup = fs.existsSync(this.#backup)
-    if (saved === undefined) fs.rmSync(save, { recursive: true })
-    else if (hasBackup) {
-      // Only renames, which need no space and can be repeated after a kill.
-      for (const name of fs.readdirSync(this.#backup).toSorted(firstWrittenLast)) {
-        fs.rmSync(join(save, name), { recursive: true, force: true })
-        fs.renameSync(join(this.#backup, name), join(save, name))
-      }
+    const isWhole = () => isWholeFile(join(save, VARIABLES))
+    const isCurrent = (this.#writtenAt(VARIABLES) ?? 0) >= (this.#writtenAt(FIRST_WRITTEN) ?? 0)
+    if (isCurrent && isWhole()) return false
+    // Only renames, which need no space and can be repeated after a kill.
+    const names = fs.existsSync(this.#backup) ? fs.readdirSync(this.#backup) : []
+    for (const name of names.toSorted(firstWrittenLast)) {
+      fs.rmSync(join(save, name), { recursive: true, force: true })
+      fs.renameSync(join(this.#backup, name), join(save, name))
     }
+    if (!isWhole()) fs.rmSync(save, { recursive: true })
     for (const { path } of filesBelow(save)) {
       if (basename(path).startsWith(`${VARIABLES}Tmp`)) fs.rmSync(path)
     }
@@ -114,13 +119,27 @@ export class SavedWorkspace {
   }
 
   #save(): string {
-    const { state } = this.#parts
-    return join(state.rSession() ?? state.folder, 'suspended-session-data')
+    return join(this.#state.rSession() ?? this.#state.folder, 'suspended-session-data')
   }
 
   #writtenAt(name: string): number | undefined {
     return fs.statSync(join(this.#save(), name), { throwIfNoEntry: false })?.mtimeMs
   }
+}
+
+/** Returns false if a file with variables is missing or cut off. Files in R's other formats count as whole. */
+function isWholeFile(path: string): boolean {
+  const size = fs.statSync(path, { throwIfNoEntry: false })?.size ?? 0
+  if (size < 8) return false
+  const [start, end] = [Buffer.alloc(3), Buffer.alloc(4)]
+  const file = fs.openSync(path, 'r')
+  try {
+    fs.readSync(file, start, { position: 0 })
+    fs.readSync(file, end, { position: size - end.length })
+  } finally {
+    fs.closeSync(file)
+  }
+  return start.toString() !== 'RDX' || end.equals(END_OF_VARIABLES)
 }
 
 function firstWrittenLast(a: string, b: string): number {

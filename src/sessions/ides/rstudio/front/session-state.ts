@@ -44,10 +44,7 @@ export class SessionState {
       fs.chmodSync(this.folder, 0o700)
       fs.writeFileSync(join(this.folder, 'atelier-run'), this.#run)
     } catch (cause) {
-      throw new Error(
-        `It cannot write to ${this.folder}. If your home directory is full, delete some files and start the session again. ${String(cause)}`,
-        { cause },
-      )
+      throw cannotWrite(this.folder, cause)
     }
     return this.rSession() === undefined
   }
@@ -146,6 +143,12 @@ export class SessionState {
     fs.cpSync(`${this.#standard}/`, this.folder, { recursive: true, filter })
     if (suspended !== undefined) fs.rmSync(sourcesOf(suspended), { recursive: true, force: true })
   }
+}
+
+/** Returns the error for a state folder to which the front cannot write. */
+export function cannotWrite(folder: string, cause: unknown): Error {
+  const advice = 'If your home directory is full, delete some files and start the session again.'
+  return new Error(`It cannot write to ${folder}. ${advice} ${String(cause)}`, { cause })
 }
 
 /** Returns whether another RStudio can continue this R session, with its unsaved text. */
