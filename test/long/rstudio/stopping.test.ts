@@ -10,7 +10,7 @@ import { rstudioUser } from './rstudio-user.ts'
 
 const STOP_TIMEOUT_SECONDS = 5
 
-/** Makes R's next save go on writing until the file ~/finish exists, as if the workspace were huge. */
+/** Makes R's next save keep writing until the file ~/finish exists, as if the workspace were huge. */
 const SLOW_SAVE = `trace(save, print = FALSE, quote(if (grepl("environmentTmp", file)) while (!file.exists("~/finish")) { cat(strrep("x", 1e6), file = file, append = TRUE); Sys.sleep(0.2) }))`
 
 t.test('sessions of RStudio stop and start again', async (t) => {
