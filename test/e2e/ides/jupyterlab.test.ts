@@ -39,7 +39,8 @@ t.test('a session of JupyterLab, from its start to its end', async (t) => {
   const environment = join(environments, 'analysis')
   const program = makeEnvironment(environment)
   t.notOk(before.some(({ id }) => id === program))
-  const chosen = { python: program, r: '/usr/bin/R' }
+  // The folder remembers the choice. Sessions of other tests, which share the home directory, must not get it.
+  const chosen = { python: program, r: '/usr/bin/R', folder: environments }
   const lab = await user.start('jupyterlab', 'Active', chosen)
   t.match(lab, chosen)
   const python = await startKernel(user, lab.url)
