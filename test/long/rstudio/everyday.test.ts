@@ -131,6 +131,12 @@ t.test('a day of work in RStudio', async (t) => {
     const first = await rstudio.value('Sys.getpid()')
     await page.keyboard.press('Control+Shift+F10')
     await rstudio.untilOutput('Restarting R session')
+    await rstudio.enter('cat("restarted", Sys.getpid() > 0)')
+    await until(async () => {
+      // For a moment during the restart, RStudio ignores Enter and keeps the line.
+      await page.locator('#rstudio_console_input textarea').press('Enter')
+      return (await rstudio.output()).includes('restarted TRUE')
+    })
     t.not(await rstudio.value('Sys.getpid()'), first)
     await rstudio.enter('x <- 1; .rs.api.openProject("~/second")')
     const leave = page.getByRole('button', { name: "Don't Save" })

@@ -28,8 +28,8 @@ export function sendJson(response: ServerResponse, body: unknown): void {
   response.writeHead(200, headers).end(JSON.stringify(body))
 }
 
-/** Makes the page hold a request back until the session runs again. */
-export function refuseWhileStopping(response: ServerResponse): void {
+/** Makes the page send a request again as soon as the session can take it. */
+export function askAgain(response: ServerResponse): void {
   response.writeHead(503).end()
 }
 
@@ -73,7 +73,7 @@ export async function forward(
   }
   const body = adapt(await text(answer))
   // R announces its save, and RStudio would then block the page with a progress message that never ends.
-  if (to.stop.aborted) return refuseWhileStopping(response)
+  if (to.stop.aborted) return askAgain(response)
   const { 'transfer-encoding': __, ...rest } = received
   response.writeHead(status, { ...rest, 'content-length': Buffer.byteLength(body) }).end(body)
 }

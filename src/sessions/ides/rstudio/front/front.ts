@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { chmodSync, existsSync, rmSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
 import type { Backend, BackendParts } from './backend.ts'
-import { refuseWhileStopping, sendJson } from './forward.ts'
+import { askAgain, sendJson } from './forward.ts'
 import { ownSession } from './own-session.ts'
 import { pageScript, SCRIPT_PATH } from './page.ts'
 import { type Environment, type FrontSettings, type FrontStatus, STATUS_PATH } from './protocol.ts'
@@ -63,7 +63,7 @@ export async function runFront(context: FrontContext): Promise<number> {
       const headers = { 'content-type': 'text/javascript', 'cache-control': 'no-store' }
       return void response.writeHead(200, headers).end(script)
     }
-    if (stop.aborted) return refuseWhileStopping(response)
+    if (stop.aborted) return askAgain(response)
     backend.respond(request, response).catch((error: unknown) => {
       log(`RStudio cannot respond to ${request.url?.split('?')[0]}: ${String(error)}`)
       response.destroy()

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Backend, type BackendParts, checkSocketPath } from './backend.ts'
 import { environmentOfR } from './choose-r.ts'
-import { forward, pathOf, refuseWhileStopping, sendJson, tryConnect } from './forward.ts'
+import { forward, pathOf, askAgain, sendJson, tryConnect } from './forward.ts'
 import { frontEnd } from './front-end.ts'
 
 /** The pause between two attempts to reach an rsession that is starting or ending, in ms. */
@@ -16,7 +16,11 @@ const RETRY_MS = 25
 /** How often one request starts R. A second start is normal, because an R that is just ending does not count. */
 const STARTS = 2
 /** The exit codes of rsession after `q()`, before a restart or a switch of project, and after a save on request. */
-const NORMAL_ENDS: readonly (number | null)[] = [0, 100, 101]
+const [QUIT, RESTART, SAVED] = [0, 100, 101]
+/** How long R may take to exit after it has closed its connections, in ms. */
+const EXIT_MS = 10_000
+/** The requests that make R exit. */
+const ENDS_R = /^\/rpc\/(suspend_for_restart|quit_session)$/
 
 /** The errors of RStudio's JSON-RPC with which its page knows how to deal. */
 const CANNOT_CONNECT = {
@@ -54,6 +58,8 @@ export async function ownSession(build: string, parts: BackendParts): Promise<Ba
   ]
   const serveFile = frontEnd({ www: join(rstudio, 'www'), prefix, csrfToken: state.secret('csrf') })
   let child: ChildProcess | undefined
+  /** Resolves with the exit code of the R that was started last. */
+  let exited: Promise<unknown> | undefined
 
   const start = (): void => {
     const env = files.environment
@@ -62,9 +68,11 @@ export async function ownSession(build: string, parts: BackendParts): Promise<Ba
       log(`R cannot start: ${error.message}`)
       child = undefined
     })
+    exited = new Promise((resolve) => child?.once('exit', resolve))
     child.once('exit', (code, signal) => {
       const how = signal ?? `exit code ${code}`
-      if (!NORMAL_ENDS.includes(code)) log(`R has ended with ${how}.\n${state.logTail()}`)
+      if (code !== QUIT && code !== RESTART && code !== SAVED)
+        log(`R has ended with ${how}.\n${state.logTail()}`)
       child = undefined
     })
   }
@@ -84,12 +92,19 @@ export async function ownSession(build: string, parts: BackendParts): Promise<Ba
     async respond(request, response) {
       if (await serveFile(request, response)) return
       const socket = await (startsR(request) ? reach(response) : tryConnect(socketPath))
-      if (socket === undefined)
-        return stop.aborted ? refuseWhileStopping(response) : refuse(request, response)
+      if (socket === undefined) return stop.aborted ? askAgain(response) : refuse(request, response)
+      const end = exited
       const headers = { 'x-rstudiouseridentity': username }
-      await forward(request, response, { socket, headers, state, stop }).catch(() =>
-        refuse(request, response),
-      )
+      await forward(request, response, { socket, headers, state, stop }).catch(async () => {
+        // An R that restarts drops the calls that wait for it, such as input that follows at once.
+        const isDropped =
+          pathOf(request).startsWith('/rpc/') &&
+          !response.headersSent &&
+          !ENDS_R.test(pathOf(request)) &&
+          (await Promise.race([end, delay(EXIT_MS)])) === RESTART
+        if (isDropped) askAgain(response)
+        else refuse(request, response)
+      })
     },
     // This rsession has no WebSockets below its own path.
     upgrade: (_, socket) => void socket.end('HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n'),
