@@ -4,6 +4,8 @@
 # Both run as the account atelier (uid 1000) and write only to /var/lib/atelier, /home and /tmp.
 ARG NODE_IMAGE=docker.io/library/node:24-bookworm-slim
 ARG DEBIAN_IMAGE=docker.io/library/debian:bookworm-slim
+# The IDEs take most of the time. To reuse them for another version of Atelier, build the target ides once and name its image here.
+ARG IDES_IMAGE=ides
 
 FROM ${NODE_IMAGE} AS build
 WORKDIR /build
@@ -31,19 +33,25 @@ HEALTHCHECK --interval=10s --timeout=5s --start-period=60s \
 ENTRYPOINT ["/usr/bin/atelier"]
 CMD ["start"]
 
-FROM base AS sessions
+FROM base AS ides
 RUN apt-get update \
   && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
     ca-certificates curl fonts-dejavu-core git less nano openssh-client procps python3 python3-pip python3-venv \
     r-base r-cran-irkernel r-cran-rmarkdown r-cran-shiny \
   && rm -rf /var/lib/apt/lists/* /var/cache/apt/*
-COPY --from=build /program/usr/lib/atelier /usr/lib/atelier
-COPY --from=build /program/usr/bin/atelier /usr/bin/atelier
+# Replaces the default of ides.vscode_extensions, for example with [].
+ARG VSCODE_EXTENSIONS=
 # In pods, sessions start Jupyter and VS Code by their names. RStudio exists only for x86-64.
-RUN atelier ide install jupyterlab jupyter-notebook vscode \
+RUN --mount=type=bind,from=build,source=/program/usr/lib/atelier,target=/usr/lib/atelier \
+  --mount=type=bind,from=build,source=/program/usr/bin,target=/usr/local/sbin \
+  atelier ide install jupyterlab jupyter-notebook vscode ${VSCODE_EXTENSIONS:+--set "ides.vscode_extensions=$VSCODE_EXTENSIONS"} \
   && if [ "$(uname -m)" = x86_64 ]; then atelier ide install rstudio; fi \
   && ln -s /opt/atelier/ides/jupyter/venv/bin/jupyter-lab /opt/atelier/ides/jupyter/venv/bin/jupyter-notebook /usr/local/bin/ \
   && rm -rf /root/.npm /root/.cache /tmp/* /var/lib/apt/lists/* /var/cache/apt/*
+
+FROM ${IDES_IMAGE} AS sessions
+COPY --from=build /program/usr/lib/atelier /usr/lib/atelier
+COPY --from=build /program/usr/bin/atelier /usr/bin/atelier
 COPY docker/code-server /usr/local/bin/code-server
 # Personal Python environments are made from the template in this folder.
 ENV ATELIER_KIT=/opt/atelier/ides/jupyter PATH=/usr/local/bin:/usr/bin:/bin LANG=C.UTF-8

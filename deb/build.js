@@ -112,6 +112,12 @@ function putSystemFiles(root, program) {
   put(join(project, 'LICENSE'), 'usr/share/doc/atelier/copyright')
   put(join(project, 'CHANGELOG.md'), 'usr/share/doc/atelier/CHANGELOG.md')
   put(join(project, 'atelier.example.toml'), 'usr/share/doc/atelier/atelier.example.toml')
+  put(
+    join(project, 'docs/examples/create-account.sh'),
+    'usr/share/doc/atelier/examples/create-account.sh',
+    0o755,
+  )
+  rmSync(join(program, 'docs'), { recursive: true })
   const compressed = (text, to) => {
     mkdirSync(dirname(join(root, to)), { recursive: true })
     writeFileSync(join(root, to), gzipSync(text, { level: 9 }))

@@ -4,6 +4,9 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const SOURCES = fileURLToPath(new URL('../src', import.meta.url))
+/** The plugin that proves that the exported kit is enough, and the file that the package exports. */
+const EXAMPLE = 'launcher/plugins/grid-engine/'
+const EXPORTED_KIT = 'launcher/plugins/kit/index.ts'
 const LEVELS = levelsIn(readFileSync(new URL('../ARCHITECTURE.md', import.meta.url), 'utf8'))
 
 /** Reports files in rooms that the tree lacks, and imports that do not point down. */
@@ -16,9 +19,12 @@ export const roomOrder = {
       return { Program: (node) => context.report({ node, message }) }
     }
     const check = ({ source }) => {
-      if (typeof source?.value !== 'string' || !source.value.startsWith('.')) return
-      const imported = join(dirname(file), source.value)
-      const message = roomProblem(file, imported) ?? pluginProblem(file, imported)
+      if (typeof source?.value !== 'string') return
+      const isFile = source.value.startsWith('.')
+      const imported = isFile ? join(dirname(file), source.value) : source.value
+      const message =
+        exampleProblem(file, imported) ??
+        (isFile ? (roomProblem(file, imported) ?? pluginProblem(file, imported)) : undefined)
       if (message !== undefined) context.report({ node: source, message })
     }
     return {
@@ -58,4 +64,11 @@ function pluginProblem(file, imported) {
   )
   if (own === undefined || [undefined, own, 'kit'].includes(other)) return undefined
   return `plugins/${own} must not import the plugin ${other}. Move what plugins share to plugins/kit.`
+}
+
+function exampleProblem(file, imported) {
+  const isAllowed =
+    imported === EXPORTED_KIT || imported.startsWith(EXAMPLE) || imported.startsWith('node:')
+  if (!file.startsWith(EXAMPLE) || isAllowed) return undefined
+  return `${EXAMPLE} may only import ${EXPORTED_KIT}, like the plugins of others. Export what it needs there.`
 }

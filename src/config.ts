@@ -16,6 +16,8 @@ export class ConfigError extends Error {
 
 /** Returns the paths of all folders and sockets below the data directory. */
 export function dataPaths(config: Config): {
+  /** The directory for audit entries that wait for the database. */
+  readonly audit: string
   readonly clusterKey: string
   readonly ides: string
   /** The file with the id of this data directory. */
@@ -31,6 +33,7 @@ export function dataPaths(config: Config): {
 } {
   const { directory } = config.data
   return {
+    audit: join(directory, 'audit'),
     clusterKey: config.cluster.key_file ?? join(directory, 'cluster.key'),
     ides: config.ides.directory ?? join(directory, 'ides'),
     installation: join(directory, 'installation'),

@@ -15,6 +15,10 @@ export const ERRORS = {
     message: 'This server uses another way to sign in. Open the sign-in page to see which.',
   },
   SIGN_IN_FAILED: { status: 401, message: 'The user name or password is wrong.' },
+  SIGN_IN_TIMED_OUT: {
+    status: 410,
+    message: 'The sign-in took too long or was interrupted. Enter your password again.',
+  },
   ACCOUNT_REFUSED: { status: 403, message: 'This account may not sign in here.' },
   PASSWORD_EXPIRED: {
     status: 403,
@@ -42,6 +46,12 @@ export const ERRORS = {
   JOB_NOT_FOUND: { status: 404, message: 'This job does not exist or is not yours.' },
   SCHEDULE_NOT_FOUND: { status: 404, message: 'This schedule does not exist or is not yours.' },
   TOKEN_NOT_FOUND: { status: 404, message: 'This API token does not exist or is not yours.' },
+  USER_NOT_FOUND: { status: 404, message: 'Atelier knows no user with this name.' },
+  USER_HAS_WORK: {
+    status: 409,
+    message:
+      'This user has sessions or jobs that have not ended. Lock the user and stop them first.',
+  },
   NODE_NOT_FOUND: { status: 404, message: 'There is no node with this name.' },
   NOTICE_NOT_FOUND: { status: 404, message: 'This notice does not exist.' },
   FOLDER_NOT_FOUND: { status: 404, message: 'This folder does not exist.' },
@@ -196,7 +206,7 @@ export class AtelierError extends Error {
   }
 
   /** Returns the JSON body of the API's response. */
-  toJSON(): { error: { code: ErrorCode; message: string } } {
+  toJSON(): { error: { code: ErrorCode; message: string; pending?: true } } {
     return { error: { code: this.code, message: this.message } }
   }
 }

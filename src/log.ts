@@ -1,5 +1,6 @@
 import { pino } from 'pino'
 import { RepeatedErrors } from './log/repeated-errors.ts'
+import { visibleText } from './log/visible-text.ts'
 
 /** The methods of pino that Atelier uses, so that tests can pass their own logger. */
 export type Log = Pick<pino.Logger, 'debug' | 'info' | 'warn' | 'error'>
@@ -21,6 +22,7 @@ export function createLog(
     {
       level,
       hooks: {
+        streamWrite: (line) => `${visibleText(line.slice(0, -1))}\n`,
         logMethod(args, method, severity) {
           if (severity >= warn && repeated.has(args)) this.debug(...args)
           else method.apply(this, args)

@@ -1,53 +1,17 @@
 // Installs what the tests need besides npm packages: Chromium, R, load balancers and more from Debian, and JupyterLab, code-server
 // and RStudio with Atelier's own installer. Skips what is already installed, and installs independent parts at the same time.
-// Only root can install Debian packages. For other users, this script unpacks Chromium into their cache folder.
+// Only root can install Debian packages. Other users get a copy of Chromium in their cache folder, and the runner skips the tests
+// whose packages are missing. test/fixtures/needs.ts lists the packages.
 import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
-import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { importSource } from './runner/compile.js'
 
 const root = process.getuid() === 0
-const cache = root ? '/var/cache/atelier-test' : join(homedir(), '.cache', 'atelier-test')
-/** Debian packages for the tests, besides Chromium. `file` shows that a package is installed, and `for` names the tests that need it. */
-const PARTS = [
-  { name: 'iproute2', file: '/sbin/ip', for: 'interrupted networks' },
-  { name: 'nftables', file: '/usr/sbin/nft', for: 'interrupted networks' },
-  { name: 'faketime', file: '/usr/bin/faketime', for: 'wrong clocks' },
-  { name: 'nginx-light', file: '/usr/sbin/nginx', for: 'load balancers' },
-  { name: 'haproxy', file: '/usr/sbin/haproxy', for: 'load balancers' },
-  { name: 'caddy', file: '/usr/bin/caddy', for: 'load balancers' },
-  { name: 'prometheus', file: '/usr/bin/prometheus', for: 'metrics and alerts' },
-  { name: 'pgbouncer', file: '/usr/sbin/pgbouncer', for: 'databases behind a pooler' },
-  { name: 'slurmctld', file: '/usr/sbin/slurmctld', for: 'jobs on Slurm' },
-  { name: 'slurmd', file: '/usr/sbin/slurmd', for: 'jobs on Slurm' },
-  { name: 'slurm-client', file: '/usr/bin/sbatch', for: 'jobs on Slurm' },
-  { name: 'munge', file: '/usr/sbin/munged', for: 'jobs on Slurm' },
-  { name: 'slurmdbd', file: '/usr/sbin/slurmdbd', for: "Slurm's accounting" },
-  { name: 'mariadb-server-core', file: '/usr/sbin/mariadbd', for: "Slurm's accounting" },
-  { name: 'mariadb-client-core', file: '/usr/bin/my_print_defaults', for: "Slurm's accounting" },
-  { name: 'systemd-container', file: '/usr/bin/systemd-nspawn', for: 'units in a real systemd' },
-  { name: 'debootstrap', file: '/usr/sbin/debootstrap', for: 'units in a real systemd' },
-  // R contains absolute paths, so it works only where Debian installs it.
-  { name: 'r-base-core', file: '/usr/bin/R', for: 'sessions with R' },
-  {
-    name: 'r-cran-irkernel',
-    file: '/usr/share/jupyter/kernels/ir/kernel.json',
-    for: 'R in Jupyter',
-  },
-  {
-    name: 'python3-flask',
-    file: '/usr/lib/python3/dist-packages/flask/__init__.py',
-    for: 'web apps',
-  },
-  { name: 'r-cran-shiny', file: '/usr/lib/R/site-library/shiny/DESCRIPTION', for: 'web apps' },
-  {
-    name: 'r-cran-rmarkdown',
-    file: '/usr/lib/R/site-library/rmarkdown/DESCRIPTION',
-    for: 'knitting',
-  },
-]
+const { TEST_CACHE: cache } = await importSource('test/fixtures/cache.ts')
+const { missingPackages, NEEDS } = await importSource('test/fixtures/needs.ts')
 const project = dirname(dirname(fileURLToPath(import.meta.url)))
 
 /** The extra packages of each small Debian in which `npm test` starts systemd units. */
@@ -68,9 +32,8 @@ process.exitCode = failed.length > 0 ? 1 : 0
 
 /** Installs all missing packages as root. Installs only Chromium for other users. */
 async function fromDebian() {
-  const missing = PARTS.filter(({ file }) => !existsSync(file))
-  const names = missing.map(({ name }) => name)
   if (root) {
+    const names = [...missingPackages(Object.values(NEEDS))]
     if (!findChromium()) names.push('chromium', 'fonts-dejavu-core')
     if (names.length === 0) return
     say(`installing from Debian: ${names.join(' ')}`)
@@ -78,13 +41,6 @@ async function fromDebian() {
     // With this run level, the packages start no services.
     await apt(['install', '-y', '-q', '--no-install-recommends', ...names], { RUNLEVEL: '1' })
   } else {
-    if (names.length > 0) {
-      const tests = [...new Set(missing.map((part) => part.for))].join(', ')
-      const command = `sudo apt-get install ${names.join(' ')}`
-      say(
-        `some packages are missing, so the tests of ${tests} will fail. To install them, run: ${command}`,
-      )
-    }
     if (findChromium()) return
     say(`installing Chromium into ${cache}, because only root can install packages`)
     await unpackChromium(join(cache, 'chromium'))
@@ -104,7 +60,7 @@ async function makeDebians() {
 }
 
 async function makeKubernetes() {
-  if (!root) return say('Kubernetes needs root, so its tests will fail')
+  if (!root) return
   const isMade = existsSync(join(cache, 'kubernetes', 'programs', 'specs'))
   if (!isMade) say('installing Kubernetes from conda-forge')
   await run('bash', [join(project, 'test/fixtures/kubernetes/install.sh')])
@@ -122,7 +78,9 @@ async function installIdes(title, ides) {
   const isThere = Object.keys(ides).every((family) => existsSync(join(directory, family)))
   if (!isThere) say(`installing ${title}, which takes some minutes`)
   const command = ['dist/src/main.js', 'ide', 'install', '--missing', ...Object.values(ides)]
-  await run(process.execPath, [...command, '--set', `ides.directory=${directory}`])
+  // Tests never contact the real gallery of extensions.
+  const settings = [`ides.directory=${directory}`, 'ides.vscode_extensions=[]']
+  await run(process.execPath, [...command, ...settings.flatMap((setting) => ['--set', setting])])
 }
 
 function findChromium() {

@@ -62,6 +62,8 @@ function session(
     lastUsedAt: now,
     lastBusyAt: null,
     keepUntil: null,
+    reasonCode: null,
     stopReason: null,
+    stopCode: null,
   }
 }

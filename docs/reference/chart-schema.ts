@@ -9,11 +9,15 @@ const texts = z.record(z.string(), z.string())
 const ofKubernetes = z.looseObject({})
 const size = z.string().regex(/^(\d+(\.\d+)?(Mi|Gi|Ti|M|G|T))?$/)
 const accessMode = z.enum(['ReadWriteOnce', 'ReadWriteMany', 'ReadWriteOncePod'])
+/** An IP address, or a network such as 10.0.0.0/8. */
+const network = z.string().regex(/^(\d+(\.\d+){3}|[0-9a-f]*:[0-9a-f:]*)(\/\d{1,3})?$/)
+const host = z.string().regex(/^[a-z0-9.*-]*$/)
 /** A file in /etc/atelier/secrets. */
 const fileName = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]*$/)
 
 /** The values of the Helm chart, except those that come from Atelier's own configuration. */
 const values = z.strictObject({
+  enabled: z.boolean(),
   replicas: z.int().min(0).max(100),
   image: z.strictObject({
     repository: z.string().min(1),
@@ -22,6 +26,8 @@ const values = z.strictObject({
   }),
   imagePullSecrets: z.array(text),
   config: z.looseObject({}),
+  groupOrder: z.array(z.string().regex(/^@./)),
+  userId: z.int().min(1000).max(2_147_483_647),
   secrets: z.strictObject({ files: z.record(fileName, text), existing: z.array(text) }),
   clusterKey: z.strictObject({ existingSecret: text }),
   externalDatabase: z.strictObject({
@@ -30,6 +36,7 @@ const values = z.strictObject({
   }),
   postgres: z.strictObject({
     image: z.string().min(1),
+    existingSecret: text,
     size,
     storageClass: text,
     resources: ofKubernetes,
@@ -40,7 +47,15 @@ const values = z.strictObject({
     namespace: text,
     plugin: z.looseObject({}),
   }),
+  imagePuller: z.strictObject({
+    enabled: z.boolean(),
+    extraImages: z.array(z.string().min(1)),
+    nodeSelector: texts,
+    tolerations: z.array(ofKubernetes),
+    resources: ofKubernetes,
+  }),
   homes: z.strictObject({
+    perUser: z.boolean(),
     existingClaim: text,
     size,
     storageClass: text,
@@ -50,17 +65,36 @@ const values = z.strictObject({
   service: z.strictObject({
     type: z.enum(['ClusterIP', 'NodePort', 'LoadBalancer']),
     port: z.int().min(1).max(65_535),
+    ipFamilyPolicy: z.enum(['', 'SingleStack', 'PreferDualStack', 'RequireDualStack']),
     annotations: texts,
   }),
   ingress: z.strictObject({
     enabled: z.boolean(),
-    host: z.string().regex(/^[a-z0-9.*-]*$/),
+    host,
     className: text,
     controller: z.enum(['nginx', 'traefik', '']),
     tlsSecret: text,
     annotations: texts,
   }),
-  networkPolicy: z.strictObject({ enabled: z.boolean(), metricsFrom: z.array(ofKubernetes) }),
+  httpRoute: z.strictObject({
+    enabled: z.boolean(),
+    host,
+    parentRefs: z.array(ofKubernetes),
+    tls: z.boolean(),
+    requestTimeout: z.string().regex(/^(\d{1,5}(h|m|s|ms)){0,4}$/),
+    annotations: texts,
+  }),
+  networkPolicy: z.strictObject({
+    enabled: z.boolean(),
+    metricsFrom: z.array(ofKubernetes),
+    sessionEgress: z.strictObject({
+      enabled: z.boolean(),
+      databaseAddresses: z.array(network),
+      databasePort: z.int().min(2).max(65_534),
+      blocked: z.array(network),
+      allowed: z.array(ofKubernetes),
+    }),
+  }),
   serviceMonitor: z.strictObject({ enabled: z.boolean(), labels: texts, interval: text }),
   disruptionBudget: z.strictObject({ enabled: z.boolean() }),
   serviceAccount: z.strictObject({ existingName: text, annotations: texts }),

@@ -1,6 +1,9 @@
 # The settings of the chart. docs/kubernetes-install.md explains how to choose them.
 # helm refuses unknown names and wrong types, and says where they are.
 
+# For the `condition` of a parent chart. This chart itself ignores it.
+enabled: true
+
 # The number of nodes: pods that serve the pages and forward requests to the sessions. Two or more survive the loss of a server.
 replicas: 2
 
@@ -18,6 +21,14 @@ imagePullSecrets: []
 #     limits: { '*': { sessions: 5 } }
 # The chart sets what follows from the settings below: addresses, database, keys and the Launcher cluster.
 config: {}
+
+# Which group wins if several tables of config.limits or sessionPods.plugin.pods set the same key for a user: the last one in this
+# list. Helm does not keep the order of the tables themselves. For example: ['@students', '@admins']
+groupOrder: []
+
+# The user id and group id of all pods, including those of sessions. On OpenShift, use the first id of the namespace's range.
+# Choose it before you install, because the files of users belong to this id.
+userId: 1000
 
 # Files with secrets, for the configuration's keys that end in _file. They are in /etc/atelier/secrets. The chart stores `files`
 # in a secret of its own. `existing` names other secrets: each of their keys is a file.
@@ -37,6 +48,8 @@ externalDatabase:
   existingSecret: ''
 postgres:
   image: docker.io/library/postgres:17
+  # The name of a secret with the key postgres-password, for Argo CD. Without one, the chart generates a password and keeps it.
+  existingSecret: ''
   # An empty size keeps the data only as long as the pod exists.
   size: 8Gi
   storageClass: ''
@@ -52,11 +65,26 @@ sessionPods:
   # The namespace of these pods. It must exist. Empty means that of the release.
   namespace: ''
   # More settings of the Kubernetes plugin, with the tables and keys of docs/kubernetes.md. For example:
-  #   plugin: { pods: { '*': { max_cpus: 8, max_memory_mib: 32768 } } }
+  #   plugin: { pods: { '*': { max_cpus: 8, max_memory_mib: 32768 } }, gpu_types: { a100: { max: 4 } } }
   plugin: {}
+
+# Pulls the images of sessions on every server ahead of time, so that the first session there starts without a download.
+imagePuller:
+  enabled: false
+  # Images beside those in sessionPods.
+  extraImages: []
+  # Empty means the node_selector of sessionPods.plugin.pods."*". The tolerations are added to those of that table.
+  nodeSelector: {}
+  tolerations: []
+  # For each image.
+  resources:
+    requests: { cpu: 1m, memory: 8Mi }
+    limits: { cpu: 50m, memory: 32Mi }
 
 # The home directories of users, mounted at /home in the pods of sessions.
 homes:
+  # Gives each user a volume of their own, with the size, class and access mode below. Atelier never deletes these volumes.
+  perUser: false
   # The name of an existing claim. Without one, the chart creates a claim, and keeps it when you uninstall the release.
   existingClaim: ''
   # An empty size means no shared homes: what a session stores is lost when it ends.
@@ -72,19 +100,32 @@ jobOutput:
   # The name of a claim with ReadWriteMany that all nodes share. Every node can then show the output of all jobs.
   sharedClaim: ''
 
-# How browsers reach Atelier. Without an Ingress, use kubectl port-forward.
+# How browsers reach Atelier. Without an Ingress or an HTTPRoute, use kubectl port-forward.
 service:
   type: ClusterIP
   port: 8787
+  # PreferDualStack gives the Service an IPv4 and an IPv6 address in a cluster that has both.
+  ipFamilyPolicy: ''
   annotations: {}
 ingress:
   enabled: false
   host: ''
   className: ''
-  # Adds the annotations for long requests, large uploads and WebSockets: nginx (ingress-nginx) or traefik.
+  # nginx (ingress-nginx) adds the annotations for long requests and large uploads, traefik those for TLS. Empty adds none.
   controller: nginx
   # The name of a secret with the certificate. Without one, the Ingress serves plain HTTP.
   tlsSecret: ''
+  annotations: {}
+# For the Gateway API.
+httpRoute:
+  enabled: false
+  host: ''
+  # The Gateways that serve the route. For example: [{ name: public, namespace: gateways, sectionName: https }]
+  parentRefs: []
+  # Whether browsers reach the Gateway with HTTPS.
+  tls: true
+  # 0s lets requests take any time. Empty leaves the timeout to the Gateway.
+  requestTimeout: 0s
   annotations: {}
 
 # Blocks other pods from the ports that only nodes and Prometheus need, and from the programs in sessions.
@@ -92,6 +133,17 @@ networkPolicy:
   enabled: true
   # Who may read the metrics, as peers of a NetworkPolicy. An empty list means all pods.
   metricsFrom: []
+  # Keeps sessions and jobs from the metadata servers of clouds, and from Atelier's database.
+  sessionEgress:
+    enabled: true
+    # The addresses or networks of an external database. If neither this list nor externalDatabase.url has an IP address, the
+    # port of the database is closed on all servers: the port in externalDatabase.url, or else databasePort.
+    databaseAddresses: []
+    databasePort: 5432
+    # More addresses or networks to close.
+    blocked: []
+    # Exceptions, as egress rules of a NetworkPolicy.
+    allowed: []
 
 # For the Prometheus operator.
 serviceMonitor:

@@ -15,8 +15,8 @@ const TAGS = [
   ['Jobs', 'Jobs, schedules and webhooks.', 'jobs job-choices schedules webhook-secret'],
   ['Files', 'The files of your account.', 'files'],
   ['Account', 'Signing in, and the API tokens.', 'sign-in sign-out me tokens'],
-  ['Activity', 'Events, history and notices.', 'events history notices'],
-  ['Administration', 'Nodes, Launcher and dashboard.', 'nodes launcher dashboard'],
+  ['Activity', 'Events, history, notices and the audit log.', 'events history notices audit'],
+  ['Administration', 'Users, nodes, Launcher and dashboard.', 'users nodes launcher dashboard'],
   ['Document', 'This document.', 'openapi.json'],
 ] as const
 

@@ -33,6 +33,8 @@ interface ApiParts {
   readonly signedIn: Middleware<SignedIn>
   /** Counts the requests of an authenticated user; throws TOO_MANY_REQUESTS. */
   readonly limited: Middleware<SignedIn>
+  /** Records what an administrator does with this operation. */
+  readonly audited: (operation: RequestShape) => Middleware<SignedIn>
   readonly openStreams: OpenStreams
   /** Aborted when the node stops, so that open streams do not delay the shutdown. */
   readonly stopping: AbortSignal
@@ -132,9 +134,11 @@ export class Api {
     const beforeBody = mayFallBack ? [atFallbackNode, readBody] : [readBody]
     // Nodes forward small bodies only, so a client repeats an upload that this node cannot store.
     const first = operation.upload === undefined ? beforeBody : []
-    const before = scope === null ? [] : [signedIn, limited, allowed(scope)]
+    const before =
+      scope === null ? [] : [signedIn, limited, allowed(scope), this.#parts.audited(operation)]
     if (operation.administrators) before.push(administratorsOnly)
     if (operation.atHolder) before.push(operation.atHolder === 'job' ? atJobsNode : atHolder)
+    if (operation.forward) first.unshift(operation.forward)
     this.#router.register(path, [operation.method], [...first, ...before, handle])
   }
 }
@@ -156,8 +160,8 @@ const administratorsOnly: Middleware<SignedIn> = async (ctx, next) => {
   await next()
 }
 
-function known({ user, role, scopes, expiresAt, session }: SignedIn): SignedIn {
-  return { user, role, scopes, expiresAt, session }
+function known({ user, role, scopes, expiresAt, session, usesPower }: SignedIn): SignedIn {
+  return { user, role, scopes, expiresAt, session, usesPower }
 }
 
 function requestOf<O extends RequestShape>(operation: O, ctx: Context): RequestOf<O> {

@@ -14,6 +14,8 @@ import {
   ownOrigin,
   unreadableBody,
 } from './middleware.ts'
+import { auditRoutes } from './admin/audit.ts'
+import { auditedRequests } from './admin/audited-requests.ts'
 import { dashboardRoutes } from './admin/dashboard.ts'
 import { documentRoutes } from './document.ts'
 import { eventRoutes } from './events.ts'
@@ -24,11 +26,13 @@ import { ideRoutes } from './sessions/ides.ts'
 import { fileRoutes } from './files/files.ts'
 import { transferRoutes } from './files/transfers.ts'
 import { jobChoiceRoutes } from './jobs/job-choices.ts'
+import { jobDirectiveRoutes } from './jobs/job-directives.ts'
 import { jobRoutes } from './jobs/jobs.ts'
 import { jobDownloadRoutes } from './jobs/job-download.ts'
 import { jobLineRoutes } from './jobs/job-lines.ts'
 import { jobOutputRoutes } from './jobs/job-output.ts'
 import { jobOutputEventRoutes } from './jobs/job-output-events.ts'
+import { jobProgramRoutes } from './jobs/job-programs.ts'
 import { jobUsageRoutes } from './jobs/job-usage.ts'
 import { metricsRoutes } from './nodes/metrics.ts'
 import { keepRoutes } from './sessions/keep.ts'
@@ -54,8 +58,12 @@ import { signedIn } from './sign-in/signed-in.ts'
 import { signInRoutes } from './sign-in/sign-in.ts'
 import { passwordRoutes } from './sign-in/sign-in-password.ts'
 import { proxiedRoutes } from './sign-in/sign-in-proxied.ts'
+import { samlRoutes } from './sign-in/sign-in-saml.ts'
+import { samlReturn } from './sign-in/saml-return.ts'
 import { signOutRoutes } from './sign-in/sign-out.ts'
 import { tokenRoutes } from './sign-in/tokens.ts'
+import { userChangeRoutes } from './users/user-changes.ts'
+import { userRoutes } from './users/users.ts'
 import { webhookRoutes } from './jobs/webhooks.ts'
 import { versionRoutes } from './sessions/versions.ts'
 import type { ControlParts } from './control-parts.ts'
@@ -80,6 +88,7 @@ export function controlApp(parts: ControlParts): Koa {
   app.use(health.routes())
   app.use(peerRoutes({ ...cluster, isFromPeer, reports, usage }).routes())
 
+  app.use(samlReturn({ ...cluster, ways: signIn.ways }))
   app.use(ownOrigin())
   for (const middleware of apiOf(parts).middleware()) app.use(middleware)
   app.use(assetsElsewhere({ ...cluster, isFromPeer, clientOf }))
@@ -105,6 +114,7 @@ export function apiOf(parts: ControlParts): Api {
     readBody: bodyParser({ enableTypes: ['json'], jsonLimit: '100kb', onError: unreadableBody }),
     atHolder: atHolder(sessions),
     atJobsNode: atJobsNode(jobs),
+    audited: auditedRequests(signIn),
     openStreams: new OpenStreams({ most: STREAMS_MOST }),
     stopping: cluster.stopping,
   })
@@ -112,6 +122,7 @@ export function apiOf(parts: ControlParts): Api {
   signInRoutes(api, { ...signIn, failures })
   passwordRoutes(api, { ...signIn, failures, accountFailures })
   proxiedRoutes(api, signIn)
+  samlRoutes(api, { ...signIn, failures })
   signOutRoutes(api, signIn)
   meRoutes(api, signIn)
   ideRoutes(api, sessions)
@@ -125,9 +136,11 @@ export function apiOf(parts: ControlParts): Api {
   jobDownloadRoutes(api, jobs)
   jobOutputEventRoutes(api, jobs)
   jobUsageRoutes(api, jobs)
+  jobProgramRoutes(api, jobs)
   jobChoiceRoutes(api, jobs)
+  jobDirectiveRoutes(api, jobs)
   fileRoutes(api, sessions)
-  transferRoutes(api, sessions)
+  transferRoutes(api, { ...sessions, clientOf, audit: signIn.audit })
   scheduleRoutes(api, jobs)
   webhookRoutes(api, jobs)
   keepRoutes(api, sessions)
@@ -150,6 +163,9 @@ export function apiOf(parts: ControlParts): Api {
   dashboardRoutes(api, { ...admin, nodes: cluster.nodes })
   historyRoutes(api, admin)
   noticeRoutes(api, admin)
+  auditRoutes(api, admin)
+  userRoutes(api, parts.users)
+  userChangeRoutes(api, parts.users)
   projectRoutes(api, sessions)
   return api
 }

@@ -4,6 +4,8 @@ import type { Tally } from '../system/tally.ts'
 import type { AssetParts } from './assets-elsewhere.ts'
 import type { RunningParts } from './sessions/running.ts'
 import type { FallbackParts, HolderParts, JobHolderParts } from './middleware.ts'
+import type { AuditParts } from './admin/audit.ts'
+import type { AuditedParts } from './admin/audited-requests.ts'
 import type { DashboardParts } from './admin/dashboard.ts'
 import type { DocumentParts } from './document.ts'
 import type { EventParts } from './events.ts'
@@ -37,9 +39,12 @@ import type { SignedInParts } from './sign-in/signed-in.ts'
 import type { LinkParts } from './sign-in/sign-in.ts'
 import type { PasswordParts } from './sign-in/sign-in-password.ts'
 import type { ProxiedParts } from './sign-in/sign-in-proxied.ts'
+import type { SamlParts } from './sign-in/sign-in-saml.ts'
 import type { SignOutParts } from './sign-in/sign-out.ts'
 import type { TokenParts } from './sign-in/tokens.ts'
+import type { UserChangeParts } from './users/user-changes.ts'
 import type { WebhookParts } from './jobs/webhooks.ts'
+import type { JobProgramsParts } from '../jobs/job-programs.ts'
 import type { VersionParts } from './sessions/versions.ts'
 
 /** Rate limits of users and clients. */
@@ -59,10 +64,12 @@ export interface ControlParts {
   readonly signIn: LimitParts &
     Pick<PeerParts, 'isFromPeer'> &
     Pick<PortParts, 'accounts' | 'clientOf'> &
+    AuditedParts &
     DocumentParts &
     LinkParts &
     Omit<PasswordParts, 'failures' | 'accountFailures'> &
     ProxiedParts &
+    SamlParts &
     SignOutParts &
     Omit<SignedInParts, 'failures'> &
     MeParts &
@@ -85,6 +92,7 @@ export interface ControlParts {
     Pick<PeerParts, 'reports' | 'usage'>
   readonly jobs: Omit<JobParts & JobChoiceParts & ScheduleParts, keyof ClusterChoiceParts> &
     JobOutputAccess &
+    JobProgramsParts &
     JobHolderParts &
     WebhookParts &
     Pick<EventParts, 'runningJobs'>
@@ -98,5 +106,6 @@ export interface ControlParts {
     Pick<EventParts, 'nodeNews'> &
     Pick<AssetParts, 'peerAssets'> &
     PageParts & { readonly log: Log }
-  readonly admin: Omit<DashboardParts, 'nodes'> & HistoryParts & NoticeParts
+  readonly users: UserChangeParts
+  readonly admin: Omit<DashboardParts, 'nodes'> & HistoryParts & NoticeParts & AuditParts
 }

@@ -10,6 +10,10 @@ export const errorAnswer = z
       // Not an enumeration: generated clients would fail on a code that a later version adds.
       code: z.string().describe('For programs. Each response describes its codes.'),
       message: z.string().describe('For people: what happened and what to do.'),
+      pending: z
+        .literal(true)
+        .optional()
+        .describe('True while the server is starting what the request needs. Repeat the request.'),
     }),
   })
   .meta({ id: 'Error', description: 'An error.' })

@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream'
-import type { Context } from 'koa'
+import type { Context, Middleware } from 'koa'
 import type { z } from 'zod'
 import type { Scope } from '../auth/api-token.ts'
 import type { ErrorCode } from '../errors.ts'
@@ -46,8 +46,12 @@ export interface RequestShape {
    * the output of job `id` can.
    */
   readonly atHolder?: true | 'job'
+  /** Middleware that runs before the body is read, and can forward the request to another node. */
+  readonly forward?: Middleware
   /** True if only administrators can use the operation. */
   readonly administrators?: true
+  /** True if the audit log records this read of an administrator. It always records their changes. */
+  readonly audited?: true
 }
 
 /** An operation that returns JSON or nothing, by status. */

@@ -1,6 +1,9 @@
 import type { LiveConfig } from '../config/live-config.ts'
+import { requiredGroups } from '../config/tables/auth-table.ts'
 import { AtelierError } from '../errors.ts'
+import type { Log } from '../log.ts'
 import { findAccount, groupsOf } from '../system/accounts.ts'
+import { LookupOutage } from './lookup-outage.ts'
 
 /** How long a result is used without another lookup. */
 const FRESH_MS = 20_000
@@ -8,7 +11,7 @@ const FRESH_MS = 20_000
 const STALE_MS = 60_000
 /** How long an existing account must be missing, because a restarting name service briefly knows no accounts. */
 const MISSING_MS = 10_000
-/** How long to wait after the name service did not answer. */
+/** How long to wait after a slow lookup has failed, so that hanging lookups do not pile up. */
 const SILENCE_MS = 10_000
 /** The minimum time between lookups of an account that has disappeared. */
 const AGAIN_MS = 3000
@@ -33,8 +36,8 @@ export interface FoundAccount {
 export interface RoleRules {
   /** The single user of the method link, whose account needs no check; undefined for other methods. */
   readonly onlyUser: string | undefined
-  /** Undefined if every account may sign in. */
-  readonly requiredGroup: string | undefined
+  /** Users need one of these groups. Empty if every account may sign in. */
+  readonly requiredGroups: readonly string[]
   readonly adminGroup: string | undefined
   /** Accounts with a smaller uid are system accounts. */
   readonly minimumUid: number
@@ -51,12 +54,21 @@ export function standingOf(found: FoundAccount | undefined, rules: RoleRules): A
   if (found.uid < rules.minimumUid) {
     return refused('System accounts may not sign in here.')
   }
-  const { requiredGroup, adminGroup } = rules
-  if (requiredGroup !== undefined && !found.groups.includes(requiredGroup)) {
-    return refused(`Only members of the group ${requiredGroup} may sign in here.`)
-  }
+  const { adminGroup } = rules
+  const why = groupRefusal(found.groups, rules.requiredGroups)
+  if (why !== undefined) return refused(why)
   const isAdministrator = adminGroup !== undefined && found.groups.includes(adminGroup)
   return { admitted: true, role: isAdministrator ? 'administrator' : 'user' }
+}
+
+/** Returns why a user with these groups may not sign in, or undefined if the user has a required group or needs none. */
+export function groupRefusal(
+  groups: readonly string[],
+  required: readonly string[],
+): string | undefined {
+  if (required.length === 0 || required.some((group) => groups.includes(group))) return undefined
+  const names = new Intl.ListFormat('en', { type: 'disjunction' }).format(required)
+  return `Only members of the group ${names} may sign in here.`
 }
 
 function refused(why: string): AccountStanding {
@@ -70,15 +82,19 @@ interface Known {
   missingSince: number | undefined
   /** When the last lookup started, in ms. */
   triedAt: number
+  /** True if the result counts only until a new lookup succeeds. */
+  isOutdated?: true
 }
 
 /**
  * Caches the access and role of each user, and refreshes them while the user is active. If the name service does not
- * answer, the last result stays valid.
+ * answer, the last result stays valid for a limited time.
  */
 export class AccountCache {
   readonly #lookUp: (user: string) => Promise<FoundAccount | undefined>
   readonly #rules: () => RoleRules
+  readonly #grace: () => number
+  readonly #outage: LookupOutage
   readonly #now: () => number
   readonly #known = new Map<string, Known>()
   readonly #reading = new Map<string, Promise<Known>>()
@@ -88,17 +104,22 @@ export class AccountCache {
     /** Looks up an account in the name service. Throws if it does not answer. */
     readonly lookUp: (user: string) => Promise<FoundAccount | undefined>
     readonly rules: () => RoleRules
+    /** Returns for how many ms a result stays valid during an outage. */
+    readonly grace: () => number
+    readonly log: Pick<Log, 'warn' | 'info'>
     /** Returns the time in ms since 1970. */
     readonly now?: () => number
   }) {
     this.#lookUp = parts.lookUp
     this.#rules = parts.rules
+    this.#grace = parts.grace
     this.#now = parts.now ?? Date.now
+    this.#outage = new LookupOutage({ ...parts, now: this.#now })
   }
 
   /**
    * Returns the user's access and role, at most a minute old. Throws NAME_SERVICE_UNAVAILABLE if the name service does
-   * not answer and there is no earlier result.
+   * not answer and there is no valid earlier result.
    */
   async of(user: string): Promise<AccountStanding> {
     return this.#standing(user, STALE_MS)
@@ -109,15 +130,27 @@ export class AccountCache {
     return this.#standing(user, FRESH_MS)
   }
 
-  /** Clears the cache, because the rules have changed, or forgets one user whose account has changed. */
-  forget(user?: string): void {
-    if (user === undefined) {
-      this.#known.clear()
-      this.#reading.clear()
-    } else {
-      this.#known.delete(user)
-      this.#reading.delete(user)
+  /** Like `of`, after a new lookup. If the name service does not answer, the last result counts. */
+  async lookUpNow(user: string): Promise<AccountStanding> {
+    if (this.#rules().onlyUser === undefined && this.#now() >= this.#silentUntil) {
+      const reading = this.#read(user)
+      const known = this.#known.get(user)
+      await (known === undefined ? reading : Promise.race([reading, laterThan(PATIENCE_MS, known)]))
     }
+    return this.check(user)
+  }
+
+  /** Returns the account on which the user's last standing is based; undefined if there is none. */
+  found(user: string): FoundAccount | undefined {
+    return this.#known.get(user)?.found
+  }
+
+  /** Looks up all accounts again at their next use, because the rules have changed. Keeps the results for an outage. */
+  outdate(): void {
+    for (const [user, known] of this.#known) {
+      this.#known.set(user, { ...known, triedAt: -Infinity, isOutdated: true })
+    }
+    this.#reading.clear()
   }
 
   async #standing(user: string, enough: number): Promise<AccountStanding> {
@@ -129,10 +162,10 @@ export class AccountCache {
   }
 
   async #account(user: string, enough: number): Promise<Known> {
-    const known = this.#known.get(user)
+    const known = this.#valid(user)
     const now = this.#now()
     if (known !== undefined) {
-      const age = now - known.readAt
+      const age = known.isOutdated ? Infinity : now - known.readAt
       const isDue = age >= FRESH_MS && now - known.triedAt >= AGAIN_MS
       if (!isDue || now < this.#silentUntil) return known
       const reading = this.#read(user)
@@ -141,6 +174,15 @@ export class AccountCache {
     }
     if (now < this.#silentUntil && !this.#reading.has(user)) throw silent()
     return this.#read(user)
+  }
+
+  /** Returns the last result, unless it is older than an outage may last. */
+  #valid(user: string): Known | undefined {
+    const known = this.#known.get(user)
+    if (known === undefined || this.#now() - known.readAt <= Math.max(this.#grace(), FRESH_MS))
+      return known
+    this.#known.delete(user)
+    return undefined
   }
 
   #read(user: string): Promise<Known> {
@@ -157,16 +199,18 @@ export class AccountCache {
 
   async #readNow(user: string): Promise<Known> {
     let found: FoundAccount | undefined
-    const known = this.#known.get(user)
+    const known = this.#valid(user)
     const now = this.#now()
     if (known !== undefined) known.triedAt = now
     try {
       found = await this.#lookUp(user)
     } catch (error) {
-      this.#silentUntil = this.#now() + SILENCE_MS
+      if (this.#now() - now >= PATIENCE_MS) this.#silentUntil = this.#now() + SILENCE_MS
+      this.#outage.failed(user, error)
       if (known === undefined) throw silent(error)
       return known
     }
+    this.#outage.worked(user)
     if (found === undefined && known?.found !== undefined) {
       known.missingSince ??= now
       if (now - known.missingSince < MISSING_MS) return known
@@ -182,26 +226,31 @@ export class AccountCache {
 }
 
 /** Returns a cache that looks up accounts in the name service and applies the configured rules. */
-export function accountCache(live: Pick<LiveConfig, 'config' | 'onChange'>): AccountCache {
+export function accountCache(
+  live: Pick<LiveConfig, 'config' | 'onChange'>,
+  log: Log,
+): AccountCache {
   const accounts = new AccountCache({
     async lookUp(user) {
       const account = await findAccount(user)
       if (account === undefined) return undefined
-      const { required_group: required, admin_group: admin } = live.config.auth
-      const needsGroups = required !== undefined || admin !== undefined
-      return { uid: account.uid, groups: needsGroups ? await groupsOf(user) : [] }
+      const { auth } = live.config
+      const named = [requiredGroups(auth.required_group), auth.admin_group ?? []].flat()
+      return { uid: account.uid, groups: named.length > 0 ? await groupsOf(user, named) : [] }
     },
+    grace: () => live.config.auth.outage_grace_seconds * 1000,
+    log,
     rules: () => {
       const { auth, launcher } = live.config
       return {
         onlyUser: auth.method === 'link' ? (launcher.user ?? '') : undefined,
-        requiredGroup: auth.required_group,
+        requiredGroups: requiredGroups(auth.required_group),
         adminGroup: auth.admin_group,
         minimumUid: launcher.minimum_uid,
       }
     },
   })
-  live.onChange(() => accounts.forget())
+  live.onChange(() => accounts.outdate())
   return accounts
 }
 

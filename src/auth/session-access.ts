@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import { AtelierError } from '../errors.ts'
 import { isHostOf, type WebApp } from '../sessions/app-address.ts'
 import type { Session } from '../sessions/session.ts'
+import type { Role } from './account-access.ts'
 import type { AppCookie } from './app-passes.ts'
 import { comesFromUs } from './clients.ts'
 import type { SignIns, Visitor } from './sign-ins.ts'
@@ -29,7 +30,7 @@ interface AppAudience {
 interface SessionAccessParts {
   readonly signIns: Pick<
     SignIns,
-    'visitor' | 'visitorWith' | 'used' | 'follow' | 'renewal' | 'renewed'
+    'visitor' | 'visitorWith' | 'roleOf' | 'used' | 'follow' | 'renewal' | 'renewed'
   >
   /** Returns whether a browser sent this request over TLS. */
   readonly isSecure: (request: IncomingMessage) => boolean
@@ -89,11 +90,11 @@ export class SessionAccess {
     const visitor = pass && (await signIns.visitorWith(pass.signIn, request))
     if (pass === undefined || visitor === undefined) throw new AtelierError('NOT_SIGNED_IN')
     const { user, signIn } = visitor
-    const session = await this.sessionOfApp(app, user)
+    const { session, owner } = await this.#opened(app, user)
     return {
       session,
       used: () => signIns.used(signIn),
-      follow: (end) => this.#followApp(session, app, visitor, end),
+      follow: (end) => this.#followApp(session, app, { visitor, owner }, end),
       renewal: async () => {
         const renewed = signIns.renewed(signIn)
         return renewed && appCookie.seal(app, { ...pass, signIn: renewed }, secure)
@@ -102,24 +103,36 @@ export class SessionAccess {
   }
 
   /** Returns the session of a web app that this user may open. Throws SESSION_NOT_FOUND. */
-  async sessionOfApp({ id, port }: WebApp, user: string): Promise<Session> {
-    const { sessions, audience } = this.#parts
-    const session = await sessions.get(id)
-    if (session === undefined || !isOpenTo(session, port, user, audience)) {
-      throw new AtelierError('SESSION_NOT_FOUND')
-    }
-    return session
+  async sessionOfApp(app: WebApp, user: string): Promise<Session> {
+    return (await this.#opened(app, user)).session
   }
 
-  #followApp(session: Session, { port }: WebApp, visitor: Visitor, end: () => void): () => void {
-    const { signIns, audience } = this.#parts
-    const leaveSignIn = signIns.follow(visitor, end)
-    if (session.user === visitor.user) return leaveSignIn
-    const leaveAudience = audience.follow(session, port, visitor.user, end)
-    return () => {
-      leaveSignIn()
-      leaveAudience()
+  /** An app is open only while its owner has access. `owner` is the owner's role. */
+  async #opened({ id, port }: WebApp, user: string): Promise<{ session: Session; owner: Role }> {
+    const { sessions, audience, signIns } = this.#parts
+    const session = await sessions.get(id)
+    if (session !== undefined && isOpenTo(session, port, user, audience)) {
+      const owner = await signIns.roleOf(session.user)
+      if (owner !== undefined) return { session, owner }
     }
+    throw new AtelierError('SESSION_NOT_FOUND')
+  }
+
+  #followApp(
+    session: Session,
+    { port }: WebApp,
+    { visitor, owner }: { readonly visitor: Visitor; readonly owner: Role },
+    end: () => void,
+  ): () => void {
+    const { signIns, audience } = this.#parts
+    const leaves = [signIns.follow(visitor, end)]
+    if (session.user !== visitor.user) {
+      leaves.push(
+        audience.follow(session, port, visitor.user, end),
+        signIns.follow({ user: session.user, role: owner, signIn: undefined }, end),
+      )
+    }
+    return () => leaves.forEach((leave) => leave())
   }
 }
 

@@ -2,7 +2,8 @@ import type { IncomingMessage } from 'node:http'
 import { nanoid } from 'nanoid'
 import { AtelierError } from '../errors.ts'
 import type { Task } from '../system/task.ts'
-import { refreshAccounts } from '../system/accounts.ts'
+import { canonicalName, refreshAccounts } from '../system/accounts.ts'
+import { isSameIgnoringCase } from '../system/name-service.ts'
 import type { AccountCache, Role } from './account-access.ts'
 import {
   endOf,
@@ -15,6 +16,8 @@ import type { ProxiedUser } from './clients.ts'
 import type { SignOuts } from './sign-outs.ts'
 
 const REMEMBERED = 50_000
+/** For how long another node may know more than this one about a user who has signed in there. */
+const NEW_MS = 60_000
 
 /** A signed-in user with their role. */
 export interface Visitor {
@@ -41,6 +44,10 @@ interface SignInsParts {
    * the plain one. By default, it need not.
    */
   readonly onlySecure?: (request: IncomingMessage) => boolean
+  /** Returns a name as its account spells it. By default, the sources of accounts decide. */
+  readonly canonicalName?: (name: string) => Promise<string>
+  /** Reads all about a user again, without caches. */
+  readonly readAgain?: (user: string) => Promise<void>
   /** Returns the time in ms since 1970. */
   readonly now?: () => number
 }
@@ -51,6 +58,10 @@ export class SignIns {
   readonly #now: () => number
   /** The last user activity of each sign-in, as seen by this node or recorded in a cookie, in ms since 1970. */
   readonly #usedAt = new Map<string, number>()
+  /** The accounts of names that the proxy sends in another letter case. */
+  readonly #spellings = new Map<string, string>()
+  /** The new sign-ins for which this node has read the user again. */
+  readonly #readAgain = new Map<string, Promise<void>>()
   /** The open connections of each user on this node, by the function that ends them. */
   readonly #connections = new Map<string, Map<() => void, ConnectionAccess>>()
 
@@ -63,13 +74,13 @@ export class SignIns {
    * Returns the Set-Cookie header that signs a browser in as the account `user`. Throws ACCOUNT_REFUSED if the account
    * has no access.
    */
-  async begin(user: string, secure: boolean): Promise<string> {
+  async begin(user: string, secure: boolean, id: string = nanoid()): Promise<string> {
     const { cookie, signOuts, accounts, lifetimes } = this.#parts
     const standing = await accounts.check(user)
     if (!standing.admitted) throw new AtelierError('ACCOUNT_REFUSED', standing.why)
     const at = signOuts.beginOf(user)
     const end = at + lifetimes().absolute
-    return cookie.seal({ id: nanoid(), user, at, renewedAt: at, end }, secure)
+    return cookie.seal({ id, user, at, renewedAt: at, end }, secure)
   }
 
   /**
@@ -83,29 +94,54 @@ export class SignIns {
 
   /** Like `visitor`, for a sign-in that the request proves in another way than by our own cookie. */
   async visitorWith(signIn: SignIn, request: IncomingMessage): Promise<Visitor | undefined> {
-    return this.#isValid(signIn, request) ? this.#admitted(signIn) : undefined
+    return (await this.#isValid(signIn, request)) ? this.#admitted(signIn) : undefined
   }
 
   /** Returns the valid sign-in from the request's cookie, without checking the user's access. */
   async signInOf(request: IncomingMessage): Promise<SignIn | undefined> {
     const { cookie, onlySecure } = this.#parts
     const signIn = await cookie.open(request.headers, onlySecure?.(request))
-    return signIn !== undefined && this.#isValid(signIn, request) ? signIn : undefined
+    return signIn !== undefined && (await this.#isValid(signIn, request)) ? signIn : undefined
+  }
+
+  /** Returns the role of a user; undefined if the user has no access. */
+  async roleOf(user: string): Promise<Role | undefined> {
+    const standing = await this.#parts.accounts.of(user)
+    return standing.admitted ? standing.role : undefined
   }
 
   async #admitted(signIn: SignIn): Promise<Visitor | undefined> {
-    const { user } = signIn
-    const standing = await this.#parts.accounts.of(user)
-    return standing.admitted ? { user, role: standing.role, signIn } : undefined
+    const role = (await this.roleOf(signIn.user)) ?? (await this.#roleIfNew(signIn))
+    return role && { user: signIn.user, role, signIn }
   }
 
-  #isValid(signIn: SignIn, request: IncomingMessage): boolean {
+  /** The first request after a sign-in at another node can arrive before the hint that the user has new groups. */
+  async #roleIfNew({ id, user, at }: SignIn): Promise<Role | undefined> {
+    const { readAgain } = this.#parts
+    if (readAgain === undefined || this.#now() - at > NEW_MS) return undefined
+    if (this.#readAgain.size >= REMEMBERED) this.#readAgain.clear()
+    const reading = this.#readAgain.get(id) ?? readAgain(user).catch(() => undefined)
+    this.#readAgain.set(id, reading)
+    await reading
+    return this.roleOf(user)
+  }
+
+  async #isValid(signIn: SignIn, request: IncomingMessage): Promise<boolean> {
     if (signIn.end <= this.#now() || this.#hasEnded(signIn)) return false
     // Another node may have renewed the cookie. That activity also extends connections here with the old cookie.
     this.#noteUse(signIn.id, signIn.renewedAt)
     const proxied = this.#parts.proxiedUser(request)
-    const isOtherUser = proxied.kind === 'user' && proxied.user !== signIn.user
-    return !isOtherUser && proxied.kind !== 'contradiction'
+    if (proxied.kind !== 'user') return proxied.kind !== 'contradiction'
+    return proxied.user === signIn.user || this.#isSpellingOf(proxied.user, signIn.user)
+  }
+
+  async #isSpellingOf(name: string, user: string): Promise<boolean> {
+    if (this.#spellings.get(name) === user) return true
+    const { canonicalName: resolve = canonicalName } = this.#parts
+    if (!isSameIgnoringCase(name, user) || (await resolve(name)) !== user) return false
+    if (this.#spellings.size >= REMEMBERED) this.#spellings.clear()
+    this.#spellings.set(name, user)
+    return true
   }
 
   /** Records user activity with this sign-in. */
@@ -155,7 +191,7 @@ export class SignIns {
   }
 
   /** Ends this sign-in on every node. Throws DATABASE_UNAVAILABLE if the other nodes do not know it yet. */
-  async signOut(signIn: SignIn): Promise<void> {
+  async signOut(signIn: Pick<SignIn, 'id' | 'user' | 'end'>): Promise<void> {
     await this.#parts.signOuts.signOut(signIn)
   }
 
@@ -171,21 +207,29 @@ export class SignIns {
     this.#close(user, ({ signIn }) => signIn !== undefined && signOuts.has(signIn))
   }
 
+  /** Closes the user's connections if the user has lost access or has a new role. */
+  async closeRefused(user: string): Promise<void> {
+    if (!this.#connections.has(user)) return
+    try {
+      const standing = await this.#parts.accounts.check(user)
+      this.#close(user, ({ role }) => !standing.admitted || standing.role !== role)
+    } catch (error) {
+      // For a user with connections, this error means that the outage has outlasted auth.outage_grace_seconds.
+      const isOver = error instanceof AtelierError && error.code === 'NAME_SERVICE_UNAVAILABLE'
+      this.#close(user, () => isOver)
+    }
+  }
+
   /** Closes all connections whose sign-in has expired, or whose user has a new role or no access. */
   async closeExpired(signal: AbortSignal): Promise<void> {
-    const { accounts, lifetimes } = this.#parts
     // Users may open new connections during the loop.
     const users = [...this.#connections.keys()]
     for (const user of users) {
       signal.throwIfAborted()
-      // If the account is unknown at the moment, nothing changes.
-      const standing = await accounts.check(user).catch(() => undefined)
-      this.#close(user, ({ role, signIn }) => {
-        if (standing !== undefined && (!standing.admitted || standing.role !== role)) return true
-        return signIn !== undefined && this.#hasEnded(signIn)
-      })
+      await this.closeRefused(user)
+      this.#close(user, ({ signIn }) => signIn !== undefined && this.#hasEnded(signIn))
     }
-    const oldest = this.#now() - lifetimes().idle
+    const oldest = this.#now() - this.#parts.lifetimes().idle
     for (const [id, at] of this.#usedAt) if (at < oldest) this.#usedAt.delete(id)
   }
 

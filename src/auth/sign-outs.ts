@@ -78,7 +78,7 @@ export class SignOuts implements SignOutHints {
   }
 
   /** Ends one sign-in. Throws DATABASE_UNAVAILABLE if only this node knows it yet. */
-  async signOut({ id, user, end }: SignIn): Promise<void> {
+  async signOut({ id, user, end }: Pick<SignIn, 'id' | 'user' | 'end'>): Promise<void> {
     await this.#add({ id, user, before: null, expiresAt: end })
   }
 

@@ -1,3 +1,5 @@
+import { shellQuote } from '../system/shell-quote.ts'
+
 /** A command and the words that can follow it on the command line. */
 export interface CompletableCommand {
   /** The words that call the command, without the program's name. */
@@ -21,11 +23,11 @@ export function bashCompletion(program: string, commands: readonly CompletableCo
     for (const { flag, values } of options) {
       if (values === undefined) continue
       const reply = replies(values)
-      afterOption.set(reply, [...(afterOption.get(reply) ?? []), quoted([...path, flag])])
+      afterOption.set(reply, [...(afterOption.get(reply) ?? []), patternOf([...path, flag])])
     }
   }
   const afterCommand = commands.map(
-    (command) => `    ${quoted(command.path)}) ${words(command)} ;;`,
+    (command) => `    ${patternOf(command.path)}) ${words(command)} ;;`,
   )
   return `# Completion for bash. Load it with: source <(${program} completion bash)
 ${name}() {
@@ -33,7 +35,7 @@ ${name}() {
   COMPREPLY=()
   for each in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
     case "$path $each" in
-    ${paths.map(quoted).join(' | ')}) path="$path $each" ;;
+    ${paths.map(patternOf).join(' | ')}) path="$path $each" ;;
     esac
   done
   case "$path \${COMP_WORDS[COMP_CWORD - 1]}" in
@@ -64,6 +66,6 @@ function replies(values: Values): string {
   return `mapfile -t COMPREPLY < <(compgen ${choice} -- "$word")`
 }
 
-function quoted(path: readonly string[]): string {
-  return `'${path.map((word) => ` ${word}`).join('')}'`
+function patternOf(path: readonly string[]): string {
+  return shellQuote(path.map((word) => ` ${word}`).join(''))
 }

@@ -6,7 +6,7 @@ import { loadConfig } from '../config/load.ts'
 import { configSchema } from '../config/schema.ts'
 import type { Config } from '../config.ts'
 import type { Log } from '../log.ts'
-import { configMessage, RESOLVED_CONFIG } from '../supervisor/messages.ts'
+import { configMessage, RELOAD_MESSAGE, RESOLVED_CONFIG } from '../supervisor/messages.ts'
 import type { CliContext } from './context.ts'
 
 /** The default path of a server's configuration file. */
@@ -55,7 +55,7 @@ export function readConfig(context: CliContext, options: ConfigOptions): Config 
 
 /**
  * Returns a configuration for a long-running process, and a log that follows its log level. `onHangUp` reads the file
- * again. Below `atelier start`, the process gets new configurations from there instead.
+ * again. Below `atelier start`, it asks that process to do so, and gets the new configuration from there.
  */
 export function followConfig(
   context: CliContext,
@@ -76,8 +76,7 @@ export function followConfig(
     live,
     log,
     onHangUp() {
-      if (context.parent)
-        log.warn('SIGHUP is ignored: send it to atelier start, which reloads the configuration')
+      if (context.parent) context.parent.send(RELOAD_MESSAGE)
       else tell(live.reload(() => readConfig(context, options)))
     },
   }

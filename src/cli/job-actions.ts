@@ -5,7 +5,7 @@ import type { CliContext } from './context.ts'
 import { CommandFailure } from './failure.ts'
 import { printSubmitted } from './job-logs.ts'
 import { connectJobs, type Options } from './client/job-clients.ts'
-import { absolutePath, jobText, variablesOf } from './job-texts.ts'
+import { absolutePath, clusterText, jobText, variablesOf } from './job-texts.ts'
 import type { OwnJob } from './client/own-jobs.ts'
 import { print, textTable } from './print.ts'
 import { resourcesOf, type ResourceFlags } from './resource-flags.ts'
@@ -91,6 +91,7 @@ export async function listJobs(context: CliContext, options: Options & ListOptio
     ...(failed && { failed: 'true' as const }),
     ...(allUsers && { user: '*' }),
   })
+  const hasIds = items.some(({ clusterJobId }) => clusterJobId !== undefined)
   const rows = items.map((job) => [
     job.id,
     ...(allUsers ? [job.user] : []),
@@ -99,13 +100,14 @@ export async function listJobs(context: CliContext, options: Options & ListOptio
     job.exitCode === null ? '' : String(job.exitCode),
     formatTime(job.createdAt),
     runTime(job),
+    ...(hasIds ? [clusterText(job)] : []),
     job.waitsFor ?? job.reason ?? '',
   ])
   const headings = ['ID', ...(allUsers ? ['USER'] : []), 'NAME', 'STATE', 'EXIT', 'SUBMITTED']
   const text =
     rows.length === 0
       ? `No jobs found. Submit one with: ${ownCommand('job submit FILE')}`
-      : textTable([...headings, 'RAN', 'REASON'], rows)
+      : textTable([...headings, 'RAN', ...(hasIds ? ['CLUSTER'] : []), 'REASON'], rows)
   print(context, options, { text, json: { items } })
 }
 

@@ -4,7 +4,7 @@ import type { CliContext } from './context.ts'
 import { CommandFailure, ExitWith } from './failure.ts'
 import { followJob } from './client/follow-job.ts'
 import { connectJobs, type Options, type JobClients } from './client/job-clients.ts'
-import { endOf } from './job-texts.ts'
+import { directiveNotes, endOf } from './job-texts.ts'
 import { Outage } from './client/outage.ts'
 import type { OwnJob } from './client/own-jobs.ts'
 import { print } from './print.ts'
@@ -56,6 +56,7 @@ export async function printSubmitted(
   job: OwnJob,
   clients: JobClients,
 ): Promise<void> {
+  for (const note of directiveNotes(job)) context.stderr.write(`atelier: ${note}\n`)
   if (!options.follow) {
     print(context, options, { text: `${job.id}  ${job.state}`, json: job })
     return

@@ -38,6 +38,17 @@ export function endOf(job: OwnJob): { readonly code: number; readonly sentence?:
   return { code, sentence: `Job ${job.id} is ${job.state}.${why}` }
 }
 
+/** Names the cluster of a session or job, with its id there. */
+export function clusterText({
+  cluster,
+  clusterJobId,
+}: {
+  readonly cluster?: string | null | undefined
+  readonly clusterJobId?: string | undefined
+}): string {
+  return clusterJobId === undefined ? (cluster ?? '') : `${cluster} job ${clusterJobId}`
+}
+
 /** Describes a job, one fact per line. */
 export function jobText(job: OwnJob): string {
   const lines: [string, string | number | null | undefined][] = [
@@ -53,8 +64,10 @@ export function jobText(job: OwnJob): string {
     ['Folder', job.workingDirectory],
     ['Python', job.python],
     ['R', job.r],
-    ['Cluster', job.cluster],
+    ['Cluster', clusterText(job)],
     ['Profile', job.profile],
+    ['#SBATCH', appliedDirectives(job)],
+    ...directiveNotes(job).map((note): [string, string] => ['Note', note]),
     ['Node', job.node],
     ['Host', job.host],
     ['Session', job.session],
@@ -70,6 +83,19 @@ export function jobText(job: OwnJob): string {
     .filter(([, value]) => value !== null && value !== undefined && value !== '')
     .map(([name, value]) => `${name.padEnd(10)} ${value}`)
     .join('\n')
+}
+
+function appliedDirectives({ directives = [] }: OwnJob): string {
+  return directives.flatMap(({ effect, text }) => (effect === 'applied' ? text : [])).join(' ')
+}
+
+/** Says which `#SBATCH` lines of a job do not apply as they are written, with one text for each reason. */
+export function directiveNotes({ directives = [] }: Pick<OwnJob, 'directives'>): string[] {
+  const reasons = new Set(directives.flatMap(({ reason }) => reason ?? []))
+  return [...reasons].map((reason) => {
+    const texts = directives.filter((each) => each.reason === reason).map(({ text }) => text)
+    return `${texts.join(' ')}: ${reason}`
+  })
 }
 
 function mib(bytes: number): number {

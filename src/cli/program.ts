@@ -1,4 +1,5 @@
 import { Command } from 'commander'
+import { auditCommand } from './commands/audit-command.ts'
 import { backupCommand, restoreCommand } from './commands/backup-command.ts'
 import { clusterCommand } from './commands/cluster-command.ts'
 import { completionCommand } from './commands/completion-command.ts'
@@ -20,6 +21,7 @@ import { sessionCommand } from './commands/session-command.ts'
 import { signInCommand } from './commands/sign-in-command.ts'
 import { startCommand } from './commands/start-command.ts'
 import { tokenCommand } from './commands/token-command.ts'
+import { userCommand } from './commands/user-command.ts'
 import { versionsCommand } from './commands/versions-command.ts'
 
 const WORDS = `
@@ -67,7 +69,9 @@ export function atelierProgram(context: CliContext): Command {
     restoreCommand(context),
     clusterCommand(context),
     nodeCommand(context),
+    userCommand(context),
     noticeCommand(context),
+    auditCommand(context),
     metricsCommand(context),
     launcherCommand(context),
     nginxCommand(context),

@@ -12,8 +12,10 @@ import {
   positConfOf,
   scratchPaths,
 } from '../config/launcher-clusters.ts'
+import { AccountProgram } from '../launcher/service/account-program.ts'
 import { LauncherService } from '../launcher/service/service.ts'
-import { SignIn, SignInThrottle } from '../launcher/service/sign-in.ts'
+import { SignIn } from '../launcher/service/sign-in.ts'
+import { SignInThrottle } from '../launcher/service/sign-in-throttle.ts'
 import { systemdNotifier } from '../system/linux/notify-systemd.ts'
 import type { Log } from '../log.ts'
 import { nodeAccount } from '../system/node-account.ts'
@@ -46,6 +48,13 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
   if (node !== undefined && run.makeNodeFiles) makeFor(node, config, log)
   const host = await pluginHost(context, { config, serverUser: node?.name, unitCgroupFile })
   writePositConf(host)
+  const signIn = new SignIn({
+    service: config.launcher.pam_service,
+    minimumUid: config.launcher.minimum_uid,
+    program: [context.execPath, pamProgram('authenticate')],
+    throttle: new SignInThrottle({ now: () => performance.now() }),
+    log,
+  })
   const launcher = new LauncherService({
     socket: launcherSocket,
     keyFile: launcherKey,
@@ -53,13 +62,8 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
     instanceId: config.node.name ?? hostname(),
     log,
     clusters: launcherClusters(host),
-    signIn: new SignIn({
-      service: config.launcher.pam_service,
-      minimumUid: config.launcher.minimum_uid,
-      program: [context.execPath, pamProgram('authenticate')],
-      throttle: new SignInThrottle({ now: () => performance.now() }),
-      log,
-    }),
+    signIn,
+    accountProgram: new AccountProgram({ path: () => live.config.launcher.account_program, log }),
   })
   const systemd = systemdLink(context.environment, pid, systemdNotifier)
   await launcher.start()
@@ -67,6 +71,7 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
   live.onReload(() => void launcher.reload())
   await ended(signal)
   systemd.stopping()
+  signIn.stop()
   await launcher.stop()
 }
 

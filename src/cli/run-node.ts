@@ -7,7 +7,7 @@ import {
 } from '../gateway/inherited-socket.ts'
 import { type Config, dataPaths } from '../config.ts'
 import { smallValues } from '../config/warnings.ts'
-import { makeJobOutputDirectory } from '../node/files.ts'
+import { makeAuditDirectory, makeJobOutputDirectory } from '../node/files.ts'
 import { UnavailableServer } from '../node/unavailable-server.ts'
 import { leaveRoot } from '../system/leave-root.ts'
 import { systemdNotifier } from '../system/linux/notify-systemd.ts'
@@ -118,6 +118,7 @@ async function runOn(
 async function prepare({ account: { root }, script }: CliContext, config: Config): Promise<void> {
   const account = root ? await nodeAccount(config) : undefined
   makeJobOutputDirectory(dataPaths(config).jobOutput, account)
+  makeAuditDirectory(config, account)
   if (account === undefined) return
   leaveRoot(account, { files: programFiles(script), directory: config.data.directory })
 }

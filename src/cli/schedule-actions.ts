@@ -59,13 +59,16 @@ export async function createSchedule(
     enabled: options.paused !== true,
     request,
   }
-  const schedule = await (await own(context, options)).create(body)
+  const schedules = await own(context, options)
+  const schedule = await schedules.create(body)
   print(context, options, { text: line(schedule), json: schedule })
+  await warnOfEnd(context, schedules)
 }
 
 /** `atelier schedule list` */
 export async function listSchedules(context: CliContext, options: Options): Promise<void> {
-  const items = await (await own(context, options)).list()
+  const schedules = await own(context, options)
+  const items = await schedules.list()
   const rows = items.map(({ id, name, cron, timeZone, nextAt, enabled, lastProblem }) => [
     id,
     name,
@@ -79,6 +82,7 @@ export async function listSchedules(context: CliContext, options: Options): Prom
       ? `You have no schedules. Create one with: ${ownCommand('schedule create')}`
       : textTable(['ID', 'NAME', 'CRON', 'TIME ZONE', 'NEXT', 'PROBLEM'], rows)
   print(context, options, { text, json: { items } })
+  if (items.some(({ enabled }) => enabled)) await warnOfEnd(context, schedules)
 }
 
 /** `atelier schedule show` */
@@ -89,10 +93,12 @@ export async function showSchedule(
 ): Promise<void> {
   const schedule = await (await own(context, options)).find(wanted)
   const { id, name, cron, timeZone, missed, overlap, request, lastJob, lastProblem } = schedule
+  const python = request.python ?? schedule.pythonEnvironment
   const facts = {
     id,
     name,
     runs: request.script ?? request.command ?? '',
+    ...(python && { python }),
     cron: `${cron} (${timeZone})`,
     next: schedule.enabled ? timeOrNever(schedule.nextAt) : 'paused',
     last: timeOrNever(schedule.lastAt),
@@ -154,6 +160,14 @@ export async function deleteSchedule(
 
 async function own(context: CliContext, options: Options): Promise<OwnSchedules> {
   return new OwnSchedules({ client: await connect(context, options) })
+}
+
+async function warnOfEnd({ stderr }: CliContext, schedules: OwnSchedules): Promise<void> {
+  const end = await schedules.accessEnd()
+  if (end === null) return
+  stderr.write(
+    `Your schedules and API tokens stop at ${formatTime(end)} unless you sign in with a browser before.\n`,
+  )
 }
 
 function line({ id, enabled, nextAt }: OwnSchedule): string {

@@ -9,6 +9,7 @@ import type { CliContext } from './context.ts'
 import { databaseInTime } from './database-in-time.ts'
 import type { JsonOption } from './describe.ts'
 import { CommandFailure } from './failure.ts'
+import { clusterText } from './job-texts.ts'
 import { formatLeft } from './times.ts'
 import { OwnSessions, type OwnSession, type WantedSession } from './client/own-sessions.ts'
 import { print, textTable } from './print.ts'
@@ -45,6 +46,8 @@ export interface StopOptions {
 /** `atelier session list` */
 export async function listSessions(context: CliContext, options: Options): Promise<void> {
   const items = await (await ownSessions(context, options)).list()
+  const hasIds = items.some(({ clusterJobId }) => clusterJobId !== undefined)
+  const headings = ['ID', 'NAME', 'IDE', 'STATE', 'SINCE', 'STOPS IN']
   const rows = items.map((session) => [
     session.id,
     session.name ?? '',
@@ -52,12 +55,13 @@ export async function listSessions(context: CliContext, options: Options): Promi
     session.state,
     formatTime(session.stateAt),
     stopsIn(session),
+    ...(hasIds ? [clusterText(session)] : []),
     session.waitsFor ?? session.reason ?? '',
   ])
   const text =
     rows.length === 0
       ? `You have no sessions. Start one with: ${ownCommand('session start jupyterlab')}`
-      : textTable(['ID', 'NAME', 'IDE', 'STATE', 'SINCE', 'STOPS IN', 'REASON'], rows)
+      : textTable([...headings, ...(hasIds ? ['CLUSTER'] : []), 'REASON'], rows)
   print(context, options, { text, json: { items } })
 }
 
@@ -155,9 +159,9 @@ export async function showPorts(
   const session = await sessions.find(wanted)
   const items = await sessions.ports(session)
   const base = browserAddress(context)
-  const rows = items.map(({ port, process }) => {
+  const rows = items.map(({ port, process, title = process }) => {
     const path = openingPath({ id: session.id, port })
-    return [String(port), process, base === undefined ? path : new URL(path, base).href]
+    return [String(port), title, base === undefined ? path : new URL(path, base).href]
   })
   const text =
     rows.length === 0

@@ -21,11 +21,12 @@ export async function startContext(
   live.onChange((config) => (log.level = terminalLevel(config)))
   const say = (line: string, facts: object = {}) =>
     print(context, options, { text: line, json: { message: line, ...facts } })
-  const signal = context.stopSignal(() => {
+  const reload = () => {
     for (const { text, about } of live.reload(read)) {
       say(`${text}: ${about.join('; ') || 'none'}`)
     }
-  })
+  }
+  const signal = context.stopSignal(reload)
   const { account, environment, script } = context
   const { root } = account
   const terminal = options.json ? { write: (text: string) => say(text.trimEnd()) } : context.stdout
@@ -36,6 +37,7 @@ export async function startContext(
     script,
     root,
     signal,
+    reload,
     environment,
     self: account.name,
     onReady: (config) => installMissing({ config, log, root, environment, signal, terminal }),

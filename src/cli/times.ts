@@ -35,6 +35,23 @@ export function parseMoment(text: string, now: Date): Date {
   return moment
 }
 
+/**
+ * Parses a date, a date with a time, or a duration such as `4h`, which means that long ago. A date begins at midnight on
+ * this machine's clock. Throws an InvalidArgumentError for anything else.
+ */
+export function parsePast(text: string, now: Date): Date {
+  const [, day, time = 'T00:00'] = /^(\d{4}-\d\d-\d\d)([T ]\d\d:\d\d.*)?$/.exec(text) ?? []
+  const moment = new Date(
+    DURATION.test(text)
+      ? now.getTime() - parseDuration(text)
+      : day === undefined
+        ? Number.NaN
+        : day + time,
+  )
+  if (moment.getTime() >= 0) return moment
+  throw new InvalidArgumentError('Use a form like 2026-11-24, 2026-11-24T18:00 or 4h.')
+}
+
 /** Returns the days in a text such as `90d`, null for `never`, and undefined if it is invalid or more than 3650 days. */
 export function readLifetime(text: string): number | null | undefined {
   if (text === 'never') return null

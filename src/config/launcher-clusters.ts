@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { isMultiUser } from './session-users.ts'
 import { type Config, dataPaths } from '../config.ts'
 import type { ClusterOptions } from '../launcher/service/cluster.ts'
+import { installationOf } from '../launcher/service/job.ts'
 import { positConf, positFlags } from '../launcher/service/posit-options.ts'
 import { LOCAL_CLUSTER } from '../launcher/service/service.ts'
 
@@ -68,6 +69,11 @@ export function launcherClusters(host: PluginHost): readonly ClusterOptions[] {
   }))
 }
 
+/** Returns the name of the Launcher cluster of sessions and jobs that name none. */
+export function defaultCluster(config: Config): string {
+  return namedClusters(config)[0]?.[0] ?? LOCAL_CLUSTER
+}
+
 /** Returns the content of launcher.conf, in the format of Posit's plugins. */
 export function positConfOf(host: PluginHost): string {
   return positConf({
@@ -78,7 +84,7 @@ export function positConfOf(host: PluginHost): string {
     clusters: namedClusters(host.config).map(([name, { type, exe, config_file }]) => ({
       name,
       // Posit's own Kubernetes plugin has other settings.
-      type: type === 'kubernetes' ? 'plugin' : type,
+      type: type === 'local' || type === 'slurm' ? type : 'plugin',
       exe: exe ?? host.local.command,
       configFile: config_file,
     })),
@@ -98,7 +104,7 @@ function scratchPathOf(config: Config, name: string, { scratch_path }: ClusterKe
 }
 
 /** The types that run jobs on other hosts. */
-const ELSEWHERE: readonly string[] = ['slurm', 'kubernetes']
+const ELSEWHERE: readonly string[] = ['slurm', 'kubernetes', 'grid-engine']
 
 function namedClusters(config: Config): readonly [string, ClusterKeys][] {
   const { clusters, default_cluster: standard } = config.launcher
@@ -140,6 +146,15 @@ function clusterOptions(
     metricsIntervalSeconds: metrics_interval_seconds,
     logLevel: type === 'plugin' ? POSIT_LEVELS[log_level ?? ''] : (log_level ?? config.log.level),
   })
+  const places = {
+    node: keys.node_path ?? local.command,
+    installation: keys.installation_path ?? installationOf(local.before[0] ?? ''),
+  }
+  const umask = `--umask=${config.launcher.umask}`
+  const batch = (...own: string[]) => ({
+    command: local.command,
+    args: [...local.before.slice(0, -1), type, ...flags, ...accountFlags, umask, ...own, ...args],
+  })
   return {
     name,
     ...{
@@ -147,17 +162,8 @@ function clusterOptions(
         command: local.command,
         args: [...local.before, ...flags, ...accountFlags, ...local.after, ...args],
       },
-      slurm: {
-        command: local.command,
-        args: [
-          ...local.before.slice(0, -1),
-          'slurm',
-          ...flags,
-          ...accountFlags,
-          `--umask=${config.launcher.umask}`,
-          ...args,
-        ],
-      },
+      slurm: batch(`--ides-directory=${dataPaths(config).ides}`),
+      'grid-engine': { ...batch(), places },
       kubernetes: {
         command: local.command,
         args: [
@@ -169,7 +175,7 @@ function clusterOptions(
           ...args,
         ],
       },
-      plugin: { command: exe ?? '', args: [...flags, ...args], checkUser },
+      plugin: { command: exe ?? '', args: [...flags, ...args], checkUser, places },
     }[type],
     environment: withoutOurs(host.environment),
     heartbeatInterval: heartbeat_interval_seconds * 1000,

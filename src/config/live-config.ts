@@ -9,10 +9,16 @@ export interface ReloadReport {
   readonly about: readonly string[]
 }
 
+/** The result of a reload, without values or messages, which may contain secrets. */
+export type ReloadOutcome =
+  | { readonly changed: readonly string[]; readonly needRestart: readonly string[] }
+  | { readonly mistakes: number }
+
 /** The configuration in force, which a reload can change. Read `config` each time, or listen for changes. */
 export class LiveConfig {
   readonly #listeners: ((config: Config) => void)[] = []
   readonly #readers: ((config: Config) => void)[] = []
+  readonly #witnesses: ((outcome: ReloadOutcome) => void)[] = []
   #config: Config
 
   constructor(config: Config) {
@@ -37,6 +43,11 @@ export class LiveConfig {
     this.#readers.push(listener)
   }
 
+  /** Calls `listener` with the result of each reload, also of one that was refused. */
+  onOutcome(listener: (outcome: ReloadOutcome) => void): void {
+    this.#witnesses.push(listener)
+  }
+
   /**
    * Applies the reloadable keys of the configuration that `read` returns, and returns a report. If `read` throws
    * ConfigError, the current configuration stays in force.
@@ -45,6 +56,7 @@ export class LiveConfig {
     try {
       const { config, changed, needRestart } = planReload(this.#config, read())
       this.#config = config
+      for (const listener of this.#witnesses) listener({ changed, needRestart })
       if (changed.length > 0) for (const listener of this.#listeners) listener(config)
       for (const listener of this.#readers) listener(config)
       const reports: ReloadReport[] = [
@@ -55,6 +67,7 @@ export class LiveConfig {
       return reports
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error
+      for (const listener of this.#witnesses) listener({ mistakes: error.problems.length })
       const text = 'The new configuration has mistakes, so the previous one stays in force'
       return [{ level: 'error', text, about: error.problems }]
     }

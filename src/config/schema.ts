@@ -75,6 +75,15 @@ const tables = z.strictObject({
       ),
     })
     .prefault({}),
+  audit: z
+    .strictObject({
+      retention_days: z.int().min(0).max(36_500).default(400).register(KEY_FACTS, {
+        description: 'How long entries of the audit log are kept. With 0, they are never deleted.',
+        unit: 'days',
+        reloadable: true,
+      }),
+    })
+    .prefault({}),
   metrics: metricsTable,
   log: z
     .strictObject({
@@ -91,17 +100,27 @@ const tables = z.strictObject({
 })
 
 /** The schema of the configuration file. The caller sets the default of `data.directory`, which depends on the account. */
-export const configSchema = tables.refine((config) => contradiction(config) === undefined, {
-  path: ['launcher', 'user'],
-  error: ({ input }) => contradiction(input as z.output<typeof tables>) ?? '',
-  // Runs even if other tables have mistakes, so that the user sees all mistakes at once.
-  when: ({ issues }) =>
+export const configSchema = tables
+  .refine((config) => contradiction(config) === undefined, {
+    path: ['launcher', 'user'],
+    error: ({ input }) => contradiction(input as z.output<typeof tables>) ?? '',
+    when: unlessWrong('auth', 'launcher'),
+  })
+  .refine(({ auth, routing }) => auth.method !== 'saml' || routing.public_url !== undefined, {
+    path: ['routing', 'public_url'],
+    error: 'is missing; the method saml needs the address to which the provider sends browsers',
+    when: unlessWrong('auth', 'routing'),
+  })
+
+/** Runs a check even if other tables have mistakes, so that the user sees all mistakes at once. */
+function unlessWrong(...names: readonly string[]) {
+  return ({ issues }: z.core.ParsePayload) =>
     issues.every(({ path }) => {
       const [table] = path ?? []
       // Without a path, the value is not a table at all.
-      return table !== undefined && table !== 'auth' && table !== 'launcher'
-    }),
-})
+      return table !== undefined && !names.includes(String(table))
+    })
+}
 
 /** The whole configuration after validation, with defaults. */
 export type Config = z.infer<typeof configSchema>

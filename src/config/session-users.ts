@@ -1,7 +1,7 @@
 /** The configuration keys that decide which accounts have sessions. */
 interface SessionUsersConfig {
   readonly launcher: { readonly user?: string | undefined }
-  readonly auth?: { readonly method: 'link' | 'pam' | 'proxied' | 'openid' } | undefined
+  readonly auth?: { readonly method: 'link' | 'pam' | 'proxied' | 'openid' | 'saml' } | undefined
 }
 
 /** Returns whether each user has sessions with their own account. Otherwise all sessions run as one account. */

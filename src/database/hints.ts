@@ -9,6 +9,7 @@ import type { NodeHints } from '../nodes/cluster-node.ts'
 import type { NoticeHints } from '../notices/notice-store.ts'
 import type { ScheduleHints } from '../jobs/schedules/schedule-store.ts'
 import type { SessionHints } from '../sessions/session-store.ts'
+import type { HintedReader } from '../system/hinted-reader.ts'
 import type { Database } from './connect.ts'
 import { describeError } from './database-errors.ts'
 
@@ -22,6 +23,7 @@ const schema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('schedule'), id }),
   z.object({ kind: z.literal('token'), id }),
   z.object({ kind: z.literal('sign-out'), id }),
+  z.object({ kind: z.literal('user'), id: z.string().min(1).max(1000) }),
   z.object({ kind: z.literal('node'), id, version: z.number().int().positive() }),
   z.object({ kind: z.literal('notice'), id }),
   z.object({ kind: z.literal('echo'), id }),
@@ -29,7 +31,7 @@ const schema = z.discriminatedUnion('kind', [
 
 /**
  * Reports a change: a new version of a session, job or node, a revoked token, a sign-out, or a
- * changed notice or schedule. An echo only proves that hints arrive. Hints can be late, duplicated
+ * changed user, notice or schedule. An echo only proves that hints arrive. Hints can be late, duplicated
  * or lost.
  */
 export type Hint = z.infer<typeof schema>
@@ -69,6 +71,7 @@ interface HintFollowers {
   readonly schedule?: ScheduleHints
   readonly token?: TokenHints
   readonly 'sign-out'?: SignOutHints
+  readonly user?: Pick<HintedReader, 'changed' | 'resync'>
   readonly node?: NodeHints
   readonly notice?: NoticeHints
 }

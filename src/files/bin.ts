@@ -67,13 +67,19 @@ export class FileBin {
 
   /** Moves entries of the bin back. */
   async restore({ paths }: Paths): Promise<readonly Moved[]> {
-    return eachOf(paths, async (path) => {
-      const { info, from } = await infoOf(path)
-      await about(from, () => makeFolder(onDisk(posix.dirname(from))))
-      await moveTo(path, from)
-      await unlink(onDisk(info)).catch(() => undefined)
-      return from
-    })
+    return eachOf(paths, takeBack)
+  }
+
+  /** Moves what is at a path to the bin, and then calls `put`. If that fails, the old entry comes back. */
+  async replacing(path: Bytes, put: () => Promise<void>): Promise<void> {
+    const isTaken = (await lstat(onDisk(path)).catch(() => undefined)) !== undefined
+    const old = isTaken ? await this.#put(path) : undefined
+    try {
+      await put()
+    } catch (error) {
+      if (old !== undefined) await takeBack(old)
+      throw error
+    }
   }
 
   /** Deletes entries of the bin for good. */
@@ -147,12 +153,22 @@ export class FileBin {
   }
 }
 
+/** Moves an entry of the bin to where it was, and returns that path. */
+async function takeBack(path: Bytes): Promise<Bytes> {
+  const { info, from } = await infoOf(path)
+  await about(from, () => makeFolder(onDisk(posix.dirname(from))))
+  await moveTo(path, from)
+  await unlink(onDisk(info)).catch(() => undefined)
+  return from
+}
+
 /** Returns true if a folder is `inner` or above it. */
-function contains(folder: Bytes, inner: Bytes): boolean {
+export function contains(folder: Bytes, inner: Bytes): boolean {
   return folder === '/' || `${inner}/`.startsWith(`${folder}/`)
 }
 
-async function realPath(path: Bytes): Promise<Bytes> {
+/** Returns a path without links. */
+export async function realPath(path: Bytes): Promise<Bytes> {
   return (await realpath(onDisk(path), { encoding: 'buffer' })).toString('latin1')
 }
 
@@ -263,7 +279,7 @@ async function entriesOf(bin: Bytes): Promise<readonly BinEntry[]> {
 }
 
 /** Runs an action for each path, and reports each problem instead of stopping at the first one. */
-async function eachOf(
+export async function eachOf(
   paths: readonly string[],
   action: (path: Bytes) => Promise<Bytes | null>,
 ): Promise<readonly Moved[]> {

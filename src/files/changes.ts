@@ -3,11 +3,18 @@ import { posix } from 'node:path'
 import { AtelierError, systemCode } from '../errors.ts'
 import { makeFolder } from '../system/make-folder.ts'
 import { type Bytes, onDisk, readName, readPath, shownText, writePath } from './path-text.ts'
-import { about } from './problems.ts'
+import { about, problemWith } from './problems.ts'
 import type { Place } from './protocol.ts'
 
 /** File systems without hard links report one of these. Linux also refuses links to some files of other accounts. */
 const WITHOUT_LINKS = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK', 'EACCES'])
+
+/** The target of a move is on another file system. */
+export class OtherFileSystem extends AtelierError {
+  constructor(to: Bytes) {
+    super('FILE_CLOSED', `${shownText(to)} is on another file system.`)
+  }
+}
 
 /** Creates a folder, with the folders above it that are missing. Throws FILE_EXISTS. */
 export async function createFolder(ask: { folder: string; name: string }): Promise<Place> {
@@ -28,7 +35,7 @@ export async function renameFile(ask: { path: string; name: string }): Promise<P
   return { path: writePath(target), name: shownText(name) }
 }
 
-/** Moves a file, folder or link, and never replaces another one. Throws FILE_EXISTS. */
+/** Moves a file, folder or link, and never replaces another one. Throws FILE_EXISTS and OtherFileSystem. */
 export async function moveTo(from: Bytes, to: Bytes): Promise<void> {
   const { isFolder } = await about(from, async () => {
     const found = await lstat(onDisk(from))
@@ -41,7 +48,9 @@ export async function moveTo(from: Bytes, to: Bytes): Promise<void> {
   )
   if (isTaken) throw new AtelierError('FILE_EXISTS', `${shownText(to)} already exists.`)
   // A folder that appears just now is replaced only if it is empty.
-  await about(from, () => rename(onDisk(from), onDisk(to)))
+  await rename(onDisk(from), onDisk(to)).catch((error: unknown) => {
+    throw systemCode(error) === 'EXDEV' ? new OtherFileSystem(to) : problemWith(from, error)
+  })
 }
 
 /** Unlike rename(2), link(2) fails if the target exists. Returns false if the file system has no hard links. */
@@ -49,6 +58,7 @@ async function moveByLink(from: Bytes, to: Bytes): Promise<boolean> {
   try {
     await link(onDisk(from), onDisk(to))
   } catch (error) {
+    if (systemCode(error) === 'EXDEV') throw new OtherFileSystem(to)
     if (WITHOUT_LINKS.has(systemCode(error) ?? '')) return false
     return about(to, () => Promise.reject(error))
   }

@@ -8,7 +8,17 @@ import { createFolder, renameFile } from './changes.ts'
 import { type ContentQuery, openContent } from './file-content.ts'
 import { archiveFolder } from './folder-archive.ts'
 import { FolderListing } from './folder-listing.ts'
-import type { FolderQuery, Paths, Removal, UploadPart, UploadPlace } from './protocol.ts'
+import type {
+  FolderQuery,
+  Paths,
+  Relocation,
+  Removal,
+  Script,
+  UploadPart,
+  UploadPlace,
+} from './protocol.ts'
+import { Relocations } from './relocation.ts'
+import { runScript } from './scripts.ts'
 import { Uploads } from './uploads.ts'
 
 /** Operations whose paths and other arguments are in the query, which is long for many paths. */
@@ -19,6 +29,8 @@ interface FileServerParts {
   readonly home: Bytes
   readonly dataHome: Bytes
   readonly uid: number
+  /** The environment of scripts. */
+  readonly environment: NodeJS.ProcessEnv
   /** Called when a node begins to use the server. */
   readonly onUsed: () => void
   /** Called when the last node that uses the server has left. */
@@ -28,18 +40,22 @@ interface FileServerParts {
 type Answer = (request: IncomingMessage, response: ServerResponse, ask: never) => Promise<void>
 
 /**
- * Serves the files of the account that runs it to one node, over HTTP on a unix socket. The path names an operation, and
+ * Serves the files of the account that runs it to nodes, over HTTP on a unix socket. The path names an operation, and
  * the query has its arguments as JSON. Every file operation has the permissions of the account, and only those.
  */
-export function fileServer({ home, dataHome, uid, onUsed, onUnused }: FileServerParts): Server {
+export function fileServer(parts: FileServerParts): Server {
+  const { home, dataHome, uid, environment, onUsed, onUnused } = parts
   const listing = new FolderListing({ home })
   const bin = new FileBin({ home, dataHome, uid })
-  const uploads = new Uploads()
+  const uploads = new Uploads({ bin })
+  const relocations = new Relocations({ bin, home })
   let holders = 0
   const operations: Readonly<Record<string, Answer>> = {
     list: json((ask: FolderQuery) => listing.list(ask)),
     'create-folder': json(createFolder),
     rename: json(renameFile),
+    move: json((ask: Relocation) => relocations.move(ask)),
+    copy: json((ask: Relocation) => relocations.copy(ask)),
     remove: json((ask: Removal) => bin.remove(ask)),
     bin: json((ask: { readonly near?: string }) => bin.list(ask)),
     restore: json((ask: Paths) => bin.restore(ask)),
@@ -63,6 +79,10 @@ export function fileServer({ home, dataHome, uid, onUsed, onUnused }: FileServer
       const archive = await archiveFolder(ask)
       response.writeHead(200)
       await pipeline(Readable.from(archive, { objectMode: false }), response)
+    },
+    run: async (_request, response, ask: Script) => {
+      response.writeHead(200).flushHeaders()
+      await runScript(ask, { inherited: environment, output: response })
     },
     // The node keeps this response open for as long as it needs the server.
     hold: async (_request, response) => {

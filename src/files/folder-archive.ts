@@ -4,7 +4,7 @@ import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
 import { type Bytes, onDisk, readPath, shownText } from './path-text.ts'
 import { about, problemWith } from './problems.ts'
-import { PARTIAL } from './uploads.ts'
+import { COPYING, PARTIAL } from './drafts.ts'
 import { zip, type ZipEntry } from './zip.ts'
 
 const CHUNK_BYTES = 256 * 1024
@@ -53,7 +53,7 @@ async function* below(path: Bytes, name: Bytes, missing: string[]): AsyncGenerat
     yield entry(`${name}/`, found, 0, only())
     // `readdir` would hold all names of a large folder in memory.
     for await (const { name: part } of await opendir(onDisk(path), { encoding: 'latin1' })) {
-      if (part.startsWith(PARTIAL)) continue
+      if (part.startsWith(PARTIAL) || part.startsWith(COPYING)) continue
       const [at, inside] = [posix.join(path, part), `${name}/${part}`]
       const own = await lstat(onDisk(at)).catch((error: unknown) => note(at, error))
       if (!own) continue

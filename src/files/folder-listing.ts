@@ -3,6 +3,7 @@ import { access, lstat, readdir, stat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { AtelierError, systemCode } from '../errors.ts'
+import { nameFilter } from './name-filter.ts'
 import { type Bytes, onDisk, readPath, shownText, writePath } from './path-text.ts'
 import type { FileEntry, FolderPage, FolderQuery, Place } from './protocol.ts'
 
@@ -83,12 +84,12 @@ async function readNames(
   { hidden, filter }: Pick<FolderQuery, 'hidden' | 'filter'>,
 ): Promise<readonly Named[]> {
   const found = await readdir(onDisk(folder), { withFileTypes: true, encoding: 'latin1' })
-  const wanted = filter.trim().toLowerCase()
+  const matches = nameFilter(filter)
   const named = found.flatMap((entry) => {
     const { name } = entry
     const shown = shownText(name)
     if (!hidden && shown.startsWith('.')) return []
-    if (!shown.toLowerCase().includes(wanted)) return []
+    if (!matches(shown)) return []
     return [{ entry, name, shown }]
   })
   return inParts(named, async ({ entry, name, shown }) => ({

@@ -6,7 +6,8 @@ import { fileServer } from './file-server.ts'
 /** The server ends if no node has come by then, in ms. */
 const ALONE_MS = 60_000
 
-const { ATELIER_SOCKET: socket, HOME = '/', XDG_DATA_HOME } = env
+const { ATELIER_SOCKET: socket, ...environment } = env
+const { HOME = '/', XDG_DATA_HOME } = environment
 const home = Buffer.from(HOME).toString('latin1')
 const dataHome = XDG_DATA_HOME?.startsWith('/')
   ? Buffer.from(XDG_DATA_HOME).toString('latin1')
@@ -16,6 +17,7 @@ const server = fileServer({
   home,
   dataHome,
   uid: getuid?.() ?? 0,
+  environment,
   onUsed: () => clearTimeout(alone),
   onUnused() {
     // Uploads and downloads end with their node.

@@ -1,3 +1,5 @@
+// A helper outlives upgrades of the nodes by some minutes, so add to this protocol, and never change what is here.
+
 /** A page of a folder to list. */
 export interface FolderQuery {
   /** The default is the home directory. */
@@ -49,7 +51,8 @@ export interface UploadPart extends UploadPlace {
   readonly offset: number
   /** The size of the whole file. */
   readonly size: number
-  readonly replace: boolean
+  /** Whether to replace a file that exists: `bin` puts it into the bin, and true overwrites it. */
+  readonly replace: boolean | 'bin'
   /** In ms since 1970. */
   readonly modifiedAt?: number | undefined
 }
@@ -81,4 +84,17 @@ export interface Paths {
 export interface Removal extends Paths {
   /** Whether to delete them without the bin. */
   readonly forGood: boolean
+}
+
+/** Files or folders to move or copy into a folder. */
+export interface Relocation extends Paths {
+  readonly folder: string
+  /** What to do if the folder has an entry with the same name. `replace` puts that entry into the bin. */
+  readonly ifExists: 'refuse' | 'keepBoth' | 'replace'
+}
+
+/** A shell script to run in the home directory, with additional variables. */
+export interface Script {
+  readonly script: string
+  readonly environment: Readonly<Record<string, string>>
 }

@@ -5,7 +5,6 @@ import {
   type FileHandle,
   lstat,
   open,
-  readdir,
   realpath,
   rename,
   stat,
@@ -17,12 +16,11 @@ import type { Readable } from 'node:stream'
 import { AtelierError } from '../errors.ts'
 import { makeFolder } from '../system/make-folder.ts'
 import { type Bytes, onDisk, readName, readPath, shownText, writePath } from './path-text.ts'
+import type { FileBin } from './bin.ts'
 import { moveTo } from './changes.ts'
+import { PARTIAL, removeAbandoned } from './drafts.ts'
 import { about, problemWith } from './problems.ts'
 import type { UploadPart, UploadPlace } from './protocol.ts'
-
-/** The start of the names of incomplete uploads. */
-export const PARTIAL = '.atelier-upload-'
 
 /**
  * The data reaches the disk before the file grows past a multiple of this, in bytes. So everything before the last
@@ -31,8 +29,6 @@ export const PARTIAL = '.atelier-upload-'
 const SYNC_BYTES = 8 * 1024 * 1024
 /** Larger files reserve their space first, so that a full disk or quota refuses them before anything is sent. */
 const RESERVED_BYTES = 1024 * 1024
-/** How long an incomplete upload is kept, in ms. */
-const KEPT_MS = 7 * 86_400_000
 
 /** How much of an upload the server has. */
 export interface UploadState {
@@ -54,6 +50,11 @@ export class Uploads {
     { readonly body: Readable; readonly ended: Promise<unknown> }
   >()
   readonly #tidied = new Set<Bytes>()
+  readonly #bin: Pick<FileBin, 'replacing'>
+
+  constructor({ bin }: { readonly bin: Pick<FileBin, 'replacing'> }) {
+    this.#bin = bin
+  }
 
   /** Returns where to continue an upload. */
   async state(place: UploadPlace): Promise<UploadState> {
@@ -70,8 +71,8 @@ export class Uploads {
   }
 
   /**
-   * Adds a part to an upload, and finishes the upload if it is the last one. Throws FILE_EXISTS, UPLOAD_OFFSET and
-   * DISK_FULL.
+   * Adds a part to an upload, and finishes the upload if it is the last one. Throws FILE_EXISTS, UPLOAD_OFFSET,
+   * BIN_MISSING and DISK_FULL.
    */
   async receive(part: UploadPart, body: Readable): Promise<UploadState> {
     const { partial, target } = await placesOf(part)
@@ -91,7 +92,7 @@ export class Uploads {
     { partial, target, body }: { partial: Bytes; target: Bytes; body: Readable },
   ): Promise<UploadState> {
     const { offset, size, replace } = part
-    if (!replace) await requireFree(target)
+    if (replace === false) await requireFree(target)
     const folder = posix.dirname(partial)
     if (offset === 0) {
       await about(folder, () => makeFolder(onDisk(folder)))
@@ -133,7 +134,7 @@ export class Uploads {
     } finally {
       await file.close()
     }
-    await finish(partial, target, replace)
+    await finish({ partial, target, replace }, this.#bin)
     this.#written.delete(partial)
     return { offset: size, path: writePath(target) }
   }
@@ -164,15 +165,7 @@ export class Uploads {
   async #tidy(folder: Bytes): Promise<void> {
     if (this.#tidied.has(folder)) return
     this.#tidied.add(folder)
-    const names = await readdir(onDisk(folder), 'latin1').catch(() => [])
-    for (const name of names) {
-      if (!name.startsWith(PARTIAL)) continue
-      const path = onDisk(posix.join(folder, name))
-      const found = await lstat(path).catch(() => undefined)
-      if (found?.isFile() === true && Date.now() - found.mtimeMs > KEPT_MS) {
-        await unlink(path).catch(() => undefined)
-      }
-    }
+    await removeAbandoned(folder)
   }
 }
 
@@ -261,14 +254,18 @@ async function write(
   return end === size
 }
 
-async function finish(partial: Bytes, target: Bytes, replace: boolean): Promise<void> {
-  if (!replace) return moveTo(partial, target)
+async function finish(
+  { partial, target, replace }: { partial: Bytes; target: Bytes; replace: UploadPart['replace'] },
+  bin: Pick<FileBin, 'replacing'>,
+): Promise<void> {
+  if (replace === false) return moveTo(partial, target)
   await about(target, async () => {
     const old = await stat(onDisk(target)).catch(() => undefined)
     if (old?.isFile() === true) {
       const file = await open(onDisk(partial), constants.O_WRONLY | constants.O_NOFOLLOW)
       await file.chmod(old.mode & 0o777).finally(() => file.close())
     }
-    await rename(onDisk(partial), onDisk(target))
+    const put = () => rename(onDisk(partial), onDisk(target))
+    await (replace === 'bin' && old?.isFile() === true ? bin.replacing(target, put) : put())
   })
 }

@@ -2,15 +2,14 @@ import { readFile } from 'node:fs/promises'
 import type { Ides } from '../sessions/ides/ides.ts'
 import type { Versions } from '../sessions/ides/environments/versions.ts'
 import type { AllowedCommands } from './allowed-commands.ts'
-import { jobCommand, type JobCommand } from './job-command.ts'
-import type { JobRequest } from './workbench-job.ts'
+import { type CommandedJob, jobCommand, type JobCommand } from './job-command.ts'
 
 const RUNNER = new URL('run-notebook.py', import.meta.url)
 
 interface CommandResolverParts {
   readonly homeOf: (user: string) => Promise<string>
   readonly versions: Pick<Versions, 'choose'>
-  readonly ides: Pick<Ides, 'jupyter' | 'kit'>
+  readonly ides: Pick<Ides, 'jupyter' | 'jupyterBuild'>
   /** Returns the commands that are currently allowed. */
   readonly commands: () => AllowedCommands
 }
@@ -30,17 +29,17 @@ export class CommandResolver {
    * COMMAND_UNKNOWN or BAD_REQUEST if the job cannot run, and temporary errors such as
    * LAUNCHER_UNAVAILABLE.
    */
-  async of(job: JobRequest & { readonly id: string; readonly user: string }): Promise<JobCommand> {
+  async of(job: CommandedJob & { readonly user: string }): Promise<JobCommand> {
     // Only notebooks need a Python with a Jupyter kernel.
     const ide = job.kind === 'notebook' ? 'jupyterlab' : 'vscode'
     return jobCommand(job, {
       home: await this.#parts.homeOf(job.user),
       versions: await this.#parts.versions.choose(job.user, ide, job),
       commands: this.#parts.commands(),
-      kit: this.#parts.ides.kit,
+      jupyterBuild: this.#parts.ides.jupyterBuild,
       ...(job.kind === 'notebook' && {
         notebooks: {
-          jupyter: await this.#parts.ides.jupyter(),
+          jupyter: await this.#parts.ides.jupyter(job.cluster),
           runner: await readFile(RUNNER, 'utf8'),
         },
       }),

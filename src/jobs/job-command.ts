@@ -3,8 +3,9 @@ import { AtelierError } from '../errors.ts'
 import type { ChosenVersions } from '../sessions/ides/environments/language-version.ts'
 import type { Program } from '../sessions/ides/ide.ts'
 import { type AllowedCommands, allowedWords } from './allowed-commands.ts'
-import { notebookScript, pythonScript, rScript, shellScript } from './job-scripts.ts'
-import type { JobRequest } from './workbench-job.ts'
+import { programsFile, programsMark } from './job-programs.ts'
+import { batchFilesScript, fileScript, notebookScript } from './job-scripts.ts'
+import type { JobRequest, WorkbenchJob } from './workbench-job.ts'
 
 /**
  * The variable that contains the job's id. ATELIER_JOB_ID contains the id of its Launcher job,
@@ -26,6 +27,11 @@ export interface JobCommand {
   readonly workingDirectory: string
 }
 
+/** What a command needs to know about its job. */
+export type CommandedJob = JobRequest &
+  Pick<WorkbenchJob, 'id'> &
+  Partial<Pick<WorkbenchJob, 'schedule' | 'createdAt' | 'batch'>>
+
 /** The data that a job's command needs in addition to the request. */
 export interface JobContext {
   /** Home directory of the user. */
@@ -35,7 +41,7 @@ export interface JobContext {
   /** The commands that administrators allow. */
   readonly commands: AllowedCommands
   /** Jupyter's build, which has the template of personal Python environments. */
-  readonly kit?: string
+  readonly jupyterBuild?: string
   /** For notebooks only: Jupyter, and the Python program that runs a notebook with it. */
   readonly notebooks?: {
     readonly jupyter: Pick<Program, 'words' | 'binDirectory'>
@@ -49,17 +55,25 @@ export interface JobContext {
  * allowed, and IDE_MISSING for a notebook without Jupyter.
  */
 export function jobCommand(
-  job: JobRequest & { readonly id: string },
-  { home, versions, commands, kit, notebooks }: JobContext,
+  job: CommandedJob,
+  { home, versions, commands, jupyterBuild, notebooks }: JobContext,
 ): JobCommand {
-  const { id, kind, script, args } = job
-  const environment = { ...job.environment, [JOB_ID_VARIABLE]: id }
+  const { id, kind, script, args, batch } = job
+  const environment = { ...batch?.applied?.environment, ...job.environment, [JOB_ID_VARIABLE]: id }
   const workingDirectory = job.workingDirectory ?? (script === null ? home : dirname(script))
   if (kind === 'command') {
     return { ...allowedWords(job, commands), environment, workingDirectory }
   }
   if (script === null) throw new AtelierError('BAD_REQUEST', 'The job has no script to run.')
-  const environments = { versions, ...(kit !== undefined && { kit }) }
+  const environments = {
+    versions,
+    batch,
+    kept: job.keptEnvironment ?? '',
+    isReleasedSchedule:
+      job.schedule != null && versions.python === undefined && job.keptEnvironment === undefined,
+    record: job.createdAt && { file: programsFile(home, job.createdAt), mark: programsMark(id) },
+    ...(jupyterBuild !== undefined && { jupyterBuild }),
+  }
   const byShell = (text: string, ...words: readonly string[]) => ({
     exe: '/bin/sh',
     args: ['-c', text, 'job', script, ...words],
@@ -67,12 +81,13 @@ export function jobCommand(
   if (kind === 'notebook') {
     if (notebooks === undefined) throw new AtelierError('IDE_MISSING')
     return {
-      ...byShell(notebookScript(notebooks.jupyter, environments, RUNNER_VARIABLE)),
+      ...byShell(notebookScript(notebooks.jupyter, environments)),
       environment: { ...environment, [RUNNER_VARIABLE]: notebooks.runner },
       workingDirectory,
     }
   }
-  return { ...byShell(SCRIPTS[kind](environments), ...args), environment, workingDirectory }
+  const plain = byShell(fileScript(kind, environments), ...args)
+  const withFiles = batch?.applied && batchFilesScript(batch.applied.files)
+  const outer = withFiles === undefined ? [] : ['-c', withFiles, 'job', plain.exe]
+  return { ...plain, args: [...outer, ...plain.args], environment, workingDirectory }
 }
-
-const SCRIPTS = { r: rScript, python: pythonScript, shell: shellScript } as const

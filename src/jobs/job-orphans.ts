@@ -9,7 +9,7 @@ const ORPHAN_AFTER_MS = 60_000
 /** What `JobOrphans` needs. */
 interface JobOrphansParts {
   readonly store: Pick<JobStore, 'some'>
-  readonly runs: Pick<JobRuns, 'control'>
+  readonly runs: Pick<JobRuns, 'end'>
   /** Time in ms after which a job is killed. */
   readonly stopTimeout: () => number
   readonly log: Log
@@ -49,7 +49,7 @@ export class JobOrphans {
       const waited = since === undefined ? 0 : runningTime() - since
       if (since !== undefined && waited <= this.#parts.stopTimeout()) continue
       await this.#parts.runs
-        .control(job, since === undefined ? 'stop' : 'kill')
+        .end(job, since === undefined ? 'stop' : 'kill')
         .catch((error: unknown) => {
           this.#parts.log.warn({ err: error, job: id }, 'cannot stop an orphaned job')
         })

@@ -1,5 +1,5 @@
 import { AtelierError } from '../errors.ts'
-import type { JobKind, JobRequest } from './workbench-job.ts'
+import type { JobKind, JobRequest, WorkbenchJob } from './workbench-job.ts'
 
 /** A request for a job. Omitted fields get their defaults. */
 export type JobWish = { readonly [K in keyof JobRequest]?: JobRequest[K] | undefined }
@@ -9,6 +9,8 @@ const KINDS: Readonly<Record<string, JobKind>> = {
   py: 'python',
   sh: 'shell',
   bash: 'shell',
+  sbatch: 'shell',
+  slurm: 'shell',
   ipynb: 'notebook',
 }
 
@@ -30,6 +32,7 @@ export function jobRequest(wish: JobWish): JobRequest {
     environment: wish.environment ?? {},
     workingDirectory: wish.workingDirectory ?? null,
     python: wish.python ?? null,
+    ...(wish.keptEnvironment !== undefined && { keptEnvironment: wish.keptEnvironment }),
     r: wish.r ?? null,
     cluster: wish.cluster ?? null,
     options: wish.options ?? null,
@@ -38,9 +41,9 @@ export function jobRequest(wish: JobWish): JobRequest {
   }
 }
 
-/** Extracts the request from a job or another object that contains one. */
-export function requestOf(job: JobRequest): JobRequest {
-  return jobRequest(job)
+/** Extracts the request from a job or another object that contains one, without what its script has added. */
+export function requestOf(job: JobRequest & Pick<WorkbenchJob, 'batch'>): JobRequest {
+  return jobRequest({ ...job, ...job.batch?.applied?.chosen })
 }
 
 function kindOf({ kind, script, command }: JobWish): JobKind {
@@ -52,14 +55,15 @@ function kindOf({ kind, script, command }: JobWish): JobKind {
     throw new AtelierError('BAD_REQUEST', 'kind: must not be "command" for a script.')
   const found = kind ?? KINDS[/\.([^./]+)$/.exec(script ?? '')?.[1]?.toLowerCase() ?? '']
   if (found !== undefined) return found
-  const endings = '.R, .py, .sh, .bash or .ipynb'
+  const endings = '.R, .py, .sh, .bash, .sbatch, .slurm or .ipynb'
   throw new AtelierError(
     'BAD_REQUEST',
     `kind: required, because the script does not end in ${endings}.`,
   )
 }
 
-function nameOf(path: string): string {
+/** Returns the default name of a job with this script or command. */
+export function nameOf(path: string): string {
   return path
     .slice(path.lastIndexOf('/') + 1)
     .replaceAll(/[\p{Cc}\p{Cs}]/gu, '?')

@@ -1,6 +1,7 @@
-import { withOptions } from '../launcher/cluster-options.ts'
+import { withOptions, withSbatchOptions } from '../launcher/cluster-options.ts'
+import { endJob, type Ending } from '../launcher/end-job.ts'
 import { keepOutputTag } from '../launcher/service/plugin-requests.ts'
-import { type Job, type JobOperation, type JobSpec } from '../launcher/service/job.ts'
+import type { Job, JobSpec } from '../launcher/service/job.ts'
 import type { Launcher, LauncherClusters } from '../launcher/service/launcher.ts'
 import { jobLimits } from '../sessions/grants.ts'
 import type { JobCommand } from './job-command.ts'
@@ -107,12 +108,13 @@ export class JobRuns {
       ],
       ...(job.limits !== null && jobLimits(job.profile, job.limits)),
     }
-    return this.#launcher.submit(withOptions(spec, job.options), `job.${job.id}.${job.epoch}`)
+    const whole = withSbatchOptions(withOptions(spec, job.options), job.batch?.applied?.sbatch)
+    return this.#launcher.submit(whole, `job.${job.id}.${job.epoch}`)
   }
 
-  /** Controls the Launcher job, for example stops it. */
-  async control(job: Pick<Job, 'id'>, operation: JobOperation): Promise<void> {
-    await this.#launcher.control(job.id, operation)
+  /** Ends the Launcher job, whether it waits or runs. */
+  async end(job: Job, ending: Ending): Promise<void> {
+    await endJob(this.#launcher, job, ending)
   }
 }
 

@@ -32,20 +32,11 @@ export const NOT_KNOWN =
 /** The reason of a job whose server is draining while no other server accepts it. */
 export const NO_SERVER = 'No server accepts new jobs at the moment. This job starts when one does.'
 
-/** Adds the last error line of a job to the sentence about its exit code. */
-export function withLastError(reason: string, line: string | undefined): string {
-  if (line === undefined || !reason.startsWith(ENDED_WITH)) return reason
-  return `${reason.replace(/\.$/, '')}: ${line}`
-}
-
-const ENDED_WITH = 'It ended with exit code '
-
-/** Explains to the owner how a job has ended; null if there is nothing to add. */
-export function endSentence({
-  status,
-  exitCode,
-  statusMessage,
-}: Pick<Job, 'status' | 'exitCode' | 'statusMessage'>): string | null {
+/** Explains to the owner how a job has ended; null if there is nothing to add. `lastError` is its last error line. */
+export function endSentence(
+  { status, exitCode, statusMessage }: Pick<Job, 'status' | 'exitCode' | 'statusMessage'>,
+  lastError?: string,
+): string | null {
   if (status === 'Finished' && exitCode === 0) return statusMessage === '' ? null : statusMessage
   // The reason why the job could not start, or how it ended.
   if (exitCode === null || /memory limit|out.of.memory/i.test(statusMessage)) {
@@ -54,5 +45,5 @@ export function endSentence({
   const said = statusMessage === '' ? '' : ` (${statusMessage})`
   if (status === 'Killed') return `It was killed${said}.`
   if (exitCode === 137) return `It was killed${said}. The server may have run out of memory.`
-  return `${ENDED_WITH}${exitCode}${said}.`
+  return `It ended with exit code ${exitCode}${said}${lastError === undefined ? '.' : `: ${lastError}`}`
 }

@@ -2,11 +2,12 @@ import { asAtelierError, type AtelierError, type ErrorCode } from '../errors.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
 import type { Job } from '../launcher/service/job.ts'
 import type { Log } from '../log.ts'
+import { HelperUnavailable } from '../sessions/helper/helper-error.ts'
 import type { Placement } from '../sessions/placement.ts'
 import { runningTime } from '../system/running-time.ts'
 import type { JobRuns } from './job-runs.ts'
 import { noAnswerSentence } from '../sessions/lost-sentences.ts'
-import { NO_SERVER, withLastError } from './job-sentences.ts'
+import { endSentence, NO_SERVER } from './job-sentences.ts'
 import type { JobChanges, JobStore } from './job-store.ts'
 import type { JobWatch } from './job-watch.ts'
 import type { RunningJobs } from './running-jobs.ts'
@@ -33,7 +34,7 @@ interface JobStepsParts {
   readonly watch: JobWatch
   readonly placement: Pick<Placement, 'place'>
   readonly facts: () => Omit<JobFacts, 'now' | 'stoppingFor'>
-  readonly externalClusters: Pick<ExternalClusters, 'has'>
+  readonly externalClusters: Pick<ExternalClusters, 'isShared'>
   readonly log: Log
 }
 
@@ -55,7 +56,7 @@ export class JobSteps {
     const stoppingFor = asked === undefined ? undefined : runningTime() - asked
     const facts = this.#parts.facts()
     // A job on an external cluster does not use this server, so draining it changes nothing.
-    const draining = facts.draining && !this.#parts.externalClusters.has(job.cluster)
+    const draining = facts.draining && !this.#parts.externalClusters.isShared(job.cluster)
     return nextJobStep(job, seen, { ...facts, draining, now: Date.now(), stoppingFor })
   }
 
@@ -63,10 +64,10 @@ export class JobSteps {
   async act(job: WorkbenchJob, step: JobStep): Promise<void> {
     if (step.do === 'submit') await this.#submit(job)
     else if (step.do === 'set') await this.write(job, step.changes)
-    else if (step.do === 'end') await this.#end(job, step.changes)
+    else if (step.do === 'end') await this.#end(job, step)
     else if (step.do === 'move') await this.#move(job)
-    else if (step.do === 'stop' || step.do === 'kill' || step.do === 'cancel') {
-      await this.#parts.runs.control(step.job, step.do)
+    else if (step.do === 'stop' || step.do === 'kill') {
+      await this.#parts.runs.end(step.job, step.do)
       if (!this.#stopAsked.has(job.id)) this.#stopAsked.set(job.id, runningTime())
     }
   }
@@ -106,15 +107,19 @@ export class JobSteps {
       const endedAt = new Date()
       return this.write(job, { state: 'Failed', reason: error.message, endedAt })
     }
-    if (error.code === 'LAUNCHER_UNAVAILABLE') await this.say(job, noAnswerSentence(job.cluster))
+    if (error instanceof HelperUnavailable) await this.say(job, error.message)
+    else if (error.code === 'LAUNCHER_UNAVAILABLE')
+      await this.say(job, noAnswerSentence(job.cluster))
     throw error
   }
 
-  async #end(job: WorkbenchJob, changes: JobChanges): Promise<void> {
+  async #end(
+    job: WorkbenchJob,
+    { changes, ended }: Extract<JobStep, { do: 'end' }>,
+  ): Promise<void> {
     const isKept = job.jobId !== null || changes.jobId != null
     const { lastError, ...totals } = isKept ? await this.#totals({ ...job, ...changes }) : {}
-    const { reason } = changes
-    const told = reason ? { reason: withLastError(reason, lastError) } : {}
+    const told = ended && { reason: endSentence(ended, lastError) }
     await this.write(job, { ...changes, ...totals, ...told })
   }
 

@@ -10,6 +10,7 @@ export type JobChanges = Partial<
     | 'reason'
     | 'submittedAt'
     | 'jobId'
+    | 'clusterJobId'
     | 'host'
     | 'exitCode'
     | 'startedAt'
@@ -43,7 +44,7 @@ export interface JobListQuery {
   readonly cluster?: string | undefined
   readonly node?: string | undefined
   readonly schedule?: string | undefined
-  /** Text in the name, script or id, ignoring case. */
+  /** Text in the name, script, id or the cluster's id, ignoring case. */
   readonly text?: string | undefined
   readonly createdFrom?: Date | undefined
   readonly createdBefore?: Date | undefined

@@ -6,11 +6,12 @@ import type { Placement } from '../sessions/placement.ts'
 import { checkWebhook } from './webhooks/webhook-url.ts'
 import type { Idempotency } from '../sessions/session-store.ts'
 import type { AllowedCommands } from './allowed-commands.ts'
+import type { BatchPlan } from './batch/batch-plan.ts'
+import type { BatchScripts } from './batch/batch-scripts.ts'
 import { checkRequest } from './check-request.ts'
 import { jobRequest, requestOf, type JobWish } from './job-request.ts'
 import { stoppedBy, type Stopper, stoppedWhileLost } from '../sessions/lost-sentences.ts'
 import type { JobChanges, JobListQuery, JobStore, NewJob } from './job-store.ts'
-import { requireScript, type UserFiles } from './require-script.ts'
 import type { RunningJobs } from './running-jobs.ts'
 import { isFinalJob, type WorkbenchJob } from './workbench-job.ts'
 
@@ -44,7 +45,7 @@ interface JobsParts {
   readonly defaultCluster: string | null
   /** Returns private hosts to which webhooks may be sent. */
   readonly webhookHosts: () => readonly string[]
-  readonly userFiles: UserFiles
+  readonly batchScripts: BatchScripts
   readonly reconcile: () => void
 }
 
@@ -73,11 +74,8 @@ export class Jobs {
   ): Promise<SubmittedJob> {
     const replayed = await this.#replay(user, once)
     if (replayed !== undefined) return { job: replayed, replayed: true }
-    const { job, maxUnfinished } = await this.prepare(user, wish, from)
-    // Other clusters may have other files.
-    if (job.script !== null && job.cluster === null) {
-      await requireScript(this.#parts.userFiles, user, job.script)
-    }
+    const { job: prepared, maxUnfinished } = await this.prepare(user, wish, from)
+    const job = { ...prepared, ...(await this.#parts.batchScripts.changesHere(prepared)) }
     const inserted = await this.#parts.placement.place({ user, seed: job.id }, async (node) => {
       const placed = { ...job, node }
       return this.#known(
@@ -102,14 +100,15 @@ export class Jobs {
     wish: JobWish,
     { session = null, schedule = null, tick = null }: JobOrigin = {},
   ): Promise<{ readonly job: Omit<NewJob, 'node'>; readonly maxUnfinished: number | null }> {
-    const request = jobRequest(wish)
-    checkRequest(request, this.#parts.commands())
-    checkWebhook(request.webhook, this.#parts.webhookHosts())
-    const { maxUnfinished, ...granted } = await this.#parts.grants.grantJob(user, request)
-    const cluster = granted.cluster ?? request.cluster ?? this.#parts.defaultCluster
-    await this.#requireCluster(cluster)
-    const job = { ...request, ...granted, cluster, id: newId(), user, session, schedule, tick }
+    const { request, granted, maxUnfinished } = await this.#grant(user, wish)
+    const ofScript = await this.#parts.batchScripts.changesOnSlurm(request)
+    const job = { ...request, ...granted, ...ofScript, id: newId(), session, schedule, tick }
     return { job, maxUnfinished }
+  }
+
+  /** Returns what the `#SBATCH` lines of a request's script would do; undefined if it has none. Throws like `prepare`. */
+  async planScript(user: string, wish: JobWish): Promise<BatchPlan | undefined> {
+    return this.#parts.batchScripts.plan((await this.#grant(user, wish)).request)
   }
 
   /** Returns the matching jobs, newest first. */
@@ -165,6 +164,18 @@ export class Jobs {
   ): Promise<SubmittedJob> {
     const job = await this.getJob(user, id)
     return this.submitJob(user, requestOf(job), once, from)
+  }
+
+  /** Validates a request, and returns it with its user and cluster, and with what the user's limits grant to it. */
+  async #grant(user: string, wish: JobWish) {
+    const request = jobRequest(wish)
+    checkRequest(request, this.#parts.commands())
+    checkWebhook(request.webhook, this.#parts.webhookHosts())
+    const grant = await this.#parts.grants.grantJob(user, request)
+    const { maxUnfinished, cluster: other, ...granted } = grant
+    const cluster = other ?? request.cluster ?? this.#parts.defaultCluster
+    await this.#requireCluster(cluster)
+    return { request: { ...request, user, cluster }, granted, maxUnfinished }
   }
 
   async #replay(user: string, once: Idempotency | undefined): Promise<WorkbenchJob | undefined> {

@@ -1,4 +1,4 @@
-import { isFinalStatus, type Job } from '../launcher/service/job.ts'
+import { isFinalStatus, type Job, newClusterJobId } from '../launcher/service/job.ts'
 import { noAnswerSentence } from '../sessions/lost-sentences.ts'
 import { endSentence, FORGOTTEN, NOT_KNOWN } from './job-sentences.ts'
 import type { JobChanges } from './job-store.ts'
@@ -14,8 +14,13 @@ export type JobStep =
   | { readonly do: 'hand-over' }
   | { readonly do: 'submit' }
   | { readonly do: 'set'; readonly changes: JobChanges }
-  | { readonly do: 'end'; readonly changes: JobChanges }
-  | { readonly do: 'stop' | 'kill' | 'cancel'; readonly job: Job }
+  | {
+      readonly do: 'end'
+      readonly changes: JobChanges
+      /** The Launcher job, if it has ended without a request. The reason then gets its last error line. */
+      readonly ended?: Job
+    }
+  | { readonly do: 'stop' | 'kill'; readonly job: Job }
 
 /**
  * The Launcher's answer about a job: the Launcher job, `none` if it has none, or `unknown` if the
@@ -43,7 +48,10 @@ export function nextJobStep(job: WorkbenchJob, seen: SeenJob, facts: JobFacts): 
   if (job.submittedAt === null) return stepOfWaiting(job, seen, facts)
   if (seen === 'unknown') return sayNoAnswer(job)
   if (seen === 'none') return stepOfMissing(job, facts)
-  if (isFinalStatus(seen.status)) return { do: 'end', changes: endChanges(job, seen, facts.now) }
+  if (isFinalStatus(seen.status)) {
+    const changes = endChanges(job, seen, facts.now)
+    return { do: 'end', changes, ...(job.desired === 'running' && { ended: seen }) }
+  }
   const changes = newsOf(job, seen, facts.now)
   if (Object.keys(changes).length > 0) return { do: 'set', changes }
   return job.desired === 'running' ? NOTHING : stepToStop(job, seen, facts)
@@ -84,9 +92,6 @@ function stepOfMissing(job: WorkbenchJob, facts: JobFacts): JobStep {
 function stepToStop(job: WorkbenchJob, seen: Job, facts: JobFacts): JobStep {
   const { stoppingFor, stopTimeout } = facts
   const overdue = stoppingFor !== undefined && stoppingFor > stopTimeout
-  if (seen.status === 'Pending') {
-    return stoppingFor === undefined || overdue ? { do: 'cancel', job: seen } : NOTHING
-  }
   if (job.desired === 'killed' || overdue) return { do: 'kill', job: seen }
   return stoppingFor === undefined ? { do: 'stop', job: seen } : NOTHING
 }
@@ -101,6 +106,7 @@ function newsOf(job: WorkbenchJob, seen: Job, now: number): JobChanges {
   const isStarted = seen.status !== 'Pending' && job.startedAt === null
   return {
     ...(job.jobId !== seen.id && { jobId: seen.id }),
+    ...newClusterJobId(job, seen),
     ...(job.host !== host && { host }),
     ...(job.state !== seen.status && { state: seen.status }),
     ...(job.desired === 'running' && job.reason !== reason && { reason }),
@@ -114,6 +120,7 @@ function endChanges(job: WorkbenchJob, seen: Job, now: number): JobChanges {
   return {
     state: seen.status,
     jobId: seen.id,
+    ...newClusterJobId(job, seen),
     host: seen.host === '' ? null : seen.host,
     exitCode: seen.exitCode,
     reason: job.desired === 'running' ? endSentence(seen) : job.reason,

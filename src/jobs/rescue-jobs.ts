@@ -16,7 +16,7 @@ interface RescueJobsParts {
     readAll(): Promise<void>
   }
   readonly placement: Pick<Placement, 'place'>
-  readonly externalClusters: Pick<ExternalClusters, 'has' | 'names'>
+  readonly externalClusters: Pick<ExternalClusters, 'isShared' | 'shared'>
   readonly log: Log
 }
 
@@ -41,7 +41,7 @@ export class RescueJobs implements Task {
     await this.#parts.nodes.readAll()
     const orphans = this.#orphans()
     for (const node of new Set(orphans.map((job) => job.node))) {
-      const lost = await this.#parts.store.lose(node, this.#parts.externalClusters.names)
+      const lost = await this.#parts.store.lose(node, this.#parts.externalClusters.shared)
       this.#parts.unfinished.apply(lost)
       if (lost.length > 0) this.#parts.log.warn({ node, jobs: lost.length }, 'marked jobs as lost')
     }
@@ -51,7 +51,7 @@ export class RescueJobs implements Task {
   /** Returns jobs of lost and removed nodes that are not marked as lost yet. */
   #orphans(): readonly WorkbenchJob[] {
     return this.#parts.unfinished.all().filter(({ node, state, cluster }) => {
-      if (this.#parts.externalClusters.has(cluster)) return false
+      if (this.#parts.externalClusters.isShared(cluster)) return false
       const row = this.#parts.nodes.get(node)
       return state !== 'Lost' && (row === undefined || row.lostAt !== null)
     })

@@ -6,8 +6,11 @@ if a cell fails. Exits with 0, or with 1 and a message on stderr.
 
 import asyncio
 import atexit
+import contextlib
 import json
 import os
+import re
+import shutil
 import signal
 import sys
 import time
@@ -41,6 +44,13 @@ PYTHON = os.environ.pop("ATELIER_KERNEL_PYTHON", None)
 R = os.environ.pop("ATELIER_KERNEL_R", None)
 # The user's environment, for notebooks that name no other kernel.
 DEFAULT = os.environ.pop("ATELIER_KERNEL_DEFAULT", None)
+# That environment, if it lacks ipykernel.
+MISSING = os.environ.pop("ATELIER_KERNEL_MISSING", None)
+# Whether that environment takes the place of the one whose kernel the notebook names.
+NAMED = os.environ.pop("ATELIER_KERNEL_NAMED", None)
+# The file in which jobs note their programs, and the programs behind the commands of the chosen versions.
+RECORD = os.environ.pop("ATELIER_RECORD", None)
+CHOSEN = {PYTHON: os.environ.pop("ATELIER_CHOSEN_PYTHON", None), R: os.environ.pop("ATELIER_CHOSEN_R", None)}
 
 
 class Kernels(KernelSpecManager):
@@ -76,6 +86,9 @@ class Kernels(KernelSpecManager):
             return usual
         there = self.find_kernel_specs()
         name = spec.get("name") or usual
+        # For the kernel of an environment, the job's script has entered that environment.
+        if re.fullmatch(r"atelier-\d+", name or "") and NAMED:
+            return usual
         if name in there:
             return name
         if usual in there:
@@ -113,6 +126,8 @@ class Client(NotebookClient):
 
     async def async_execute_cell(self, cell, cell_index, *args, **options):
         self.cell = cell_index + 1
+        if cell_index == 0:
+            record(self.km.kernel_spec.argv[0], self.nb.metadata.get("language_info", {}))
         done = await super().async_execute_cell(cell, cell_index, *args, **options)
         self.on_cell()
         return done
@@ -129,6 +144,17 @@ class Client(NotebookClient):
         elif kind == "error":
             show(sys.stderr, "\n".join(content["traceback"]) + "\n")
         return super().process_message(msg, cell, cell_index)
+
+
+def record(command, language):
+    """Notes the program of the kernel for the job's page, in the form of used-programs.sh."""
+    title = {"python": "Python", "r": "R"}.get(str(language.get("name")).lower())
+    if not RECORD or title is None:
+        return
+    # Jupyter runs its own Python for these commands.
+    program = sys.executable if command in ("python", "python3") else CHOSEN.get(command) or shutil.which(command)
+    with contextlib.suppress(OSError), open(RECORD, "a", encoding="utf-8", errors="replace") as file:
+        file.write(f"{os.environ['ATELIER_WORKBENCH_JOB_ID']} {title} {language.get('version')} at {program}\n")
 
 
 def show(stream, text):
@@ -186,12 +212,15 @@ def execute(path):
     notebook = read(path)
     config = config_of()
     kernels = Kernels(config=config)
+    kernel_name = kernels.choose(notebook)
+    if kernel_name == "python3" and MISSING:
+        fail(f"The environment {MISSING} has no ipykernel. The dialog for a new job offers to add it.")
     save = saver(notebook, target_of(path))
     client = Client(
         notebook,
         kernels,
         save,
-        kernel_name=kernels.choose(notebook),
+        kernel_name=kernel_name,
         timeout=None,
         coalesce_streams=True,
         config=config,

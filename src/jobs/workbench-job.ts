@@ -1,6 +1,7 @@
 import { isFinalStatus, JOB_STATUSES } from '../launcher/service/job.ts'
 import type { ClusterOptions } from '../launcher/cluster-options.ts'
 import type { SessionLimits } from '../sessions/session.ts'
+import type { JobBatch } from './batch/job-batch.ts'
 
 /** The kinds of Workbench jobs: a script in a language, or a command that administrators allow. */
 export const JOB_KINDS = ['r', 'python', 'shell', 'notebook', 'command'] as const
@@ -40,6 +41,11 @@ export interface JobRequest {
   readonly workingDirectory: string | null
   /** The id of the chosen Python; null for the account's default. */
   readonly python: string | null
+  /**
+   * The path of the Python environment that a schedule keeps, or an empty text if it keeps none. Missing for other jobs, and
+   * for the schedules of release 23448b9d.
+   */
+  readonly keptEnvironment?: string
   /** The id of the chosen R; null for the account's default. */
   readonly r: string | null
   /** The Launcher cluster; null for the default one. */
@@ -58,6 +64,8 @@ export interface WorkbenchJob extends JobRequest {
   readonly user: string
   /** The granted resource limits. */
   readonly limits: SessionLimits | null
+  /** What the `#SBATCH` lines of its script meant at the submission; missing if it has none. */
+  readonly batch?: JobBatch
   /** The schedule that submitted the job, and the scheduled time; null for other jobs. */
   readonly schedule: string | null
   readonly tick: Date | null
@@ -86,6 +94,8 @@ export interface WorkbenchJob extends JobRequest {
   readonly submittedAt: Date | null
   /** The id of its Launcher job, including the Launcher cluster; null while unknown. */
   readonly jobId: string | null
+  /** The id that its external cluster has given to it, such as Slurm's job id; missing if there is none. */
+  readonly clusterJobId?: string
   /** The host where it runs, according to the Launcher. */
   readonly host: string | null
   readonly exitCode: number | null

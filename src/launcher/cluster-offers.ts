@@ -30,6 +30,10 @@ export const clusterOffers = z.object({
   accounts: names,
   /** The quality-of-service levels that the user can choose; the default one first. */
   qos: names,
+  /** True if the cluster may accept more than it offers, such as a hidden queue, and itself refuses what it does not. */
+  decides: z.boolean().optional(),
+  /** What the user must know before working there, for example that the home directory is temporary. */
+  warning: z.string().max(1000).optional(),
 })
 
 /** `clusterOffers` as a type. */

@@ -55,3 +55,13 @@ export function withOptions(spec: JobSpec, options: ClusterOptions | null): JobS
     ...(resourceLimits.length > 0 && { resourceLimits }),
   }
 }
+
+/** The setting of a job with more arguments of sbatch, as a list in JSON. They alone decide on its nodes, processors, memory and GPUs. */
+export const SBATCH_OPTIONS = 'sbatchOptions'
+
+/** Adds the checked options of a batch script to a submission for the Slurm plugin. */
+export function withSbatchOptions(spec: JobSpec, options: readonly string[] | undefined): JobSpec {
+  if (options === undefined) return spec
+  const setting = { name: SBATCH_OPTIONS, value: JSON.stringify(options) }
+  return { ...spec, config: [...(spec.config ?? []), setting] }
+}

@@ -1,27 +1,41 @@
 import { AtelierError } from '../errors.ts'
 import type { LauncherClusters } from './service/launcher.ts'
+import { LOCAL_CLUSTER } from './service/service.ts'
+
+/** The keys of a Launcher cluster that say how nodes treat it. */
+interface ClusterKind {
+  readonly type: string
+  readonly shared_jobs?: boolean | undefined
+}
 
 /**
- * The Launcher clusters that run jobs on other hosts, where the Launcher of every node can manage
- * them. Sessions can run there and in the default cluster.
+ * The Launcher clusters that may run jobs on other hosts, so that their sessions need the session
+ * agent. Sessions can run there and in the default cluster.
  */
 export class ExternalClusters {
   /** The names of the external clusters. */
   readonly names: readonly string[]
+  /** The names of the external clusters whose jobs the Launcher of every node can manage. */
+  readonly shared: readonly string[]
   /** The external cluster of sessions and jobs that name none; null if nodes run them. */
   readonly standard: string | null
   readonly #launcher: Pick<LauncherClusters, 'status'>
 
   constructor(parts: {
     configured: {
-      readonly clusters: Readonly<Record<string, { readonly type: string }>>
+      readonly clusters: Readonly<Record<string, ClusterKind>>
       readonly default_cluster?: string | undefined
     }
     launcher: Pick<LauncherClusters, 'status'>
   }) {
     const { clusters, default_cluster: standard = null } = parts.configured
-    this.names = Object.entries(clusters).flatMap(([name, { type }]) =>
-      type === 'local' || type === 'plugin' ? [] : [name],
+    // Local runs sessions on this server, also with another plugin.
+    const external = Object.entries(clusters).filter(
+      ([name, { type }]) => type !== 'local' && name !== LOCAL_CLUSTER,
+    )
+    this.names = external.map(([name]) => name)
+    this.shared = external.flatMap(([name, { type, shared_jobs = type !== 'plugin' }]) =>
+      shared_jobs ? [name] : [],
     )
     this.standard = this.has(standard) ? standard : null
     this.#launcher = parts.launcher
@@ -30,6 +44,11 @@ export class ExternalClusters {
   /** True for the name of an external cluster; null means the node's own Launcher. */
   has(cluster: string | null): boolean {
     return cluster !== null && this.names.includes(cluster)
+  }
+
+  /** True if the jobs of this cluster do not depend on the node that has submitted them. */
+  isShared(cluster: string | null): boolean {
+    return cluster !== null && this.shared.includes(cluster)
   }
 
   /**

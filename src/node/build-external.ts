@@ -48,6 +48,7 @@ export function externalTasks(
           isOwn: (session) => session.node === node && session.cluster === cluster,
           jobs: new ExternalSessionJobs({
             cluster,
+            agentPorts: live.config.launcher.clusters[cluster]?.agent_ports,
             jobs,
             launcher,
             agents,

@@ -20,6 +20,7 @@ import { JobOutputs } from '../jobs/output/job-outputs.ts'
 import { OutputDirectories } from '../jobs/output/output-directories.ts'
 import { outputFiles } from '../jobs/output/output-files.ts'
 import { RunningJobs } from '../jobs/running-jobs.ts'
+import { environmentKeeper } from '../jobs/schedules/kept-environment.ts'
 import { RunSchedules } from '../jobs/schedules/run-schedules.ts'
 import { Schedules } from '../jobs/schedules/schedules.ts'
 import { DeliverWebhooks } from '../jobs/webhooks/deliver-webhooks.ts'
@@ -33,7 +34,7 @@ import type { Versions } from '../sessions/ides/environments/versions.ts'
 import type { Limits } from '../sessions/limits.ts'
 import type { Placement } from '../sessions/placement.ts'
 import type { Usage } from '../sessions/usage.ts'
-import { homeOf } from './build-sessions.ts'
+import { homeOf, type HomeServices } from './build-homes.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 
 const MIB = 1_048_576
@@ -97,6 +98,8 @@ export type ScheduleServices = ReturnType<typeof buildSchedules>
 export function buildSchedules(
   { live, database, clusterKey, version, log }: OpenedNode,
   parts: {
+    readonly homes: Pick<HomeServices, 'runner'>
+    readonly ides: Pick<Ides, 'jupyterBuild'>
     readonly workbenchJobs: Jobs
     readonly jobServices: Pick<JobServices, 'store' | 'unfinished'>
     /** Chooses nodes for jobs. */
@@ -141,6 +144,10 @@ export function buildSchedules(
       store,
       jobs: workbenchJobs,
       limits: parts.userLimits,
+      keepEnvironment: environmentKeeper({
+        runAs: parts.homes.runner({ name: 'environment' }),
+        jupyterBuild: parts.ides.jupyterBuild,
+      }),
       shortest: () => live.config.jobs.shortest_interval_seconds,
     }),
     tasks: [runSchedules, deliverWebhooks],

@@ -31,13 +31,17 @@ import type { Session } from '../sessions/session.ts'
 import type { Sessions } from '../sessions/sessions.ts'
 import { WebAppPorts } from '../sessions/web-app-ports.ts'
 import { findAccount } from '../system/accounts.ts'
+import type { AuditServices } from './build-audit.ts'
+import { homeOf } from './build-homes.ts'
 import type { HistoryServices, JobServices, ScheduleServices } from './build-jobs.ts'
 import type { MetricsServices } from './build-metrics.ts'
-import type { PlacementServices, SessionServices, SignInServices } from './build-sessions.ts'
+import type { PlacementServices, SessionServices } from './build-sessions.ts'
+import type { SignInServices } from './build-sign-in.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 
 /** The services that requests use. */
 interface PlaneParts {
+  readonly auditServices: AuditServices
   readonly server: Server
   readonly apiTokens: ApiTokens
   readonly signInLinks: { redeem(token: string): Promise<string | undefined> }
@@ -136,19 +140,27 @@ export function buildControlPlane(
   apiForwarder: ApiForwarder,
 ): ReturnType<typeof controlApp> {
   const { launcher, stopping } = parts
-  const common = { ...opened, launcher, stopping, apiForwarder }
+  const { audit } = parts.auditServices
+  const common = { ...opened, launcher, stopping, apiForwarder, audit }
   return controlApp({
     signIn: signInGroup(common, parts),
     sessions: sessionsGroup(common, parts),
     jobs: jobsGroup(common, parts),
     cluster: clusterGroup(common, parts),
-    admin: { ...parts.history, notices: parts.notices },
+    users: {
+      ...parts,
+      ...parts.signInServices,
+      ...parts.scheduleServices,
+      runningJobs: parts.jobServices.unfinished,
+    },
+    admin: { ...parts.history, notices: parts.notices, auditStore: parts.auditServices.store },
   })
 }
 
 /** What every subject of the API can use. */
 type CommonParts = OpenedNode &
-  Pick<PlaneParts, 'launcher' | 'stopping'> & { readonly apiForwarder: ApiForwarder }
+  Pick<PlaneParts, 'launcher' | 'stopping'> &
+  Pick<AuditServices, 'audit'> & { readonly apiForwarder: ApiForwarder }
 
 function signInGroup(
   common: CommonParts,
@@ -209,6 +221,8 @@ function jobsGroup(
     jobFor: (asking, id) => jobFor(workbenchJobs, asking, id),
     jobsShared: live.config.jobs.shared,
     jobFiles: jobServices.filesOf,
+    homeOf,
+    fileServers: sessionServices.fileServers,
     isJobComplete: (id) => isComplete(id, jobServices),
     runningJobs: jobServices.unfinished,
     jobCommands: jobServices.commands,

@@ -6,9 +6,9 @@ import { PostgresApiTokens } from '../database/stores/api-tokens.ts'
 import { PostgresNotices } from '../database/stores/notices.ts'
 import { PostgresSessionStore } from '../database/stores/session-store.ts'
 import { SignInLinks } from '../database/stores/sign-in-links.ts'
-import { PostgresSignOuts } from '../database/stores/sign-outs.ts'
 import { ApiForwarder } from '../gateway/proxy/api-forwarder.ts'
 import { PeerTargets } from '../gateway/proxy/targets.ts'
+import { BatchScripts } from '../jobs/batch/batch-scripts.ts'
 import { Jobs } from '../jobs/jobs.ts'
 import { LauncherClient } from '../launcher/service/client.ts'
 import { browserRedirects } from '../gateway/request-guard.ts'
@@ -19,10 +19,12 @@ import { PeerReports } from '../nodes/peers/peer-reports.ts'
 import { Sessions } from '../sessions/sessions.ts'
 import { addressOf } from '../supervisor/address.ts'
 import { OutageLog } from '../log/repeated-errors.ts'
+import { buildAudit } from './build-audit.ts'
 import { buildHistory, buildJobs, buildSchedules } from './build-jobs.ts'
 import { buildMetrics } from './build-metrics.ts'
 import { buildControlPlane, buildSessionProxy, buildWebApps } from './build-planes.ts'
-import { buildPlacement, buildSessions, buildSignIn } from './build-sessions.ts'
+import { buildPlacement, buildSessions } from './build-sessions.ts'
+import { buildSignIn } from './build-sign-in.ts'
 import { actOnChanges, buildTasks } from './build-tasks.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import { NodeServers } from './servers.ts'
@@ -33,7 +35,7 @@ export type NodeServices = ReturnType<typeof buildServices>
 
 /** Creates the services of a node and connects them. */
 export function buildServices(opened: OpenedNode) {
-  const { live, files, log, node, clusterKey, database, joined, peerClient, hops } = opened
+  const { live, files, log, node, database, joined, peerClient, hops } = opened
   const { config } = live
   const { membership, nodes } = joined
   const { launcherSocket, launcherKey } = dataPaths(config)
@@ -42,7 +44,15 @@ export function buildServices(opened: OpenedNode) {
   const superseded = new AbortController()
   const reconcileJobs = () => tasks.hint('reconcile-jobs')
 
-  const launcher = new LauncherClient({
+  const auditServices = buildAudit(opened, (task) => tasks.hint(task))
+  const signInServices = buildSignIn({
+    ...opened,
+    audit: auditServices.audit,
+    createAccount: (user) => launcher.createAccount(user),
+  })
+  const requireSameAccount = (user: string) => signInServices.accounts.requireSameAccount(user)
+  const launcher: LauncherClient = new LauncherClient({
+    beforeSubmit: requireSameAccount,
     socket: launcherSocket,
     keyFile: launcherKey,
     outages: new OutageLog({ log, service: 'the Launcher' }),
@@ -50,6 +60,7 @@ export function buildServices(opened: OpenedNode) {
   const sessionServices = buildSessions(opened, {
     store: new PostgresSessionStore({ database }),
     launcher,
+    requireSameAccount,
     address: () => addressOf(config.server.host, servers.port),
   })
   const { ides, userLimits, watch } = sessionServices
@@ -59,16 +70,11 @@ export function buildServices(opened: OpenedNode) {
   const notices = new Notices({ store: new PostgresNotices({ database }), log })
   const apiTokens = new ApiTokens({ store: new PostgresApiTokens({ database }) })
   const signInLinks = new SignInLinks({ database })
-  const signInServices = buildSignIn({
-    live,
-    clusterKey,
-    hops,
-    store: new PostgresSignOuts({ database }),
-  })
   const placementServices = buildPlacement(opened, {
     unfinished: jobServices.unfinished,
     sessionCache: sessionServices.sessionCache,
     externalClusters: sessionServices.externalClusters,
+    readers: [sessionServices.reader, jobServices.reader],
     launcher,
   })
   const { placement, jobPlacement } = placementServices
@@ -85,10 +91,17 @@ export function buildServices(opened: OpenedNode) {
     grants: sessionServices.grants,
     placement: jobPlacement,
     webhookHosts: () => live.config.jobs.webhook_hosts,
-    userFiles: sessionServices.fileServers,
+    batchScripts: new BatchScripts({
+      userFiles: sessionServices.fileServers,
+      userLimits,
+      profiles: sessionServices.profiles,
+      clusters: config.launcher.clusters,
+    }),
     reconcile: reconcileJobs,
   })
   const scheduleServices = buildSchedules(opened, {
+    homes: sessionServices.homes,
+    ides: sessionServices.ides,
     workbenchJobs,
     jobServices,
     jobPlacement,
@@ -96,6 +109,7 @@ export function buildServices(opened: OpenedNode) {
     accounts: signInServices.accounts,
   })
   const shared = {
+    auditServices,
     launcher,
     sessionServices,
     jobServices,

@@ -1,31 +1,13 @@
 import type { Member } from '../../cluster/index.ts'
-import { FileServers } from '../api/files/file-servers.ts'
 import { Projects } from '../api/projects/projects.ts'
-import type { SignInWays } from '../api/sign-in/sign-in-ways.ts'
-import { accountCache } from '../auth/account-access.ts'
-import { AppCookie } from '../auth/app-passes.ts'
-import { identifyClients } from '../auth/clients.ts'
-import { type ClusterKey } from '../auth/cluster-key.ts'
-import {
-  agentKey,
-  configuredLifetimes,
-  SignInCookie,
-  SessionTokens,
-  sessionSecrets,
-} from '../auth/credentials.ts'
-import { SignIns } from '../auth/sign-ins.ts'
-import { SignOuts, type SignOutStore } from '../auth/sign-outs.ts'
-import type { LiveConfig } from '../config/live-config.ts'
-import { AtelierError } from '../errors.ts'
+import { agentKey, SessionTokens, sessionSecrets } from '../auth/credentials.ts'
 import { heldJob } from '../jobs/held-job.ts'
 import type { RunningJobs } from '../jobs/running-jobs.ts'
+import { defaultCluster } from '../config/launcher-clusters.ts'
 import { ExternalClusters } from '../launcher/external-clusters.ts'
 import type { Launcher, LauncherClusters } from '../launcher/service/launcher.ts'
-import { ownCommand } from '../system/own-command.ts'
-import { Tally } from '../system/tally.ts'
 import type { Needs } from '../nodes/node-checks.ts'
 import { FallbackNode, isPeerReady } from '../nodes/peers/peer-client.ts'
-import type { SealedHops } from '../nodes/peers/sealed-hops.ts'
 import { SessionAgents } from '../sessions/external/session-agents.ts'
 import { AppSharing } from '../sessions/app-sharing.ts'
 import { Activity } from '../sessions/activity.ts'
@@ -38,7 +20,6 @@ import { Limits } from '../sessions/limits.ts'
 import { configuredPlacement } from '../sessions/placement-program.ts'
 import { Placement } from '../sessions/placement.ts'
 import { stateRemover } from '../sessions/remove-state.ts'
-import { runAsBy } from '../sessions/run-as.ts'
 import { SessionCache, SessionCacheSync } from '../sessions/session-cache.ts'
 import { SessionJobs } from '../sessions/session-jobs.ts'
 import { SessionPorts } from '../sessions/session-ports.ts'
@@ -46,28 +27,35 @@ import { SessionReports } from '../sessions/session-reports.ts'
 import type { SessionStore } from '../sessions/session-store.ts'
 import { isFinal } from '../sessions/session.ts'
 import { Usage } from '../sessions/usage.ts'
-import { findAccount, groupsOf } from '../system/accounts.ts'
+import { groupsOf } from '../system/accounts.ts'
+import { buildHomes, homeOf } from './build-homes.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 
+/** Maximum duration of an installation of ipykernel, in ms. */
+const INSTALL_MS = 300_000
 /** Maximum duration of a search for projects in a home directory, in ms. */
 const PROJECTS_MS = 15_000
 
 /** Timeout for checks of a home directory, in ms. */
 const HOME_MS = 20_000
+/** How long a version that a helper has found can be chosen without a new search, in ms. */
+const HELPER_CHOICE_MS = 3_600_000
 
 /** The services that manage sessions, their IDEs and their jobs. Nothing is started. */
 export type SessionServices = ReturnType<typeof buildSessions>
 
 /** Creates the services that manage sessions. */
 export function buildSessions(
-  { live, node, clusterKey, program, log }: OpenedNode,
+  opened: OpenedNode,
   parts: {
     readonly store: SessionStore
     readonly launcher: Launcher & LauncherClusters
     /** Returns the address of this node for the command `atelier` in sessions. */
     readonly address: () => string
+    readonly requireSameAccount: (user: string) => Promise<void>
   },
 ) {
+  const { live, node, clusterKey, program, log } = opened
   const { store, launcher, address } = parts
   const { config } = live
   const ides = configuredIdes(config, log)
@@ -79,10 +67,19 @@ export function buildSessions(
   const sessionTokens = new SessionTokens({ clusterKey, sessionOf: (id) => sessionCache.get(id) })
   const activity = new Activity()
   const usage = new Usage({ launcher })
+  const externalClusters = new ExternalClusters({
+    configured: { ...config.launcher, default_cluster: defaultCluster(config) },
+    launcher,
+  })
+  const homes = buildHomes(opened, { ...parts, externalClusters })
+  const { runner } = homes
   const versions = new Versions({
     places: versionPlaces(config),
-    runAs: runAsBy({ launcher, homeOf }),
-    read: (output) => ides.readVersions(output),
+    runAs: runner({ name: 'versions' }),
+    glance: runner({ name: 'versions', need: 'glance' }),
+    install: runner({ name: 'ipykernel', limit: INSTALL_MS, partial: true }),
+    ...(homes.usesHelpers && { choiceMs: HELPER_CHOICE_MS }),
+    read: (output) => ides.readVersions(output, externalClusters.standard),
     log,
   })
   const limits = new Limits({ configured: () => live.config, groupsOf })
@@ -90,9 +87,8 @@ export function buildSessions(
   const grants = new Grants({ limits, profiles })
   const jobs = new SessionJobs({
     versions,
-    grants,
     launcher,
-    ideOf: (name) => ides.get(name),
+    ideOf: (name, cluster) => ides.get(name, cluster),
     secretOf,
     agentKeyOf,
     access: {
@@ -124,25 +120,23 @@ export function buildSessions(
     usage,
     versions,
     projects: new Projects({
-      runAs: runAsBy({ launcher, homeOf, name: 'projects', limit: PROJECTS_MS, partial: true }),
+      runAs: runner({ name: 'projects', limit: PROJECTS_MS, partial: true, need: 'glance' }),
       homeOf,
       log,
     }),
-    fileServers: new FileServers({ launcher, program }),
-    runAs: runAsBy({ launcher, homeOf, name: 'doctor', limit: HOME_MS }),
+    homes,
+    fileServers: homes.fileServers,
+    runAs: runner({ name: 'doctor', limit: HOME_MS }),
     removeState: stateRemover({
       ideOf: (name) => ides.get(name),
-      runAs: runAsBy({ launcher, homeOf, name: 'clean-up' }),
+      runAs: runner({ name: 'clean-up' }),
       log,
     }),
     userLimits: limits,
     profiles,
     grants,
     jobs,
-    externalClusters: new ExternalClusters({
-      configured: config.launcher,
-      launcher,
-    }),
+    externalClusters,
     watch,
     ports: new SessionPorts({ launcher, agents }),
     sharing: new AppSharing({
@@ -153,14 +147,6 @@ export function buildSessions(
     signs: new BusySigns({ usage, jobs }),
     reports: new SessionReports({ node, usage, activity, watch, sessionCache }),
   }
-}
-
-/** Returns the home directory of a user. Throws BAD_REQUEST if this server has no such account. */
-export async function homeOf(user: string): Promise<string> {
-  const account = await findAccount(user)
-  if (account === undefined)
-    throw new AtelierError('BAD_REQUEST', `There is no account ${user} on this server.`)
-  return account.home
 }
 
 /**
@@ -182,10 +168,12 @@ export function buildPlacement(
     readonly launcher: Pick<Launcher, 'list'>
     readonly sessionCache: Pick<SessionCache, 'all'>
     readonly unfinished: Pick<RunningJobs, 'all'>
-    readonly externalClusters: Pick<ExternalClusters, 'has'>
+    readonly externalClusters: Pick<ExternalClusters, 'isShared'>
+    /** The readers of what the API answers from memory. */
+    readonly readers: readonly { readAll(): Promise<void> }[]
   },
 ): PlacementServices {
-  const { launcher, sessionCache, unfinished, externalClusters } = parts
+  const { launcher, sessionCache, unfinished, externalClusters, readers } = parts
   const { membership } = joined
   const ready = {
     database: async () => void (await database.query('select 1')),
@@ -193,8 +181,9 @@ export function buildPlacement(
   }
   // Work on external clusters uses none of a node's resources.
   const sessions = () => sessionCache.all().filter(({ cluster }) => cluster === null)
-  const jobs = () => unfinished.all().filter(({ cluster }) => !externalClusters.has(cluster))
+  const jobs = () => unfinished.all().filter(({ cluster }) => !externalClusters.isShared(cluster))
   const isReady = (member: Member) => isPeerReady(member, node, peerClient)
+  const catchUp = () => Promise.all(readers.map((reader) => reader.readAll()))
   const placing = {
     ...configuredPlacement(live.config),
     members: () => membership.members(),
@@ -203,59 +192,11 @@ export function buildPlacement(
   }
   return {
     ready,
-    fallbackNode: new FallbackNode({ needs: ready, membership, isReady, log }),
+    fallbackNode: new FallbackNode({ needs: ready, membership, isReady, catchUp, log }),
     placement: new Placement({ ...placing, sessions }),
     jobPlacement: new Placement({
       ...placing,
       sessions: () => [...sessions(), ...jobs().map(heldJob)],
-    }),
-  }
-}
-
-/** The services that identify users and clients. Nothing is started. */
-export type SignInServices = ReturnType<typeof buildSignIn>
-
-/** Creates the services that identify users and clients. */
-export function buildSignIn(parts: {
-  readonly live: LiveConfig
-  readonly clusterKey: ClusterKey
-  readonly store: SignOutStore
-  readonly hops: SealedHops
-}) {
-  const { live, clusterKey, store, hops } = parts
-  const { config } = live
-  const clients = identifyClients(config, hops)
-  const lifetimes = configuredLifetimes(live)
-  const accounts = accountCache(live)
-  const signOuts = new SignOuts({
-    store,
-    onSignedOut: ({ user }) => signIns.closeSignedOut(user),
-  })
-  const cookie = new SignInCookie({ clusterKey })
-  const { proxiedUser } = clients
-  const signIns = new SignIns({
-    cookie,
-    signOuts,
-    accounts,
-    lifetimes,
-    proxiedUser,
-    // Pages of web apps can set cookies for the domain that they share with Atelier.
-    onlySecure: (request) => config.routing.app_domain !== undefined && clients.isSecure(request),
-  })
-  return {
-    ...clients,
-    cookie,
-    appCookie: new AppCookie({ clusterKey }),
-    signIns,
-    signOuts,
-    accounts,
-    lifetimes,
-    wrongSecrets: new Tally(['sign-in', 'token']),
-    ways: (): SignInWays => ({
-      method: config.auth.method,
-      signInUrl: live.config.auth.sign_in_url ?? null,
-      signOutUrl: live.config.auth.sign_out_url ?? null,
-      linkCommand: ownCommand('sign-in'),
     }),
   }
 }

@@ -1,7 +1,6 @@
 import { availableParallelism } from 'node:os'
 import type { Notices } from '../notices/notices.ts'
 import { PublishNotices } from '../notices/publish-notices.ts'
-import { EndSignIns } from '../auth/sign-ins.ts'
 import { sendHint } from '../database/hints.ts'
 import { PostgresJobRetention } from '../database/stores/job-retention.ts'
 import { KeepHistory } from '../database/keep-history.ts'
@@ -26,9 +25,11 @@ import { isFinal } from '../sessions/session.ts'
 import type { Sessions } from '../sessions/sessions.ts'
 import { SyncSessionCache } from '../sessions/session-cache.ts'
 import { WriteActivity } from '../sessions/activity.ts'
+import type { AuditServices } from './build-audit.ts'
 import { externalTasks } from './build-external.ts'
 import type { HistoryServices, JobServices, ScheduleServices } from './build-jobs.ts'
-import type { PlacementServices, SessionServices, SignInServices } from './build-sessions.ts'
+import type { PlacementServices, SessionServices } from './build-sessions.ts'
+import type { SignInServices } from './build-sign-in.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import { TaskDriver } from '../system/task.ts'
 
@@ -37,12 +38,13 @@ const HINT_SILENCE_MS = 10_000
 
 /** The services that tasks use. */
 interface TaskParts {
+  readonly auditServices: AuditServices
   readonly launcher: LauncherClusters & Launcher
   readonly sessionServices: SessionServices
   readonly jobServices: JobServices
   readonly scheduleServices: Pick<ScheduleServices, 'tasks'>
   readonly placementServices: PlacementServices
-  readonly signInServices: Pick<SignInServices, 'signIns' | 'signOuts'>
+  readonly signInServices: Pick<SignInServices, 'tasks' | 'signOuts' | 'users'>
   readonly history: HistoryServices
   readonly notices: Notices
   readonly links: PeerLinks
@@ -57,7 +59,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
   const { launcher, sessionServices, jobServices, history, superseded } = parts
   const { store, sessionCache, reader, externalClusters } = sessionServices
   const { ready, fallbackNode, jobPlacement } = parts.placementServices
-  const { signIns, signOuts } = parts.signInServices
+  const { users, signOuts } = parts.signInServices
   const canSee = () => Promise.all(Object.values(ready).map((look) => look()))
   const stopTimeout = () => live.config.sessions.stop_timeout_seconds * 1000
   const idle = { ...sessionServices, node, log, canSee }
@@ -100,7 +102,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
       new StopIdle(idle),
       new WriteActivity(sessionServices),
       new SyncSessionCache({
-        readers: [reader, jobServices.reader, nodes, { resync: () => signOuts.refresh() }],
+        readers: [reader, jobServices.reader, nodes, users, { resync: () => signOuts.refresh() }],
       }),
       new RenewLease({
         membership,
@@ -128,7 +130,8 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
         days: () => keptDays(live.config),
         log,
       }),
-      new EndSignIns({ signIns }),
+      ...sessionServices.homes.tasks,
+      ...parts.signInServices.tasks,
       ...parts.scheduleServices.tasks,
       new PublishNodes({ membership, launcher }),
       new LogRejections({ membership, log }),
@@ -149,6 +152,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
         days: () => live.config.jobs.history_days,
       }),
       new PublishNotices(parts),
+      ...parts.auditServices.tasks,
     ],
   })
   return driver

@@ -68,6 +68,7 @@ export function makeNodeFiles(config: Config, account: Account): void {
   // A key file that the account owns needs no change.
   if (statSync(clusterKey).uid !== account.uid) shareKeyFile(clusterKey, account.gid)
   makeJobOutputDirectory(jobOutput, account)
+  makeAuditDirectory(config, account)
 }
 
 function firstFiles(config: Config): Pick<NodeFiles, 'node' | 'installation' | 'clusterKey'> {
@@ -163,5 +164,19 @@ export function makeJobOutputDirectory(path: string, account: Account | undefine
       account === undefined ? 'the current account' : `the account ${account.name} (node.user)`
     const message = `Cannot store job output in ${path}, which must belong to ${owner}. Create the directory, or set jobs.directory to another path.`
     throw new Error(message, { cause: error })
+  }
+}
+
+/**
+ * Creates the directory for audit entries that wait for the database, for `account` if this process
+ * switches to one. A node also serves without the directory, and logs that.
+ */
+export function makeAuditDirectory(config: Config, account: Account | undefined): void {
+  const { audit } = dataPaths(config)
+  try {
+    makeFolderSync(audit, 0o700)
+    if (account !== undefined) chownSync(audit, account.uid, account.gid)
+  } catch (error) {
+    if (systemCode(error) === undefined) throw error
   }
 }

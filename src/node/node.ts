@@ -160,9 +160,11 @@ async function startServices(
   const { launcher, servers, tasks, sessionServices, jobServices, signInServices } = services
   const { stopping, superseded, signInLinks } = services
   const { externalClusters } = sessionServices
+  services.auditServices.spool.load()
   await services.sessionProxy.start()
   await services.apiForwarder.start()
   await signInServices.signOuts.readAll()
+  await signInServices.users.readAll()
   await sessionServices.reader.readAll()
   await jobServices.reader.readAll()
   void options.unavailable.close()
@@ -176,6 +178,7 @@ async function startServices(
     schedule: { changed: runSchedules, resync: runSchedules },
     token: services.apiTokens,
     'sign-out': signInServices.signOuts,
+    user: signInServices.users,
     node: joined.nodes,
     notice: services.notices,
   })
@@ -202,6 +205,10 @@ async function startServices(
     withSignInLink && user !== undefined
       ? await signInLinks.create(user, SIGN_IN_LINK_MS)
       : undefined
+  if (signInToken !== undefined) {
+    const details = { validSeconds: SIGN_IN_LINK_MS / 1000 }
+    services.auditServices.audit.record({ action: 'sign-in.link-created', user, details })
+  }
   log.info({ port, node, version }, 'the node serves')
   options.signal.throwIfAborted()
   const { membership } = joined
@@ -237,6 +244,7 @@ async function stop(
   await sessionServices.fileServers.stop()
   await services.peerTargets.destroy()
   await services.tasks.stop()
+  if (!database.isOut) await services.auditServices.audit.stop()
   await services.metrics.close()
   await jobServices.outputs.stop()
   await Promise.all(following)
@@ -246,6 +254,7 @@ async function stop(
   await jobServices.reader.stop()
   await hints.close()
   await services.signInServices.signOuts.stop()
+  await services.signInServices.users.stop()
   await joined.leave()
   await new WriteActivity(sessionServices).activate().catch(() => undefined)
   await services.launcher.close()

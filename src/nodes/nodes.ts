@@ -14,7 +14,7 @@ interface NodesParts {
   readonly membership: Membership
   readonly sessionCache: SessionCache
   readonly jobs: Pick<RunningJobs, 'all'>
-  readonly externalClusters: Pick<ExternalClusters, 'has'>
+  readonly externalClusters: Pick<ExternalClusters, 'isShared'>
 }
 
 /** The operations of administrators on nodes. */
@@ -81,7 +81,9 @@ export class Nodes {
       return node === row.name && cluster === null && !isFinal(state)
     })
     const jobs = this.#parts.jobs.all().filter(({ node, cluster, submittedAt }) => {
-      return node === row.name && !this.#parts.externalClusters.has(cluster) && submittedAt !== null
+      return (
+        node === row.name && !this.#parts.externalClusters.isShared(cluster) && submittedAt !== null
+      )
     })
     return {
       ...row,

@@ -15,7 +15,7 @@ interface TakeOverParts {
   readonly node: string
   readonly nodes: Pick<KnownNodes, 'get' | 'readAll'>
   readonly membership: Pick<Membership, 'members'>
-  readonly clusters: Pick<ExternalClusters, 'has' | 'names'>
+  readonly clusters: Pick<ExternalClusters, 'isShared' | 'shared'>
   readonly sessions: Pick<SessionStore, 'takeOver'>
   readonly jobs: Pick<JobStore, 'takeOver'>
   readonly sessionCache: SessionCache
@@ -51,7 +51,7 @@ export class TakeOver implements Task {
       const count = this.#left().filter((each) => each === from).length
       const share = { from, to: node, most: Math.ceil(count / Math.max(1, takers.length)) }
       const taken = await sessions.takeOver(share)
-      const takenJobs = await jobs.takeOver({ ...share, clusters: clusters.names })
+      const takenJobs = await jobs.takeOver({ ...share, clusters: clusters.shared })
       sessionCache.apply(taken)
       unfinished.apply(takenJobs)
       if (taken.length + takenJobs.length === 0) continue
@@ -65,7 +65,7 @@ export class TakeOver implements Task {
     const { nodes, clusters, sessionCache, unfinished } = this.#parts
     return [
       ...sessionCache.all().filter(({ cluster, state }) => cluster !== null && !isFinal(state)),
-      ...unfinished.all().filter(({ cluster }) => clusters.has(cluster)),
+      ...unfinished.all().filter(({ cluster }) => clusters.isShared(cluster)),
     ].flatMap(({ node }) => {
       const row = nodes.get(node)
       return row === undefined || row.lostAt !== null ? [node] : []

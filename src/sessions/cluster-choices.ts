@@ -38,6 +38,10 @@ export interface ClusterChoice extends MostResources {
   readonly timeLimits: boolean
   /** True if the user may choose processors, memory and GPUs instead of a resource profile. */
   readonly custom: boolean
+  /** True if the cluster itself judges queue, account, QOS and time limit, and may accept more than it offers. */
+  readonly decides?: boolean
+  /** What the user must know before working there. */
+  readonly warning?: string | undefined
 }
 
 /** A Launcher cluster as it describes itself, in the fields of Posit's protocol. */
@@ -83,7 +87,9 @@ export function clusterChoice(
     return { name, isDefault, ...NOTHING, ...lists, ...flags }
   }
   const { offers } = info
-  const whole = withinLimits(wholeCluster(info), limits)
+  // A cluster without queues may describe itself as one queue, which also names the types of its GPUs.
+  const only = info.queues.length === 0 ? offers.queues[0] : undefined
+  const whole = withinLimits(only ?? wholeCluster(info), limits)
   const queueDetails = allowedQueues(info, limits).map((queue): QueueChoice => {
     const known = offers.queues.find((each) => each.name === queue)
     const most = known === undefined ? whole : withinLimits(known, limits)
@@ -99,9 +105,11 @@ export function clusterChoice(
     queueDetails: queueDetails.map((queue) => ({ ...queue, isDefault: queue.name === standard })),
     accounts: offers.accounts,
     qos: offers.qos,
+    ...(offers.warning !== undefined && { warning: offers.warning }),
     images: info.images.filter((image) => mayUseImage(image, limits)),
     anyImage: info.supportsContainers && info.allowUnknownImages,
     timeLimits: isExternal || queueDetails.length > 0,
+    ...(offers.decides === true && { decides: true }),
     // On Atelier's own servers users choose only if an administrator has configured it.
     custom: isExternal ? custom : custom && limits.customResources === true,
   }
@@ -169,11 +177,12 @@ export function optionProblems(
 ): readonly OptionProblem[] {
   if (!cluster.available) return []
   const { queue = null, gpuType = null, gpus = null, image = null } = options
+  const { decides = false } = cluster
   const problems: OptionProblem[] = []
   const add = (field: OptionProblem['field'], message: string) => problems.push({ field, message })
   const oneOf = (field: 'queue' | 'account' | 'qos', known: readonly string[], what: string) => {
     const value = options[field] ?? null
-    if (value === null || known.includes(value)) return
+    if (value === null || decides || known.includes(value)) return
     const has = known.length === 0 ? `${cluster.name} has none.` : `Available: ${known.join(', ')}.`
     add(field, `You cannot use the ${what} ${value}. ${has}`)
   }
@@ -181,7 +190,7 @@ export function optionProblems(
   // A cluster without accounting reports none, and ignores them.
   if (cluster.accounts.length > 0) oneOf('account', cluster.accounts, 'account')
   if (cluster.qos.length > 0) oneOf('qos', cluster.qos, 'QOS')
-  const most = mostIn(cluster, queue)
+  const most = decides ? certainIn(cluster, queue) : mostIn(cluster, queue)
   const where = queue ?? cluster.name
   const atMost = (
     field: 'cpus' | 'memoryMib' | 'timeLimitSeconds',
@@ -200,7 +209,8 @@ export function optionProblems(
   atMost('cpus', most.maxCpus, (value) => counted(value, 'processor'))
   atMost('memoryMib', most.maxMemoryMib, (value) => `${value} MiB of memory`)
   atMost('timeLimitSeconds', most.maxSeconds, durationWords)
-  if (gpus !== null || gpuType !== null) {
+  const knowsGpus = !decides || cluster.queues.includes(queue ?? '')
+  if (knowsGpus && (gpus !== null || gpuType !== null)) {
     const types = most.gpus.filter(({ type }) => gpuType === null || type === gpuType)
     const known = most.gpus.map(({ type }) => type).filter((type) => type !== '')
     const max = Math.max(0, ...types.map((each) => each.max ?? Infinity))
@@ -218,6 +228,15 @@ export function optionProblems(
     add('image', `This image is not available. ${has}`)
   }
   return problems
+}
+
+/**
+ * Returns what a cluster that decides cannot exceed: the size of its hosts. A QOS may allow more time, a hidden queue has other
+ * hosts, and the site may choose any queue for a job that names none.
+ */
+function certainIn(cluster: ClusterChoice, queue: string | null): MostResources {
+  const known = queue === null ? cluster : cluster.queueDetails.find(({ name }) => name === queue)
+  return { ...(known ?? NOTHING), maxSeconds: null }
 }
 
 const ELSEWHERE = ['account', 'qos', 'constraint', 'timeLimitSeconds'] as const

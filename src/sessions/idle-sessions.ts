@@ -154,6 +154,12 @@ export function stopSentence(cause: StopCause, limits: IdleLimits): string {
     : `Stopped because it reached the maximum age of ${formatDuration(limits.maximumAge)}.`
 }
 
+function stoppingSentence(cause: StopCause, limits: IdleLimits): string {
+  return cause === 'idle'
+    ? `Stopping after ${formatDuration(limits.stopIdleAfter)} of inactivity.`
+    : `Stopping because it reached the maximum age of ${formatDuration(limits.maximumAge)}.`
+}
+
 /** The dependencies of `StopIdle`. */
 interface StopIdleParts {
   readonly node: string
@@ -218,12 +224,14 @@ export class StopIdle implements Task {
   async #stop(session: Session): Promise<void> {
     const { stopsFor } = this.#parts.watch.outlook(session)
     if (stopsFor === null || !this.#isDue(session)) return
-    const stopReason = stopSentence(stopsFor, this.#parts.watch.limitsOf(session.user))
+    const limits = this.#parts.watch.limitsOf(session.user)
+    const stopReason = stopSentence(stopsFor, limits)
     const changed = await this.#parts.store.update(session.id, session.version, {
       desired: 'stopped',
       state: 'Stopping',
-      reason: stopReason.replace('Stopped', 'Stopping'),
+      reason: stoppingSentence(stopsFor, limits),
       stopReason,
+      stopCode: 'limit',
     })
     if (changed === undefined) return
     this.#parts.sessionCache.apply([changed])

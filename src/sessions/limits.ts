@@ -34,7 +34,7 @@ interface Groups {
  */
 export class Limits {
   readonly #configured: () => Pick<Config, 'limits' | 'sessions'>
-  readonly #groupsOf: (user: string) => Promise<readonly string[]>
+  readonly #groupsOf: (user: string, configured: readonly string[]) => Promise<readonly string[]>
   readonly #now: () => number
   readonly #elapsed: () => number
   readonly #groups = new Map<string, Groups>()
@@ -42,8 +42,8 @@ export class Limits {
 
   constructor(parts: {
     configured: () => Pick<Config, 'limits' | 'sessions'>
-    /** Throws if the groups cannot be read. */
-    groupsOf: (user: string) => Promise<readonly string[]>
+    /** Also returns the `configured` spellings of the user's groups. Throws if the groups cannot be read. */
+    groupsOf: (user: string, configured: readonly string[]) => Promise<readonly string[]>
     /** In ms since 1970. */
     now?: () => number
     /** In ms, by a monotonic clock. */
@@ -121,7 +121,11 @@ export class Limits {
   }
 
   async #read(user: string): Promise<Groups> {
-    const names = await this.#groupsOf(user)
+    const tables = Object.keys(this.#configured().limits).filter((name) => name.startsWith(GROUP))
+    const names = await this.#groupsOf(
+      user,
+      tables.map((name) => name.slice(GROUP.length)),
+    )
     const before = this.#groups.get(user)
     const since = before && isSame(before.names, names) ? before.since : this.#now()
     const groups = { names, since, at: this.#elapsed() }
@@ -167,6 +171,8 @@ export interface UserLimits {
   readonly queues: readonly string[] | null
   /** Container images; an asterisk at the end stands for any text. */
   readonly images: readonly string[] | null
+  /** The further options of sbatch that batch scripts may have, by their long names. */
+  readonly sbatchOptions: readonly string[] | null
   /** In ms; replaces the general setting. 0 means never. */
   readonly stopIdleAfter: number | null
   readonly maximumAge: number | null
@@ -249,6 +255,7 @@ function asLimits(table: Config['limits'][string]): UserLimits {
     clusters: clusters ?? null,
     queues: queues ?? null,
     images: images ?? null,
+    sbatchOptions: table.sbatch_options ?? null,
     stopIdleAfter: idle === undefined ? null : idle * 1000,
     maximumAge: age === undefined ? null : age * 1000,
   }

@@ -1,6 +1,6 @@
-import { isFinalStatus, type Job } from '../launcher/service/job.ts'
+import { isFinalStatus, type Job, TIME_LIMIT_CODE } from '../launcher/service/job.ts'
 import { stoppedBy } from './lost-sentences.ts'
-import { isFinal, type Session, type SessionState } from './session.ts'
+import { isFinal, type ReasonCode, type Session, type SessionState } from './session.ts'
 import { losesWorkspace, NOT_SAVED } from './workspace-saves.ts'
 
 /** The next action of the reconciler for a session. */
@@ -14,6 +14,7 @@ export type Step =
       readonly do: 'set'
       readonly state: SessionState
       readonly reason: string | null
+      readonly reasonCode?: ReasonCode
       readonly withLog?: Job
     }
 
@@ -24,20 +25,6 @@ export interface StepLimits {
 }
 
 const NOTHING: Step = { do: 'nothing' }
-const NO_ANSWER = 'It did not answer within'
-const ENDED_EARLY = 'It ended before it was ready:'
-
-/**
- * Reasons for a failed start: the IDE did not respond in time, ended early, or could not be
- * launched.
- */
-export const START_FAILURES = ['timeout', 'ended', 'refused'] as const
-
-/** Determines from the stored reason why a Starting session has Failed. */
-export function startFailure(reason: string | null): (typeof START_FAILURES)[number] {
-  if (reason?.startsWith(NO_ANSWER)) return 'timeout'
-  return reason?.startsWith(ENDED_EARLY) ? 'ended' : 'refused'
-}
 
 /**
  * Decides the next step from the requested state and the Launcher's answer. `job` is undefined only
@@ -70,8 +57,8 @@ export function nextStep(
   const isKilled = job.status === 'Killed' && job.statusMessage === ''
   if (isLate && (job.status === 'Running' || isKilled)) {
     const seconds = Math.round(limits.startTimeout / 1000)
-    const reason = `${NO_ANSWER} ${seconds} seconds.`
-    return { do: 'set', state: 'Failed', reason, withLog: job }
+    const reason = `It did not answer within ${seconds} seconds.`
+    return { do: 'set', state: 'Failed', reason, reasonCode: 'start-timeout', withLog: job }
   }
   if (isFinalStatus(job.status)) return ended(session, job)
   if (session.state !== 'Starting') return stepWithMessage(session, job)
@@ -128,14 +115,21 @@ function ended(session: Session, job: Job): Step {
     return {
       do: 'set',
       state: 'Failed',
-      reason: `${ENDED_EARLY} ${how}`,
+      reason: `It ended before it was ready: ${how}`,
+      reasonCode: 'ended-early',
       withLog: job,
     }
   }
+  if (job.statusCode === TIME_LIMIT_CODE) return stepAtTimeLimit(job)
   if (job.status === 'Finished' && job.exitCode === 0) {
     return { do: 'set', state: 'Stopped', reason: 'The IDE was closed from inside.' }
   }
   return { do: 'set', state: 'Failed', reason: `It ended unexpectedly: ${how}`, withLog: job }
+}
+
+/** Returns the last step of a session that its cluster has ended at its time limit. */
+export function stepAtTimeLimit({ statusMessage }: Job): Step {
+  return { do: 'set', state: 'Stopped', reason: statusMessage || 'It reached its time limit.' }
 }
 
 function describeEnd({ status, exitCode, statusMessage }: Job): string {

@@ -1,8 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { asAtelierError, type AtelierError } from '../errors.ts'
-import { isFinalStatus, type Job, type JobOperation } from '../launcher/service/job.ts'
+import type { Ending } from '../launcher/end-job.ts'
+import { isFinalStatus, type Job, newClusterJobId } from '../launcher/service/job.ts'
 import type { Log } from '../log.ts'
 import { runningTime } from '../system/running-time.ts'
+import { HelperUnavailable } from './helper/helper-error.ts'
 import type { SessionCache } from './session-cache.ts'
 import { noAnswerSentence } from './lost-sentences.ts'
 import { nextStep, type Step, type StepLimits } from './next-step.ts'
@@ -23,8 +25,9 @@ interface ReconciledJobs extends Pick<
 > {
   /** Returns where the session's job listens; undefined if that is not known yet. */
   location(job: Job, session: Session): Promise<Location | undefined>
-  /** Controls a job. With `session`, the session must not have changed since its row was read. */
-  control(job: Job, operation: JobOperation, session?: Session): Promise<void>
+  /** Ends a job in any status. With `session`, the session must not have changed since its row was read. */
+  end(job: Job, ending: Ending, session?: Session): Promise<void>
+  programs?: SessionJobs['programs']
   /** Decides the next step; `nextStep` by default. */
   next?: typeof nextStep
 }
@@ -118,7 +121,7 @@ export class ReconcileSessions implements Task {
   async #do(session: Session, step: Step, signal: AbortSignal): Promise<void> {
     if (step.do === 'submit') {
       const job = await this.#parts.jobs.submit(session)
-      await this.#write(session, { jobId: job.id, reason: null })
+      await this.#write(session, { jobId: job.id, ...newClusterJobId(session, job), reason: null })
     } else if (step.do === 'probe' && session.jobId !== step.job.id) {
       // A simultaneous change of the row, such as a new name, prevented the job's id from being
       // written.
@@ -131,10 +134,10 @@ export class ReconcileSessions implements Task {
     ) {
       await delay(PROGRESS_MS, undefined, { signal })
     } else if (step.do === 'kill') {
-      await this.#parts.jobs.control(step.job, 'kill', session)
+      await this.#parts.jobs.end(step.job, 'kill', session)
     } else if (step.do === 'stop') {
       if (this.#askedSince.has(probeKey(session))) return
-      await this.#parts.jobs.control(step.job, 'stop', session)
+      await this.#parts.jobs.end(step.job, 'stop', session)
       this.#askedSince.set(probeKey(session), runningTime())
     } else if (step.do === 'set') {
       const logTail = step.withLog
@@ -143,13 +146,15 @@ export class ReconcileSessions implements Task {
       // Kill the job before the row is final: the owner can remove a final session at once, and
       // then the job would be unknown.
       if (step.withLog && !isFinalStatus(step.withLog.status)) {
-        await this.#parts.jobs.control(step.withLog, 'kill', session)
+        await this.#parts.jobs.end(step.withLog, 'kill', session)
       }
       await this.#write(session, {
         state: step.state,
         reason: step.reason,
+        reasonCode: step.reasonCode ?? null,
         ...(isFinal(step.state) && { location: null }),
         ...(logTail !== undefined && { logTail }),
+        ...newClusterJobId(session, step.withLog ?? {}),
       })
     }
   }
@@ -183,7 +188,15 @@ export class ReconcileSessions implements Task {
     ) {
       location ??= await this.#parts.jobs.location(job, session)
       if (location !== undefined && (await this.#parts.jobs.isReady(session, location, signal))) {
-        await this.#write(session, { state: 'Active', reason: null, location, jobId: job.id })
+        const programs = (await this.#parts.jobs.programs?.(job)) ?? null
+        await this.#write(session, {
+          state: 'Active',
+          reason: null,
+          location,
+          jobId: job.id,
+          ...newClusterJobId(session, job),
+          programs,
+        })
         return
       }
       await delay(probeDelay(runningTime() - since), undefined, { signal })
@@ -212,16 +225,17 @@ export class ReconcileSessions implements Task {
       'a step of a session failed',
     )
     if (step.do !== 'submit' || error.code === 'DATABASE_UNAVAILABLE') return
+    if (error instanceof HelperUnavailable) return this.#sayWaiting([session], error.message)
     if (error.code === 'LAUNCHER_UNAVAILABLE') return this.#sayWaiting([session])
     const failed = { state: 'Failed', reason: error.message } as const
     await this.#write(session, failed).catch(() => undefined)
   }
 
-  async #sayWaiting(sessions: readonly Session[]): Promise<void> {
+  async #sayWaiting(sessions: readonly Session[], reason = this.#waiting): Promise<void> {
     for (const session of sessions) {
       const isWaiting = session.state === 'Starting' && session.jobId === null
-      if (!isWaiting || session.reason === this.#waiting) continue
-      await this.#write(session, { reason: this.#waiting }).catch(() => undefined)
+      if (!isWaiting || session.reason === reason) continue
+      await this.#write(session, { reason }).catch(() => undefined)
     }
   }
 
@@ -234,14 +248,14 @@ export class ReconcileSessions implements Task {
     for (const { job, session: id, epoch } of jobs) {
       const isYoung = now - Date.parse(job.submissionTime) < ORPHAN_AFTER_MS
       const known = this.#parts.sessionCache.get(id)
-      const isWanted = known !== undefined && !isSuperseded(known, epoch)
+      const isWanted = known !== undefined && !this.#isOrphan(known, epoch)
       if (isWanted || isFinalStatus(job.status) || (isYoung && known === undefined)) {
         this.#orphanSince.delete(job.id)
         continue
       }
       // Check the table, because the cache may be out of date.
       const [row] = await this.#parts.store.some([id])
-      if (row !== undefined && !isSuperseded(row, epoch)) continue
+      if (row !== undefined && !this.#isOrphan(row, epoch)) continue
       const since = this.#orphanSince.get(job.id)
       if (since === undefined) {
         this.#orphanSince.set(job.id, runningTime())
@@ -249,11 +263,18 @@ export class ReconcileSessions implements Task {
         this.#parts.log.warn({ session: id, job: job.id, epoch }, `stopping a job ${why}`)
       }
       const waited = since === undefined ? 0 : runningTime() - since
-      const operation = waited > this.#parts.limits().stopTimeout ? 'kill' : 'stop'
-      await this.#parts.jobs.control(job, operation).catch((error: unknown) => {
+      const ending = waited > this.#parts.limits().stopTimeout ? 'kill' : 'stop'
+      await this.#parts.jobs.end(job, ending).catch((error: unknown) => {
         this.#parts.log.warn({ err: error, job: job.id }, 'cannot stop an orphaned job')
       })
     }
+  }
+
+  /** True if the session's job of this epoch must end. The Launcher of a node that took it over may not know the job. */
+  #isOrphan(session: Session, epoch: number): boolean {
+    const endedElsewhere =
+      session.cluster !== null && isFinal(session.state) && !this.#parts.isOwn(session)
+    return endedElsewhere || isSuperseded(session, epoch)
   }
 }
 

@@ -1,53 +1,79 @@
 import { nanoid } from 'nanoid'
-import type { RunAs } from './ides/environments/versions.ts'
+import { endJob } from '../launcher/end-job.ts'
 import type { Launcher } from '../launcher/service/launcher.ts'
+import type { Need } from './helper/next-helper-step.ts'
+import type { RunAs } from './ides/environments/versions.ts'
 
 const LIMIT_MS = 60_000
 /** Maximum number of characters; even the longest list of versions is much shorter. */
 const MOST_PRINTED = 1_048_576
 
-/**
- * Runs scripts as jobs of the Launcher, because only the Launcher can run as any account. Returns
- * what the script printed. With `partial`, it returns the output so far if the script is stopped
- * after `limit` ms.
- */
-export function runAsBy(parts: {
-  launcher: Pick<Launcher, 'submit' | 'output' | 'control'>
-  homeOf: (user: string) => Promise<string>
-  /** Name of the jobs. */
-  name?: string
-  limit?: number
-  partial?: boolean
-}): RunAs {
-  const { name = 'versions', limit = LIMIT_MS, partial = false } = parts
+/** What a script of Atelier is for, and how long it may run. */
+export interface ScriptKind {
+  /** The name of its jobs. */
+  readonly name: string
+  /** In ms. */
+  readonly limit?: number
+  /** Whether the output so far counts if the script reaches its limit. */
+  readonly partial?: boolean
+  /** The default is `work`. */
+  readonly need?: Need
+}
+
+/** Runs scripts as jobs of the Launcher, because only the Launcher can run as any account. Returns what the script printed. */
+export function runAsBy(
+  parts: {
+    readonly launcher: Pick<Launcher, 'submit' | 'output' | 'get' | 'control'>
+    readonly homeOf: (user: string) => Promise<string>
+    /** The Launcher cluster that runs jobs on this server, if it is not the default one. */
+    readonly cluster?: string | undefined
+  },
+  kind: ScriptKind,
+): RunAs {
+  const { launcher, homeOf, cluster } = parts
+  const { name } = kind
   return async (user, script, environment = {}) => {
-    const { id } = await parts.launcher.submit(
+    const job = await launcher.submit(
       {
         user,
+        cluster,
         name,
         exe: '/bin/sh',
         args: ['-c', script],
         environment,
-        workingDirectory: await parts.homeOf(user),
+        workingDirectory: await homeOf(user),
         tags: [`atelier-${name}`],
       },
       `${name}.${nanoid()}`,
     )
-    let printed = ''
-    const over = AbortSignal.timeout(limit)
     try {
-      const written = parts.launcher.output(id, over)
-      for await (const { type, output } of written) {
-        if (type !== 'stderr') printed += output
-        if (printed.length > MOST_PRINTED) break
-      }
-      return printed
-    } catch (error) {
-      if (partial && over.aborted) return printed
-      throw error
+      return await collectPrinted(kind, async function* (over) {
+        for await (const { type, output } of launcher.output(job.id, over)) {
+          if (type !== 'stderr') yield output
+        }
+      })
     } finally {
       // Most jobs have ended by now. The others exceeded a limit.
-      await parts.launcher.control(id, 'kill').catch(() => undefined)
+      await endJob(launcher, job, 'kill').catch(() => undefined)
     }
+  }
+}
+
+/** Returns the output of a script. `read` yields it until the script ends, or until its signal reports the time limit. */
+export async function collectPrinted(
+  { limit = LIMIT_MS, partial = false }: ScriptKind,
+  read: (over: AbortSignal) => AsyncIterable<string>,
+): Promise<string> {
+  let printed = ''
+  const over = AbortSignal.timeout(limit)
+  try {
+    for await (const text of read(over)) {
+      printed += text
+      if (printed.length > MOST_PRINTED) break
+    }
+    return printed
+  } catch (error) {
+    if (partial && over.aborted) return printed
+    throw error
   }
 }

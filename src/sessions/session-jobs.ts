@@ -1,15 +1,16 @@
 import { AtelierError } from '../errors.ts'
 import { withOptions } from '../launcher/cluster-options.ts'
+import { endJob, type Ending } from '../launcher/end-job.ts'
 import type { Ide, OwnProgram } from './ides/ide.ts'
-import type { Versions } from './ides/environments/versions.ts'
 import {
-  isFinalStatus,
-  type Job,
-  type JobOperation,
-  type JobSpec,
-} from '../launcher/service/job.ts'
+  parseUsedPrograms,
+  SESSION_MARK,
+  type UsedProgram,
+} from './ides/environments/used-programs.ts'
+import type { Versions } from './ides/environments/versions.ts'
+import { isFinalStatus, type Job, type JobSpec } from '../launcher/service/job.ts'
 import type { Launcher } from '../launcher/service/launcher.ts'
-import { type Grants, jobLimits } from './grants.ts'
+import { jobLimits } from './grants.ts'
 import { idePlace, IdeProbe } from './ide-connection.ts'
 import type { IdeName, Location, Session } from './session.ts'
 import { stripVTControlCharacters } from 'node:util'
@@ -19,7 +20,7 @@ const WIDTH = 500
 
 /**
  * Returns the last lines of an IDE's output for storage and display: at most 40 lines, without
- * control sequences and secrets.
+ * control sequences, secrets, and the lines that name its programs.
  */
 export function logTail(output: string, ...secrets: readonly string[]): string {
   // Strip control sequences first, because they could split a secret.
@@ -28,12 +29,15 @@ export function logTail(output: string, ...secrets: readonly string[]): string {
     .reduce((text, secret) => text.replaceAll(secret, '…'), plain)
     .replaceAll(/([?&]token=)[^&\s"']+/g, '$1…')
     .split('\n')
+    .filter((line) => !line.startsWith(SESSION_MARK))
     .map((line) => (line.length > WIDTH ? `${line.slice(0, WIDTH)}…` : line))
   while (lines.at(-1)?.trim() === '') lines.pop()
   return lines.slice(-LINES).join('\n')
 }
 
 const PROBE_TIMEOUT_MS = 2000
+/** How long a ready session waits for the beginning of its log, in ms. */
+const PROGRAMS_MS = 1000
 const TAIL_BYTES = 32 * 1024
 /** The number of running documents that users see. */
 const MOST_RUNNING = 20
@@ -79,14 +83,13 @@ export function jobFinder(
 /** The dependencies of `SessionJobs`. */
 interface SessionJobsParts {
   readonly launcher: Launcher
-  readonly ideOf: (name: IdeName) => Ide
+  readonly ideOf: (name: IdeName, cluster?: string | null) => Ide
   readonly secretOf: (session: Session) => string
   /** Returns the key of the agent of a session on an external cluster. */
   readonly agentKeyOf: (session: Session) => Buffer
   readonly access: ApiAccess
   readonly homeOf: (user: string) => Promise<string>
   readonly versions: Pick<Versions, 'choose'>
-  readonly grants: Pick<Grants, 'grant'>
   /** Distinguishes these jobs from those of other clusters that use the same Launcher. */
   readonly cluster: string
 }
@@ -122,10 +125,8 @@ export class SessionJobs {
     program = this.#parts.access.program,
   ): Promise<{ readonly spec: JobSpec; readonly key: string }> {
     const publicUrl = this.#parts.access.publicUrl()
-    // Older versions started sessions without limits.
-    const limits = session.limits ?? (await this.#parts.grants.grant(session.user, session)).limits
     const home = await this.#parts.homeOf(session.user)
-    const { script, environment } = await this.#parts.ideOf(session.ide).command({
+    const { script, environment } = await this.#parts.ideOf(session.ide, session.cluster).command({
       sessionId: session.id,
       prefix: `/s/${session.id}`,
       home,
@@ -148,15 +149,15 @@ export class SessionJobs {
       },
       workingDirectory: home,
       tags: [this.tag, `session:${session.id}`, `epoch:${session.epoch}`],
-      ...jobLimits(session.profile, limits),
+      ...(session.limits && jobLimits(session.profile, session.limits)),
     }
     const key = `${session.id}.${session.epoch}`
     return { spec: withOptions(spec, session.options), key }
   }
 
-  /** Controls the job, for example stops it. */
-  async control(job: Pick<Job, 'id'>, operation: JobOperation): Promise<void> {
-    await this.#parts.launcher.control(job.id, operation)
+  /** Ends the job, whether it waits or runs. */
+  async end(job: Job, ending: Ending): Promise<void> {
+    await endJob(this.#parts.launcher, job, ending)
   }
 
   /**
@@ -203,6 +204,27 @@ export class SessionJobs {
     return bytes ?? undefined
   }
 
+  /** Returns the Python and R that the log of a ready session names; null if the log does not arrive in time. */
+  async programs(job: Job): Promise<readonly UsedProgram[] | null> {
+    const left = new AbortController()
+    const timer = setTimeout(() => left.abort(), PROGRAMS_MS)
+    let log = ''
+    try {
+      for await (const { output } of this.#parts.launcher.output(job.id, left.signal)) {
+        log += output
+        if (log.includes(SESSION_MARK))
+          return parseUsedPrograms(log.slice(0, log.lastIndexOf('\n') + 1), SESSION_MARK)
+        if (log.length > TAIL_BYTES) break
+      }
+    } catch {
+      // The session is usable without this.
+    } finally {
+      clearTimeout(timer)
+      left.abort()
+    }
+    return null
+  }
+
   /** Returns the last lines of the IDE's output; empty if they are not available. */
   async lastLines(session: Session, job: Job): Promise<string> {
     const output = await this.#parts.launcher.tail(job.id, TAIL_BYTES).catch(() => '')
@@ -246,7 +268,6 @@ function tagged({ tags }: Job, name: string): string | undefined {
   return tags.find((tag) => tag.startsWith(`${name}:`))?.slice(name.length + 1)
 }
 
-/** Jobs from versions without clusters have no epoch tag and belong to the first epoch. */
 function epochOf(job: Job): number {
   return Number(tagged(job, 'epoch') ?? 1)
 }

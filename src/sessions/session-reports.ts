@@ -4,8 +4,6 @@ import { Durations } from '../system/durations.ts'
 import { Tally } from '../system/tally.ts'
 import type { Activity } from './activity.ts'
 import type { IdleWatch } from './idle-watch.ts'
-import { stoppedBy } from './lost-sentences.ts'
-import { START_FAILURES, startFailure } from './next-step.ts'
 import type { SessionCache } from './session-cache.ts'
 import { type IdeName, isFinal, type Session } from './session.ts'
 import { IDE_NAMES } from '../config/ide-names.ts'
@@ -118,10 +116,13 @@ function isOpen({ state, desired }: Session): boolean {
 /** Histogram bounds in seconds that suit the start of an IDE. */
 const START_BOUNDS = [0.5, 1, 2, 3, 5, 7.5, 10, 15, 20, 30, 45, 60, 90, 120, 180, 300]
 
-const BY_ADMINISTRATOR = [
-  stoppedBy('administrator', 'Stopped'),
-  stoppedBy('administrator', 'Killed'),
-]
+/** Reasons for a failed start: the IDE did not respond in time, ended early, or could not be launched. */
+const START_FAILURES = ['timeout', 'ended', 'refused'] as const
+
+function startFailure({ reasonCode }: Session): (typeof START_FAILURES)[number] {
+  if (reasonCode === 'start-timeout') return 'timeout'
+  return reasonCode === 'ended-early' ? 'ended' : 'refused'
+}
 
 /**
  * Collects statistics about how this node's sessions start and why they are stopped, from changes
@@ -141,7 +142,7 @@ export class SessionStarts {
     sessionCache.on('changed', (session, before) => {
       if (session.node !== node || before === undefined) return
       if (before.state === 'Starting') this.#started(session, before)
-      if (isStoppedByLimit(session) && !isStoppedByLimit(before)) this.#stoppedByLimits += 1
+      if (session.stopCode === 'limit' && before.stopCode !== 'limit') this.#stoppedByLimits += 1
     })
   }
 
@@ -150,13 +151,10 @@ export class SessionStarts {
     return this.#stoppedByLimits
   }
 
-  #started({ ide, state, stateAt, reason }: Session, before: Session): void {
-    if (state === 'Failed') this.failures.add(startFailure(reason))
+  #started(session: Session, before: Session): void {
+    const { ide, state, stateAt } = session
+    if (state === 'Failed') this.failures.add(startFailure(session))
     if (state !== 'Active') return
     this.took[ide].add((stateAt.getTime() - before.stateAt.getTime()) / 1000)
   }
-}
-
-function isStoppedByLimit({ stopReason }: Session): boolean {
-  return stopReason !== null && !BY_ADMINISTRATOR.includes(stopReason)
 }

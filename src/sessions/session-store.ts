@@ -1,6 +1,6 @@
 import type { Session } from './session.ts'
 
-/** The columns that change during a session's life. */
+/** The columns that change during a session's life. A code changes only with its sentence, and is null if it is missing. */
 export type SessionChanges = Partial<
   Pick<
     Session,
@@ -8,14 +8,18 @@ export type SessionChanges = Partial<
     | 'desired'
     | 'state'
     | 'reason'
+    | 'reasonCode'
     | 'logTail'
     | 'node'
     | 'epoch'
     | 'jobId'
+    | 'clusterJobId'
     | 'location'
     | 'keepUntil'
     | 'stopReason'
+    | 'stopCode'
     | 'sharedApps'
+    | 'programs'
   >
 >
 

@@ -1,5 +1,6 @@
 import type { ClusterOptions } from '../launcher/cluster-options.ts'
 import type { IDE_NAMES } from '../config/ide-names.ts'
+import type { UsedProgram } from './ides/environments/used-programs.ts'
 
 /** The name of an IDE, as in the API and the sessions table. */
 export type IdeName = (typeof IDE_NAMES)[number]
@@ -57,6 +58,12 @@ export interface SharedApp {
   readonly users: readonly string[] | null
 }
 
+/** The kinds of reasons on which decisions depend. The codes are stored, so never change one. */
+export type ReasonCode = 'start-timeout' | 'ended-early' | 'host-silent'
+
+/** What stops a session, if its owner does not. The codes are stored, so never change one. */
+export type StopCode = 'limit' | 'administrator'
+
 /** One running IDE of one user, at `/s/<id>/`: a row of the sessions table. */
 export interface Session {
   readonly id: string
@@ -76,12 +83,14 @@ export interface Session {
   readonly options: ClusterOptions | null
   /** Absolute path of the folder that the IDE opens; null for the home directory. */
   readonly folder: string | null
-  /** The limits granted at the start; null for sessions from versions without limits. */
+  /** The limits granted at the start; null if none apply. */
   readonly limits: SessionLimits | null
   readonly desired: SessionDesire
   readonly state: SessionState
   /** Why it is in this state, as a sentence for its owner; null if there is no message. */
   readonly reason: string | null
+  /** The kind of `reason`; null if no decision depends on it. */
+  readonly reasonCode: ReasonCode | null
   /** The last lines of the IDE's output, stored when the session failed. */
   readonly logTail: string | null
   /**
@@ -93,6 +102,8 @@ export interface Session {
   /** Increases by one with every change of the row; hints contain it. */
   readonly version: number
   readonly jobId: string | null
+  /** The id that its external cluster has given to it, such as Slurm's job id; missing if there is none. */
+  readonly clusterJobId?: string
   readonly location: Location | null
   readonly createdAt: Date
   /** When its current run was requested: `createdAt`, or its last restart. */
@@ -106,8 +117,11 @@ export interface Session {
   readonly keepUntil: Date | null
   /** Why it is being stopped, as a sentence; null if its owner stops it. */
   readonly stopReason: string | null
+  readonly stopCode: StopCode | null
   /** The web apps that its owner has opened for others; see `sharedAppsOf`. */
   readonly sharedApps?: readonly SharedApp[] | null
+  /** The Python and R with which it last became ready; null if unknown. */
+  readonly programs?: readonly UsedProgram[] | null
 }
 
 /** The name of the sessions that `atelier doctor` starts and removes again. */

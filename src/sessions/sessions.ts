@@ -6,6 +6,7 @@ import { withShared } from './app-sharing.ts'
 import type { Ide } from './ides/ide.ts'
 import type { Versions, WantedVersions } from './ides/environments/versions.ts'
 import type { Grants } from './grants.ts'
+import { HelperUnavailable } from './helper/helper-error.ts'
 import type { SessionCache } from './session-cache.ts'
 import { stoppedBy, type Stopper, stoppedWhileLost } from './lost-sentences.ts'
 import { ATTEMPTS, OnceStarted, SessionRows } from './session-rows.ts'
@@ -252,8 +253,9 @@ export class Sessions {
         return { desired: wanted, state: 'Stopped', reason, stopReason: null, location: null }
       }
       const how = wanted === 'killed' ? 'Killed' : 'Stopped'
-      const stopReason = by === 'owner' ? null : stoppedBy(by, how)
-      return { desired: wanted, state: 'Stopping', reason: null, stopReason }
+      const why =
+        by === 'owner' ? { stopReason: null } : { stopReason: stoppedBy(by, how), stopCode: by }
+      return { desired: wanted, state: 'Stopping', reason: null, ...why }
     })
     this.#parts.reconcile()
     return stopped
@@ -301,7 +303,10 @@ export class Sessions {
   /** Throws IDE_MISSING, IDE_INSTALLING or VERSION_UNUSABLE if the IDE cannot run with these versions. */
   async #requireIde(user: string, ide: IdeName, versions: WantedVersions): Promise<void> {
     await this.#parts.ideOf(ide).command({ sessionId: '', prefix: '', home: '/', secret: '' })
-    await this.#parts.versions.choose(user, ide, versions)
+    await this.#parts.versions.choose(user, ide, versions).catch((error: unknown) => {
+      // The session then waits for the helper, and the reconciler checks the versions.
+      if (!(error instanceof HelperUnavailable)) throw error
+    })
   }
 
   async #change(

@@ -4,6 +4,7 @@ import { dataPaths, type Config } from '../config.ts'
 import type { Log } from '../log.ts'
 import { dumpTables } from '../database/dump.ts'
 import { appliedMigrations } from '../database/migrate.ts'
+import { recordCommand } from '../database/stores/audit-store.ts'
 import { writeBackup } from './backup-file.ts'
 import { readKeyText } from './cluster-key-file.ts'
 import { withOwnDatabase } from './own-database.ts'
@@ -46,6 +47,7 @@ export async function backUp(context: BackupContext, target: string): Promise<Ba
       { format: 'atelier-backup', formatVersion: 1, ...about },
       dumpTables(database),
     )
+    await recordCommand(database, { action: 'admin.command', details: { command: 'backup', file } })
     return { file, rows, bytes: (await stat(file)).size, madeAt }
   })
 }

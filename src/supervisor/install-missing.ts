@@ -15,6 +15,8 @@ export interface InstallContext {
   readonly environment: Readonly<Record<string, string | undefined>>
   readonly signal: AbortSignal
   readonly terminal: Terminal
+  /** Gets the warnings instead of the terminal. */
+  readonly warn?: (text: string) => void
 }
 
 /** Installs missing IDEs unless `ides.install` is false, and prints the progress. A failure is only a warning. */
@@ -56,6 +58,11 @@ function install(
   return installInTerminal(names, {
     ...rest,
     directory,
+    extensions: {
+      names: config.ides.vscode_extensions,
+      gallery: config.ides.vscode_gallery,
+      vsixDirectory: config.ides.vscode_vsix_directory,
+    },
     ...(user !== undefined && { account: user }),
   })
 }

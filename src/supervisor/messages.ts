@@ -10,6 +10,9 @@ export const nodeMessage = z.discriminatedUnion('type', [
 /** A message from a node to its parent process. */
 export type NodeMessage = z.infer<typeof nodeMessage>
 
+/** The message with which a process passes SIGHUP on to `atelier start`, which reads the configuration for all. */
+export const RELOAD_MESSAGE = { type: 'reload' } as const
+
 /** The message that `atelier start` sends to its processes after a reload. */
 export const configMessage = z.object({ type: z.literal('config'), config: configSchema })
 

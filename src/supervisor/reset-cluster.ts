@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { dataPaths } from '../config.ts'
 import { systemCode } from '../errors.ts'
 import type { Database } from '../database/connect.ts'
+import { recordCommand } from '../database/stores/audit-store.ts'
 import { PostgresNodeStore } from '../database/stores/node-store.ts'
 import { neverRan } from './instance-file.ts'
 import { withOwnDatabase, type OwnDatabaseContext } from './own-database.ts'
@@ -21,7 +22,13 @@ export async function resetCluster(context: OwnDatabaseContext): Promise<boolean
 async function forget(database: Database): Promise<boolean> {
   const store = new PostgresNodeStore({ database })
   try {
-    if (await store.resetCluster()) return true
+    if (await store.resetCluster()) {
+      await recordCommand(database, {
+        action: 'admin.command',
+        details: { command: 'cluster reset' },
+      })
+      return true
+    }
     const online = (await store.all()).filter(({ leased }) => leased).map(({ name }) => name)
     if (online.length === 0) return false
     throw new Error(`These nodes are online: ${online.join(', ')}. Stop all nodes first.`)

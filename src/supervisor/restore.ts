@@ -3,6 +3,7 @@ import { resolve } from 'node:path'
 import { connectDatabase, type Database } from '../database/connect.ts'
 import { appliedMigrations, migrateWithin } from '../database/migrate.ts'
 import { restoreTables } from '../database/restore.ts'
+import { recordCommand } from '../database/stores/audit-store.ts'
 import { makeDataDirectory } from '../system/data-directory.ts'
 import type { BackupContext, BackupReport } from './backup.ts'
 import { readBackup } from './backup-file.ts'
@@ -30,13 +31,16 @@ export async function restore(
       yield each
     }
   }
-  const fill = (database: Database) =>
-    restoreTables({
+  const fill = async (database: Database) => {
+    await restoreTables({
       database,
       build: (client) => migrateWithin(client, { log, first: about.migrations }),
       tables: counted(),
       update: (client) => migrateWithin(client, { log }),
     })
+    const details = { command: 'restore', file: resolve(file), madeAt: about.madeAt }
+    await recordCommand(database, { action: 'admin.command', details })
+  }
   const { url } = config.database
   if (url === undefined) await intoBuiltIn(context, replace, fill)
   else {

@@ -2,6 +2,7 @@ import type { Config } from '../config.ts'
 import { AtelierError } from '../errors.ts'
 import type { Log } from '../log.ts'
 import { connectDatabase } from '../database/connect.ts'
+import { recordCommand } from '../database/stores/audit-store.ts'
 import { SIGN_IN_LINK_MS, SignInLinks } from '../database/stores/sign-in-links.ts'
 import { ownCommand } from '../system/own-command.ts'
 import { isStarted } from './data-lock.ts'
@@ -48,6 +49,8 @@ export async function newSignInToken(
       log,
     })
     const token = await new SignInLinks({ database }).create(name, lifetimeMs)
+    const details = { validSeconds: lifetimeMs / 1000 }
+    await recordCommand(database, { action: 'sign-in.link-created', user: name, details })
     await database.close()
     return { address, token }
   } catch (error) {

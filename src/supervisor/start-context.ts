@@ -15,6 +15,8 @@ export interface StartContext {
   readonly root: boolean
   readonly self: string
   readonly signal: AbortSignal
+  /** Reads the configuration again, as SIGHUP does. */
+  readonly reload: () => void
   /** Called once, when the server is ready. */
   readonly onReady: (config: Config) => Promise<void>
 }

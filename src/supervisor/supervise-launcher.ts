@@ -23,6 +23,7 @@ export function superviseLauncher(
     args: ['launcher'],
     environment: () => ({ ...ownVariables(context), ...resolvedConfig(reported()) }),
     logFile: logFile(config(), 'launcher.log'),
+    onReload: context.reload,
     log: context.log,
   })
   // Sent even without changes, because plugins then reload their own configuration.

@@ -57,6 +57,7 @@ export async function superviseNode(
       }),
       logFile: logFile(config(), 'node.log'),
       onMessage,
+      onReload: context.reload,
       onStart: (child) => listener?.giveTo(child),
       log: context.log,
     })

@@ -2,9 +2,11 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, renameSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
 import { type Config, dataPaths } from '../config.ts'
 import type { Log } from '../log.ts'
 import { afterRunning } from '../system/running-time.ts'
+import { RELOAD_MESSAGE } from './messages.ts'
 
 const FIRST_BACKOFF_MS = 100
 const LONGEST_BACKOFF_MS = 5000
@@ -20,6 +22,8 @@ interface SupervisedProcessParts {
   readonly environment: () => NodeJS.ProcessEnv
   /** Without it, the process logs to our own standard error. */
   readonly logFile: string | undefined
+  /** Called when the process asks for a reload of the configuration. */
+  readonly onReload: () => void
   readonly onMessage?: (message: unknown, handle: unknown) => void
   /** Called with each new child before it sends messages. */
   readonly onStart?: (child: ChildProcess) => void
@@ -42,7 +46,10 @@ export class SupervisedProcess {
   constructor(parts: SupervisedProcessParts) {
     this.#parts = parts
     this.name = parts.name
-    this.#onMessage = parts.onMessage ?? (() => undefined)
+    this.#onMessage = (message, handle) => {
+      if (isDeepStrictEqual(message, RELOAD_MESSAGE)) parts.onReload()
+      else parts.onMessage?.(message, handle)
+    }
     this.#onStart = parts.onStart ?? (() => undefined)
   }
 

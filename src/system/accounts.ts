@@ -1,39 +1,23 @@
 import { execa } from 'execa'
+import { type Account, isSameIgnoringCase, NameService } from './name-service.ts'
+import { sssdOutage } from './sssd.ts'
 
-const LOOKUP_MS = 10_000
-
-/** A Linux account, as in the passwd database. */
-export interface Account {
-  readonly name: string
-  readonly uid: number
-  readonly gid: number
-  readonly home: string
-  readonly shell: string
-}
-
-/** Parses a line of passwd(5). */
-export function parsePasswd(line: string): Account | undefined {
-  const [name, , uid, gid, , home, shell] = line.trimEnd().split(':')
-  if (!name || shell === undefined || !isId(uid) || !isId(gid)) return undefined
-  return { name, uid: Number(uid), gid: Number(gid), home: home || '/', shell: shell || '/bin/sh' }
-}
-
-function isId(text: string | undefined): text is string {
-  return text !== undefined && /^\d{1,10}$/.test(text)
-}
+export { type Account, parsePasswd } from './name-service.ts'
 
 /** A source of accounts, such as the name service of this machine. Every method throws if the source does not answer. */
 export interface AccountSource {
   /** Returns the account with this name, or undefined if the source does not know it. */
   find(name: string): Promise<Account | undefined>
+  /** Like `find`, for a source that may spell the name in another letter case. */
+  resolve?(name: string): Promise<Account | undefined>
   /** Returns the names of the account's groups, or undefined if the source does not know the account. */
   groupsOf(name: string): Promise<readonly string[] | undefined>
   /** Reads what the source needs to answer during an outage. */
   refresh?(): Promise<void>
 }
 
-/** All accounts of the name service (files, LDAP …). It must answer within 10 s. */
-export const nameService: AccountSource = { find: findInNameService, groupsOf: groupsInNameService }
+/** All accounts of the name service of this machine. */
+export const nameService = new NameService({ outage: sssdOutage })
 
 let sources: () => readonly AccountSource[] = () => [nameService]
 
@@ -59,38 +43,44 @@ export async function findAccount(name: string): Promise<Account | undefined> {
   return undefined
 }
 
+/** Returns a name as its account spells it, or unchanged if there is no account. Throws like `findAccount`. */
+export async function canonicalName(name: string): Promise<string> {
+  for (const source of sources()) {
+    const account = await (source.resolve?.(name) ?? source.find(name))
+    if (account !== undefined) return account.name
+  }
+  return name
+}
+
 /**
- * Returns the names of an account's groups from all sources, its primary group first. Throws if a source does not
- * answer, or if no source knows the account.
+ * Returns the names of an account's groups from all sources, its primary group first, with `configuredGroups`. Throws if
+ * a source does not answer, or if no source knows the account.
  */
-export async function groupsOf(name: string): Promise<readonly string[]> {
+export async function groupsOf(
+  name: string,
+  configured: readonly string[] = [],
+): Promise<readonly string[]> {
   const found: (readonly string[] | undefined)[] = []
   for (const source of sources()) found.push(await source.groupsOf(name))
   const known = found.filter((groups) => groups !== undefined)
   if (known.length === 0) throw new Error(`Cannot find the groups of ${name}.`)
-  return [...new Set(known.flat())]
+  return [...new Set([...known.flat(), ...(await configuredGroups(known.flat(), configured))])]
 }
 
-async function findInNameService(name: string): Promise<Account | undefined> {
-  if (!/^[^-\0:/\s][^\0:/\s]*$/.test(name)) return undefined
-  const found = await execa('getent', ['passwd', name], { timeout: LOOKUP_MS, reject: false })
-  // Exit code 2: a key was not found (getent(1)).
-  if (found.exitCode === 2) return undefined
-  if (found.exitCode !== 0) throw new Error('The name service does not answer.', { cause: found })
-  const account = parsePasswd(found.stdout)
-  // getent treats a number as a user id.
-  return account?.name === name ? account : undefined
-}
-
-async function groupsInNameService(name: string): Promise<readonly string[] | undefined> {
-  // Separated by zeros, because group names in directories may contain spaces.
-  const args = ['--groups', '--name', '--zero', '--', name]
-  const { stdout } = await execa('id', args, { timeout: LOOKUP_MS, reject: false })
-  const groups = stdout.split('\0').filter((each) => each !== '')
-  // id(1) also fails if one of the groups has no name, so only an empty list is a failure.
-  if (groups.length > 0) return groups
-  if ((await findInNameService(name)) === undefined) return undefined
-  throw new Error(`Cannot find the groups of ${name}.`)
+/** Returns those of the `configured` names that the name service resolves to one of `groups`, also in another letter case. */
+export async function configuredGroups(
+  groups: readonly string[],
+  configured: readonly string[],
+  service: Pick<NameService, 'groupName'> = nameService,
+): Promise<readonly string[]> {
+  const matching: string[] = []
+  for (const name of configured) {
+    const similar = groups.filter((group) => isSameIgnoringCase(group, name))
+    if (similar.length === 0) continue
+    const spelling = similar.includes(name) ? name : await service.groupName(name)
+    if (spelling !== undefined && similar.includes(spelling)) matching.push(name)
+  }
+  return matching
 }
 
 /** The exit code of useradd(8) if the account already exists. */
@@ -104,7 +94,8 @@ export async function ensureAccount(
   name: string,
   purpose: 'sessions' | 'service',
 ): Promise<{ account: Account; made: boolean }> {
-  const found = await findAccount(name)
+  // System accounts belong in /etc/passwd, so an outage of the directory does not prevent this.
+  const found = await findAccount(name).catch(() => undefined)
   if (found) return { account: found, made: false }
   const options =
     purpose === 'sessions'

@@ -1,11 +1,11 @@
-import { Suspense, type ReactNode } from 'react'
-import { Skeleton } from '@mantine/core'
-import { Route, Switch } from 'wouter'
+import { type ReactNode, Suspense } from 'react'
+import { Button, Skeleton, Stack, Text, Title } from '@mantine/core'
+import { Link, Route, Switch } from 'wouter'
 import { ClusterPage } from './nodes/cluster-page.tsx'
 import { HomePage } from './home/home-page.tsx'
 import { SettingsPage } from './settings/settings-page.tsx'
 import { pageLater } from './shell/load-later.tsx'
-import { NotFoundPage } from './shell/not-found-page.tsx'
+import { usePageHeading } from './shell/page.tsx'
 import { Shell } from './shell/shell.tsx'
 import { SignInPage } from './sign-in/sign-in-page.tsx'
 import { StartPage } from './start/start-page.tsx'
@@ -23,6 +23,9 @@ const AdminPage = pageLater(async () => (await import('./admin/admin-page.tsx'))
 const AdminNoticesPage = pageLater(
   async () => (await import('./admin/notices-page.tsx')).AdminNoticesPage,
 )
+const UsersPage = pageLater(async () => (await import('./users/users-page.tsx')).UsersPage)
+const UserPage = pageLater(async () => (await import('./users/user-page.tsx')).UserPage)
+const AuditPage = pageLater(async () => (await import('./audit/audit-page.tsx')).AuditPage)
 const AdminHistoryPage = pageLater(
   async () => (await import('./history/history-page.tsx')).AdminHistoryPage,
 )
@@ -65,6 +68,15 @@ export function App(): ReactNode {
             <Route path="/admin/notices">
               <Later page={<AdminNoticesPage />} />
             </Route>
+            <Route path="/admin/users">
+              <Later page={<UsersPage />} />
+            </Route>
+            <Route path="/admin/user">
+              <Later page={<UserPage />} />
+            </Route>
+            <Route path="/admin/audit">
+              <Later page={<AuditPage />} />
+            </Route>
             <Route path="/history">
               <Later page={<HistoryPage />} />
             </Route>
@@ -94,4 +106,20 @@ export function App(): ReactNode {
 
 function Later({ page }: { page: ReactNode }): ReactNode {
   return <Suspense fallback={<Skeleton height={240} radius="md" aria-hidden />}>{page}</Suspense>
+}
+
+/** The page for unknown addresses. */
+function NotFoundPage(): ReactNode {
+  const heading = usePageHeading('Page not found')
+  return (
+    <Stack align="flex-start" gap="md" maw={560}>
+      <Title order={1} size="h2" ref={heading} tabIndex={-1}>
+        Page not found
+      </Title>
+      <Text>The link may be old or incomplete. Your sessions are on the home page:</Text>
+      <Button component={Link} href="/">
+        Go to my sessions
+      </Button>
+    </Stack>
+  )
 }

@@ -6,7 +6,7 @@ import { createRoot } from 'react-dom/client'
 import { navigate } from 'wouter/use-browser-location'
 import './mantine.css'
 import './base.css'
-import { ApiError, Api } from './api/api.ts'
+import { ApiError, Api, isPendingError } from './api/api.ts'
 import { JobCache } from './api/job-cache.ts'
 import { Person } from './api/person.ts'
 import { ServerClock } from './api/server-clock.ts'
@@ -26,7 +26,10 @@ const queries = new QueryClient({
     queries: {
       // The server may run on this computer, where it can be reached even if the browser is offline.
       networkMode: 'always',
-      retry: (count, error) => count < 2 && !(error instanceof ApiError && error.status < 500),
+      retry: (count, error) =>
+        isPendingError(error) || (count < 2 && !(error instanceof ApiError && error.status < 500)),
+      retryDelay: (count, error) =>
+        isPendingError(error) ? 1000 : Math.min(1000 * 2 ** count, 30_000),
       refetchOnWindowFocus: false,
       staleTime: 1000,
     },

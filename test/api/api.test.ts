@@ -32,6 +32,7 @@ function books(): Api {
     atJobsNode: (_ctx, next) => next(),
     atFallbackNode: (_ctx, next) => next(),
     readBody: (_ctx, next) => next(),
+    audited: () => (_ctx, next) => next(),
     openStreams: new OpenStreams({ most: 1 }),
     stopping: new AbortController().signal,
   })

@@ -21,6 +21,7 @@ t.test('ends a stream that is requested while the node shuts down', async (t) =>
     atJobsNode: pass,
     atFallbackNode: pass,
     readBody: pass,
+    audited: () => (_ctx, next) => next(),
     openStreams: new OpenStreams({ most: 1 }),
     stopping,
   })

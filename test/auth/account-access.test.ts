@@ -8,7 +8,7 @@ import {
 
 const rules: RoleRules = {
   onlyUser: undefined,
-  requiredGroup: undefined,
+  requiredGroups: [],
   adminGroup: undefined,
   minimumUid: 1000,
 }
@@ -30,19 +30,26 @@ t.test('decides whether an account may sign in, and with which role', (t) => {
       { adminGroup: 'root' },
       /System accounts may not sign in/,
     ],
-    ['a member of the required group', ann, { requiredGroup: 'domain users' }, 'user'],
+    ['a member of the required group', ann, { requiredGroups: ['domain users'] }, 'user'],
     [
       'not a member of the required group',
       ann,
-      { requiredGroup: 'lab' },
+      { requiredGroups: ['lab'] },
       /Only members of the group lab/,
+    ],
+    ['a member of one of the required groups', ann, { requiredGroups: ['lab', 'staff'] }, 'user'],
+    [
+      'a member of none of them',
+      ann,
+      { requiredGroups: ['lab', 'hpc'] },
+      /the group lab or hpc may/,
     ],
     ['an administrator', ann, { adminGroup: 'staff' }, 'administrator'],
     ['not a member of the administrator group', ann, { adminGroup: 'wheel' }, 'user'],
     [
       'an administrator who is not in the required group',
       ann,
-      { adminGroup: 'staff', requiredGroup: 'lab' },
+      { adminGroup: 'staff', requiredGroups: ['lab'] },
       /Only members/,
     ],
   ]
@@ -59,18 +66,24 @@ class World {
   now = 1_000_000
   lookUps = 0
   silent = false
+  /** The users of a directory that fails at once. */
+  readonly refusing = new Set<string>()
+  readonly logged: string[] = []
   readonly accounts = new Map<string, FoundAccount>([['ann', { uid: 1000, groups: ['staff'] }]])
   readonly cache: AccountCache
 
   constructor(onlyUser?: string) {
-    const rules = { onlyUser, requiredGroup: undefined, adminGroup: 'wheel', minimumUid: 1000 }
+    const rules = { onlyUser, requiredGroups: [], adminGroup: 'wheel', minimumUid: 1000 }
     this.cache = new AccountCache({
       lookUp: async (user) => {
         this.lookUps += 1
-        if (this.silent) throw new Error('no response')
+        if (this.silent) this.now += 10_000
+        if (this.silent || this.refusing.has(user)) throw new Error('no response')
         return this.accounts.get(user)
       },
       rules: () => rules,
+      grace: () => 86_400_000,
+      log: { warn: () => void this.logged.push('out'), info: () => void this.logged.push('back') },
       now: () => this.now,
     })
   }
@@ -149,7 +162,25 @@ t.test(
 t.test('looks up accounts again after the rules change', async (t) => {
   const world = new World()
   await world.cache.of('ann')
-  world.cache.forget()
+  world.cache.outdate()
   await world.cache.of('ann')
   t.equal(world.lookUps, 2)
+})
+
+t.test('keeps known users during an outage for a limited time, also after a reload', async (t) => {
+  const world = new World()
+  world.accounts.set('local', { uid: 1001, groups: [] })
+  await world.cache.of('ann')
+  world.refusing.add('ann')
+  world.now += 86_000_000
+  t.strictSame(await world.cache.of('ann'), USER)
+  world.cache.outdate()
+  t.strictSame(await world.cache.of('ann'), USER, 'after a reload')
+  t.strictSame(await world.cache.of('local'), USER, 'other accounts can still arrive')
+  t.strictSame(world.logged, ['out'])
+  world.now += 401_000
+  await t.rejects(world.cache.of('ann'), { code: 'NAME_SERVICE_UNAVAILABLE' })
+  world.refusing.clear()
+  t.strictSame(await world.cache.of('ann'), USER)
+  t.strictSame(world.logged, ['out', 'out', 'back'])
 })

@@ -20,6 +20,7 @@ const clusterKey = new ClusterKey(randomBytes(32))
 /** The sign-ins of one node. The test moves its clock ahead. */
 class World {
   ahead = 0
+  failure: Error | undefined
   lifetimes = { idle: 2 * HOUR, absolute: 24 * HOUR }
   proxied: ProxiedUser = { kind: 'none' }
   readonly standings = new Map<string, AccountStanding>([
@@ -34,14 +35,18 @@ class World {
   readonly signIns: SignIns
 
   constructor() {
-    const of = async (user: string): Promise<AccountStanding> =>
-      this.standings.get(user) ?? { admitted: false, why: 'Nobody.' }
+    const of = async (user: string): Promise<AccountStanding> => {
+      if (this.failure !== undefined) throw this.failure
+      return this.standings.get(user) ?? { admitted: false, why: 'Nobody.' }
+    }
     this.signIns = new SignIns({
       cookie: new SignInCookie({ clusterKey }),
       signOuts: this.#signOuts,
       accounts: { of, check: of },
       lifetimes: () => this.lifetimes,
       proxiedUser: () => this.proxied,
+      // Ann is another account than ann.
+      canonicalName: async (name) => (name === 'ANN' ? 'ann' : name),
       now: () => this.now(),
     })
   }
@@ -186,12 +191,26 @@ t.test('closes connections only when their own sign-in ends', async (t) => {
   t.strictSame(ended.slice(4), ['idle'])
 })
 
+t.test('closes connections when an outage of the name service has lasted too long', async (t) => {
+  const world = new World()
+  let isOpen = true
+  world.signIns.follow({ user: 'bob', role: 'user', signIn: undefined }, () => (isOpen = false))
+  world.failure = new AtelierError('DATABASE_UNAVAILABLE')
+  await world.signIns.closeRefused('bob')
+  t.ok(isOpen)
+  world.failure = new AtelierError('NAME_SERVICE_UNAVAILABLE')
+  await world.signIns.closeRefused('bob')
+  t.notOk(isOpen)
+})
+
 t.test('rejects a cookie if the proxy reports a different user', async (t) => {
   const world = new World()
   const request = await world.begin('ann')
   const cases: [ProxiedUser, boolean][] = [
     [{ kind: 'none' }, true],
     [{ kind: 'user', user: 'ann' }, true],
+    [{ kind: 'user', user: 'ANN' }, true],
+    [{ kind: 'user', user: 'Ann' }, false],
     [{ kind: 'user', user: 'bob' }, false],
     [{ kind: 'contradiction' }, false],
   ]

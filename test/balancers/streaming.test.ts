@@ -49,5 +49,7 @@ for (const name of [...BALANCERS, 'nginx-single-node'] as const) {
     socket.send('hello')
     t.equal(String((await once(socket, 'message'))[0]), 'hello', 'a WebSocket works')
     socket.terminate()
+    // When Caddy stops, it closes open sockets with an unmasked frame, which ws throws as an error.
+    await until(() => sockets.clients.size === 0)
   })
 }

@@ -29,7 +29,9 @@ async function statements(hinting: RoutableMeasurement['hinting']): Promise<read
     query: async (text) => {
       run.push(text)
       // The columns that the store needs for a session.
-      return text.includes('returning') ? [{ id: 's', version: 2 } as never] : []
+      return text.includes('returning')
+        ? [{ id: 's', version: 2, reason: null, stop_reason: null } as never]
+        : []
     },
   }
   const store = new PostgresSessionStore({ database: hintingDatabase(database, hinting) })

@@ -1,4 +1,5 @@
 import type { Page } from 'playwright-core'
+import { AUDIT_SCENE } from './audit-scenes.ts'
 import {
   answerDashboard,
   someNotices,
@@ -77,6 +78,7 @@ export const ADMIN_SCENES: readonly Scene[] = [
     answers: has({}),
     show: (page) => page.getByText('No ended session or job matches these filters.').waitFor(),
   },
+  AUDIT_SCENE,
   {
     name: 'own-history',
     path: '/history',

@@ -223,6 +223,10 @@ export async function answerJobs(page: Page, answers: JobAnswers): Promise<void>
     const found = jobs.find((job) => job.id === id)
     return found === undefined ? refuse(route, 'SESSION_NOT_FOUND') : json(route, 200, found)
   })
+  const programs = [
+    { language: 'python', version: '3.12.1', path: '/home/ada/thesis/.venv/bin/python3' },
+  ]
+  await page.route('**/api/v1/jobs/*/programs', (route) => json(route, 200, { items: programs }))
   await page.route('**/api/v1/jobs/*/stop', (route) => {
     const id = new URL(route.request().url()).pathname.split('/').at(-2)
     const found = jobs.find((job) => job.id === id)

@@ -5,10 +5,12 @@ import { calledBy, leaves } from './fixtures/called-by.ts'
 import { run, testContext } from './fixtures/run.ts'
 
 const PRINTS_NO_ANSWER = [
+  'atelier audit export',
   'atelier node',
   'atelier launcher',
   'atelier plugin local',
   'atelier plugin slurm',
+  'atelier plugin grid-engine',
   'atelier plugin kubernetes',
   'atelier completion',
   // Prints the output of a job.

@@ -10,22 +10,26 @@ import { LiveConfig } from '../../src/config/live-config.ts'
 import { configKeys } from '../../src/config/keys.ts'
 import { loadConfig } from '../../src/config/load.ts'
 import { type Config, dataPaths } from '../../src/config.ts'
+import { configuredIdes } from '../../src/sessions/ides/ides.ts'
 import { versionPlaces } from '../../src/sessions/ides/environments/versions.ts'
 import { versionsScript } from '../../src/sessions/ides/environments/versions-script.ts'
 import { allowedWords, commandChoices } from '../../src/jobs/allowed-commands.ts'
 import { seedsOf } from '../../src/nodes/known-nodes.ts'
 import { routingOf } from '../../src/gateway/request-guard.ts'
+import { ExternalClusters } from '../../src/launcher/external-clusters.ts'
 import { launcherClusters, type PluginHost } from '../../src/config/launcher-clusters.ts'
 import { memberOf } from '../cluster/cluster-of.ts'
 import { nodeAccount } from '../../src/system/node-account.ts'
 import { keptDays } from '../../src/jobs/job-retention.ts'
 import { nodeName } from '../../src/nodes/node-name.ts'
-import { buildSignIn } from '../../src/node/build-sessions.ts'
+import { buildSignIn } from '../../src/node/build-sign-in.ts'
 import { SealedHops } from '../../src/nodes/peers/sealed-hops.ts'
 import { configuredPlacement } from '../../src/sessions/placement-program.ts'
 import { readPeerTls, readPeerTrust } from '../../src/nodes/peers/peer-tls.ts'
 import { logFile } from '../../src/supervisor/supervised-process.ts'
 import { installMissing } from '../../src/supervisor/install-missing.ts'
+import { dataDirectory } from '../fixtures/atelier.ts'
+import { installCall } from '../sessions/ides/fixtures/stand-in-vscode.ts'
 import { run } from '../cli/fixtures/run.ts'
 import { AppSharing } from '../../src/sessions/app-sharing.ts'
 import { Profiles } from '../../src/sessions/grants.ts'
@@ -62,9 +66,12 @@ const loginConfigured = (setting: string) => {
 
 const signing = (...settings: string[]) =>
   buildSignIn({
+    createAccount: async () => undefined,
     live: new LiveConfig(configOf(...settings)),
     clusterKey: new ClusterKey(randomBytes(32)),
-    store: { insert: async () => {}, find: async () => undefined, list: async () => [] },
+    database: { query: async () => [] },
+    audit: { record() {} },
+    log: silent,
     hops: new SealedHops({ key: randomBytes(32), node: 'node-1' }),
   })
 
@@ -121,6 +128,7 @@ const LIMIT_CHOICES: Readonly<Record<string, readonly [string, object]>> = {
   clusters: ['["Slurm"]', { clusters: ['Slurm'] }],
   queues: ['["gpu"]', { queues: ['gpu'] }],
   images: ['["lab/*"]', { images: ['lab/*'] }],
+  sbatch_options: ['["reservation"]', { sbatchOptions: ['reservation'] }],
 }
 
 const PROOFS: Readonly<Record<string, Proof>> = {
@@ -158,6 +166,8 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'auth.method': { file: 'sign-in.test.ts', sets: /method: 'pam'/ },
   'auth.required_group': { file: 'sign-in.test.ts', sets: /required_group: members/ },
   'auth.admin_group': { file: 'sign-in.test.ts', sets: /admin_group: admins/ },
+  'auth.outage_grace_seconds': { file: 'directory.test.ts', sets: /outage_grace_seconds = / },
+  'launcher.account_program': { file: 'first-accounts.test.ts', sets: /account_program: / },
   'auth.idle_seconds': (t) => {
     t.equal(signing('auth.idle_seconds=60').lifetimes().idle, 60_000)
   },
@@ -179,6 +189,10 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     sets: /openid_client_secret_file: await/,
   },
   'auth.openid_scopes': { file: 'sign-in-openid.test.ts', sets: /openid_scopes: \['openid'/ },
+  'auth.openid_renew_seconds': {
+    file: 'leaving-provider.test.ts',
+    sets: /openid_renew_seconds: 1/,
+  },
   'auth.openid_user_claim': { file: 'openid-accounts.test.ts', sets: /openid_user_claim=email/ },
   'auth.openid_domains': { file: 'openid-accounts.test.ts', sets: /openid_domains=\["example/ },
   'auth.openid_groups_claims': { file: 'openid-accounts.test.ts', sets: /groups_claims=\["roles"/ },
@@ -187,8 +201,21 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     file: 'openid-accounts.test.ts',
     sets: /openid_accounts_directory=\$\{/,
   },
+  'auth.openid_shared_uid': {
+    file: 'openid-accounts.test.ts',
+    sets: /openid_shared_uid=1000650000/,
+  },
   'auth.openid_passwd_file': { file: 'openid-accounts.test.ts', sets: /openid_passwd_file=\$\{/ },
   'auth.openid_group_file': { file: 'openid-accounts.test.ts', sets: /openid_group_file=\$\{/ },
+  'auth.openid_trust_plain_names': { file: 'assertion.test.ts', sets: /trust_plain_names: true/ },
+  'auth.saml_metadata_url': { file: 'saml.test.ts', sets: /saml_metadata_url: `/ },
+  'auth.saml_metadata_file': { file: 'provider.test.ts', sets: /saml_metadata_file: private/ },
+  'auth.saml_entity_id': { file: 'response.test.ts', sets: /saml_entity_id: 'urn/ },
+  'auth.saml_user_attribute': { file: 'assertion.test.ts', sets: /user_attribute: 'NameID'/ },
+  'auth.saml_groups_attributes': { file: 'assertion.test.ts', sets: /groups_attributes: \[/ },
+  'auth.saml_subject_attribute': { file: 'assertion.test.ts', sets: /subject_attribute: name/ },
+  'auth.saml_key_file': { file: 'saml.test.ts', sets: /saml_key_file: await/ },
+  'auth.saml_certificate_file': { file: 'saml.test.ts', sets: /saml_certificate_file: await/ },
   'placement.strategy': (t) => {
     for (const strategy of ['sessions', 'system-load', 'user-hash', 'random']) {
       const configured = configuredPlacement(configOf(`placement.strategy=${strategy}`))
@@ -289,6 +316,20 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'launcher.clusters.<name>.scratch_path': (t) => {
     clusterFlag(t, 'scratch_path=/s', '--scratch-path=/s')
   },
+  'launcher.clusters.<name>.shared_jobs': (t) => {
+    const { launcher } = configOf('launcher.clusters.S={ exe = "/p", shared_jobs = true }')
+    t.ok(new ExternalClusters({ configured: launcher, launcher: {} as never }).isShared('S'))
+  },
+  'launcher.clusters.<name>.node_path': (t) => {
+    t.equal(pluginWith('node_path=/n')?.places?.node, '/n')
+  },
+  'launcher.clusters.<name>.installation_path': (t) => {
+    t.equal(pluginWith('installation_path=/a')?.places?.installation, '/a')
+  },
+  'launcher.clusters.<name>.agent_ports': {
+    file: 'slurm-site.ts',
+    sets: /agent_ports = /,
+  },
   'launcher.clusters.<name>.heartbeat_interval_seconds': (t) => {
     clusterFlag(t, 'heartbeat_interval_seconds=7', '--heartbeat-interval-seconds=7')
     t.equal(pluginWith('heartbeat_interval_seconds=7')?.heartbeatInterval, 7000)
@@ -335,10 +376,35 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     t.strictSame(said, [])
     t.notOk(existsSync(directory))
   },
+  'ides.vscode_extensions': async (t) => {
+    t.match(
+      await installCall(t, 'ides.vscode_extensions=["a.b@1.0"]'),
+      /--install-extension a\.b@1\.0$/m,
+    )
+  },
+  'ides.vscode_gallery': async (t) => {
+    const call = await installCall(t, 'ides.vscode_gallery=http://127.0.0.1:1/api/')
+    t.match(call, '{"serviceUrl":"http://127.0.0.1:1/api"}')
+  },
+  'ides.vscode_vsix_directory': async (t) => {
+    const folder = await dataDirectory(t)
+    writeFileSync(join(folder, 'own.vsix'), '')
+    const call = await installCall(t, `ides.vscode_vsix_directory=${folder}`)
+    t.match(call, new RegExp(`^\\{\\} .* --install-extension ${folder}/own\\.vsix$`, 'm'))
+  },
   'ides.in_images': async (t) => {
     const { stdout } = await run('ide', 'list', '--json', '--set', 'ides.in_images=["rstudio"]')
     const { items } = JSON.parse(stdout) as { items: { name: string; state: string }[] }
     t.equal(items.find(({ name }) => name === 'rstudio')?.state, 'installed')
+  },
+  'ides.keep_notebook_output': async (t) => {
+    const variablesOf = async (...settings: string[]) => {
+      const ides = configuredIdes(configOf('ides.in_images=["jupyterlab"]', ...settings), silent)
+      const context = { sessionId: 'i', prefix: '/s/i', home: '/home/ada', secret: '' }
+      return Object.keys((await ides.get('jupyterlab').command(context)).environment)
+    }
+    t.ok((await variablesOf()).includes('ATELIER_OUTPUT_FILES'))
+    t.notOk((await variablesOf('ides.keep_notebook_output=false')).includes('ATELIER_OUTPUT_FILES'))
   },
   'ides.rserver': async (t) => {
     const { stdout } = await run('ide', 'list', '--json', '--set', 'ides.rserver=/nowhere/rserver')
@@ -457,6 +523,9 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'jobs.output_days': (t) => {
     t.equal(keptDays(configOf('jobs.output_days=7')).output, 7)
   },
+  'audit.retention_days': (t) => {
+    t.equal(configOf('audit.retention_days=7').audit.retention_days, 7)
+  },
   'jobs.history_days': (t) => {
     t.equal(keptDays(configOf('jobs.history_days=7')).history, 7)
   },
@@ -504,8 +573,8 @@ t.test('every configuration key has a proof that it is used', async (t) => {
 })
 
 const tests = join(import.meta.dirname, '..')
-/** The files that a proof can name: tests with real processes and their fixtures. */
-const FILES = ['e2e', 'long', 'fixtures'].flatMap((folder) =>
+/** The files that a proof can name: tests with real processes, their fixtures, and tests with real SAML responses. */
+const FILES = ['e2e', 'long', 'fixtures', 'auth/saml'].flatMap((folder) =>
   readdirSync(join(tests, folder), { encoding: 'utf8', recursive: true }).map((path) =>
     join(folder, path),
   ),

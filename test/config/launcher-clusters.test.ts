@@ -90,6 +90,14 @@ t.test(
   },
 )
 
+t.test('Grid Engine runs beside Local, and its jobs get the paths of its hosts', async (t) => {
+  const [local, grid] = launcherClusters(hostOf('G.type=grid-engine', 'G.node_path=/n'))
+  t.equal(local?.name, 'Local')
+  t.strictSame(grid?.args.slice(0, 3), ['atelier', 'plugin', 'grid-engine'])
+  t.equal(grid?.places?.node, '/n')
+  t.match(mistakesOf('S.type=slurm', 'S.node_path=/n'), strictly([/node_path: applies to type/]))
+})
+
 t.test('with another default cluster, this server runs no sessions itself', async (t) => {
   const host = hostOf('K.type=kubernetes', 'K.config_file=/c')
   t.match(launcherClusters(host), strictly([{ name: 'Local' }, { name: 'K', isRequired: false }]))

@@ -49,3 +49,15 @@ t.test('keeps the last valid configuration if the new one is invalid', (t) => {
   t.throws(() => live.reload(() => JSON.parse('{')), SyntaxError, 'other errors are thrown')
   t.end()
 })
+
+t.test('the outcome of a reload has the names of keys, and no values or messages', async (t) => {
+  const live = new LiveConfig(config())
+  const outcomes: unknown[] = []
+  live.onOutcome((outcome) => outcomes.push(outcome))
+  live.reload(() => config('log.level=debug', 'database.url="postgres://a:hidden@db/a"'))
+  live.reload(() => config('log.level=hidden'))
+  t.strictSame(outcomes, [
+    { changed: ['log.level'], needRestart: ['database.url'] },
+    { mistakes: 1 },
+  ])
+})

@@ -8,7 +8,7 @@ const BREAKING: readonly (readonly [pattern: RegExp, why: string])[] = [
     /\badd column\b(?=.*\bnot null\b)(?!.*\b(default|generated)\b)/,
     'old nodes do not set the column',
   ],
-  [/\b(truncate|delete from)\b/, 'old nodes may still need the rows'],
+  [/^ ?truncate\b|\bdelete from\b/, 'old nodes may still need the rows'],
 ]
 const DROPPED = /\bdrop constraint (?:if exists )?(\S+)/g
 

@@ -49,7 +49,7 @@ break'), (null), (U&'\\+01F680')`)
     )
     t.strictSame(
       [...new Set(copied.map(({ table }) => table))],
-      ['children', 'parents', 'sessions'],
+      ['audit_inbox', 'children', 'parents', 'sessions'],
     )
   })
 

@@ -4,6 +4,7 @@ import t from 'tap'
 import { connectDatabase } from '../../src/database/connect.ts'
 import { migrate, missingMigrations } from '../../src/database/migrate.ts'
 import { database } from '../fixtures/database.ts'
+import { needs } from '../fixtures/needs.ts'
 import { overTcp, pgbouncer } from '../fixtures/postgres/pgbouncer.ts'
 import { silent } from '../fixtures/silent-log.ts'
 
@@ -56,7 +57,7 @@ t.test('a node can start if a newer Atelier has only added to the schema', async
   await t.rejects(migrate({ database: db, log: silent }), /newer Atelier \(with 9999_contract/)
 })
 
-t.test('the first start works through PgBouncer in session mode', async (t) => {
+t.test('the first start works through PgBouncer in session mode', needs('pgbouncer'), async (t) => {
   await (await node()).query('create database pooled')
   const url = new URL(await pgbouncer(t, new URL(await overTcp(t, server)), 'session'))
   url.pathname = '/pooled'

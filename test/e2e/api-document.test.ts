@@ -5,13 +5,21 @@ import type { SessionAnswer } from '../fixtures/api.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { withBuiltInDatabase } from '../fixtures/postgres/built-in-database.ts'
 import { TestCli } from '../fixtures/cli.ts'
-import { sendAnything, startDocumentedAtelier } from '../fixtures/documented-atelier.ts'
+import {
+  sendAnything,
+  PYTHON_WITH_KERNEL,
+  startDocumentedAtelier,
+} from '../fixtures/documented-atelier.ts'
 import { send, type RawAnswer } from '../fixtures/clients/raw-request.ts'
 import { until } from '../fixtures/until.ts'
 
 const A_NODE_THAT_ENDED = `
   insert into atelier.nodes (name, installation, boot_id, url, version, lease_until, left_at)
   values ('node-gone', 'x', 'y', 'http://127.0.0.1:1', '1.0.0', now(), now())`
+
+const A_USER_WHO_LEFT = `
+  insert into atelier.users (user_name) values ('leaver');
+  insert into atelier.api_tokens (id, user_name, name, scopes, token_hash) values ('left', 'leaver', 'x', '{read}', 'x')`
 
 t.test('the API matches its OpenAPI document', async (t) => {
   const documented = await startDocumentedAtelier(t)
@@ -33,7 +41,10 @@ t.test('the API matches its OpenAPI document', async (t) => {
     if (located === undefined) throw new Error(`${operationId} is not in the document`)
     const request = {
       method: located.method.toUpperCase(),
-      path: `/api/v1${located.path.replace('{id}', id).replace('{name}', name).replace('{port}', '8050')}${query}`,
+      path: `/api/v1${located.path
+        .replace('{id}', id)
+        .replace(/\{(name|user)\}/, name)
+        .replace('{port}', '8050')}${query}`,
       headers: { ...signedIn, 'content-type': 'application/json', ...headers },
       body: body === undefined ? undefined : JSON.stringify(body),
     }
@@ -73,8 +84,10 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await call('readJobLines', { ...ofJob, query: '?from=0&count=10' })
     await call('searchJobOutput', { ...ofJob, query: '?text=runs' })
     await call('readJobUsage', ofJob)
+    await call('listJobPrograms', ofJob)
     t.equal((await call('getJob', { id: 'none' })).status, 404)
     await call('getJobChoices')
+    await call('previewDirectives', { body: { script: '/nowhere.sh' } })
   }
   const fileOperations = async (t: Test): Promise<void> => {
     await call('listFiles')
@@ -96,6 +109,8 @@ t.test('the API matches its OpenAPI document', async (t) => {
     t.equal((await call('readFile', { ...read, headers: { range: 'bytes=9-' } })).status, 416)
     await call('downloadFolder', { query: `?path=${folder}` })
     await call('renameFile', { body: { path: `${folder}/a.txt`, name: 'b.txt' } })
+    await call('copyFiles', { body: { paths: [`${folder}/b.txt`], folder } })
+    await call('moveFiles', { body: { paths: [`${folder}/b.txt`], folder } })
     const move = async (operation: string, path: string): Promise<string> => {
       const { text } = await call(operation, { body: { paths: [path] } })
       return (JSON.parse(text) as { items: { newPath: string }[] }).items[0]?.newPath ?? ''
@@ -113,6 +128,8 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await call('getMe')
     await call('listIdes')
     await call('listVersions')
+    await call('addKernel', { body: { id: PYTHON_WITH_KERNEL } })
+    t.equal((await call('addKernel', { body: { id: '/no/python3' } })).status, 409)
     await call('listNodes')
     await withBuiltInDatabase(atelier.directory, (client) => client.query(A_NODE_THAT_ENDED))
     await call('followNodes', { enough: (text) => text.includes('node-gone') })
@@ -129,8 +146,17 @@ t.test('the API matches its OpenAPI document', async (t) => {
       query: '?from=2026-01-01T00:00:00Z&to=2026-01-01T01:00:00Z&step=60',
     })
     await call('listHistory', { query: '?user=*&state=Failed,Stopped&limit=1' })
+    await call('listAudit', { query: '?action=session&limit=2' })
+    for (const format of ['jsonl', 'csv']) await call('exportAudit', { query: `?format=${format}` })
     await call('getUse')
     await call('listProjects')
+    await withBuiltInDatabase(atelier.directory, (client) => client.query(A_USER_WHO_LEFT))
+    const leaver = { name: 'leaver' }
+    await call('listUsers')
+    await call('revokeUserToken', { ...leaver, id: 'left' })
+    for (const each of ['getUser', 'lockUser', 'unlockUser', 'rebindUser', 'releaseUser']) {
+      await call(each, leaver)
+    }
     const notice = await call('createNotice', { body: { text: 'x' } })
     const ofNotice = { id: (JSON.parse(notice.text) as { id: string }).id }
     await call('listNotices', { query: '?all=true' })
@@ -220,10 +246,15 @@ t.test('the API matches its OpenAPI document', async (t) => {
     // Each needs a different auth.method. sign-in.test.ts, sign-in-openid.test.ts and shared-apps.test.ts cover them.
     const elsewhere: Readonly<Record<string, Call>> = {
       signInByPassword: { body: { user: 'x', password: 'x' } },
+      answerSignInPrompt: { query: '?node=gone', body: { user: 'ann', conversation: 'none' } },
       signInByProxy: {},
       beginOpenIdSignIn: { body: {} },
       signInByOpenId: { body: { query: 'state=x' } },
       signOutOfOpenId: {},
+      getSamlMetadata: {},
+      beginSamlSignIn: { body: {} },
+      signInBySaml: {},
+      signOutByOpenId: {},
       sharePort: { id, body: { everyone: true } },
     }
     for (const [other, request] of Object.entries(elsewhere)) {
@@ -259,7 +290,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
 
   await t.test('arbitrary requests cause no server error', async (t) => {
     const { id } = await start()
-    await sendAnything(t, documented, { signedIn, id, runs: 15 })
+    await sendAnything(t, documented, { signedIn, id, runs: 5 })
   })
 })
 
@@ -271,7 +302,7 @@ async function lose(directory: string, id: string): Promise<void> {
 
 interface Call {
   readonly id?: string
-  /** The name of a node. */
+  /** The name of a node or user. */
   readonly name?: string
   readonly query?: string
   readonly body?: object

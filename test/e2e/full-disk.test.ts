@@ -8,34 +8,28 @@ import { dataDirectory, startTestAtelier } from '../fixtures/atelier.ts'
 import { leavesNothing } from '../fixtures/hosts/leaves-nothing.ts'
 import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 
-const cannotMount = process.getuid?.() === 0 ? false : 'needs root, to mount a small disk'
+t.test('a full disk is reported, and sessions start again when there is space', async (t) => {
+  const directory = await dataDirectory(t)
+  const disk = join(directory, 'jobs')
+  await mkdir(disk)
+  execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=1m,mode=755', 'atelier-test', disk])
+  t.teardown(() => execFileSync('umount', ['-l', disk]))
+  const ides = await placePlainIde(await dataDirectory(t))
+  const atelier = await startTestAtelier(t, [
+    `data.directory="${directory}"`,
+    `ides.directory="${ides}"`,
+    'ides.install=false',
+  ])
+  const user = await signIn(atelier.signInLink)
+  const filler = join(disk, 'filler')
+  spawnSync('dd', ['if=/dev/zero', `of=${filler}`, 'bs=4k'])
+  t.ok(statSync(filler).size > 500_000)
 
-t.test(
-  'a full disk is reported, and sessions start again when there is space',
-  { skip: cannotMount },
-  async (t) => {
-    const directory = await dataDirectory(t)
-    const disk = join(directory, 'jobs')
-    await mkdir(disk)
-    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=1m,mode=755', 'atelier-test', disk])
-    t.teardown(() => execFileSync('umount', ['-l', disk]))
-    const ides = await placePlainIde(await dataDirectory(t))
-    const atelier = await startTestAtelier(t, [
-      `data.directory="${directory}"`,
-      `ides.directory="${ides}"`,
-      'ides.install=false',
-    ])
-    const user = await signIn(atelier.signInLink)
-    const filler = join(disk, 'filler')
-    spawnSync('dd', ['if=/dev/zero', `of=${filler}`, 'bs=4k'])
-    t.ok(statSync(filler).size > 500_000)
-
-    const failed = await user.start('jupyterlab', 'Failed')
-    t.match(failed.reason, /disk is full/)
-    await leavesNothing(t, directory, user, failed)
-    await rm(filler)
-    const { id } = await user.start('jupyterlab')
-    await user.ask('DELETE', `/api/v1/sessions/${id}?force=true`)
-    await user.untilState(id, 'Stopped')
-  },
-)
+  const failed = await user.start('jupyterlab', 'Failed')
+  t.match(failed.reason, /disk is full/)
+  await leavesNothing(t, directory, user, failed)
+  await rm(filler)
+  const { id } = await user.start('jupyterlab')
+  await user.ask('DELETE', `/api/v1/sessions/${id}?force=true`)
+  await user.untilState(id, 'Stopped')
+})

@@ -3,8 +3,11 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { ClusterKey } from '../../src/auth/cluster-key.ts'
+import { provideAccounts, requireAccount } from '../../src/auth/openid/account-sources.ts'
 import type { Identity } from '../../src/auth/openid/identity.ts'
 import { OpenIdSignIn } from '../../src/auth/openid/openid-sign-in.ts'
+import { OpenIdProvider } from '../../src/auth/openid/provider.ts'
+import { ProviderUsers } from '../../src/auth/openid/users.ts'
 import { LiveConfig } from '../../src/config/live-config.ts'
 import { loadConfig } from '../../src/config/load.ts'
 import { findAccount, groupsOf, nameService, setAccountSources } from '../../src/system/accounts.ts'
@@ -33,10 +36,16 @@ async function startSignIn(t: Test, ...settings: readonly string[]) {
     ...settings,
   ]
   const saved: Identity[] = []
-  const openId = new OpenIdSignIn({
-    live: new LiveConfig(loadConfig({ settings: configured, dataDirectory: '/nowhere' })),
-    clusterKey: new ClusterKey(randomBytes(32)),
+  const live = new LiveConfig(loadConfig({ settings: configured, dataDirectory: '/nowhere' }))
+  const claims = new ProviderUsers({
     store: { save: async (identity) => void saved.push(identity), list: async () => saved },
+  })
+  const client = new OpenIdProvider({ live })
+  const openId = new OpenIdSignIn({
+    live,
+    clusterKey: new ClusterKey(randomBytes(32)),
+    provider: client,
+    claims,
     log: silent,
   })
   const browser = { headers: {}, secure: false }
@@ -48,9 +57,12 @@ async function startSignIn(t: Test, ...settings: readonly string[]) {
     const cookie = cookies.map((each) => each.split(';', 1)[0]).join('; ')
     const attempt = await openId.attemptOf({ headers: { cookie }, secure: false }, query)
     if (attempt === undefined) throw new Error('the attempt is unknown')
-    return openId.finish(attempt, query)
+    const { identity, idToken } = await openId.finish(attempt, query)
+    await claims.save(identity)
+    return { user: identity.user, idToken }
   }
-  return { provider, openId, secret, begin, signIn, saved }
+  const provide = () => provideAccounts(live, claims)
+  return { provider, client, provide, secret, begin, signIn, saved }
 }
 
 t.test('a verified email address can name the account, and roles can be groups', async (t) => {
@@ -74,14 +86,14 @@ t.test('a verified email address can name the account, and roles can be groups',
 t.test('accounts can come from files and claims instead of the system', async (t) => {
   const files = t.testdir({ passwd: 'ann:x:7001:700::/srv/ann:/bin/sh\n', group: 'lab:x:700:\n' })
   const [passwd, group] = [join(files, 'passwd'), join(files, 'group')]
-  const { provider, openId, signIn } = await startSignIn(
+  const { provider, provide, signIn } = await startSignIn(
     t,
     'auth.openid_accounts=["files", "claims"]',
     `auth.openid_passwd_file=${passwd}`,
     `auth.openid_group_file=${group}`,
   )
   t.teardown(() => setAccountSources(() => [nameService]))
-  openId.provideAccounts()
+  provide()
   provider.users
     .set('ann', { preferred_username: 'ann', uidNumber: 1 })
     .set('bob', { preferred_username: 'bob', uidNumber: 7002 })
@@ -91,26 +103,30 @@ t.test('accounts can come from files and claims instead of the system', async (t
   t.strictSame(await groupsOf('ann'), ['lab'])
   t.match(await findAccount('bob'), { uid: 7002, gid: 7002, home: '/home/bob' })
   t.equal(await findAccount('root'), undefined, 'the accounts of the system do not count')
-  await openId.requireAccount('bob')
-  await t.rejects(openId.requireAccount('eve'), { code: 'ACCOUNT_REFUSED', message: /to add eve/ })
+  await requireAccount('bob', ['files', 'claims'])
+  await t.rejects(requireAccount('eve', ['files', 'claims']), {
+    code: 'ACCOUNT_REFUSED',
+    message: /to add eve/,
+  })
 })
 
 t.test('in a container, the Launcher learns the accounts of all users', async (t) => {
   const directory = t.testdir()
-  const { provider, openId, signIn } = await startSignIn(
+  const { provider, provide, signIn } = await startSignIn(
     t,
     'auth.openid_accounts=["shared"]',
+    'auth.openid_shared_uid=1000650000',
     `auth.openid_accounts_directory=${directory}`,
     'auth.openid_groups_claims=["roles"]',
   )
   t.teardown(() => setAccountSources(() => [nameService]))
-  openId.provideAccounts()
+  provide()
   provider.users.set('ann', { preferred_username: 'ann', uidNumber: 1, roles: ['lab'] })
   await signIn('ann')
-  t.match(await findAccount('ann'), { uid: 1000, gid: 1000, home: '/home/ann' })
+  t.match(await findAccount('ann'), { uid: 1_000_650_000, gid: 1_000_650_000, home: '/home/ann' })
   t.equal(await findAccount('eve'), undefined, 'who has never signed in has no account')
   const read = (name: string) => readFileSync(join(directory, name), 'utf8')
-  t.equal(read('passwd'), 'ann:x:1000:1000::/home/ann:/bin/bash\n')
+  t.equal(read('passwd'), 'ann:x:1000650000:1000650000::/home/ann:/bin/bash\n')
   t.match(read('group'), /^lab:x:\d+:ann\n$/)
 })
 
@@ -146,13 +162,20 @@ t.test('mistakes in the configuration reach the log, and users read whom to ask'
 })
 
 t.test('users can choose another account even if the provider cannot sign them out', async (t) => {
-  const { provider, openId, begin } = await startSignIn(t)
+  const { provider, client, begin } = await startSignIn(t)
   const promptOf = async () =>
     new URL((await begin(ADDRESS, undefined, true)).url).searchParams.get('prompt')
   t.equal(await promptOf(), null)
   provider.canSignOut = false
   provider.register(ADDRESS)
   t.equal(await promptOf(), 'select_account')
-  const browser = { headers: {}, secure: false }
-  t.equal(await openId.signOutPage(browser, ADDRESS), '/sign-in?state=signed-out')
+  t.equal(await client.signOutPage(undefined, ADDRESS), undefined)
+})
+
+t.test('a failing UserInfo does not fail a sign-in that needs nothing from it', async (t) => {
+  const { provider, signIn } = await startSignIn(t)
+  provider.failing.add('/me')
+  provider.users.set('ann', { preferred_username: 'ann' }).set('nameless', {})
+  t.match(await signIn('ann'), { user: 'ann' })
+  await t.rejects(signIn('nameless'), { code: 'SIGN_IN_UNAVAILABLE' })
 })

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import type { Job } from '../../src/launcher/service/job.ts'
-import { isRoot, makeAccount, runAs, type TestAccount } from '../fixtures/identity/accounts.ts'
+import { makeAccount, runAs, type TestAccount } from '../fixtures/identity/accounts.ts'
 import { jobCgroups } from '../fixtures/hosts/cgroups.ts'
 import { until } from '../fixtures/until.ts'
 import {
@@ -45,7 +45,7 @@ const WITH_PROCESS: readonly (readonly [what: string, script: string])[] = [
   ['set its CPU affinity', 'taskset -p 1 PID'],
 ]
 
-t.test('bob cannot access a session of alice', { skip: !isRoot }, async (t) => {
+t.test('bob cannot access a session of alice', async (t) => {
   const [alice, bob] = [await makeAccount(t), await makeAccount(t)]
   const directory = shortDirectory(t)
   const launcher = await spawnLauncher(t, directory)
@@ -164,27 +164,23 @@ t.test('bob cannot access a session of alice', { skip: !isRoot }, async (t) => {
   })
 })
 
-t.test(
-  'links in a session directory cannot make the Launcher delete other files',
-  { skip: !isRoot },
-  async (t) => {
-    const [alice, bob] = [await makeAccount(t), await makeAccount(t)]
-    const directory = shortDirectory(t)
-    const launcher = await spawnLauncher(t, directory)
-    const theirs = join(bob.home, 'precious')
-    writeFileSync(theirs, 'of bob')
-    const script = `cd "$ATELIER_DIRECTORY" && ln -s / root && ln -s ${bob.home} home &&
+t.test('links in a session directory cannot make the Launcher delete other files', async (t) => {
+  const [alice, bob] = [await makeAccount(t), await makeAccount(t)]
+  const directory = shortDirectory(t)
+  const launcher = await spawnLauncher(t, directory)
+  const theirs = join(bob.home, 'precious')
+  writeFileSync(theirs, 'of bob')
+  const script = `cd "$ATELIER_DIRECTORY" && ln -s / root && ln -s ${bob.home} home &&
     mkdir -p a/b/c && chmod 0 a && ln -s ${theirs} ide.sock && echo done; exec sleep 1000`
-    const job = await submit(launcher, alice, script)
-    await until(async () => (await launcher.client.tail(job.id, 100)).includes('done'))
-    await launcher.client.control(job.id, 'kill')
-    await launcher.ended(job.id)
-    t.same(readdirSync(join(launcher.scratch, 'run')), [], 'the session directory was removed')
-    t.equal(readFileSync(theirs, 'utf8'), 'of bob', 'the file of bob still exists')
-  },
-)
+  const job = await submit(launcher, alice, script)
+  await until(async () => (await launcher.client.tail(job.id, 100)).includes('done'))
+  await launcher.client.control(job.id, 'kill')
+  await launcher.ended(job.id)
+  t.same(readdirSync(join(launcher.scratch, 'run')), [], 'the session directory was removed')
+  t.equal(readFileSync(theirs, 'utf8'), 'of bob', 'the file of bob still exists')
+})
 
-t.test('files of VS Code in a readable home stay private', { skip: !isRoot }, async (t) => {
+t.test('files of VS Code in a readable home stay private', async (t) => {
   const [alice, bob] = [await makeAccount(t), await makeAccount(t)]
   chmodSync(alice.home, 0o755)
   const launcher = await spawnLauncher(t, shortDirectory(t))

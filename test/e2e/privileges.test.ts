@@ -15,7 +15,7 @@ import t, { type Test } from 'tap'
 import { ensureAccount } from '../../src/system/accounts.ts'
 import { LauncherClient } from '../../src/launcher/service/client.ts'
 import type { JobSpec } from '../../src/launcher/service/job.ts'
-import { isRoot, makeAccount, runAs } from '../fixtures/identity/accounts.ts'
+import { makeAccount, runAs } from '../fixtures/identity/accounts.ts'
 import { signIn } from '../fixtures/api.ts'
 import { dataDirectory, killJobs, startTestAtelier } from '../fixtures/atelier.ts'
 import { askLauncher } from '../fixtures/clients/launcher-talk.ts'
@@ -24,7 +24,6 @@ import { until } from '../fixtures/until.ts'
 import { strictly } from '../fixtures/strictly.ts'
 
 const script = fileURLToPath(new URL('../../dist/src/main.js', import.meta.url))
-const asRoot = { skip: !isRoot && 'only root can drop privileges' }
 
 /** A loopback address that no other test uses at the same time. */
 const OWN_ADDRESS = `127.${1 + (process.pid % 200)}.${process.pid % 251}.1`
@@ -42,7 +41,7 @@ function statusOf(pid: number): Readonly<Record<string, readonly string[]>> {
   )
 }
 
-t.test('the node process runs without privileges', asRoot, async (t) => {
+t.test('the node process runs without privileges', async (t) => {
   const account = await serviceAccount()
   const [uid, gid] = [String(account.uid), String(account.gid)]
   const ides = await placePlainIde(await dataDirectory(t))
@@ -195,7 +194,7 @@ async function launcherForAll(t: Test, ...settings: string[]): Promise<TestLaunc
   return { directory, socket: places.socket, key, client, log: () => log }
 }
 
-t.test("a Launcher that runs every user's jobs", asRoot, async (t) => {
+t.test("a Launcher that runs every user's jobs", async (t) => {
   const account = await serviceAccount()
   const alice = await makeAccount(t)
   const bob = await makeAccount(t, { options: ['--uid', String(alice.uid + 1000)] })
@@ -283,7 +282,7 @@ t.test("a Launcher that runs every user's jobs", asRoot, async (t) => {
   })
 })
 
-t.test("a node that cannot read root's key files prints the fix", asRoot, async (t) => {
+t.test("a node that cannot read root's key files prints the fix", async (t) => {
   const account = await serviceAccount()
   const directory = await dataDirectory(t)
   const data = join(directory, 'data')
@@ -309,7 +308,7 @@ t.test("a node that cannot read root's key files prints the fix", asRoot, async 
   t.match(await start(), 'launcher.user is not set', 'the node could read the key')
 })
 
-t.test('the error for a missing account contains the command to create it', asRoot, async (t) => {
+t.test('the error for a missing account contains the command to create it', async (t) => {
   const directory = await dataDirectory(t)
   const settings = [
     `data.directory="${directory}"`,

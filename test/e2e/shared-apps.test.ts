@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { WebSocket } from 'ws'
 import { SignInLinks } from '../../src/database/stores/sign-in-links.ts'
-import { isRoot, makeAccount } from '../fixtures/identity/accounts.ts'
+import { makeAccount } from '../fixtures/identity/accounts.ts'
 import { type ApiUser, signIn } from '../fixtures/api.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { authority } from '../fixtures/network/authority.ts'
@@ -23,7 +23,7 @@ env['NODE_TLS_REJECT_UNAUTHORIZED'] = '0'
 const SOURCE = fileURLToPath(new URL('../fixtures/sessions/web-app.py', import.meta.url))
 const DOMAIN = 'apps.example'
 
-t.test('owners open web apps for others, through every node', { skip: !isRoot }, async (t) => {
+t.test('owners open web apps for others, through every node', async (t) => {
   const folder = await dataDirectory(t)
   const program = join(folder, 'web-app.py')
   await copyFile(SOURCE, program)
@@ -149,5 +149,25 @@ t.test('owners open web apps for others, through every node', { skip: !isRoot },
         sharing: 'everyone',
       }),
     )
+  })
+
+  await t.test('the app closes when its owner loses access', async (t) => {
+    const { port: at } = new URL(second.address)
+    const host = `${label}.${DOMAIN}:${at}`
+    await until(async () => (await ask(second, '/', cookie)).status === 200)
+    const headers = { host, cookie, origin: `https://${host}` }
+    const socket = new WebSocket(`wss://127.0.0.1:${at}/echo`, { headers })
+    await once(socket, 'open')
+    const closed = new Promise((resolve) => socket.on('error', resolve).on('close', resolve))
+    // As after a deletion and a new account. Unlike a lock, this leaves the session's row as it is.
+    await cluster.db.query(
+      `with changed as (update atelier.users set uid = 1, version = version + 1 where user_name = $1)
+       select pg_notify('atelier', json_build_object('kind', 'user', 'id', $1::text)::text)`,
+      [owner.name],
+    )
+    await closed
+    for (const node of [first, second])
+      await until(async () => (await open(carol, node)).status === 404)
+    t.strictSame((await carol.ask('GET', '/api/v1/shared-apps')).body, { items: [] })
   })
 })

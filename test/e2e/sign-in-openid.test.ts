@@ -1,69 +1,35 @@
 import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
-import { isRoot, makeAccount } from '../fixtures/identity/accounts.ts'
+import { makeAccount } from '../fixtures/identity/accounts.ts'
 import { ApiUser, type SessionAnswer, signIn as signInByLink } from '../fixtures/api.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { startTestCluster } from '../fixtures/cluster.ts'
 import {
   CLIENT,
   clientSecretFile,
-  type IdentityProvider,
   PlainBrowser,
   startIdentityProvider,
 } from '../fixtures/identity/identity-provider.ts'
+import { begin, finish, signIn } from '../fixtures/identity/openid-steps.ts'
+import { leaksOf } from '../fixtures/secrets.ts'
 import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
-
-const BEGIN = '/api/v1/sign-in/openid/begin'
-const FINISH = '/api/v1/sign-in/openid'
-
-const post = (browser: PlainBrowser, url: string, body: object) =>
-  browser.fetch(url, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify(body),
-  })
-
-/** Begins a sign-in and returns the page of the provider. */
-async function begin(browser: PlainBrowser, address: string): Promise<string> {
-  const response = await post(browser, address + BEGIN, {})
-  const body = (await response.json()) as { url: string }
-  if (response.status !== 200) throw new Error(JSON.stringify(body))
-  return body.url
-}
-
-/** Sends the provider's answer, as the sign-in page does. */
-async function finish(browser: PlainBrowser, address: string, answer: string) {
-  const response = await post(browser, address + FINISH, { query: new URL(answer).search.slice(1) })
-  const text = await response.text()
-  const { error } = (text === '' ? {} : JSON.parse(text)) as {
-    error?: { code: string; message: string }
-  }
-  return { status: response.status, code: error?.code, message: error?.message }
-}
-
-async function signIn(provider: IdentityProvider, address: string, user: string) {
-  const browser = new PlainBrowser()
-  const page = await begin(browser, address)
-  const answer = await browser.signInAt(provider, page, user)
-  return { browser, answer, result: await finish(browser, address, answer) }
-}
 
 const meOf = async (browser: PlainBrowser, address: string) =>
   new ApiUser({ address, cookie: browser.cookie }).ask<{ user: string }>('GET', '/api/v1/me')
 
-t.test('users sign in at an identity provider', { skip: !isRoot }, async (t) => {
+t.test('users sign in at an identity provider', async (t) => {
   const provider = await startIdentityProvider(t)
   const [ann, bob] = [await makeAccount(t), await makeAccount(t)]
   provider.users
     .set('ann', { preferred_username: ann.name, groups: ['staff', 'atelier-admins'] })
     .set('bob', { preferred_username: bob.name, groups: ['staff'] })
-    .set('visitor', { preferred_username: bob.name, groups: [] })
     .set('new', { preferred_username: 'no-such-account', groups: ['staff'] })
     .set('cloud', { preferred_username: 'only-in-claims', uidNumber: 54_321, groups: ['staff'] })
     .set('odd', { preferred_username: '../root', groups: ['staff'] })
     .set('nameless', { groups: ['staff'] })
-  const { nodes } = await startTestCluster(t, {
+  provider.issuesRefreshTokens = true
+  const cluster = await startTestCluster(t, {
     nodes: 2,
     settings: {
       auth: {
@@ -79,8 +45,10 @@ t.test('users sign in at an identity provider', { skip: !isRoot }, async (t) => 
       ides: { directory: await placePlainIde(await dataDirectory(t)) },
       limits: { '@staff': { sessions: 3 } },
       api: { sign_ins_per_minute: 1000 },
+      log: { level: 'debug' },
     },
   })
+  const { nodes } = cluster
   const [one = '', two = ''] = nodes.map(({ address }) => address)
   provider.register(one, two)
 
@@ -138,7 +106,9 @@ t.test('users sign in at an identity provider', { skip: !isRoot }, async (t) => 
       code: 'ACCOUNT_REFUSED',
       message: /Ask your administrator to create the account no-such-account on every server/,
     })
-    t.match(await refused('visitor'), { status: 403, message: /Only members of the group staff/ })
+    provider.users.set('bob', { preferred_username: bob.name, groups: [] })
+    t.match(await refused('bob'), { status: 403, message: /Only members of the group staff/ })
+    provider.users.set('bob', { preferred_username: bob.name, groups: ['staff'] })
     t.match(await refused('odd'), { status: 403, message: /cannot be the name of an account/ })
     t.match(await refused('nameless'), { status: 403, message: /the claim preferred_username/ })
     t.match((await refused('bob')).status, 204, 'new groups count at once')
@@ -236,8 +206,8 @@ t.test('users sign in at an identity provider', { skip: !isRoot }, async (t) => 
     t.match((await signIn(provider, one, 'bob')).result, { status: 204 })
   })
 
-  await t.test('no log contains the client secret', (t) => {
-    for (const node of nodes) t.notMatch(JSON.stringify(node.log()), CLIENT.secret)
-    t.end()
+  await t.test('no log contains the client secret, a code or a token', async (t) => {
+    t.ok(provider.secrets.length > 20)
+    t.strictSame(await leaksOf(cluster, [CLIENT.secret, ...provider.secrets]), [])
   })
 })

@@ -1,13 +1,16 @@
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { customAlphabet } from 'nanoid'
 import t from 'tap'
-import { isRoot, makeAccount } from '../fixtures/identity/accounts.ts'
-import { ApiUser, type SessionAnswer } from '../fixtures/api.ts'
+import { makeAccount } from '../fixtures/identity/accounts.ts'
+import type { SignInPrompt } from '../../src/api/sign-in/sign-in-prompt.ts'
+import { SignInLinks } from '../../src/database/stores/sign-in-links.ts'
+import { ApiUser, type SessionAnswer, signIn } from '../fixtures/api.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
+import { auditEntries } from '../fixtures/audit.ts'
 import { startTestCluster } from '../fixtures/cluster.ts'
-import { BY_PASSWORD, makePamService } from '../fixtures/identity/pam-service.ts'
+import { makePamService, OATH, withCodeFor } from '../fixtures/identity/pam-service.ts'
+import { leaksOf } from '../fixtures/secrets.ts'
 import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
 import { post, signInByPassword, tryPassword } from '../fixtures/identity/sign-in.ts'
 import { strictly } from '../fixtures/strictly.ts'
@@ -20,21 +23,23 @@ interface List {
   readonly items: readonly (SessionAnswer & { readonly user: string })[]
 }
 
-t.test('users sign in with user name and password', { skip: !isRoot }, async (t) => {
+t.test('users sign in with user name and password', async (t) => {
   const [admins, members] = [newGroup(), newGroup()]
   const ann = await makeAccount(t, { groups: [admins, members] })
   const bob = await makeAccount(t, { groups: [members] })
   const carol = await makeAccount(t)
-  const { nodes } = await startTestCluster(t, {
+  const dan = await makeAccount(t, { groups: [members] })
+  const cluster = await startTestCluster(t, {
     nodes: 1,
     settings: {
       auth: { method: 'pam', required_group: members, admin_group: admins },
-      launcher: { pam_service: makePamService(t, ...BY_PASSWORD) },
+      launcher: { pam_service: makePamService(t, ...withCodeFor(t, dan.name, 'Open the app')) },
       api: { sign_ins_per_minute: 9 },
+      log: { level: 'debug' },
       ides: { directory: await placePlainIde(await dataDirectory(t)) },
     },
   })
-  const [node] = nodes
+  const [node] = cluster.nodes
   if (node === undefined) throw new Error('there is no node')
   const { address } = node
 
@@ -59,6 +64,30 @@ t.test('users sign in with user name and password', { skip: !isRoot }, async (t)
     t.match(await me(bob), { user: bob.name, role: 'user' })
   })
 
+  await t.test('wrong codes count as failed sign-ins, and prompts do not', async (t) => {
+    const credentials = { user: dan.name, password: dan.password }
+    const nobody = new ApiUser({ address, cookie: '' })
+    const withCode = async (answer: string, at?: string) => {
+      const { body } = await nobody.ask<SignInPrompt>(
+        'POST',
+        `${PASSWORD}?prompts=true`,
+        credentials,
+      )
+      const sent = { user: dan.name, conversation: body.conversation, answer }
+      // From another address, so that the failures do not count for the other tests.
+      const options = { body: sent, from: '127.0.0.9' }
+      return post(address, `${PASSWORD}/answer?node=${at ?? body.node}`, options)
+    }
+    t.match(await tryPassword(address, credentials), { code: 'SIGN_IN_UNAVAILABLE' })
+    t.match(await withCode(OATH.codes[0], 'gone'), { status: 410, code: 'SIGN_IN_TIMED_OUT' })
+    t.match(await withCode(OATH.codes[0]), { status: 204, cookie: /=./ })
+    for (let count = 0; count < 3; count++) t.match(await withCode('0'), { code: 'SIGN_IN_FAILED' })
+    t.match(await tryPassword(address, credentials), {
+      status: 429,
+      message: /more than 3 requests/,
+    })
+  })
+
   await t.test('sign-in requests must be JSON and come from the same origin', async (t) => {
     const body = { user: bob.name, password: bob.password }
     const evil = { origin: 'http://evil.example' }
@@ -74,6 +103,28 @@ t.test('users sign in with user name and password', { skip: !isRoot }, async (t)
 
   const admin = await signInByPassword(address, ann)
   const user = await signInByPassword(address, bob)
+
+  const link = await new SignInLinks({ database: cluster.db }).create(ann.name, 60_000)
+
+  await t.test('refusals are in the audit log, with the name only of a known user', async (t) => {
+    await signIn(`${address}/sign-in#${link}`)
+    const from = '127.0.0.10'
+    await post(address, '/api/v1/sign-in', { body: { token: link }, from })
+    await post(address, PASSWORD, {
+      body: { user: ann.name.toUpperCase(), password: carol.password },
+      from,
+    })
+    await post(address, PASSWORD, { body: { user: ann.password, password: ann.name }, from })
+    const entries = await auditEntries(admin, { action: 'sign-in.refused', search: from }, 3)
+    t.strictSame(
+      entries.map(({ user: name, details }) => [name, details['method']]),
+      [
+        [null, 'link'],
+        [ann.name, 'pam'],
+        [null, 'pam'],
+      ],
+    )
+  })
 
   await t.test('only administrators can manage nodes and list sessions of others', async (t) => {
     const { body } = await user.ask<{ token: string }>('POST', '/api/v1/tokens', {
@@ -119,11 +170,28 @@ t.test('users sign in with user name and password', { skip: !isRoot }, async (t)
     t.equal((await admin.ask('GET', path)).status, 404)
     t.equal((await admin.ask('GET', `${path}/output`)).status, 404)
     t.equal((await admin.ask('PATCH', path, { name: 'mine' })).status, 404)
+    const printed = await user.fetch(`${session.url}api/run`, {
+      method: 'POST',
+      body: 'printf %s "$ATELIER_TOKEN"',
+    })
+    const headers = { authorization: `Bearer ${await printed.text()}` }
+    t.equal((await fetch(`${address}/api/v1/me`, { headers })).status, 200)
     t.equal((await admin.ask('DELETE', `${path}?force=true`)).status, 202)
+    t.match(
+      await auditEntries(admin, { action: 'admin', search: session.id }),
+      strictly([{ user: bob.name, actor: ann.name, details: { operation: 'stopSession' } }]),
+    )
     await user.untilState(session.id, 'Stopped')
     const own = await admin.ask<SessionAnswer>('POST', '/api/v1/sessions', { ide: 'jupyterlab' })
     t.equal((await user.ask('DELETE', `/api/v1/sessions/${own.body.id}`)).status, 404)
     await admin.ask('DELETE', `/api/v1/sessions/${own.body.id}?force=true`)
+  })
+
+  await t.test('a locked password stops new sign-ins only', async (t) => {
+    await execa('usermod', ['--lock', bob.name])
+    t.teardown(() => execa('usermod', ['--unlock', bob.name]))
+    t.equal((await user.ask('GET', '/api/v1/me')).status, 200)
+    t.equal((await tryPassword(address, { user: bob.name, password: bob.password })).status, 401)
   })
 
   await t.test('removal from the required group ends access within about a minute', async (t) => {
@@ -164,25 +232,21 @@ t.test('users sign in with user name and password', { skip: !isRoot }, async (t)
     },
   )
 
-  await t.test('no log contains a password', (t) => {
-    for (const log of ['node.log', 'launcher.log']) {
-      const text = readFileSync(join(node.directory, log), 'utf8')
-      for (const { password } of [ann, bob, carol]) t.notMatch(text, password)
-      t.ok(text.length > 0)
-    }
+  await t.test('no log contains a password, a code or a token', async (t) => {
+    const passwords = [ann, bob, carol, dan].map(({ password }) => password)
+    t.strictSame(await leaksOf(cluster, [...passwords, `"${OATH.codes[0]}`, link]), [])
     t.ok(
       node
         .log()
         .some(({ msg, user: name }) => /signed in with a password/.test(msg) && name === ann.name),
     )
-    t.end()
   })
 })
 
 const PROXY_SECRET = 'shown-by-the-proxy'
 const SHOWN = { 'x-atelier-proxy-secret': PROXY_SECRET }
 
-t.test('users sign in through a reverse proxy', { skip: !isRoot }, async (t) => {
+t.test('users sign in through a reverse proxy', async (t) => {
   const [ann, bob] = [await makeAccount(t), await makeAccount(t)]
   const { nodes } = await startTestCluster(t, {
     nodes: 1,

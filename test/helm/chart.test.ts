@@ -1,27 +1,39 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import t, { type Test } from 'tap'
+import t from 'tap'
 import { parse } from 'yaml'
 import { z } from 'zod'
-import { loadConfig } from '../../src/config/load.ts'
-import type { Config } from '../../src/config.ts'
 import { blocksOf, ROOT } from '../docs/fixtures/pages.ts'
 import { strictly } from '../fixtures/strictly.ts'
-import { CHART, helm, type Manifest, manifests, rendered, schemaCheck } from './fixtures/chart.ts'
+import { CHART, helm, manifests, rendered, schemaCheck } from './fixtures/chart.ts'
+import { configOf, named, pluginConfigOf, podOf } from './fixtures/objects.ts'
 
 const CHECKS = ['1.30', '1.31', '1.32', '1.33', '1.34', '1.35'].map(
   (version) => [version, schemaCheck(version)] as const,
 )
 
 /** The settings that the manual shows for a site. */
-const [site] = blocksOf(readFileSync(join(ROOT, 'docs/kubernetes-install.md'), 'utf8')).filter(
-  ({ language }) => language === 'yaml',
-)
+const [site, ...examples] = blocksOf(
+  readFileSync(join(ROOT, 'docs/kubernetes-install.md'), 'utf8'),
+).filter(({ language }) => language === 'yaml')
 
 /** The values of different installations. */
 const INSTALLATIONS: Readonly<Record<string, object>> = {
   'a trial': {},
   'the site in the manual': z.looseObject({}).parse(parse(site?.text ?? '')),
+  'the other examples in the manual': Object.assign(
+    {},
+    ...examples.map(({ text }) => z.looseObject({}).parse(parse(text))),
+  ),
+  // With helm upgrade --reuse-values, the chart gets none of its newer defaults.
+  'a release of b05062c4 with its own values': {
+    groupOrder: null,
+    userId: null,
+    httpRoute: null,
+    imagePuller: null,
+    postgres: { existingSecret: null },
+    networkPolicy: { sessionEgress: null },
+  },
   'one node without any storage': {
     replicas: 1,
     homes: { size: '' },
@@ -62,6 +74,10 @@ const INSTALLATIONS: Readonly<Record<string, object>> = {
       metricsFrom: [{ namespaceSelector: { matchLabels: { name: 'monitoring' } } }],
     },
     serviceMonitor: { enabled: true, labels: { release: 'prometheus' } },
+    httpRoute: { enabled: true, parentRefs: [{ name: 'public' }] },
+    imagePuller: { enabled: true },
+    service: { ipFamilyPolicy: 'PreferDualStack' },
+    groupOrder: ['@staff', '@nobody'],
     podAnnotations: { a: 'b' },
     podLabels: { c: 'd' },
     nodeSelector: { pool: 'web' },
@@ -108,7 +124,7 @@ t.test('the chart accepts Kubernetes 1.20, and makes the same kinds of objects f
 for (const [name, values] of Object.entries(INSTALLATIONS)) {
   t.test(`the objects of ${name}`, (t) => {
     const all = manifests(values)
-    const builtIn = all.filter(({ kind }) => kind !== 'ServiceMonitor')
+    const builtIn = all.filter(({ kind }) => !['ServiceMonitor', 'HTTPRoute'].includes(kind))
 
     for (const [version, check] of CHECKS) {
       const mistakes = builtIn.flatMap((each) =>
@@ -120,43 +136,15 @@ for (const [name, values] of Object.entries(INSTALLATIONS)) {
     const names = all.map(({ kind, metadata }) => `${kind} ${metadata.namespace} ${metadata.name}`)
     t.equal(new Set(names).size, names.length, 'have different names')
 
-    for (const pod of all.filter(({ kind }) => kind === 'StatefulSet').map(podOf)) {
+    for (const pod of all.filter(({ kind }) => kind.endsWith('Set')).map(podOf)) {
       t.match(pod, RESTRICTED_POD, 'pass the Pod Security standard "restricted"')
       for (const container of pod.containers) t.match(container, strictly(RESTRICTED_CONTAINER))
     }
 
     configOf(t, all)
+    pluginConfigOf(all)
     t.end()
   })
-}
-
-interface Pod {
-  readonly containers: readonly { readonly name: string; readonly volumeMounts: object[] }[]
-}
-
-function podOf({ spec }: Manifest): Pod {
-  return (spec as { template: { spec: Pod } }).template.spec
-}
-
-function named(all: readonly Manifest[], kind: string, name = 'atelier'): Manifest {
-  const found = all.find((each) => each.kind === kind && each.metadata.name === name)
-  if (found === undefined) throw new Error(`there is no ${kind} ${name}`)
-  return found
-}
-
-/** Reads atelier.toml as a node does. Throws if Atelier refuses it. */
-function configOf(t: Test, all: readonly Manifest[]): Config {
-  const { 'atelier.toml': text = '' } = named(all, 'ConfigMap')['data'] as Record<string, string>
-  const folder = t.testdir()
-  const secrets = join(folder, 'secrets')
-  mkdirSync(secrets)
-  const write = (name: string, content: string) =>
-    writeFileSync(join(secrets, name), content, { mode: 0o600 })
-  write('database-url', 'postgres://atelier@db/atelier')
-  write('proxy-secret', 'a-secret-of-some-length')
-  const file = join(folder, 'atelier.toml')
-  writeFileSync(file, text.replaceAll('/etc/atelier/secrets', secrets))
-  return loadConfig({ file, dataDirectory: '/nowhere' })
 }
 
 t.test('every table of the configuration can be set, and wins over the chart', (t) => {

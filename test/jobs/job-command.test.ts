@@ -1,13 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import {
-  closeSync,
-  mkdirSync,
-  mkdtempSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { Ides } from '../../src/sessions/ides/ides.ts'
@@ -16,7 +8,8 @@ import { checkRequest } from '../../src/jobs/check-request.ts'
 import { CommandResolver } from '../../src/jobs/command-resolver.ts'
 import { jobCommand, type JobContext } from '../../src/jobs/job-command.ts'
 import type { JobKind, JobRequest } from '../../src/jobs/workbench-job.ts'
-import { TEST_CACHE } from '../fixtures/atelier.ts'
+import { TEST_CACHE } from '../fixtures/cache.ts'
+import { needs } from '../fixtures/needs.ts'
 import { silent } from '../fixtures/silent-log.ts'
 import { strictly } from '../fixtures/strictly.ts'
 
@@ -82,8 +75,6 @@ async function run(
     args?: string[]
     versions?: JobContext['versions']
     environment?: object
-    /** Writes the output to regular files, as in a real job. */
-    toFiles?: boolean
   } = {},
 ) {
   const directory = place(t)
@@ -96,12 +87,11 @@ async function run(
     commands: () => context.commands,
   })
   const command = await commands.of(request({ kind, script, args: more.args ?? [] }))
-  const files = more.toFiles ? ['stdout', 'stderr'].map((name) => join(directory, name)) : []
-  const descriptors = files.map((path) => openSync(path, 'a'))
   const { stdout, stderr, status } = spawnSync(command.exe, command.args, {
     cwd: command.workingDirectory,
     encoding: 'utf8',
-    ...(more.toFiles && { stdio: ['ignore', ...descriptors] }),
+    // With a socket as its input, bash reads ~/.bashrc.
+    stdio: ['ignore', 'pipe', 'pipe'],
     env: {
       PATH: '/usr/bin:/bin',
       HOME: directory,
@@ -111,9 +101,7 @@ async function run(
       ...more.environment,
     },
   })
-  for (const descriptor of descriptors) closeSync(descriptor)
-  const [out = stdout, err = stderr] = files.map((path) => readFileSync(path, 'utf8'))
-  return { directory, stdout: out, stderr: err, status }
+  return { directory, stdout, stderr, status }
 }
 
 t.test(
@@ -175,26 +163,30 @@ t.test('rejects invalid requests before a job starts', (t) => {
   t.end()
 })
 
-t.test('passes arguments unchanged and returns the exit code of the file', async (t) => {
-  const lines = ODD.join('\n')
-  const shell = await run(
-    t,
-    'shell',
-    { name: `it's a "$x".sh`, text: 'printf "%s\\n" "$@"; exit 7' },
-    { args: ODD },
-  )
-  t.strictSame([shell.stdout, shell.stderr, shell.status], [`${lines}\n`, '', 7])
-  const text = 'import os, sys\nprint("\\n".join(sys.argv[1:]))\nos._exit(7)'
-  const python = await run(t, 'python', { name: '-a b.py', text }, { args: ODD })
-  t.strictSame([python.stdout, python.status], [`${lines}\n`, 7], 'the output is not buffered')
-  const r = await run(
-    t,
-    'r',
-    { name: 'a b.R', text: 'writeLines(commandArgs(TRUE)); quit(status = 7)' },
-    { args: ODD },
-  )
-  t.strictSame([r.stdout, r.status], [`${lines}\n`, 7])
-})
+t.test(
+  'passes arguments unchanged and returns the exit code of the file',
+  needs('r'),
+  async (t) => {
+    const lines = ODD.join('\n')
+    const shell = await run(
+      t,
+      'shell',
+      { name: `it's a "$x".sh`, text: 'printf "%s\\n" "$@"; exit 7' },
+      { args: ODD },
+    )
+    t.strictSame([shell.stdout, shell.stderr, shell.status], [`${lines}\n`, '', 7])
+    const text = 'import os, sys\nprint("\\n".join(sys.argv[1:]))\nos._exit(7)'
+    const python = await run(t, 'python', { name: '-a b.py', text }, { args: ODD })
+    t.strictSame([python.stdout, python.status], [`${lines}\n`, 7], 'the output is not buffered')
+    const r = await run(
+      t,
+      'r',
+      { name: 'a b.R', text: 'writeLines(commandArgs(TRUE)); quit(status = 7)' },
+      { args: ODD },
+    )
+    t.strictSame([r.stdout, r.status], [`${lines}\n`, 7])
+  },
+)
 
 t.test('runs a shell file with the interpreter in its first line, or with bash', async (t) => {
   const shellOf = (text: string) => run(t, 'shell', { name: 'a', text })
@@ -208,7 +200,7 @@ t.test('runs a shell file with the interpreter in its first line, or with bash',
   t.equal(missing.status, 127)
 })
 
-t.test('runs files that were saved on Windows', async (t) => {
+t.test('runs files that were saved on Windows', needs('r'), async (t) => {
   const mark = '\uFEFF'
   const lines = ['#!/bin/bash', 'set -e', 'folder=out', 'if [ "$folder" = out ]; then']
   const text = [
@@ -243,28 +235,30 @@ t.test('runs files that were saved on Windows', async (t) => {
   })
 })
 
-t.test('a shell script that writes to /dev/stderr keeps its earlier output', async (t) => {
-  const text = `trap 'echo end >/dev/stderr' EXIT
-echo first >&2
-echo second > /dev/stderr
-echo third 1>/dev/stderr
-echo fourth | tee /dev/stderr >/dev/null
-awk 'BEGIN { print "fifth" > "/dev/stderr" }'
-echo one
-echo two >|/dev/stdout
-main() { echo "$LINENO \${BASH_SOURCE[0]##*/} $*" >/dev/fd/1; }
+t.test('changes nothing in a shell script but the line ends of Windows', async (t) => {
+  const quoted = 'echo "${BASH_SOURCE[0]}" > /dev/stderr'
+  const text = `#!/bin/bash -eu
+echo '${quoted}'
+main() { echo "$LINENO \${BASH_SOURCE[0]##*/} $*"; }
 if [[ "\${BASH_SOURCE[0]}" == "$0" ]]; then main "$@"; fi
+echo 'echo "\${BASH_SOURCE[0]}"' >other.sh; bash other.sh; . ./other.sh
 exit 3
 `
-  for (const [name, file] of [
-    ['a.sh', text],
-    ['b.sh', `#!/usr/bin/env bash\n${text}`],
-    ['c.sh', `#!/bin/bash -eu\n${text}`.replaceAll('\n', '\r\n')],
-  ] as const) {
-    const ran = await run(t, 'shell', { name, text: file }, { args: ['x  y'], toFiles: true })
-    t.equal(ran.stderr, 'first\nsecond\nthird\nfourth\nfifth\nend\n')
-    t.equal(ran.stdout, `one\ntwo\n${name === 'a.sh' ? 9 : 10} ${name} x  y\n`)
-    t.equal(ran.status, 3)
+  for (const file of [text, text.replaceAll('\n', '\r\n')]) {
+    const ran = await run(t, 'shell', { name: 'a.sh', text: file }, { args: ['x  y'] })
+    const wanted = `${quoted}\n3 a.sh x  y\nother.sh\n./other.sh\n`
+    t.strictSame([ran.stdout, ran.stderr, ran.status], [wanted, '', 3])
+  }
+})
+
+t.test("keeps the user's variables whose names the job's script also uses", async (t) => {
+  const environment = { home: 'a b', program: "it's\nname=*", environment: '', at: '$x', line: '1' }
+  const names = JSON.stringify([...Object.keys(environment), 'name'])
+  const code = `import json, os; print(json.dumps([os.environ.get(name) for name in ${names}]))`
+  for (const kind of ['shell', 'python'] as const) {
+    const file = { name: 'a', text: `#!/usr/bin/env python3\n${code}` }
+    const { stdout } = await run(t, kind, file, { environment })
+    t.strictSame(JSON.parse(stdout), [...Object.values(environment), null], kind)
   }
 })
 
@@ -346,7 +340,7 @@ t.test('executes a notebook with a byte-order mark', async (t) => {
   t.match(ran, { stdout: 'Zürich 3.5\n', status: 0 })
 })
 
-t.test('runs an R notebook with the chosen R, or the default one', async (t) => {
+t.test('runs an R notebook with the chosen R, or the default one', needs('r'), async (t) => {
   const ir = { name: 'ir', language: 'R' }
   const text = notebook(['cat("in R\\n")', 'stop("no")'], ir)
   const usual = await run(t, 'notebook', { name: 'a b.ipynb', text })

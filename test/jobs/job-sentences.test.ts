@@ -1,10 +1,5 @@
 import t from 'tap'
-import {
-  endSentence,
-  jobsLimitSentence,
-  turnSentence,
-  withLastError,
-} from '../../src/jobs/job-sentences.ts'
+import { endSentence, jobsLimitSentence, turnSentence } from '../../src/jobs/job-sentences.ts'
 import { chooseErrorLine } from '../../src/jobs/output/last-error-line.ts'
 
 const ENDS = [
@@ -34,12 +29,10 @@ for (const [status, exitCode, statusMessage, sentence] of ENDS) {
 
 t.test('the sentence about a failed job has its last error line', async (t) => {
   const line = 'ValueError: no column x'
-  t.equal(
-    withLastError('It ended with exit code 1.', line),
-    'It ended with exit code 1: ValueError: no column x',
-  )
-  t.equal(withLastError('It ended with exit code 1.', undefined), 'It ended with exit code 1.')
-  t.equal(withLastError('It was killed.', line), 'It was killed.')
+  const ended = { status: 'Finished', exitCode: 1, statusMessage: '' } as const
+  t.equal(endSentence(ended, line), 'It ended with exit code 1: ValueError: no column x')
+  t.equal(endSentence(ended), 'It ended with exit code 1.')
+  t.equal(endSentence({ ...ended, status: 'Killed' }, line), 'It was killed.')
 })
 
 t.test('finds the line that says what went wrong', async (t) => {

@@ -209,7 +209,7 @@ const TABLE: readonly Row[] = [
     'should stop while it is in the queue',
     { ...HANDED, ...STOPPED, jobId: 'L1', host: 'server-1' },
     launcherJob({ status: 'Pending' }),
-    { do: 'cancel' },
+    { do: 'stop' },
   ],
   [
     'was canceled in the queue',

@@ -81,7 +81,7 @@ function nodeWith(
   const runs = new JobRuns({ launcher, commandOf, cluster: 'c', keptOutput: () => 1 })
   const state = { draining: false, others: ['n2'] }
   const steps = new JobSteps({
-    externalClusters: { has: () => false },
+    externalClusters: { isShared: () => false },
     store,
     unfinished,
     runs,

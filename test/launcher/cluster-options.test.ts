@@ -61,7 +61,13 @@ t.test('sessions run in the default cluster and in external ones', async (t) => 
   const { launcher } = configSchema.parse({
     data: { directory: '/var/lib/atelier' },
     launcher: {
-      clusters: { Local: { type: 'local' }, hpc: { type: 'slurm' }, other: { exe: '/x' } },
+      clusters: {
+        Local: { type: 'local' },
+        hpc: { type: 'slurm' },
+        other: { type: 'local' },
+        own: { exe: '/x' },
+        batch: { exe: '/x', shared_jobs: true },
+      },
     },
   })
   const status = { clusters: [{ name: 'Local', isDefault: true }] } as unknown as LauncherStatus
@@ -69,13 +75,14 @@ t.test('sessions run in the default cluster and in external ones', async (t) => 
     configured: launcher,
     launcher: { status: async () => status },
   })
-  t.strictSame(clusters.names, ['hpc'])
+  t.strictSame(clusters.names, ['hpc', 'own', 'batch'])
+  t.strictSame(clusters.shared, ['hpc', 'batch'], 'a plugin may only know the jobs of its server')
   t.equal(await clusters.forSession('hpc'), 'hpc')
   t.equal(await clusters.forSession('Local'), null, 'the default cluster has no name in sessions')
   t.equal(await clusters.forSession(null), null)
   await t.rejects(clusters.forSession('other'), {
     code: 'CLUSTER_UNKNOWN',
-    message: /Available: Local, hpc\.$/,
+    message: /Available: Local, hpc, own, batch\.$/,
   })
   const elsewhere = new ExternalClusters({
     configured: { ...launcher, default_cluster: 'hpc' },

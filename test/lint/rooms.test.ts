@@ -9,6 +9,8 @@ t.test('the linter refuses imports that do not point down the source tree', asyn
     'src/api/same-line.ts': `import { a } ${from('../gateway/a.ts')}`,
     'src/config.ts': `export * ${from('./sessions/a.ts')}`,
     'src/jobs/on-demand.ts': 'await import("../database/a.ts")',
+    'src/launcher/plugins/grid-engine/inner.ts': `import { a } ${from('../kit/answers.ts')}`,
+    'src/launcher/plugins/grid-engine/package.ts': `import { z } ${from('zod')}`,
     'src/launcher/plugins/kit/plugin.ts': `import { a } ${from('../local/a.ts')}`,
     'src/launcher/plugins/slurm/other-plugin.ts': `import { a } ${from('../local/a.ts')}`,
     'src/system/type.ts': `import type { A } ${from('../config.ts')}`,
@@ -17,6 +19,7 @@ t.test('the linter refuses imports that do not point down the source tree', asyn
   const accepted = {
     'src/api/down.ts': `import { a } ${from('../errors.ts')}`,
     'src/config/own-room.ts': `import { a } ${from('../config.ts')}`,
+    'src/launcher/plugins/grid-engine/kit.ts': `import { a } ${from('../kit/index.ts')}`,
     'src/launcher/plugins/slurm/kit.ts': `import { a } ${from('../kit/a.ts')}`,
     'test/any.ts': `import { a } ${from('../src/cli/a.ts')}`,
   }

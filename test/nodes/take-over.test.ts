@@ -42,7 +42,7 @@ async function sharesOf(drained: readonly string[]): Promise<readonly TakenShare
       readAll: async () => undefined,
     },
     membership: { members: () => members },
-    clusters: { names: ['hpc'], has: (name) => name === 'hpc' },
+    clusters: { shared: ['hpc'], isShared: (name) => name === 'hpc' },
     sessions: { takeOver: take },
     jobs: { takeOver: take },
     sessionCache,

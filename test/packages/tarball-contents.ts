@@ -3,10 +3,18 @@ import type { Test } from 'tap'
 
 export const PROJECT = fileURLToPath(new URL('../..', import.meta.url))
 
-const NEEDED = ['dist/src/main.js', 'dist/src/atelier.cdx.json', 'dist/web/index.html', 'LICENSE']
+const NEEDED = [
+  'dist/src/main.js',
+  'dist/src/plugin-kit.js',
+  'dist/src/plugin-kit/index.d.ts',
+  'dist/src/atelier.cdx.json',
+  'dist/web/index.html',
+  'LICENSE',
+]
 const PLACES = [
   'LICENSE',
   'README.md',
+  'docs',
   'atelier.example.toml',
   'package.json',
   'nginx',

@@ -10,12 +10,21 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 
 const SOURCES = ['cluster', 'src', 'test', 'bench', 'docs', 'deb']
 
+const PROJECT = fileURLToPath(new URL('../..', import.meta.url))
+let compiling
+
+/** Compiles the project and imports one of its TypeScript files, for scripts that run without a loader. */
+export async function importSource(file) {
+  await (compiling ??= compile(PROJECT))
+  return import(pathToFileURL(compiled(PROJECT, file)).href)
+}
+
 /** Compiles all files that have changed since the last run. */
-export async function compile(project) {
+async function compile(project) {
   const target = join(project, '.tap', 'js')
   mkdirSync(target, { recursive: true })
   const stale = SOURCES.flatMap((folder) =>

@@ -17,8 +17,8 @@ t.test('of the parts of one commit, the one with the most files wins', async (t)
 })
 
 t.test('a file belongs to the part with the longest matching path', async (t) => {
-  t.equal(changedPart([['src/launcher/plugins/slurm/jobs.ts']]), 'jobs')
-  t.equal(changedPart([['src/launcher/plugins/kubernetes/jobs.ts']]), 'kubernetes')
+  t.equal(changedPart([['src/launcher/plugins/local/jobs.ts']]), 'jobs')
+  t.equal(changedPart([['src/launcher/plugins/kubernetes/api.ts']]), 'kubernetes')
 })
 
 t.test('a changed long test chooses its own part', async (t) => {

@@ -3,10 +3,14 @@
  * part is also the folder of its name in test/long/.
  */
 export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
-  browser: ['src/web/', 'src/sessions/', 'src/gateway/web-apps'],
+  browser: ['src/web/', 'src/gateway/web-apps'],
   chart: ['Dockerfile', 'docker/', 'helm/', 'test/fixtures/kubernetes/'],
   cluster: ['cluster/', 'nginx/', 'src/gateway/', 'src/node/', 'src/nodes/'],
+  files: ['src/api/files/', 'src/files/', 'src/web/files/'],
+  'grid-engine': ['src/launcher/plugins/grid-engine/'],
+  identity: ['src/audit/', 'src/auth/', 'src/web/users/', 'test/fixtures/identity/'],
   installation: ['build.js', 'deb/', 'docs/install-', 'src/sessions/ides/install/', 'systemd/'],
+  'job-pages': ['src/web/jobs/', 'src/web/output/', 'src/web/schedules/'],
   jobs: ['src/jobs/', 'src/launcher/'],
   kubernetes: [
     'src/launcher/agent/',
@@ -14,12 +18,51 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/sessions/external/',
     'test/fixtures/kubernetes/',
   ],
+  'kubernetes-helper': ['docs/kubernetes.md', 'src/sessions/helper/'],
+  'kubernetes-jobs': [
+    'src/launcher/plugins/kubernetes/job',
+    'src/launcher/plugins/kubernetes/start-pod.sh',
+  ],
   'kubernetes-load': [
     'src/launcher/plugins/kubernetes/submission.ts',
     'src/launcher/plugins/kubernetes/watched.ts',
   ],
+  'kubernetes-site': [
+    'src/launcher/plugins/kubernetes/chores.ts',
+    'src/launcher/plugins/kubernetes/home-volume.ts',
+    'src/launcher/plugins/kubernetes/kept-output.ts',
+    'src/launcher/plugins/kubernetes/pod-mounts.ts',
+  ],
+  notebooks: ['src/sessions/ides/environments/', 'src/sessions/ides/jupyter/'],
+  operations: [
+    'prometheus/',
+    'src/cli/watch-upstreams.ts',
+    'src/database/restore.ts',
+    'src/gateway/nginx.ts',
+    'src/monitoring/',
+    'src/supervisor/backup',
+    'src/supervisor/restore.ts',
+  ],
   rstudio: ['src/sessions/ides/rstudio/', 'src/sessions/workspace-saves.ts'],
-  server: ['src/api/', 'src/auth/', 'src/files/', 'src/launcher/conformance/', 'src/system/'],
+  server: ['src/api/', 'src/auth/', 'src/launcher/conformance/', 'src/system/'],
+  services: [
+    'src/gateway/certificate-pair.ts',
+    'src/gateway/live-certificate.ts',
+    'src/gateway/redirects.ts',
+    'src/supervisor/start-cluster.ts',
+  ],
+  sessions: ['src/sessions/'],
+  'sign-in': ['src/api/sign-in/', 'src/auth/users/', 'src/system/pam/', 'src/web/sign-in/'],
+  slurm: ['src/jobs/batch/', 'src/launcher/plugins/slurm/'],
+  'slurm-jobs': ['src/launcher/plugins/kit/batch'],
+  'slurm-site': [
+    'src/launcher/plugins/slurm/images.ts',
+    'src/launcher/plugins/slurm/scripts/enter-container.sh',
+    'src/launcher/plugins/slurm/scripts/site-setup.sh',
+    'src/launcher/plugins/slurm/site.ts',
+    'src/monitoring/doctor/slurm/',
+    'src/sessions/ides/environments/container-python.sh',
+  ],
   upgrade: ['src/database/', 'src/supervisor/', 'test/fixtures/releases/'],
 }
 

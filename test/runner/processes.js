@@ -2,17 +2,38 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { compiled } from './compile.js'
+import { compiled, importSource } from './compile.js'
+
+const { LOADING_TEST } = await importSource('test/runner/outcome.ts')
 
 /** Test files with a process of their own, because they take long or change settings of the whole process. */
 const SEPARATE =
-  /^test\/((browser|e2e)\/[^/]*$|(cluster|long|monitoring\/doctor|systemd)\/|launcher\/service\/sign-in\.|launcher\/plugins\/local\/login|database\/embedded\/embedded)/
-/** The slowest tests. They start first, so that no processor is idle at the end. */
-const SLOW = /^test\/(browser|e2e|packages)/
+  /^test\/((browser|e2e)\/[^/]*$|(cluster|long|monitoring\/doctor|systemd)\/|database\/embedded\/embedded)/
+/** Long tests that share a process nevertheless, and with it one Keycloak. */
+const TOGETHER = /^test\/long\/identity\/keycloak\//
+/** The slowest processes by the start of their names, longest first. They start first, so that no processor is idle at the end. */
+const SLOW = [
+  'e2e/configuration',
+  'e2e/cluster',
+  'e2e/jobs',
+  'browser/first-session',
+  'browser/pages',
+  'launcher/plugins',
+  'browser/',
+  'e2e/server',
+  'sessions/ides',
+  'launcher/',
+  'e2e/',
+  'monitoring/doctor/',
+  'cluster/udp',
+  'database',
+  'jobs',
+  'packages',
+]
 
 /** Returns the processes for these test files. Each has a name for reports and the script that it runs. */
 export function processesFor(project, files) {
-  const alone = files.filter((file) => SEPARATE.test(file))
+  const alone = files.filter((file) => SEPARATE.test(file) && !TOGETHER.test(file))
   const folders = new Map()
   for (const file of files.filter((each) => !alone.includes(each))) {
     const folder = dirname(file)
@@ -26,7 +47,12 @@ export function processesFor(project, files) {
       name: inside.length === 1 ? inside[0] : folder,
       script: inside.length === 1 ? compiled(project, inside[0]) : group(project, folder, inside),
     })),
-  ].toSorted((a, b) => Number(SLOW.test(b.name)) - Number(SLOW.test(a.name)))
+  ].toSorted((a, b) => rank(a.name) - rank(b.name))
+}
+
+function rank(name) {
+  const place = SLOW.findIndex((start) => name.startsWith(`test/${start}`))
+  return place < 0 ? SLOW.length : place
 }
 
 /**
@@ -41,7 +67,7 @@ function group(project, folder, files) {
   const lines = [
     `import t from 'tap'`,
     `let loaded`,
-    `t.test('all files are loaded', () => new Promise((resolve) => (loaded = resolve)))`,
+    `t.test('${LOADING_TEST}', () => new Promise((resolve) => (loaded = resolve)))`,
     ...imports,
     `loaded()`,
   ]

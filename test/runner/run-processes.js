@@ -6,7 +6,8 @@ import { dirname, join } from 'node:path'
 const SECONDS_AT_MOST = 1800
 
 /** Tests that run one after the other. They share one Kubernetes, and some of them kill its API server or fill its node. */
-const SHARES_KUBERNETES = /^test\/long\/(chart|kubernetes|kubernetes-load)\//
+const SHARES_KUBERNETES =
+  /^test\/long\/((chart|kubernetes(-helper|-load|-site)?)\/|kubernetes-jobs\/(?!jobs\.))/
 
 /** Runs the processes, `atOnce` of them at the same time. Calls `onEnd` with the result of each. */
 export async function runProcesses(processes, { project, atOnce, environment, onEnd }) {
@@ -67,6 +68,7 @@ async function run({ name, command }, { project, environment }) {
   return {
     name,
     output,
+    text,
     passed: code === 0,
     seconds: (performance.now() - began) / 1000,
     processorSeconds: processorSeconds(times),

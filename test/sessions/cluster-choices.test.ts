@@ -101,6 +101,15 @@ t.test('says for each option what would be right', (t) => {
   t.end()
 })
 
+t.test('a cluster that decides is only held to the size of its known hosts', (t) => {
+  const fields = (options: ResourceOptions) =>
+    optionProblems({ ...choice(), decides: true }, options).map(({ field }) => field)
+  t.strictSame(fields({ queue: 'hidden', cpus: 500, gpus: 8, account: 'new' }), [])
+  t.strictSame(fields({ queue: 'short', qos: 'longer', timeLimitSeconds: 86_400 }), [])
+  t.strictSame(fields({ queue: 'short', cpus: 9, gpus: 1 }), ['cpus', 'gpus'])
+  t.end()
+})
+
 t.test('a cluster that does not respond has no problems, because its offer is unknown', (t) => {
   const away = clusterChoice(slurm, undefined, userLimits({}, 'ada', []), [])
   t.same(optionProblems(away, { queue: 'x', cpus: 10_000 }), [])

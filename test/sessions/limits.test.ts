@@ -52,6 +52,11 @@ t.test('a user named like a built-in object property gets the default limits', a
   }
 })
 
+t.test("an identity provider's groups with colons and slashes have limits", async (t) => {
+  const limits = configured('limits."@urn:mace:example.com:lab/a".sessions=3')
+  t.equal(userLimits(limits, 'ada', ['urn:mace:example.com:lab/a']).sessions, 3)
+})
+
 t.test('without limit tables there are no limits', async (t) => {
   for (const value of Object.values(userLimits({}, 'ada', ['a']))) t.equal(value, null)
   t.equal(nameGroups(configured('limits."*".nice=1', 'limits.ada.nice=1')), false)

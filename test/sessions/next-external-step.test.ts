@@ -18,8 +18,11 @@ const failed = job({ status: 'Failed', host: 'c7' })
 const running = job({ host: 'c7' })
 const for1s = { forMs: 1000 }
 const forLong = { forMs: PATIENCE_MS }
-const silent =
-  'No response from c7, which runs this session. The session continues when c7 responds again.'
+const silent = {
+  reason:
+    'No response from c7, which runs this session. The session continues when c7 responds again.',
+  reasonCode: 'host-silent',
+} as const
 
 const cases: [
   title: string,
@@ -41,6 +44,13 @@ const cases: [
     undefined,
     { answer: 'answers', ...forLong },
     NOTHING,
+  ],
+  [
+    'a session is stopped at its time limit while the cluster still cleans up',
+    open,
+    job({ statusCode: 'TimeLimit' }),
+    { answer: 'refused', ...forLong },
+    { do: 'set', state: 'Stopped', reason: 'It reached its time limit.' },
   ],
   ['the end of a job counts only after the agent was asked', open, failed, undefined, NOTHING],
   ['a session ends with its job and agent', open, failed, { answer: 'refused', ...for1s }, USUAL],
@@ -77,18 +87,18 @@ const cases: [
     open,
     running,
     { answer: 'silent', ...forLong },
-    { do: 'set', state: 'Active', reason: silent },
+    { do: 'set', state: 'Active', ...silent },
   ],
   [
     'it says so once',
-    { ...open, reason: silent },
+    { ...open, ...silent, reason: 'In other words.' },
     running,
     { answer: 'silent', ...forLong },
     NOTHING,
   ],
   [
     'and no longer when the host responds again',
-    { ...open, reason: silent },
+    { ...open, ...silent },
     running,
     { answer: 'answers', ...for1s },
     { do: 'set', state: 'Active', reason: null },

@@ -55,6 +55,13 @@ const cases: [string, Partial<Session>, Job | undefined, after: number, expected
       reason: 'It ended unexpectedly: The pod of the job was deleted.',
     },
   ],
+  [
+    'takes the time limit as an expected end',
+    { state: 'Active' },
+    job({ status: 'Killed', statusCode: 'TimeLimit', statusMessage: 'The time is up.' }),
+    0,
+    { do: 'set', state: 'Stopped', reason: 'The time is up.' },
+  ],
   ['waits for a pending job', {}, pending, 0, { do: 'nothing' }],
   ['checks whether the IDE of a running job is ready', {}, job(), 0, { do: 'probe' }],
   [
@@ -62,14 +69,24 @@ const cases: [string, Partial<Session>, Job | undefined, after: number, expected
     {},
     oom,
     60_001,
-    { do: 'set', state: 'Failed', reason: 'It did not answer within 60 seconds.' },
+    {
+      do: 'set',
+      state: 'Failed',
+      reason: 'It did not answer within 60 seconds.',
+      reasonCode: 'start-timeout',
+    },
   ],
   [
     'a session fails if its IDE is not ready in time',
     {},
     job(),
     60_001,
-    { do: 'set', state: 'Failed', reason: 'It did not answer within 60 seconds.' },
+    {
+      do: 'set',
+      state: 'Failed',
+      reason: 'It did not answer within 60 seconds.',
+      reasonCode: 'start-timeout',
+    },
   ],
   [
     'a lost session is Active again when its server is back',
@@ -119,7 +136,13 @@ const cases: [string, Partial<Session>, Job | undefined, after: number, expected
     {},
     crashed,
     0,
-    { do: 'set', state: 'Failed', reason: /before it was ready: exit code 1/, withLog: crashed },
+    {
+      do: 'set',
+      state: 'Failed',
+      reason: /before it was ready: exit code 1/,
+      reasonCode: 'ended-early',
+      withLog: crashed,
+    },
   ],
   [
     'a session fails if it ends with exit code 0 before it is ready',

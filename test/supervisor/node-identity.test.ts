@@ -20,6 +20,7 @@ import { LiveConfig } from '../../src/config/live-config.ts'
 import { nodeIdentity } from '../../src/supervisor/node-identity.ts'
 import { lastingPath } from '../../src/supervisor/program-copy.ts'
 import { isRoot, runAs } from '../fixtures/identity/accounts.ts'
+import { needs } from '../fixtures/needs.ts'
 import { silent } from '../fixtures/silent-log.ts'
 import { strictly } from '../fixtures/strictly.ts'
 
@@ -64,6 +65,7 @@ async function identity({ script, data }: { script: string; data: string }, root
       root,
       self: 'root',
       signal: new AbortController().signal,
+      reload: () => {},
       onReady: async () => {},
     },
     config,
@@ -75,7 +77,7 @@ t.test('a process that is not root keeps its account', async (t) => {
   t.same(await identity(program(t), false), { found: undefined, said: [] })
 })
 
-t.test('root', { skip: !isRoot && 'only root starts a node as another account' }, async (t) => {
+t.test('root', needs('accounts'), async (t) => {
   const { account } = await ensureAccount('atelier', 'service')
   await t.test('starts the program in place if the node account can read it', async (t) => {
     const made = program(t)

@@ -1,13 +1,19 @@
-import { chownSync } from 'node:fs'
+import { chownSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import t from 'tap'
 import { closedToNode, closeToOthers, letNodeRead } from '../../src/system/secret-access.ts'
-import { isRoot } from '../fixtures/identity/accounts.ts'
+import { needs } from '../fixtures/needs.ts'
+import { actAsOrdinaryUser } from '../fixtures/ordinary-user.ts'
 
-const asRoot = { skip: !isRoot && 'only root can give files away' }
+const asRoot = needs('accounts')
 
-t.test('without root, the fix for a secret file is mode 600', { skip: isRoot }, async (t) => {
-  const file = join(t.testdir({ key: 'x' }), 'key')
+t.test('without root, the fix for a secret file is mode 600', async (t) => {
+  actAsOrdinaryUser(t)
+  const folder = mkdtempSync(join(tmpdir(), 'atelier-secret-'))
+  t.teardown(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, 'key')
+  writeFileSync(file, 'x')
   t.equal(closeToOthers(file, 'atelier'), `chmod 600 ${file}`)
   t.equal(
     closeToOthers(`${file}.new`, 'atelier'),

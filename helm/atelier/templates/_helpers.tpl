@@ -35,13 +35,19 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- .Values.sessionPods.namespace | default .Release.Namespace -}}
 {{- end }}
 
+{{- /* After "helm upgrade --reuse-values", the values that the previous chart did not have are missing. Templates must allow that. */}}
+{{- define "atelier.userId" -}}
+{{- .Values.userId | default 1000 | int -}}
+{{- end }}
+
 {{- define "atelier.serviceAccount" -}}
 {{- .Values.serviceAccount.existingName | default (include "atelier.name" .) -}}
 {{- end }}
 
-{{- /* The name of the claim with the home directories; empty without one. */}}
+{{- /* The name of the claim with all home directories; empty without one. */}}
 {{- define "atelier.homesClaim" -}}
-{{- if .Values.homes.existingClaim -}}
+{{- if .Values.homes.perUser -}}
+{{- else if .Values.homes.existingClaim -}}
 {{- .Values.homes.existingClaim -}}
 {{- else if .Values.homes.size -}}
 {{- include "atelier.name" . }}-homes
@@ -58,52 +64,78 @@ helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version }}
 {{- if dig "server" "certificate_file" "" .Values.config -}}HTTPS{{- else -}}HTTP{{- end -}}
 {{- end }}
 
-{{- /* The configuration file of Atelier. The values of the user win. */}}
-{{- define "atelier.config" -}}
-{{- $own := dict
-  "server" (dict
-    "host" "0.0.0.0"
-    "port" 8787
-    "stop_delay_seconds" 5
-    "trusted_proxies" (list "127.0.0.0/8" "::1" "10.0.0.0/8" "100.64.0.0/10" "172.16.0.0/12" "192.168.0.0/16" "fc00::/7"))
-  "data" (dict "directory" "/var/lib/atelier")
-  "database" (dict "url_file" "/etc/atelier/secrets/database-url")
-  "cluster" (dict "enabled" true "key_file" "/etc/atelier/secrets/cluster.key")
-  "jobs" (dict "directory" "/var/lib/atelier-jobs/output" "shared" (ne .Values.jobOutput.sharedClaim ""))
-  "ides" (dict "install" false "in_images" .Values.sessionPods.ides)
-  "metrics" (dict "host" "0.0.0.0" "port" 9464)
-  "launcher" (dict
-    "default_cluster" "Kubernetes"
-    "clusters" (dict "Kubernetes" (dict
-      "type" "kubernetes"
-      "config_file" "/etc/atelier/kubernetes.toml")))
--}}
-{{- if and .Values.ingress.enabled .Values.ingress.host -}}
-{{- $scheme := ternary "https" "http" (ne .Values.ingress.tlsSecret "") -}}
-{{- $_ := set $own "routing" (dict "public_url" (printf "%s://%s" $scheme .Values.ingress.host)) -}}
+{{- /* The address of the site for browsers; empty if the chart does not know it. */}}
+{{- define "atelier.publicUrl" -}}
+{{- $ingress := .Values.ingress -}}
+{{- $route := .Values.httpRoute | default dict -}}
+{{- if dig "routing" "public_url" "" .Values.config -}}
+{{- .Values.config.routing.public_url -}}
+{{- else if and $ingress.enabled $ingress.host -}}
+{{- ternary "https" "http" (ne $ingress.tlsSecret "") }}://{{ $ingress.host -}}
+{{- else if and $route.enabled $route.host -}}
+{{- ternary "https" "http" $route.tls }}://{{ $route.host -}}
 {{- end -}}
-{{- if eq (dig "auth" "method" "link" .Values.config) "link" -}}
-{{- $_ := set $own.launcher "user" "atelier" -}}
-{{- end -}}
-{{- if eq (dig "auth" "method" "link" .Values.config) "openid" -}}
-{{- $_ := set $own "auth" (dict "openid_accounts" (list "shared") "openid_accounts_directory" "/var/lib/extrausers") -}}
-{{- end -}}
-{{- toToml (mergeOverwrite $own (deepCopy .Values.config)) -}}
 {{- end }}
 
-{{- /* The configuration file of the Kubernetes plugin. A session sees only the home of its user. */}}
-{{- define "atelier.pluginConfig" -}}
-{{- $pods := dict "images" (include "atelier.sessionImages" . | fromJsonArray) -}}
-{{- with .Values.imagePullSecrets -}}{{- $_ := set $pods "pull_secrets" . -}}{{- end -}}
-{{- with include "atelier.homesClaim" . -}}
-{{- $_ := set $pods "mounts" (list (dict "path" "/home/{user}" "claim" . "sub_path" "{user}" "create_home" true)) -}}
+{{- /*
+"yes" if the pods get their own /etc/passwd and /etc/group. The files of the image know only the user id 1000, and their system
+accounts, such as man and backup, would hide the users of an identity provider who have these names.
+*/}}
+{{- define "atelier.ownAccounts" -}}
+{{- $hasProvider := has (dig "auth" "method" "link" .Values.config) (list "openid" "saml") -}}
+{{- $usesImage := has "system" (dig "auth" "openid_accounts" list .Values.config) -}}
+{{- $isWanted := or (ne (include "atelier.userId" . | int) 1000) (and $hasProvider (not $usesImage)) -}}
+{{- range .Values.extraVolumeMounts -}}
+{{- if has .mountPath (list "/etc/passwd" "/etc/group") -}}{{- $isWanted = false -}}{{- end -}}
 {{- end -}}
-{{- $own := dict
-  "namespace" (include "atelier.sessionNamespace" .)
-  "programs" (dict "image" (include "atelier.image" .))
-  "pods" (dict "*" $pods)
--}}
-{{- toToml (mergeOverwrite $own (deepCopy .Values.sessionPods.plugin)) -}}
+{{- if $isWanted -}}yes{{- end -}}
+{{- end }}
+
+{{- define "atelier.accountMounts" -}}
+- { name: config, mountPath: /etc/passwd, subPath: passwd, readOnly: true }
+- { name: config, mountPath: /etc/group, subPath: group, readOnly: true }
+{{- end }}
+
+{{- /*
+The claims of a StatefulSet. Kubernetes refuses every change to them, so an existing StatefulSet keeps its own.
+Call it with (dict "root" . "set" NAME "claim" NAME "setting" NAME "size" SIZE "storageClass" NAME); an empty size means no claim.
+*/}}
+{{- define "atelier.claimTemplates" -}}
+{{- $size := .size -}}
+{{- $class := .storageClass -}}
+{{- $namespace := .root.Release.Namespace -}}
+{{- with lookup "apps/v1" "StatefulSet" $namespace .set -}}
+{{- $kept := .spec.volumeClaimTemplates | default list -}}
+{{- if ne (empty $kept) (empty $size) -}}
+{{- fail (printf "The new values of %s add or remove the claims of the StatefulSet %s, which Kubernetes does not allow. Run \"kubectl --namespace %s delete statefulset %s --cascade=orphan\", which keeps its pods and claims, and upgrade again." $.setting $.set $namespace $.set) -}}
+{{- end -}}
+{{- range $kept -}}
+{{- $size = .spec.resources.requests.storage -}}
+{{- $class = .spec.storageClassName -}}
+{{- end -}}
+{{- end -}}
+{{- if $size -}}
+volumeClaimTemplates:
+  - metadata:
+      name: {{ .claim }}
+    spec:
+      accessModes: [ReadWriteOnce]
+      {{- with $class }}
+      storageClassName: {{ . }}
+      {{- end }}
+      resources:
+        requests: { storage: {{ $size }} }
+{{- end -}}
+{{- end }}
+
+{{- /* The security settings of a pod. Call it with the id of its user. */}}
+{{- define "atelier.podSecurity" -}}
+runAsNonRoot: true
+runAsUser: {{ int . }}
+runAsGroup: {{ int . }}
+fsGroup: {{ int . }}
+fsGroupChangePolicy: OnRootMismatch
+seccompProfile: { type: RuntimeDefault }
 {{- end }}
 
 {{- /* What every pod of the chart must be to pass the Pod Security standard "restricted". */}}

@@ -36,6 +36,18 @@ rules:
   - apiGroups: ['']
     resources: [services, secrets]
     verbs: [create, get, patch, delete]
+  {{- $hasVolumes := .Values.homes.perUser }}
+  {{- range .Values.sessionPods.plugin.pods }}{{ $hasVolumes = or $hasVolumes .home_volume }}{{ end }}
+  {{- if $hasVolumes }}
+  # Without delete: only an administrator removes the volume of a user.
+  - apiGroups: ['']
+    resources: [persistentvolumeclaims]
+    verbs: [create, get]
+  {{- end }}
+  # Reads which Pod Security standard this namespace enforces.
+  - apiGroups: ['']
+    resources: [namespaces]
+    verbs: [get]
   - apiGroups: ['']
     resources: [events]
     verbs: [list, watch]

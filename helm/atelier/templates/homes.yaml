@@ -1,4 +1,4 @@
-{{- if and .Values.homes.size (not .Values.homes.existingClaim) }}
+{{- if and .Values.homes.size (not .Values.homes.existingClaim) (not .Values.homes.perUser) }}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

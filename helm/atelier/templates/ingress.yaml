@@ -9,22 +9,9 @@ kind: Ingress
 metadata:
   name: {{ $name }}
   labels: {{- include "atelier.labels" (dict "root" . "part" "node") | nindent 4 }}
-  annotations:
-    {{- if eq .Values.ingress.controller "nginx" }}
-    # Sessions may compute for a long time before they answer, and uploads have any size.
-    nginx.ingress.kubernetes.io/proxy-read-timeout: '3600'
-    nginx.ingress.kubernetes.io/proxy-send-timeout: '3600'
-    nginx.ingress.kubernetes.io/proxy-connect-timeout: '4'
-    nginx.ingress.kubernetes.io/proxy-body-size: '0'
-    nginx.ingress.kubernetes.io/proxy-buffering: 'off'
-    nginx.ingress.kubernetes.io/proxy-request-buffering: 'off'
-    nginx.ingress.kubernetes.io/proxy-buffer-size: 16k
-    nginx.ingress.kubernetes.io/proxy-next-upstream-tries: '3'
-    {{- if eq (include "atelier.scheme" .) "HTTPS" }}
-    nginx.ingress.kubernetes.io/backend-protocol: HTTPS
-    {{- end }}
-    {{- end }}
-    {{- with .Values.ingress.annotations }}{{ toYaml . | nindent 4 }}{{ end }}
+  {{- with mergeOverwrite (include "atelier.ingressAnnotations" . | fromYaml) .Values.ingress.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   {{- with .Values.ingress.className }}
   ingressClassName: {{ . }}
@@ -46,4 +33,23 @@ spec:
                 name: {{ $name }}
                 port: { name: http }
     {{- end }}
+{{- end }}
+{{- define "atelier.ingressAnnotations" -}}
+{{- if eq .Values.ingress.controller "nginx" }}
+# Sessions may compute for a long time before they answer, and uploads have any size.
+nginx.ingress.kubernetes.io/proxy-read-timeout: '3600'
+nginx.ingress.kubernetes.io/proxy-send-timeout: '3600'
+nginx.ingress.kubernetes.io/proxy-connect-timeout: '4'
+nginx.ingress.kubernetes.io/proxy-body-size: '0'
+nginx.ingress.kubernetes.io/proxy-buffering: 'off'
+nginx.ingress.kubernetes.io/proxy-request-buffering: 'off'
+nginx.ingress.kubernetes.io/proxy-buffer-size: 16k
+nginx.ingress.kubernetes.io/proxy-next-upstream-tries: '3'
+{{- if eq (include "atelier.scheme" .) "HTTPS" }}
+nginx.ingress.kubernetes.io/backend-protocol: HTTPS
+{{- end }}
+{{- else if and (eq .Values.ingress.controller "traefik") .Values.ingress.tlsSecret }}
+# Traefik ignores spec.tls on an entry point without TLS of its own. Its timeouts have no annotations: see NOTES.txt.
+traefik.ingress.kubernetes.io/router.tls: 'true'
+{{- end }}
 {{- end }}

@@ -33,13 +33,7 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ add 55 $stopDelay }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        runAsGroup: 1000
-        fsGroup: 1000
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: { type: RuntimeDefault }
+      securityContext: {{- include "atelier.podSecurity" (include "atelier.userId" .) | nindent 8 }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
         {{- range . }}
@@ -50,16 +44,16 @@ spec:
         - name: node
           image: {{ include "atelier.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          command: [/bin/sh, -ec]
+          command: [/bin/sh, -c]
           args:
-            - |
-              # Kubernetes never starts two pods with one name, so a new pod may use the name of its node at once.
-              echo "$POD_NAMESPACE/$POD_NAME" >/var/lib/atelier/installation
-              case $POD_IP in
-                *:*) host="[$POD_IP]" ;;
-                *) host=$POD_IP ;;
-              esac
-              exec atelier node --set "node.name=$POD_NAME" --set "node.url={{ lower $scheme }}://$host:8787"
+            - {{ .Files.Get "files/start-node.sh" | replace "$" "$$" | toYaml | indent 12 | trim }}
+            - start-node
+            - {{ lower $scheme }}
+            {{- range list "server" "metrics" }}
+            {{- if not (dig . "host" "" $.Values.config) }}
+            - {{ . }}.host
+            {{- end }}
+            {{- end }}
           env: {{- include "atelier.podEnv" . | nindent 12 }}
           ports:
             - { name: http, containerPort: 8787 }
@@ -161,18 +155,9 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{- $selector | nindent 14 }}
-  {{- if $hasOutputClaims }}
-  volumeClaimTemplates:
-    - metadata:
-        name: job-output
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.jobOutput.storageClass }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests: { storage: {{ .Values.jobOutput.size }} }
-  {{- end }}
+  {{- $size := ternary .Values.jobOutput.size "" (not (empty $hasOutputClaims)) }}
+  {{- $claims := dict "set" $name "claim" "job-output" "setting" "jobOutput" "size" $size "storageClass" .Values.jobOutput.storageClass }}
+  {{- include "atelier.claimTemplates" (set $claims "root" .) | nindent 2 }}
 {{- define "atelier.podEnv" -}}
 - name: POD_NAME
   valueFrom: { fieldRef: { fieldPath: metadata.name } }
@@ -180,6 +165,10 @@ spec:
   valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
 - name: POD_IP
   valueFrom: { fieldRef: { fieldPath: status.podIP } }
+{{- if and (include "atelier.ownPostgres" .) .Values.postgres.existingSecret }}
+- name: PGPASSWORD
+  valueFrom: { secretKeyRef: { name: {{ .Values.postgres.existingSecret }}, key: postgres-password } }
+{{- end }}
 {{- with .Values.extraEnv }}
 {{ toYaml . }}
 {{- end }}
@@ -192,6 +181,9 @@ spec:
 - { name: config, mountPath: /etc/atelier/atelier.toml, subPath: atelier.toml, readOnly: true }
 - { name: config, mountPath: /etc/atelier/kubernetes.toml, subPath: kubernetes.toml, readOnly: true }
 - { name: secrets, mountPath: /etc/atelier/secrets, readOnly: true }
+{{- if include "atelier.ownAccounts" . }}
+{{ include "atelier.accountMounts" . }}
+{{- end }}
 {{- with .Values.extraVolumeMounts }}
 {{ toYaml . }}
 {{- end }}

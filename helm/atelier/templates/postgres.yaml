@@ -1,6 +1,10 @@
 {{- if include "atelier.ownPostgres" . }}
 {{- $name := printf "%s-postgres" (include "atelier.name" .) }}
 {{- $selector := include "atelier.selector" (dict "root" . "part" "postgres") }}
+{{- /* The official image has the account postgres. With another id, initdb needs the name of its account. */}}
+{{- $isImageUser := eq (include "atelier.userId" . | int) 1000 }}
+{{- $hasAccounts := and (not $isImageUser) (include "atelier.ownAccounts" .) }}
+{{- $secret := .Values.postgres.existingSecret | default (printf "%s-keys" (include "atelier.name" .)) }}
 # For trials: one pod, without replication and backups.
 apiVersion: v1
 kind: Service
@@ -28,14 +32,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      securityContext:
-        runAsNonRoot: true
-        # The account postgres of the official image.
-        runAsUser: 999
-        runAsGroup: 999
-        fsGroup: 999
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: { type: RuntimeDefault }
+      securityContext: {{- include "atelier.podSecurity" (ternary 999 (include "atelier.userId" .) $isImageUser) | nindent 8 }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
         {{- range . }}
@@ -48,7 +45,7 @@ spec:
           env:
             - { name: POSTGRES_USER, value: atelier }
             - name: POSTGRES_PASSWORD
-              valueFrom: { secretKeyRef: { name: {{ include "atelier.name" . }}-keys, key: postgres-password } }
+              valueFrom: { secretKeyRef: { name: {{ $secret }}, key: postgres-password } }
             # A folder below the mount, because initdb refuses one with lost+found in it.
             - { name: PGDATA, value: /var/lib/postgresql/data/pgdata }
           ports:
@@ -65,22 +62,16 @@ spec:
             - { name: data, mountPath: /var/lib/postgresql/data }
             - { name: run, mountPath: /var/run/postgresql }
             - { name: tmp, mountPath: /tmp }
+            {{- if $hasAccounts }}{{ include "atelier.accountMounts" . | nindent 12 }}{{ end }}
       volumes:
+        {{- if $hasAccounts }}
+        - { name: config, configMap: { name: {{ include "atelier.name" . }} } }
+        {{- end }}
         - { name: run, emptyDir: {} }
         - { name: tmp, emptyDir: {} }
         {{- if not .Values.postgres.size }}
         - { name: data, emptyDir: {} }
         {{- end }}
-  {{- if .Values.postgres.size }}
-  volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.postgres.storageClass }}
-        storageClassName: {{ . }}
-        {{- end }}
-        resources:
-          requests: { storage: {{ .Values.postgres.size }} }
-  {{- end }}
+  {{- $claims := dict "set" $name "claim" "data" "setting" "postgres" "size" .Values.postgres.size "storageClass" .Values.postgres.storageClass }}
+  {{- include "atelier.claimTemplates" (set $claims "root" .) | nindent 2 }}
 {{- end }}

@@ -1,7 +1,9 @@
 {{- $name := include "atelier.name" . }}
 {{- $labels := include "atelier.labels" (dict "root" . "part" "node") }}
 {{- $kept := (lookup "v1" "Secret" .Release.Namespace (printf "%s-keys" $name)).data | default dict }}
-{{- $password := get $kept "postgres-password" | b64dec | default (randAlphaNum 40) }}
+{{- $makesPassword := and (include "atelier.ownPostgres" .) (not .Values.postgres.existingSecret) }}
+{{- $password := get $kept "postgres-password" | b64dec | default ($makesPassword | empty | ternary "" (randAlphaNum 40)) }}
+{{- if or $password (not .Values.clusterKey.existingSecret) }}
 # Generated at the first installation. It stays when you uninstall the release, because the database is of no use without it.
 apiVersion: v1
 kind: Secret
@@ -15,7 +17,10 @@ data:
   {{- if not .Values.clusterKey.existingSecret }}
   cluster.key: {{ get $kept "cluster.key" | default (randBytes 32 | b64enc) }}
   {{- end }}
-  postgres-password: {{ $password | b64enc }}
+  {{- with $password }}
+  postgres-password: {{ b64enc . }}
+  {{- end }}
+{{- end }}
 ---
 apiVersion: v1
 kind: Secret
@@ -24,8 +29,11 @@ metadata:
   labels: {{- $labels | nindent 4 }}
 type: Opaque
 data:
-  {{- if include "atelier.ownPostgres" . }}
+  {{- if $makesPassword }}
   database-url: {{ printf "postgres://atelier:%s@%s-postgres:5432/atelier" $password $name | b64enc }}
+  {{- else if include "atelier.ownPostgres" . }}
+  # The password is in the variable PGPASSWORD.
+  database-url: {{ printf "postgres://atelier@%s-postgres:5432/atelier" $name | b64enc }}
   {{- else if .Values.externalDatabase.url }}
   database-url: {{ .Values.externalDatabase.url | b64enc }}
   {{- end }}

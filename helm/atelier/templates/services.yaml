@@ -5,11 +5,18 @@ kind: Service
 metadata:
   name: {{ $name }}
   labels: {{- include "atelier.labels" (dict "root" . "part" "node") | nindent 4 }}
-  {{- with .Values.service.annotations }}
+  {{- $annotations := deepCopy .Values.service.annotations }}
+  {{- if and .Values.ingress.enabled (eq .Values.ingress.controller "traefik") (eq (include "atelier.scheme" .) "HTTPS") }}
+  {{- $annotations = merge $annotations (dict "traefik.ingress.kubernetes.io/service.serversscheme" "https") }}
+  {{- end }}
+  {{- with $annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
+  {{- with .Values.service.ipFamilyPolicy }}
+  ipFamilyPolicy: {{ . }}
+  {{- end }}
   selector: {{- $selector | nindent 4 }}
   ports:
     - { name: http, port: {{ .Values.service.port }}, targetPort: http, protocol: TCP }

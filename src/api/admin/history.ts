@@ -12,7 +12,7 @@ import type { Api } from '../api.ts'
 import { queryInteger, queryList, readCursor, writeCursor } from '../request-fields.ts'
 import { HISTORY_CSV_HEAD, historyCsv } from './history-csv.ts'
 import { historyAnswer, historyJson, useAnswer, useJson } from './history-json.ts'
-import { askedUser } from '../sessions/others-sessions.ts'
+import { askedUser } from '../others.ts'
 
 /** Dependencies of the history routes. */
 export interface HistoryParts {

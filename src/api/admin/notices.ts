@@ -9,7 +9,7 @@ import {
   noticeJson,
   noticesAnswer,
 } from './notice-json.ts'
-import { requireAdministrator } from '../sessions/others-sessions.ts'
+import { requireAdministrator } from '../others.ts'
 
 /** Dependencies of the notice routes. */
 export interface NoticeParts {

@@ -61,7 +61,7 @@ export const movedAnswer = z
         newPath: z
           .string()
           .nullable()
-          .describe('Where it is now; null if it is gone or has not moved.'),
+          .describe('Where it or its copy is now; null if it is gone or has not moved.'),
         problem: z.string().nullable().describe('Why it has not moved; null if it has.'),
         code: z
           .string()

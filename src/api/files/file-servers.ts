@@ -1,21 +1,13 @@
-import { dirname, join } from 'node:path'
 import { PassThrough, type Readable } from 'node:stream'
-import { setTimeout as delay } from 'node:timers/promises'
-import { nanoid } from 'nanoid'
 import { Agent, type Dispatcher } from 'undici'
 import { z } from 'zod'
 import { AtelierError, systemCode } from '../../errors.ts'
-import { isFinalStatus } from '../../launcher/service/job.ts'
-import type { Launcher } from '../../launcher/service/launcher.ts'
-import { connectToIde, ideConnector, type IdePlace } from '../../sessions/ide-connection.ts'
-import type { OwnProgram } from '../../sessions/ides/ide.ts'
 import { FILE_ERRORS } from '../../files/problems.ts'
+import type { Need } from '../../sessions/helper/next-helper-step.ts'
+import { ideConnector, type IdePlace } from '../../sessions/ide-connection.ts'
 
 /** HTTP needs a host, which a unix socket does not have. */
 const ORIGIN = 'http://files'
-/** How long a file server may take to start, in ms. */
-const START_MS = 20_000
-const LOOK_AGAIN_MS = 20
 const CONNECT_MS = 5000
 /** The timeout for requests that only read metadata of files, in ms. */
 const LOOK_MS = 20_000
@@ -23,8 +15,10 @@ const LOOK_MS = 20_000
 const IDLE_MS = 5 * 60_000
 /** A larger answer cannot come from a file server of ours. */
 const ANSWER_BYTES = 32 * 1024 * 1024
-/** Calls of the file system that wait for a slow disk must not delay others. */
-const THREADS = '16'
+
+/** For a file server that does not know an operation. */
+const OUTDATED =
+  'The cluster has the programs of an older Atelier than this server. Ask an administrator to update them, on Kubernetes in the setting programs.image.'
 
 const refusal = z.object({ code: z.enum(FILE_ERRORS), message: z.string().max(20_000) })
 
@@ -35,6 +29,8 @@ interface FileRequest {
   readonly body?: Readable
   /** True if the answer may take long, for example because it depends on the number of files. */
   readonly isLong?: boolean
+  /** The default is `work`. */
+  readonly need?: Need | undefined
 }
 
 interface Running {
@@ -43,24 +39,34 @@ interface Running {
   readonly release: () => void
   /** The number of requests in progress. */
   requests: number
+  /** When the last request ended, by the monotonic clock. */
+  usedAt: number
   idle: NodeJS.Timeout | undefined
 }
 
+/** Starts file servers. One that no node connects to ends after a minute. */
+export interface FileServerPlaces {
+  /** Returns where a file server of the user listens. Throws LAUNCHER_UNAVAILABLE. */
+  placeOf(user: string, need: Need): Promise<IdePlace>
+  /** Ends the starts that are in progress. */
+  stop?(): Promise<void>
+}
+
+interface FileServersParts {
+  readonly places: FileServerPlaces
+  /** Throws if the name has passed to another account. A running server has the earlier uid, which may be another person's. */
+  readonly requireSameAccount: (user: string) => Promise<void>
+}
+
 /**
- * Runs a file server for each user who uses files, as a job of the Launcher. It starts with the first request and
+ * Connects to a file server for each user who uses files, on this server or in a helper. It starts with the first request and
  * ends some minutes after the last one. Its answers are untrusted, because its user could change them.
  */
 export class FileServers {
-  readonly #parts: {
-    readonly launcher: Pick<Launcher, 'submit' | 'get' | 'network' | 'control'>
-    readonly program: OwnProgram
-  }
+  readonly #parts: FileServersParts
   readonly #servers = new Map<string, Promise<Running>>()
 
-  constructor(parts: {
-    readonly launcher: Pick<Launcher, 'submit' | 'get' | 'network' | 'control'>
-    readonly program: OwnProgram
-  }) {
+  constructor(parts: FileServersParts) {
     this.#parts = parts
   }
 
@@ -73,31 +79,42 @@ export class FileServers {
     const { body } = await this.open(user, request)
     const read = schema.safeParse(parsed(await textOf(body)))
     if (read.success) return read.data
-    throw unavailable(read.error)
+    throw filesUnavailable(read.error)
   }
 
   /** Sends a request to a user's file server, and returns the response when it begins. Throws like `ask`. */
   async open(user: string, request: FileRequest): Promise<Dispatcher.ResponseData> {
-    const server = await this.#serverOf(user)
+    await this.#parts.requireSameAccount(user)
+    const server = await this.#serverOf(user, request.need ?? 'work')
     const answer = await this.#send(server, request).catch((error: unknown) => {
-      if (!isGone(error)) throw unavailable(error)
+      if (!isGone(error)) throw filesUnavailable(error)
       // The server was killed, and nothing has been sent.
       server.release()
       return undefined
     })
     if (answer === undefined) {
-      if (request.body?.destroyed === true) throw unavailable()
+      if (request.body?.destroyed === true) throw filesUnavailable()
       return this.open(user, request)
     }
     if (answer.statusCode < 400 || answer.statusCode === 416) return answer
-    const reported = refusal.safeParse(parsed(await textOf(answer.body)))
+    const text = await textOf(answer.body)
+    if (answer.statusCode === 404 && text === '')
+      throw new AtelierError('LAUNCHER_UNAVAILABLE', OUTDATED)
+    const reported = refusal.safeParse(parsed(text))
     throw reported.success
       ? new AtelierError(reported.data.code, reported.data.message)
-      : unavailable()
+      : filesUnavailable()
   }
 
-  /** Ends all file servers. Their users' uploads continue at another node. */
+  /** Leaves the user's file server if it has had no request for this time. It ends unless other nodes use it. */
+  async leaveIfUnused(user: string, unusedMs: number): Promise<void> {
+    const server = await this.#servers.get(user)
+    if (server?.requests === 0 && performance.now() - server.usedAt >= unusedMs) server.release()
+  }
+
+  /** Leaves all file servers. Their users' uploads continue at another node. */
   async stop(): Promise<void> {
+    await this.#parts.places.stop?.()
     const servers = [...this.#servers.values()]
     this.#servers.clear()
     await Promise.all(servers.map(async (server) => (await server.catch(() => null))?.release()))
@@ -111,6 +128,7 @@ export class FileServers {
     clearTimeout(server.idle)
     const end = (): void => {
       server.requests -= 1
+      server.usedAt = performance.now()
       if (server.requests > 0) return
       server.idle = setTimeout(() => server.release(), IDLE_MS).unref()
     }
@@ -131,74 +149,38 @@ export class FileServers {
     }
   }
 
-  #serverOf(user: string): Promise<Running> {
+  async #serverOf(user: string, need: Need): Promise<Running> {
+    const running = this.#servers.get(user)
+    if (running !== undefined) return running
+    const place = await this.#parts.places.placeOf(user, need)
     const known = this.#servers.get(user)
     if (known !== undefined) return known
     const forget = (): void => {
-      if (this.#servers.get(user) === starting) this.#servers.delete(user)
+      if (this.#servers.get(user) === held) this.#servers.delete(user)
     }
-    const starting = this.#start(user, forget)
-    this.#servers.set(user, starting)
-    starting.catch(forget)
-    return starting
+    const held = hold(place, forget)
+    this.#servers.set(user, held)
+    held.catch(forget)
+    return held
   }
+}
 
-  async #start(user: string, forget: () => void): Promise<Running> {
-    const { launcher, program } = this.#parts
-    const { id: job } = await launcher.submit(
-      {
-        user,
-        name: 'files',
-        exe: program.node,
-        args: [join(dirname(program.script), 'files.js')],
-        environment: { UV_THREADPOOL_SIZE: THREADS },
-        workingDirectory: '/',
-        tags: ['atelier-files'],
-      },
-      `files.${nanoid()}`,
-    )
-    try {
-      const agent = new Agent({ connect: ideConnector(await this.#placeOf(job), CONNECT_MS) })
-      const { body } = await agent.request({
-        origin: ORIGIN,
-        path: '/hold',
-        method: 'POST',
-        bodyTimeout: 0,
-      })
-      const release = (): void => {
-        forget()
-        void agent.destroy()
-      }
-      // The server has ended, or this node no longer needs it.
-      body.on('error', release).once('close', release).resume()
-      return { agent, release, requests: 0, idle: undefined }
-    } catch (error) {
-      await launcher.control(job, 'kill').catch(() => undefined)
-      throw error instanceof AtelierError ? error : unavailable(error)
-    }
+/** Opens the connection that keeps a file server running. `forget` is called when it closes. */
+async function hold(place: IdePlace, forget: () => void): Promise<Running> {
+  const agent = new Agent({ connect: ideConnector(place, CONNECT_MS, LOOK_MS) })
+  const release = (): void => {
+    forget()
+    void agent.destroy()
   }
-
-  /** Waits until a file server listens. */
-  async #placeOf(job: string): Promise<IdePlace> {
-    const { launcher } = this.#parts
-    const deadline = performance.now() + START_MS
-    let last: unknown
-    while (performance.now() < deadline) {
-      try {
-        const { socket } = await launcher.network(job)
-        if (socket === null) throw new Error('This Launcher cluster has no sockets.')
-        const place = { kind: 'socket', path: socket } as const
-        const connection = await connectToIde(place, CONNECT_MS)
-        connection.destroy()
-        return place
-      } catch (error) {
-        last = error
-      }
-      const found = await launcher.get(job)
-      if (found === undefined || isFinalStatus(found.status)) break
-      await delay(LOOK_AGAIN_MS)
-    }
-    throw unavailable(last)
+  try {
+    const request = { origin: ORIGIN, path: '/hold', method: 'POST', bodyTimeout: 0 } as const
+    const { body } = await agent.request({ ...request, headersTimeout: LOOK_MS })
+    // The server has ended, or this node no longer needs it.
+    body.on('error', release).once('close', release).resume()
+    return { agent, release, requests: 0, usedAt: performance.now(), idle: undefined }
+  } catch (error) {
+    release()
+    throw filesUnavailable(error)
   }
 }
 
@@ -220,13 +202,18 @@ export function separateBody(request: Readable): Readable {
   return body
 }
 
-/** True if no server listens on the socket. */
+/** True if no server listens on the socket, or if the host of a helper is lost. */
 function isGone(error: unknown): boolean {
   if (error instanceof AtelierError) return error.code === 'IDE_UNREACHABLE'
-  return systemCode(error) === 'ECONNREFUSED'
+  const code = systemCode(error)
+  const isConnecting = error instanceof Error && error.name === 'AgentError'
+  return (
+    code === 'ECONNREFUSED' || code === 'EHOSTUNREACH' || (isConnecting && code === 'ETIMEDOUT')
+  )
 }
 
-function unavailable(cause?: unknown): AtelierError {
+/** Returns the error for a file server that does not respond. */
+export function filesUnavailable(cause?: unknown): AtelierError {
   const message = 'Your files do not respond. Try again shortly.'
   return new AtelierError('LAUNCHER_UNAVAILABLE', message, { cause })
 }
@@ -236,7 +223,7 @@ async function textOf(body: Dispatcher.ResponseData['body']): Promise<string> {
   let length = 0
   for await (const chunk of body as AsyncIterable<Buffer>) {
     length += chunk.length
-    if (length > ANSWER_BYTES) throw unavailable()
+    if (length > ANSWER_BYTES) throw filesUnavailable()
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString()

@@ -78,6 +78,36 @@ const renameFile = {
   answers: { 200: { description: 'Its new name and path.', body: placeAnswer } },
 } as const
 
+const relocation = {
+  method: 'post',
+  description: 'Each file or folder arrives completely, or nothing of it changes.',
+  body: paths.extend({
+    folder: filePath.describe('The folder that gets them. It may be on another file system.'),
+    ifExists: z
+      .enum(['refuse', 'keepBoth', 'replace'])
+      .default('refuse')
+      .describe(
+        'What to do if the folder has the name already: report FILE_EXISTS, add a number to the new name, or put the old entry into the bin.',
+      ),
+  }),
+  errors: ['FILE_NOT_FOUND', 'FILE_CLOSED', 'FOLDER_NOT_FOUND', 'LAUNCHER_UNAVAILABLE'],
+  answers: { 200: { description: 'The results.', body: movedAnswer } },
+} as const
+
+const moveFiles = {
+  ...relocation,
+  id: 'moveFiles',
+  path: '/files/move',
+  summary: 'Move files and folders into a folder',
+} as const
+
+const copyFiles = {
+  ...relocation,
+  id: 'copyFiles',
+  path: '/files/copy',
+  summary: 'Copy files and folders into a folder',
+} as const
+
 const removeFiles = {
   id: 'removeFiles',
   method: 'post',
@@ -153,6 +183,8 @@ export function fileRoutes(api: Api, { fileServers }: FileParts): void {
     const items = await fileServers.ask(user, movedAnswer.shape.items, request)
     return { status: 200, body: { items } } as const
   }
+  api.add('files', moveFiles, ({ user, body }) => move('move', user, body))
+  api.add('files', copyFiles, ({ user, body }) => move('copy', user, body))
   api.add('files', removeFiles, ({ user, body }) => move('remove', user, body))
   api.add('files', restoreFiles, ({ user, body }) => move('restore', user, body))
   api.add('files', eraseFiles, ({ user, body }) => move('erase', user, body))

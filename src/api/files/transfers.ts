@@ -1,6 +1,7 @@
 import type { Readable } from 'node:stream'
 import type { Context } from 'koa'
 import { z } from 'zod'
+import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
 import { queryPlace } from '../request-fields.ts'
 import { fileName, filePath, uploadAnswer } from './file-json.ts'
@@ -117,7 +118,12 @@ const uploadFile = {
     ...place,
     size: queryPlace().describe('The size of the whole file, in bytes.'),
     offset: queryPlace().describe('Where this part starts.'),
-    replace: z.enum(['true', 'false']).default('false').describe('Whether to replace a file.'),
+    replace: z
+      .enum(['true', 'false', 'bin'])
+      .default('false')
+      .describe(
+        'Whether to replace a file: `bin` puts the old file into the bin, and `true` overwrites it.',
+      ),
     modifiedAt: z
       .string()
       .regex(/^\d{1,13}$/)
@@ -125,7 +131,7 @@ const uploadFile = {
       .describe('The time of the file, in ms since 1970.'),
   },
   upload: 'The bytes of the file from `offset`, or only some of them.',
-  errors: UPLOAD_ERRORS,
+  errors: [...UPLOAD_ERRORS, 'BIN_MISSING'],
   answers: { 200: { description: 'The new state.', body: uploadAnswer } },
 } as const
 
@@ -141,7 +147,8 @@ const cancelUpload = {
 } as const
 
 /** Sends and receives files of any size. The client's speed determines that of reading and writing. */
-export function transferRoutes(api: Api, { fileServers }: FileParts): void {
+export function transferRoutes(api: Api, parts: FileParts & AuditedParts): void {
+  const { fileServers } = parts
   api.add('files', readFile, async ({ user, query: { path }, headers, ctx }) => {
     const ask = { path, range: headers.range, ifRange: headers['if-range'] }
     const answer = await fileServers.open(user, { operation: 'read', ask })
@@ -152,6 +159,14 @@ export function transferRoutes(api: Api, { fileServers }: FileParts): void {
       return typeof value === 'string' ? [[name, value]] : []
     })
     const name = lastName(path)
+    if (statusCode !== 416) {
+      const details = {
+        path,
+        bytes: Number(received['content-length']),
+        range: received['content-range'],
+      }
+      recordRequest(parts, ctx, { action: 'file.downloaded', user, details })
+    }
     return {
       status: statusCode === 206 ? 206 : statusCode === 416 ? 416 : 200,
       headers: { ...(Object.fromEntries(known) as Record<string, string>), ...harmless(name) },
@@ -160,6 +175,11 @@ export function transferRoutes(api: Api, { fileServers }: FileParts): void {
   })
   api.add('files', downloadFolder, async ({ user, query: ask, ctx }) => {
     const { body } = await fileServers.open(user, { operation: 'archive', ask })
+    recordRequest(parts, ctx, {
+      action: 'file.downloaded',
+      user,
+      details: { ...ask, archive: true },
+    })
     const headers = harmless(`${lastName(ask.path) || 'files'}.zip`)
     return { status: 200, headers, text: { type: 'application/zip', content: whole(body, ctx) } }
   })
@@ -170,11 +190,19 @@ export function transferRoutes(api: Api, { fileServers }: FileParts): void {
   api.add('files', uploadFile, async ({ user, params, query, ctx }) => {
     const { replace, modifiedAt, ...rest } = query
     const time = modifiedAt === undefined ? {} : { modifiedAt: Number(modifiedAt) }
-    const ask = { ...params, ...rest, ...time, replace: replace === 'true' }
+    const ask = {
+      ...params,
+      ...rest,
+      ...time,
+      replace: replace === 'bin' ? replace : replace === 'true',
+    }
     const body = separateBody(ctx.req)
     try {
       const request = { operation: 'upload', ask, body }
-      return { status: 200, body: await fileServers.ask(user, uploadAnswer, request) }
+      const state = await fileServers.ask(user, uploadAnswer, request)
+      const details = { path: state.path, bytes: query.size }
+      if (state.path !== null) recordRequest(parts, ctx, { action: 'file.uploaded', user, details })
+      return { status: 200, body: state }
     } finally {
       body.destroy()
     }

@@ -16,7 +16,7 @@ const path = z
 const choice = (what: string) => text(1000).min(1).nullable().default(null).describe(what)
 
 const KIND =
-  'Kind of the script. Default: detected from the extension (.R, .py, .sh, .bash, .ipynb).'
+  'Kind of the script. Default: detected from the extension (.R, .py, .sh, .bash, .sbatch, .slurm, .ipynb).'
 
 const script = path.describe('Path of the script to run.')
 const command = text(200).min(1).describe('Name of an allowed command to run.')

@@ -9,6 +9,7 @@ import {
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
 import { type ClusterOutlook, NO_OUTLOOK, outlookFields } from '../sessions/cluster-outlook.ts'
+import { directiveAnswer } from './job-directives.ts'
 
 const time = z.iso.datetime()
 
@@ -37,6 +38,19 @@ export const jobAnswer = z
         memoryBytes: z.number().nullable(),
       })
       .describe('Resource limits; null means unlimited.'),
+    directives: z
+      .array(directiveAnswer)
+      .optional()
+      .describe('The #SBATCH lines of its script at the submission; missing if it had none.'),
+    chosen: z
+      .object({
+        name: z.string(),
+        workingDirectory: z.string().nullable(),
+        profile: z.string().nullable(),
+        options: resourceOptions.nullable(),
+      })
+      .optional()
+      .describe('These fields as they were requested, if #SBATCH lines may have changed them.'),
     schedule: z.string().nullable().describe('The schedule that submitted the job.'),
     tick: time.nullable().describe('The scheduled time.'),
     session: z.string().nullable().describe('The session from which the job was submitted.'),
@@ -84,13 +98,15 @@ export interface JobExtras {
 
 /** Converts a job to `jobAnswer`. */
 export function jobJson(job: WorkbenchJob, extras: JobExtras): JobJson {
-  const { epoch: _epoch, submittedAt: _handed, jobId: _jobId, ...reported } = job
-  const { environment, limits, createdAt, stateAt, ...rest } = reported
+  const { epoch: _epoch, submittedAt: _handed, jobId: _jobId, batch, ...reported } = job
+  const { environment, keptEnvironment: _kept, limits, createdAt, stateAt, ...rest } = reported
   const known = isFinalJob(job.state) ? undefined : extras.outlook?.of(job)
   return {
     ...rest,
     ...(known ?? NO_OUTLOOK),
     host: job.host ?? known?.host ?? null,
+    ...(batch !== undefined && batch.isUnread !== true && { directives: batch.directives }),
+    ...(batch?.applied && { chosen: batch.applied.chosen }),
     environmentNames: Object.keys(environment),
     limits: { cpus: limits?.cpus ?? null, memoryBytes: limits?.memoryBytes ?? null },
     tick: iso(job.tick),

@@ -21,6 +21,7 @@ const followJobOutput = {
   params: { id: z.string() },
   query: { type: z.enum(OUTPUT_TYPES).default('both') },
   administrators: true,
+  audited: true,
   events: {
     message: z.object({ type: z.enum(['stdout', 'stderr', 'mixed']), output: z.string() }),
     end: z.object({}).describe('The output is complete, or there is no such job.'),

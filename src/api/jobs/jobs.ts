@@ -13,7 +13,8 @@ import {
 import { checkChoice, type ClusterChoiceParts } from '../sessions/cluster-choices.ts'
 import { jobBody, stopBody } from './job-bodies.ts'
 import { jobAnswer, type JobExtras, jobJson } from './job-json.ts'
-import { jobFor, jobsOf } from './others-jobs.ts'
+import { askedUser } from '../others.ts'
+import { jobFor } from './others-jobs.ts'
 
 /** Dependencies of the job routes. */
 export interface JobParts extends ClusterChoiceParts {
@@ -48,7 +49,7 @@ const listJobs = {
       .string()
       .max(200)
       .optional()
-      .describe('Only jobs whose name, script or id contains this text.'),
+      .describe('Only jobs whose name, script, id or `clusterJobId` contains this text.'),
     from: day.optional().describe('Only jobs submitted at this time or later.'),
     to: day.optional().describe('Only jobs submitted before this time.'),
     limit: queryInteger(1, 200, 50).describe('Maximum number of items.'),
@@ -155,7 +156,7 @@ export function jobRoutes(api: Api, parts: JobParts): void {
     const after = cursor === undefined ? undefined : readCursor(cursor, SORT)
     const found = await jobs.listJobs({
       ...query,
-      user: jobsOf(request, query.user),
+      user: askedUser(request, query.user),
       states,
       failed: failed && failed === 'true',
       text,

@@ -33,6 +33,12 @@ export const scheduleAnswer = z
         webhook: true,
       })
       .describe('The job that runs each time.'),
+    pythonEnvironment: z
+      .string()
+      .optional()
+      .describe(
+        'The path of the Python environment that the schedule keeps, unless a Python is chosen. It changes with the folder of the job, or if you set `request.python` to `default`.',
+      ),
     nextAt: time
       .nullable()
       .describe('The next run; null if the schedule is paused or never runs again.'),
@@ -54,7 +60,7 @@ export type ScheduleJson = DeepReadonly<z.input<typeof scheduleAnswer>>
 /** Converts a schedule to `scheduleAnswer`. Only the owner sees the URL of its webhook. */
 export function scheduleJson(schedule: Schedule, reader: string): ScheduleJson {
   const { attempts: _, request, nextAt, lastAt, lastProblemAt, createdAt, ...plain } = schedule
-  const { environment, webhook, ...reported } = request
+  const { environment, keptEnvironment, webhook, ...reported } = request
   return {
     ...plain,
     request: {
@@ -62,6 +68,7 @@ export function scheduleJson(schedule: Schedule, reader: string): ScheduleJson {
       environmentNames: Object.keys(environment),
       webhook: schedule.user === reader ? webhook : null,
     },
+    ...(keptEnvironment && { pythonEnvironment: keptEnvironment }),
     nextAt: iso(nextAt),
     lastAt: iso(lastAt),
     lastProblemAt: iso(lastProblemAt),

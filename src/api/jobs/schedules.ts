@@ -4,7 +4,7 @@ import type { Api } from '../api.ts'
 import { fingerprintOf, idempotencyKey } from '../request-fields.ts'
 import { jobAnswer, jobJson, type JobExtras } from './job-json.ts'
 import { checkChoice, type ClusterChoiceParts } from '../sessions/cluster-choices.ts'
-import { jobsOf } from './others-jobs.ts'
+import { amongAll, askedUser } from '../others.ts'
 import { changeScheduleBody, createScheduleBody } from './schedule-bodies.ts'
 import { scheduleAnswer, scheduleJson } from './schedule-json.ts'
 import type { SignedIn } from '../sign-in/signed-in.ts'
@@ -52,7 +52,7 @@ const createSchedule = {
   summary: 'Create a schedule',
   headers: { 'idempotency-key': idempotencyKey.optional() },
   body: createScheduleBody,
-  errors: refusals,
+  errors: [...refusals, 'LAUNCHER_UNAVAILABLE'],
   answers: {
     201: {
       description: 'The new schedule, which has not run yet.',
@@ -80,7 +80,7 @@ const changeSchedule = {
   description: 'Administrators with the scope "admin" can pause the schedules of other users.',
   params,
   body: changeScheduleBody,
-  errors: ['SCHEDULE_NOT_FOUND', 'VERSION_CONFLICT', ...refusals],
+  errors: ['SCHEDULE_NOT_FOUND', 'VERSION_CONFLICT', 'LAUNCHER_UNAVAILABLE', ...refusals],
   answers: { 200: { description: 'The schedule as it is now.', body: scheduleAnswer } },
 } as const
 
@@ -118,7 +118,7 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts): void {
 
   api.add('read', listSchedules, async (request) => {
     const { user } = request
-    const items = await schedules.listSchedules(jobsOf(request, request.query.user))
+    const items = await schedules.listSchedules(askedUser(request, request.query.user))
     const { most, shortest } = await schedules.scheduleLimits(user)
     return {
       status: 200,
@@ -189,9 +189,8 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts): void {
  */
 async function ownerOf(
   schedules: Pick<Schedules, 'findSchedule'>,
-  { user, role, scopes }: SignedIn,
+  asking: SignedIn,
   id: string,
 ): Promise<string> {
-  if (role !== 'administrator' || !scopes.includes('admin')) return user
-  return (await schedules.findSchedule(id)).user
+  return ((await amongAll(asking, () => schedules.findSchedule(id))) ?? asking).user
 }

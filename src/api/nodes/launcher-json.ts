@@ -7,6 +7,7 @@ export const jobAnswer = z
   .object({
     id: z.string().describe('Includes the Launcher cluster, unless that is the default one.'),
     cluster: z.string(),
+    clusterJobId: z.string().optional().describe("The cluster's own id, such as Slurm's job id."),
     name: z.string(),
     user: z.string(),
     status: z
@@ -89,6 +90,7 @@ export function jobJson(job: Job): DeepReadonly<z.input<typeof jobAnswer>> {
   return {
     id,
     cluster,
+    ...(job.clusterJobId !== undefined && { clusterJobId: job.clusterJobId }),
     name,
     user,
     status,

@@ -45,6 +45,18 @@ export const clusterAnswer = z
     custom: z
       .boolean()
       .describe('True if you may choose processors, memory and GPUs instead of a profile.'),
+    decides: z
+      .boolean()
+      .optional()
+      .describe(
+        'True if the cluster itself judges queue, account, QOS and time limit, and may accept more than it offers.',
+      ),
+    warning: z
+      .string()
+      .optional()
+      .describe(
+        'What you must know before you work there, for example that your home is temporary.',
+      ),
   })
   .meta({ id: 'ClusterChoice', description: 'What you can choose in a Launcher cluster.' })
 
@@ -53,7 +65,7 @@ export interface ClusterChoiceParts {
   readonly launcher: Pick<LauncherClusters, 'as' | 'status'>
   readonly userLimits: Pick<Limits, 'of'>
   readonly profiles: Pick<Profiles, 'list'>
-  readonly externalClusters: Pick<ExternalClusters, 'has'>
+  readonly externalClusters: Pick<ExternalClusters, 'has' | 'isShared'>
 }
 
 /**
@@ -78,7 +90,7 @@ export async function clustersFor(
   const described = possible.map(async ({ name, isDefault, state }) => {
     // If one plugin does not respond, users can still choose other clusters.
     const info = await (state === 'Available' ? own.clusterInfo(name) : undefined)?.catch(NO_INFO)
-    const isExternal = externalClusters.has(name)
+    const isExternal = externalClusters.isShared(name)
     return clusterChoice({ name, isDefault, isExternal }, info && withOffers(info), limits, offered)
   })
   const all = await Promise.all(described)

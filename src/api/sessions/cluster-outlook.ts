@@ -8,6 +8,10 @@ const time = z.iso.datetime().nullable()
 
 /** The fields of a session or job that only its Launcher cluster knows. */
 export const outlookFields = {
+  clusterJobId: z
+    .string()
+    .optional()
+    .describe("Its id in its Launcher cluster, such as Slurm's job id; missing if there is none."),
   host: z.string().nullable().describe('The host where it runs, according to the Launcher.'),
   waitsFor: z
     .string()
@@ -53,22 +57,24 @@ export const NO_OUTLOOK: Outlook = {
 }
 const FRESH_MS = 2000
 const WAIT_MS = 1000
+/** How many unlisted jobs one read asks for, because each may cost a request to the batch system. */
+const MOST_UNLISTED = 20
 /** The states of sessions and jobs that may wait in their cluster. */
 const WAITING = ['Starting', 'Pending']
 const UNFINISHED = ['Pending', 'Running', 'Suspended'] as const
 
 /**
- * Keeps what the Launcher clusters say about waiting and running jobs. Every node's Launcher knows
- * all jobs of an external cluster, so each node can ask its own.
+ * Keeps what the Launcher clusters say about waiting and running jobs. Every node's Launcher can find
+ * all jobs of an external cluster, so each node asks its own.
  */
 export class ClusterOutlook {
-  readonly #launcher: Pick<LauncherClusters, 'find'>
+  readonly #launcher: Pick<LauncherClusters, 'find' | 'get'>
   readonly #externalClusters: Pick<ExternalClusters, 'has'>
   readonly #clusters = new Map<string | null, KnownCluster>()
   readonly #reading = new Map<string | null, Promise<void>>()
 
   constructor(parts: {
-    readonly launcher: Pick<LauncherClusters, 'find'>
+    readonly launcher: Pick<LauncherClusters, 'find' | 'get'>
     readonly externalClusters: Pick<ExternalClusters, 'has'>
   }) {
     this.#launcher = parts.launcher
@@ -96,7 +102,7 @@ export class ClusterOutlook {
     if (stale.length === 0) return
     const limit = new AbortController()
     const late = delay(WAIT_MS, undefined, { ref: false, signal: limit.signal }).catch(() => {})
-    await Promise.race([Promise.all(stale.map((name) => this.#readOnce(name))), late])
+    await Promise.race([Promise.all(stale.map((name) => this.#readOnce(name, work))), late])
     limit.abort()
   }
 
@@ -109,21 +115,35 @@ export class ClusterOutlook {
     )
   }
 
-  #readOnce(cluster: string | null): Promise<void> {
+  #readOnce(cluster: string | null, work: readonly ClusterWork[]): Promise<void> {
     const reading =
       this.#reading.get(cluster) ??
-      this.#read(cluster).finally(() => void this.#reading.delete(cluster))
+      this.#read(cluster, work).finally(() => void this.#reading.delete(cluster))
     this.#reading.set(cluster, reading)
     return reading
   }
 
-  async #read(cluster: string | null): Promise<void> {
+  async #read(cluster: string | null, work: readonly ClusterWork[]): Promise<void> {
     const query = { statuses: UNFINISHED, ...(cluster !== null && { cluster }) }
     const found = await this.#launcher.find(query).catch(() => undefined)
     // Without an answer, the last known outlook is better than none.
     if (found === undefined || found.unavailable.length > 0) return
-    const jobs = new Map(found.jobs.map((job) => [job.id, outlookOf(job)]))
-    const started = found.jobs.filter(({ status }) => status !== 'Pending').map(({ id }) => id)
+    this.#keep(cluster, found.jobs)
+    // A batch system's plugin lists the job of another node only after a request for its id.
+    const listed = new Set(found.jobs.map(({ id }) => id))
+    const unlisted = work
+      .flatMap(({ cluster: own, jobId }) => (own === cluster && jobId !== null ? [jobId] : []))
+      .filter((id) => !listed.has(id))
+      .slice(0, MOST_UNLISTED)
+    const others = await Promise.all(
+      unlisted.map((id) => this.#launcher.get(id).catch(() => undefined)),
+    )
+    this.#keep(cluster, [...found.jobs, ...others.filter((job) => job !== undefined)])
+  }
+
+  #keep(cluster: string | null, found: readonly Job[]): void {
+    const jobs = new Map(found.map((job) => [job.id, outlookOf(job)]))
+    const started = found.filter(({ status }) => status !== 'Pending').map(({ id }) => id)
     this.#clusters.set(cluster, { at: performance.now(), jobs, started: new Set(started) })
   }
 }

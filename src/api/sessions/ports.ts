@@ -26,6 +26,9 @@ const portAnswer = z
   .object({
     port: z.int(),
     process: z.string().describe('Name of the program that listens.'),
+    title: z
+      .string()
+      .describe('For people: the script or tool and its folder, such as `app.py in sales`.'),
     url: z.string().describe('The path of the web app at this address: `/s/<id>/p/<port>/`.'),
     address: z
       .string()
@@ -176,11 +179,11 @@ export function portRoutes(api: Api, parts: PortParts): void {
     return { status: 204 }
   })
 
-  api.add('read', listSharedApps, ({ user }) => {
+  api.add('read', listSharedApps, async ({ user }) => {
     const others = sessions
       .allSessions()
       .filter((session) => session.user !== user && !isFinal(session.state))
-    const items = others.flatMap((session) =>
+    const shared = others.flatMap((session) =>
       sharedAppsOf(session)
         .filter(({ port }) => sharing.isOpenTo(session, port, user))
         .map(({ port }) => ({
@@ -191,6 +194,8 @@ export function portRoutes(api: Api, parts: PortParts): void {
           url: openingPath({ id: session.id, port }),
         })),
     )
+    const items = []
+    for (const app of shared) if ((await accounts.of(app.owner)).admitted) items.push(app)
     return { status: 200, body: { items: items.toSorted((a, b) => (a.owner < b.owner ? -1 : 1)) } }
   })
 }
@@ -205,10 +210,10 @@ function portsJson(
   const byPort = new Map(ports.toReversed().map((each) => [each.port, each]))
   return [...byPort.values()]
     .sort((a, b) => a.port - b.port)
-    .map(({ port, process }) => {
+    .map(({ port, process, title = process }) => {
       const address = appAddress({ id, port }, browser, domain)
       const url = `/s/${id}/p/${port}/`
-      return { port, process, url, address: address === undefined ? null : `${address}/` }
+      return { port, process, title, url, address: address === undefined ? null : `${address}/` }
     })
 }
 

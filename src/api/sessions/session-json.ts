@@ -6,6 +6,7 @@ import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
 import { type ClusterOutlook, NO_OUTLOOK, type Outlook, outlookFields } from './cluster-outlook.ts'
+import { usedProgramAnswer } from './versions.ts'
 
 const time = z.iso.datetime()
 
@@ -30,6 +31,12 @@ export const sessionAnswer = z
     ide: z.enum(IDE_NAMES),
     python: z.string().nullable().describe('The id of the chosen Python; null for the default.'),
     r: z.string().nullable().describe('The id of the chosen R; null for the default.'),
+    programs: z
+      .array(usedProgramAnswer)
+      .optional()
+      .describe(
+        'The Python and R of its terminals, and of notebooks outside of projects. Missing until it has become ready.',
+      ),
     profile: z
       .string()
       .nullable()
@@ -104,11 +111,13 @@ export function sessionJson(session: Session, extras: SessionExtras): SessionJso
     ide: session.ide,
     python: session.python,
     r: session.r,
+    ...(session.programs != null && session.state !== 'Starting' && { programs: session.programs }),
     profile: session.profile,
     folder: session.folder,
     cluster: session.cluster,
     options: session.options,
     ...outlookOf(session, extras.outlook),
+    ...(session.clusterJobId !== undefined && { clusterJobId: session.clusterJobId }),
     limits: {
       cpus: session.limits?.cpus ?? null,
       memoryBytes: session.limits?.memoryBytes ?? null,
@@ -185,7 +194,7 @@ export const startBody = z
     ide: z.enum(IDE_NAMES),
     name: name.default(null),
     python: versionOf('Python').describe(
-      'The id of a Python version from /versions; null for the environment of the folder, else your own. The folder remembers an environment that you choose, until you choose `default`.',
+      'The id of a Python version from /versions; null for the environment of the folder, else your own. A folder other than the home directory remembers your choice for its next sessions, until you choose `default`.',
     ),
     r: versionOf('R'),
     profile: z

@@ -6,7 +6,8 @@ import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
 import { fingerprintOf, idempotencyKey, queryInteger, queryList } from '../request-fields.ts'
 import { checkChoice, type ClusterChoiceParts } from './cluster-choices.ts'
-import { ownerFor, requireAdministrator, sessionsOf } from './others-sessions.ts'
+import { requireAdministrator } from '../others.ts'
+import { ownerFor, sessionsOf } from './others-sessions.ts'
 import {
   renameBody,
   sessionAnswer,

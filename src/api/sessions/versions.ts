@@ -5,7 +5,7 @@ import type { Api } from '../api.ts'
 
 /** Dependencies of the version list. */
 export interface VersionParts {
-  readonly versions: Pick<Versions, 'list'>
+  readonly versions: Pick<Versions, 'list' | 'addKernel'>
 }
 
 const versionAnswer = z
@@ -34,17 +34,42 @@ const versionAnswer = z
     folders: z
       .array(z.string())
       .optional()
-      .describe(
-        'The folders whose sessions use this environment, because it was chosen there; ~ is the home directory.',
-      ),
+      .describe('The folders whose sessions use this environment, because it was chosen there.'),
   })
   .meta({ id: 'Version', description: 'A Python or R version for sessions.' })
 
+/** The Python or R that a session or job runs, in the API. */
+export const usedProgramAnswer = z
+  .object({
+    language: z.enum(['python', 'r']),
+    version: z.string().describe('For example 3.12.1.'),
+    path: z.string().describe('The absolute path of the program.'),
+  })
+  .meta({ id: 'UsedProgram', description: 'The Python or R that a session or job runs.' })
+
+const addKernel = {
+  id: 'addKernel',
+  method: 'post',
+  path: '/versions/kernel',
+  summary: 'Install ipykernel in a Python environment, so that Jupyter can use it',
+  body: z
+    .strictObject({
+      id: z.string().min(1).max(1000).describe('The id of a Python from /versions.'),
+    })
+    .meta({ id: 'AddKernel', description: 'The Python that gets ipykernel.' }),
+  errors: ['VERSION_UNUSABLE', 'LAUNCHER_UNAVAILABLE'],
+  answers: { 200: { description: 'The Python, which has a kernel now.', body: versionAnswer } },
+} as const
+
 /**
  * `GET /versions`: the Python and R versions that the user can choose. `rescan=true` searches
- * again.
+ * again. `POST /versions/kernel` adds ipykernel to a Python.
  */
 export function versionRoutes(api: Api, { versions }: VersionParts): void {
+  api.add('sessions', addKernel, async ({ user, body }) => ({
+    status: 200,
+    body: versionJson(await versions.addKernel(user, body.id)),
+  }))
   api.add(
     'read',
     {

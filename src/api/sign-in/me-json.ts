@@ -11,6 +11,12 @@ export const meAnswer = z.object({
   host: z.string().describe('The name of the node.'),
   version: z.string().describe('The Atelier version.'),
   signIn: waysAnswer,
+  accessEndsAt: z.iso
+    .datetime()
+    .nullable()
+    .describe(
+      'When tokens and schedules stop unless the user signs in at the identity provider again; null if they do not.',
+    ),
 })
 
 /** `meAnswer` as a type. */

@@ -1,3 +1,4 @@
+import type { UserAccess } from '../../auth/users/user-access.ts'
 import type { Api } from '../api.ts'
 import { meAnswer } from './me-json.ts'
 import { type SignInWays, withProvider } from './sign-in-ways.ts'
@@ -7,10 +8,11 @@ export interface MeParts {
   readonly host: string
   readonly version: string
   readonly ways: () => SignInWays
+  readonly accounts: Pick<UserAccess, 'accessEnd'>
 }
 
 /** Returns the signed-in user with role and sign-in method, and the server. */
-export function meRoutes(api: Api, { host, version, ways }: MeParts): void {
+export function meRoutes(api: Api, { host, version, ways, accounts }: MeParts): void {
   api.add(
     'read',
     {
@@ -22,7 +24,14 @@ export function meRoutes(api: Api, { host, version, ways }: MeParts): void {
     },
     ({ user, role }) => ({
       status: 200,
-      body: { user, role, host, version, signIn: withProvider(ways()) },
+      body: {
+        user,
+        role,
+        host,
+        version,
+        signIn: withProvider(ways()),
+        accessEndsAt: accounts.accessEnd(user)?.toISOString() ?? null,
+      },
     }),
   )
 }

@@ -1,40 +1,61 @@
 import type { IncomingMessage } from 'node:http'
+import type { Context, Middleware } from 'koa'
 import { z } from 'zod'
 import { AtelierError } from '../../errors.ts'
-import type { Launcher } from '../../launcher/service/launcher.ts'
+import type { Launcher, SignInStep } from '../../launcher/service/launcher.ts'
 import type { Api } from '../api.ts'
+import type { ApiForwarder } from '../middleware.ts'
 import type { FailureLimit } from '../rate-limit.ts'
-import { SIGNED_IN, type SignInParts } from './sign-in.ts'
+import { signInPrompt } from './sign-in-prompt.ts'
+import { arrivalOf, type SignInParts } from './sign-in-ways.ts'
+import { SIGNED_IN } from './sign-in.ts'
 
 /** Dependencies of password sign-in. */
 export interface PasswordParts extends SignInParts {
-  readonly launcher: Pick<Launcher, 'authenticate'>
-  readonly clientOf: (request: IncomingMessage) => { readonly address: string }
+  readonly launcher: Pick<Launcher, 'authenticate' | 'answerPrompt'>
+  /** The name of this node. */
+  readonly node: string
+  readonly apiForwarder: Pick<ApiForwarder, 'toNode'>
+  readonly isFromPeer: (request: IncomingMessage) => boolean
   /** Failed attempts by client address, and by account. */
   readonly failures: FailureLimit
   readonly accountFailures: FailureLimit
 }
 
+const userName = z.string().trim().min(1).max(256)
+
 // Error messages must not quote values: users sometimes type their password into the name field.
 const passwordBody = z
-  .strictObject({
-    user: z.string().trim().min(1).max(256),
-    password: z.string().min(1).max(4096),
-  })
+  .strictObject({ user: userName, password: z.string().min(1).max(4096) })
   .meta({ id: 'PasswordSignIn' })
 
-/** `POST /sign-in/password`: signs in with the name and password of a system account. */
-export function passwordRoutes(api: Api, parts: PasswordParts): void {
-  const { signIns, launcher, ways, isSecure, clientOf, failures, accountFailures, log } = parts
+const answerBody = z
+  .strictObject({
+    user: userName.describe('The name with which the sign-in began.'),
+    conversation: z.string().min(1).max(256).describe('From the last response.'),
+    answer: z.string().max(4096).optional().describe('Omitted if the last response had no prompt.'),
+  })
+  .meta({ id: 'PromptAnswer' })
 
-  const authenticated = async (ask: Parameters<Launcher['authenticate']>[0]) => {
-    try {
-      return (await launcher.authenticate(ask)).user
-    } catch (error) {
-      if (error instanceof AtelierError && error.code === 'SIGN_IN_FAILED') return undefined
-      throw error
-    }
-  }
+const STEP_ERRORS = [
+  'SIGN_IN_FAILED',
+  'ACCOUNT_REFUSED',
+  'PASSWORD_EXPIRED',
+  'SIGN_IN_OTHERWISE',
+  'TOO_MANY_REQUESTS',
+  'LAUNCHER_UNAVAILABLE',
+  'SIGN_IN_UNAVAILABLE',
+  'NAME_SERVICE_UNAVAILABLE',
+] as const
+
+const STEP_ANSWERS = {
+  ...SIGNED_IN,
+  202: { description: 'Not signed in yet: PAM needs more than the password.', body: signInPrompt },
+} as const
+
+/** Routes that sign in with the name and password of a system account, and with answers to PAM's further prompts. */
+export function passwordRoutes(api: Api, parts: PasswordParts): void {
+  const { launcher, clientOf } = parts
 
   api.addOpen(
     {
@@ -42,29 +63,106 @@ export function passwordRoutes(api: Api, parts: PasswordParts): void {
       method: 'post',
       path: '/sign-in/password',
       summary: 'Sign in with user name and password',
+      // Not in the body, where nodes of release b05062c4 refuse unknown fields.
+      query: {
+        prompts: z
+          .enum(['true', 'false'])
+          .optional()
+          .describe(
+            'true if the client can answer further prompts, such as for a one-time code. Otherwise such a prompt gives SIGN_IN_UNAVAILABLE.',
+          ),
+      },
       body: passwordBody,
-      errors: [
-        'SIGN_IN_FAILED',
-        'ACCOUNT_REFUSED',
-        'PASSWORD_EXPIRED',
-        'SIGN_IN_OTHERWISE',
-        'TOO_MANY_REQUESTS',
-        'LAUNCHER_UNAVAILABLE',
-        'NAME_SERVICE_UNAVAILABLE',
-      ],
-      answers: SIGNED_IN,
+      errors: STEP_ERRORS,
+      answers: STEP_ANSWERS,
     },
-    async ({ body, ctx }) => {
-      if (ways().method !== 'pam') throw new AtelierError('SIGN_IN_OTHERWISE')
-      const { address } = clientOf(ctx.req)
-      const ask = { ...body, remoteHost: address }
-      const user = await failures.guard(ctx, () =>
-        accountFailures.guardKey(ctx, body.user.toLowerCase(), () => authenticated(ask)),
-      )
-      if (user === undefined) throw new AtelierError('SIGN_IN_FAILED')
-      const cookie = await signIns.begin(user, isSecure(ctx.req))
-      log.info({ user, address }, 'signed in with a password')
-      return { status: 204, headers: { 'Set-Cookie': cookie } }
+    ({ body, query, ctx }) => {
+      const remoteHost = clientOf(ctx.req).address
+      const ask = { ...body, remoteHost, converses: query.prompts === 'true' }
+      return respond(ctx, parts, body.user, () => launcher.authenticate(ask))
     },
   )
+
+  api.addOpen(
+    {
+      id: 'answerSignInPrompt',
+      method: 'post',
+      path: '/sign-in/password/answer',
+      summary: 'Continue a password sign-in, for example with a one-time code',
+      query: { node: z.string().min(1).max(256).describe('From the last response.') },
+      body: answerBody,
+      forward: atFirstNode(parts),
+      errors: [...STEP_ERRORS, 'SIGN_IN_TIMED_OUT', 'NODE_UNREACHABLE'],
+      answers: STEP_ANSWERS,
+    },
+    ({ body, ctx }) => respond(ctx, parts, body.user, () => launcher.answerPrompt(body)),
+  )
+}
+
+/** Runs a step of the sign-in of `name`, and returns the cookie or PAM's next prompt. */
+async function respond(
+  ctx: Context,
+  parts: PasswordParts,
+  name: string,
+  run: () => Promise<SignInStep>,
+) {
+  const { arrivals, clientOf, node, log } = parts
+  requirePam(parts)
+  const arrival = arrivalOf(ctx.req, 'pam', parts)
+  const step = await counted(ctx, parts, name, run).catch((error: unknown) => {
+    arrivals.refused(error, arrival, name)
+    throw error
+  })
+  if ('conversation' in step) {
+    if (step.wasWrong)
+      arrivals.refused(new AtelierError('SIGN_IN_FAILED', 'The code is wrong.'), arrival, name)
+    const { conversation, messages, prompt } = step
+    ctx.set('Cache-Control', 'no-store')
+    return { status: 202, body: { node, conversation, messages, prompt } } as const
+  }
+  const { user } = step
+  const cookie = await arrivals.asAccount(user, arrival)
+  log.info({ user, address: clientOf(ctx.req).address }, 'signed in with a password')
+  return { status: 204, headers: { 'Set-Cookie': cookie } } as const
+}
+
+/** Runs a step, and counts a wrong password or answer against the client's address and the account. */
+async function counted(
+  ctx: Context,
+  { failures, accountFailures }: PasswordParts,
+  name: string,
+  run: () => Promise<SignInStep>,
+): Promise<SignInStep> {
+  let result: SignInStep | AtelierError = new AtelierError('SIGN_IN_FAILED')
+  const passed = async () => {
+    result = await run().catch((error: unknown) => {
+      if (error instanceof AtelierError && error.code === 'SIGN_IN_FAILED') return error
+      throw error
+    })
+    const isWrong = result instanceof AtelierError || ('wasWrong' in result && result.wasWrong)
+    return isWrong ? undefined : true
+  }
+  await failures.guard(ctx, () => accountFailures.guardKey(ctx, name.toLowerCase(), passed))
+  if (result instanceof AtelierError) throw result
+  return result
+}
+
+/** Forwards an answer to the node at which the sign-in began, because PAM waits in the Launcher of that node. */
+function atFirstNode(parts: PasswordParts): Middleware {
+  const { node: own, apiForwarder, isFromPeer } = parts
+  return async (ctx, next) => {
+    requirePam(parts)
+    const { node } = ctx.query
+    if (typeof node !== 'string' || node === own || isFromPeer(ctx.req)) return next()
+    try {
+      apiForwarder.toNode(ctx.req, ctx.res, () => node)
+    } catch (error) {
+      throw new AtelierError('SIGN_IN_TIMED_OUT', undefined, { cause: error })
+    }
+    ctx.respond = false
+  }
+}
+
+function requirePam({ ways }: PasswordParts): void {
+  if (ways().method !== 'pam') throw new AtelierError('SIGN_IN_OTHERWISE')
 }

@@ -2,7 +2,8 @@ import type { IncomingMessage } from 'node:http'
 import type { ProxiedUser } from '../../auth/clients.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
-import { SIGNED_IN, type SignInParts } from './sign-in.ts'
+import { arrivalOf, type SignInParts } from './sign-in-ways.ts'
+import { SIGNED_IN } from './sign-in.ts'
 
 /** Dependencies of sign-in through a proxy. */
 export interface ProxiedParts extends SignInParts {
@@ -12,7 +13,7 @@ export interface ProxiedParts extends SignInParts {
 
 /** `POST /sign-in/proxied`: signs in the user that the proxy names. */
 export function proxiedRoutes(api: Api, parts: ProxiedParts): void {
-  const { signIns, proxiedUser, ways, isSecure, log } = parts
+  const { arrivals, proxiedUser, ways, log } = parts
 
   api.addOpen(
     {
@@ -36,7 +37,7 @@ export function proxiedRoutes(api: Api, parts: ProxiedParts): void {
         log.warn({ reason: proxied.kind }, 'the authenticating proxy sent no valid user name')
         throw proxied.kind === 'none' ? nobody() : contradiction()
       }
-      const cookie = await signIns.begin(proxied.user, isSecure(ctx.req))
+      const cookie = await arrivals.asAccount(proxied.user, arrivalOf(ctx.req, 'proxied', parts))
       log.info({ user: proxied.user }, 'signed in through the authenticating proxy')
       return { status: 204, headers: { 'Set-Cookie': cookie } }
     },

@@ -1,5 +1,8 @@
+import type { IncomingMessage } from 'node:http'
 import { z } from 'zod'
+import type { Arrival, Arrivals } from '../../auth/arrivals.ts'
 import { SIGN_IN_METHODS } from '../../config/tables/auth-table.ts'
+import type { Log } from '../../log.ts'
 
 /** How users sign in on this server. */
 export const waysAnswer = z
@@ -7,7 +10,7 @@ export const waysAnswer = z
     method: z
       .enum(SIGN_IN_METHODS)
       .describe(
-        'link: with a one-time link. pam: with user name and password. proxied: through an authenticating proxy. openid: at an identity provider.',
+        'link: with a one-time link. pam: with user name and password. proxied: through an authenticating proxy. openid and saml: at an identity provider.',
       ),
     signInUrl: z
       .string()
@@ -31,4 +34,18 @@ export const PROVIDER_SIGN_OUT = '/sign-in/openid/sign-out'
 export function withProvider(ways: SignInWays): SignInWays {
   if (ways.method !== 'openid' || ways.signOutUrl !== null) return ways
   return { ...ways, signOutUrl: `/api/v1${PROVIDER_SIGN_OUT}` }
+}
+
+/** Dependencies of every sign-in method. */
+export interface SignInParts {
+  readonly arrivals: Pick<Arrivals, 'asAccount' | 'fromProvider' | 'refused'>
+  readonly ways: () => SignInWays
+  readonly isSecure: (request: IncomingMessage) => boolean
+  readonly clientOf: (request: IncomingMessage) => { readonly address: string }
+  readonly log: Log
+}
+
+/** Describes a request that signs in by this method. */
+export function arrivalOf(request: IncomingMessage, method: string, parts: SignInParts): Arrival {
+  return { method, address: parts.clientOf(request).address, secure: parts.isSecure(request) }
 }

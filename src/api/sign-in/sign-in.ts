@@ -1,25 +1,14 @@
-import type { IncomingMessage } from 'node:http'
 import { z } from 'zod'
-import type { SignIns } from '../../auth/sign-ins.ts'
 import { AtelierError, ERRORS } from '../../errors.ts'
-import type { Log } from '../../log.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { Api } from '../api.ts'
 import type { FailureLimit } from '../rate-limit.ts'
 import { type OpenIdParts, openIdRoutes } from './sign-in-openid.ts'
-import { type SignInWays, waysAnswer, withProvider } from './sign-in-ways.ts'
-
-/** Dependencies of every sign-in method. */
-export interface SignInParts {
-  readonly signIns: Pick<SignIns, 'begin'>
-  readonly ways: () => SignInWays
-  readonly isSecure: (request: IncomingMessage) => boolean
-  readonly log: Log
-}
+import { arrivalOf, waysAnswer, withProvider } from './sign-in-ways.ts'
+import { openIdSignOutRoutes } from './sign-out-openid.ts'
 
 /** Dependencies of sign-in with a link, and at an identity provider. */
-export interface LinkParts extends SignInParts, Omit<OpenIdParts, 'signIns' | 'failures'> {
-  readonly signIns: OpenIdParts['signIns']
+export interface LinkParts extends Omit<OpenIdParts, 'failures'> {
   readonly signInLinks: { redeem(token: string): Promise<string | undefined> }
 }
 
@@ -35,7 +24,7 @@ export const SIGNED_IN = {
  * `link`, and always for root.
  */
 export function signInRoutes(api: Api, parts: LinkParts & { failures: FailureLimit }): void {
-  const { signIns, signInLinks, ways, isSecure, failures } = parts
+  const { arrivals, signInLinks, ways, failures } = parts
 
   api.addOpen(
     {
@@ -68,12 +57,17 @@ export function signInRoutes(api: Api, parts: LinkParts & { failures: FailureLim
     },
     async ({ body, ctx }) => {
       const user = await failures.guard(ctx, () => signInLinks.redeem(body.token))
-      if (user === undefined) throw invalidLink()
-      const cookie = await signIns.begin(user, isSecure(ctx.req))
+      const arrival = arrivalOf(ctx.req, 'link', parts)
+      if (user === undefined) {
+        arrivals.refused(new AtelierError('SIGN_IN_LINK_INVALID'), arrival)
+        throw invalidLink()
+      }
+      const cookie = await arrivals.asAccount(user, arrival)
       return { status: 204, headers: { 'Set-Cookie': cookie } }
     },
   )
   openIdRoutes(api, parts)
+  openIdSignOutRoutes(api, parts)
 }
 
 function invalidLink(): AtelierError {

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { z } from 'zod'
+import type { Audit } from '../../audit/audit-event.ts'
 import type { SignIns } from '../../auth/sign-ins.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
@@ -8,6 +9,8 @@ import type { Api } from '../api.ts'
 export interface SignOutParts {
   readonly signIns: Pick<SignIns, 'clear' | 'signInOf' | 'signOut' | 'signOutEverywhere'>
   readonly isSecure: (request: IncomingMessage) => boolean
+  readonly clientOf: (request: IncomingMessage) => { readonly address: string }
+  readonly audit: Audit
 }
 
 const signOutBody = z
@@ -24,7 +27,8 @@ const UNWRITTEN =
   'You are signed out in this browser and on this server. The database is unavailable, so the other servers will sign you out when it responds again.'
 
 /** `POST /sign-out`: signs out one browser or all of them, on every node. */
-export function signOutRoutes(api: Api, { signIns, isSecure }: SignOutParts): void {
+export function signOutRoutes(api: Api, parts: SignOutParts): void {
+  const { signIns, isSecure, clientOf, audit } = parts
   api.addOpen(
     {
       id: 'signOut',
@@ -43,8 +47,12 @@ export function signOutRoutes(api: Api, { signIns, isSecure }: SignOutParts): vo
       ctx.set('Set-Cookie', [...signIns.clear(isSecure(ctx.req))])
       const signIn = await signIns.signInOf(ctx.req)
       if (signIn === undefined) return { status: 204 }
+      const { user } = signIn
+      const isEverywhere = body?.everywhere === true
+      const action = isEverywhere ? 'sign-out.everywhere' : 'sign-out.browser'
+      audit.record({ action, user, actor: user, address: clientOf(ctx.req).address })
       try {
-        if (body?.everywhere === true) await signIns.signOutEverywhere(signIn.user)
+        if (isEverywhere) await signIns.signOutEverywhere(user)
         else await signIns.signOut(signIn)
       } catch (error) {
         if (!(error instanceof AtelierError) || error.code !== 'DATABASE_UNAVAILABLE') throw error

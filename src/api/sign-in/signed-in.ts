@@ -24,6 +24,8 @@ export interface SignedIn {
    * clients.
    */
   session: string | null
+  /** Notifies the audit log that the request acts as an administrator, on the work of `owner` if there is one. */
+  usesPower?: ((owner: string | undefined) => void) | undefined
 }
 
 /** Dependencies of authentication. */

@@ -1,10 +1,11 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { parse, serialize } from 'cookie'
 import { EncryptJWT, jwtDecrypt } from 'jose'
+import type { Config } from '../../config.ts'
 import type { ClusterKey } from '../cluster-key.ts'
 
 /** How long users have to sign in at the identity provider. */
-const LIFETIME_SECONDS = 3600
+export const ATTEMPT_SECONDS = 3600
 /** The number of tabs that can sign in at the same time. Headers have a limited size. */
 const MOST = 10
 const STATE = /^[\w-]{16,128}$/
@@ -22,28 +23,43 @@ export interface SignInAttempt {
 }
 
 /**
+ * Returns the sign-in page at the public address if the browser is at another one. The provider sends browsers only to the
+ * public address, which has its own cookies.
+ */
+export function atPublicAddress(
+  { public_url: publicUrl }: Pick<Config['routing'], 'public_url'>,
+  { address, next }: { readonly address: string; readonly next: string | undefined },
+): string | undefined {
+  if (publicUrl === undefined || new URL(publicUrl).origin === new URL(address).origin) return
+  const url = new URL('/sign-in', publicUrl)
+  if (next !== undefined) url.searchParams.set('next', next)
+  return url.href
+}
+
+/**
  * Keeps each attempt in an encrypted cookie of the browser that began it. Any node can finish it, and no other browser
  * can. Each attempt has its own cookie, so that several tabs can sign in at the same time.
  */
-export class AttemptCookies {
+export class AttemptCookies<Attempt extends { readonly state: string } = SignInAttempt> {
   readonly #prefix: string
   readonly #key: Uint8Array
 
-  constructor({ clusterKey }: { readonly clusterKey: ClusterKey }) {
-    this.#prefix = `atelier-${clusterKey.fingerprint}-openid-`
-    this.#key = clusterKey.derive('sign-in attempts')
+  constructor(parts: { readonly clusterKey: ClusterKey; readonly method?: 'openid' | 'saml' }) {
+    const { clusterKey, method = 'openid' } = parts
+    this.#prefix = `atelier-${clusterKey.fingerprint}-${method}-`
+    this.#key = clusterKey.derive(method === 'openid' ? 'sign-in attempts' : 'SAML attempts')
   }
 
   /** Returns the Set-Cookie headers that store a new attempt and delete the oldest ones if there are too many. */
   async store(
-    attempt: SignInAttempt,
+    attempt: Attempt,
     { headers, secure }: { readonly headers: IncomingHttpHeaders; readonly secure: boolean },
   ): Promise<readonly string[]> {
     const { state, ...rest } = attempt
     const sealed = await new EncryptJWT(rest)
       .setProtectedHeader({ alg: 'dir', enc: 'A256GCM' })
       .setSubject(state)
-      .setExpirationTime(`${LIFETIME_SECONDS}s`)
+      .setExpirationTime(`${ATTEMPT_SECONDS}s`)
       .encrypt(this.#key)
     const start = this.#nameOf('', secure)
     // Browsers send the oldest cookie first (RFC 6265, 5.4).
@@ -51,7 +67,7 @@ export class AttemptCookies {
     const surplus = stored.slice(0, Math.max(0, stored.length + 1 - MOST))
     return [
       ...surplus.map((name) => serialize(name, '', attributes(secure, 0))),
-      serialize(this.#nameOf(state, secure), sealed, attributes(secure, LIFETIME_SECONDS)),
+      serialize(this.#nameOf(state, secure), sealed, attributes(secure, ATTEMPT_SECONDS)),
     ]
   }
 
@@ -59,19 +75,20 @@ export class AttemptCookies {
   async find(
     state: string,
     { headers, secure }: { readonly headers: IncomingHttpHeaders; readonly secure: boolean },
-  ): Promise<SignInAttempt | undefined> {
+  ): Promise<Attempt | undefined> {
     if (!STATE.test(state)) return undefined
     const sealed = parse(headers.cookie ?? '')[this.#nameOf(state, secure)]
     if (!sealed) return undefined
     try {
-      const { payload } = await jwtDecrypt<Omit<SignInAttempt, 'state'>>(sealed, this.#key, {
+      const { payload } = await jwtDecrypt(sealed, this.#key, {
         subject: state,
-        requiredClaims: ['exp', 'nonce', 'verifier', 'redirectUri'],
+        requiredClaims: ['exp'],
         keyManagementAlgorithms: ['dir'],
         contentEncryptionAlgorithms: ['A256GCM'],
       })
-      const { nonce, verifier, redirectUri } = payload
-      return { state, nonce, verifier, redirectUri }
+      const { sub: _state, exp: _end, ...rest } = payload
+      // Only `store` encrypts with this key.
+      return { state, ...rest } as Attempt
     } catch {
       return undefined
     }

@@ -72,3 +72,9 @@ function factsOf(error: unknown) {
     description: text('error_description'),
   }
 }
+
+/** Returns the details of a failure for the log. */
+export function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error)
+  return error.cause instanceof Error ? error.cause.message : error.message
+}

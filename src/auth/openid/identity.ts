@@ -1,10 +1,12 @@
+import type { Config } from '../../config.ts'
 import { AtelierError } from '../../errors.ts'
+import type { Log } from '../../log.ts'
 
 const MOST_GROUPS = 2000
 /** Letters and digits of any script, because directories have them, and few other characters. Digits alone are a uid. */
 const ACCOUNT_NAME = /^(?!\d+$)[\p{L}\p{N}_][\p{L}\p{N}_.@+-]{0,255}$/u
 // As `limits."@GROUP"` accepts them.
-const GROUP_NAME = /^[^\p{Cc}:]{1,255}$/u
+const GROUP_NAME = /^\P{Cc}{1,255}$/u
 const HOME = /^\/[^\p{Cc}:]{0,1000}$/u
 
 /**
@@ -12,6 +14,10 @@ const HOME = /^\/[^\p{Cc}:]{0,1000}$/u
  * that the organisation manages the account.
  */
 const GOOGLE = 'https://accounts.google.com'
+/** The issuer of one tenant of Entra ID, in any of Microsoft's clouds. The excluded tenant holds all private Microsoft accounts. */
+const ENTRA_TENANT =
+  /^https:\/\/(?:login\.microsoftonline\.(?:com|us)|login\.partner\.microsoftonline\.cn|sts\.windows\.net)\/(?!9188040d-6c67-4c5b-b112-36a304b66dad)[\da-f-]{36}\//
+const ADD_EDOV = ' Ask your administrator to add the optional claim xms_edov to the ID token.'
 
 /** What an identity provider says about a user. Null stands for a missing or invalid claim. */
 export interface Identity {
@@ -29,8 +35,20 @@ interface ClaimRules {
   readonly user: string
   /** The domains to remove from names that are addresses. Without any, names stay as they are. */
   readonly domains: readonly string[]
+  /** Whether a name without a domain belongs to `domains` even without a verified address there. */
+  readonly trustsPlainNames: boolean
   /** The claims with groups or roles. */
   readonly groups: readonly string[]
+}
+
+/** Returns the configured rules for claims. */
+export function claimRules(config: Pick<Config, 'auth'>): ClaimRules {
+  return {
+    user: config.auth.openid_user_claim,
+    domains: config.auth.openid_domains,
+    trustsPlainNames: config.auth.openid_trust_plain_names,
+    groups: config.auth.openid_groups_claims,
+  }
 }
 
 /** The claims about a user, from the ID token and the UserInfo endpoint. */
@@ -38,13 +56,56 @@ export type Claims = Readonly<Record<string, unknown>>
 
 /** Reads the user from verified claims. Throws ACCOUNT_REFUSED if they do not name an account. */
 export function identityOf(claims: Claims, rules: ClaimRules): Identity {
+  return identityWith(userOf(claims, rules), {
+    groups: rules.groups.flatMap((name) => claimOf(claims, name) ?? []),
+    uid: claims['uidNumber'],
+    gid: claims['gidNumber'],
+    home: claims['homeDirectory'],
+  })
+}
+
+/** Returns the identity of an account with those of the provider's values that are valid. */
+export function identityWith(
+  user: string,
+  sent: { groups: readonly unknown[]; uid: unknown; gid: unknown; home: unknown },
+): Identity {
+  const groups = new Set(sent.groups.flatMap((each) => textOf(each, GROUP_NAME) ?? []))
   return {
-    user: userOf(claims, rules),
-    groups: groupsOf(claims, rules),
-    uid: idOf(claims['uidNumber']),
-    gid: idOf(claims['gidNumber']),
-    home: textOf(claims['homeDirectory'], HOME) ?? null,
+    user,
+    groups: [...groups].slice(0, MOST_GROUPS),
+    uid: idOf(sent.uid),
+    gid: idOf(sent.gid),
+    home: textOf(sent.home, HOME) ?? null,
   }
+}
+
+/** Returns the account for the provider's name of a user, which the configuration `key` has chosen. Throws ACCOUNT_REFUSED. */
+export function accountName(sent: string, domains: readonly string[], key: string): string {
+  const name = withoutDomain(sent, domains)
+  if (ACCOUNT_NAME.test(name)) return name
+  throw refused(
+    `Your identity provider calls you ${JSON.stringify(sent.slice(0, 100))}, which cannot be the name of an account. Ask your administrator to change ${key}.`,
+  )
+}
+
+/** Returns whether a name has no domain. */
+export function isPlainName(name: string): boolean {
+  return !name.includes('@')
+}
+
+/** Returns whether the rules need a verified email address that these claims lack. The UserInfo endpoint may have it. */
+export function lacksAddress(claims: Claims, rules: ClaimRules): boolean {
+  const isNeeded = rules.user === 'email' || needsAddress(claimOf(claims, rules.user), rules)
+  return isNeeded && verifiedAddress(claims) === undefined
+}
+
+/** Logs that the provider left out the groups of a user, and returns the refusal for a user who needs them. */
+export function tooManyGroups(user: string, log: Log): AtelierError {
+  const reason = 'the user is in too many; let the provider send only those that Atelier needs'
+  log.warn({ user, reason }, 'the identity provider did not send the groups of a user')
+  return refused(
+    'Your identity provider did not send your groups, because you are in too many. Ask your administrator to let it send only the groups that are assigned to Atelier.',
+  )
 }
 
 /** Returns whether the provider left out the groups because there are too many (OpenID Connect Core, 5.6.2). */
@@ -63,7 +124,8 @@ function claimOf(claims: Claims, name: string): unknown {
   }, claims)
 }
 
-function userOf(claims: Claims, { user: claim, domains }: ClaimRules): string {
+function userOf(claims: Claims, rules: ClaimRules): string {
+  const { user: claim, domains } = rules
   const value = claimOf(claims, claim)
   if (typeof value !== 'string' || value === '') {
     throw refused(
@@ -71,21 +133,46 @@ function userOf(claims: Claims, { user: claim, domains }: ClaimRules): string {
     )
   }
   // Anybody can enter any address at some providers, so only a verified one names an account.
-  if (claim === 'email' && ![true, 'true'].includes(claims['email_verified'] as boolean | string)) {
-    throw refused('Your identity provider has not verified your email address.')
+  const address = verifiedAddress(claims)
+  if (claim === 'email' && address === undefined) {
+    const fix = isEntra(claims['iss']) && !('xms_edov' in claims) ? ADD_EDOV : ''
+    throw refused(`Your identity provider has not verified your email address.${fix}`)
   }
   if (domains.length > 0 && claims['iss'] === GOOGLE && !isIn(domains, claims['hd'])) {
     throw foreign(domains)
   }
-  const name = withoutDomain(value, domains)
-  if (ACCOUNT_NAME.test(name)) return name
-  throw refused(
-    `Your identity provider calls you ${JSON.stringify(value.slice(0, 100))}, which cannot be the name of an account. Ask your administrator to change auth.openid_user_claim.`,
-  )
+  if (needsAddress(value, rules)) {
+    if (address === undefined) {
+      throw refused(
+        `Only users of ${domains.join(', ')} may sign in here, and your identity provider sent neither a name with a domain nor a verified email address. Verify your address there, or ask your administrator to set auth.openid_trust_plain_names.`,
+      )
+    }
+    if (!isIn(domains, /^[^@]+@(.*)$/.exec(address.toLowerCase())?.[1])) throw foreign(domains)
+  }
+  return accountName(value, domains, 'auth.openid_user_claim')
+}
+
+/** Returns whether only the user's email address can show that a name belongs to one of the domains. */
+function needsAddress(name: unknown, { domains, trustsPlainNames }: ClaimRules): boolean {
+  return domains.length > 0 && !trustsPlainNames && typeof name === 'string' && isPlainName(name)
+}
+
+function verifiedAddress(claims: Claims): string | undefined {
+  const { email, email_verified: verified, iss, idp = iss, xms_edov: ofOwner } = claims
+  // Entra ID says in `xms_edov` that the user's own tenant has proven to own the domain. It says the same for guests with a
+  // private account, who keep their address after leaving. For guests, `idp` names where the account is.
+  const isOfTenant =
+    isEntra(iss) && isEntra(idp) && [true, 'true', '1', 1].includes(ofOwner as string)
+  const isVerified = verified === true || verified === 'true' || isOfTenant
+  return isVerified && typeof email === 'string' ? email : undefined
+}
+
+function isEntra(issuer: unknown): boolean {
+  return typeof issuer === 'string' && ENTRA_TENANT.test(issuer)
 }
 
 function withoutDomain(name: string, domains: readonly string[]): string {
-  if (domains.length === 0 || !name.includes('@')) return name
+  if (domains.length === 0 || isPlainName(name)) return name
   const [local = '', domain, ...more] = name.toLowerCase().split('@')
   if (more.length === 0 && isIn(domains, domain)) return local
   throw foreign(domains)
@@ -97,12 +184,6 @@ function isIn(domains: readonly string[], domain: unknown): boolean {
 
 function foreign(domains: readonly string[]): AtelierError {
   return refused(`Only users of ${domains.join(', ')} may sign in here.`)
-}
-
-function groupsOf(claims: Claims, { groups }: ClaimRules): readonly string[] {
-  const values = groups.flatMap((name) => claimOf(claims, name) ?? [])
-  const names = values.filter((each) => typeof each === 'string' && GROUP_NAME.test(each))
-  return [...new Set(names as string[])].slice(0, MOST_GROUPS)
 }
 
 function idOf(claim: unknown): number | null {

@@ -1,31 +1,16 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import { parse, serialize } from 'cookie'
-import type { AccountSourceName } from '../../config/tables/auth-table.ts'
+import { nanoid } from 'nanoid'
 import type { LiveConfig } from '../../config/live-config.ts'
-import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
-import {
-  type AccountSource,
-  findAccount,
-  nameService,
-  setAccountSources,
-} from '../../system/accounts.ts'
+import type { ProviderProof } from '../arrivals.ts'
 import type { ClusterKey } from '../cluster-key.ts'
-import { accountFiles } from './account-files.ts'
-import { AttemptCookies, type SignInAttempt } from './attempts.ts'
-import { identityOf, lacksGroups } from './identity.ts'
-import { OpenIdProvider, redirectUri, SIGNED_OUT } from './provider.ts'
-import { PublishedAccounts } from './published-accounts.ts'
-import {
-  accountsFromClaims,
-  groupsFromClaims,
-  type IdentityStore,
-  ProviderUsers,
-  sharedAccounts,
-} from './users.ts'
-
-/** Browsers accept cookies of up to 4096 bytes. An ID token with hundreds of groups is longer. */
-const MOST_COOKIE = 3900
+import { SealedText } from '../sealed-text.ts'
+import { withCanonicalName } from './account-sources.ts'
+import { atPublicAddress, AttemptCookies, type SignInAttempt } from './attempts.ts'
+import { reasonOf } from './failures.ts'
+import { claimRules, type Identity, identityOf, lacksGroups, tooManyGroups } from './identity.ts'
+import { type OpenIdProvider, type ProviderAnswer, redirectUri } from './provider.ts'
+import type { ProviderUsers } from './users.ts'
 
 /** The browser of a request. */
 interface RequestingBrowser {
@@ -34,50 +19,32 @@ interface RequestingBrowser {
   readonly secure: boolean
 }
 
+/** A finished sign-in at the provider. */
+export interface OpenIdProof extends ProviderProof {
+  readonly signIn: string
+  readonly idToken: string
+  /** The id of the user's session at the provider. */
+  readonly sid: string | null
+}
+
+interface OpenIdSignInParts {
+  readonly live: Pick<LiveConfig, 'config'>
+  readonly clusterKey: ClusterKey
+  readonly provider: Pick<OpenIdProvider, 'begin' | 'finish'>
+  readonly claims: Pick<ProviderUsers, 'find'>
+  readonly log: Log
+}
+
 /** Sign-in at the configured identity provider. It can begin at one node and finish at another. */
 export class OpenIdSignIn {
-  readonly #live: Pick<LiveConfig, 'config'>
-  readonly #log: Log
-  readonly #provider: OpenIdProvider
+  readonly #parts: OpenIdSignInParts
   readonly #attempts: AttemptCookies
-  readonly #users: ProviderUsers
-  readonly #tokenCookie: string
+  readonly #sealed: SealedText
 
-  constructor(parts: {
-    readonly live: Pick<LiveConfig, 'config'>
-    readonly clusterKey: ClusterKey
-    readonly store: IdentityStore
-    readonly log: Log
-  }) {
-    const { live, clusterKey, store, log } = parts
-    this.#live = live
-    this.#log = log
-    this.#provider = new OpenIdProvider({ live })
-    this.#attempts = new AttemptCookies({ clusterKey })
-    this.#users = new ProviderUsers({ store })
-    this.#tokenCookie = `atelier-${clusterKey.fingerprint}-id-token`
-  }
-
-  /** Makes this process ask the configured sources for accounts and groups, including the identity provider's claims. */
-  provideAccounts(): void {
-    const { config } = this.#live
-    const { openid_accounts_directory: directory } = config.auth
-    const published = directory === undefined ? undefined : new PublishedAccounts({ directory })
-    const publish = (source: AccountSource) => published?.publishing(source) ?? source
-    const sources: Readonly<Record<AccountSourceName, () => AccountSource>> = {
-      system: () => nameService,
-      files: () => {
-        const { config } = this.#live
-        const passwd = config.auth.openid_passwd_file ?? ''
-        return publish(accountFiles({ passwd, group: config.auth.openid_group_file }))
-      },
-      claims: () => publish(accountsFromClaims(this.#users)),
-      shared: () => publish(sharedAccounts(this.#users)),
-    }
-    setAccountSources(() => [
-      ...this.#live.config.auth.openid_accounts.map((name) => sources[name]()),
-      groupsFromClaims(this.#users),
-    ])
+  constructor(parts: OpenIdSignInParts) {
+    this.#parts = parts
+    this.#attempts = new AttemptCookies(parts)
+    this.#sealed = new SealedText(parts)
   }
 
   /**
@@ -93,15 +60,11 @@ export class OpenIdSignIn {
       readonly mayChange: boolean
     },
   ): Promise<{ readonly url: string; readonly cookies: readonly string[] }> {
-    const { address, next, mayChange } = wanted
-    const { public_url: publicUrl } = this.#live.config.routing
-    // The provider sends browsers only to the public address, which has its own cookies.
-    if (publicUrl !== undefined && new URL(publicUrl).origin !== new URL(address).origin) {
-      const url = new URL('/sign-in', publicUrl)
-      if (next !== undefined) url.searchParams.set('next', next)
-      return { url: url.href, cookies: [] }
-    }
-    const { url, attempt } = await this.#provider.begin(redirectUri(address), { mayChange })
+    const { live, provider } = this.#parts
+    const { address, mayChange } = wanted
+    const elsewhere = atPublicAddress(live.config.routing, wanted)
+    if (elsewhere !== undefined) return { url: elsewhere, cookies: [] }
+    const { url, attempt } = await provider.begin(redirectUri(address), { mayChange })
     return { url, cookies: await this.#attempts.store(attempt, browser) }
   }
 
@@ -113,39 +76,53 @@ export class OpenIdSignIn {
     return this.#attempts.find(query.get('state') ?? '', browser)
   }
 
-  /**
-   * Finishes an attempt. Returns the name of the user's account, and the cookies for the browser. Throws
-   * SIGN_IN_FAILED, SIGN_IN_UNAVAILABLE, ACCOUNT_REFUSED and DATABASE_UNAVAILABLE.
-   */
-  async finish(
-    attempt: SignInAttempt,
-    query: URLSearchParams,
-  ): Promise<{ readonly user: string; readonly idToken: string }> {
-    const { claims, idToken } = await this.#provider.finish(attempt, query)
-    const { config } = this.#live
-    const rules = {
-      user: config.auth.openid_user_claim,
-      domains: config.auth.openid_domains,
-      groups: config.auth.openid_groups_claims,
-    }
-    const identity = identityOf(claims, rules)
+  /** Finishes an attempt. Throws SIGN_IN_FAILED, SIGN_IN_UNAVAILABLE, ACCOUNT_REFUSED and DATABASE_UNAVAILABLE. */
+  async finish(attempt: SignInAttempt, query: URLSearchParams): Promise<OpenIdProof> {
+    const { live, provider, log } = this.#parts
+    const answer = await provider.finish(attempt, query)
+    const { claims, refresh, person, idToken, userInfoFailure } = answer
+    const identity = await this.identityIn(answer)
     const { user } = identity
-    if (lacksGroups(claims, rules)) {
-      const reason = 'the user is in too many; let the provider send only those that Atelier needs'
-      this.#log.warn({ user, reason }, 'the identity provider did not send the groups of a user')
+    const overage = lacksGroups(claims, this.#rules()) ? tooManyGroups(user, log) : undefined
+    if (userInfoFailure !== undefined) {
+      const reason = reasonOf(userInfoFailure)
+      log.warn({ user, reason }, 'the UserInfo endpoint of the identity provider failed')
     }
-    await this.#users.save(identity)
-    return { user, idToken }
+    const signIn = nanoid()
+    const isOffline = live.config.auth.openid_scopes.includes('offline_access')
+    return {
+      identity,
+      claims,
+      person,
+      signIn,
+      idToken,
+      sid: typeof claims['sid'] === 'string' ? claims['sid'] : null,
+      refresh: refresh && {
+        sealed: await this.#sealed.seal(refresh.token),
+        endsIn: refresh.endsIn,
+        signIn: isOffline ? null : signIn,
+      },
+      missingClaims: overage ?? userInfoFailure,
+    }
   }
 
-  /** Throws ACCOUNT_REFUSED with what the administrator must do if no source has an account for this user. */
-  async requireAccount(user: string): Promise<void> {
-    if ((await findAccount(user)) !== undefined) return
-    const sources = this.#live.config.auth.openid_accounts
-    throw new AtelierError(
-      'ACCOUNT_REFUSED',
-      `You have signed in as ${user}, but there is no account with this name here. Ask your administrator ${cure(sources, user)}.`,
-    )
+  /**
+   * Reads the user from the provider's answer. Throws ACCOUNT_REFUSED, or the failure of the UserInfo endpoint if the user's
+   * name or groups depend on it.
+   */
+  async identityIn({ claims, userInfoFailure }: ProviderAnswer): Promise<Identity> {
+    if (userInfoFailure === undefined) return withCanonicalName(identityOf(claims, this.#rules()))
+    let identity: Identity
+    try {
+      identity = identityOf(claims, this.#rules())
+    } catch {
+      throw userInfoFailure
+    }
+    identity = await withCanonicalName(identity)
+    // Without the groups, the user would lose a role or escape the limits of a group.
+    const earlier = await this.#parts.claims.find(identity.user)
+    if (identity.groups.length === 0 && (earlier?.groups.length ?? 0) > 0) throw userInfoFailure
+    return identity
   }
 
   /** Returns the Set-Cookie header that ends an attempt. */
@@ -153,37 +130,7 @@ export class OpenIdSignIn {
     return this.#attempts.clear(attempt, secure)
   }
 
-  /** Returns the Set-Cookie header that keeps the ID token for signing out, or deletes it. Only `path` receives it. */
-  keepToken(
-    idToken: string | undefined,
-    { secure, path }: { readonly secure: boolean; readonly path: string },
-  ): string {
-    const value = idToken !== undefined && idToken.length <= MOST_COOKIE ? idToken : ''
-    const maxAge = value === '' ? 0 : this.#live.config.auth.lifetime_seconds
-    const options = { httpOnly: true, sameSite: 'lax', path, secure, maxAge } as const
-    return serialize(this.#tokenCookie, value, options)
+  #rules() {
+    return claimRules(this.#parts.live.config)
   }
-
-  /** Returns the page that signs the browser out at the provider, or the sign-in page if that is impossible. */
-  async signOutPage({ headers }: RequestingBrowser, address: string): Promise<string> {
-    const idToken = parse(headers.cookie ?? '')[this.#tokenCookie]
-    const home = redirectUri(this.#live.config.routing.public_url ?? address)
-    const page = await this.#provider.signOutPage(idToken, home).catch((error: unknown) => {
-      this.#log.warn({ reason: reasonOf(error) }, 'cannot sign out at the identity provider')
-      return undefined
-    })
-    return page ?? `/sign-in?state=${SIGNED_OUT}`
-  }
-}
-
-/** Returns the details of a failure for the log. */
-export function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error)
-  return error.cause instanceof Error ? error.cause.message : error.message
-}
-
-function cure(sources: readonly AccountSourceName[], user: string): string {
-  if (sources.includes('system')) return `to create the account ${user} on every server`
-  if (sources.includes('files')) return `to add ${user} to the file of accounts`
-  return 'to let your identity provider send the claim uidNumber'
 }

@@ -1,11 +1,18 @@
 import { readFileSync, statSync } from 'node:fs'
-import type { Configuration, ServerMetadata } from 'openid-client'
+import type {
+  Configuration,
+  ServerMetadata,
+  TokenEndpointResponse,
+  TokenEndpointResponseHelpers,
+} from 'openid-client'
 import { AtelierError } from '../../errors.ts'
 import type { LiveConfig } from '../../config/live-config.ts'
 import { closeToOthers, letNodeRead } from '../../system/secret-access.ts'
+import type { ProviderPerson } from '../users/user.ts'
 import type { SignInAttempt } from './attempts.ts'
 import { explainFailure, Misconfigured } from './failures.ts'
-import type { Claims } from './identity.ts'
+import { claimRules, type Claims, lacksAddress } from './identity.ts'
+import { LogoutTokens, type ProviderLogout } from './logout-token.ts'
 import { fetchFromProvider } from './provider-fetch.ts'
 
 const TIMEOUT_SECONDS = 10
@@ -14,9 +21,18 @@ const FRESH_MS = 60_000
 /** By how much the clocks of the provider and of this server may differ. */
 const CLOCK_TOLERANCE_SECONDS = 60
 
-/** A user who has signed in at the provider. */
-interface ProvenUser {
+/** What the provider says about a user. */
+export interface ProviderAnswer {
   readonly claims: Claims
+  /** Why claims may be missing that only the UserInfo endpoint has. */
+  readonly userInfoFailure: AtelierError | undefined
+  /** The token for the next renewal, and in how many seconds it expires if the provider says so. */
+  readonly refresh: { readonly token: string; readonly endsIn: number | null } | undefined
+}
+
+/** A user who has signed in at the provider. */
+interface ProvenUser extends ProviderAnswer {
+  readonly person: ProviderPerson
   /** The signed ID token, which the provider wants back when the user signs out. */
   readonly idToken: string
 }
@@ -32,6 +48,7 @@ export function redirectUri(address: string): string {
  */
 export class OpenIdProvider {
   readonly #live: Pick<LiveConfig, 'config'>
+  readonly #logoutTokens = new LogoutTokens()
   #known: KnownMetadata | undefined
 
   constructor({ live }: { readonly live: Pick<LiveConfig, 'config'> }) {
@@ -90,14 +107,39 @@ export class OpenIdProvider {
       if (claims === undefined || tokens.id_token === undefined) {
         throw new Misconfigured('The identity provider sent no ID token.')
       }
-      const isComplete = this.#wantedClaims().every((name) => name in claims)
-      const { userinfo_endpoint: more } = configuration.serverMetadata()
-      const info =
-        isComplete || more === undefined
-          ? {}
-          : await client.fetchUserInfo(configuration, tokens.access_token, claims.sub)
-      return { claims: { ...info, ...claims }, idToken: tokens.id_token }
+      const person = { issuer: claims.iss, subject: claims.sub }
+      const about = await this.#answerOf(configuration, tokens, claims.sub)
+      return { ...about, person, idToken: tokens.id_token }
     })
+  }
+
+  /** Asks the provider again about the user of a refresh token. Returns its refusal if the token is invalid. */
+  async renew(token: string, subject: string): Promise<ProviderAnswer | { refusal: string }> {
+    return this.#explained(async () => {
+      const client = await import('openid-client')
+      const configuration = await this.#configuration()
+      try {
+        const tokens = await client.refreshTokenGrant(configuration, token)
+        if ((tokens.claims()?.sub ?? subject) !== subject) return { refusal: 'another subject' }
+        return await this.#answerOf(configuration, tokens, subject)
+      } catch (error) {
+        // All other errors concern Atelier or the provider, and must lock no user out (RFC 6749, 5.2).
+        const isRefusal =
+          error instanceof client.ResponseBodyError && error.error === 'invalid_grant'
+        if (!isRefusal) throw error
+        return { refusal: error.error_description?.slice(0, 300) ?? error.error }
+      }
+    })
+  }
+
+  /** Returns the sign-ins that the provider has ended. Throws BAD_REQUEST for an invalid token. */
+  async readLogoutToken(token: string): Promise<ProviderLogout> {
+    return this.#explained(async () =>
+      this.#logoutTokens.read(token, await this.#metadata(FRESH_MS), {
+        audience: this.#live.config.auth.openid_client_id ?? '',
+        clockTolerance: CLOCK_TOLERANCE_SECONDS,
+      }),
+    )
   }
 
   /** Returns the page that ends the sign-in at the provider and then opens `next`; undefined if the provider has none. */
@@ -119,6 +161,32 @@ export class OpenIdProvider {
   /** Reads the metadata of the provider and the client secret, for a check. */
   async check(): Promise<void> {
     await this.#explained(() => this.#configuration(0))
+  }
+
+  async #answerOf(
+    configuration: Configuration,
+    tokens: TokenEndpointResponse & TokenEndpointResponseHelpers,
+    subject: string,
+  ): Promise<ProviderAnswer> {
+    const client = await import('openid-client')
+    const { issuer: iss, userinfo_endpoint: more } = configuration.serverMetadata()
+    // The response to a refresh token need not contain an ID token.
+    const claims = tokens.claims() ?? { iss, sub: subject }
+    const { refresh_token: token, refresh_expires_in: seconds } = tokens
+    // Keycloak sends 0 for a token without an end.
+    const endsIn = typeof seconds === 'number' && seconds > 0 ? Math.min(seconds, 2 ** 31) : null
+    const refresh = token === undefined ? undefined : { token, endsIn }
+    const answer = { claims, refresh, userInfoFailure: undefined }
+    const isComplete =
+      this.#wantedClaims().every((name) => name in claims) &&
+      !lacksAddress(claims, claimRules(this.#live.config))
+    if (more === undefined || isComplete) return answer
+    try {
+      const info = await client.fetchUserInfo(configuration, tokens.access_token, subject)
+      return { ...answer, claims: { ...info, ...claims } }
+    } catch (error) {
+      return { ...answer, userInfoFailure: explainFailure(error, this.#live.config.auth) }
+    }
   }
 
   #wantedClaims(): readonly string[] {

@@ -80,16 +80,13 @@ export function accountsFromClaims(users: ProviderUsers): AccountSource {
   }
 }
 
-/** The user id and group id of everybody in `sharedAccounts`, which is that of the account in our container images. */
-const SHARED_ID = 1000
-
 /** Gives all users of the provider the same ids, for clusters in which a session sees only the home of its user. */
-export function sharedAccounts(users: ProviderUsers): AccountSource {
+export function sharedAccounts(users: ProviderUsers, id: number): AccountSource {
   return {
     ...groupsFromClaims(users),
     async find(name) {
       const identity = await users.find(name)
-      return identity && accountOf({ ...identity, uid: SHARED_ID, gid: SHARED_ID, home: null })
+      return identity && accountOf({ ...identity, uid: id, gid: id, home: null })
     },
   }
 }

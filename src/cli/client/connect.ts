@@ -1,4 +1,5 @@
 import { readSessionBearer } from '../../auth/bearer.ts'
+import { OPERATOR } from '../../auth/users/user.ts'
 import { ApiClient } from './api-client.ts'
 import { readConfig, type ConfigOptions } from '../config-options.ts'
 import type { CliContext } from '../context.ts'
@@ -42,6 +43,15 @@ export async function connect(
     named: options.user,
     otherwise: caller === 'root' ? undefined : caller,
   })
+}
+
+/** Like `connect`, but on the local server it acts as an administrator who needs no account. */
+export async function connectAsAdministrator(
+  context: CliContext,
+  options: ConfigOptions,
+): Promise<ApiClient> {
+  const isLocal = namedAtelier(context.environment) === undefined
+  return connect(context, { ...options, ...(isLocal && { user: OPERATOR }) })
 }
 
 /** Returns the server that the environment names, if any. Throws a CommandFailure, which never contains the token. */

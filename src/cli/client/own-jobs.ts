@@ -32,6 +32,10 @@ const jobBody = z.looseObject({
   waitsFor: text.optional(),
   expectedStart: text.optional(),
   endsAt: text.optional(),
+  clusterJobId: z.string().optional(),
+  directives: z
+    .array(z.looseObject({ line: z.int(), text: z.string(), effect: z.string(), reason: text }))
+    .optional(),
   session: text,
   schedule: text,
   state: z.string(),

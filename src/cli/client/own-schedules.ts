@@ -17,7 +17,12 @@ const scheduleBody = z.looseObject({
   lastProblem: z.string().nullable(),
   missed: z.string(),
   overlap: z.string(),
-  request: z.looseObject({ script: z.string().nullable(), command: z.string().nullable() }),
+  request: z.looseObject({
+    script: z.string().nullable(),
+    command: z.string().nullable(),
+    python: z.string().nullish(),
+  }),
+  pythonEnvironment: z.string().optional(),
 })
 const jobBody = z.looseObject({ id: z.string(), state: z.string() })
 const secretBody = z.object({ secret: z.string() })
@@ -37,6 +42,14 @@ export class OwnSchedules {
   async list(): Promise<readonly OwnSchedule[]> {
     const answer = await this.#client.request('GET', '/api/v1/schedules')
     return z.object({ items: z.array(scheduleBody) }).parse(answer).items
+  }
+
+  /** Returns when the user's schedules stop without a new sign-in at the identity provider; null if they do not. */
+  async accessEnd(): Promise<string | null> {
+    const me = z.object({ accessEndsAt: z.string().nullable().default(null) })
+    // A token need not have the scope to read this.
+    const answer = await this.#client.request('GET', '/api/v1/me').catch(() => ({}))
+    return me.parse(answer).accessEndsAt
   }
 
   /** Returns the schedule with this id, or with this name if the name is unique. Throws a CommandFailure. */

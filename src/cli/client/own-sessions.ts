@@ -24,6 +24,7 @@ const sessionBody = z.looseObject({
   options: z.looseObject({}).nullish(),
   waitsFor: z.string().nullish(),
   endsAt: z.string().nullish(),
+  clusterJobId: z.string().optional(),
   node: z.string().nullish(),
   stateAt: z.string(),
   stopsAt: z.string().nullish(),
@@ -47,7 +48,12 @@ export interface WantedSession {
   readonly node?: string
 }
 
-const portBody = z.looseObject({ port: z.int(), process: z.string(), url: z.string() })
+const portBody = z.looseObject({
+  port: z.int(),
+  process: z.string(),
+  title: z.string().optional(),
+  url: z.string(),
+})
 
 /** A port of a session as the API returns it. */
 type OwnPort = z.infer<typeof portBody>

@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import type { ApiClient } from './api-client.ts'
 
-// A loose object, so that --json prints all fields of the API.
-const tokenBody = z.looseObject({
+/** A token in the API. A loose object, so that --json prints all fields. */
+export const tokenBody = z.looseObject({
   id: z.string(),
   name: z.string(),
   scopes: z.array(z.string()),

@@ -15,6 +15,9 @@ interface DoctorOptions extends ConfigOptions, JsonOption {
   readonly user?: string
   readonly password?: boolean
   readonly url?: string
+  readonly partition?: string
+  readonly account?: string
+  readonly qos?: string
   readonly only?: readonly string[]
   readonly skip?: readonly string[]
 }
@@ -35,6 +38,9 @@ export function doctorCommand(context: CliContext): Command {
     .option('--user <name>', 'the account to check, for which the doctor also starts sessions')
     .option('--password', 'also check the password of --user, from a prompt or standard input')
     .option('--url <url>', 'the URL of Atelier for browsers (default: routing.public_url)')
+    .option('--partition <name>', "the partition of the job on Slurm (default: the user's)")
+    .option('--account <name>', "the Slurm account that this job charges (default: the user's)")
+    .option('--qos <name>', "the QOS of this job (default: the user's)")
     .option('--only <names...>', 'run only these checks or areas')
     .option('--skip <names...>', 'skip these checks or areas')
     .action((options: DoctorOptions) => runDoctor(context, options))
@@ -73,6 +79,7 @@ async function examinedBy(
     caller: caller === 'root' ? undefined : caller,
     password: options.password ? await readPassword(context) : undefined,
     url: options.url,
+    slurm: { partition: options.partition, account: options.account, qos: options.qos },
     log: createLog('silent', 'doctor'),
     signal: context.stopSignal(),
   })

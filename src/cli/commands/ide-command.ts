@@ -22,7 +22,7 @@ export function ideCommand(context: CliContext): Command {
   const install = describe(withJson(withConfig(new Command('install'))), {
     summary: 'install IDEs',
     description:
-      'Installs IDEs, or updates installed ones to their newest versions. Running sessions keep the version they have. If an installation fails, the installed version stays. For VS Code and RStudio, it installs the versions that this release of Atelier was tested with. "atelier start" installs missing IDEs automatically.',
+      'Installs IDEs, or updates installed ones to their newest versions. Running sessions keep the version they have. If an installation fails, the installed version stays. For VS Code and RStudio, it installs the versions that this release of Atelier was tested with. VS Code gets the extensions in ides.vscode_extensions. "atelier start" installs missing IDEs automatically.',
     examples: [
       ['atelier ide install vscode', 'VS Code (code-server)'],
       ['atelier ide install rstudio', 'RStudio, and R if no suitable one is installed'],
@@ -67,6 +67,7 @@ async function installIdes(
     update: options.missing !== true,
     // With --json, standard output is for the result only.
     terminal: options.json ? { write: () => true } : context.stdout,
+    ...(options.json && { warn: (text: string) => void context.stderr.write(`${text}\n`) }),
   })
   if (options.json) {
     const items = await statuses(context, options)

@@ -1,5 +1,11 @@
 import { resolve } from 'node:path'
 import { Command } from 'commander'
+import {
+  type AtelierPlaces,
+  INSTALLATION,
+  installationOf,
+  NODE_PROGRAM,
+} from '../../launcher/service/job.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
@@ -9,7 +15,7 @@ export function pluginCheckCommand(context: CliContext): Command {
   const command = describe(withJson(new Command('check')), {
     summary: 'check whether a Launcher plugin follows the protocol',
     description:
-      'Starts a plugin, written in any language, like the Launcher does: with its flags, its own scratch directory, and the protocol on standard input and output. It submits, controls and watches small shell jobs and restarts the plugin. Then it reports which checks passed, which failed, and what the plugin does not support. See docs/plugins.md.',
+      'Starts a plugin, written in any language, like the Launcher does: with its flags, its own scratch directory, and the protocol on standard input and output. It submits, controls and watches small shell jobs and restarts the plugin. Then it reports which checks passed, which failed, what the plugin does not support, and whether it can run sessions. See docs/plugins.md.',
     examples: [
       ['atelier plugin check ./my-plugin', 'with jobs of your own account'],
       ['atelier plugin check ./my-plugin --user alice', 'as root, with jobs of alice'],
@@ -35,6 +41,8 @@ export function pluginCheckCommand(context: CliContext): Command {
       'the account of the server, passed as --server-user (default for root: nobody)',
     )
     .option('--image <name>', 'the container image for all jobs, if the plugin needs one')
+    .option('--node-path <file>', 'the program Node on the hosts of jobs (default: as here)')
+    .option('--installation-path <directory>', 'Atelier on the hosts of jobs (default: as here)')
     .option('--verbose', 'show what the plugin writes to standard error')
     .action((plugin: string, args: string[], options: CheckOptions) =>
       runChecks(context, plugin, args, options),
@@ -50,6 +58,8 @@ interface CheckOptions extends JsonOption {
   readonly pluginName: string
   readonly serverUser?: string
   readonly image?: string
+  readonly nodePath?: string
+  readonly installationPath?: string
   readonly verbose?: boolean
 }
 
@@ -73,7 +83,7 @@ async function runChecks(
   }
   const { checkPlugin, SUITE } = await import('../../launcher/conformance/suite.ts')
   const { pluginStarter } = await import('../../launcher/conformance/running-plugin.ts')
-  const { countVerdicts, summaryText, verdictText } =
+  const { countVerdicts, sessionSupport, summaryText, verdictText } =
     await import('../../launcher/conformance/report.ts')
   const unknown = [...skip, ...only].find((name) => !SUITE.some((check) => check.name === name))
   if (unknown !== undefined) {
@@ -97,6 +107,7 @@ async function runChecks(
       metricsIntervalSeconds: 1,
     },
     image: options.image,
+    places: placesFor(context, args, options),
     skip,
     only,
     onVerdict: (verdict) => {
@@ -105,12 +116,28 @@ async function runChecks(
     signal: context.stopSignal(),
   })
   const counts = countVerdicts(verdicts)
-  if (json) stdout.write(`${JSON.stringify({ plugin, user, counts, checks: verdicts })}\n`)
-  else stdout.write(`\n${summaryText(verdicts)}\n`)
+  const sessions = sessionSupport(verdicts)
+  const report = { plugin, user, counts, sessions, checks: verdicts }
+  if (json) stdout.write(`${JSON.stringify(report)}\n`)
+  else stdout.write(`\n${summaryText(verdicts)}\n${sessions ? `${sessions.message}\n` : ''}`)
   if (counts.fail > 0) {
     throw new CommandFailure(
       'PLUGIN_FAILS',
       `The plugin failed ${counts.fail === 1 ? 'one check' : `${counts.fail} checks`}.`,
     )
+  }
+}
+
+/** Returns the paths that the Launcher would send to the plugin with these arguments. */
+function placesFor(
+  { execPath, script }: CliContext,
+  args: readonly string[],
+  { nodePath, installationPath }: CheckOptions,
+): AtelierPlaces {
+  // These plugins take the paths from their own configuration.
+  const isOurs = /(^| )plugin (slurm|kubernetes)( |$)/.test(args.join(' '))
+  return {
+    node: nodePath ?? (isOurs ? NODE_PROGRAM : execPath),
+    installation: installationPath ?? (isOurs ? INSTALLATION : installationOf(script)),
   }
 }

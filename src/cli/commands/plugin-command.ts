@@ -4,6 +4,7 @@ import { Command } from 'commander'
 import { createLog } from '../../log.ts'
 import type { CliContext } from '../context.ts'
 import { describe } from '../describe.ts'
+import { gridEnginePlugin } from '../grid-engine-plugin.ts'
 import { kubernetesPlugin } from '../kubernetes-plugin.ts'
 import { pluginCheckCommand } from './plugin-check-command.ts'
 import { UNIT_CGROUP_FILE, withPluginFlags, type PluginFlags } from '../plugin-flags.ts'
@@ -55,6 +56,7 @@ export function pluginCommand(context: CliContext): Command {
     .option('--minimum-uid <n>', 'the smallest uid that is not a system account', Number, 1000)
     .option('--umask <octal>', 'the umask of jobs', '0022')
     .option('--server-user <name>', 'the account of the nodes, which cannot have jobs')
+    .option('--ides-directory <directory>', 'the directory of the IDEs, which containers see')
     .action((options: SlurmOptions) => runSlurm(context, options))
   return new Command('plugin')
     .summary('run or check a Launcher plugin')
@@ -64,6 +66,7 @@ export function pluginCommand(context: CliContext): Command {
     .addCommand(local)
     .addCommand(slurm)
     .addCommand(kubernetesPlugin(context, requestsUntil))
+    .addCommand(gridEnginePlugin())
     .addCommand(pluginCheckCommand(context))
 }
 
@@ -106,6 +109,7 @@ interface SlurmOptions extends PluginFlags {
   readonly user?: string
   readonly minimumUid: number
   readonly umask: string
+  readonly idesDirectory?: string
   readonly serverUser?: string
 }
 
@@ -124,6 +128,7 @@ async function runSlurm(context: CliContext, options: SlurmOptions): Promise<voi
     minimumUid: options.minimumUid,
     // The entry file is in dist/src.
     installation: join(context.script, '../../..'),
+    idesDirectory: options.idesDirectory,
     umask: options.umask,
     serverUser: options.serverUser,
     jobExpiryHours: options.jobExpiryHours ?? 24,

@@ -1,7 +1,8 @@
 import { Command } from 'commander'
 import type { Config } from '../../config.ts'
+import { usesProvider } from '../../config/tables/auth-table.ts'
 import { createLog } from '../../log.ts'
-import { findAccount } from '../../system/accounts.ts'
+import { canonicalName, findAccount } from '../../system/accounts.ts'
 import { readConfig, withConfig, type ConfigOptions } from '../config-options.ts'
 import type { CliContext } from '../context.ts'
 import { databaseInTime } from '../database-in-time.ts'
@@ -16,7 +17,7 @@ export function signInCommand(context: CliContext): Command {
   const command = describe(withJson(withConfig(new Command('sign-in'))), {
     summary: 'create a one-time sign-in link',
     description:
-      'Creates a link that signs in a browser to the Atelier on this machine. The link works once, within a day. It needs auth.method = "link", or "openid" with --user, for example while the identity provider is away. With another method, the command says how users sign in. You need read access to the database.',
+      'Creates a link that signs in a browser to the Atelier on this machine. The link works once, within a day. It needs auth.method = "link", or "openid" or "saml" with --user, for example while the identity provider is away. With another method, the command says how users sign in. You need read access to the database.',
     examples: [
       ['atelier sign-in', 'prints a link for you'],
       ['atelier sign-in --json', 'as {"url": …}, for programs'],
@@ -31,25 +32,26 @@ export function signInCommand(context: CliContext): Command {
       const { publicAddress } = await import('../../supervisor/public-address.ts')
       const log = createLog('silent', 'sign-in')
       const config = readConfig(context, options)
-      const isForOne = config.auth.method === 'openid' && options.user !== undefined
+      const isForOne = usesProvider(config.auth.method) && options.user !== undefined
       if (!signsInByLinks(config) && !isForOne) {
         const { address } = localInstance(config, { named: context.account.name })
         throw otherwise(config, publicAddress(config, address))
       }
-      const isUnknown = options.user !== undefined && !(await findAccount(options.user))
+      const user = options.user && (await canonicalName(options.user))
+      const isUnknown = user !== undefined && !(await findAccount(user))
       if (isUnknown && config.auth.method === 'link') {
         throw new CommandFailure(
           'ACCOUNT_REFUSED',
           `There is no account ${options.user} on this server.`,
         )
       }
-      const url = await databaseInTime(newSignInLink(config, log, { user: options.user }))
+      const url = await databaseInTime(newSignInLink(config, log, { user }))
       print(context, options, { text: url, json: { url } })
     })
 }
 
 function otherwise({ auth }: Config, address: string): CommandFailure {
-  if (auth.method === 'openid') {
+  if (usesProvider(auth.method)) {
     return new CommandFailure(
       'SIGN_IN_OTHERWISE',
       `On this server, users sign in at their identity provider: ${address}/sign-in. To create a link for one of them, add --user NAME.`,

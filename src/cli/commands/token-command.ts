@@ -3,9 +3,11 @@ import { SCOPE_HELP, SCOPES } from '../../auth/api-token.ts'
 import { formatTime } from '../../system/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import { withConfig, type ConfigOptions } from '../config-options.ts'
-import { connect, CONNECT_HELP } from '../client/connect.ts'
+import { ClusterUsers } from '../client/cluster-users.ts'
+import { connect, CONNECT_HELP, connectAsAdministrator } from '../client/connect.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption, type Teaching } from '../describe.ts'
+import { CommandFailure } from '../failure.ts'
 import { readLifetime } from '../times.ts'
 import { OwnTokens } from '../client/own-tokens.ts'
 import { print, textTable } from '../print.ts'
@@ -102,7 +104,7 @@ async function createToken(context: CliContext, options: Options & CreateOptions
 }
 
 async function listTokens(context: CliContext, options: Options): Promise<void> {
-  const items = await (await ownTokens(context, options)).list()
+  const items = await (await existingTokens(context, options)).list()
   const rows = items.map(({ id, name, scopes, expiresAt, lastUsedAt }) => [
     id,
     name,
@@ -118,10 +120,29 @@ async function listTokens(context: CliContext, options: Options): Promise<void> 
 }
 
 async function revokeToken(context: CliContext, id: string, options: Options): Promise<void> {
-  await (await ownTokens(context, options)).revoke(id)
+  await (await existingTokens(context, options)).revoke(id)
   print(context, options, { text: `${id}  revoked`, json: { id, revoked: true } })
 }
 
 async function ownTokens(context: CliContext, options: Options): Promise<OwnTokens> {
   return new OwnTokens({ client: await connect(context, options) })
+}
+
+/** Like `ownTokens`, but also for a user in --user who has no access or no account. */
+async function existingTokens(
+  context: CliContext,
+  options: Options,
+): Promise<Pick<OwnTokens, 'list' | 'revoke'>> {
+  const { user } = options
+  try {
+    return await ownTokens(context, options)
+  } catch (error) {
+    const isRefused = error instanceof CommandFailure && error.code === 'ACCOUNT_REFUSED'
+    if (user === undefined || !isRefused) throw error
+    const users = new ClusterUsers({ client: await connectAsAdministrator(context, options) })
+    return {
+      list: async () => (await users.get(user)).tokens,
+      revoke: (id) => users.revokeToken(user, id),
+    }
+  }
 }

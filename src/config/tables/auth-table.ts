@@ -5,10 +5,15 @@ import { A_NETWORK, networks } from '../networks.ts'
 const YEAR_SECONDS = 365 * 86_400
 
 /** The ways to sign in. */
-export const SIGN_IN_METHODS = ['link', 'pam', 'proxied', 'openid'] as const
+export const SIGN_IN_METHODS = ['link', 'pam', 'proxied', 'openid', 'saml'] as const
 
 /** One of `SIGN_IN_METHODS`. */
 type SignInMethod = (typeof SIGN_IN_METHODS)[number]
+
+/** Returns whether users of this method sign in at an identity provider, whose claims expire. */
+export function usesProvider(method: SignInMethod): boolean {
+  return !['link', 'pam', 'proxied'].includes(method)
+}
 
 /** Where Atelier finds the accounts of users who sign in at an identity provider. */
 const ACCOUNT_SOURCES = ['system', 'files', 'claims', 'shared'] as const
@@ -19,6 +24,11 @@ export type AccountSourceName = (typeof ACCOUNT_SOURCES)[number]
 /** HTTPS except on this machine, because a forged provider could sign in as anybody. */
 const ISSUER =
   /^(?:https:\/\/[^\s/?#@]+|http:\/\/(?:localhost|127\.\d+\.\d+\.\d+|\[::1\])(?::\d+)?)(?:\/[^\s?#]*)?$/
+
+/** The same as an issuer, but with an optional query. */
+export const PROVIDER_URL = new RegExp(ISSUER.source.replace(/\$$/, String.raw`(?:\?[^\s#]*)?$`))
+
+const attribute = z.string().min(1).max(255)
 
 const lasting = (standard: number, least: number, description: string) =>
   z
@@ -59,12 +69,19 @@ export const authTable = z
   .strictObject({
     method: z.enum(SIGN_IN_METHODS).default('link').register(KEY_FACTS, {
       description:
-        'How users sign in. link: a single user, with a link that works once. pam: every account of this system, with user name and password. proxied: a proxy signs users in and names them in a header. openid: users sign in at an identity provider that supports OpenID Connect.',
+        'How users sign in. link: a single user, with a link that works once. pam: every account of this system, with user name and password. proxied: a proxy signs users in and names them in a header. openid: users sign in at an identity provider that supports OpenID Connect. saml: users sign in at an identity provider that supports SAML 2.0.',
     }),
-    required_group: group(
-      'Only members of this group may sign in. Users who leave the group lose access within about a minute.',
-      'every account may sign in',
-    ),
+    required_group: z
+      .union([z.string().min(1), z.array(z.string().min(1)).min(1)])
+      .optional()
+      .register(KEY_FACTS, {
+        description:
+          'Only members of this group may sign in, or with a list the members of any of its groups. Users who leave these groups lose access within about a minute.',
+        otherwise: 'every account may sign in',
+        example: 'workbench',
+        right: 'the name of a group, or a list such as ["staff", "students"]',
+        reloadable: true,
+      }),
     admin_group: group(
       'Members of this group are administrators: they manage the nodes, and can see and stop all sessions.',
       'no administrators, except the single user of the method link',
@@ -78,6 +95,11 @@ export const authTable = z
       2_592_000,
       3600,
       'Users must sign in again this long after they signed in, even if they are active.',
+    ),
+    outage_grace_seconds: lasting(
+      86_400,
+      300,
+      'While the name service (sssd, LDAP) does not answer, users keep their access and groups for this long after their last successful lookup on a node.',
     ),
     proxied_header: z
       .string()
@@ -144,10 +166,15 @@ export const authTable = z
       .default(['openid', 'profile', 'email'])
       .register(KEY_FACTS, {
         description:
-          'The scopes that Atelier requests. Some providers send groups only with a scope of their own.',
+          'The scopes that Atelier requests. With offline_access, Atelier can ask the provider about users who are away. Some providers send groups only with a scope of their own.',
         right: 'a list of scopes, such as ["openid", "profile", "groups"]',
         reloadable: true,
       }),
+    openid_renew_seconds: lasting(
+      300,
+      60,
+      'How often Atelier asks the identity provider again about each user, with a refresh token. Refused users lose access.',
+    ),
     openid_user_claim: z
       .string()
       .min(1)
@@ -163,12 +190,17 @@ export const authTable = z
       .default([])
       .register(KEY_FACTS, {
         description:
-          'The domains of users whose names are addresses. Atelier removes them, so that alice@example.com has the account alice, and refuses addresses of other domains.',
+          'The domains of users whose names are addresses. Atelier removes them, so that alice@example.com has the account alice, and refuses addresses of other domains. It also applies to the method saml.',
         otherwise: 'names stay as they are',
         example: ['example.com'],
         right: 'a list of domains, such as ["example.com"]',
         reloadable: true,
       }),
+    openid_trust_plain_names: z.boolean().default(false).register(KEY_FACTS, {
+      description:
+        'Whether names without a domain count as users of auth.openid_domains. Otherwise they need a verified email address there, and the method saml refuses them. Set it only if the provider gives such names to your own users alone.',
+      reloadable: true,
+    }),
     openid_groups_claims: z
       .array(z.string().min(1).max(255))
       .default(['groups'])
@@ -184,10 +216,15 @@ export const authTable = z
       .default(['system'])
       .register(KEY_FACTS, {
         description:
-          'Where Atelier finds user id, group id and home of a user, in this order. system: the accounts of this server. files: auth.openid_passwd_file. claims: the claims uidNumber, gidNumber and homeDirectory. shared: user id 1000 and /home/NAME for everybody, for Kubernetes. Sessions on the nodes themselves always need an account of the system.',
+          'Where Atelier finds user id, group id and home of a user, in this order. system: the accounts of this server. files: auth.openid_passwd_file. claims: the claims uidNumber, gidNumber and homeDirectory. shared: auth.openid_shared_uid and /home/NAME for everybody, for Kubernetes. Sessions on the nodes themselves always need an account of the system. It also applies to the method saml, whose attributes count as claims.',
         right: `a list of ${ACCOUNT_SOURCES.map((name) => `"${name}"`).join(', ')}`,
         reloadable: true,
       }),
+    openid_shared_uid: z.int().min(1).max(2_147_483_647).default(1000).register(KEY_FACTS, {
+      description:
+        'The user id and group id of all users whose accounts come from the source shared of auth.openid_accounts.',
+      right: 'a whole number from 1 to 2147483647',
+    }),
     openid_accounts_directory: absolutePath.optional().register(KEY_FACTS, {
       description:
         'A directory in which the node writes the accounts of these users to the files passwd and group. In a container, the name service of the Launcher reads them there (libnss-extrausers).',
@@ -209,7 +246,82 @@ export const authTable = z
       right: ABSOLUTE_PATH,
       reloadable: true,
     }),
+    saml_metadata_url: z.string().regex(PROVIDER_URL).optional().register(KEY_FACTS, {
+      description:
+        'The URL of the metadata of the SAML identity provider. The node reads it at each sign-in, so new certificates need no change here.',
+      otherwise: 'none; the method saml needs it or auth.saml_metadata_file',
+      example: 'https://sso.example.com/realms/staff/protocol/saml/descriptor',
+      right: 'a URL of https',
+      reloadable: true,
+    }),
+    saml_metadata_file: absolutePath.optional().register(KEY_FACTS, {
+      description:
+        'A file with the metadata of the SAML identity provider, instead of auth.saml_metadata_url. The node reads it at each sign-in.',
+      otherwise: 'none',
+      example: '/etc/atelier/saml-provider.xml',
+      right: ABSOLUTE_PATH,
+      reloadable: true,
+    }),
+    saml_entity_id: z.string().max(1024).regex(/^\S+$/).optional().register(KEY_FACTS, {
+      description:
+        'The name under which the SAML identity provider knows Atelier. Providers also call it audience, identifier or client id.',
+      otherwise: "the URL of Atelier's own metadata",
+      example: 'urn:example:atelier',
+      right: 'a URI without spaces',
+      reloadable: true,
+    }),
+    saml_user_attribute: attribute.default('uid').register(KEY_FACTS, {
+      description:
+        'The name or friendly name of the attribute that contains the name of the account, or "NameID". Choose one that users cannot change themselves.',
+      reloadable: true,
+    }),
+    saml_groups_attributes: z.array(attribute).default(['groups']).register(KEY_FACTS, {
+      description:
+        "The attributes that contain the user's groups or roles. These groups count like those of the system.",
+      right: 'a list of attributes, such as ["groups", "eduPersonEntitlement"]',
+      reloadable: true,
+    }),
+    saml_subject_attribute: attribute.optional().register(KEY_FACTS, {
+      description:
+        'The attribute that identifies a person for ever, or "NameID" for a NameID of any format except transient. Atelier binds each user name to this value, so a later change locks out the users who have signed in.',
+      otherwise: 'the NameID, which must have the format persistent',
+      example: 'urn:oasis:names:tc:SAML:attribute:subject-id',
+      reloadable: true,
+    }),
+    saml_key_file: absolutePath.optional().register(KEY_FACTS, {
+      description:
+        'A file with an RSA key in PEM, with which Atelier signs its SAML requests and decrypts assertions. All nodes need the same key, and other users must not be able to read it.',
+      otherwise: 'requests are not signed, and assertions must not be encrypted',
+      example: '/etc/atelier/saml.key',
+      right: ABSOLUTE_PATH,
+      reloadable: true,
+    }),
+    saml_certificate_file: absolutePath.optional().register(KEY_FACTS, {
+      description: "The certificate of auth.saml_key_file in PEM, for Atelier's own metadata.",
+      otherwise: 'none; auth.saml_key_file needs one',
+      example: '/etc/atelier/saml.pem',
+      right: ABSOLUTE_PATH,
+      reloadable: true,
+    }),
   })
+  .refine(
+    ({ method, saml_metadata_url: url, saml_metadata_file: file }) =>
+      method !== 'saml' || (url === undefined) !== (file === undefined),
+    {
+      path: ['saml_metadata_url'],
+      error: 'or auth.saml_metadata_file must be set for the method saml, but not both',
+      when: unlessWrong('method', 'saml_metadata_url', 'saml_metadata_file'),
+    },
+  )
+  .refine(
+    ({ method, saml_key_file: key, saml_certificate_file: certificate }) =>
+      method !== 'saml' || (key === undefined) === (certificate === undefined),
+    {
+      path: ['saml_key_file'],
+      error: 'and auth.saml_certificate_file belong together; set both or neither',
+      when: unlessWrong('method', 'saml_key_file', 'saml_certificate_file'),
+    },
+  )
   .refine((auth) => auth.method !== 'openid' || auth.openid_issuer !== undefined, {
     path: ['openid_issuer'],
     error: 'is missing; the method openid needs the URL of the identity provider',
@@ -250,4 +362,9 @@ export function contradiction(tables: {
   const { method } = tables.auth
   if (method === 'link' || tables.launcher.user === undefined) return undefined
   return `cannot be set with auth.method = "${method}": then all sessions run as their users' own accounts. Remove it, or set auth.method = "link"`
+}
+
+/** Returns the groups of `auth.required_group`; none if every account may sign in. */
+export function requiredGroups(value: string | readonly string[] | undefined): readonly string[] {
+  return [value ?? []].flat()
 }

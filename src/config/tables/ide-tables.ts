@@ -43,10 +43,41 @@ export const idesTable = z
       .default([])
       .register(KEY_FACTS, {
         description:
-          'The IDEs that the container images of sessions contain. Users can start them although they are not installed on the nodes.',
+          'The IDEs that the container images of sessions contain. Users can start them although they are not installed on the nodes. Pods run those of their image even if the nodes have their own.',
         otherwise: 'none',
         example: ['jupyterlab', 'vscode'],
       }),
+    keep_notebook_output: z.boolean().default(true).register(KEY_FACTS, {
+      description:
+        'Whether JupyterLab and Jupyter Notebook keep the output that arrives while no tab is open, and write it into the notebook. Running sessions keep their setting.',
+    }),
+    vscode_extensions: z
+      .array(z.string().regex(/^\w[\w-]*\.\w[\w-]*(?:@\d[\w.-]*)?$/))
+      .default(['ms-python.python', 'ms-toolsai.jupyter', 'REditorSupport.r'])
+      .register(KEY_FACTS, {
+        description:
+          'The extensions of VS Code that "atelier ide install vscode" installs for all users. A name may end with @ and a version.',
+        right: 'a list of names such as "ms-python.python" or "ms-python.python@2025.4.0"',
+      }),
+    vscode_gallery: z
+      .url({ protocol: /^https?$/ })
+      .refine((url) => !/\/\/[^/]*@/.test(url))
+      .optional()
+      .register(KEY_FACTS, {
+        description:
+          'The API of the gallery from which the installer and users get extensions of VS Code.',
+        otherwise: 'Open VSX, the gallery of code-server',
+        example: 'https://extensions.example.org/vscode/gallery',
+        right:
+          'a URL that begins with http:// or https:// and has no password, because users can read it',
+      }),
+    vscode_vsix_directory: absolutePath.optional().register(KEY_FACTS, {
+      description:
+        'A folder of .vsix files. The installer then installs all of them for all users, and uses no gallery.',
+      otherwise: 'the installer uses the gallery',
+      example: '/srv/vscode-extensions',
+      right: ABSOLUTE_PATH,
+    }),
     rserver: absolutePath.optional().register(KEY_FACTS, {
       description:
         'The program of RStudio Server 2024.12 or newer. Sessions then use only this server, and "atelier start" does not install RStudio.',

@@ -1,8 +1,16 @@
 import { z } from 'zod'
+import { AGENT_PORTS, isPortRange } from '../../launcher/agent/agent-protocol.ts'
 import { LOG_LEVELS } from '../../log.ts'
 import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
 
 const oneLine = z.string().regex(/^[^\r\n]*$/)
+/** The keys that only apply to some types. */
+const ONLY_FOR = [
+  ['exe', ['plugin']],
+  ['shared_jobs', ['plugin']],
+  ['node_path', ['plugin', 'grid-engine']],
+  ['installation_path', ['plugin', 'grid-engine']],
+] as const
 
 /** `[launcher.clusters.NAME]`: the plugins that run jobs, one for each Launcher cluster. */
 export const launcherClustersTable = z
@@ -11,11 +19,11 @@ export const launcherClustersTable = z
     z
       .strictObject({
         type: z
-          .enum(['local', 'slurm', 'kubernetes', 'plugin'])
+          .enum(['local', 'slurm', 'kubernetes', 'grid-engine', 'plugin'])
           .default('plugin')
           .register(KEY_FACTS, {
             description:
-              "What runs its jobs. local: this machine. slurm: a Slurm cluster. kubernetes: a Kubernetes cluster. plugin: any program that implements Posit's Launcher Plugin API 3.",
+              "What runs its jobs. local: this machine. slurm: a Slurm cluster. kubernetes: a Kubernetes cluster. grid-engine: a Grid Engine cluster. plugin: any program that implements Posit's Launcher Plugin API 3.",
           }),
         exe: absolutePath.optional().register(KEY_FACTS, {
           description: 'The program of its plugin, for type "plugin".',
@@ -44,6 +52,33 @@ export const launcherClustersTable = z
           otherwise: 'jobs-NAME in data.directory, or jobs for the cluster Local',
           example: '/var/lib/atelier/slurm',
           right: ABSOLUTE_PATH,
+        }),
+        shared_jobs: z.boolean().optional().register(KEY_FACTS, {
+          description:
+            'Whether its plugin knows the same jobs on every server, for type "plugin". If so, other nodes take over the jobs of a lost node, and users may choose resources as on Slurm.',
+          otherwise: 'false: the jobs of a lost node are lost',
+          example: true,
+        }),
+        node_path: absolutePath.optional().register(KEY_FACTS, {
+          description:
+            'The program Node on the hosts that run its sessions, for the types "plugin" and "grid-engine".',
+          otherwise: 'the same path as on this server',
+          example: '/shared/node/bin/node',
+          right: ABSOLUTE_PATH,
+        }),
+        installation_path: absolutePath.optional().register(KEY_FACTS, {
+          description:
+            'The directory of Atelier, which contains dist, on the hosts that run its sessions, for the types "plugin" and "grid-engine".',
+          otherwise: 'the same path as on this server',
+          example: '/shared/atelier',
+          right: ABSOLUTE_PATH,
+        }),
+        agent_ports: z.string().refine(isPortRange).optional().register(KEY_FACTS, {
+          description:
+            'The TCP ports on which sessions listen on its hosts, for the types "slurm", "grid-engine" and "plugin". Each session takes one port of its host. Use the same range on all nodes.',
+          otherwise: AGENT_PORTS,
+          example: '42000-42999',
+          right: 'a range of ports from 1024 to 65535, such as "42000-42999"',
         }),
         heartbeat_interval_seconds: z.int().min(0).max(3600).default(5).register(KEY_FACTS, {
           description:
@@ -98,7 +133,15 @@ export const launcherClustersTable = z
           example: false,
         }),
       })
-      .superRefine(({ type, exe }, context) => {
+      .superRefine((keys, context) => {
+        const { type, exe, agent_ports } = keys
+        if (agent_ports !== undefined && (type === 'local' || type === 'kubernetes')) {
+          context.addIssue({
+            code: 'custom',
+            path: ['agent_ports'],
+            message: `does not apply to type "${type}"; remove it`,
+          })
+        }
         if (type === 'plugin' && exe === undefined) {
           context.addIssue({
             code: 'custom',
@@ -106,18 +149,19 @@ export const launcherClustersTable = z
             message: 'is missing; set it to the program of the plugin',
           })
         }
-        if (type !== 'plugin' && exe !== undefined) {
+        for (const [key, types] of ONLY_FOR) {
+          if (keys[key] === undefined || types.some((each) => each === type)) continue
           context.addIssue({
             code: 'custom',
-            path: ['exe'],
-            message: 'applies to type "plugin" only',
+            path: [key],
+            message: `applies to type "${types.join('" and "')}" only`,
           })
         }
       }),
   )
   .superRefine((clusters, context) => {
     const type = clusters['Local']?.type
-    if (type !== 'slurm' && type !== 'kubernetes') return
+    if (type === undefined || type === 'local' || type === 'plugin') return
     context.addIssue({
       code: 'custom',
       path: ['Local', 'type'],

@@ -32,6 +32,14 @@ export const launcherTable = z
       description:
         "Whether each session opens a PAM session for its account, which applies the account's limits, creates a missing home directory and so on. Only a Launcher that runs as root can do so.",
     }),
+    account_program: absolutePath.optional().register(KEY_FACTS, {
+      description:
+        'A program that the Launcher runs as root to create the account of a user who signs in for the first time at an identity provider or a proxy. It gets the name as its argument and the claims as JSON on standard input. It runs on one node only, so in a cluster it must create the account for all nodes.',
+      otherwise: 'none: Atelier creates no accounts',
+      example: '/etc/atelier/create-account',
+      right: ABSOLUTE_PATH,
+      reloadable: true,
+    }),
     home_marker: absolutePath.optional().register(KEY_FACTS, {
       description:
         'A file that exists only while the home directories are mounted. While it is missing, no session starts. Create it on the shared file system.',

@@ -2,8 +2,8 @@ import { z } from 'zod'
 import { IDE_NAMES } from '../ide-names.ts'
 import { CLUSTER_NAME, KEY_FACTS } from '../key-facts.ts'
 
-// As the name service allows them; group names may contain spaces.
-const NAME = /^(\*|@[^\0:/\r\n]{1,255}|[^-@*\0:/\s][^\0:/\s]{0,255})$/
+// Users as the name service allows them. Groups of an identity provider may also contain spaces, colons and slashes.
+const NAME = /^(\*|@[^\0\r\n]{1,255}|[^-@*\0:/\s][^\0:/\s]{0,255})$/
 const YEAR_SECONDS = 365 * 86_400
 const NO_LIMIT = "the value of the user's other tables, else no limit"
 
@@ -154,6 +154,17 @@ export const limitsTable = z
             "the value of the user's other tables, else all images that the cluster allows",
           example: ['rocker/*'],
           right: 'a list of images, such as ["rocker/*"]',
+          reloadable: true,
+        }),
+      sbatch_options: z
+        .array(z.string().regex(/^\w[\w-]*$/))
+        .optional()
+        .register(KEY_FACTS, {
+          description:
+            "Further options that the #SBATCH lines of a user's scripts may have on Slurm, such as those of a site's own plugins. Atelier passes them to sbatch without checking their values.",
+          otherwise: "the value of the user's other tables, else none",
+          example: ['reservation'],
+          right: 'a list of long names without dashes in front, such as ["reservation"]',
           reloadable: true,
         }),
       stop_idle_after_seconds: overriding('stop_idle_after_seconds', 300),

@@ -38,7 +38,8 @@ export function jobListStatement(query: JobListQuery): Statement {
 }
 
 function holdsText(place: string): string {
-  const columns = ['name', 'id', `coalesce(script, '')`, `coalesce(command, '')`]
+  const optional = ['script', 'command', 'cluster_job_id'].map((name) => `coalesce(${name}, '')`)
+  const columns = ['name', 'id', ...optional]
   return `(${columns.map((column) => `strpos(lower(${column}), ${place}) > 0`).join(' or ')})`
 }
 

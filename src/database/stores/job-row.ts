@@ -1,3 +1,4 @@
+import type { JobBatch } from '../../jobs/batch/job-batch.ts'
 import type { JobChanges, NewJob } from '../../jobs/job-store.ts'
 import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
 import type { SessionLimits } from '../../sessions/session.ts'
@@ -15,11 +16,13 @@ export type JobRow = {
   readonly environment: Readonly<Record<string, string>>
   readonly working_directory: string | null
   readonly python: string | null
+  readonly kept_environment: string | null
   readonly r: string | null
   readonly cluster: string | null
   readonly options: WorkbenchJob['options']
   readonly profile: string | null
   readonly limits: SessionLimits | null
+  readonly batch: JobBatch | null
   readonly webhook: string | null
   readonly schedule: string | null
   readonly tick: Date | null
@@ -33,6 +36,7 @@ export type JobRow = {
   readonly submitted_at: Date | null
   readonly stands_aside: boolean
   readonly job_id: string | null
+  readonly cluster_job_id: string | null
   readonly host: string | null
   readonly exit_code: number | null
   readonly created_at: Date
@@ -58,11 +62,13 @@ export function toJob(row: JobRow): WorkbenchJob {
     args: row.args,
     environment: row.environment,
     python: row.python,
+    ...(row.kept_environment != null && { keptEnvironment: row.kept_environment }),
     r: row.r,
     cluster: row.cluster,
     options: row.options,
     profile: row.profile,
     limits: row.limits,
+    ...(row.batch != null && { batch: row.batch }),
     webhook: row.webhook,
     schedule: row.schedule,
     tick: row.tick,
@@ -77,6 +83,7 @@ export function toJob(row: JobRow): WorkbenchJob {
     workingDirectory: row.working_directory,
     submittedAt: row.submitted_at,
     jobId: row.job_id,
+    ...(row.cluster_job_id != null && { clusterJobId: row.cluster_job_id }),
     exitCode: row.exit_code,
     createdAt: row.created_at,
     stateAt: row.state_at,
@@ -100,6 +107,7 @@ const COLUMNS = {
   submittedAt: 'submitted_at',
   standsAside: 'stands_aside',
   jobId: 'job_id',
+  clusterJobId: 'cluster_job_id',
   host: 'host',
   exitCode: 'exit_code',
   startedAt: 'started_at',
@@ -151,6 +159,7 @@ export function newJobColumns(
     command: job.command,
     working_directory: job.workingDirectory,
     python: job.python,
+    kept_environment: job.keptEnvironment ?? null,
     r: job.r,
     cluster: job.cluster,
     profile: job.profile,
@@ -161,10 +170,10 @@ export function newJobColumns(
     idempotency_key: marks.key,
     idempotency_fingerprint: marks.fingerprint,
   }
-  const { args, environment, limits, options } = job
+  const { args, environment, limits, options, batch = null } = job
   return [
     ...columnsOf(texts, 'text', (text) => (text === null ? null : storableText(text))),
-    ...columnsOf({ args, environment, limits, options }, 'jsonb', toJson),
+    ...columnsOf({ args, environment, limits, options, batch }, 'jsonb', toJson),
     { name: 'tick', type: 'timestamptz', value: job.tick },
   ]
 }

@@ -1,6 +1,13 @@
 import type { SessionChanges } from '../../sessions/session-store.ts'
-import type { Location, Session, SessionLimits } from '../../sessions/session.ts'
+import type {
+  Location,
+  ReasonCode,
+  Session,
+  SessionLimits,
+  StopCode,
+} from '../../sessions/session.ts'
 import { storableText } from '../storable-text.ts'
+import { type Coded, coded, reasonCodeOf, stopCodeOf } from './reason-codes.ts'
 
 /** A row of the table `atelier.sessions` as `pg` reads it. */
 export type SessionRow = {
@@ -18,11 +25,13 @@ export type SessionRow = {
   readonly desired: Session['desired']
   readonly state: Session['state']
   readonly reason: string | null
+  readonly coded_reason: Coded<ReasonCode> | null
   readonly log_tail: string | null
   readonly node: string
   readonly epoch: number
   readonly version: number
   readonly job_id: string | null
+  readonly cluster_job_id: string | null
   readonly location: Location | null
   readonly created_at: Date
   /** Null until the first restart. */
@@ -33,7 +42,9 @@ export type SessionRow = {
   readonly last_busy_at: Date | null
   readonly keep_until: Date | null
   readonly stop_reason: string | null
+  readonly coded_stop_reason: Coded<StopCode> | null
   readonly shared_apps: Session['sharedApps']
+  readonly programs: Session['programs']
 }
 
 /** Converts a row to a session. */
@@ -53,11 +64,13 @@ export function toSession(row: SessionRow): Session {
     desired: row.desired,
     state: row.state,
     reason: row.reason,
+    reasonCode: reasonCodeOf(row.reason, row.coded_reason),
     logTail: row.log_tail,
     node: row.node,
     epoch: row.epoch,
     version: row.version,
     jobId: row.job_id,
+    ...(row.cluster_job_id != null && { clusterJobId: row.cluster_job_id }),
     location: row.location,
     createdAt: row.created_at,
     startedAt: row.begun_at ?? row.created_at,
@@ -66,7 +79,9 @@ export function toSession(row: SessionRow): Session {
     lastBusyAt: row.last_busy_at,
     keepUntil: row.keep_until,
     stopReason: row.stop_reason,
+    stopCode: stopCodeOf(row.stop_reason, row.coded_stop_reason),
     sharedApps: row.shared_apps ?? null,
+    programs: row.programs ?? null,
   }
 }
 
@@ -75,14 +90,18 @@ const COLUMNS = {
   desired: 'desired',
   state: 'state',
   reason: 'reason',
+  reasonCode: 'coded_reason',
   logTail: 'log_tail',
   node: 'node',
   epoch: 'epoch',
   jobId: 'job_id',
+  clusterJobId: 'cluster_job_id',
   location: 'location',
   keepUntil: 'keep_until',
   stopReason: 'stop_reason',
+  stopCode: 'coded_stop_reason',
   sharedApps: 'shared_apps',
+  programs: 'programs',
 } as const satisfies Record<keyof SessionChanges, keyof SessionRow>
 
 /**
@@ -95,8 +114,14 @@ export function assignments(
 ): { readonly sql: string; readonly values: readonly unknown[] } {
   const parts = ['version = version + 1']
   const values: unknown[] = []
+  const { reason, reasonCode, stopReason, stopCode } = changes
+  const columns = {
+    ...changes,
+    reasonCode: reason === undefined ? undefined : coded(reason, reasonCode),
+    stopCode: stopReason === undefined ? undefined : coded(stopReason, stopCode),
+  }
   for (const key of Object.keys(COLUMNS) as (keyof typeof COLUMNS)[]) {
-    const value = changes[key]
+    const value = columns[key]
     if (value === undefined) continue
     const place = `$${first + values.length}`
     values.push(storable(value))
@@ -108,7 +133,7 @@ export function assignments(
   return { sql: parts.join(', '), values }
 }
 
-function storable(value: string | number | Location | Session['sharedApps'] | Date): unknown {
+function storable(value: string | number | object | null): unknown {
   if (typeof value === 'string') return storableText(value)
   if (typeof value !== 'object' || value === null || value instanceof Date) return value
   return JSON.stringify(value, (_key, part: unknown) =>

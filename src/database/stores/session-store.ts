@@ -161,7 +161,8 @@ export class PostgresSessionStore implements SessionStore {
              limits = case when $6 then $8::jsonb else limits end,
              cluster = case when $6 then $9 else cluster end,
              options = case when $6 then $10::jsonb else options end,
-             reason = null, log_tail = null, job_id = null, location = null, stop_reason = null
+             reason = null, log_tail = null, job_id = null, cluster_job_id = null,
+             location = null, stop_reason = null
            from used
            where id = $1 and version = $2 and not coalesce((select closed from node), false)
              and coalesce(count < $4::int, true)

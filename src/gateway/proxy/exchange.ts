@@ -121,8 +121,12 @@ export class Exchange implements Dispatcher.DispatchHandler {
   }
 
   #begin(statusCode: number, received: IncomingHttpHeaders): void {
-    const { request, response, target, cookie } = this.#parts
-    const headers = target.responseHeaders(received, request.headers.host)
+    const { request, response, target, cookie, headers: sent } = this.#parts
+    const headers = target.responseHeaders(
+      received,
+      request.headers.host,
+      sent['x-forwarded-proto'],
+    )
     // The rest of the request body would be parsed as the next request.
     if (!request.complete) headers.connection = 'close'
     const isEmpty = statusCode === 204 || statusCode === 304

@@ -13,8 +13,10 @@ export interface SessionHeaders {
   readonly ide: Readonly<Record<string, string>>
   /** Returns additional headers for one request from the full URL that the browser requested. */
   readonly ofRequest?: (url: string) => Readonly<Record<string, string>>
-  /** The value that replaces the browser's Host header. The Origin header changes with it. */
-  readonly host?: string
+  /** Returns the value that replaces the browser's Host header. The Origin header changes with it. */
+  readonly hostOf?: (headers: IncomingHttpHeaders) => string
+  /** True if pages may contain `http:` URLs of their own host although the browser uses TLS. */
+  readonly upgradesLinks?: boolean
   /** Names of the IDE's cookies, which a web app on the same host must not get. */
   readonly hiddenCookies?: RegExp | undefined
   /** The name, in lower case, of a header that is always removed. */
@@ -91,10 +93,10 @@ export function requestHeaders(
   out['x-forwarded-proto'] = client.scheme
   if (headers.host !== undefined) out['x-forwarded-host'] = headers.host
   if (!session.keepsPrefix && session.prefix !== '') out['x-forwarded-prefix'] = session.prefix
-  if (session.host !== undefined) {
-    out['host'] = session.host
+  if (session.hostOf !== undefined) {
+    out['host'] = session.hostOf(headers)
     // Requests with another origin do not get here.
-    if (out['origin'] !== undefined) out['origin'] = `http://${session.host}`
+    if (out['origin'] !== undefined) out['origin'] = `http://${out['host']}`
   }
   Object.assign(out, session.ide)
   if (session.ofRequest === undefined) return out
@@ -124,6 +126,16 @@ export function responseHeaders(
     if (rewritten.length > 0) out[name] = rewritten
   }
   return out
+}
+
+/**
+ * Makes the browser use TLS for the `http:` URLs in a page. Flask and others ignore X-Forwarded-Proto, and the browser
+ * would block their scripts and forms as mixed content.
+ */
+export function withUpgradedLinks(headers: IncomingHttpHeaders): IncomingHttpHeaders {
+  if (!String(headers['content-type']).toLowerCase().startsWith('text/html')) return headers
+  const policies = [headers['content-security-policy'] ?? [], 'upgrade-insecure-requests'].flat()
+  return { ...headers, 'content-security-policy': policies.join(', ') }
 }
 
 /**

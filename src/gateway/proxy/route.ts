@@ -247,7 +247,9 @@ export async function resolveTarget(
   const path = appPath(route)
   const [app] = await apps.find(session, route.port)
   if (app === undefined) throw new AtelierError('PORT_NOT_SERVED')
-  return { ...common, path, target: targets.ofApp(session, route, app.listener) }
+  const target = targets.ofApp(session, route, app.listener)
+  if (kind === 'request') await target.prepare?.(request.headers.host ?? '')
+  return { ...common, path, target }
 }
 
 /**

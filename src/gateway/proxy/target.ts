@@ -35,14 +35,20 @@ export interface Target {
   readonly pool: Pool
   /** Opens a separate connection for a tunnel. The connection may still be opening. */
   connect(): Promise<Socket>
+  /** Finds out what `requestHeaders` must know for requests with this Host header. Never throws. */
+  prepare?(host: string): Promise<void>
   /** Builds the request headers for this target. */
   requestHeaders(
     request: IncomingMessage,
     client: Client,
     sessionId: string,
   ): Record<string, string>
-  /** Builds the response headers for the browser. `host` is the browser's Host header. */
-  responseHeaders(headers: IncomingHttpHeaders, host: string | undefined): IncomingHttpHeaders
+  /** Builds the response headers for the browser. `host` and `scheme` are those of the browser's request. */
+  responseHeaders(
+    headers: IncomingHttpHeaders,
+    host: string | undefined,
+    scheme?: string,
+  ): IncomingHttpHeaders
   /**
    * Returns why a node did not accept the request, if its response says so. All other responses
    * come from the session.

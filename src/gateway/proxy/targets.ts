@@ -8,12 +8,14 @@ import { returnAfterWrite } from '../../launcher/agent/large-pieces.ts'
 import { connectToIde, ideConnector, idePlace } from '../../sessions/ide-connection.ts'
 import type { Location, Session } from '../../sessions/session.ts'
 import { notWebApp } from '../../sessions/session-ports.ts'
+import { AppHost } from './app-host.ts'
 import {
   forwardedRequestHeaders,
   forwardedResponseHeaders,
   requestHeaders,
   responseHeaders,
   type SessionHeaders,
+  withUpgradedLinks,
 } from './headers.ts'
 import {
   type AppAddress,
@@ -156,27 +158,34 @@ export class SessionTargets {
       // Otherwise, undici would connect again and again without sending the request.
       throw notWebApp(port)
     }
+    const local = `localhost:${port}`
+    const connections = pool(`http://${local}`, APP_KEEP_ALIVE_MS, (_options, callback) => {
+      callbackify(connect)((error, socket) => {
+        if (error instanceof Error) callback(error, null)
+        else callback(null, socket)
+      })
+    })
+    const appHost = new AppHost(connections, local)
     return {
       sessionId: session.id,
       port,
       place,
+      ...(hasOwnAddress && { prepare: (host: string) => appHost.probe(host) }),
       ...rewriting({
         prefix,
         keepsPrefix,
-        // Vite, Bokeh and others refuse requests with unknown names of their host.
-        ...(hasOwnAddress && { host: `localhost:${port}` }),
+        ...(hasOwnAddress && {
+          // Bokeh and others check the name only for WebSockets, from which no app builds URLs.
+          hostOf: ({ host, upgrade }) => (upgrade === undefined ? appHost.headerFor(host) : local),
+        }),
+        upgradesLinks: true,
         // The app must not get the IDE's secret or cookies.
         ide: {},
         hiddenCookies: facts.ides.get(session.ide).cookies,
         withheld: withheld?.toLowerCase(),
         upstream: LOOPBACK_NAMES.map((host) => `${host}:${port}`),
       }),
-      pool: pool(`http://localhost:${port}`, APP_KEEP_ALIVE_MS, (_options, callback) => {
-        callbackify(connect)((error, socket) => {
-          if (error instanceof Error) callback(error, null)
-          else callback(null, socket)
-        })
-      }),
+      pool: connections,
       connect,
       reachable: true,
     }
@@ -266,7 +275,10 @@ export class PeerTargets {
 function rewriting(headers: SessionHeaders): Pick<Target, 'requestHeaders' | 'responseHeaders'> {
   return {
     requestHeaders: (request, client) => requestHeaders(request, client, headers),
-    responseHeaders: (received, host) => responseHeaders(received, host, headers),
+    responseHeaders: (received, host, scheme) => {
+      const out = responseHeaders(received, host, headers)
+      return scheme === 'https' && headers.upgradesLinks === true ? withUpgradedLinks(out) : out
+    },
   }
 }
 

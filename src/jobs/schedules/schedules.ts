@@ -9,6 +9,7 @@ import type { Idempotency } from '../../sessions/session-store.ts'
 import type { ScheduleChanges, ScheduleStore } from './schedule-store.ts'
 import type { Schedule, ScheduleChoice } from './schedule.ts'
 import { plainCron, type Timing } from './cron.ts'
+import { changesEnvironment, type KeepEnvironment } from './kept-environment.ts'
 import { tickAfter, timingProblem } from './ticks.ts'
 
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
@@ -38,6 +39,7 @@ interface SchedulesParts {
   readonly store: ScheduleStore
   readonly jobs: Pick<Jobs, 'prepare' | 'submitJob'>
   readonly limits: Pick<Limits, 'of'>
+  readonly keepEnvironment: KeepEnvironment
   /** Returns the minimum interval between runs in seconds; read each time. */
   readonly shortest: () => number
 }
@@ -89,9 +91,10 @@ export class Schedules {
     const id = once === undefined ? newId() : idOf(user, once)
     const earlier = once && (await this.#parts.store.get(id))
     if (earlier !== undefined) return earlier
-    const request = jobRequest(wish.request)
-    await this.#parts.jobs.prepare(user, request)
+    const asked = jobRequest(wish.request)
+    await this.#parts.jobs.prepare(user, asked)
     const most = (await this.#parts.limits.of(user)).schedules ?? SCHEDULES_MOST
+    const request = await this.#parts.keepEnvironment(user, asked)
     const first = await this.#firstTick(wish)
     const nextAt = wish.enabled ? first : null
     const name = wish.name || request.name
@@ -141,13 +144,16 @@ export class Schedules {
     const retimed = first === undefined ? {} : { nextAt: enabled ? first : null }
     if (wish === undefined) return { ...withoutUnset(plain), ...retimed }
     const environment = changed(schedule.request.environment, wish.environment)
-    const request = jobRequest({
+    const asked = jobRequest({
       ...schedule.request,
       ...ofAnotherFile(wish),
       ...wish,
       environment,
     })
-    await this.#parts.jobs.prepare(schedule.user, request)
+    await this.#parts.jobs.prepare(schedule.user, asked)
+    const request = changesEnvironment(schedule.request, asked)
+      ? await this.#parts.keepEnvironment(schedule.user, asked)
+      : asked
     return { ...withoutUnset(plain), ...retimed, request }
   }
 

@@ -32,21 +32,29 @@ export const OPENED = {
   foreign: 3,
 } as const
 
-const FIRST_PORT = 20_000
-const RANGE = 10_000
+/** The ports among which agents choose, unless their Launcher cluster has a range of its own. */
+export const AGENT_PORTS = '20000-29999'
 const CANDIDATES = 16
 
+/** Returns whether a text such as `20000-29999` is a range of ports that users may listen on. */
+export function isPortRange(text: string): boolean {
+  const [first = 0, last = 0] = /^\d{4,5}-\d{4,5}$/.test(text) ? text.split('-').map(Number) : []
+  return first >= 1024 && first <= last && last <= 65_535
+}
+
 /**
- * Returns the ports on which the agent with this key may listen, in order of preference. Both ends derive them from the
- * key, so no port has to pass through files or a scheduler, and other users cannot predict them.
+ * Returns the ports of a range on which the agent with this key may listen, in order of preference. Both ends derive them
+ * from the key, so no port has to pass through files or a scheduler, and other users cannot predict them.
  */
-export function agentPorts(key: Buffer): readonly number[] {
+export function agentPorts(key: Buffer, range = AGENT_PORTS): readonly number[] {
+  const [first = 0, last = 0] = range.split('-').map(Number)
+  const size = last - first + 1
   // Twice as many as needed, because some may be equal.
   const bytes = Buffer.from(hkdfSync('sha256', key, '', 'atelier agent ports', 8 * CANDIDATES))
   const ports = new Set<number>()
-  for (let at = 0; at < bytes.length; at += 4) {
-    ports.add(FIRST_PORT + (bytes.readUInt32BE(at) % RANGE))
-  }
+  for (let at = 0; at < bytes.length; at += 4) ports.add(first + (bytes.readUInt32BE(at) % size))
+  // In a small range, too many are equal.
+  for (let port = first; port <= last && ports.size < CANDIDATES; port++) ports.add(port)
   return [...ports].slice(0, CANDIDATES)
 }
 

@@ -5,13 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { createServer, type Server, type TLSSocket } from 'node:tls'
 import { systemCode } from '../../errors.ts'
 import type { JobPort } from '../service/job.ts'
-import {
-  AGENT_TLS,
-  type AgentDestination,
-  agentPorts,
-  destinationOf,
-  OPENED,
-} from './agent-protocol.ts'
+import { AGENT_TLS, type AgentDestination, destinationOf, OPENED } from './agent-protocol.ts'
 import { readInto, writeJoined } from './large-pieces.ts'
 import type { SessionProcesses } from './session-processes.ts'
 
@@ -42,13 +36,13 @@ interface AgentServerParts {
   readonly processes: Pick<SessionProcesses, 'usage' | 'ports'>
 }
 
-/** Starts a server on this port, or on one that nodes derive from the key. Throws if none is free. */
+/** Starts a server on the first free one of these ports. Throws if none is free. */
 export async function startServer(
   parts: AgentServerParts,
-  port: number | undefined,
+  ports: readonly number[],
 ): Promise<AgentServer> {
   const server = new AgentServer(parts)
-  await server.listen(port === undefined ? agentPorts(parts.key) : [port])
+  await server.listen(ports)
   return server
 }
 

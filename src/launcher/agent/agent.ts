@@ -4,11 +4,15 @@ import { constants } from 'node:os'
 import { basename, join } from 'node:path'
 import { systemCode } from '../../errors.ts'
 import { JOB_ID_VARIABLE, signalAll, sweep } from '../plugins/kit/processes.ts'
+import { AGENT_PORTS, agentPorts, isPortRange } from './agent-protocol.ts'
 import { createPrivateFolder, Guard } from './private-folder.ts'
 import { SessionProcesses } from './session-processes.ts'
 
 const KEY_VARIABLE = 'ATELIER_AGENT_KEY'
 const PORT_VARIABLE = 'ATELIER_AGENT_PORT'
+const RANGE_VARIABLE = 'ATELIER_AGENT_PORTS'
+/** A SIGTERM within this time after the first is a copy of it, in ms. Apptainer forwards what Slurm also sends directly. */
+const COPY_MS = 2000
 
 /** The signals that the agent passes on to its session. */
 export const SIGNALS = ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTERM', 'SIGUSR1', 'SIGUSR2'] as const
@@ -42,7 +46,7 @@ export class AgentFailure extends Error {
  * 128 plus the number of the signal that ended it. Throws an AgentFailure if it cannot start.
  */
 export async function runAgent(context: AgentContext): Promise<number> {
-  const { key, port, command, environment } = readSettings(context)
+  const { key, ports, command, environment } = readSettings(context)
   const { TMPDIR: chosen = '/tmp', SLURM_JOB_ID: slurmJob } = environment
   const folder = createPrivateFolder([chosen, '/tmp', '/var/tmp', '/dev/shm'])
   const id = basename(folder)
@@ -62,7 +66,7 @@ export async function runAgent(context: AgentContext): Promise<number> {
     early.forEach(receive)
     // The command already runs while the agent loads TLS. If no port is free, the guard ends the command.
     const serving = import('./agent-server.ts').then(({ startServer }) =>
-      startServer({ key, socket, processes }, port),
+      startServer({ key, socket, processes }, ports),
     )
     try {
       const [[code, signal]] = await Promise.all([exit, serving])
@@ -79,15 +83,20 @@ export async function runAgent(context: AgentContext): Promise<number> {
 
 interface Settings {
   readonly key: Buffer
-  /** The fixed port of the agent; undefined if nodes derive it from the key. */
-  readonly port: number | undefined
+  /** The ports on which the agent may listen, in order of preference. */
+  readonly ports: readonly number[]
   readonly command: readonly string[]
   /** The environment without the agent's own variables. */
   readonly environment: NodeJS.ProcessEnv
 }
 
 function readSettings({ args, environment }: AgentContext): Settings {
-  const { [KEY_VARIABLE]: key = '', [PORT_VARIABLE]: port = '', ...others } = environment
+  const {
+    [KEY_VARIABLE]: key = '',
+    [PORT_VARIABLE]: port = '',
+    [RANGE_VARIABLE]: range = AGENT_PORTS,
+    ...others
+  } = environment
   const [dashes, ...command] = args
   if (dashes !== '--' || command.length === 0) {
     throw new AgentFailure('Use: node agent.js -- COMMAND [ARGUMENT …]')
@@ -98,9 +107,15 @@ function readSettings({ args, environment }: AgentContext): Settings {
   if (port !== '' && !(/^\d{1,5}$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535)) {
     throw new AgentFailure(`${PORT_VARIABLE} must be a port from 1 to 65535, not ${port}.`)
   }
+  if (!isPortRange(range)) {
+    throw new AgentFailure(
+      `${RANGE_VARIABLE} must be a range such as ${AGENT_PORTS}, not ${range}.`,
+    )
+  }
+  const bytes = Buffer.from(key, 'hex')
   return {
-    key: Buffer.from(key, 'hex'),
-    port: port === '' ? undefined : Number(port),
+    key: bytes,
+    ports: port === '' ? agentPorts(bytes, range) : [Number(port)],
     command,
     environment: others,
   }
@@ -122,7 +137,7 @@ async function start(
 }
 
 /**
- * Returns the listener for signals. The first SIGTERM goes to all processes, as when the local plugin stops a job. The next
+ * Returns the listener for signals. The first SIGTERM goes to all processes, as when the local plugin stops a job. A later
  * one kills them. Other signals only go to the command.
  */
 function forward(
@@ -130,11 +145,14 @@ function forward(
   { list }: Pick<SessionProcesses, 'list'>,
 ): (name: NodeJS.Signals) => void {
   let terminations = 0
+  let firstAt: number | undefined
   return (name) => {
     if (name !== 'SIGTERM') {
       child.kill(name)
       return
     }
+    if (firstAt !== undefined && performance.now() - firstAt < COPY_MS) return
+    firstAt ??= performance.now()
     terminations += 1
     // Each search for processes reads all of /proc, so more signals must not start more of them.
     if (terminations > 2) return

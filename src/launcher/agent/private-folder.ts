@@ -4,14 +4,16 @@ import {
   accessSync,
   constants,
   mkdtempSync,
+  readFileSync,
   rmSync,
   statSync,
   unlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { JOB_ID_VARIABLE } from '../plugins/kit/processes.ts'
+import { withoutComments } from '../../system/program-text.ts'
 
+/** guard.sh finds old folders by this prefix. */
 const PREFIX = 'atelier-'
 /** IDEs create sockets up to 60 bytes below the folder, and the path of a socket has at most 107 bytes. */
 const LONGEST_FOLDER = 45
@@ -58,35 +60,8 @@ function createIn(parent: string): string {
   }
 }
 
-/**
- * Runs beside the agent until the agent closes its standard input or is killed. Then it kills what is left of the
- * session, and removes the folder. It finds processes as `SessionProcesses` does, but only by their environment.
- *
- * The lock shows that the folder is in use: systemd-tmpfiles keeps locked folders, however old their files are, and a
- * later session removes unlocked ones, which remain if a scheduler kills agent and guard together.
- */
-const GUARD = `
-trap '' HUP INT QUIT TERM USR1 USR2
-folder=$1 id=$2 marks=1
-[ -z "\${SLURM_JOB_ID:-}" ] || marks=2
-exec 9<"$folder" && flock -n 9 && : >"$folder/.locked"
-for old in "\${folder%/*}"/${PREFIX}??????; do
-  [ -O "$old" ] && [ -e "$old/.locked" ] && flock -n "$old" rm -rf -- "$old"
-done
-while read -r _; do :; done
-for round in 1 2 3 4 5 6 7 8 9 10; do
-  found=
-  for file in $(grep -lsF "${JOB_ID_VARIABLE}=$id" /proc/[0-9]*/environ); do
-    count=$(tr '\\0' '\\n' <"$file" | grep -cxF -e "${JOB_ID_VARIABLE}=$id" -e "SLURM_JOB_ID=\${SLURM_JOB_ID:-}")
-    [ "$count" = "$marks" ] || continue
-    pid=\${file#/proc/}
-    kill -KILL "\${pid%/environ}" && found=1
-  done
-  [ -n "$found" ] || break
-  sleep 0.1
-done
-rm -rf -- "$folder" || { chmod -R u+rwx -- "$folder"; rm -rf -- "$folder"; }
-`
+/** The agent is a single file, so build.js replaces this call of `readFileSync` with the text. */
+const GUARD = withoutComments(readFileSync(new URL('guard.sh', import.meta.url), 'utf8'))
 
 /** Removes all traces of a session when the agent ends, even if the agent is killed. */
 export class Guard {

@@ -1,6 +1,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { AtelierPlaces } from '../service/job.ts'
 import { API_VERSION, REQUEST, RESPONSE } from '../service/protocol.ts'
 import { Conversation } from './conversation.ts'
 import { expect } from './verdict.ts'
@@ -17,6 +18,8 @@ export interface BenchOptions {
   readonly flags: Omit<PluginFlags, 'scratchPath' | 'loggingDirectory'>
   /** The container image for all jobs, if the plugin needs one. */
   readonly image?: string | undefined
+  /** The paths of Node and Atelier in jobs. */
+  readonly places: AtelierPlaces
 }
 
 /** Starts plugins for checks. Their directories are in a temporary directory, which is removed at the end. */
@@ -26,13 +29,14 @@ export class Bench {
   readonly pluginName: string
   readonly metricsInterval: number
   readonly image: string | undefined
+  readonly places: AtelierPlaces
   /** A tag that distinguishes the jobs of this run from others in the same resource manager. */
   readonly mark = `atelier-check-${crypto.randomUUID().slice(0, 8)}`
   readonly #options: BenchOptions
   readonly #root: string
   readonly #conversations: Conversation[] = []
   #shared: Conversation | undefined
-  #places = 0
+  #directories = 0
 
   constructor(options: BenchOptions) {
     this.#options = options
@@ -41,6 +45,7 @@ export class Bench {
     this.pluginName = options.flags.pluginName
     this.metricsInterval = options.flags.metricsIntervalSeconds
     this.image = options.image
+    this.places = options.places
     this.#root = mkdtempSync(join(tmpdir(), 'atelier-check-'))
     // Jobs of other accounts must be able to enter it.
     chmodSync(this.#root, 0o711)
@@ -61,7 +66,7 @@ export class Bench {
 
   /** Returns a new name for directories. */
   newPlace(): string {
-    return `own-${this.#places++}`
+    return `own-${this.#directories++}`
   }
 
   /** Starts a plugin with the directories of this name, and sends the bootstrap request. Throws CheckFailure. */

@@ -1,4 +1,5 @@
 import { formatCount } from '../../system/format-count.ts'
+import { SESSION_CHECK } from './checks/session-checks.ts'
 import type { Verdict } from './verdict.ts'
 
 const MARKS = { pass: '✔', fail: '✘', 'not supported': '–', skipped: '·' } as const
@@ -19,6 +20,23 @@ export function summaryText(verdicts: readonly Verdict[]): string {
   if (counts.skipped > 0) parts.push(`${counts.skipped} skipped`)
   const seconds = verdicts.reduce((sum, { milliseconds }) => sum + milliseconds, 0) / 1000
   return `${formatCount(verdicts.length, 'check')} in ${seconds.toFixed(0)} s: ${parts.join(', ')}.`
+}
+
+/** The other checks that sessions depend on: they must end on request, and outlive their plugin. */
+const SESSIONS_NEED = ['kill', 'cancel', 'restart', 'restart-killed']
+
+/** Says whether the plugin can run sessions, and why not. Returns undefined if that was not checked. */
+export function sessionSupport(
+  verdicts: readonly Verdict[],
+): { readonly supported: boolean; readonly message: string } | undefined {
+  const session = verdicts.find(({ name }) => name === SESSION_CHECK)
+  if (session === undefined || session.result === 'skipped') return undefined
+  const obstacle =
+    session.result === 'pass'
+      ? verdicts.find(({ name, result }) => SESSIONS_NEED.includes(name) && result === 'fail')
+      : session
+  if (obstacle === undefined) return { supported: true, message: 'The plugin can run sessions.' }
+  return { supported: false, message: `The plugin cannot run sessions. ${obstacle.why}` }
 }
 
 /** Counts the checks by result. */

@@ -6,6 +6,7 @@ import { listChecks } from './checks/list-checks.ts'
 import { outputChecks } from './checks/output-checks.ts'
 import { restartChecks } from './checks/restart-checks.ts'
 import { serviceChecks } from './checks/service-checks.ts'
+import { sessionChecks } from './checks/session-checks.ts'
 import { startChecks } from './checks/start-checks.ts'
 import { statusChecks } from './checks/status-checks.ts'
 import { submitChecks } from './checks/submit-checks.ts'
@@ -23,6 +24,7 @@ export const SUITE: readonly Check[] = [
   ...controlChecks,
   ...listChecks,
   ...serviceChecks,
+  ...sessionChecks,
   ...restartChecks,
   ...faultChecks,
 ]

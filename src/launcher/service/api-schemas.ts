@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { type Job, JOB_STATUSES, type JobNetwork, type JobOutput, type JobUsage } from './job.ts'
+import type { SignInStep } from './launcher.ts'
 import type { LauncherStatus } from './launcher-status.ts'
 
 /** A job in a response. */
@@ -41,8 +42,16 @@ export const jobUsage = z.object({
   terminalPrograms: z.number().nullable().default(null),
 }) satisfies z.ZodType<JobUsage>
 
-/** The response to a successful sign-in. */
-export const signedIn = z.object({ user: z.string().min(1) })
+/** The response to a step of a sign-in that has not failed. */
+export const signInStep = z.union([
+  z.object({ user: z.string().min(1) }),
+  z.object({
+    conversation: z.string(),
+    messages: z.array(z.object({ text: z.string(), isError: z.boolean() })),
+    prompt: z.object({ text: z.string(), isSecret: z.boolean() }).nullable(),
+    wasWrong: z.boolean(),
+  }),
+]) satisfies z.ZodType<SignInStep>
 
 /** The body of an error response. */
 export const failure = z.object({ error: z.object({ code: z.string(), message: z.string() }) })

@@ -4,10 +4,11 @@ import Koa, { type Context, type Next } from 'koa'
 import { z } from 'zod'
 import { asAtelierError, AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
+import type { AccountProgram } from './account-program.ts'
 import { milliseconds } from './job.ts'
 import { jobRoutes, parse, type RouteParts, sendLines, userOf } from './job-routes.ts'
 import { loadBalancerNode, time } from './job-schemas.ts'
-import type { PasswordSignIn } from './launcher.ts'
+import type { NewUser, PasswordSignIn, PromptAnswer } from './launcher.ts'
 import { fromPluginError, PluginError } from './plugin-error.ts'
 import { OUTPUT_TYPES } from './protocol.ts'
 import type { SignIn } from './sign-in.ts'
@@ -31,16 +32,33 @@ const passwordSignIn = z.object({
   user: z.string().min(1).max(256),
   password: z.string().min(1).max(4096),
   remoteHost: z.string().max(256),
+  converses: z.boolean().optional(),
 }) satisfies z.ZodType<PasswordSignIn>
+
+/** The body that continues a sign-in. */
+const promptAnswer = z.object({
+  conversation: z.string().max(256),
+  user: z.string().max(256),
+  answer: z.string().max(4096).optional(),
+}) satisfies z.ZodType<PromptAnswer>
+
+/** The body that asks for a new account. */
+const newUser = z.object({
+  user: z.string().max(256),
+  method: z.string().max(64),
+  groups: z.array(z.string()),
+  claims: z.record(z.string(), z.unknown()),
+}) satisfies z.ZodType<NewUser>
 
 /** The Launcher's HTTP API. Requests about jobs name the user in a header. */
 export function launcherApi({
   signIn,
+  accountProgram,
   ...more
 }: Omit<RouteParts, 'router'> & SignInRouteParts): Koa {
   const router = new Router()
   const parts = { router, ...more }
-  signInRoutes(router, { signIn })
+  signInRoutes(router, { signIn, accountProgram })
   clusterRoutes(parts)
   jobStreamRoutes(parts)
   jobRoutes(parts)
@@ -131,13 +149,23 @@ function jobStreamRoutes({ router, jobs, log }: RouteParts): void {
 /** What the sign-in routes need. */
 interface SignInRouteParts {
   /** Undefined if users do not sign in with a password. */
-  readonly signIn: Pick<SignIn, 'authenticate'> | undefined
+  readonly signIn: Pick<SignIn, 'authenticate' | 'answerPrompt'> | undefined
+  readonly accountProgram?: Pick<AccountProgram, 'create'> | undefined
 }
 
-/** Signs an account in with its password. */
-function signInRoutes(router: Router, { signIn }: SignInRouteParts): void {
+/** Signs an account in with its password, and creates the accounts of new users. */
+function signInRoutes(router: Router, { signIn, accountProgram }: SignInRouteParts): void {
+  router.post('/accounts', async (ctx) => {
+    if (accountProgram === undefined) throw new AtelierError('NOT_FOUND')
+    await accountProgram.create(parse(newUser, ctx.request.body))
+    ctx.status = 204
+  })
   router.post('/authenticate', async (ctx) => {
     if (signIn === undefined) throw new AtelierError('SIGN_IN_UNAVAILABLE')
     ctx.body = await signIn.authenticate(parse(passwordSignIn, ctx.request.body))
+  })
+  router.post('/authenticate/answer', async (ctx) => {
+    if (signIn === undefined) throw new AtelierError('SIGN_IN_UNAVAILABLE')
+    ctx.body = await signIn.answerPrompt(parse(promptAnswer, ctx.request.body))
   })
 }

@@ -7,7 +7,7 @@ import {
   jobUsage,
   launcherMetrics,
   launcherStatus,
-  signedIn,
+  signInStep,
   UNAVAILABLE_HEADER,
 } from './api-schemas.ts'
 import type {
@@ -25,17 +25,27 @@ import { clusterInfo, type ClusterInfo, jobPort, type LoadBalancerNode } from '.
 import type { FoundJobs } from './launcher-jobs.ts'
 import type { LauncherMetrics, LauncherStatus } from './launcher-status.ts'
 import { type Ask, LauncherHttp, type LauncherPlace } from './launcher-http.ts'
-import type { Launcher, LauncherClusters, PasswordSignIn } from './launcher.ts'
+import type {
+  Launcher,
+  LauncherClusters,
+  NewUser,
+  PasswordSignIn,
+  PromptAnswer,
+  SignInStep,
+} from './launcher.ts'
 import type { OutputType } from './protocol.ts'
 
 /** The address of the Launcher or a connection to it, and the user of the requests (default: `*`). */
-type LauncherClientOptions = { readonly user?: User } & (
-  | LauncherPlace
-  | { readonly http: LauncherHttp }
-)
+type LauncherClientOptions = {
+  readonly user?: User
+  /** Throws if no job may start as this account. */
+  readonly beforeSubmit?: (user: string) => Promise<void>
+} & (LauncherPlace | { readonly http: LauncherHttp })
 
 /** In ms. Attempts may wait for others, and PAM may wait for a server. */
 const SIGN_IN_LIMIT = 30_000
+/** In ms. Longer than the limits of account-program.ts together. */
+const NEW_ACCOUNT_LIMIT = 55_000
 
 /**
  * A client for the Launcher on a unix socket. It throws LAUNCHER_UNAVAILABLE, BAD_REQUEST for an impossible job (such
@@ -45,10 +55,12 @@ const SIGN_IN_LIMIT = 30_000
 export class LauncherClient implements Launcher, LauncherClusters {
   readonly #http: LauncherHttp
   readonly #user: User
+  readonly #beforeSubmit: LauncherClientOptions['beforeSubmit']
 
   constructor(options: LauncherClientOptions) {
     this.#http = 'http' in options ? options.http : new LauncherHttp(options)
     this.#user = options.user ?? '*'
+    this.#beforeSubmit = options.beforeSubmit
   }
 
   /** Cancels all running requests, including those of other clients on the same connection. */
@@ -60,15 +72,35 @@ export class LauncherClient implements Launcher, LauncherClusters {
     return new LauncherClient({ http: this.#http, user })
   }
 
-  async authenticate(ask: PasswordSignIn): Promise<{ readonly user: string }> {
-    return this.#json('/authenticate', signedIn, {
+  async authenticate(body: PasswordSignIn): Promise<SignInStep> {
+    return this.#json('/authenticate', signInStep, { method: 'POST', body, limit: SIGN_IN_LIMIT })
+  }
+
+  async answerPrompt(body: PromptAnswer): Promise<SignInStep> {
+    return this.#json('/authenticate/answer', signInStep, {
       method: 'POST',
-      body: ask,
+      body,
       limit: SIGN_IN_LIMIT,
     })
   }
 
+  async createAccount(body: NewUser): Promise<void> {
+    try {
+      await this.#http.text('/accounts', {
+        user: this.#user,
+        method: 'POST',
+        body,
+        limit: NEW_ACCOUNT_LIMIT,
+      })
+    } catch (error) {
+      if (!(error instanceof AtelierError) || error.code !== 'NOT_FOUND') throw error
+      const message = `The account ${body.user} could not be created, because the Launcher has no program for that. Ask your administrator to restart the Launcher with launcher.account_program.`
+      throw new AtelierError('ACCOUNT_REFUSED', message)
+    }
+  }
+
   async submit(spec: JobSpec, key: string): Promise<Job> {
+    await this.#beforeSubmit?.(spec.user)
     const headers = { 'Idempotency-Key': key }
     return this.#json('/jobs', job, { method: 'POST', headers, body: spec })
   }

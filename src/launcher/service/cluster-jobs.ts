@@ -1,6 +1,8 @@
 import type { ClusterLog } from './cluster-log.ts'
 import { JobFeed, type JobListener } from './job-feed.ts'
 import {
+  type AtelierPlaces,
+  HELPER_TAG,
   isFinalStatus,
   isWantedJob,
   type Job,
@@ -8,6 +10,7 @@ import {
   type JobSpec,
   type ResourceLimit,
   type User,
+  withPlaces,
 } from './job.ts'
 import { PLUGIN_ERROR, PluginError } from './plugin-error.ts'
 import type { PluginProcess } from './plugin-process.ts'
@@ -35,6 +38,7 @@ interface ClusterJobsParts {
   readonly instanceId?: string | undefined
   /** Throws a PluginError with the reason if this user may not have jobs. */
   readonly checkUser?: ((user: string) => Promise<unknown>) | undefined
+  readonly places?: AtelierPlaces | undefined
   readonly log: ClusterLog
 }
 
@@ -76,9 +80,10 @@ export class ClusterJobs {
 
   /** Starts a job, once per key. */
   async submit(spec: JobSpec, key: string): Promise<Job> {
-    const { name, instanceId, checkUser } = this.#parts
+    const { name, instanceId, checkUser, places } = this.#parts
     await checkUser?.(spec.user)
-    const job = await this.#submissions.submit({ ...spec, cluster: name, instanceId }, key)
+    const placed = places === undefined ? spec : withPlaces(spec, places)
+    const job = await this.#submissions.submit({ ...placed, cluster: name, instanceId }, key)
     return this.qualified(this.#guarded(job))
   }
 
@@ -193,12 +198,15 @@ export class Submissions {
   // A plugin may refuse a job with an unknown limit.
   async #supportedLimits({
     user,
+    tags,
     resourceLimits = [],
   }: OwnJobSpec): Promise<readonly ResourceLimit[]> {
-    if (!resourceLimits.some(({ type }) => OURS.has(type))) return resourceLimits
+    // No user has asked for the limits of a helper.
+    const isOptional = (type: string) => OURS.has(type) || tags.includes(HELPER_TAG)
+    if (!resourceLimits.some(({ type }) => isOptional(type))) return resourceLimits
     const info = await this.#plugin.request(clusterInfoRequest(user), RESPONSES.clusterInfo)
     const listed = info.resourceLimits.map(({ type }) => type)
-    return resourceLimits.filter(({ type }) => !OURS.has(type) || listed.includes(type))
+    return resourceLimits.filter(({ type }) => !isOptional(type) || listed.includes(type))
   }
 }
 

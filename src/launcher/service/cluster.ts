@@ -4,6 +4,7 @@ import { ClusterJobs } from './cluster-jobs.ts'
 import { clusterLog, type ClusterLog } from './cluster-log.ts'
 import { ClusterVerbs } from './cluster-verbs.ts'
 import type { LoadBalancerNode } from './job-schemas.ts'
+import type { AtelierPlaces } from './job.ts'
 import type { PluginState } from './launcher-status.ts'
 import { PluginProcess, type PluginProcessOptions } from './plugin-process.ts'
 import { nodesRequest, reloadRequest } from './plugin-requests.ts'
@@ -16,6 +17,8 @@ export interface ClusterOptions extends Omit<PluginProcessOptions, 'log'> {
   readonly isRequired: boolean
   /** Throws a PluginError with the reason if this user may not have jobs. Without this function, the plugin decides. */
   readonly checkUser?: ((user: string) => Promise<unknown>) | undefined
+  /** The paths that the Launcher inserts into jobs that run a program of Atelier. Without them, the plugin does that. */
+  readonly places?: AtelierPlaces | undefined
 }
 
 /** The first API versions with these requests. Older plugins may exit when they receive them. */
@@ -40,14 +43,14 @@ export class LauncherCluster {
   constructor(
     parts: ClusterOptions & { standard: string; instanceId?: string | undefined; log: Log },
   ) {
-    const { name, isRequired, standard, instanceId, checkUser } = parts
+    const { name, isRequired, standard, instanceId, checkUser, places } = parts
     const log = clusterLog(parts.log, name)
     this.name = name
     this.isRequired = isRequired
     this.#log = log
     const plugin = new PluginProcess({ ...parts, log })
     this.#plugin = plugin
-    this.jobs = new ClusterJobs({ plugin, name, standard, instanceId, checkUser, log })
+    this.jobs = new ClusterJobs({ plugin, name, standard, instanceId, checkUser, places, log })
     this.verbs = new ClusterVerbs({ plugin, jobs: this.jobs, log })
   }
 

@@ -134,6 +134,7 @@ export const jobPort = z.object({
   port: z.int().min(1).max(65_535),
   address: z.enum(['127.0.0.1', '::1']),
   process: z.string(),
+  title: z.string().optional(),
   listener: z.string().min(1),
 }) satisfies z.ZodType<JobPort>
 
@@ -163,6 +164,7 @@ export const reportedJob = z
     waitsFor: text,
     expectedStart: text,
     endsAt: text,
+    clusterJobId: text,
   })
   .transform((reported): Job => {
     const { id, cluster, name, user, status, statusMessage, exitCode, pid, host, tags } = reported

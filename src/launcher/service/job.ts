@@ -57,6 +57,32 @@ export const AGENT_TAG = 'agent'
 export const NODE_PROGRAM = '{node}'
 export const INSTALLATION = '{atelier}'
 
+/** The paths of the program Node and of Atelier's directory on the hosts of a Launcher cluster. */
+export interface AtelierPlaces {
+  readonly node: string
+  readonly installation: string
+}
+
+/** Returns Atelier's directory, given the path of its command line program. */
+export function installationOf(script: string): string {
+  return script.replace(/\/dist\/src\/[^/]+$/, '')
+}
+
+/** Replaces `NODE_PROGRAM` and `INSTALLATION` in a job with the tag `AGENT_TAG`, for plugins that do not know them. */
+export function withPlaces(spec: JobSpec, { node, installation }: AtelierPlaces): JobSpec {
+  if (!spec.tags.includes(AGENT_TAG)) return spec
+  const placed = (word: string) => {
+    if (word === NODE_PROGRAM) return node
+    return word.startsWith(`${INSTALLATION}/`)
+      ? installation + word.slice(INSTALLATION.length)
+      : word
+  }
+  return { ...spec, exe: placed(spec.exe), args: spec.args.map(placed) }
+}
+
+/** The tag of a user's helper, which serves files and needs few resources. */
+export const HELPER_TAG = 'helper'
+
 /** A job to submit. The Launcher runs `exe` with `args`, without a shell. */
 export interface JobSpec extends JobChoices {
   readonly user: string
@@ -70,6 +96,9 @@ export interface JobSpec extends JobChoices {
   readonly workingDirectory: string
   readonly tags: readonly string[]
 }
+
+/** The `statusCode` of a job that its cluster ends or has ended at its time limit. */
+export const TIME_LIMIT_CODE = 'TimeLimit'
 
 /** Optional fields that a plugin may report: those of the submission, and the code of the status. */
 interface JobDetails {
@@ -98,6 +127,8 @@ interface JobDetails {
   readonly expectedStart?: string
   /** Atelier's extension: when a running job reaches its time limit, in ISO 8601. */
   readonly endsAt?: string
+  /** Atelier's extension: the id that the cluster's own commands know, such as Slurm's job id. */
+  readonly clusterJobId?: string
 }
 
 /** A job as the Launcher reports it, always without environment and standard input. */
@@ -116,6 +147,14 @@ export interface Job extends JobDetails {
   readonly tags: readonly string[]
   readonly submissionTime: string
   readonly lastUpdateTime: string
+}
+
+/** Returns the cluster's id of a job as a change of its row, or no change if the row has it. */
+export function newClusterJobId(
+  row: Pick<Job, 'clusterJobId'>,
+  { clusterJobId }: Pick<Job, 'clusterJobId'>,
+): Pick<Job, 'clusterJobId'> {
+  return clusterJobId === undefined || clusterJobId === row.clusterJobId ? {} : { clusterJobId }
 }
 
 /** A query for jobs, and the fields to return. */
@@ -149,6 +188,8 @@ export interface JobPort {
   readonly address: '127.0.0.1' | '::1'
   /** The name of the listening process, in printable ASCII. */
   readonly process: string
+  /** A name for people, with the script and its folder. Launchers and agents of older releases send none. */
+  readonly title?: string | undefined
   /** Identifies the listening socket. Another socket never gets the same value, even on the same port. */
   readonly listener: string
 }

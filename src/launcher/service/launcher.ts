@@ -19,6 +19,40 @@ export interface PasswordSignIn {
   readonly user: string
   readonly password: string
   readonly remoteHost: string
+  /** True if the user can answer further prompts. Launchers of release b05062c4 ignore it. */
+  readonly converses?: boolean | undefined
+}
+
+/** A sign-in that PAM has not decided yet. */
+export interface OpenSignIn {
+  /** The secret for the next `PromptAnswer`. */
+  readonly conversation: string
+  readonly messages: readonly { readonly text: string; readonly isError: boolean }[]
+  /** Null while PAM waits for something else, such as an approval on the user's phone. */
+  readonly prompt: { readonly text: string; readonly isSecret: boolean } | null
+  /** True if PAM repeats a prompt, because it has rejected the last answer. */
+  readonly wasWrong: boolean
+}
+
+/** The account that has signed in, in the system's spelling, or what PAM needs first. */
+export type SignInStep = { readonly user: string } | OpenSignIn
+
+/** The continuation of an `OpenSignIn`. It must never appear in a log. */
+export interface PromptAnswer {
+  readonly conversation: string
+  /** The name with which the sign-in began. */
+  readonly user: string
+  readonly answer?: string | undefined
+}
+
+/** A user without an account, as the program of `launcher.account_program` reads it. */
+export interface NewUser {
+  readonly user: string
+  /** The sign-in method. */
+  readonly method: string
+  /** The groups that the identity provider has sent. */
+  readonly groups: readonly string[]
+  readonly claims: Readonly<Record<string, unknown>>
 }
 
 /**
@@ -27,11 +61,14 @@ export interface PasswordSignIn {
  */
 export interface Launcher {
   /**
-   * Signs an account in with its password (PAM checks the password, then the account), and returns its name in the
-   * system's spelling. Throws SIGN_IN_FAILED, ACCOUNT_REFUSED or PASSWORD_EXPIRED. `remoteHost` is the browser's
-   * address.
+   * Signs an account in with its password (PAM checks the password, then the account). Throws SIGN_IN_FAILED,
+   * ACCOUNT_REFUSED or PASSWORD_EXPIRED. `remoteHost` is the browser's address.
    */
-  authenticate(ask: PasswordSignIn): Promise<{ readonly user: string }>
+  authenticate(ask: PasswordSignIn): Promise<SignInStep>
+  /** Continues a sign-in that began at this Launcher. Throws like `authenticate`, and SIGN_IN_TIMED_OUT. */
+  answerPrompt(answer: PromptAnswer): Promise<SignInStep>
+  /** Runs the Launcher's program for new accounts, unless the account exists. Throws ACCOUNT_REFUSED if that fails. */
+  createAccount(user: NewUser): Promise<void>
   /** Starts a job once per `key`. A repeated submission with the same key returns the existing job. */
   submit(spec: JobSpec, key: string): Promise<Job>
   get(id: string): Promise<Job | undefined>

@@ -12,6 +12,7 @@ import {
   type ReadPeerCredentials,
 } from '../../system/linux/peer-credentials.ts'
 import { KEY_HEADER, keyHeader } from './api-schemas.ts'
+import type { AccountProgram } from './account-program.ts'
 import { launcherApi } from './api.ts'
 import type { ClusterOptions } from './cluster.ts'
 import { LauncherJobs } from './launcher-jobs.ts'
@@ -33,7 +34,8 @@ type LauncherServiceOptions = {
   readonly nodeAccount?: Pick<Account, 'uid' | 'gid'> | undefined
   readonly log: Log
   /** Handles sign-ins with a password. Without it, users cannot sign in with one. */
-  readonly signIn?: Pick<SignIn, 'authenticate'> | undefined
+  readonly signIn?: Pick<SignIn, 'authenticate' | 'answerPrompt'> | undefined
+  readonly accountProgram?: Pick<AccountProgram, 'create'> | undefined
   /** Identifies the Launcher in the jobs that it submits. */
   readonly instanceId?: string | undefined
 } & (
@@ -58,7 +60,7 @@ export class LauncherService {
    * key is invalid, or a required plugin cannot start.
    */
   async start(): Promise<void> {
-    const { socket, keyFile, nodeAccount, signIn, log } = this.#options
+    const { socket, keyFile, nodeAccount, signIn, accountProgram, log } = this.#options
     ownDirectory(dirname(socket), nodeAccount?.gid)
     const gate = new Gate({
       key: launcherKey(keyFile, nodeAccount?.gid),
@@ -66,7 +68,7 @@ export class LauncherService {
       readPeer: peerCredentialsReader(),
       log,
     })
-    const answer = launcherApi({ jobs: this.#jobs, signIn, log }).callback()
+    const answer = launcherApi({ jobs: this.#jobs, signIn, accountProgram, log }).callback()
     // Runs before the HTTP server's own listener, so that the server reads nothing from a refused connection.
     this.#server.prependListener('connection', (peer) => gate.checkPeer(peer))
     this.#server.on('request', (request, response) => {

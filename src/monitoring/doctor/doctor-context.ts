@@ -25,6 +25,8 @@ export interface DoctorOptions {
   readonly password: string | undefined
   /** The URL of Atelier for browsers, if it is not `routing.public_url`. */
   readonly url: string | undefined
+  /** What jobs and sessions on Slurm ask for instead of the user's defaults. */
+  readonly slurm?: Readonly<Partial<Record<'partition' | 'account' | 'qos', string | undefined>>>
   readonly log: Log
   readonly signal: AbortSignal
 }

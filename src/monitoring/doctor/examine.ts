@@ -29,7 +29,8 @@ export async function examine(
   }
 }
 
-function findingOf(error: unknown): Finding {
+/** Returns the finding of a check that has thrown this error. */
+export function findingOf(error: unknown): Finding {
   const says = error instanceof Error ? error.message : String(error)
   return error instanceof CheckSkipped ? { result: 'skipped', says } : { result: 'failed', says }
 }

@@ -40,6 +40,7 @@ import { home } from './users/home.ts'
 import { homeMarker } from './users/home-marker.ts'
 import { identityProvider } from './users/identity-provider.ts'
 import { jobOutput } from './users/job-output.ts'
+import { accountProgram } from './users/account-program.ts'
 import { pamService } from './users/pam-service.ts'
 import { signIn } from './users/sign-in.ts'
 import { user } from './users/user.ts'
@@ -77,6 +78,7 @@ export const SUITE: readonly Check[] = [
   sharedHome,
   peerCertificate,
   pamService,
+  accountProgram,
   identityProvider,
   user,
   signIn,

@@ -3,7 +3,7 @@ import type { AskedPeer, PeerClient } from './peer-client.ts'
 /** Load balancers mark a node as failed if it does not respond within 10 s. */
 const LIMIT_MS = 5000
 const PEERS_AT_ONCE = 3
-/** One version has about twenty assets. */
+/** More than one page loads at the same time. */
 const NAMES_AT_ONCE = 40
 /** Enough for several versions. */
 const KEPT_BYTES = 16 * 2 ** 20

@@ -163,6 +163,8 @@ interface FallbackNodeParts {
   readonly membership: Pick<Membership, 'members' | 'local'>
   /** True if the other node reports that it is ready. */
   readonly isReady: (member: Member) => Promise<boolean>
+  /** Reads what this node has missed. Without that, users would see the state from before the outage again. */
+  readonly catchUp: () => Promise<unknown>
   readonly log: Log
 }
 
@@ -193,11 +195,19 @@ export class FallbackNode {
   async #find(): Promise<void> {
     const usable = Object.entries(await readiness(this.#parts.needs))
     const missing = usable.filter(([, isUsable]) => !isUsable).map(([name]) => name)
-    const node = missing.length === 0 ? undefined : await this.#findReady()
+    const isReady = missing.length === 0 && (this.#name === undefined || (await this.#catchUp()))
+    const node = isReady ? undefined : await this.#findReady()
     if (node === this.#name) return
     this.#name = node
     if (node === undefined) this.#parts.log.info('this node handles API requests again')
     else this.#parts.log.warn({ missing, node }, 'forwarding API requests to a fallback node')
+  }
+
+  async #catchUp(): Promise<boolean> {
+    return this.#parts.catchUp().then(
+      () => true,
+      () => false,
+    )
   }
 
   async #findReady(): Promise<string | undefined> {

@@ -1,18 +1,18 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { AtelierError } from '../../errors.ts'
+import { endJob, type Ending } from '../../launcher/end-job.ts'
 import {
   AGENT_TAG,
   INSTALLATION,
   isFinalStatus,
   type Job,
-  type JobOperation,
   NODE_PROGRAM,
 } from '../../launcher/service/job.ts'
 import type { Launcher, LauncherClusters } from '../../launcher/service/launcher.ts'
 import { nextStep, type Step, type StepLimits } from '../next-step.ts'
-import { type SessionJob, type SessionJobs, sessionJobs } from '../session-jobs.ts'
+import { jobFinder, type SessionJob, type SessionJobs, sessionJobs } from '../session-jobs.ts'
 import type { SessionStore } from '../session-store.ts'
-import type { Location, Session } from '../session.ts'
+import { isFinal, type Location, type Session } from '../session.ts'
 import type { Heartbeats } from './heartbeats.ts'
 import { type AgentAnswer, isOpen, nextExternalStep } from './next-external-step.ts'
 import type { SessionAgents } from './session-agents.ts'
@@ -36,9 +36,11 @@ const LISTENS_WITHIN_MS = 1500
 interface ExternalSessionJobsParts {
   /** The name of the external cluster. */
   readonly cluster: string
+  /** The cluster's own range of ports for agents. */
+  readonly agentPorts?: string | undefined
   readonly jobs: SessionJobs
   readonly launcher: Pick<Launcher, 'submit' | 'network'> &
-    Pick<LauncherClusters, 'find' | 'control'>
+    Pick<LauncherClusters, 'find' | 'get' | 'control'>
   readonly agents: Pick<SessionAgents, 'find'>
   readonly heartbeats: Pick<Heartbeats, 'of' | 'askNow'>
   readonly store: Pick<SessionStore, 'some'>
@@ -56,6 +58,8 @@ export class ExternalSessionJobs {
   readonly #parts: ExternalSessionJobsParts
   /** When the end of a session's job was first seen, by session and epoch, in running time. */
   readonly #ends = new Map<string, number>()
+  /** The jobs that the Launcher is asked for by their ids, and those that it does not have. */
+  readonly #lookups = new Map<string, 'asking' | 'absent'>()
 
   constructor(parts: ExternalSessionJobsParts) {
     this.#parts = parts
@@ -70,12 +74,13 @@ export class ExternalSessionJobs {
 
   /** Submits the session's job with its agent, only once per epoch even if called repeatedly. */
   async submit(session: Session): Promise<Job> {
-    const { jobs, launcher, keyOf, addresses } = this.#parts
+    const { jobs, launcher, keyOf, addresses, agentPorts } = this.#parts
     const { spec, key } = await jobs.submission(session, PROGRAM)
     const [address = '', ...others] = addresses()
     const environment = {
       ...spec.environment,
       ATELIER_AGENT_KEY: keyOf(session).toString('hex'),
+      ...(agentPorts !== undefined && { ATELIER_AGENT_PORTS: agentPorts }),
       ATELIER_ADDRESS: address,
       ...(others.length > 0 && { ATELIER_OTHER_ADDRESSES: others.join(' ') }),
     }
@@ -91,7 +96,7 @@ export class ExternalSessionJobs {
     const { launcher, agents } = this.#parts
     const network = await launcher.network(job.id)
     const isYoung = Date.now() - Date.parse(job.lastUpdateTime) < LISTENS_WITHIN_MS
-    const found = await agents.find(session, network, FIND_MS, isYoung)
+    const found = await agents.find(session, network, FIND_MS, isYoung, this.#parts.agentPorts)
     if (typeof found === 'object') return found
     if (!isYoung) await delay(FIND_PAUSE_MS)
     return undefined
@@ -105,24 +110,47 @@ export class ExternalSessionJobs {
     askedSince: number | undefined,
     limits: StepLimits,
   ): Step {
-    const usual = nextStep(session, job, now, askedSince, limits)
-    return nextExternalStep(session, job, this.#answerOf(session, job, now), usual)
+    const isMissing = job === undefined && session.jobId !== null && !isFinal(session.state)
+    if (!isMissing) this.#lookups.delete(session.id)
+    if (isMissing && this.#lookups.get(session.id) !== 'absent') {
+      void this.#lookUp(session)
+      return { do: 'nothing' }
+    }
+    const answer = this.#answerOf(session, job, now)
+    // The plugin rarely asks about a job that has run for a while, and the cluster knows why it has ended.
+    const mayHaveEnded = answer?.answer === 'refused' && job?.status === 'Running'
+    if (mayHaveEnded) void this.#parts.launcher.get(job.id).catch(() => undefined)
+    return nextExternalStep(session, job, answer, nextStep(session, job, now, askedSince, limits))
   }
 
-  /** Controls the job, unless the session has changed since its row was read. */
-  async control(job: Job, operation: JobOperation, session?: Session): Promise<void> {
+  /** Ends the job, whether it waits or runs, unless the session has changed since its row was read. */
+  async end(job: Job, ending: Ending, session?: Session): Promise<void> {
     if (session !== undefined) {
       const [row] = await this.#parts.store.some([session.id])
       if (row?.version !== session.version) throw new AtelierError('VERSION_CONFLICT')
     }
-    await this.#parts.launcher.control(job.id, operation)
+    await endJob(this.#parts.launcher, job, ending)
   }
 
   isReady: SessionJobs['isReady'] = (...asked) => this.#parts.jobs.isReady(...asked)
 
   savedBytes: SessionJobs['savedBytes'] = (...asked) => this.#parts.jobs.savedBytes(...asked)
 
+  programs: SessionJobs['programs'] = (...asked) => this.#parts.jobs.programs(...asked)
+
   lastLines: SessionJobs['lastLines'] = (...asked) => this.#parts.jobs.lastLines(...asked)
+
+  /** Asks for the job of a session by its id. A Launcher lists the job of another node only after that. */
+  async #lookUp(session: Session): Promise<void> {
+    if (session.jobId === null || this.#lookups.has(session.id)) return
+    this.#lookups.set(session.id, 'asking')
+    const isAbsent = await this.#parts.launcher.get(session.jobId).then(
+      (job) => job === undefined || jobFinder(sessionJobs([job]))(session) === undefined,
+      () => false,
+    )
+    if (isAbsent) this.#lookups.set(session.id, 'absent')
+    else this.#lookups.delete(session.id)
+  }
 
   /** Returns the agent's answer. After the end of the job, only an answer to a later question counts. */
   #answerOf(session: Session, job: Job | undefined, now: number): AgentAnswer | undefined {
@@ -131,6 +159,10 @@ export class ExternalSessionJobs {
     const answer = beat && { answer: beat.answer, forMs: now - beat.since }
     const key = `${session.id}.${session.epoch}`
     const hasEnded = job === undefined || isFinalStatus(job.status)
+    if (isOpen(session) && !hasEnded && beat?.answer === 'refused') {
+      // A plugin that rarely asks its cluster does so soon for a single job, and then knows why the job has ended.
+      this.#parts.launcher.get(job.id).catch(() => undefined)
+    }
     if (!isOpen(session) || !hasEnded) {
       this.#ends.delete(key)
       return answer

@@ -1,5 +1,5 @@
-import { isFinalStatus, type Job } from '../../launcher/service/job.ts'
-import type { Step } from '../next-step.ts'
+import { isFinalStatus, type Job, TIME_LIMIT_CODE } from '../../launcher/service/job.ts'
+import { type Step, stepAtTimeLimit } from '../next-step.ts'
 import type { Session } from '../session.ts'
 import type { Heartbeat } from './heartbeats.ts'
 
@@ -7,7 +7,6 @@ import type { Heartbeat } from './heartbeats.ts'
 export const PATIENCE_MS = 15_000
 
 const NOTHING: Step = { do: 'nothing' }
-const SILENT = 'No response from '
 
 /** The answer of a session's agent, and for how many ms it has been the same. */
 export interface AgentAnswer extends Pick<Heartbeat, 'answer'> {
@@ -26,7 +25,7 @@ export function nextExternalStep(
   agent: AgentAnswer | undefined,
   usual: Step,
 ): Step {
-  const { state, reason } = session
+  const { state, reason, reasonCode } = session
   if (state === 'Starting') return stepOfStarting(session, job, usual)
   if (!isOpen(session)) return usual
   const isOverdue = agent !== undefined && agent.forMs >= PATIENCE_MS
@@ -36,11 +35,14 @@ export function nextExternalStep(
   }
   const host = hostOf(session, job)
   if (agent?.answer === 'refused' && isOverdue) {
+    // The cluster may clean up for a long time.
+    if (job.statusCode === TIME_LIMIT_CODE) return stepAtTimeLimit(job)
     return { do: 'set', state: 'Failed', reason: goneSentence(host), withLog: job }
   }
-  const isReported = reason?.startsWith(SILENT) === true
+  const isReported = reasonCode === 'host-silent'
   if (agent?.answer === 'silent' && isOverdue) {
-    return isReported ? NOTHING : { do: 'set', state, reason: silentSentence(host) }
+    if (isReported) return NOTHING
+    return { do: 'set', state, reason: silentSentence(host), reasonCode: 'host-silent' }
   }
   if (isReported) return agent?.answer === 'answers' ? { do: 'set', state, reason: null } : NOTHING
   // The cluster's message ends, for example, when a node responds to it again.
@@ -73,5 +75,5 @@ function goneSentence(host: string): string {
 }
 
 function silentSentence(host: string): string {
-  return `${SILENT}${host}, which runs this session. The session continues when ${host} responds again.`
+  return `No response from ${host}, which runs this session. The session continues when ${host} responds again.`
 }

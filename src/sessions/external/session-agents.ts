@@ -29,12 +29,14 @@ export class SessionAgents {
   /**
    * Searches for the agent of a session on its host. Returns `refused` if it does not run there yet,
    * and undefined if the host does not respond. With `isQuick`, it only tries the port that agents prefer.
+   * `range` is the cluster's own range of ports.
    */
   async find(
     session: AgentOwner,
     { host, ipAddresses }: Pick<JobNetwork, 'host' | 'ipAddresses'>,
     timeout: number,
     isQuick = false,
+    range?: string,
   ): Promise<Address | 'refused' | undefined> {
     const hosts = ipAddresses.length > 0 ? ipAddresses : [host]
     const key = this.#keyOf(session)
@@ -42,7 +44,7 @@ export class SessionAgents {
       hosts,
       key,
       timeout,
-      agentPorts(key).slice(0, isQuick ? 1 : undefined),
+      agentPorts(key, range).slice(0, isQuick ? 1 : undefined),
     )
     return typeof found === 'object' ? { kind: 'address', ...found } : found
   }

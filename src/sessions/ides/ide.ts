@@ -29,7 +29,9 @@ export interface IdeContext {
    * Jupyter's build, by the path that updates keep. It has the template of personal Python environments. Undefined if
    * sessions get no personal environment.
    */
-  readonly kit?: string
+  readonly jupyterBuild?: string
+  /** The folder in which Atelier installs IDEs. Sessions repair files in the home that name a removed build there. */
+  readonly idesDirectory?: string
 }
 
 /**
@@ -158,8 +160,8 @@ type FindProgram = () => Promise<Program>
 /** What an IDE that Atelier installs is built from. */
 export interface IdeParts {
   readonly find: FindProgram
-  /** Shell lines that run before the IDE starts. */
-  readonly before?: string
-  /** See `IdeContext.kit`. */
-  readonly kit?: string
+  /** What the node's installation adds to the context of each session. */
+  readonly installation?: Pick<IdeContext, 'jupyterBuild' | 'idesDirectory'>
+  /** Whether Jupyter keeps the output that arrives while no page is open. */
+  readonly keepsOutput?: boolean | undefined
 }

@@ -8,8 +8,8 @@ import { familyOf, familyPaths, ownProgram } from './install/installed.ts'
 import { describeInstallState, readInstallState } from './install/state.ts'
 import { Jupyter } from './jupyter/jupyter.ts'
 import { RStudio } from './rstudio/rstudio.ts'
-import { type RSession, RStudioFinder } from './rstudio/find-rstudio.ts'
-import { repairHome } from './script-lines.ts'
+import { type RSession, RSTUDIO_IN_IMAGE, RStudioFinder } from './rstudio/find-rstudio.ts'
+import type { RServer } from './rstudio/rstudio-server.ts'
 import { OLDEST_VERSIONS, programInImage, SystemPrograms } from './system-programs.ts'
 import { VsCode } from './vscode/vscode.ts'
 import { type Config, dataPaths } from '../../config.ts'
@@ -26,26 +26,36 @@ export const SYSTEM_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/lib/rstudio-server
 /** An IDE that is a single program. RStudio comes in two kinds. */
 type ProgramIde = Exclude<IdeName, 'rstudio'>
 
+const JUPYTERS = ['jupyter-notebook', 'jupyterlab'] as const
+
 /** Finds the available IDEs. It prefers Atelier's own installation to that of the system, except for RStudio Server. */
 export class Ides {
   readonly #directory: string
   readonly #system: SystemPrograms
   readonly #rstudio: RStudioFinder
   readonly #inImages: readonly IdeName[]
+  readonly #imageClusters: readonly string[]
   readonly #ides: Readonly<Record<IdeName, Ide>>
-  /** See `IdeContext.kit`. */
-  readonly kit: string
+  /** The same IDEs, with the programs of the images. */
+  readonly #idesOfImages: Readonly<Record<IdeName, Ide>>
+  /** See `IdeContext.jupyterBuild`. */
+  readonly jupyterBuild: string
 
   /**
    * `directory` is where Atelier installs IDEs. `path` lists the folders with the system's programs, like $PATH.
    * `rserver` is the RStudio Server to use instead of the one in `path`. `inImages` names the IDEs that the container
-   * images of sessions contain, for those that are not installed here.
+   * images of sessions contain. The Launcher clusters in `imageClusters` run those, even if this server has its own.
    */
   constructor(options: {
     directory: string
     path?: string
     rserver?: string | undefined
     inImages?: readonly IdeName[]
+    imageClusters?: readonly string[]
+    /** See `IdeParts.keepsOutput`. */
+    keepsOutput?: boolean
+    /** The gallery of VS Code's extensions. */
+    gallery?: string | undefined
     /** Like `process.arch`, which is the default. */
     processor?: string
     log: Log
@@ -53,6 +63,7 @@ export class Ides {
     this.#directory = options.directory
     this.#system = new SystemPrograms({ path: options.path ?? SYSTEM_PATH, log: options.log })
     this.#inImages = options.inImages ?? []
+    this.#imageClusters = options.imageClusters ?? []
     this.#rstudio = new RStudioFinder({
       directory: options.directory,
       system: this.#system,
@@ -60,27 +71,40 @@ export class Ides {
       processor: options.processor ?? arch,
       isInImages: this.#inImages.includes('rstudio'),
     })
-    this.kit = familyPaths(options.directory, 'jupyter').link
-    const shared = { before: repairHome(options.directory), kit: this.kit }
-    const parts = (name: ProgramIde) => ({ find: () => this.#require(name), ...shared })
-    this.#ides = {
-      jupyterlab: new Jupyter({ name: 'jupyterlab', ...parts('jupyterlab') }),
-      'jupyter-notebook': new Jupyter({ name: 'jupyter-notebook', ...parts('jupyter-notebook') }),
-      vscode: new VsCode(parts('vscode')),
-      rstudio: new RStudio({
-        find: async () => (await this.#rstudio.find()) ?? this.#refuse('rstudio'),
-        ...shared,
-      }),
+    this.jupyterBuild = familyPaths(options.directory, 'jupyter').link
+    const installation = { jupyterBuild: this.jupyterBuild, idesDirectory: options.directory }
+    const { keepsOutput, gallery } = options
+    const idesWith = (
+      find: (name: ProgramIde) => Promise<Program>,
+      findRStudio: () => Promise<RServer | RSession>,
+    ) => {
+      const parts = (name: ProgramIde) => ({ find: () => find(name), installation, keepsOutput })
+      return {
+        jupyterlab: new Jupyter({ name: 'jupyterlab', ...parts('jupyterlab') }),
+        'jupyter-notebook': new Jupyter({ name: 'jupyter-notebook', ...parts('jupyter-notebook') }),
+        vscode: new VsCode({ ...parts('vscode'), gallery }),
+        rstudio: new RStudio({ find: findRStudio, installation }),
+      }
     }
+    this.#ides = idesWith(
+      (name) => this.#require(name),
+      async () => (await this.#rstudio.find()) ?? this.#refuse('rstudio'),
+    )
+    this.#idesOfImages = idesWith(
+      async (name) => programInImage(name),
+      async () => RSTUDIO_IN_IMAGE,
+    )
   }
 
-  /** Returns the IDE with this name, even if it is not installed. */
-  get(name: IdeName): Ide {
-    return this.#ides[name]
+  /** Returns the IDE with this name for sessions in a Launcher cluster, even if it is not installed. */
+  get(name: IdeName, cluster: string | null = null): Ide {
+    return (this.#isInImage(name, cluster) ? this.#idesOfImages : this.#ides)[name]
   }
 
   /** Returns the Jupyter program that runs notebooks as jobs. Throws IDE_MISSING or IDE_INSTALLING with advice. */
-  async jupyter(): Promise<Program> {
+  async jupyter(cluster: string | null = null): Promise<Program> {
+    const inImage = JUPYTERS.find((name) => this.#isInImage(name, cluster))
+    if (inImage !== undefined) return programInImage(inImage)
     return (await this.#find('jupyter-notebook')) ?? this.#require('jupyterlab')
   }
 
@@ -94,14 +118,27 @@ export class Ides {
     return this.#rstudio.findOwn()
   }
 
-  /** Parses the output of a search for versions, and notes which Rs RStudio cannot run. */
-  async readVersions(output: string): Promise<readonly LanguageVersion[]> {
+  /** Parses the output of a search for versions in a Launcher cluster, and notes which Rs RStudio cannot run. */
+  async readVersions(
+    output: string,
+    cluster: string | null = null,
+  ): Promise<readonly LanguageVersion[]> {
     const versions = parseVersions(output)
-    if (await this.#rstudio.usesServer(output.split('\n').includes(RSERVER_MARK))) return versions
+    const hasServer = output.split('\n').includes(RSERVER_MARK)
+    const usesServer = this.#isInImage('rstudio', cluster)
+      ? hasServer
+      : await this.#rstudio.usesServer(hasServer)
+    if (usesServer) return versions
     return versions.map((version) => {
       const rstudioProblem = version.language === 'r' ? problemWithR(version) : undefined
       return rstudioProblem === undefined ? version : { ...version, rstudioProblem }
     })
+  }
+
+  #isInImage(name: IdeName, cluster: string | null): boolean {
+    return (
+      cluster !== null && this.#imageClusters.includes(cluster) && this.#inImages.includes(name)
+    )
   }
 
   async #status(name: IdeName): Promise<IdeStatus> {
@@ -151,6 +188,21 @@ export class Ides {
 
 /** Returns the IDEs of a node with this configuration. */
 export function configuredIdes(config: Config, log: Log): Ides {
-  const { rserver, in_images: inImages } = config.ides
-  return new Ides({ directory: dataPaths(config).ides, rserver, inImages, log })
+  const {
+    rserver,
+    in_images: inImages,
+    keep_notebook_output: keepsOutput,
+    vscode_gallery: gallery,
+  } = config.ides
+  return new Ides({
+    directory: dataPaths(config).ides,
+    rserver,
+    inImages,
+    imageClusters: Object.entries(config.launcher.clusters).flatMap(([name, { type }]) =>
+      type === 'kubernetes' ? [name] : [],
+    ),
+    keepsOutput,
+    gallery,
+    log,
+  })
 }

@@ -5,6 +5,8 @@
 const LOOK_MS = 30_000
 const START_LOOK_MS = 1000
 const SOON_MS = 30 * 60_000
+/** When a page warns of a time limit, in minutes before it. The text changes each time, so a closed warning returns. */
+const WARNING_MINUTES = [2, 5, 30]
 const KEEP_MS = 8 * 3_600_000
 const KEEP = 'Keep for 8 hours'
 /** The key under which browsers store the notices that the user has dismissed, in an IDE or on a page of Atelier. */
@@ -40,7 +42,8 @@ function stopWarning(session) {
   if (!isRunning(session) || at - Date.now() > SOON_MS) return undefined
   const time = new Date(at).toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
   if (ends <= stops) {
-    const message = `This session ends at ${time}, because it reaches its time limit. Save your work.`
+    const minutes = WARNING_MINUTES.find((each) => at - Date.now() <= each * 60_000)
+    const message = `This session ends within ${minutes} minutes, at ${time}, because it reaches its time limit. Save your work.`
     return { message, canKeep: false }
   }
   const why = stopsFor === 'age' ? 'because it reaches its maximum age' : 'unless you use it'

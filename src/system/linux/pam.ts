@@ -2,11 +2,17 @@ import koffi, { type LibraryHandle } from 'koffi'
 import { loadLibrary } from './libc.ts'
 import { PAM } from './pam-codes.ts'
 
+/** A text of a PAM module for the user: a prompt whose answer is secret or visible, or a message. */
+export interface PamText {
+  readonly style: 'secret' | 'visible' | 'error' | 'info'
+  readonly text: string
+}
+
 /** A PAM transaction (pam(3)) for one account. Each step returns a code of pam_appl.h; 0 means success. */
 export interface PamTransaction {
   /** Messages from PAM for the user, and prompts without an answer. */
   readonly told: readonly string[]
-  /** True if a module asked for more than one password. */
+  /** True if a prompt of a module got no answer. */
   readonly isAskedTooMuch: boolean
   /** The delay in microseconds that the modules request after a failed sign-in. This transaction does not wait. */
   readonly failDelay: number
@@ -29,36 +35,42 @@ export interface PamTransaction {
 
 const SET = { user: 2, rhost: 4, failDelay: 10 } as const
 const CREDENTIALS = { establish: 0x2, delete: 0x4 } as const
-const PROMPT = { secret: 1, visible: 2, error: 3, info: 4 } as const
+const STYLES: readonly (PamText['style'] | undefined)[] = [
+  undefined,
+  'secret',
+  'visible',
+  'error',
+  'info',
+]
 
 /**
- * Starts a PAM transaction with a service of /etc/pam.d for an account. It answers the first secret prompt with
- * `password`, and no other prompt. Throws an Error if libpam is missing or the start fails.
+ * Starts a PAM transaction with a service of /etc/pam.d for an account. Throws an Error if libpam is missing or the
+ * start fails.
  */
 export function startPam(ask: {
   readonly service: string
   readonly user: string
   readonly remoteHost?: string
-  readonly password?: string
+  /** Gets every text of the modules, and returns the answer to a prompt. A prompt without an answer fails. */
+  readonly converse?: (text: PamText) => string | undefined
 }): PamTransaction {
   const pam = functionsOf(loadLibrary('libpam.so.0'))
   const memory = memoryOf(loadLibrary('libc.so.6'))
   const message = koffi.struct({ style: 'int', text: 'const char *' })
   const answer = koffi.struct({ text: 'void *', code: 'int' })
   const told: string[] = []
-  let password = ask.password
   let isAskedTooMuch = false
   let failDelay = 0
 
-  function reply(style: number, text: string): bigint | null | undefined {
-    if (style === PROMPT.error || style === PROMPT.info) {
+  function reply(number: number, text: string): bigint | null | undefined {
+    const style = STYLES[number]
+    if (style === undefined) return undefined
+    const said = ask.converse?.({ style, text })
+    if (style === 'error' || style === 'info') {
       told.push(text)
       return null
     }
-    if (style !== PROMPT.secret || password === undefined) return undefined
-    const given: bigint = memory.strdup(password)
-    password = undefined
-    return given
+    return said === undefined ? undefined : memory.strdup(said)
   }
 
   function converse(count: number, messages: bigint, answers: bigint): number {

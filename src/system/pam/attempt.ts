@@ -1,3 +1,5 @@
+import type { PamText } from '../linux/pam.ts'
+
 /** A sign-in attempt, the input of src/system/pam/authenticate.ts. */
 export interface Attempt {
   /** The service in /etc/pam.d. */
@@ -8,6 +10,34 @@ export interface Attempt {
   readonly remoteHost: string
   /** Accounts with a smaller uid may not sign in. Root never may. */
   readonly minimumUid: number
+  /**
+   * True if the user can answer further prompts. The program then writes each `AttemptText` to the descriptor
+   * `CONVERSATION_DESCRIPTOR`, and reads each answer from it, both as lines of JSON.
+   */
+  readonly converses?: boolean
+}
+
+/** Not standard input and output, because Launchers of release b05062c4 close the one and parse all of the other. */
+export const CONVERSATION_DESCRIPTOR = 3
+
+/** A text of PAM that the user must see. */
+export interface AttemptText extends PamText {
+  /** True for a prompt that was answered before, which means that the answer was wrong. */
+  readonly isRepeated: boolean
+}
+
+/**
+ * Returns whether a prompt asks for the account's password. Users answer all other prompts themselves, so a prompt
+ * that is not recognized only makes them type the password again.
+ */
+export function asksForPassword({ style, text }: PamText): boolean {
+  // Modules name the account after "for", and its name must not decide.
+  const [wanted = ''] = text.split(' for ')
+  return (
+    style === 'secret' &&
+    /\bpassword\b|\bfirst factor\b/i.test(wanted) &&
+    !/\b(?:one.?time|[ht]?otp|code|token)\b/i.test(wanted)
+  )
 }
 
 /** The result of a sign-in attempt, the output of src/system/pam/authenticate.ts. */

@@ -1,12 +1,18 @@
 // Handles one sign-in attempt. The attempt comes on standard input, which other users cannot read, and the result goes
 // to standard output, both as JSON. The process then exits, which frees everything that PAM's modules left in memory.
-import { readFileSync, writeSync } from 'node:fs'
-import { exit } from 'node:process'
+import { readFileSync, readSync, writeSync } from 'node:fs'
+import { exit, kill, pid } from 'node:process'
 import { makeRoom, passwdEntry } from '../linux/libc.ts'
-import { startPam } from '../linux/pam.ts'
+import { type PamText, startPam } from '../linux/pam.ts'
 import { PAM } from '../linux/pam-codes.ts'
 import { serviceTrouble } from './service-files.ts'
-import type { Attempt, AttemptOutcome } from './attempt.ts'
+import {
+  asksForPassword,
+  type Attempt,
+  type AttemptOutcome,
+  type AttemptText,
+  CONVERSATION_DESCRIPTOR,
+} from './attempt.ts'
 
 /**
  * A password that no account has, the same as in sshd. With it, barred accounts take as long as others and reveal
@@ -14,7 +20,48 @@ import type { Attempt, AttemptOutcome } from './attempt.ts'
  */
 const IMPOSSIBLE = '\b\n\r\x7fINCORRECT'
 
-function attempt({ service, user, password, remoteHost, minimumUid }: Attempt): AttemptOutcome {
+/** Returns a function that answers one prompt with the password, and passes all other texts to the user if it can. */
+function conversation({ password, converses }: Attempt): (said: PamText) => string | undefined {
+  const answered = new Set<string>()
+  let isPasswordUsed = false
+  return (said) => {
+    const isPrompt = said.style === 'secret' || said.style === 'visible'
+    const isRepeated = isPrompt && answered.has(said.text)
+    if (isPrompt) answered.add(said.text)
+    if (!isPasswordUsed && (converses ? asksForPassword(said) : said.style === 'secret')) {
+      isPasswordUsed = true
+      return password
+    }
+    return converses ? passToUser({ ...said, isRepeated }, isPrompt) : undefined
+  }
+}
+
+function passToUser(said: AttemptText, isPrompt: boolean): string | undefined {
+  try {
+    writeSync(CONVERSATION_DESCRIPTOR, `${JSON.stringify(said)}\n`)
+    return isPrompt ? JSON.parse(readLine()) : undefined
+  } catch {
+    // The caller has ended. If this returned to PAM, pam_faillock would count a failed sign-in.
+    kill(pid, 'SIGKILL')
+    return undefined
+  }
+}
+
+function readLine(): string {
+  let line = Buffer.alloc(0)
+  while (!line.includes('\n')) {
+    const part = Buffer.alloc(4096)
+    const length = readSync(CONVERSATION_DESCRIPTOR, part)
+    if (length === 0) throw new Error('The conversation has ended.')
+    line = Buffer.concat([line, part.subarray(0, length)])
+  }
+  return line.toString()
+}
+
+function attempt(given: Attempt): AttemptOutcome {
+  const { service, remoteHost, minimumUid } = given
+  // Modules such as pam_oath and pam_faillock compare names exactly, so another spelling would escape their rules.
+  const user = passwdEntry(given.user)?.name ?? given.user
   const trouble = serviceTrouble(service)
   if (trouble !== undefined) return { outcome: 'trouble', why: trouble }
   const mayNot = (name: string) => {
@@ -22,7 +69,12 @@ function attempt({ service, user, password, remoteHost, minimumUid }: Attempt): 
     return uid !== undefined && (uid === 0 || uid < minimumUid)
   }
   const isBarred = mayNot(user)
-  const pam = startPam({ service, user, remoteHost, password: isBarred ? IMPOSSIBLE : password })
+  const answerTo = conversation(given)
+  const converse = (said: PamText) => {
+    const answer = answerTo(said)
+    return isBarred && answer !== undefined ? IMPOSSIBLE : answer
+  }
+  const pam = startPam({ service, user, remoteHost, converse })
   let step: 'authenticate' | 'account' = 'authenticate'
   let code = pam.authenticate()
   if (code === PAM.success) {
@@ -35,7 +87,7 @@ function attempt({ service, user, password, remoteHost, minimumUid }: Attempt): 
   const account = passwdEntry(name)
   const facts = { step, code, words, told: pam.told, failDelayMs: pam.failDelay / 1000 }
   if (pam.isAskedTooMuch) {
-    const why = `The PAM service ${service} asks for more than a password: ${pam.told.join(' ')}`
+    const why = `The PAM service ${service} asks for more than a password: ${pam.told.join(' ')} The client, node or Launcher of this sign-in cannot answer further prompts.`
     return { outcome: 'trouble', why, isTried: true }
   }
   if (code !== PAM.success || isBarred || account === undefined || mayNot(name)) {

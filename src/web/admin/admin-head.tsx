@@ -5,8 +5,10 @@ import head from '../home/home-head.module.css'
 
 const PAGES = [
   { to: '/admin', title: 'Dashboard' },
+  { to: '/admin/users', title: 'Users' },
   { to: '/admin/history', title: 'History' },
   { to: '/admin/notices', title: 'Notices' },
+  { to: '/admin/audit', title: 'Audit log' },
   { to: '/cluster', title: 'Cluster' },
 ] as const
 

@@ -10,13 +10,21 @@ export class ApiError extends Error {
   readonly code: string
   /** The HTTP status; 0 if no response came. */
   readonly status: number
+  /** True while the server is starting what the request needs. */
+  readonly isPending: boolean
 
-  constructor(code: string, status: number, message: string) {
+  constructor(code: string, status: number, message: string, isPending = false) {
     super(message)
     this.name = 'ApiError'
     this.code = code
     this.status = status
+    this.isPending = isPending
   }
+}
+
+/** True for an error after which the same request will succeed when the server is ready. */
+export function isPendingError(error: unknown): error is ApiError {
+  return error instanceof ApiError && error.isPending
 }
 
 /** The optional parts of a request. */
@@ -69,15 +77,15 @@ export class Api {
     throw error
   }
 
-  /** Reads the first bytes of a file, at most `most`, and the size of the whole file. */
-  async readStart(
+  /** Reads at most `most` bytes of a file. `size` is that of the whole file, and `version` its ETag. */
+  async readPart(
     path: string,
-    { most, signal }: { readonly most: number; readonly signal?: AbortSignal },
-  ): Promise<{ readonly bytes: Uint8Array; readonly size: number }> {
-    const range = `bytes=0-${most - 1}`
+    { from, most, signal }: { from: number; most: number; signal?: AbortSignal },
+  ): Promise<{ bytes: Uint8Array; size: number; version: string | null }> {
+    const range = `bytes=${from}-${from + most - 1}`
     const response = await this.#send('GET', path, { range, ...(signal && { signal }) })
     // An empty file has no first byte.
-    if (response.status === 416) return { bytes: new Uint8Array(), size: 0 }
+    if (response.status === 416) return { bytes: new Uint8Array(), size: 0, version: null }
     if (!response.ok) {
       const error = errorOf(response.status, await response.text().catch(() => ''))
       if (error.status === 401) this.#onNotSignedIn()
@@ -85,7 +93,8 @@ export class Api {
     }
     const bytes = new Uint8Array(await response.arrayBuffer())
     const size = /\/(\d+)$/.exec(response.headers.get('content-range') ?? '')?.[1]
-    return { bytes, size: size === undefined ? bytes.length : Number(size) }
+    const version = response.headers.get('etag')
+    return { bytes, size: size === undefined ? bytes.length : Number(size), version }
   }
 
   async #send(
@@ -116,9 +125,9 @@ export class Api {
 /** Returns the error in a response; its text may be a page of a load balancer. */
 export function errorOf(status: number, text: string): ApiError {
   try {
-    const { error } = JSON.parse(text) as { error: { code: unknown; message: unknown } }
+    const { error } = JSON.parse(text) as { error: Record<'code' | 'message' | 'pending', unknown> }
     if (typeof error.code === 'string' && typeof error.message === 'string') {
-      return new ApiError(error.code, status, error.message)
+      return new ApiError(error.code, status, error.message, error.pending === true)
     }
   } catch {
     // Not an error of Atelier, but for example a page of a load balancer.

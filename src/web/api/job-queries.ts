@@ -9,6 +9,7 @@ import {
 import { JOB_KEYS } from './job-cache.ts'
 import { newerJob } from './job-list.ts'
 import { isEnded } from './job-state.ts'
+import type { UsedProgram } from '../../sessions/ides/environments/used-programs.ts'
 import type { JobView, UsageSample } from './job-view.ts'
 import { useServices } from './services.tsx'
 import type { Page } from './session-view.ts'
@@ -34,6 +35,27 @@ export function useJob(id: string): UseQueryResult<JobView> {
       if (state.status === 'error') return RETRY_MS
       return state.data !== undefined && waitsElsewhere(state.data) ? RUNNING_MS : SLOW_MS
     },
+  })
+}
+
+/** Reads the Python and R that a job runs. A running job is asked until it has noted them, for at most a minute. */
+export function useJobPrograms({
+  id,
+  state,
+  kind,
+  startedAt,
+}: JobView): UseQueryResult<readonly UsedProgram[]> {
+  const { api } = useServices()
+  const path = `/jobs/${encodeURIComponent(id)}/programs`
+  return useQuery({
+    queryKey: ['job-programs', id, state],
+    queryFn: async ({ signal }) =>
+      (await api.request<{ items: readonly UsedProgram[] }>('GET', path, { signal })).items,
+    enabled: startedAt !== null && kind !== 'command',
+    staleTime: Infinity,
+    placeholderData: (before, query) => (query?.queryKey[1] === id ? before : undefined),
+    refetchInterval: ({ state: { data, dataUpdateCount } }) =>
+      state === 'Running' && data?.length === 0 && dataUpdateCount < 30 ? 2000 : false,
   })
 }
 

@@ -10,7 +10,7 @@ import type { VersionView } from '../../sessions/ides/environments/language-vers
 import { isFinal } from '../../sessions/session.ts'
 import type { Profile } from '../../sessions/chosen-resources.ts'
 import type { ClusterView } from '../resources/resource-draft.ts'
-import { allPages } from './all-pages.ts'
+import type { Api } from './api.ts'
 import { useServices } from './services.tsx'
 import { KEYS } from './session-cache.ts'
 import { mergedList, newerOf } from './session-list.ts'
@@ -18,6 +18,7 @@ import type {
   Items,
   LimitsView,
   Me,
+  Page,
   RunningCode,
   SessionChoices,
   SessionView,
@@ -28,6 +29,8 @@ const SLOW_MS = 60_000
 const FAST_MS = 2000
 const RETRY_MS = 5000
 const ELSEWHERE_MS = 15_000
+
+const PAGE = 200
 
 /** Reads the signed-in user. */
 export function useMe(): UseQueryResult<Me> {
@@ -106,6 +109,25 @@ export function useRescan(): UseMutationResult<readonly VersionView[], Error, vo
   })
 }
 
+/** Installs ipykernel for the Python with the given id, and then calls `onAdded` with that id. */
+export function useAddKernel(
+  onAdded: (id: string) => void,
+): UseMutationResult<VersionView, Error, string> {
+  const { api } = useServices()
+  const queries = useQueryClient()
+  return useMutation({
+    mutationFn: (id) => api.request<VersionView>('POST', '/versions/kernel', { body: { id } }),
+    onSuccess: (added) => {
+      queries.setQueryData<readonly VersionView[]>(KEYS.versions, (versions) =>
+        versions?.map((version) =>
+          version.id === added.id && version.language === 'python' ? added : version,
+        ),
+      )
+      onAdded(added.id)
+    },
+  })
+}
+
 /** Reads all sessions of the user. */
 export function useSessions(): UseQueryResult<readonly SessionView[]> {
   const { api } = useServices()
@@ -159,4 +181,22 @@ export function useSession(id: string): UseQueryResult<SessionView> {
       state.data?.state === 'Starting' || state.data?.state === 'Stopping' ? FAST_MS : SLOW_MS,
     refetchIntervalInBackground: true,
   })
+}
+
+/** Reads all pages of the list at `path`. */
+export async function allPages<T>(
+  api: Pick<Api, 'request'>,
+  path: string,
+  signal: AbortSignal,
+): Promise<readonly T[]> {
+  const items: T[] = []
+  for (let next: string | null = ''; next !== null;) {
+    const query = new URLSearchParams({ limit: String(PAGE), ...(next !== '' && { cursor: next }) })
+    const page: Page<T> = await api.request<Page<T>>('GET', `${path}?${query.toString()}`, {
+      signal,
+    })
+    items.push(...page.items)
+    next = page.next
+  }
+  return items
 }

@@ -5,6 +5,7 @@ import { useId, useState, type KeyboardEvent, type ReactNode } from 'react'
 import { ApiError } from '../api/api.ts'
 import { useServices } from '../api/services.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
+import { PendingNote } from '../shell/pending-note.tsx'
 import { Crumbs } from './crumbs.tsx'
 import { FileOptions } from './file-options.tsx'
 import type { FileEntry, FolderView } from './file-view.ts'
@@ -18,11 +19,14 @@ import { pathOf, shownEntries, type Wanted } from './shown-entries.ts'
 export function FileBrowser({
   wanted,
   start,
+  pickLabel = 'Use this folder',
   onPick,
 }: {
   wanted: Wanted
   /** The first folder; null for the one of the last chosen file. */
   start: string | null
+  /** The text of the button that chooses the open folder. */
+  pickLabel?: string
   onPick: (path: string) => void
 }): ReactNode {
   const id = useId()
@@ -110,6 +114,7 @@ export function FileBrowser({
           onChange={(event) => setAll(event.currentTarget.checked)}
         />
       </Group>
+      <PendingNote reason={folder.failureReason} />
       {error !== null && (
         <LoadProblem
           title="The folder could not be loaded"
@@ -137,7 +142,7 @@ export function FileBrowser({
         </Text>
         {wanted === 'folder' && data !== undefined && (
           <Button size="compact-md" fz="sm" variant="light" onClick={() => onPick(data.path)}>
-            Use this folder
+            {pickLabel}
           </Button>
         )}
       </Group>

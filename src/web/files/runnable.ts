@@ -5,6 +5,8 @@ const KINDS: Readonly<Record<string, Exclude<JobKind, 'command'>>> = {
   py: 'python',
   sh: 'shell',
   bash: 'shell',
+  sbatch: 'shell',
+  slurm: 'shell',
   ipynb: 'notebook',
 }
 

@@ -1,3 +1,4 @@
+import { nameFilter } from '../../files/name-filter.ts'
 import type { FileEntry } from './file-view.ts'
 import { kindOfFile } from './runnable.ts'
 
@@ -23,10 +24,10 @@ export function shownEntries(
       (kind === 'directory' || wanted === 'script') &&
       (all || (!name.startsWith('.') && (kind === 'directory' || isScript(kind, name)))),
   )
-  const found = text.trim().toLowerCase()
+  const matches = nameFilter(text)
   return {
     entries: usable
-      .filter(({ name }) => name.toLowerCase().includes(found))
+      .filter(({ name }) => matches(name))
       .toSorted((a, b) => Number(isFile(a)) - Number(isFile(b)) || NAMES.compare(a.name, b.name)),
     hidden: entries.length - usable.length,
   }

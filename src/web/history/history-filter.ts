@@ -72,12 +72,14 @@ export function apiQuery(
   return new URLSearchParams({ ...texts, ...more }).toString()
 }
 
-function dayOf(text: string | null): string | null {
+/** Returns the text if it is a day, such as `2026-01-31`. */
+export function dayOf(text: string | null): string | null {
   if (text === null || !/^\d{4}-\d\d-\d\d$/.test(text)) return null
   return Number.isNaN(Date.parse(text)) ? null : text
 }
 
-function startOf(day: string, daysLater: number): string {
+/** Returns when a day, or a later one, begins in the browser's time zone. */
+export function startOf(day: string, daysLater: number): string {
   const [year = 0, month = 1, date = 1] = day.split('-').map(Number)
   return new Date(year, month - 1, date + daysLater).toISOString()
 }

@@ -2,19 +2,23 @@ import { Button } from '@mantine/core'
 import { useDeferredValue, useMemo, useRef, useState } from 'react'
 import type { ReactNode } from 'react'
 import { useMe } from '../api/queries.ts'
+import { useServices } from '../api/services.tsx'
 import type { SessionView } from '../api/session-view.ts'
+import { labelOf } from '../ides/ide-look.ts'
 import { useShortcuts } from '../keyboard/use-shortcuts.ts'
-import { counted } from '../list/bulk.ts'
+import { type Bulk, counted } from '../list/bulk.ts'
 import { NoMatch } from '../list/no-match.tsx'
 import { SelectionBar } from '../list/selection-bar.tsx'
 import { useAddressFilter } from '../list/use-address-filter.ts'
 import { useSelection } from '../list/use-selection.ts'
+import { BULK_ACTIONS, isComputing, isMeant, type BulkAction } from './bulk-action.ts'
+import { BULK_WORDS } from './bulk-words.ts'
 import { FilterBar } from './filter-bar.tsx'
 import { onSeveralNodes } from './node-notice.ts'
 import { filterQuery, isHiding, matching, NO_FILTER, parseFilter } from './session-filter.ts'
 import { SessionTable } from './session-table.tsx'
+import { RiskDetails } from './stop-dialog.tsx'
 import { useHeldOrder } from './use-held-order.ts'
-import { useSessionBulk } from './use-session-bulk.ts'
 
 // Short lists need no filters.
 const HANDFUL = 5
@@ -95,4 +99,24 @@ export function SessionList({
       )}
     </>
   )
+}
+
+/** The bulk actions for sessions. */
+function useSessionBulk(): Bulk<SessionView, BulkAction> {
+  const { api, cache } = useServices()
+  return {
+    noun: 'session',
+    actions: BULK_ACTIONS,
+    words: BULK_WORDS,
+    labelOf,
+    isMeant,
+    computes: (session) => (isComputing(session) ? session.cpuPercent : null),
+    Details: RiskDetails,
+    latest: (session) => cache.known(session.id) ?? session,
+    act: async (action, { id }) => {
+      const path = `/sessions/${id}${action === 'force' ? '?force=true' : ''}`
+      const answer = await api.request<SessionView | null>('DELETE', path)
+      await (answer === null ? cache.remove(id) : cache.apply(answer))
+    },
+  }
 }

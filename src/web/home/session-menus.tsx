@@ -1,4 +1,4 @@
-import { ActionIcon, Menu, Text } from '@mantine/core'
+import { ActionIcon, Group, Menu, Modal, Text } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
 import {
   IconAppWindow,
@@ -13,10 +13,12 @@ import { savesWorkspace } from '../../sessions/session.ts'
 import { useStopSession } from '../api/actions.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { labelOf } from '../ides/ide-look.ts'
+import { CopyButton } from '../shell/copy-button.tsx'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { LogText } from '../start/log-text.tsx'
+import { plainText } from '../start/output-text.ts'
 import { ForceStopDialog } from './force-stop-dialog.tsx'
 import { KeepDialog } from './keep-dialog.tsx'
-import { LogDialog } from './log-dialog.tsx'
 import { canServe, WebAppsDialog } from '../web-apps/web-apps-dialog.tsx'
 
 /** The menu of a session that has not ended. */
@@ -109,5 +111,33 @@ function MoreMenu({ session, children }: { session: SessionView; children: React
       </Menu.Target>
       <Menu.Dropdown>{children}</Menu.Dropdown>
     </Menu>
+  )
+}
+
+/** Shows the last log lines of an ended session. */
+function LogDialog({
+  session,
+  opened,
+  onClose,
+}: {
+  session: SessionView
+  opened: boolean
+  onClose: () => void
+}): ReactNode {
+  const log = plainText(session.logTail ?? '')
+  return (
+    <Modal opened={opened} onClose={onClose} title={`Log of ${labelOf(session)}`} size="xl">
+      {session.reason !== null && <Text mb="sm">{session.reason}</Text>}
+      {log === '' ? (
+        <Text c="dimmed">This session has no log.</Text>
+      ) : (
+        <>
+          <LogText label="Last lines of the log" text={log} />
+          <Group justify="flex-end" mt="md">
+            <CopyButton text={log} label="Copy log" />
+          </Group>
+        </>
+      )}
+    </Modal>
   )
 }

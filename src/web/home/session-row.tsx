@@ -12,8 +12,10 @@ import { nodeNotice } from './node-notice.ts'
 import { RowCheckbox } from '../list/row-checkbox.tsx'
 import { SessionActions } from './session-actions.tsx'
 import { SessionName } from './session-name.tsx'
+import { SessionPrograms } from './session-programs.tsx'
 import styles from '../list/rows.module.css'
 import { waitWords } from '../resources/outlook-words.ts'
+import { clusterWords } from '../resources/outlook-words.ts'
 import { TimeLimit } from '../resources/time-limit.tsx'
 import { StopCountdown } from './stop-countdown.tsx'
 import { StateSign } from './state-sign.tsx'
@@ -37,7 +39,9 @@ export function SessionRow({
   const about = [
     ...(session.name === null ? [] : [IDE_LOOKS[session.ide].title]),
     // In another cluster, the node only manages the session.
-    ...(session.cluster == null ? [] : [session.cluster, ...(session.host ? [session.host] : [])]),
+    ...(session.cluster == null
+      ? []
+      : [clusterWords(session), ...(session.host ? [session.host] : [])]),
     ...(withNode && session.cluster == null ? [session.node] : []),
   ]
   return (
@@ -67,6 +71,7 @@ export function SessionRow({
                 {about.join(' · ')}
               </Text>
             )}
+            <SessionPrograms session={session} />
           </div>
         </div>
       </td>

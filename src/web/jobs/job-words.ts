@@ -1,6 +1,6 @@
 import type { JobView } from '../api/job-view.ts'
 import { isEnded } from '../api/job-state.ts'
-import { type OutlookView, waitWords } from '../resources/outlook-words.ts'
+import { clusterWords, type OutlookView, waitWords } from '../resources/outlook-words.ts'
 
 /** True if a stop was requested and the job has not ended yet. */
 export function isStopping({ state, desired }: Pick<JobView, 'state' | 'desired'>): boolean {
@@ -39,12 +39,8 @@ export function whatOf({ script, command }: Pick<JobView, 'script' | 'command'>)
 }
 
 /** Returns the Launcher cluster of a job, if it is not the default one, with its host or else its node. */
-export function placeOf({
-  cluster,
-  host,
-  node,
-}: Pick<JobView, 'cluster' | 'host' | 'node'>): string {
-  return [cluster, host ?? node].filter((part) => part !== null).join(' · ')
+export function placeOf(job: Pick<JobView, 'cluster' | 'clusterJobId' | 'host' | 'node'>): string {
+  return [clusterWords(job), job.host ?? job.node].filter((part) => part !== null).join(' · ')
 }
 
 /** Returns how long a job has run, in ms; null if it never ran. `now` is the server's time in ms. */

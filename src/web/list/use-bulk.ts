@@ -1,6 +1,5 @@
 import { useEffect, useRef, useState } from 'react'
 import { ApiError } from '../api/api.ts'
-import { inParallel } from '../api/in-parallel.ts'
 import { showProblem } from '../shell/show-problem.ts'
 import type { Bulk, Item } from './bulk.ts'
 
@@ -86,4 +85,17 @@ async function failureOf(work: () => Promise<void>): Promise<string | null> {
   } catch (error) {
     return error instanceof Error ? error.message : 'Unknown error.'
   }
+}
+
+/** Calls `work` for each item in order, at most `limit` at a time, and waits for all. `work` must not throw. */
+export async function inParallel<T>(
+  items: readonly T[],
+  limit: number,
+  work: (item: T) => Promise<void>,
+): Promise<void> {
+  const waiting = [...items]
+  const worker = async (): Promise<void> => {
+    for (let item = waiting.shift(); item !== undefined; item = waiting.shift()) await work(item)
+  }
+  await Promise.all(Array.from({ length: Math.min(limit, items.length) }, worker))
 }

@@ -6,16 +6,24 @@ import { isEnded } from '../api/job-state.ts'
 import type { JobView } from '../api/job-view.ts'
 import { useServices } from '../api/services.tsx'
 import type { Items, SessionUsage, SessionView } from '../api/session-view.ts'
+import { labelOf } from '../ides/ide-look.ts'
 import { useSettings } from '../settings/use-settings.ts'
 import { notifyByBrowser } from './browser-notifications.ts'
 import { doublingPause, ReconnectingSource } from './reconnecting-source.ts'
 import { jobNewsOf } from './job-news.ts'
-import { newsOf } from './session-news.ts'
 import { notifyJobNews } from './notify-job-news.tsx'
 
 const LOST_AFTER_MS = 3000
 // With HTTP/1.1, all tabs share six connections to a server, so hidden tabs close theirs.
 const HIDDEN_AFTER_MS = 30_000
+
+/** A notification about a session. */
+interface SessionNews {
+  readonly title: string
+  readonly body: string
+  /** The page to open. */
+  readonly url: string
+}
 
 /** Updates the caches from the server's events. `lost` is true after three seconds without a connection. */
 export function useServerEvents(): { readonly lost: boolean; readonly retry: () => void } {
@@ -101,4 +109,25 @@ function useListening(): boolean {
     return () => clearTimeout(timer)
   }, [visible])
   return listening
+}
+
+/** Compares two versions of a session and returns the notification to show: ready, failed, lost or back; null if none. */
+export function newsOf(before: SessionView | undefined, now: SessionView): SessionNews | null {
+  if (before === undefined || before.state === now.state) return null
+  const label = labelOf(now)
+  if (now.state === 'Active' && before.state === 'Starting') {
+    return { title: `${label} is ready`, body: 'Open it from here.', url: now.url }
+  }
+  if (before.state === 'Lost' && (now.state === 'Active' || now.state === 'Idle')) {
+    return { title: `${label} is back`, body: 'The server responds again.', url: now.url }
+  }
+  if (now.state === 'Lost') {
+    const body = `Server ${now.node} is lost. You can start the session again elsewhere.`
+    return { title: `${label} is lost`, body, url: `/sessions/${now.id}` }
+  }
+  if (now.state === 'Failed') {
+    const body = now.reason ?? 'The session page shows the last lines of the log.'
+    return { title: `${label} failed`, body, url: `/sessions/${now.id}` }
+  }
+  return null
 }

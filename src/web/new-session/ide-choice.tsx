@@ -1,12 +1,13 @@
-import { Skeleton, Text } from '@mantine/core'
+import { Skeleton, Stack, Text } from '@mantine/core'
 import type { UseQueryResult } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import type { IdeStatus } from '../../sessions/ides/ide.ts'
 import type { IdeName } from '../../sessions/session.ts'
+import { useMe } from '../api/queries.ts'
+import { CommandLine } from '../shell/command-line.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { IdeOption } from './ide-option.tsx'
 import styles from './ide-option.module.css'
-import { MissingIdes } from './missing-ides.tsx'
 
 /** True for an IDE that can be chosen now, or soon. */
 function isShown({ state }: IdeStatus): boolean {
@@ -59,5 +60,33 @@ export function IdeChoice({
       </div>
       <MissingIdes ides={offered?.filter((ide) => !isShown(ide)) ?? []} />
     </fieldset>
+  )
+}
+
+/** Names the IDEs that are not installed. Only administrators see how to install them. */
+function MissingIdes({ ides }: { ides: readonly IdeStatus[] }): ReactNode {
+  const isAdministrator = useMe().data?.role === 'administrator'
+  if (ides.length === 0) return null
+  return (
+    <div>
+      <Text size="sm" c="dimmed">
+        Not installed: {ides.map(({ title }) => title).join(', ')}
+      </Text>
+      {isAdministrator && (
+        <details>
+          <summary>How to install</summary>
+          <Stack gap={6} mt="xs">
+            {ides.map(({ name, title, message, mend }) => (
+              <div key={name}>
+                <Text size="sm">
+                  {title}: {message}
+                </Text>
+                {mend !== null && <CommandLine command={mend} />}
+              </div>
+            ))}
+          </Stack>
+        </details>
+      )}
+    </div>
   )
 }

@@ -1,6 +1,6 @@
-import { Alert, Button, Group, Stack, TextInput } from '@mantine/core'
-import { IconAlertTriangle } from '@tabler/icons-react'
-import { useEffect, useRef, useState, type FormEvent, type ReactNode } from 'react'
+import { Alert, Button, Group, Stack, Text, TextInput } from '@mantine/core'
+import { IconAlertTriangle, IconInfoCircle } from '@tabler/icons-react'
+import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react'
 import type { IdeName } from '../../sessions/session.ts'
 import { useCreateSession } from '../api/actions.ts'
 import { useIdes, useLimits, useSessionChoices, useSessions } from '../api/queries.ts'
@@ -14,10 +14,9 @@ import { useResources } from '../resources/use-resources.ts'
 import { useSettings } from '../settings/use-settings.ts'
 import { allowedIdes } from './allowed-ides.ts'
 import { IdeChoice } from './ide-choice.tsx'
-import { LeftNotice } from './left-notice.tsx'
-import { offeredVersions } from './offered-versions.ts'
+import { offeredVersions, usesLanguage } from './offered-versions.ts'
 import { offeredIde, rememberIde } from './remembered-ide.ts'
-import { sessionsLeft } from './sessions-left.ts'
+import { sessionsLeft, type SessionsLeft } from './sessions-left.ts'
 import { useVersionChoice, VersionChoice } from './version-choice.tsx'
 
 /** The form for a new session. */
@@ -63,13 +62,14 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
 
   const submit = (event: FormEvent): void => {
     event.preventDefault()
-    if (chosen === null || versions.isLoading || left.isReached || create.isPending) return
+    if (chosen === null || left.isReached || create.isPending) return
     setTried(true)
     if (nameProblem(name) !== null || Object.keys(resources.problems).length > 0) return
     rememberIde(chosen)
     versions.remember()
     const place = folder.trim() === '' ? {} : { folder: folder.trim() }
-    const wanted = { ide: chosen, ...place, ...versions.wanted, ...resources.wanted }
+    const python = usesLanguage(chosen, 'python') ? versions.wanted.python : null
+    const wanted = { ide: chosen, ...place, ...versions.wanted, python, ...resources.wanted }
     create.mutate(name.trim() === '' ? wanted : { ...wanted, name: name.trim() })
   }
 
@@ -80,7 +80,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
         <PathField
           wanted="folder"
           label="Folder (optional)"
-          description="The IDE opens this folder. It remembers the Python that you choose."
+          description="The IDE opens this folder. It remembers the Python for its next sessions."
           placeholder="your home directory"
           value={folder}
           start={null}
@@ -115,15 +115,33 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
           <Button variant="default" onClick={onCancel}>
             Cancel
           </Button>
-          <Button
-            type="submit"
-            disabled={!usable || versions.isLoading || left.isReached}
-            loading={create.isPending}
-          >
+          <Button type="submit" disabled={!usable || left.isReached} loading={create.isPending}>
             Start session
           </Button>
         </Group>
       </Stack>
     </form>
+  )
+}
+
+/** Warns that the limit of sessions is near, or explains that it is reached. */
+function LeftNotice({ left: { isReached, text } }: { left: SessionsLeft }): ReactNode {
+  if (text === null) return null
+  if (!isReached) {
+    return (
+      <Text size="sm" c="dimmed">
+        {text}
+      </Text>
+    )
+  }
+  return (
+    <Alert
+      color="var(--atelier-warn)"
+      icon={<IconInfoCircle />}
+      title="You cannot start another session now"
+      role="status"
+    >
+      {text}
+    </Alert>
   )
 }

@@ -1,5 +1,4 @@
 import {
-  HOME,
   type Language,
   type VersionView,
 } from '../../sessions/ides/environments/language-version.ts'
@@ -15,23 +14,27 @@ export interface VersionOption {
 export interface VersionOffer {
   readonly options: readonly VersionOption[]
   readonly note: string | null
+  /** The Pythons that would be options if they had ipykernel, and in which pip can install it. */
+  readonly withoutKernel?: readonly VersionOption[]
 }
 
 const NOTHING: VersionOffer = { options: [], note: null }
 
-/**
- * Returns the versions of a language that a session of an IDE can use. Jupyter needs a Python with a kernel. RStudio does not
- * use Python.
- */
+/** True unless the IDE ignores the language, as RStudio does Python. */
+export function usesLanguage(ide: IdeName, language: Language): boolean {
+  return ide !== 'rstudio' || language !== 'python'
+}
+
+/** Returns the versions of a language that a session of an IDE can use. Jupyter needs a Python with a kernel. */
 export function offeredVersions(
   ide: IdeName | null,
   language: Language,
   versions: readonly VersionView[],
 ): VersionOffer {
-  if (ide === null || (ide === 'rstudio' && language === 'python')) return NOTHING
+  if (ide === null || !usesLanguage(ide, language)) return NOTHING
   const found = versions.filter((version) => version.language === language)
   const isForKernel = language === 'python' && (ide === 'jupyterlab' || ide === 'jupyter-notebook')
-  if (isForKernel) return jupyterPythons(found)
+  if (isForKernel) return { ...jupyterPythons(found), ...kernelOffers(found) }
   if (ide === 'rstudio') return rstudioRs(found)
   const [only] = found
   if (only === undefined) {
@@ -82,8 +85,14 @@ function jupyterPythons(found: readonly VersionView[]): VersionOffer {
     options,
     note: found.every(({ managed }) => managed)
       ? "Your own environment, which also contains the server's packages."
-      : 'Your own environment. To use another Python, install ipykernel in it: python3 -m pip install ipykernel',
+      : 'Your own environment. Other Pythons need ipykernel.',
   }
+}
+
+/** Returns the part of an offer that names the Pythons to which users can add ipykernel. */
+export function kernelOffers(found: readonly VersionView[]): Pick<VersionOffer, 'withoutKernel'> {
+  const lacking = found.filter(({ kernel, managed }) => !kernel && !managed)
+  return lacking.length === 0 ? {} : { withoutKernel: lacking.map(versionOption) }
 }
 
 /** Returns the option for a version. It says so if users cannot install packages there. */
@@ -91,8 +100,7 @@ export function versionOption({ id, label, managed }: VersionView): VersionOptio
   return { value: id, label: managed ? `${label}, without pip install` : label }
 }
 
-/** Returns the id of the environment that a folder remembers, or an empty text. An empty folder is the home directory. */
+/** Returns the id of the environment that a folder remembers, or an empty text. */
 export function environmentOf(folder: string, versions: readonly VersionView[]): string {
-  const path = folder === '' ? HOME : folder
-  return versions.find(({ folders }) => folders?.includes(path))?.id ?? ''
+  return versions.find(({ folders }) => folders?.includes(folder))?.id ?? ''
 }

@@ -3,7 +3,7 @@ import type { Settings } from '../settings/settings.ts'
 
 const KEY = 'atelier-r'
 
-/** Remembers the last chosen R in this browser; empty for the default. The server remembers Python, for each folder. */
+/** Remembers the R of the last session in this browser; empty for the default. The server remembers Python, for each folder. */
 export function rememberR(id: string): void {
   try {
     window.localStorage.setItem(KEY, id)
@@ -20,7 +20,7 @@ function rememberedR(): string {
   }
 }
 
-/** Returns the version to preselect: the one in the settings, or else the last chosen one; empty for the default. */
+/** Returns the version to preselect for a session: the one in the settings, or else the last chosen one; empty for the default. */
 export function firstVersion(language: Language, settings: Settings): string {
   return settings[language] ?? (language === 'r' ? rememberedR() : '')
 }

@@ -9,6 +9,7 @@ import {
 import { useRescan, useVersions } from '../api/queries.ts'
 import { useSettings } from '../settings/use-settings.ts'
 import styles from './ide-option.module.css'
+import { KernelOffers } from './kernel-offers.tsx'
 import { environmentOf, type VersionOffer } from './offered-versions.ts'
 import { firstVersion, rememberR } from './remembered-version.ts'
 import { VersionSelect } from './version-select.tsx'
@@ -26,7 +27,7 @@ interface LanguageChoice extends VersionOffer {
 /** The available versions of Python and R, and the chosen ones. */
 export interface VersionsChoice {
   readonly languages: readonly LanguageChoice[]
-  /** True until the versions, and with them `wanted`, are known. */
+  /** True until the versions are known. Until then, `wanted` has the preselected ones, which the server checks. */
   readonly isLoading: boolean
   /** The reason why the versions could not be loaded. */
   readonly error: Error | null
@@ -36,8 +37,8 @@ export interface VersionsChoice {
 }
 
 /**
- * Manages the choice among the Python and R versions that `offered` returns. It starts with `first`, or else with the settings
- * or the last choice. The folder of a new session, empty for the home directory, remembers its own Python.
+ * Manages the choice among the Python and R versions that `offered` returns. A job starts with `first` or the default.
+ * A new session has a `folder`, empty for the home directory, and starts with the settings or with earlier choices.
  */
 export function useVersionChoice(
   offered: (language: Language, versions: readonly VersionView[]) => VersionOffer,
@@ -45,17 +46,21 @@ export function useVersionChoice(
   folder?: string,
 ): VersionsChoice {
   const { data: versions, error } = useVersions()
+  const isLoading = versions === undefined && error === null
   const [settings] = useSettings()
   const [chosen, setChosen] = useState<Partial<Record<Language, string>>>({})
   const remembered = folder === undefined ? '' : environmentOf(folder, versions ?? [])
   const languages = LANGUAGES.map((language) => {
     const offer = versions === undefined ? { options: [], note: null } : offered(language, versions)
-    const usual = firstVersion(language, settings) || (language === 'python' ? remembered : '')
+    const usual =
+      folder === undefined
+        ? ''
+        : firstVersion(language, settings) || (language === 'python' ? remembered : '')
     const begin = first === null ? usual : (first[language] ?? '')
     const wish = chosen[language] ?? begin
     const isOffered = offer.options.some(({ value }) => value === wish)
     // The previous version is kept if the versions cannot be loaded.
-    const unread = first?.[language] ?? ''
+    const unread = isLoading ? begin : (first?.[language] ?? '')
     const value = versions === undefined ? unread : isOffered ? wish : ''
     const choose = (id: string): void => setChosen((before) => ({ ...before, [language]: id }))
     return { language, ...offer, value, choose }
@@ -63,8 +68,10 @@ export function useVersionChoice(
   const [python, r] = languages.map(({ value }) => (value === '' ? null : value))
   const isForgotten = remembered !== '' && chosen.python === ''
   return {
-    languages: languages.filter(({ options, note }) => options.length > 0 || note !== null),
-    isLoading: versions === undefined && error === null,
+    languages: languages.filter(
+      (offer) => offer.options.length > 0 || offer.note !== null || 'withoutKernel' in offer,
+    ),
+    isLoading,
     error,
     wanted: { python: isForgotten ? DEFAULT_ID : (python ?? null), r: r ?? null },
     remember: () => {
@@ -78,7 +85,15 @@ export function useVersionChoice(
 /** A select or a note for each language, with a button that searches for versions again. */
 export function VersionChoice({ choice }: { choice: VersionsChoice }): ReactNode {
   const rescan = useRescan()
+  const python = choice.languages.find(({ language }) => language === 'python')
   const problem = rescan.error ?? choice.error
+  if (choice.isLoading) {
+    return (
+      <Text size="sm" c="dimmed">
+        Searching for versions of Python and R… You need not wait for them.
+      </Text>
+    )
+  }
   if (choice.languages.length === 0 && problem === null) return null
   return (
     <Stack gap={6} role="group" aria-label="Versions">
@@ -103,6 +118,9 @@ export function VersionChoice({ choice }: { choice: VersionsChoice }): ReactNode
           ),
         )}
       </div>
+      {python?.withoutKernel && (
+        <KernelOffers pythons={python.withoutKernel} onAdded={python.choose} />
+      )}
       <Group gap="sm">
         <Button
           size="compact-sm"

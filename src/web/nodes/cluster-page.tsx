@@ -1,16 +1,20 @@
 import { Alert, Button, List, Skeleton, Stack, Text, Title } from '@mantine/core'
+import { useDocumentVisibility } from '@mantine/hooks'
 import { IconInfoCircle } from '@tabler/icons-react'
-import { useEffect, type ReactNode } from 'react'
+import { useQueryClient } from '@tanstack/react-query'
+import { type ReactNode, useEffect, useState } from 'react'
 import { Link } from 'wouter'
 import { AdminHead } from '../admin/admin-head.tsx'
 import { useMe } from '../api/queries.ts'
+import { KEYS } from '../api/session-cache.ts'
+import type { Items } from '../api/session-view.ts'
+import { doublingPause, ReconnectingSource } from '../live/reconnecting-source.ts'
 import { useAnnouncedChanges } from '../live/use-announced-changes.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { Announcement, usePageHeading } from '../shell/page.tsx'
 import { NodeTable } from './node-table.tsx'
 import type { NodeView } from './node-view.ts'
 import { changedNodes, clusterSummary, versionsOf } from './node-words.ts'
-import { useNodeEvents } from './use-node-events.ts'
 import { useNodes } from './use-nodes.ts'
 
 /** The live list of nodes for administrators, and an explanation for other users. */
@@ -98,4 +102,33 @@ function Versions({ nodes }: { nodes: readonly NodeView[] }): ReactNode {
       </List>
     </Alert>
   )
+}
+
+/** Keeps the nodes up to date while the page is visible. Returns the error if the server cannot read them, else null. */
+function useNodeEvents(): Error | null {
+  const queries = useQueryClient()
+  const [problem, setProblem] = useState<Error | null>(null)
+  const visible = useDocumentVisibility() === 'visible'
+  useEffect(() => {
+    if (!visible) return undefined
+    const source = new ReconnectingSource({
+      open: () => new EventSource('/api/v1/nodes/events'),
+      pause: (n) => doublingPause(n, Math.random()),
+      onOpen: () => undefined,
+      onLost: () => undefined,
+      events: {
+        nodes: (data) => {
+          setProblem(null)
+          queries.setQueryData(KEYS.nodes, (data as Items<NodeView>).items)
+        },
+        problem: (data) => {
+          const { error } = data as { error: { message: string } }
+          setProblem(new Error(error.message))
+        },
+      },
+    })
+    source.start()
+    return () => source.stop()
+  }, [queries, visible])
+  return problem
 }

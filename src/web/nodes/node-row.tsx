@@ -1,18 +1,36 @@
 import { ActionIcon, Badge, Text } from '@mantine/core'
-import { IconAlertTriangle, IconChevronDown, IconChevronRight } from '@tabler/icons-react'
-import { useId, useState, type ReactNode } from 'react'
+import {
+  IconAlertTriangle,
+  IconChevronDown,
+  IconChevronRight,
+  IconCircleCheck,
+  IconCircleOff,
+  IconCloudOff,
+  IconHourglass,
+  IconLogout,
+} from '@tabler/icons-react'
+import { type ReactNode, useId, useState } from 'react'
+import type { NodeState } from '../../nodes/cluster-node.ts'
 import { formatMs } from '../format/format-time.ts'
 import { sessionCount } from '../home/bulk-words.ts'
 import { Ago } from '../shell/ago.tsx'
 import { Cell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
+import { Sign, type SignLook } from '../shell/sign.tsx'
 import styles from './nodes.module.css'
-import { LoadBar } from './load-bar.tsx'
 import { NodeButtons } from './node-buttons.tsx'
 import { NodeSessions } from './node-sessions.tsx'
-import { NodeSign } from './node-sign.tsx'
 import type { NodeView } from './node-view.ts'
-import { isHere, nodeNotices } from './node-words.ts'
+import { isHere, loadBar, NODE_WORDS, nodeNotices } from './node-words.ts'
+
+const LOOKS: Readonly<Record<NodeState, SignLook>> = {
+  alive: { icon: IconCircleCheck, tone: 'good' },
+  suspect: { icon: IconHourglass, tone: 'warn' },
+  leaving: { icon: IconLogout, tone: 'busy' },
+  failed: { icon: IconAlertTriangle, tone: 'bad' },
+  lost: { icon: IconCloudOff, tone: 'bad' },
+  offline: { icon: IconCircleOff, tone: 'quiet' },
+}
 
 /** A node as a row that expands to its sessions, or as a card on a narrow screen. `now` is the server's time in ms. */
 export function NodeRow({
@@ -140,4 +158,22 @@ function DatabaseLink({ node: { databaseMs, listening } }: { node: NodeView }): 
       )}
     </>
   )
+}
+
+/** The load of a node per processor, as a bar and a number. */
+function LoadBar({ load }: { load: number }): ReactNode {
+  const { share, isFull } = loadBar(load)
+  return (
+    <span className={styles['load']} title="Load average per processor, last minute">
+      <span className={styles['bar']} aria-hidden>
+        <span data-full={isFull} style={{ width: `${share * 100}%` }} />
+      </span>
+      {load.toFixed(2)}
+    </span>
+  )
+}
+
+/** The state of a node, as a word with an icon. */
+function NodeSign({ state }: { state: NodeState }): ReactNode {
+  return <Sign look={LOOKS[state]} word={NODE_WORDS[state]} />
 }

@@ -4,10 +4,12 @@ import type { NoticeJson } from '../../api/admin/notice-json.ts'
 import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
 import type { Items } from '../api/session-view.ts'
-import { shownNotices, withDismissed } from './dismissed-notices.ts'
 
 // Events report changes; this poll is for lost events.
 const SLOW_MS = 60_000
+
+/** The maximum number of remembered notices. */
+const MOST = 200
 
 /** Returns the notices that were not dismissed in this browser, and a function that dismisses one. */
 export function useNotices(): readonly [
@@ -37,4 +39,22 @@ function marksOf(text: string | undefined): readonly string[] {
   } catch {
     return []
   }
+}
+
+/** Identifies a dismissed notice by id and version, so that a changed notice is shown again. */
+function markOf({ id, version }: Pick<NoticeJson, 'id' | 'version'>): string {
+  return `${id}.${version}`
+}
+
+/** Returns the notices to show: all except the dismissed ones. */
+export function shownNotices(
+  notices: readonly NoticeJson[],
+  dismissed: readonly string[],
+): readonly NoticeJson[] {
+  return notices.filter((notice) => !notice.dismissible || !dismissed.includes(markOf(notice)))
+}
+
+/** Adds a notice to the dismissed ones, latest last. */
+export function withDismissed(dismissed: readonly string[], notice: NoticeJson): readonly string[] {
+  return [...dismissed.filter((mark) => mark !== markOf(notice)), markOf(notice)].slice(-MOST)
 }

@@ -14,6 +14,7 @@ import { firstVersion } from '../new-session/remembered-version.ts'
 import { usualVersions } from '../new-session/usual-versions.ts'
 import { useSettings } from '../settings/use-settings.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
+import { PendingNote } from '../shell/pending-note.tsx'
 import { showProblem } from '../shell/show-problem.ts'
 import { ProjectRow } from './project-row.tsx'
 import { homeIn, idesFor, shortPath } from './project-words.ts'
@@ -23,12 +24,13 @@ const FEW = 5
 
 /** The user's recent projects, below the sessions on the home page. */
 export function Projects(): ReactNode {
-  const { data, error, refetch } = useProjects()
+  const { data, error, failureReason, refetch } = useProjects()
   return (
     <section aria-labelledby="recent-projects" className={styles['projects']}>
       <Title order={2} size="h3" mb="sm" id="recent-projects">
         Recent projects
       </Title>
+      <PendingNote reason={failureReason} />
       {data === undefined && error === null && <Skeleton height={64} radius="md" aria-hidden />}
       {data === undefined && error !== null && (
         <LoadProblem title="Your projects could not be loaded" error={error} onRetry={refetch} />
@@ -67,7 +69,7 @@ function Rows({ items }: { items: ProjectList['items'] }): ReactNode {
   const me = useMe().data
   const ides = useIdes().data ?? []
   const limits = useLimits()
-  const versions = useVersions().data ?? []
+  const versions = useVersions()
   const sessions = useSessions().data ?? []
   const [settings] = useSettings()
   const now = useNow(60_000)

@@ -32,3 +32,14 @@ export function timeLimitNotice(
   const text = left <= 0 ? 'Its time limit is reached' : `Time limit: ends in ${formatLeft(left)}`
   return { text, isNear }
 }
+
+/** Names the Launcher cluster of a session or job, with its id there; null for the default cluster. */
+export function clusterWords({
+  cluster = null,
+  clusterJobId,
+}: {
+  readonly cluster?: string | null
+  readonly clusterJobId?: string | undefined
+}): string | null {
+  return cluster === null || clusterJobId === undefined ? cluster : `${cluster} job ${clusterJobId}`
+}

@@ -196,7 +196,9 @@ function fieldsOf(
     if (draft.gpus !== '' && types.length > 1) add('gpuType', 'Type of GPU', anyOf('Any', types))
   }
   if (cluster.timeLimits) {
-    add('timeLimitSeconds', 'Time limit', times(most, draft))
+    // A QOS may allow more time than the partition.
+    const mayExceed = cluster.decides === true && (fixed.qos ?? draft.qos) !== ''
+    add('timeLimitSeconds', 'Time limit', times(mayExceed ? cluster : most, draft))
   }
   add('account', 'Account', withDefault(cluster.accounts, cluster.accounts[0]))
   add('qos', 'Quality of service', withDefault(cluster.qos, cluster.qos[0]))

@@ -1,6 +1,7 @@
 import { NativeSelect, TextInput } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { formatProfile } from '../format/format-profile.ts'
+import { ClusterWarning } from './cluster-warning.tsx'
 import { CUSTOM, type FieldView, NO_CHOICE, type ResourceField } from './resource-draft.ts'
 import styles from './resources.module.css'
 import type { ResourceChoice } from './use-resources.ts'
@@ -17,7 +18,8 @@ export function ResourceFields({
   const { clusters, cluster, profiles, profile, fields } = view
   const hasClusters = clusters.length > 1
   const hasProfiles = profiles.length > 0
-  if (!hasClusters && !hasProfiles && fields.length === 0) return null
+  if (!hasClusters && !hasProfiles && fields.length === 0 && cluster?.warning === undefined)
+    return null
   return (
     <div className={styles['fields']} role="group" aria-label="Where it runs">
       {hasClusters && (
@@ -56,6 +58,7 @@ export function ResourceFields({
           onChange={(value) => change({ [field.field]: value })}
         />
       ))}
+      <ClusterWarning text={cluster?.warning} />
     </div>
   )
 }

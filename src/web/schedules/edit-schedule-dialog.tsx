@@ -1,6 +1,7 @@
-import { Alert, Button, Group, Modal, Stack, TextInput } from '@mantine/core'
+import { Alert, Button, Checkbox, Group, Modal, Stack, TextInput } from '@mantine/core'
 import { IconAlertTriangle } from '@tabler/icons-react'
 import { useState, type FormEvent, type ReactNode } from 'react'
+import { DEFAULT_ID } from '../../sessions/ides/environments/language-version.ts'
 import { nameProblem } from '../home/name-problem.ts'
 import { JobFields } from '../jobs/new/job-fields.tsx'
 import styles from '../jobs/new/new-job.module.css'
@@ -54,10 +55,16 @@ function EditForm({
     missed: schedule.missed,
     overlap: schedule.overlap,
   }))
+  const [keeps, setKeeps] = useState(true)
   const change = useChangeSchedule({ quiet: true })
   const choices = useJobChoices()
   const form = useJobForm(request, change.error, choices.data?.clusters)
   const reported = problemsByField(change.error, FIELDS)
+  const isKeeping =
+    request.script !== null &&
+    request.kind !== 'r' &&
+    request.python === null &&
+    form.versions.wanted.python === null
   const onSubmit = (event: FormEvent): void => {
     event.preventDefault()
     const { choice, ...rules } = timing
@@ -68,7 +75,7 @@ function EditForm({
       name: name.trim() || schedule.name,
       cron,
       ...rules,
-      request: form.changes(request),
+      request: { ...form.changes(request), ...(isKeeping && !keeps && { python: DEFAULT_ID }) },
     }
     change.mutate({ schedule, changes }, { onSuccess: onClose })
   }
@@ -92,6 +99,14 @@ function EditForm({
           choices={choices.data}
           unknownValues="Current values are not shown. Leave a value empty to keep it."
         />
+        {isKeeping && (
+          <Checkbox
+            label={`Keep the Python environment ${schedule.pythonEnvironment ?? 'of its previous runs'}`}
+            description="Otherwise, or if you change the folder, the schedule gets the environment that its folder has now."
+            checked={keeps}
+            onChange={(event) => setKeeps(event.currentTarget.checked)}
+          />
+        )}
         {reported.rest !== null && (
           <Alert
             color="var(--atelier-bad)"
@@ -106,7 +121,7 @@ function EditForm({
           <Button variant="default" onClick={onClose}>
             Cancel
           </Button>
-          <Button type="submit" disabled={form.versions.isLoading} loading={change.isPending}>
+          <Button type="submit" loading={change.isPending}>
             Save
           </Button>
         </Group>

@@ -6,6 +6,7 @@ import { formatLeft, formatMoment } from '../format/format-moment.ts'
 import { JobSign } from '../jobs/job-sign.tsx'
 import { whatOf } from '../jobs/job-words.ts'
 import { KindIcon } from '../jobs/kind-icon.tsx'
+import { PathNote } from '../list/path-note.tsx'
 import rows from '../list/rows.module.css'
 import { Ago } from '../shell/ago.tsx'
 import { Cell } from '../shell/card-cell.tsx'
@@ -26,6 +27,7 @@ export function ScheduleRow({
   onGone: () => void
 }): ReactNode {
   const { name, request, cron, timeZone, enabled } = schedule
+  const python = request.python ?? schedule.pythonEnvironment
   const change = useChangeSchedule()
   const shown = change.isPending ? change.variables.changes.enabled === true : enabled
   return (
@@ -40,6 +42,8 @@ export function ScheduleRow({
             <Text size="xs" c="dimmed" lineClamp={2} title={whatOf(request)}>
               {whatOf(request)}
             </Text>
+            {python != null && <PathNote title="Python" path={python} />}
+            {request.r !== null && <PathNote title="R" path={request.r} />}
           </div>
         </div>
       </td>

@@ -11,6 +11,8 @@ export interface ScheduleView {
   readonly overlap: 'skip' | 'allow'
   readonly enabled: boolean
   readonly request: KnownRequest
+  /** The path of the Python environment that the schedule keeps, unless a Python is chosen. */
+  readonly pythonEnvironment?: string
   /** Null if the schedule is off or has no next run. */
   readonly nextAt: string | null
   readonly lastAt: string | null

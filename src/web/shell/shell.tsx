@@ -8,6 +8,7 @@ import { ShortcutsDialog } from '../keyboard/shortcuts-dialog.tsx'
 import { useShortcuts } from '../keyboard/use-shortcuts.ts'
 import { useServerEvents } from '../live/use-server-events.ts'
 import { Notices } from '../notices/notices.tsx'
+import { AccessEndWarning } from '../schedules/access-end-warning.tsx'
 import { ErrorBoundary } from './error-boundary.tsx'
 import styles from './shell.module.css'
 import { UserMenu } from './user-menu.tsx'
@@ -27,6 +28,7 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
       <Header me={me.data} onShortcuts={help.open} />
       <ConnectionBanner lost={lost} onRetry={retry} />
       <Notices />
+      {me.data?.accessEndsAt != null && <AccessEndWarning endsAt={me.data.accessEndsAt} />}
       <ErrorBoundary key={path}>
         <main id="main" tabIndex={-1} className={styles['main']}>
           {children}

@@ -2,24 +2,28 @@ import { Button, PasswordInput, Stack, TextInput } from '@mantine/core'
 import { useEffect, useRef, type FormEvent, type ReactNode } from 'react'
 import styles from './password-form.module.css'
 import { SignInProblem } from './sign-in-problem.tsx'
-import type { SignInAttempt } from './use-sign-in.ts'
 
 /** The form for user name and password. */
 export function PasswordForm({
+  knownUser,
   error,
   working,
   onSubmit,
 }: {
+  /** The name of an earlier attempt, or an empty string. */
+  knownUser: string
   error: Error | null
   working: boolean
-  onSubmit: (attempt: SignInAttempt) => void
+  onSubmit: (credentials: { user: string; password: string }) => void
 }): ReactNode {
   const user = useRef<HTMLInputElement>(null)
   const password = useRef<HTMLInputElement>(null)
   useEffect(() => user.current?.focus({ preventScroll: true }), [])
   useEffect(() => {
     // Selects the password, which is the most likely mistake.
-    if (error !== null) password.current?.select()
+    if (error === null) return
+    password.current?.focus()
+    password.current?.select()
   }, [error])
 
   const submit = (event: FormEvent<HTMLFormElement>): void => {
@@ -31,7 +35,7 @@ export function PasswordForm({
     if (typeof name !== 'string' || typeof secret !== 'string') return
     if (name.trim() === '') return user.current?.focus()
     if (secret === '') return password.current?.focus()
-    onSubmit({ by: 'password', user: name.trim(), password: secret })
+    onSubmit({ user: name.trim(), password: secret })
   }
 
   return (
@@ -42,6 +46,7 @@ export function PasswordForm({
           ref={user}
           label="User name"
           name="user"
+          defaultValue={knownUser}
           required
           withAsterisk={false}
           maxLength={256}

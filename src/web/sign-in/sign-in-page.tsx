@@ -7,8 +7,8 @@ import { useServices } from '../api/services.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
 import { LinkProblem, LinkSignIn } from './link-sign-in.tsx'
-import { OpenIdSignIn } from './openid-sign-in.tsx'
-import { PasswordForm } from './password-form.tsx'
+import { PasswordSignIn } from './password-sign-in.tsx'
+import { ProviderSignIn } from './provider-sign-in.tsx'
 import { ProxiedSignIn } from './proxied-sign-in.tsx'
 import styles from './sign-in-page.module.css'
 import { hasSignedOut, reasonHere, reasonText } from './sign-in-reason.ts'
@@ -19,15 +19,16 @@ export function SignInPage(): ReactNode {
   const heading = usePageHeading('Sign in')
   const signIn = useSignIn()
   const { data: ways, error: unread, refetch } = useSignInWays()
-  const { error, variables: attempt, mutate, reset } = signIn
+  const { error, variables: attempt, mutate } = signIn
   const working = signIn.isPending || signIn.isSuccess
   const history = useHistoryState<{ reason?: unknown } | null>()?.reason
   const [search] = useState(() => window.location.search)
   const reason = reasonHere(history, search)
   const byProxy = useCallback(() => mutate({ by: 'proxy' }), [mutate])
+  const protocol = ways?.method === 'saml' ? 'saml' : 'openid'
   const byProvider = useCallback(
-    (mayChange: boolean) => mutate({ by: 'provider', mayChange }),
-    [mutate],
+    (mayChange: boolean) => mutate({ by: 'provider', protocol, mayChange }),
+    [mutate, protocol],
   )
   const text = error === null && !working ? reasonText(reason) : null
   const isLink = attempt?.by === 'link'
@@ -54,14 +55,7 @@ export function SignInPage(): ReactNode {
           {isForm && (
             <>
               {isLink && error !== null && <LinkProblem error={error} onRetry={onRetry} />}
-              <PasswordForm
-                error={isLink ? null : error}
-                working={working}
-                onSubmit={(wanted) => {
-                  reset()
-                  mutate(wanted)
-                }}
-              />
+              <PasswordSignIn signIn={signIn} />
             </>
           )}
           {ways?.method === 'proxied' && !working && (
@@ -72,8 +66,8 @@ export function SignInPage(): ReactNode {
               onSignIn={byProxy}
             />
           )}
-          {ways?.method === 'openid' && !working && (
-            <OpenIdSignIn
+          {ways?.method === protocol && !working && (
+            <ProviderSignIn
               error={error}
               automatic={signIn.isIdle && !hasSignedOut(reason)}
               signOutUrl={ways.signOutUrl}

@@ -1,6 +1,8 @@
 import { useMutation, useQueryClient, type UseMutationResult } from '@tanstack/react-query'
 import { useCallback, useEffect } from 'react'
 import { useLocation } from 'wouter'
+import type { SamlReturn } from '../../api/sign-in/saml-return.ts'
+import type { SignInPrompt } from '../../api/sign-in/sign-in-prompt.ts'
 import { ApiError, type Api } from '../api/api.ts'
 import { useServices } from '../api/services.tsx'
 import { isOwnPage } from './next-path.ts'
@@ -13,9 +15,16 @@ import { readNext, rememberNext, takeNext } from './remembered-next.ts'
 export type SignInAttempt =
   | { readonly by: 'link'; readonly token: string }
   | { readonly by: 'password'; readonly user: string; readonly password: string }
+  | {
+      readonly by: 'prompt'
+      readonly user: string
+      readonly of: SignInPrompt
+      readonly answer?: string
+    }
   | { readonly by: 'proxy' }
   | { readonly by: 'provider'; readonly answer: string }
-  | { readonly by: 'provider'; readonly mayChange: boolean }
+  | { readonly by: 'provider'; readonly saml: SamlReturn }
+  | { readonly by: 'provider'; readonly protocol: 'openid' | 'saml'; readonly mayChange: boolean }
 
 /** The page where the sign-in continues. */
 interface Elsewhere {
@@ -23,19 +32,24 @@ interface Elsewhere {
 }
 
 /** Signs in, automatically if the address contains a token or an answer of the provider, and opens the page that the user wanted. */
-export function useSignIn(): UseMutationResult<Elsewhere | null, Error, SignInAttempt> {
+export function useSignIn(): UseMutationResult<
+  Elsewhere | SignInPrompt | null,
+  Error,
+  SignInAttempt
+> {
   const { api, news } = useServices()
   const queries = useQueryClient()
   const [, navigate] = useLocation()
   const signIn = useMutation({
     mutationFn: async (attempt: SignInAttempt) => {
       const [path, body] = requestOf(attempt)
-      const elsewhere = await api.request<Elsewhere | null>('POST', path, { body })
+      const elsewhere = await api.request<Elsewhere | SignInPrompt | null>('POST', path, { body })
       // Otherwise a browser without the cookie would go to the provider and back for ever.
       if (attempt.by === 'provider' && elsewhere === null) await requireCookie(api)
       return elsewhere
     },
     onSuccess: (elsewhere) => {
+      if (isPrompt(elsewhere)) return
       // Without an entry in the history, the back button skips the sign-in page, which would lead to the provider again.
       if (elsewhere !== null) return window.location.replace(elsewhere.url)
       news.tell('signed-in')
@@ -60,6 +74,8 @@ export function useSignIn(): UseMutationResult<Elsewhere | null, Error, SignInAt
       if (token !== '') mutate({ by: 'link', token })
       const answer = takeAnswer()
       if (answer !== undefined) mutate({ by: 'provider', answer })
+      const saml = takeSamlReturn()
+      if (saml !== undefined) mutate({ by: 'provider', saml })
     }
     read()
     // A link pasted into the same tab changes only the fragment.
@@ -68,6 +84,13 @@ export function useSignIn(): UseMutationResult<Elsewhere | null, Error, SignInAt
   }, [mutate])
 
   return signIn
+}
+
+/** True if an attempt has not signed in yet, because PAM needs more than the password. */
+export function isPrompt(
+  result: Elsewhere | SignInPrompt | null | undefined,
+): result is SignInPrompt {
+  return result !== undefined && result !== null && 'conversation' in result
 }
 
 async function requireCookie(api: Api): Promise<void> {
@@ -87,14 +110,23 @@ function requestOf(attempt: SignInAttempt): [path: string, body: object | undefi
     case 'link':
       return ['/sign-in', { token: attempt.token }]
     case 'password':
-      return ['/sign-in/password', { user: attempt.user, password: attempt.password }]
+      return ['/sign-in/password?prompts=true', { user: attempt.user, password: attempt.password }]
+    case 'prompt': {
+      const { user, of, answer } = attempt
+      const path = `/sign-in/password/answer?node=${encodeURIComponent(of.node)}`
+      return [path, { user, conversation: of.conversation, answer }]
+    }
     case 'proxy':
       return ['/sign-in/proxied', undefined]
     case 'provider': {
       if ('answer' in attempt) return ['/sign-in/openid', { query: attempt.answer }]
-      const { mayChange } = attempt
+      if ('saml' in attempt) {
+        if ('problem' in attempt.saml) throw new Error(attempt.saml.problem)
+        return ['/sign-in/saml', attempt.saml]
+      }
+      const { protocol, mayChange } = attempt
       const next = readNext()
-      return ['/sign-in/openid/begin', { mayChange, ...(next !== null && { next }) }]
+      return [`/sign-in/${protocol}/begin`, { mayChange, ...(next !== null && { next }) }]
     }
   }
 }
@@ -113,4 +145,13 @@ function takeAnswer(): string | undefined {
   if (!query.has('state') || !(query.has('code') || query.has('error'))) return undefined
   window.history.replaceState(window.history.state, '', '/sign-in')
   return search.slice(1)
+}
+
+// Removes the response from the page. With a replaced entry in the history, a reload does not post the response again.
+function takeSamlReturn(): SamlReturn | undefined {
+  const element = document.querySelector<HTMLMetaElement>('meta[name="saml-return"]')
+  if (element === null) return undefined
+  element.remove()
+  window.history.replaceState(window.history.state, '', '/sign-in')
+  return JSON.parse(decodeURIComponent(element.content)) as SamlReturn
 }

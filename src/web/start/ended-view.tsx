@@ -59,6 +59,18 @@ export function MissingView(): ReactNode {
   )
 }
 
+/** The view of a ready session that opens only on request, because its cluster has a warning. */
+export function OpenAnyway({ session }: { session: SessionView }): ReactNode {
+  return (
+    <Group>
+      <Button onClick={() => window.location.replace(session.url)}>Open the session anyway</Button>
+      <Button component={Link} href="/" variant="subtle">
+        Back to my sessions
+      </Button>
+    </Group>
+  )
+}
+
 /** The view of a ready session while the browser opens it. */
 export function ReadyView({ session }: { session: SessionView }): ReactNode {
   return (

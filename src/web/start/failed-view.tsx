@@ -4,9 +4,9 @@ import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import { useRestartSession } from '../api/actions.ts'
 import { useMe } from '../api/queries.ts'
-import type { SessionView } from '../api/session-view.ts'
+import type { Me, SessionView } from '../api/session-view.ts'
+import { clusterWords } from '../resources/outlook-words.ts'
 import { CopyButton } from '../shell/copy-button.tsx'
-import { failureDetails } from './failure-details.ts'
 import { LogText } from './log-text.tsx'
 
 /** The view of a failed session: the reason, the last log lines, and the next steps. `log` is plain text. */
@@ -47,4 +47,17 @@ export function FailedView({ session, log }: { session: SessionView; log: string
       </Group>
     </Stack>
   )
+}
+
+/** Writes the details of a failed session as text, for a message to an administrator. */
+function failureDetails(session: SessionView, me: Me | undefined, log: string): string {
+  return [
+    `Atelier ${me?.version ?? ''} on ${me?.host ?? 'an unknown server'}`.replace('  ', ' '),
+    `Session ${session.id} (${session.ide})${session.name === null ? '' : `: ${session.name}`}`,
+    ...(session.cluster == null ? [] : [`Cluster: ${clusterWords(session)}`]),
+    `State: ${session.state} since ${session.stateAt}, created ${session.createdAt}`,
+    `Reason: ${session.reason ?? 'unknown'}`,
+    '',
+    log === '' ? 'No log.' : log,
+  ].join('\n')
 }

@@ -1,18 +1,24 @@
-import { Group, Skeleton, Title } from '@mantine/core'
-import { useEffect, type ReactNode } from 'react'
+import { Alert, Button, Group, Skeleton, Stack, Text, Title } from '@mantine/core'
+import { IconCloudOff } from '@tabler/icons-react'
+import { type ReactNode, useEffect } from 'react'
+import { Link } from 'wouter'
 import { ApiError } from '../api/api.ts'
-import { useSession } from '../api/queries.ts'
+import { useSession, useSessionChoices } from '../api/queries.ts'
 import type { SessionView } from '../api/session-view.ts'
+import { LostActions } from '../home/lost-actions.tsx'
+import { nodeNotice } from '../home/node-notice.ts'
 import { IdeIcon } from '../ides/ide-icon.tsx'
 import { labelOf } from '../ides/ide-look.ts'
+import { useNow } from '../live/use-now.ts'
+import { ClusterWarning } from '../resources/cluster-warning.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { Announcement, usePageHeading } from '../shell/page.tsx'
-import { MissingView, ReadyView, StoppedView, StoppingView } from './ended-view.tsx'
+import { MissingView, OpenAnyway, ReadyView, StoppedView, StoppingView } from './ended-view.tsx'
 import { FailedView } from './failed-view.tsx'
-import { LostView } from './lost-view.tsx'
 import { outputAsText, plainText, type OutputText } from './output-text.ts'
 import styles from './start.module.css'
 import { StartingView } from './starting-view.tsx'
+import { clusterWords } from '../resources/outlook-words.ts'
 import { useOutput } from './use-output.ts'
 
 /** The page of a session before its IDE is ready and after it has ended. */
@@ -24,7 +30,11 @@ export function StartPage({ id }: { id: string }): ReactNode {
   const title = missing ? 'Session not found' : titleOf(session)
   const heading = usePageHeading(title)
 
-  const readyUrl = session?.state === 'Active' || session?.state === 'Idle' ? session.url : null
+  const warning = useClusterWarning(session)
+
+  const isReady = session?.state === 'Active' || session?.state === 'Idle'
+  // The user must read a warning before the IDE covers it.
+  const readyUrl = isReady && warning === undefined ? session.url : null
   useEffect(() => {
     // Replaces this page in the history, so that Back skips it.
     if (readyUrl !== null) window.location.replace(readyUrl)
@@ -38,8 +48,20 @@ export function StartPage({ id }: { id: string }): ReactNode {
           {title}
         </Title>
       </Group>
+      {session?.clusterJobId !== undefined && (
+        <Text c="dimmed" mb="md">
+          {clusterWords(session)}
+        </Text>
+      )}
       {missing && <MissingView />}
-      {session !== undefined && <StateView session={session} output={output} />}
+      <Stack gap="lg">
+        <ClusterWarning text={warning} />
+        {isReady && warning !== undefined ? (
+          <OpenAnyway session={session} />
+        ) : (
+          session !== undefined && <StateView session={session} output={output} />
+        )}
+      </Stack>
       {session === undefined && error === null && <Skeleton height={220} radius="md" />}
       {session === undefined && error !== null && !missing && (
         <LoadProblem title="The session could not be loaded" error={error} onRetry={refetch} />
@@ -47,6 +69,16 @@ export function StartPage({ id }: { id: string }): ReactNode {
       <Announcement text={session === undefined ? '' : title} />
     </div>
   )
+}
+
+/** Returns the warning of the cluster in which a session starts or runs. */
+function useClusterWarning(session: SessionView | undefined): string | undefined {
+  const { data: clusters = [] } = useSessionChoices()
+  if (session === undefined || !['Starting', 'Active', 'Idle'].includes(session.state))
+    return undefined
+  const { cluster } = session
+  return clusters.find((each) => (cluster === null ? each.isDefault : each.name === cluster))
+    ?.warning
 }
 
 function StateView({ session, output }: { session: SessionView; output: OutputText }): ReactNode {
@@ -90,4 +122,27 @@ function titleOf(session: SessionView | undefined): string {
     case 'Lost':
       return `The server of ${label} is lost`
   }
+}
+
+/** The view of a lost session, which can come back with its server or be started again elsewhere. */
+function LostView({ session }: { session: SessionView }): ReactNode {
+  const now = useNow(30_000)
+  return (
+    <Stack gap="lg">
+      <Alert color="var(--atelier-bad)" icon={<IconCloudOff />}>
+        {nodeNotice(session, now)}
+      </Alert>
+      <Text>
+        If the server comes back, the session comes back with all its data, and this page opens it.
+        You can also start it again on another server now. It then has your files, but unsaved work
+        is lost.
+      </Text>
+      <Group>
+        <LostActions session={session} size="sm" />
+        <Button component={Link} href="/" variant="subtle">
+          Back to my sessions
+        </Button>
+      </Group>
+    </Stack>
+  )
 }

@@ -1,5 +1,5 @@
-import { Button, Group, Stack, Text } from '@mantine/core'
-import { IconPlayerStop } from '@tabler/icons-react'
+import { Button, Group, Loader, Stack, Text, VisuallyHidden } from '@mantine/core'
+import { IconAlertTriangle, IconCheck, IconCircle, IconPlayerStop } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import { useStopSession } from '../api/actions.ts'
@@ -11,10 +11,17 @@ import { useNow } from '../live/use-now.ts'
 import { waitWords } from '../resources/outlook-words.ts'
 import type { OutputText } from './output-text.ts'
 import { OutputView } from './output-view.tsx'
-import { startSteps } from './start-steps.ts'
-import { StepsList } from './steps-list.tsx'
+import { type StartStep, startSteps } from './start-steps.ts'
+import styles from './start.module.css'
 
 const SLOW_AFTER_MS = 20_000
+
+const SIGNS: Readonly<Record<StartStep['status'], { sign: ReactNode; word: string }>> = {
+  done: { sign: <IconCheck size={18} />, word: 'done' },
+  current: { sign: <Loader size={16} />, word: 'in progress' },
+  failed: { sign: <IconAlertTriangle size={18} />, word: 'failed' },
+  waiting: { sign: <IconCircle size={18} />, word: 'waiting' },
+}
 
 /** The view of a starting session: its progress and the output of its IDE. */
 export function StartingView({
@@ -70,5 +77,26 @@ export function StartingView({
         </Button>
       </Group>
     </Stack>
+  )
+}
+
+/** The steps of a start, each with its status as an icon and as text for screen readers. */
+function StepsList({ steps }: { steps: readonly StartStep[] }): ReactNode {
+  return (
+    <ol className={styles['steps']} aria-label="Progress">
+      {steps.map(({ label, status }) => (
+        <li
+          key={label}
+          data-status={status}
+          aria-current={status === 'current' ? 'step' : undefined}
+        >
+          <span className={styles['stepSign']} aria-hidden>
+            {SIGNS[status].sign}
+          </span>
+          {label}
+          <VisuallyHidden>, {SIGNS[status].word}</VisuallyHidden>
+        </li>
+      ))}
+    </ol>
   )
 }

@@ -17,6 +17,8 @@ interface WebAppPort {
   readonly port: number
   /** The name of the program's process. */
   readonly process: string
+  /** The script or tool and its folder. Nodes of older releases send none. */
+  readonly title?: string
 }
 
 /** The users who can open a web app besides its owner. */

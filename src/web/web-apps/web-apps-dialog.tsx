@@ -48,19 +48,19 @@ function Found({ id, list }: { id: string; list: WebAppList }): ReactNode {
   const { items, shared, sharing } = list
   // An app stays open for others while its program restarts.
   const silent = shared.filter(({ port }) => !items.some((item) => item.port === port))
-  const rows: readonly { port: number; process?: string }[] = [...items, ...silent]
+  const rows: readonly { port: number; process?: string; title?: string }[] = [...items, ...silent]
   return (
     <Stack gap="sm">
       <Text size="sm">
         Programs of this session listen on these ports. Web apps open in your browser.
       </Text>
       <List listStyleType="none" spacing="sm" aria-label="Web apps" styles={FULL_WIDTH}>
-        {rows.map(({ port, process }) => (
+        {rows.map(({ port, process, title }) => (
           <List.Item key={port} icon={<IconExternalLink size={16} aria-hidden />}>
             <WebAppRow
               id={id}
               port={port}
-              process={process}
+              process={title ?? process}
               audience={shared.find((each) => each.port === port)}
               sharing={sharing}
             />

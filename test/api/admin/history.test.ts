@@ -2,7 +2,7 @@ import t from 'tap'
 import { csvLine, HISTORY_CSV_HEAD, historyCsv } from '../../../src/api/admin/history-csv.ts'
 import { historyJson, useJson } from '../../../src/api/admin/history-json.ts'
 import { noticeBody, noticeChanges } from '../../../src/api/admin/notice-json.ts'
-import { askedUser, requireAdministrator } from '../../../src/api/sessions/others-sessions.ts'
+import { askedUser, requireAdministrator } from '../../../src/api/others.ts'
 import type { HistoryEntry } from '../../../src/database/history/history-entry.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 

@@ -8,7 +8,7 @@ import {
 } from 'node:fs'
 import { basename, join } from 'node:path'
 import t from 'tap'
-import { isRoot } from '../../fixtures/identity/accounts.ts'
+import { needs } from '../../fixtures/needs.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 import { fillDisk, mountSmallDisk, testFiles } from './fixtures.ts'
 
@@ -86,7 +86,7 @@ t.test('the home directory and the folders above the bin cannot be removed', asy
   t.ok(existsSync(join(home, '.local/share')))
 })
 
-t.test('on a full disk, files can only be deleted for good', { skip: !isRoot }, async (t) => {
+t.test('on a full disk, files can only be deleted for good', needs('mounts'), async (t) => {
   const { home, move, bin } = await testFiles(t)
   const small = join(home, 'small')
   mountSmallDisk(t, small)

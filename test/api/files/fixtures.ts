@@ -7,6 +7,7 @@ import { geteuid } from 'node:process'
 import { Readable } from 'node:stream'
 import type { Test } from 'tap'
 import { FileServers } from '../../../src/api/files/file-servers.ts'
+import { LocalFileServers } from '../../../src/api/files/local-file-servers.ts'
 import { fileServer } from '../../../src/files/file-server.ts'
 import type {
   BinEntry,
@@ -57,6 +58,7 @@ export async function testFiles(t: Test): Promise<TestFiles> {
         home: Buffer.from(home).toString('latin1'),
         dataHome: Buffer.from(join(home, '.local/share')).toString('latin1'),
         uid: geteuid?.() ?? 0,
+        environment: { HOME: home, PATH: '/usr/bin:/bin' },
         onUsed: () => undefined,
         onUnused: () => end(),
       })
@@ -72,7 +74,10 @@ export async function testFiles(t: Test): Promise<TestFiles> {
     network: async (id: string) => ({ host: '', ipAddresses: [], socket: socketOf(id) }),
     control: async () => undefined,
   }
-  const servers = new FileServers({ launcher, program: { node: 'node', script: '/x/main.js' } })
+  const servers = new FileServers({
+    places: new LocalFileServers({ launcher, program: { node: 'node', script: '/x/main.js' } }),
+    requireSameAccount: async () => {},
+  })
   t.teardown(async () => {
     await servers.stop()
     chmodSync(home, 0o755)

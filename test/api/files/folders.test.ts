@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { isRoot } from '../../fixtures/identity/accounts.ts'
+import { actAsOrdinaryUser } from '../../fixtures/ordinary-user.ts'
 import { until } from '../../fixtures/until.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 import { testFiles } from './fixtures.ts'
@@ -107,11 +107,11 @@ t.test('every name that Linux allows can be opened, renamed and removed', async 
 })
 
 t.test('reports why a folder cannot be listed', async (t) => {
+  actAsOrdinaryUser(t)
   const { home, list } = await testFiles(t)
   writeFileSync(join(home, 'file'), '')
   await t.rejects(list(join(home, 'none')), { code: 'FOLDER_NOT_FOUND' })
   await t.rejects(list(join(home, 'file')), { code: 'FOLDER_NOT_FOUND', message: /not a folder/ })
-  if (isRoot) return
   mkdirSync(join(home, 'closed'))
   chmodSync(join(home, 'closed'), 0)
   await t.rejects(list(join(home, 'closed')), { code: 'FOLDER_CLOSED' })

@@ -16,7 +16,8 @@ import { PassThrough } from 'node:stream'
 import t from 'tap'
 import { partOf } from '../../../src/files/file-content.ts'
 import { problemWith } from '../../../src/files/problems.ts'
-import { isRoot } from '../../fixtures/identity/accounts.ts'
+import { needs } from '../../fixtures/needs.ts'
+import { actAsOrdinaryUser } from '../../fixtures/ordinary-user.ts'
 import { until } from '../../fixtures/until.ts'
 import { bytesOf, fillDisk, mountSmallDisk, testFiles } from './fixtures.ts'
 
@@ -97,7 +98,7 @@ t.test('replacing a file keeps its permissions, and follows a link to it', async
   t.equal(statSync(join(home, 'bin/run')).mode & 0o777, 0o700)
 })
 
-t.test('an upload that does not fit is refused before it is sent', { skip: !isRoot }, async (t) => {
+t.test('an upload that does not fit is refused before it is sent', needs('mounts'), async (t) => {
   const { home, upload } = await testFiles(t)
   const small = join(home, 'small')
   mountSmallDisk(t, small)
@@ -116,7 +117,7 @@ t.test('an upload that does not fit is refused before it is sent', { skip: !isRo
   t.match(problemWith('/x', Object.assign(new Error(), { errno: -122 })).message, /quota/)
 })
 
-t.test('an upload to a full disk fails, and leaves nothing', { skip: !isRoot }, async (t) => {
+t.test('an upload to a full disk fails, and leaves nothing', needs('mounts'), async (t) => {
   const { home, upload } = await testFiles(t)
   const small = join(home, 'small')
   mountSmallDisk(t, small)
@@ -167,36 +168,41 @@ t.test('ranges follow RFC 9110', async (t) => {
   }
 })
 
-t.test('a folder is downloaded as a ZIP archive that other programs can read', async (t) => {
-  const { home, open } = await testFiles(t)
-  const folder = join(home, 'data')
-  mkdirSync(join(folder, 'empty'), { recursive: true })
-  const large = Buffer.alloc(3 * MIB, 'measured, ')
-  writeFileSync(join(folder, 'large.csv'), large)
-  writeFileSync(join(folder, 'ünï.txt'), 'text')
-  writeFileSync(join(folder, 'run.sh'), 'true', { mode: 0o755 })
-  utimesSync(join(folder, 'run.sh'), 1_000_000_000, 1_000_000_000)
-  symlinkSync('large.csv', join(folder, 'link.csv'))
-  symlinkSync('..', join(folder, 'circle'))
-  writeFileSync(Buffer.concat([Buffer.from(`${folder}/odd`), Buffer.from([0xff])]), 'odd')
-  execFileSync('mkfifo', [join(folder, 'pipe')])
-  const { body } = await open('ada', { operation: 'archive', ask: { path: folder } })
-  const archive = join(home, 'data.zip')
-  writeFileSync(archive, await bytesOf(body))
-  const target = join(home, 'unpacked')
-  execFileSync('unzip', ['-q', archive, '-d', target])
-  const names = readdirSync(join(target, 'data'), 'latin1')
-  t.equal(names.length, 7)
-  t.ok(readFileSync(join(target, 'data/link.csv')).equals(large))
-  t.equal(statSync(join(target, 'data/run.sh')).mode & 0o777, 0o755)
-  t.equal(statSync(join(target, 'data/run.sh')).mtimeMs, 1_000_000_000_000)
-  const test =
-    'import sys, zipfile; z = zipfile.ZipFile(sys.argv[1]); assert z.testzip() is None; print(len(z.namelist()))'
-  t.equal(execFileSync('python3', ['-c', test, archive], { encoding: 'utf8' }).trim(), '8')
-  t.ok(statSync(archive).size < MIB)
-})
+t.test(
+  'a folder is downloaded as a ZIP archive that other programs can read',
+  needs('unzip'),
+  async (t) => {
+    const { home, open } = await testFiles(t)
+    const folder = join(home, 'data')
+    mkdirSync(join(folder, 'empty'), { recursive: true })
+    const large = Buffer.alloc(3 * MIB, 'measured, ')
+    writeFileSync(join(folder, 'large.csv'), large)
+    writeFileSync(join(folder, 'ünï.txt'), 'text')
+    writeFileSync(join(folder, 'run.sh'), 'true', { mode: 0o755 })
+    utimesSync(join(folder, 'run.sh'), 1_000_000_000, 1_000_000_000)
+    symlinkSync('large.csv', join(folder, 'link.csv'))
+    symlinkSync('..', join(folder, 'circle'))
+    writeFileSync(Buffer.concat([Buffer.from(`${folder}/odd`), Buffer.from([0xff])]), 'odd')
+    execFileSync('mkfifo', [join(folder, 'pipe')])
+    const { body } = await open('ada', { operation: 'archive', ask: { path: folder } })
+    const archive = join(home, 'data.zip')
+    writeFileSync(archive, await bytesOf(body))
+    const target = join(home, 'unpacked')
+    execFileSync('unzip', ['-q', archive, '-d', target])
+    const names = readdirSync(join(target, 'data'), 'latin1')
+    t.equal(names.length, 7)
+    t.ok(readFileSync(join(target, 'data/link.csv')).equals(large))
+    t.equal(statSync(join(target, 'data/run.sh')).mode & 0o777, 0o755)
+    t.equal(statSync(join(target, 'data/run.sh')).mtimeMs, 1_000_000_000_000)
+    const test =
+      'import sys, zipfile; z = zipfile.ZipFile(sys.argv[1]); assert z.testzip() is None; print(len(z.namelist()))'
+    t.equal(execFileSync('python3', ['-c', test, archive], { encoding: 'utf8' }).trim(), '8')
+    t.ok(statSync(archive).size < MIB)
+  },
+)
 
-t.test('an archive says which files it lacks', { skip: isRoot }, async (t) => {
+t.test('an archive says which files it lacks', needs('unzip'), async (t) => {
+  actAsOrdinaryUser(t)
   const { home, open } = await testFiles(t)
   mkdirSync(join(home, 'data'))
   writeFileSync(join(home, 'data/secret'), '')

@@ -45,7 +45,7 @@ function nodesOf(rows: Map<string, ReturnType<typeof nodeView>>) {
     membership: new SingleMembership(local),
     sessionCache,
     jobs,
-    externalClusters: { has: () => false },
+    externalClusters: { isShared: () => false },
   })
   return { nodes, sessionCache, jobs }
 }

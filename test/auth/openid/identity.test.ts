@@ -1,11 +1,25 @@
 import t from 'tap'
-import { identityOf, lacksGroups, type Claims } from '../../../src/auth/openid/identity.ts'
+import {
+  identityOf,
+  lacksAddress,
+  lacksGroups,
+  type Claims,
+} from '../../../src/auth/openid/identity.ts'
 
-const RULES = { user: 'preferred_username', domains: [], groups: ['groups'] }
+const RULES = {
+  user: 'preferred_username',
+  domains: [],
+  trustsPlainNames: false,
+  groups: ['groups'],
+}
 
 const userOf = (
   claims: Claims,
-  rules: { readonly user?: string; readonly domains?: readonly string[] } = {},
+  rules: {
+    readonly user?: string
+    readonly domains?: readonly string[]
+    readonly trustsPlainNames?: boolean
+  } = {},
 ) => identityOf(claims, { ...RULES, ...rules }).user
 
 t.test('a claim names the account', (t) => {
@@ -46,7 +60,6 @@ t.test('configured domains are removed from addresses, and others are refused', 
   const of = (preferred_username: string) => userOf({ preferred_username }, { domains })
   t.equal(of('alice@example.com'), 'alice')
   t.equal(of('Alice@EXAMPLE.org'), 'alice')
-  t.equal(of('alice'), 'alice')
   for (const foreign of ['alice@evil.example', 'alice@example.com.evil.example', 'alice@']) {
     t.throws(() => of(foreign), { code: 'ACCOUNT_REFUSED', message: /Only users of example\.com/ })
   }
@@ -60,6 +73,47 @@ t.test('an email address counts only if the provider has verified it', (t) => {
   t.equal(of({ email: 'alice@example.com', email_verified: true }), 'alice@example.com')
   for (const email_verified of [false, undefined, 'false', 1]) {
     t.throws(() => of({ email: 'alice@example.com', email_verified }), { code: 'ACCOUNT_REFUSED' })
+  }
+  t.end()
+})
+
+t.test('with domains, a plain name needs a verified address there, or trust', (t) => {
+  const rules = { ...RULES, domains: ['example.com'] }
+  const of = (claims: Claims) => userOf({ preferred_username: 'alice', ...claims }, rules)
+  t.equal(of({ email: 'A.Smith@Example.com', email_verified: true }), 'alice')
+  for (const email of ['alice@example.net', 'a@example.com@example.net', 'example.com']) {
+    t.throws(() => of({ email, email_verified: true }), { message: /may sign in here\.$/ })
+  }
+  for (const claims of [{}, { email: 'alice@example.com', email_verified: false }]) {
+    t.throws(() => of(claims), { code: 'ACCOUNT_REFUSED', message: /openid_trust_plain_names/ })
+  }
+  t.equal(userOf({ preferred_username: 'alice' }, { ...rules, trustsPlainNames: true }), 'alice')
+  t.equal(lacksAddress({ preferred_username: 'alice' }, rules), true)
+  t.equal(lacksAddress({ preferred_username: 'alice@example.com' }, rules), false)
+  t.equal(lacksAddress({ preferred_username: 'alice' }, RULES), false)
+  t.end()
+})
+
+t.test('with Entra ID, an email address counts if the tenant owns its domain', (t) => {
+  const iss = 'https://login.microsoftonline.com/00000000-0000-0000-0000-000000000000/v2.0'
+  const of = (claims: Claims) =>
+    userOf({ iss, email: 'al@example.com', ...claims }, { user: 'email', domains: ['example.com'] })
+  t.equal(of({ xms_edov: true }), 'al')
+  const partner = 'https://sts.windows.net/11111111-1111-1111-1111-111111111111/'
+  t.equal(of({ xms_edov: '1', idp: partner }), 'al')
+  t.throws(() => of({}), { message: /add the optional claim xms_edov/ })
+  const personal = 'https://sts.windows.net/9188040d-6c67-4c5b-b112-36a304b66dad/'
+  const others = [
+    { xms_edov: false },
+    { idp: 'live.com' },
+    { idp: personal },
+    { iss: personal },
+    { iss: 'https://sso.example.com', idp: partner },
+  ]
+  for (const claims of others) {
+    t.throws(() => of({ xms_edov: true, ...claims }), {
+      message: /not verified your email address\.$/,
+    })
   }
   t.end()
 })
@@ -87,7 +141,13 @@ t.test('groups come from several claims of several forms', (t) => {
     realm_access: { roles: ['editor'] },
   }
   const rules = { ...RULES, groups: ['groups', 'roles', 'realm_access.roles', 'none.at.all'] }
-  t.strictSame(identityOf(claims, rules).groups, ['staff', 'Domain Users', 'admin', 'editor'])
+  t.strictSame(identityOf(claims, rules).groups, [
+    'staff',
+    'Domain Users',
+    'a:b',
+    'admin',
+    'editor',
+  ])
   t.equal(lacksGroups(claims, rules), false)
   t.equal(lacksGroups({ _claim_names: { groups: 'src1' } }, rules), true)
   t.end()

@@ -15,6 +15,8 @@ const problemsOf = (...settings: string[]): readonly string[] => {
 }
 
 const FROM = 'auth.proxied_from=["10.0.0.5"]'
+const SAML = ['auth.method=saml', 'routing.public_url=https://workbench.example.com']
+const METADATA_URL = 'auth.saml_metadata_url=https://sso.example.com/metadata?appid=1'
 const SECRET = 'auth.proxied_secret=shown-by-the-proxy'
 
 t.test('by default, users sign in with a link and stay signed in for days', (t) => {
@@ -36,6 +38,12 @@ t.test('by default, users sign in with a link and stay signed in for days', (t) 
 t.test('rejects invalid or contradictory settings and says how to fix them', (t) => {
   const cases: [settings: string[], problems: RegExp[]][] = [
     [['auth.method=pam'], []],
+    [[...SAML, METADATA_URL], []],
+    [['auth.method=saml', METADATA_URL], [/routing\.public_url: is missing; the method saml/]],
+    [[...SAML], [/saml_metadata_url: or auth\.saml_metadata_file must be set/]],
+    [[...SAML, METADATA_URL, 'auth.saml_metadata_file=/a'], [/but not both/]],
+    [[...SAML, 'auth.saml_metadata_url=http://sso.example.com/a'], [/a URL of https/]],
+    [[...SAML, METADATA_URL, 'auth.saml_key_file=/a'], [/set both or neither/]],
     [['auth.method=link', 'launcher.user=ada'], []],
     [['auth.method=proxied', FROM, SECRET], []],
     [['auth.method=proxied', FROM], [/auth\.proxied_secret: is missing; the method proxied needs/]],

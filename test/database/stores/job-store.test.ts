@@ -82,6 +82,7 @@ t.test('stores every kind and state, and updates every changeable column', async
   }
   const changes: Required<Omit<JobChanges, 'standsAside'>> = {
     desired: 'killed',
+    clusterJobId: '4711',
     state: 'Killed',
     reason: 'why\0',
     submittedAt: new Date(1),
@@ -305,6 +306,8 @@ t.test('filters the list of jobs', async (t) => {
   t.equal(await ids({ text: 'fit_3' }), '3')
   t.equal(await ids({ text: 'NAME 4' }), '4')
   t.equal(await ids({ text: 'LIST-5' }), '5')
+  await store.update('list-6', 1, { clusterJobId: '4711' })
+  t.equal(await ids({ text: '4711' }), '6')
   t.equal(await ids({ text: '%' }), '', '% is not a wildcard')
   t.equal(
     await ids({ createdFrom: made[5]?.createdAt, states: ['Pending'], node: 'l2' }).then((all) =>

@@ -84,13 +84,59 @@ t.test('requests with the same key start one session per user and day', async (t
   t.match(await store.some(['next-day']), strictly([{ version: 1 }]), 'the session is unchanged')
 })
 
+t.test('a code stays with its sentence, whatever the words are', async (t) => {
+  await store.insert({ ...newSession, id: 'coded' })
+  const changes: [SessionChanges, string | null][] = [
+    [{ reason: 'Other\0 words.', reasonCode: 'host-silent' }, 'host-silent'],
+    [{ name: 'Renamed' }, 'host-silent'],
+    [{ reason: 'No response from the license server, says a plugin.' }, null],
+    [{ reason: null, reasonCode: 'host-silent' }, null],
+  ]
+  for (const [index, [change, code]] of changes.entries()) {
+    t.equal((await store.update('coded', index + 1, change))?.reasonCode, code)
+  }
+})
+
+t.test('sentences of releases without codes keep their meaning, also after a code', async (t) => {
+  const released = [
+    ['reason', 'It did not answer within 60 seconds.', 'start-timeout'],
+    ['reason', 'It ended before it was ready: exit code 1.', 'ended-early'],
+    ['reason', 'No response from c7, which runs this session.', 'host-silent'],
+    ['reason', 'The Launcher no longer knows this session.', null],
+    ['reason', null, null],
+    ['stop_reason', 'Stopped after 8 hours without use.', 'limit'],
+    ['stop_reason', 'Stopped because it reached the maximum age of 24 hours.', 'limit'],
+    ['stop_reason', 'Stopped by an administrator.', 'administrator'],
+    ['stop_reason', 'Killed by an administrator.', 'administrator'],
+    ['stop_reason', null, null],
+  ] as const
+  await store.insert({ ...newSession, id: 'uncoded' })
+  await store.insert({ ...newSession, id: 'overwritten' })
+  await store.update('overwritten', 1, {
+    reason: 'Silent.',
+    reasonCode: 'host-silent',
+    stopReason: 'Too old.',
+    stopCode: 'limit',
+  })
+  const ids = ['uncoded', 'overwritten']
+  for (const [column, sentence, code] of released) {
+    await db.query(`update atelier.sessions set ${column} = $1 where id = any($2)`, [sentence, ids])
+    const rows = await store.some(ids)
+    const codes = rows.map((row) => (column === 'reason' ? row.reasonCode : row.stopCode))
+    t.strictSame(codes, [code, code], `${column}: ${sentence}`)
+  }
+})
+
 t.test('an update changes only the given columns', async (t) => {
   const before = await store.insert({ ...newSession, id: 'columns' })
   const changes: Required<SessionChanges> = {
     name: 'Named',
+    clusterJobId: '4711',
+    programs: [{ language: 'python', version: '3.12.1', path: '/env/bin/python3' }],
     desired: 'stopped',
     state: 'Failed',
     reason: 'It fell.',
+    reasonCode: 'ended-early',
     logTail: 'last words',
     node: 'n2',
     epoch: 2,
@@ -99,6 +145,7 @@ t.test('an update changes only the given columns', async (t) => {
     location: { kind: 'address', host: '10.0.0.1', port: 80 },
     keepUntil: new Date('2026-11-24T18:00:00.123Z'),
     stopReason: 'Stopped after 8 hours without use.',
+    stopCode: 'limit',
   }
   const after = await store.update('columns', 1, changes)
   t.match(after, strictly({ ...changes, version: 2, createdAt: before.createdAt }))

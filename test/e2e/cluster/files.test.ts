@@ -2,8 +2,8 @@ import { chmod, mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { fillDisk, mountSmallDisk } from '../../api/files/fixtures.ts'
-import { isRoot } from '../../fixtures/identity/accounts.ts'
 import type { ApiUser } from '../../fixtures/api.ts'
+import { needs } from '../../fixtures/needs.ts'
 import { sharedCluster } from '../../fixtures/shared-cluster.ts'
 
 const MIB = 1024 * 1024
@@ -32,7 +32,7 @@ t.test('an upload that began at one node continues at another', async (t) => {
 
 t.test(
   'every node refuses an upload to a full disk, which leaves nothing',
-  { skip: !isRoot },
+  needs('mounts'),
   async (t) => {
     const { nodes, user } = await sharedCluster()
     const small = join(await newFolder(t, user), 'small')

@@ -6,6 +6,7 @@ import { ClusterKey } from '../../../src/auth/cluster-key.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import type { TestCluster } from '../../fixtures/cluster.ts'
 import { nodeStates, startOnEach, untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
+import { needs } from '../../fixtures/needs.ts'
 import { told } from '../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../fixtures/shared-cluster.ts'
 import { until } from '../../fixtures/until.ts'
@@ -42,7 +43,7 @@ t.test(
       await leavesNothing(t)
     })
 
-    await t.test('with a clock that is 40 s ahead', async (t) => {
+    await t.test('with a clock that is 40 s ahead', needs('faketime'), async (t) => {
       const early = await cluster.add('early', {}, { secondsAhead: 40 })
       t.match(
         await early.startInVain(),

@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises'
+import { getPriority } from 'node:os'
 import t from 'tap'
 import { groupsOf } from '../../../src/system/accounts.ts'
 import type { SessionAnswer } from '../../fixtures/api.ts'
@@ -84,7 +85,7 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
     const { pid } = await told(user, session)
     const read = (file: string) => readFile(`/proc/${pid}/${file}`, 'utf8')
     t.match(await read('limits'), /Max open files +999 +999 /)
-    t.equal((await read('stat')).split(') ')[1]?.split(' ')[16], '3', 'nice')
+    t.equal(getPriority(Number(pid)), Math.min(getPriority() + 3, 19), 'adds to our own nice value')
     const measured = await until(async () => {
       const now = await user.session(session.id)
       return now.memoryBytes !== null && now

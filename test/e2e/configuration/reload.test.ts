@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
+import { auditEntries } from '../../fixtures/audit.ts'
 import { TestCli } from '../../fixtures/cli.ts'
 import { CONFIGURED_HOST, configurableAtelier } from '../../fixtures/configurable-atelier.ts'
 import { changeIde } from '../../fixtures/sessions/misbehaving-ide.ts'
@@ -42,13 +43,16 @@ t.test('SIGHUP reloads the configuration without a restart', async (t) => {
     t.match(atelier.output(), /reloaded; changed keys: sessions\.start_timeout_seconds\n/)
     t.match(atelier.output(), /need a restart: node\.name\n/)
     t.match(await log('node'), /"about":\["sessions\.start_timeout_seconds"\]/)
+    const entries = await auditEntries(user, { action: 'config.reloaded', search: 'start_timeout' })
+    t.strictSame(entries.at(-1)?.details['changed'], ['sessions.start_timeout_seconds'])
     await endSession(user, failed)
   })
 
   await t.test('an invalid file is reported, and the previous one stays in effect', async (t) => {
     seen = atelier.output().length
     await configure('[sessions]\nstart_timeout_seconds = "long"\n')
-    atelier.hangUp()
+    // The Launcher passes the signal on to `atelier start`.
+    process.kill(launcher, 'SIGHUP')
     await until(() => news().includes('the previous one stays in force'))
     t.match(
       news(),
@@ -60,7 +64,7 @@ t.test('SIGHUP reloads the configuration without a restart', async (t) => {
   await t.test('a new log level applies at once', async (t) => {
     t.match(await log('node'), /the state of a session changed/)
     await configure(`${begin}start_timeout_seconds = 1\n[log]\nlevel = "error"\n`)
-    atelier.hangUp()
+    process.kill(node, 'SIGHUP')
     await until(() => news().includes('log.level'))
     // The node has applied the new level once it has handled a later request.
     await fail()

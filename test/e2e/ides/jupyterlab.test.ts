@@ -2,7 +2,8 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { jobProcesses, TEST_CACHE } from '../../fixtures/atelier.ts'
+import { jobProcesses } from '../../fixtures/atelier.ts'
+import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { TestCli } from '../../fixtures/cli.ts'
 import { jobFromSession, openTerminal } from '../../fixtures/jobs/job-from-session.ts'
 import { startKernel } from '../../fixtures/sessions/kernel.ts'
@@ -87,7 +88,8 @@ t.test('a session of JupyterLab, from its start to its end', async (t) => {
 
   await t.test('the command line lists the same versions', async (t) => {
     const paths = `python.paths=["${environments}/*"]`
-    const listed = await new TestCli(atelier).json<VersionList>('versions', '--set', paths)
+    const settings = ['--set', paths, '--set', `ides.directory="${TEST_CACHE}/ides"`]
+    const listed = await new TestCli(atelier).json<VersionList>('versions', ...settings)
     t.strictSame(listed.items, await list())
   })
 

@@ -73,7 +73,7 @@ t.test('web apps of sessions', async (t) => {
     )
     t.equal(status, 200)
     const item = body.items.find((each) => each.port === port)
-    t.match(item, { process: /python/, url: at(one, port) })
+    t.match(item, { process: /python/, title: /^\S*app\.py in /, url: at(one, port) })
     t.equal((await user.ask('GET', '/api/v1/sessions/nonesuch/ports')).status, 404)
     t.notOk(
       (await portsOf(user, other)).includes(port),
@@ -82,7 +82,7 @@ t.test('web apps of sessions', async (t) => {
     const cli = new TestCli(atelier)
     t.match(await cli.json('session', 'ports', one.id), strictly({ items: body.items }))
     const table = await cli.run('session', 'ports', one.id)
-    t.match(table.stdout, new RegExp(`${port} +python\\S* +/apps/${one.id}/${port}/`))
+    t.match(table.stdout, new RegExp(`${port} +\\S*app\\.py in \\S+ +/apps/${one.id}/${port}/`))
   })
 
   await t.test('the app needs the cookie and the path of its own session', async (t) => {

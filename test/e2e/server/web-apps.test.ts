@@ -89,8 +89,8 @@ t.test('web apps at their own addresses', async (t) => {
       )
       t.match(seen, {
         cookie: /^mine=1$/,
-        host: `localhost:${port}`,
-        origin: `http://localhost:${port}`,
+        host,
+        origin: `http://${host}`,
         'x-forwarded-host': host,
       })
       t.notOk('x-forwarded-prefix' in seen)

@@ -2,6 +2,7 @@ import { chownSync, rmSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t from 'tap'
 import { IdeProbe } from '../../../src/sessions/ide-connection.ts'
+import { needs } from '../../fixtures/needs.ts'
 import { ask, echo, raw, session, stage, type Teardown } from './stage.ts'
 import { UPGRADE } from './web-sockets.ts'
 
@@ -41,7 +42,7 @@ t.test('a symbolic link in place of the socket is refused', async (t) => {
 
 t.test(
   'a socket is refused if its directory belongs to another account',
-  { skip: process.getuid?.() !== 0 && 'only root can give a directory away' },
+  needs('accounts'),
   async (t) => {
     const ide = await echo(t)
     chownSync(dirname(ide.path), 65534, 65534)

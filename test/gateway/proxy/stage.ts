@@ -122,7 +122,9 @@ export function session(id: string, path: string, changes: Partial<Session> = {}
     lastUsedAt: now,
     lastBusyAt: null,
     keepUntil: null,
+    reasonCode: null,
     stopReason: null,
+    stopCode: null,
     ...changes,
   }
 }

@@ -10,6 +10,7 @@ import { outputFiles, type OutputFiles } from '../../../src/jobs/output/output-f
 import { OutputKeeper } from '../../../src/jobs/output/output-keeper.ts'
 import type { Job, JobOutput, JobUsage } from '../../../src/launcher/service/job.ts'
 import { launcherJob } from '../../fixtures/jobs/job.ts'
+import { needs } from '../../fixtures/needs.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
 import { storedText, withFiles } from '../../fixtures/jobs/output-files.ts'
@@ -98,7 +99,7 @@ t.test('the output is complete if the Launcher does not know the job', async (t)
 
 t.test(
   'waits while the disk is full, and then stores the complete output',
-  { skip: process.getuid?.() !== 0 && 'only root can mount a small disk' },
+  needs('mounts'),
   async (t) => {
     const root = await mkdtemp(join(tmpdir(), 'atelier-small-disk-'))
     await run('mount', ['-t', 'tmpfs', '-o', 'size=256k', 'none', root])

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import t, { type Test } from 'tap'
 import { askAgent, connectToAgent, findAgent } from '../../../src/launcher/agent/agent-client.ts'
-import { agentPorts } from '../../../src/launcher/agent/agent-protocol.ts'
+import { agentPorts, isPortRange } from '../../../src/launcher/agent/agent-protocol.ts'
 import { until } from '../../fixtures/until.ts'
 import { IDE, startAgent, untilReady } from './fixtures/running-agent.ts'
 
@@ -116,4 +116,13 @@ t.test('large data passes unchanged in both directions, however slowly a node re
   t.equal(length, sent.length)
   t.equal(echoed.digest('hex'), createHash('sha256').update(sent).digest('hex'))
   socket.destroy()
+})
+
+t.test('agents choose among the ports of a range, and try all of a small one', async (t) => {
+  const key = Buffer.alloc(32, 'range')
+  const all = Array.from({ length: 16 }, (_, at) => 5000 + at)
+  t.strictSame(new Set(agentPorts(key, '5000-5015')), new Set(all))
+  t.strictSame(agentPorts(key, '5000-5000'), [5000])
+  const wrong = ['5000', '5001-5000', '1023-5000', '5000-65536', ' 5000-5001']
+  t.strictSame([...wrong, '1024-65535'].filter(isPortRange), ['1024-65535'])
 })

@@ -12,7 +12,7 @@ import {
   findAgent,
 } from '../../../src/launcher/agent/agent-client.ts'
 import { type AgentDestination, agentPorts } from '../../../src/launcher/agent/agent-protocol.ts'
-import { isRoot } from '../../fixtures/identity/accounts.ts'
+import { needs } from '../../fixtures/needs.ts'
 import { until } from '../../fixtures/until.ts'
 import { pidsWith } from '../service/fixtures/launcher-fixture.ts'
 import { strictly } from '../../fixtures/strictly.ts'
@@ -121,7 +121,7 @@ t.test('500 connections at once reach the IDE', async (t) => {
 
 t.test(
   'another user of the host can neither read the folder of a session nor connect to it',
-  { skip: !isRoot && 'needs root to act as two users' },
+  needs('accounts'),
   async (t) => {
     const agent = startAgent(
       t,

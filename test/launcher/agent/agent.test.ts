@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { runAgent } from '../../../src/launcher/agent/agent.ts'
 import { createPrivateFolder } from '../../../src/launcher/agent/private-folder.ts'
-import { isRoot } from '../../fixtures/identity/accounts.ts'
+import { needs } from '../../fixtures/needs.ts'
 import { until } from '../../fixtures/until.ts'
 import { AGENT, type RunningAgent, startAgent } from './fixtures/running-agent.ts'
 
@@ -54,7 +54,7 @@ t.test('a signal that arrives while the agent starts reaches the command', async
   t.equal(await ended, 128 + 15)
 })
 
-t.test('a second SIGTERM kills a session that ignores the first', async (t) => {
+t.test('a later SIGTERM kills a session that ignores the first', async (t) => {
   const agent = await startScript(t, `trap '' TERM; echo ready; while :; do sleep 0.05; done`)
   await agent.kill()
   t.equal(await agent.ended, 128 + 9)
@@ -88,7 +88,7 @@ t.test('no process or file of a session remains after the agent was killed', asy
 
 t.test(
   'as process 1 of a container, the agent ends although dead processes remain',
-  { skip: !isRoot && 'needs root for a PID namespace' },
+  needs('mounts'),
   async (t) => {
     // The subshell ends first, so process 1 becomes the parent of sleep(1).
     const script = '(sleep 0.1 &); sleep 0.5; ps -A -o stat=,ppid=; exit 5'
@@ -119,18 +119,14 @@ t.test('the private folder is in the first place that suits an IDE', async (t) =
   })
 })
 
-t.test(
-  'a session does not start in a full or noexec folder',
-  { skip: !isRoot && 'needs root to mount' },
-  async (t) => {
-    for (const options of ['size=100k', 'noexec']) {
-      const folder = mkdtempSync(join(tmpdir(), 'a-'))
-      await execa('mount', ['-t', 'tmpfs', '-o', `${options},mode=1777`, 'tmpfs', folder])
-      t.teardown(async () => {
-        await execa('umount', [folder])
-        rmSync(folder, { recursive: true })
-      })
-      t.throws(() => createPrivateFolder([folder]), { message: /ENOSPC|EACCES/ }, options)
-    }
-  },
-)
+t.test('a session does not start in a full or noexec folder', needs('mounts'), async (t) => {
+  for (const options of ['size=100k', 'noexec']) {
+    const folder = mkdtempSync(join(tmpdir(), 'a-'))
+    await execa('mount', ['-t', 'tmpfs', '-o', `${options},mode=1777`, 'tmpfs', folder])
+    t.teardown(async () => {
+      await execa('umount', [folder])
+      rmSync(folder, { recursive: true })
+    })
+    t.throws(() => createPrivateFolder([folder]), { message: /ENOSPC|EACCES/ }, options)
+  }
+})

@@ -3,7 +3,7 @@ import { SUITE } from '../../../src/launcher/conformance/suite.ts'
 import { BROKEN } from './faults.ts'
 import { areCaught } from './fixtures/check-broken.ts'
 
-/** One check of each kind. The long tests run all checks. */
+/** One check of each kind that needs no timeout to fail. The long tests run all checks. */
 const ONE_OF_EACH = [
   'bootstrap-version',
   'submit-own-user',
@@ -13,7 +13,6 @@ const ONE_OF_EACH = [
   'get-other-user',
   'network',
   'restart-killed',
-  'no-request',
 ]
 
 t.test('every check has a broken plugin that must fail it', async (t) => {

@@ -6,5 +6,7 @@ t.test('the local plugin passes the conformance suite', async (t) => {
   const options = isRoot ? ['--user', (await makeAccount(t)).name] : []
   // PAM starts a program for each job, which is slow. The login tests cover it.
   const plugin = [...LOCAL, '--no-pam-sessions']
-  passes(t, await conformance([], plugin, ...options), LOCAL_LACKS)
+  const report = await conformance([], plugin, ...options)
+  passes(t, report, LOCAL_LACKS)
+  t.strictSame(report.sessions, { supported: true, message: 'The plugin can run sessions.' })
 })

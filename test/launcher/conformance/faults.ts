@@ -28,6 +28,8 @@ export interface BrokenPlugin {
   readonly does: string
   readonly check: string
   readonly why: RegExp
+  /** The result of the check, if it is not a failure. */
+  readonly result?: 'not supported'
   /** Checks that must run first. */
   readonly after?: readonly string[]
   readonly fault: () => Fault
@@ -427,6 +429,31 @@ export const BROKEN: readonly BrokenPlugin[] = [
     check: 'network',
     why: /ipAddresses/,
     fault: said(7, () => ({ ipAddresses: ['here'] })),
+  },
+  {
+    does: 'drops the environment of a session',
+    check: 'session',
+    result: 'not supported',
+    why: /agent ended at once: .*ATELIER_AGENT_KEY/,
+    fault: submitted(() => ({ environment: [] })),
+  },
+  {
+    does: 'drops the tags of a session',
+    check: 'session',
+    result: 'not supported',
+    why: /does not list jobs with their tags/,
+    fault: submitted(() => ({ tags: [] })),
+  },
+  {
+    does: 'does not know where a session runs',
+    check: 'session',
+    result: 'not supported',
+    why: /no addresses here/,
+    fault: answered(8, () => ({
+      messageType: -1,
+      errorCode: 1,
+      errorMessage: 'no addresses here',
+    })),
   },
   {
     does: 'returns a host for an unknown job',

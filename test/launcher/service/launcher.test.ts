@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import type { Job, JobUsage } from '../../../src/launcher/service/job.ts'
+import { needs } from '../../fixtures/needs.ts'
 import {
   ACCOUNT,
   isRunning,
@@ -101,7 +102,7 @@ t.test('one Launcher', async (t) => {
     await t.rejects(client.ports(v4.id), { code: 'JOB_STATE' })
   })
 
-  const asOther = { skip: process.getuid?.() === 0 ? false : 'needs root to use two accounts' }
+  const asOther = needs('accounts')
   t.test(
     "a process of another account does not belong to a job, even if it uses the job's ID",
     asOther,

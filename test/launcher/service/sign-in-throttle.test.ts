@@ -1,5 +1,5 @@
 import t from 'tap'
-import { SignInThrottle } from '../../../src/launcher/service/sign-in.ts'
+import { SignInThrottle } from '../../../src/launcher/service/sign-in-throttle.ts'
 
 t.test(
   'after several failed sign-ins, the delay for this user grows with each attempt',

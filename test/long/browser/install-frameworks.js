@@ -3,12 +3,11 @@
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { importSource } from '../../runner/compile.js'
 
-const root = process.getuid() === 0
-const cache = root ? '/var/cache/atelier-test' : join(homedir(), '.cache', 'atelier-test')
+const { TEST_CACHE: cache } = await importSource('test/fixtures/cache.ts')
 const project = fileURLToPath(new URL('../../../', import.meta.url))
 const list = fileURLToPath(new URL('frameworks.txt', import.meta.url))
 const hash = createHash('sha256').update(readFileSync(list)).digest('hex').slice(0, 12)

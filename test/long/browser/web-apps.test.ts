@@ -4,8 +4,9 @@ import { fileURLToPath } from 'node:url'
 import type { Page } from 'playwright-core'
 import t from 'tap'
 import { type ApiUser, type SessionAnswer, signIn } from '../../fixtures/api.ts'
-import { dataDirectory, startTestAtelier, TEST_CACHE } from '../../fixtures/atelier.ts'
+import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
+import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { placePlainIde, runInSession } from '../../fixtures/sessions/plain-ide.ts'
 import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 
@@ -19,6 +20,19 @@ const QUIET =
 const PREPARATIONS: Readonly<Record<string, (programs: string) => string>> = {
   TensorBoard: () => 'python write.py',
   Vite: (programs) => `ln -s '${programs}/node_modules' .`,
+}
+
+/** The beginning of each app's name in the list of web apps. */
+const TITLES: Readonly<Record<string, string>> = {
+  Bokeh: 'bokeh app.py in ',
+  Dash: 'app.py in ',
+  FastAPI: 'uvicorn app:app in ',
+  Flask: 'flask in ',
+  Gradio: 'app.py in ',
+  Shiny: 'R in ',
+  Streamlit: 'streamlit app.py in ',
+  TensorBoard: 'tensorboard in ',
+  Vite: 'vite in ',
 }
 
 /** How a user sees that an app works, if it is not the button "Go". */
@@ -48,7 +62,7 @@ async function documentedCommands(): Promise<ReadonlyMap<string, string>> {
   )
 }
 
-t.test('the documented commands start apps of eight frameworks, which work', async (t) => {
+t.test('the documented commands start apps of nine frameworks, which work', async (t) => {
   const folder = await dataDirectory(t)
   await cp(fileURLToPath(new URL('test/long/browser/apps', project)), join(folder, 'apps'), {
     recursive: true,
@@ -70,7 +84,7 @@ t.test('the documented commands start apps of eight frameworks, which work', asy
   const path = `${programs}/bin:${process.env['PATH']}`
 
   const commands = await documentedCommands()
-  t.equal(commands.size, 8)
+  t.equal(commands.size, 9)
   for (const [framework, command] of commands) {
     await t.test(framework, async (t) => {
       const session = await user.start('jupyterlab', 'Active', { name: framework })
@@ -84,12 +98,18 @@ t.test('the documented commands start apps of eight frameworks, which work', asy
         command,
       ]
       await runInSession(user, session, `(${lines.join(' && ')}) >"$ATELIER_DIRECTORY/log" 2>&1 &`)
-      const port = await until(
+      const { port, title } = await until(
         () => servedPort(user, session),
         WAIT_LIMIT_MS,
         `${framework} listens`,
       )
+      t.match(title, new RegExp(`^${TITLES[framework]}`))
       const app = await context.newPage()
+      // A remote user's browser cannot reach the port itself.
+      await app.route(
+        (url) => url.port === String(port),
+        (route) => route.abort(),
+      )
       await app.goto(`${atelier.address}/apps/${session.id}/${port}/`)
       await (USES[framework] ?? worksByButton)(app, framework)
       t.match(app.url(), new RegExp(`^http://${port}--${session.id}\\.localhost:`))
@@ -110,15 +130,20 @@ async function worksByButton(app: Page, framework: string): Promise<void> {
   await app.getByText(`${framework} works`).waitFor()
 }
 
+interface Served {
+  readonly port: number
+  readonly title: string
+}
+
 /** Returns the first port on which a program of the session answers requests. */
-async function servedPort(user: ApiUser, { id }: SessionAnswer): Promise<number | undefined> {
+async function servedPort(user: ApiUser, { id }: SessionAnswer): Promise<Served | undefined> {
   const path = `/api/v1/sessions/${id}/ports`
-  const { body } = await user.ask<{ items: { port: number }[] }>('GET', path)
-  for (const { port } of body.items) {
+  const { body } = await user.ask<{ items: Served[] }>('GET', path)
+  for (const { port, title } of body.items) {
     // TensorBoard has a second server, which does not answer HTTP.
     const signal = AbortSignal.timeout(5000)
     const answer = await user.fetch(`/s/${id}/p/${port}/`, { signal }).catch(() => undefined)
-    if (answer !== undefined && answer.status < 400) return port
+    if (answer !== undefined && answer.status < 400) return { port, title }
   }
   return undefined
 }

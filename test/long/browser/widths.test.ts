@@ -12,7 +12,7 @@ t.test('no page scrolls horizontally at any width', async (t) => {
   await t.test('the administrator pages', async (t) => {
     const page = await context.newPage()
     await answerWith(page, has({ notices: someNotices() }))
-    for (const path of ['/admin', '/admin/history', '/admin/notices', '/history']) {
+    for (const path of ['/admin', '/admin/history', '/admin/notices', '/admin/users', '/history']) {
       await page.goto(address + path)
       await page.getByRole('table').first().waitFor()
       // 640 px corresponds to a typical screen at 200 % zoom.

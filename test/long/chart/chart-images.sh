@@ -1,17 +1,21 @@
 #!/bin/bash
-# Builds the images for the tests of the Helm chart, and loads them into the Kubernetes for tests. Needs root. Each argument is a
-# target of the Dockerfile, and becomes localhost/atelier-test/TARGET:1. Targets are built each time, with cached layers.
+# Builds the images for the tests of the Helm chart, and loads them into the Kubernetes for tests. Needs root. The arguments are:
+#   atelier, sessions  a target of the Dockerfile, as localhost/atelier-test/TARGET:1. It is built each time, with cached layers.
+#   a commit           the target atelier of that release, as localhost/atelier-test/atelier:COMMIT. It is built once.
 # The script uses no image registry. It makes stand-ins for three published images once: Debian, Node and Postgres.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 image=$PWD/test/fixtures/kubernetes/image.sh
-cache=${KUBE_CACHE:-/var/cache/atelier-test/kubernetes}
+cache=$(test/fixtures/cache.sh)/kubernetes
 debian=docker.io/library/debian:bookworm-slim
 node=docker.io/library/node:24-bookworm-slim
 postgres=docker.io/library/postgres:17
 
 # A separate mount namespace removes buildah's mounts when this shell ends.
-if [ -z "${CHART_IMAGES-}" ]; then exec env CHART_IMAGES=1 unshare --mount bash "$0" "$@"; fi
+if [ -z "${CHART_IMAGES-}" ]; then
+  test/fixtures/kubernetes/up.sh >/dev/null
+  exec env CHART_IMAGES=1 unshare --mount bash test/long/chart/chart-images.sh "$@"
+fi
 
 own() { buildah --root "$cache/buildah" --runroot "$cache/buildah/run" --storage-driver overlay "$@"; }
 have() { own inspect --type image "$1" >/dev/null 2>&1; }
@@ -94,6 +98,42 @@ END
 own inspect --type image --format '{{.OCIv1.Config.Labels}}' "$debian" 2>/dev/null | grep -q 'atelier-test:slim' || make_debian
 have "$node" || make_node
 have "$postgres" || make_postgres
-for target; do
-  "$image" build "localhost/atelier-test/$target:1" . --target "$target" --layers "${registries[@]}"
+
+options=(--layers --build-arg 'VSCODE_EXTENSIONS=[]' "${registries[@]}")
+# The IDEs take minutes, so their image is built again only if its stages or the installers change.
+installers=(src/sessions/ides/{jupyter/install-jupyter,vscode/install-vscode,rstudio/install-rstudio}.ts)
+recipe=$({ sed -n '/ AS base$/,/ AS sessions$/p' Dockerfile | grep -v '^#'; cat "${installers[@]}"; } | sha256sum)
+ides=localhost/atelier-test/ides:${recipe:0:12}
+
+build() { own bud --quiet --isolation chroot --pull-never "${options[@]}" --tag "$@" >/dev/null; }
+
+# Loads an image into the cluster, unless it is there. An archive of gigabytes would delay each start of the cluster instead.
+load() {
+  local id containerd=(ctr --address "$cache/run/containerd.sock" --namespace k8s.io images)
+  id=$(own inspect --type image --format '{{.FromImageID}}' "$1")
+  if [ -n "$("${containerd[@]}" list --quiet "name==$1,labels.built==$id")" ]; then return; fi
+  own push --quiet "$1" "docker-archive:$work/image.tar:$1"
+  "${containerd[@]}" import "$work/image.tar" >/dev/null
+  "${containerd[@]}" label "$1" "built=$id" >/dev/null
+  rm "$work/image.tar"
+}
+
+for wanted; do
+  name=localhost/atelier-test/$wanted:1
+  case $wanted in
+    atelier) build "$name" --target atelier . ;;
+    sessions)
+      have "$ides" || build "$ides" --target ides .
+      build "$name" --target sessions --build-arg "IDES_IMAGE=$ides" .
+      ;;
+    *)
+      name=localhost/atelier-test/atelier:$wanted
+      if ! have "$name"; then
+        mkdir "$work/$wanted"
+        git archive "$wanted" | tar -xC "$work/$wanted"
+        build "$name" --target atelier "$work/$wanted"
+      fi
+      ;;
+  esac
+  load "$name"
 done

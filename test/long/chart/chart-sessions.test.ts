@@ -1,19 +1,16 @@
 import { readFileSync } from 'node:fs'
-import type { Page } from 'playwright-core'
 import t from 'tap'
 import { ApiUser } from '../../fixtures/api.ts'
-import { TEST_CACHE } from '../../fixtures/atelier.ts'
+import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { authority } from '../../fixtures/network/authority.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { CLIENT, startIdentityProvider } from '../../fixtures/identity/identity-provider.ts'
 import { steadyLoad } from '../../fixtures/clients/steady-load.ts'
 import { RStudioPage } from '../../fixtures/sessions/rstudio-page.ts'
-import { until } from '../../fixtures/until.ts'
-import { Release } from './chart-release.ts'
+import { MACHINE, Release } from './chart-release.ts'
+import { nextCell, openNotebook, run } from './notebook-cells.ts'
 
 const IMAGE = 'localhost/atelier-test/atelier'
-/** The address of this machine for pods, which test/fixtures/kubernetes/up.sh sets. */
-const MACHINE = '10.97.0.1'
 
 /** Folders of this machine by their places in pods. */
 const FOLDERS = Object.entries({
@@ -85,9 +82,7 @@ t.test('people use sessions while their cluster changes', async (t) => {
     await page.getByRole('button', { name: 'New session' }).first().click()
     await page.getByRole('dialog').getByRole('button', { name: 'Start session' }).click()
     await page.waitForURL(/\/s\/[a-z0-9]+\/lab/, { waitUntil: 'commit' })
-    await page.locator('.jp-LauncherCard[data-category="Notebook"]').first().click()
-    await page.locator('.jp-Notebook .jp-CodeCell .cm-content').first().click()
-    await page.locator('.jp-Notebook-ExecutionIndicator[data-status="idle"]').waitFor()
+    await openNotebook(page)
     await run(page, 'import os; kept = 41; print("home", os.getcwd())', 'home /home/ann')
     await screenshot(page, 'chart-cell')
     t.match(page.url(), address)
@@ -148,22 +143,3 @@ t.test('people use sessions while their cluster changes', async (t) => {
     t.not(await rstudio.value('Sys.info()[["nodename"]]'), pod)
   })
 })
-
-/** Adds a cell below the current one, and starts to edit it. */
-async function nextCell(page: Page): Promise<void> {
-  for (const key of ['Escape', 'b', 'Enter']) await page.keyboard.press(key)
-}
-
-/** Types code into the current cell, and runs it until it prints this text. */
-async function run(page: Page, code: string, printed: string): Promise<void> {
-  await page.keyboard.type(code)
-  const output = page.locator('.jp-OutputArea-output', { hasText: printed }).first()
-  // While the page reconnects, JupyterLab ignores the keys.
-  await until(async () => {
-    await page.keyboard.press('Control+Enter')
-    return output.waitFor({ timeout: 3000 }).then(
-      () => true,
-      () => false,
-    )
-  })
-}

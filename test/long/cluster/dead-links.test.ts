@@ -1,6 +1,6 @@
 import t from 'tap'
 import { BALANCERS } from '../../fixtures/network/balancers.ts'
-import { nodesApart, vanishedServer } from '../../e2e/cluster/stories/dead-links.ts'
+import { nodesApart, vanishedServer } from './stories/dead-links.ts'
 
 t.test('behind any balancer the WebSockets through a vanished server are closed', (t) =>
   vanishedServer(t, BALANCERS),

@@ -1,8 +1,8 @@
 import t from 'tap'
 import { databaseAway } from '../../e2e/cluster/stories/database-away.ts'
 import { hostileDatagrams } from '../../e2e/cluster/stories/hostile-datagrams.ts'
-import { lostDatagrams } from '../../e2e/cluster/stories/lost-datagrams.ts'
-import { lostNode } from '../../e2e/cluster/stories/lost-node.ts'
+import { lostDatagrams } from './stories/lost-datagrams.ts'
+import { lostNode } from './stories/lost-node.ts'
 import { partition } from '../../e2e/cluster/stories/partition.ts'
 
 t.test('the cluster recovers from a partition of 30 s', (t) => partition(t, 30_000))

@@ -8,6 +8,7 @@ import { registries, REGISTRY_FILES } from '../../fixtures/hosts/registries.ts'
 
 const IDES = '/var/lib/atelier/ides'
 const VSCODE = `${IDES}/vscode/node/bin/node ${IDES}/vscode/node_modules/code-server/out/node/entry.js`
+const NO_GALLERY = `--set 'ides.vscode_extensions=[]'`
 const PIP = `${IDES}/jupyter/venv/bin/python -m pip`
 
 const file = await builtPackage(await dataDirectory(t))
@@ -35,7 +36,7 @@ t.test('a new server without npm, Python, R and a compiler can install IDEs', as
   await inside('! command -v npm && ! command -v python3 && ! command -v g++')
   t.match(await inside('atelier ide list'), /: atelier ide install vscode$/m)
   await inside('useradd --create-home ada')
-  await inside('atelier ide install jupyterlab jupyter-notebook vscode rstudio')
+  await inside(`atelier ide install jupyterlab jupyter-notebook vscode rstudio ${NO_GALLERY}`)
   t.match(await inside(`runuser -u ada -- ${IDES}/rstudio/default-r --version`), /^R version 4\.4/)
   t.match(await inside(`runuser -u ada -- ${VSCODE} --version`), /^\d+\.\d+\.\d+ /m)
   for (const name of ['jupyter-lab', 'jupyter-notebook']) {
@@ -53,7 +54,7 @@ t.test('user commands and kernels use a Python path that survives updates', asyn
 t.test('the install command updates only outdated IDEs', async (t) => {
   // Installs an old version of a dependency of Jupyter.
   await inside(`${PIP} install idna==3.6`)
-  const said = await inside('atelier ide install jupyterlab vscode')
+  const said = await inside(`atelier ide install jupyterlab vscode ${NO_GALLERY}`)
   t.match(said, /^JupyterLab and Jupyter Notebook: installed$/m)
   t.match(said, /^VS Code: already up to date$/m)
   t.notMatch(await inside(`${PIP} show idna`), /^Version: 3\.6$/m)

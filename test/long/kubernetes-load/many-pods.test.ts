@@ -58,8 +58,12 @@ t.test(`${MANY} sessions and ${MANY} jobs start together, and a node is killed`,
     t.equal((await scripts.pids(join(namespace.directory, 'ides', 'ide.mjs'))).length, MANY)
   })
 
-  const pods = await namespace.kubectl('get', 'pods', '--output=name')
-  t.equal(pods.split('\n').length, sessions.length + jobs.length, 'no pod is replaced')
+  // The pods of ended jobs are gone, but their Jobs have counted them.
+  const counters =
+    '{.items[*].status.active} {.items[*].status.succeeded} {.items[*].status.failed}'
+  const counts = await namespace.kubectl('get', 'jobs', `--output=jsonpath=${counters}`)
+  const pods = counts.split(' ').reduce((sum, count) => sum + Number(count), 0)
+  t.equal(pods, sessions.length + jobs.length, 'no pod is replaced')
 })
 
 /** Creates all at once, as clients should: again with the same key, if a busy server responds with 503. */

@@ -1,4 +1,6 @@
 import { readFileSync } from 'node:fs'
+import { keptOutputOf } from '../../../src/launcher/plugins/kubernetes/kept-output.ts'
+import { apiJob, pageOf } from '../../../src/launcher/plugins/kubernetes/objects.ts'
 import type { KubernetesNamespace } from '../../fixtures/kubernetes/cluster.ts'
 
 /** The environment of all programs of a container. Those of other accounts are not readable. */
@@ -37,10 +39,18 @@ export async function textsOf(
   const objects = KINDS.map(
     async (kind) => [kind, await kubectl('get', kind, '--output=json')] as const,
   )
-  const pods = (await kubectl('get', 'pods', '--output=name')).split('\n')
-  const outputs = pods.map(async (pod) => [pod, await kubectl('logs', pod)] as const)
+  const pods = (await kubectl('get', 'pods', '--output=name')).split('\n').filter(Boolean)
+  // The pod of an ended job may be removed at any time.
+  const outputs = pods.map(
+    async (pod) => [pod, await kubectl('logs', pod).catch(() => '')] as const,
+  )
+  const jobs = pageOf(apiJob).parse(JSON.parse(await kubectl('get', 'jobs', '--output=json')))
+  const kept = jobs.items.map(
+    (job) => [`job/${job.metadata.name}`, keptOutputOf(job)?.bytes.toString() ?? ''] as const,
+  )
   return new Map([
     ...(await Promise.all([...objects, ...outputs])),
+    ...kept,
     ['the logs of Kubernetes', kubernetes.logs()],
     ...logs.map((file) => [file, readFileSync(file, 'utf8')] as const),
   ])

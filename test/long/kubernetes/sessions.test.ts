@@ -89,15 +89,17 @@ t.test('a session in a pod', async (t) => {
   })
 
   await t.test('leaves no secrets in Kubernetes and in logs', async (t) => {
+    const whileRunning = await textsOf(namespace, [])
     await there.ask('DELETE', `/api/v1/sessions/${session.id}`)
     await there.untilState(session.id, 'Stopped')
-    await until(async () => !(await kubectl('get', 'pods')).includes('Running'))
+    await until(async () => !(await kubectl('get', 'pods')).includes(pod))
     const logs = cluster.nodes.flatMap((node) =>
       ['node.log', 'launcher.log'].map((name) => join(node.directory, name)),
     )
     const texts = await textsOf(namespace, logs)
-    t.match(texts.get(`pod/${pod}`), /jupyter/i, 'the output of the session is among them')
-    const found = [...texts].flatMap(([place, text]) =>
+    const kept = texts.get(`job/${pod.replace(/-\w+$/, '')}`)
+    t.match(kept, /jupyter/i, 'the output of the session is among them')
+    const found = [...whileRunning, ...texts].flatMap(([place, text]) =>
       [...secrets].flatMap(([name, forms]) =>
         forms.some((form) => text.includes(form)) ? [`${name} in ${place}`] : [],
       ),

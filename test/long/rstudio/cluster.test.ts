@@ -1,5 +1,5 @@
 import t from 'tap'
-import { HPC, startSlurmNodes } from '../../e2e/slurm/slurm-nodes.ts'
+import { HPC, startSlurmNodes } from '../slurm/slurm-nodes.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { RStudioPage } from '../../fixtures/sessions/rstudio-page.ts'
 import { endSession } from '../../fixtures/shared-atelier.ts'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Frame, Page } from 'playwright-core'
 import t from 'tap'
-import { TEST_CACHE } from '../../fixtures/atelier.ts'
+import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { until } from '../../fixtures/until.ts'
 import { rstudioUser } from './rstudio-user.ts'
 

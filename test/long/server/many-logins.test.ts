@@ -1,5 +1,4 @@
 import t from 'tap'
-import { isRoot } from '../../fixtures/identity/accounts.ts'
 import { allStart } from '../../launcher/plugins/local/fixtures/login-jobs.ts'
 
-t.test('a hundred simultaneous starts all run', { skip: !isRoot }, (t) => allStart(t, 100))
+t.test('a hundred simultaneous starts all run', (t) => allStart(t, 100))

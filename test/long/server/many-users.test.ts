@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url'
 import t, { type Test } from 'tap'
 import { Client, request } from 'undici'
 import type { Job } from '../../../src/launcher/service/job.ts'
-import { makeAccount, isRoot, type TestAccount } from '../../fixtures/identity/accounts.ts'
+import { makeAccount, type TestAccount } from '../../fixtures/identity/accounts.ts'
 import { jobCgroups } from '../../fixtures/hosts/cgroups.ts'
 import { until } from '../../fixtures/until.ts'
 import {
@@ -24,7 +24,7 @@ import {
 const USERS = 10
 const IDE = fileURLToPath(new URL('../../fixtures/sessions/plain-ide/ide.mjs', import.meta.url))
 
-t.test('50 sessions survive kills of the Launcher and its plugin', { skip: !isRoot }, async (t) => {
+t.test('50 sessions survive kills of the Launcher and its plugin', async (t) => {
   const outer = t
   const users: TestAccount[] = []
   for (let each = 0; each < USERS; each++) users.push(await makeAccount(t))

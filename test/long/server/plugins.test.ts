@@ -1,5 +1,6 @@
 import t from 'tap'
-import { isRoot, makeAccount } from '../../fixtures/identity/accounts.ts'
+import { makeAccount } from '../../fixtures/identity/accounts.ts'
+import { needs } from '../../fixtures/needs.ts'
 import {
   atelier,
   becomeOrdinary,
@@ -13,7 +14,7 @@ import { blocks } from '../../launcher/conformance/fixtures/document.ts'
 /** The features that the examples omit to stay short. */
 const EXAMPLES_LACK = ['usage', 'cancel', 'load-balancer-nodes', 'config-reload', 'metrics']
 
-t.test('the local plugin conforms with PAM logins', { skip: !isRoot }, async (t) => {
+t.test('the local plugin conforms with PAM logins', needs('accounts'), async (t) => {
   const { name } = await makeAccount(t)
   passes(t, await conformance([], LOCAL, '--user', name), LOCAL_LACKS)
 })

@@ -1,14 +1,21 @@
 import { chmod, chown } from 'node:fs/promises'
 import t from 'tap'
-import { isRoot } from '../../fixtures/identity/accounts.ts'
 import {
   CLIENT,
   clientSecretFile,
   startIdentityProvider,
 } from '../../fixtures/identity/identity-provider.ts'
+import {
+  keyPair,
+  OWN_ID,
+  privateFile,
+  PROVIDER_ID,
+  providerMetadata,
+  PUBLIC_URL,
+} from '../../fixtures/identity/saml-provider.ts'
 import { examined } from './doctor.ts'
 
-t.test('the doctor checks the identity provider', { skip: !isRoot }, async (t) => {
+t.test('the doctor checks the identity provider', async (t) => {
   const provider = await startIdentityProvider(t)
   const file = await clientSecretFile(t)
   const set = {
@@ -23,7 +30,7 @@ t.test('the doctor checks the identity provider', { skip: !isRoot }, async (t) =
 
   t.equal(
     await look(publicUrl),
-    `ok: ${provider.issuer} responds. Its redirect URI for Atelier must be https://workbench.example.com/sign-in`,
+    `ok: ${provider.issuer} responds. Without offline_access in auth.openid_scopes, users whom it disables may keep access for auth.lifetime_seconds. Its redirect URI for Atelier must be https://workbench.example.com/sign-in`,
   )
   t.match(await look(), /^warning: .* Set routing\.public_url/)
   t.match(await look({ 'auth.method': 'pam' }), /^skipped/)
@@ -37,4 +44,27 @@ t.test('the doctor checks the identity provider', { skip: !isRoot }, async (t) =
   t.match(await look(publicUrl), /^failed: .* Every user of this server can read/)
   await provider.stop()
   t.match(await look(publicUrl), /^failed: Nobody can sign in at http:.* ECONNREFUSED/)
+})
+
+t.test('the doctor checks the metadata of a SAML provider', async (t) => {
+  const look = async (metadata: string, mode = 0o644) => {
+    const file = privateFile(t, metadata)
+    await chmod(file, mode)
+    const set = {
+      'auth.method': 'saml',
+      'auth.saml_metadata_file': file,
+      'routing.public_url': PUBLIC_URL,
+    }
+    return (await examined(['identity-provider'], set)).of('identity-provider')
+  }
+  t.match(
+    await look(providerMetadata([keyPair('old'), keyPair()])),
+    `ok: The metadata of ${PROVIDER_ID} is valid. Register Atelier there with ${OWN_ID}`,
+  )
+  t.match(
+    await look(providerMetadata([keyPair('old')])),
+    /^warning: .* valid only until .* replace /,
+  )
+  t.match(await look(providerMetadata([])), /^failed: .* no readable certificate/)
+  t.match(await look(providerMetadata(), 0o600), /^failed: .* the node cannot read/)
 })

@@ -6,8 +6,10 @@ import { join } from 'node:path'
 import t from 'tap'
 import { ensureAccount } from '../../../src/system/accounts.ts'
 import { freePorts } from '../../../src/supervisor/start-cluster.ts'
-import { dataDirectory, TEST_CACHE } from '../../fixtures/atelier.ts'
+import { dataDirectory } from '../../fixtures/atelier.ts'
+import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { isRoot, makeAccount } from '../../fixtures/identity/accounts.ts'
+import { needs } from '../../fixtures/needs.ts'
 import { doctor, examined } from './doctor.ts'
 
 t.test('the error for a port in use names the program that uses it', async (t) => {
@@ -54,7 +56,7 @@ t.test('the error for a secret that all users can read contains the fix', async 
 
 t.test(
   'the error for files that the node cannot read contains the fix',
-  { skip: !isRoot && 'needs root to use another account' },
+  needs('accounts'),
   async (t) => {
     const node = await makeAccount(t)
     const directory = await dataDirectory(t)
@@ -97,7 +99,7 @@ t.test(
 
 t.test(
   'the error for a disk without free space or inodes contains the fix',
-  { skip: !isRoot && 'only root can mount a small disk' },
+  needs('mounts'),
   async (t) => {
     const directory = await dataDirectory(t)
     // The directory itself uses one of the two inodes.
@@ -130,7 +132,7 @@ t.test(
 
 t.test(
   'if sessions cannot access the data directory, the error names the closed directory',
-  { skip: !isRoot && 'needs root to run sessions as other users' },
+  needs('accounts'),
   async (t) => {
     const closed = join(await dataDirectory(t), 'closed')
     await mkdir(join(closed, 'data'), { recursive: true })
@@ -160,4 +162,18 @@ t.test('warns if RStudio has lost its R, or ides.rserver does not work', async (
   await useR('4.4.3')
   t.match(await says(), /^ok: Installed: .* RStudio 1\.0\.$/)
   t.match(await says({ 'ides.rserver': '/nowhere' }), /^warning: .* ides\.rserver is \/nowhere/)
+})
+
+const CHECKS = ['home', 'home-marker', 'shared-home']
+const IN_PODS = 'skipped: All sessions and jobs run in pods, which mount their own homes.'
+const KUBERNETES = { 'launcher.clusters.Kubernetes.type': 'kubernetes' }
+
+t.test('a server whose sessions all run in pods needs no homes', async (t) => {
+  const found = await examined(CHECKS, { ...KUBERNETES, 'launcher.default_cluster': 'Kubernetes' })
+  for (const check of CHECKS) t.equal(found.of(check), IN_PODS)
+})
+
+t.test('a server that also runs sessions itself needs them', async (t) => {
+  const found = await examined(CHECKS, KUBERNETES)
+  t.equal(found.of('home'), 'skipped: No account to check: use --user NAME.')
 })

@@ -2,11 +2,12 @@ import { execFileSync } from 'node:child_process'
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
+import { needs } from '../../fixtures/needs.ts'
 
 const files = join(import.meta.dirname, '..', '..', '..', 'prometheus')
 const promtool = (...args: string[]) => execFileSync('/usr/bin/promtool', args, { stdio: 'pipe' })
 
-t.test('promtool accepts the configuration and the alerts', async (t) => {
+t.test('promtool accepts the configuration and the alerts', needs('prometheus'), async (t) => {
   const directory = t.testdir({ token: 'a-token-for-prometheus' })
   copyFileSync(join(files, 'alerts.yml'), join(directory, 'alerts.yml'))
   const config = readFileSync(join(files, 'prometheus.yml'), 'utf8')
@@ -132,7 +133,7 @@ t.test('the summary of each alert names what the alert is about', async (t) => {
   }
 })
 
-t.test('each alert fires for its problem, and not too early', async (t) => {
+t.test('each alert fires for its problem, and not too early', needs('prometheus'), async (t) => {
   const directory = t.testdir()
   copyFileSync(join(files, 'alerts.yml'), join(directory, 'alerts.yml'))
   for (const { alert, series, quiet, fires, about = '{node="a"}' } of CASES) {

@@ -93,6 +93,7 @@ class ApiNodes extends TestNodes {
       atJobsNode: (_ctx, next) => next(),
       atFallbackNode: (_ctx, next) => next(),
       readBody: (_ctx, next) => next(),
+      audited: () => (_ctx, next) => next(),
       openStreams: new OpenStreams({ most: 1 }),
       stopping: new AbortController().signal,
     })

@@ -20,12 +20,13 @@ import { TestNodes } from './nodes.ts'
 const ok = async () => undefined
 const away = () => Promise.reject(new Error('away'))
 
-function fallbackFor(members: readonly Member[], ready: ReadonlySet<string>) {
+function fallbackFor(members: readonly Member[], ready: ReadonlySet<string>, catchUp = ok) {
   const needs = { database: ok, launcher: ok } as Record<string, () => Promise<void>>
   const fallbackNode = new FallbackNode({
     needs,
     membership: { members: () => members, local: memberOf('a') },
     isReady: async ({ name }) => ready.has(name),
+    catchUp,
     log: silent,
   })
   return { needs, fallbackNode }
@@ -53,6 +54,20 @@ t.test('a node without its database or Launcher finds a ready node', async (t) =
   t.equal(await found(), 'd')
   needs['database'] = ok
   t.equal(await found(), undefined)
+})
+
+t.test('a node answers again only after it has read what it missed', async (t) => {
+  let read: () => Promise<undefined> = away
+  const members = [memberOf('a'), memberOf('b')]
+  const { needs, fallbackNode } = fallbackFor(members, new Set(['b']), () => read())
+  needs['database'] = away
+  await fallbackNode.find()
+  needs['database'] = ok
+  await fallbackNode.find()
+  t.equal(fallbackNode.name, 'b', 'the read has failed')
+  read = async () => void t.equal(fallbackNode.name, 'b', 'during the read')
+  await fallbackNode.find()
+  t.equal(fallbackNode.name, undefined)
 })
 
 t.test('a node that reports ready uses no fallback node', async (t) => {

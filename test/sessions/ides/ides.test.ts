@@ -1,8 +1,8 @@
+import { execFileSync } from 'node:child_process'
 import { chmod, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import type { IdeName } from '../../../src/sessions/session.ts'
 import { Ides } from '../../../src/sessions/ides/ides.ts'
 import {
   describeInstallState,
@@ -12,6 +12,8 @@ import {
 import type { InstallState } from '../../../src/sessions/ides/install/state.ts'
 import { InstallReport } from '../../../src/sessions/ides/install/report.ts'
 import { usableByAll } from '../../../src/sessions/ides/system-programs.ts'
+import { dataDirectory } from '../../fixtures/atelier.ts'
+import { placePlainIde } from '../../fixtures/sessions/plain-ide.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
 import { strictly } from '../../fixtures/strictly.ts'
@@ -97,7 +99,7 @@ t.test('the error for a missing IDE names the command that installs it', async (
 
 t.test('an IDE of container images needs no installation on the node', async (t) => {
   const inImages = ['jupyterlab', 'vscode', 'rstudio'] as const
-  const ides = new Ides({ directory: t.testdir(), path: '', inImages, log: silent })
+  const ides = new Ides({ directory: '/nonexistent', path: '', inImages, log: silent })
   const states = (await ides.list()).map(({ name, state }) => `${name}: ${state}`)
   t.strictSame(states, [
     'jupyterlab: installed',
@@ -105,17 +107,36 @@ t.test('an IDE of container images needs no installation on the node', async (t)
     'vscode: installed',
     'rstudio: installed',
   ])
-  const scriptOf = async (name: IdeName) => {
-    const context = { sessionId: 'i', prefix: '/s/i', home: '/', secret: 'x' }
-    return (await ides.get(name).command(context)).script
+  const image = t.testdir({ own: {}, home: {} })
+  const context = { sessionId: 'i', prefix: '/s/i', home: join(image, 'home'), secret: 'x' }
+  const own = { ATELIER_DIRECTORY: join(image, 'own'), ATELIER_SOCKET: 'socket' }
+  const env = { ...own, HOME: context.home, PATH: `${image}:/usr/bin:/bin` }
+  for (const [name, command] of [
+    ['jupyterlab', 'jupyter-lab'],
+    ['vscode', 'code-server'],
+  ] as const) {
+    await writeFile(join(image, command), `#!/bin/sh\necho ${command}\n`, { mode: 0o755 })
+    const { script } = await ides.get(name).command(context)
+    const printed = execFileSync('/bin/sh', ['-c', script], { encoding: 'utf8', env })
+    t.equal(printed, `${command}\n`, 'the container finds it by name')
   }
-  t.match(
-    await scriptOf('jupyterlab'),
-    /^exec "\$@" 'jupyter-lab' /m,
-    'the container finds it by name',
-  )
-  t.match(await scriptOf('vscode'), /^exec 'code-server' /m)
   t.match(await ides.jupyter(), strictly({ words: ['jupyter-lab'] }), 'runs notebooks as jobs')
+})
+
+t.test('pods run the IDE of their image, even if the node has its own', async (t) => {
+  const directory = await placePlainIde(await dataDirectory(t))
+  const options = { directory, path: '', imageClusters: ['pods'], log: silent }
+  const context = { sessionId: 'i', prefix: '/s/i', home: '/home/ada', secret: 'x' }
+  const programOf = async (ides: Ides, cluster: string | null) => {
+    const { script } = await ides.get('jupyterlab', cluster).command(context)
+    return /^GIVEN_PROGRAM='?([^'\n]*)/m.exec(script)?.[1]
+  }
+  const declared = new Ides({ ...options, inImages: ['jupyterlab'] })
+  t.equal(await programOf(declared, 'pods'), 'jupyter-lab')
+  t.strictSame((await declared.jupyter('pods')).words, ['jupyter-lab'])
+  t.match(await programOf(declared, null), /^\//)
+  t.match(await programOf(declared, 'hpc'), /^\//)
+  t.match(await programOf(new Ides(options), 'pods'), /^\//, 'pods may mount the IDEs of the nodes')
 })
 
 t.test('ignores invalid state files', async (t) => {
@@ -158,7 +179,7 @@ t.test('uses a program installed on the system if every account can run it', asy
   const { script } = await ides
     .get('jupyter-notebook')
     .command({ sessionId: 'i', prefix: '/s/i', home: '/home/x', secret: 's' })
-  t.match(script, '--NotebookApp.sock=')
+  t.match(script, '--NotebookApp.sock_mode=')
 
   await chmod(file, 0o750)
   t.equal(await usableByAll(file), false, 'not executable by other accounts')

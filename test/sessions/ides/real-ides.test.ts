@@ -2,6 +2,7 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { Agent, request } from 'undici'
+import { needs } from '../../fixtures/needs.ts'
 import { until } from '../../fixtures/until.ts'
 import { openKernel } from './fixtures/kernel-socket.ts'
 import { PREFIX, type RunningIde, startIde } from './fixtures/running-ide.ts'
@@ -45,7 +46,8 @@ for (const name of ['jupyterlab', 'jupyter-notebook'] as const) {
       await answer.body.dump()
     })
 
-    if (name === 'jupyterlab') await t.test("runs Debian's R kernel", (t) => runsR(t, running))
+    if (name === 'jupyterlab')
+      await t.test("runs Debian's R kernel", needs('r'), (t) => runsR(t, running))
   })
 }
 

@@ -140,13 +140,15 @@ t.test('the chosen Python and R come first in each IDE', async (t) => {
   const { directory, context } = places(t, 'home')
   const scratch = shortPlace(t)
   const program = await printer(directory)
-  const path = `/envs/a b/bin:${scratch}/bin:/opt/R/4.4.1/bin:`
+  const path = `/envs/a b/bin:${scratch}/pip:${scratch}/bin:/opt/R/4.4.1/bin:`
   const chosen = { ...context, versions }
 
   const jupyter = run(jupyterScript(program, 'lab', chosen), scratch)
   t.equal(jupyter[1], `PATH=${path}/usr/bin:/bin`)
   const kernel = join(scratch, 'share/jupyter/kernels/python3/kernel.json')
-  t.match(JSON.parse(readFileSync(kernel, 'utf8')), { display_name: 'Python 3.12.1 (venv a b)' })
+  t.match(JSON.parse(readFileSync(kernel, 'utf8')), {
+    display_name: 'Python (project, else venv a b)',
+  })
 
   const vscode = run(vscodeScript([program], chosen), scratch)
   t.equal(vscode[1], `PATH=${path}/usr/bin:/bin`)
@@ -184,13 +186,15 @@ t.test('a folder remembers its environment until the default is chosen', async (
   writeFileSync(`${mine}/bin/python`, '', { mode: 0o755 })
   const python = { ...versions.python, prefix: mine, program: `${mine}/bin/python3` }
   const start = (folder: string, versions: object) => {
-    const given = { ...context, kit: join(directory, 'kit'), folder, versions }
+    const given = { ...context, jupyterBuild: join(directory, 'jupyter'), folder, versions }
     return run(jupyterScript(program, 'lab', given), shortPlace(t), { HOME: home })[1] ?? ''
   }
   const isMine = (path: string) => path.startsWith(`PATH=${mine}/bin:`)
   t.ok(isMine(start(folder ?? '', { python })))
   t.ok(isMine(start(folder ?? '', {})), 'the next session uses it too')
   t.notOk(isMine(start(other ?? '', {})), 'other folders do not')
+  t.ok(isMine(start(home, { python })))
+  t.notOk(isMine(start(home, {})), 'the home directory remembers nothing')
   t.notOk(isMine(start(folder ?? '', { forget: true })))
   t.notOk(isMine(start(folder ?? '', {})), 'the folder has forgotten it')
 })
@@ -204,8 +208,10 @@ t.test('no start script contains the secret', async (t) => {
 })
 
 t.test('terminals use bash if the account has no login shell', async (t) => {
-  const { scratch, context } = places(t, 'home')
-  const script = jupyterScript('/usr/bin/env', 'lab', context).replace(/ --no-browser.*/, '')
+  const { directory, scratch, context } = places(t, 'home')
+  const program = join(directory, 'print-environment')
+  writeFileSync(program, '#!/bin/sh\nexec env\n', { mode: 0o755 })
+  const script = jupyterScript(program, 'lab', context)
   for (const [given, used] of [
     ['', '/bin/bash'],
     ['/usr/sbin/nologin', '/bin/bash'],
@@ -214,6 +220,14 @@ t.test('terminals use bash if the account has no login shell', async (t) => {
   ] as const) {
     t.ok(run(script, scratch, { SHELL: given }).includes(`SHELL=${used}`), given)
   }
+})
+
+t.test("an IDE gets the user's variables whose names its script also uses", async (t) => {
+  const { directory, scratch, context } = places(t, 'home')
+  const program = join(directory, 'print-environment')
+  writeFileSync(program, '#!/bin/sh\nexec env\n', { mode: 0o755 })
+  const lines = run(jupyterScript(program, 'lab', context), scratch, { folder: 'a', url: 'b' })
+  t.strictSame(lines.filter((line) => /^[a-z]+=/.test(line)).toSorted(), ['folder=a', 'url=b'])
 })
 
 t.test("Debian's Notebook 6 gets its own options, and a link to Atelier", async (t) => {

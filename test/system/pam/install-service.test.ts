@@ -5,8 +5,9 @@ import { installService, pamStyle } from '../../../src/system/pam/install-servic
 import { hasService, serviceTrouble, SERVICE_NAME } from '../../../src/system/pam/service-files.ts'
 import { serviceText } from '../../../src/system/pam/service-text.ts'
 import { run } from '../../cli/fixtures/run.ts'
-import { isRoot, makeAccount } from '../../fixtures/identity/accounts.ts'
+import { makeAccount } from '../../fixtures/identity/accounts.ts'
 import { makePamService } from '../../fixtures/identity/pam-service.ts'
+import { needs } from '../../fixtures/needs.ts'
 import { signInBy } from '../../launcher/service/fixtures/sign-in-by.ts'
 
 t.test('the service file follows the style of the system and is never replaced', async (t) => {
@@ -53,16 +54,12 @@ t.test('invalid names and services that need no password from root are refused',
   for (const name of ['good', 'a.b-c_9']) t.ok(hasService(name, [folder]), name)
 })
 
-t.test(
-  'users can sign in with the installed service',
-  { skip: !isRoot && 'only root can check the passwords of others with PAM' },
-  async (t) => {
-    const { name: user, password } = await makeAccount(t)
-    const authenticate = signInBy(makePamService(t, serviceText(pamStyle())))
-    t.strictSame(await authenticate(user, password), { user })
-    await t.rejects(authenticate(user, 'wrong'), { code: 'SIGN_IN_FAILED' })
-  },
-)
+t.test('users can sign in with the installed service', needs('accounts'), async (t) => {
+  const { name: user, password } = await makeAccount(t)
+  const authenticate = signInBy(makePamService(t, serviceText(pamStyle())))
+  t.strictSame(await authenticate(user, password), { user })
+  await t.rejects(authenticate(user, 'wrong'), { code: 'SIGN_IN_FAILED' })
+})
 
 t.test('pam install --print shows the service file without installing it', async (t) => {
   const { code, stdout } = await run('pam', 'install', '--print')

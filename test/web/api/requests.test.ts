@@ -1,5 +1,5 @@
 import t from 'tap'
-import { allPages } from '../../../src/web/api/all-pages.ts'
+import { allPages } from '../../../src/web/api/queries.ts'
 import { RequestKeys } from '../../../src/web/api/request-keys.ts'
 
 t.test('reads all pages of a list', async (t) => {

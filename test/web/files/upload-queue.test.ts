@@ -11,6 +11,7 @@ const MIB = 1024 * 1024
 function standIn(failures: (Error | null)[] = []) {
   const stored: Buffer[] = []
   const asked: string[] = []
+  const replaces: (string | null)[] = []
   let pauses = 0
   const length = () => stored.reduce((total, each) => total + each.length, 0)
   const queue = new UploadQueue({
@@ -22,6 +23,7 @@ function standIn(failures: (Error | null)[] = []) {
     },
     async send({ address, body }: SentPart) {
       const query = new URLSearchParams(address.split('?')[1])
+      replaces.push(query.get('replace'))
       const failure = failures.shift()
       if (failure != null) throw failure
       t.equal(Number(query.get('offset')), length())
@@ -31,7 +33,7 @@ function standIn(failures: (Error | null)[] = []) {
     },
     pause: async () => void (pauses += 1),
   })
-  return { queue, asked, length, pauses: () => pauses }
+  return { queue, asked, replaces, length, pauses: () => pauses }
 }
 
 const large = { file: new File([new Uint8Array(70 * MIB)], 'large'), name: 'large' }
@@ -64,6 +66,15 @@ t.test('a file that exists waits for the user', async (t) => {
   await until(() => queue.uploads()[0]?.state === 'done')
   queue.remove(new Set([1]))
   t.strictSame([queue.uploads(), asked], [[], []], 'a small file needs one request')
+})
+
+t.test('a file that the bin cannot take waits for the user again', async (t) => {
+  const { queue, replaces } = standIn([new ApiError('BIN_MISSING', 409, 'no bin')])
+  queue.add('/data', [{ file: new File(['x'], 'x'), name: 'x' }])
+  await until(() => queue.uploads()[0]?.state === 'binless')
+  queue.retry(new Set([1]), { replace: true })
+  await until(() => queue.uploads()[0]?.state === 'done')
+  t.strictSame(replaces, ['false', 'true'], 'it is overwritten on request')
 })
 
 t.test('a full disk ends the upload with the reason', async (t) => {

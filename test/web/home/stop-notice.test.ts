@@ -1,7 +1,7 @@
 import t from 'tap'
 import { formatLeft } from '../../../src/web/format/format-moment.ts'
 import { keepChoices, toInput } from '../../../src/web/home/keep-choices.ts'
-import { stopNotice } from '../../../src/web/home/stop-notice.ts'
+import { stopNotice } from '../../../src/web/home/stop-countdown.tsx'
 
 const NOW = new Date(2026, 10, 23, 12).getTime()
 const MINUTE = 60_000

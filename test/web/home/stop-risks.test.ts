@@ -1,6 +1,6 @@
 import t from 'tap'
 import { nameProblem } from '../../../src/web/home/name-problem.ts'
-import { runningWords, stopRisks } from '../../../src/web/home/stop-risks.ts'
+import { runningWords, stopRisks } from '../../../src/web/home/stop-dialog.tsx'
 
 const NOW = Date.parse('2026-01-01T12:00:00Z')
 const MINUTE = 60_000

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { shortcutOf } from '../../../src/web/keyboard/shortcut.ts'
+import { shortcutOf } from '../../../src/web/keyboard/use-shortcuts.ts'
 
 const press = {
   key: 'n',

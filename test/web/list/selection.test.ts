@@ -10,7 +10,7 @@ import {
   type Selection,
 } from '../../../src/web/list/selection.ts'
 import { SESSION_STATES } from '../../../src/sessions/session.ts'
-import { inParallel } from '../../../src/web/api/in-parallel.ts'
+import { inParallel } from '../../../src/web/list/use-bulk.ts'
 import { sessionView } from '../../browser/scenes.ts'
 
 const shown = ['a', 'b', 'c', 'd', 'e']

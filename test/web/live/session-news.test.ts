@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { SessionState } from '../../../src/sessions/session.ts'
-import { newsOf } from '../../../src/web/live/session-news.ts'
+import { newsOf } from '../../../src/web/live/use-server-events.ts'
 import { reasonOf, reasonText } from '../../../src/web/sign-in/sign-in-reason.ts'
 import { sessionView } from '../../browser/scenes.ts'
 

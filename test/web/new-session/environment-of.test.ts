@@ -12,12 +12,8 @@ const version = (id: string, folders?: readonly string[]): VersionView => ({
 })
 
 t.test('the dialog begins with the environment that the folder remembers', async (t) => {
-  const versions = [
-    version('plain'),
-    version('maps', ['/srv/maps', '/srv/more']),
-    version('my', ['~']),
-  ]
+  const versions = [version('plain'), version('maps', ['/srv/maps', '/srv/more'])]
   t.equal(environmentOf('/srv/more', versions), 'maps')
-  t.equal(environmentOf('', versions), 'my', 'no folder means the home directory')
+  t.equal(environmentOf('', versions), '')
   t.equal(environmentOf('/srv', versions), '')
 })

@@ -18,9 +18,16 @@ t.test('without a dialog, a session uses the preferred version if it is availabl
     ['rstudio', '3.12', null],
   ] as const) {
     t.same(
-      usualVersions(ide, versions, () => wish),
+      usualVersions(ide, { data: versions, isPending: false }, () => wish),
       { python, r: null },
       `${wish} in ${ide}`,
     )
   }
+})
+
+t.test('while the versions are loading, a session asks for the preferred ones', async (t) => {
+  const loading = { data: undefined, isPending: true }
+  const first = (language: string) => (language === 'python' ? '3.12' : '')
+  t.strictSame(usualVersions('vscode', loading, first), { python: '3.12', r: null })
+  t.strictSame(usualVersions('rstudio', loading, first), { python: null, r: null })
 })

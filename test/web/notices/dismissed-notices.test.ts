@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { NoticeJson } from '../../../src/api/admin/notice-json.ts'
-import { shownNotices, withDismissed } from '../../../src/web/notices/dismissed-notices.ts'
+import { shownNotices, withDismissed } from '../../../src/web/notices/use-notices.ts'
 
 const notice = (id: string, changes: Partial<NoticeJson> = {}): NoticeJson => ({
   id,

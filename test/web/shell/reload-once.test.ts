@@ -1,5 +1,5 @@
 import t from 'tap'
-import { reloadOnce, type TabStorage } from '../../../src/web/shell/reload-once.ts'
+import { reloadOnce, type TabStorage } from '../../../src/web/shell/load-later.tsx'
 
 /** A browser tab whose server responds. `reloads` counts the reloads of its page. */
 function tab() {

@@ -12,6 +12,8 @@ const TERMINATED = 143
 const KILLED = 137
 /** How many ms the output of a job may take to stop after it is suspended, and for how long it must then stay the same. */
 const SETTLE = 1_000
+/** How many times as long the output of a suspended job may continue. */
+const SETTLE_TURNS = 10
 
 /** Checks for stopping, killing, canceling, suspending and resuming jobs. */
 export const controlChecks: readonly Check[] = [
@@ -93,7 +95,11 @@ export const controlChecks: readonly Check[] = [
       const length = () => output.reported().reduce((sum, each) => sum + each.output.length, 0)
       await jobs.control(id, 'suspend')
       await jobs.reaches(id, 'Suspended')
-      await delay(SETTLE)
+      // Grid Engine reports the status before its signal has reached the job.
+      for (let turn = 0, seen = -1; turn < SETTLE_TURNS && seen !== length(); turn++) {
+        seen = length()
+        await delay(SETTLE)
+      }
       const before = length()
       await delay(SETTLE)
       expect(length() === before, 'A suspended job still writes output.')

@@ -57,7 +57,7 @@ interface PluginJobs {
   /** Calls `listener` after each change of a job, until the returned function is called. */
   listen(listener: (job: JobRecord) => void): () => void
   submit(job: SubmittedJob): Promise<JobRecord>
-  /** Looks for a job that is not in memory, for plugins whose jobs may be elsewhere. Never throws. */
+  /** Looks for a job that is not in memory, for plugins whose jobs may be elsewhere. Throws if it cannot tell. */
   recall?(request: JobRequest): Promise<void>
   /** Returns these jobs. Throws a PluginError if a single one does not exist. */
   requested(request: JobRequest): readonly JobRecord[]

@@ -5,9 +5,13 @@ import { kill } from 'node:process'
 import { setTimeout as delay } from 'node:timers/promises'
 import { systemCode } from '../../../errors.ts'
 import { isLive, parseStat, type ProcStat } from '../../../system/proc-stat.ts'
+import type { ProcessFacts } from './program-title.ts'
 
 /** The clock ticks per second (USER_HZ), which are always 100 for user space on Linux. */
 const TICKS_PER_SECOND = 100
+
+/** How many words of a command line are examined. */
+const MOST_WORDS = 100
 
 /** The variable that identifies the processes of a job. */
 export const JOB_ID_VARIABLE = 'ATELIER_JOB_ID'
@@ -96,9 +100,22 @@ export function* readDescriptors(pid: number): Generator<string | undefined> {
 }
 
 /** Returns the name of a process, with question marks for characters other than printable ASCII. Empty if it has exited. */
-export function readName(pid: number): string {
+function readName(pid: number): string {
   const name = readGone(() => readFileSync(`/proc/${pid}/comm`, 'latin1')) ?? ''
   return name.replace(/\n$/, '').replace(/[^\x20-\x7e]/g, '?')
+}
+
+/** Returns what a process runs, and where. The values are empty if it has exited. */
+export function readProcessFacts(pid: number): ProcessFacts {
+  const read = (file: string) => readGone(() => readFileSync(`/proc/${pid}/${file}`, 'utf8')) ?? ''
+  return {
+    name: readName(pid),
+    words: read('cmdline')
+      .split('\0', MOST_WORDS)
+      .filter((word) => word !== ''),
+    directory: readGone(() => readlinkSync(`/proc/${pid}/cwd`)) ?? '',
+    notebook: /(?:^|\0)JPY_SESSION_NAME=([^\0]*)/.exec(read('environ'))?.[1],
+  }
 }
 
 /** Returns the tables of TCP sockets in our network namespace, IPv4 then IPv6 (proc_pid_net(5)). */

@@ -3,9 +3,10 @@ import {
   listProcesses,
   type Process,
   readDescriptors,
-  readName,
+  readProcessFacts,
   readTcpTables,
 } from './processes.ts'
+import { programTitle } from './program-title.ts'
 
 /** A listening TCP socket, from a line of /proc/net/tcp or tcp6. */
 export interface Listener {
@@ -48,13 +49,13 @@ export function parseListeners(table: string): Listener[] {
 }
 
 /**
- * Returns the loopback ports on which a job listens, in order. `holders` contains the name of the job's process for
+ * Returns the loopback ports on which a job listens, in order. `holders` contains the names of the job's process for
  * each inode. An address where another user's process might answer is left out.
  */
 export function portsOf(
   listeners: readonly Listener[],
   uid: number,
-  holders: ReadonlyMap<string, string>,
+  holders: ReadonlyMap<string, Pick<JobPort, 'process' | 'title'>>,
 ): JobPort[] {
   const ports: JobPort[] = []
   const numbers = new Set(listeners.map(({ port }) => port))
@@ -65,8 +66,8 @@ export function portsOf(
       const isOwn = answering.every((each) => each.uid === uid && holders.has(each.inode))
       const [first] = answering
       if (first === undefined || !isOwn) continue
-      const process = holders.get(first.inode) ?? ''
-      ports.push({ port, address, process, listener: nameOf(answering) })
+      const names = holders.get(first.inode) ?? { process: '' }
+      ports.push({ port, address, ...names, listener: nameOf(answering) })
     }
   }
   return ports
@@ -136,5 +137,10 @@ export function servedPorts(job: PortOwner): JobPort[] {
   const processes = job.processes(listProcesses()).filter((process) => process.uid === uid)
   const pids = processes.sort((a, b) => a.startTime - b.startTime).map(({ pid }) => pid)
   const holders = [...findHolders(pids, wanted, readDescriptors)]
-  return portsOf(listeners, uid, new Map(holders.map(([inode, pid]) => [inode, readName(pid)])))
+  return portsOf(listeners, uid, new Map(holders.map(([inode, pid]) => [inode, namesOf(pid)])))
+}
+
+function namesOf(pid: number): Pick<JobPort, 'process' | 'title'> {
+  const facts = readProcessFacts(pid)
+  return { process: facts.name, title: programTitle(facts) }
 }

@@ -13,10 +13,13 @@ import { apiStatus } from './objects.ts'
 export class ApiRefusal extends Error {
   override readonly name = 'ApiRefusal'
   readonly status: number
+  /** A word for programs, such as `AlreadyExists`; empty if Kubernetes gives none. */
+  readonly reason: string
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, reason = '') {
     super(message)
     this.status = status
+    this.reason = reason
   }
 }
 
@@ -28,6 +31,7 @@ export class NoAnswer extends Error {
 /** How long the API may take to answer, in ms. It is shorter than the Launcher's time limit for a request. */
 const ANSWER_WITHIN = 10_000
 
+const CREATE_ATTEMPTS = 10
 const FORBIDDEN = 403
 const PATCH = 'application/merge-patch+json'
 
@@ -80,7 +84,15 @@ export class KubernetesApi {
   }
 
   async create<S extends z.ZodType>(path: string, body: object, schema: S, query: Query = {}) {
-    return schema.parse(await this.#ask('POST', path, { body, query }))
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return schema.parse(await this.#ask('POST', path, { body, query }))
+      } catch (error) {
+        // Objects that are created at the same time compete for the counters of a quota.
+        if (!(error instanceof ApiRefusal && error.reason === 'Conflict')) throw error
+        if (attempt === CREATE_ATTEMPTS) throw noAnswer(error)
+      }
+    }
   }
 
   /** Changes an object by a merge patch. */
@@ -206,10 +218,11 @@ export class KubernetesApi {
     const { statusCode } = answer
     if (statusCode < 300) return answer
     const said = await answer.body.text().catch(() => '')
-    const message = messageIn(said) || `HTTP status ${statusCode}`
+    const status = statusIn(said)
+    const message = status.message || `HTTP status ${statusCode}`
     // Behind these, the request may have been carried out, or may succeed later.
     if (statusCode >= 500 || statusCode === 429) throw new NoAnswer(message)
-    throw new ApiRefusal(statusCode, message)
+    throw new ApiRefusal(statusCode, message, status.reason)
   }
 
   /** Returns the connections to use, and the headers that sign in. Certificates and tokens may change at any time. */
@@ -244,11 +257,11 @@ function isForbidden(error: unknown): boolean {
   return error instanceof ApiRefusal && error.status === FORBIDDEN
 }
 
-function messageIn(said: string): string {
+function statusIn(said: string): { readonly message: string; readonly reason: string } {
   try {
-    return apiStatus.parse(JSON.parse(said)).message
+    return apiStatus.parse(JSON.parse(said))
   } catch {
-    return said.slice(0, 500).trim()
+    return { message: said.slice(0, 500).trim(), reason: '' }
   }
 }
 

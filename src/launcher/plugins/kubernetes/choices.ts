@@ -42,6 +42,8 @@ export function readChoices(
   const wantedMib = limits.memoryBytes === null ? null : Math.ceil(limits.memoryBytes / MIB)
   const [queue = null, ...more] = job.queues
   if (more.length > 0) throw refused('A job has one queue.')
+  const count = within('GPUs', gpus ?? (gpuType === null ? 0 : 1), settings.max_gpus) ?? 0
+  if (gpuType !== null) within(`GPUs of the type ${gpuType}`, count, config.gpu_types[gpuType]?.max)
   return {
     image: imageOf(job.container?.image ?? '', settings),
     queue: oneOf('queue', queue, Object.keys(config.queues)),
@@ -51,7 +53,7 @@ export function readChoices(
       wantedMib ?? settings.default_memory_mib,
       settings.max_memory_mib,
     ),
-    gpus: within('GPUs', gpus ?? (gpuType === null ? 0 : 1), settings.max_gpus) ?? 0,
+    gpus: count,
     gpuType,
     seconds: within(
       'seconds',

@@ -1,14 +1,16 @@
 import { z } from 'zod'
-import { JOB_STATUSES, type JobStatus } from '../../service/job.ts'
+import { JOB_STATUSES, type JobStatus, TIME_LIMIT_CODE } from '../../service/job.ts'
 import { signalSentence, memoryMessage } from '../kit/job-record.ts'
 import { MARKS } from './labels.ts'
 import type { ApiEvent, ApiJob, ApiPod, ContainerStatus } from './objects.ts'
 import { CONTAINER } from './pod-patch.ts'
+import { short, waitSentence } from './wait-reasons.ts'
 
 /** The state of a job for the Launcher. */
 const jobState = z.object({
   status: z.enum(JOB_STATUSES),
   statusMessage: z.string(),
+  statusCode: z.string().optional(),
   exitCode: z.int().nullable(),
   host: z.string(),
   /** When the state began; empty if Kubernetes does not say. */
@@ -48,6 +50,18 @@ export function startedPod(pods: readonly SeenPod[]): SeenPod | undefined {
 export function hasEndedItself({ pod, isGone }: SeenPod): boolean {
   const isDeleted = isGone || pod.metadata.deletionTimestamp != null
   return !isDeleted && containerOf(pod)?.state.terminated != null
+}
+
+/** Returns the pods that nothing has deleted yet. */
+export function remainingPods(pods: ReadonlyMap<string, SeenPod>): readonly ApiPod[] {
+  const remaining = [...pods.values()].filter(({ isGone }) => !isGone).map(({ pod }) => pod)
+  return remaining.filter(({ metadata }) => !metadata.deletionTimestamp)
+}
+
+/** Returns the init container whose failure has ended a pod. Sidecars come first in the list, and end with the pod. */
+export function failedInitContainer({ status }: ApiPod): ContainerStatus | undefined {
+  if (status.phase !== 'Failed') return undefined
+  return status.initContainerStatuses.findLast(({ state }) => state.terminated?.exitCode)
 }
 
 /** Converts what is known about a job. Without an answer from Kubernetes, nothing is new, and so the state stays the same. */
@@ -95,6 +109,8 @@ function containerOf({ status }: ApiPod): ContainerStatus | undefined {
 
 const KILLED = 137
 const STOPPED = 143
+/** The exit code of the start script if it refuses a job. */
+const REFUSED = 126
 /** The reasons of containers whose program could not start. */
 const NOT_STARTED = ['StartError', 'ContainerCannotRun', 'CreateContainerError']
 
@@ -112,12 +128,16 @@ function podEnd({ pod, isGone }: SeenPod, memoryMib: number | null): JobState | 
   if (terminated && NOT_STARTED.includes(terminated.reason)) {
     return end('Failed', `The program cannot start: ${short(terminated.message)}`)
   }
+  if (terminated?.exitCode === REFUSED && terminated.message !== '') {
+    return end('Failed', short(terminated.message))
+  }
   if (terminated && ending === 'stop') {
     return end('Finished', signalSentence(terminated.exitCode), terminated.exitCode)
   }
   if (ending === 'stop') return end('Finished', signalSentence(STOPPED), STOPPED)
   if (status.reason === 'DeadlineExceeded') {
-    return end('Killed', 'Kubernetes stopped the job, because it reached its time limit.')
+    const message = 'Kubernetes stopped the job, because it reached its time limit.'
+    return { ...end('Killed', message), statusCode: TIME_LIMIT_CODE }
   }
   if (terminated?.reason === 'OOMKilled') {
     const message =
@@ -131,8 +151,18 @@ function podEnd({ pod, isGone }: SeenPod, memoryMib: number | null): JobState | 
   }
   if (isGone || metadata.deletionTimestamp) return end('Killed', removalSentence(pod))
   if (terminated) return end('Finished', signalSentence(terminated.exitCode), terminated.exitCode)
+  const failed = failedInitContainer(pod)
+  if (failed !== undefined) return end('Failed', initSentence(failed))
   const reason = short(status.message || status.reason || 'it gives no reason.')
   return end('Failed', `The node ${spec.nodeName} did not start the job: ${reason}`)
+}
+
+function initSentence({ name, state }: ContainerStatus): string {
+  const { exitCode = 1, reason = '', message = '' } = state.terminated ?? {}
+  const how = reason === 'OOMKilled' ? 'ran out of memory' : `failed with exit code ${exitCode}`
+  // Programs say last why they fail.
+  const said = short(message.trim().split('\n').slice(-2).join(' '))
+  return `The init container ${name} ${how}${said === '' ? '. See the output.' : `: ${said}`}`
 }
 
 const REMOVALS: Readonly<Record<string, string>> = {
@@ -160,7 +190,7 @@ function podState(pod: ApiPod, event: Seen['event']): JobState {
     ? `The node ${host} does not respond. The job may still run there.`
     : isEnding
       ? `${removalSentence(pod)} Its program is shutting down.`
-      : ''
+      : (annotations[MARKS.warning] ?? '')
   const state = { status: 'Running' as const, statusMessage, exitCode: null, host }
   return { ...state, since: running.startedAt, ...limitOf(pod) }
 }
@@ -178,73 +208,4 @@ function pending(statusMessage: string): JobState {
 
 function ended(status: JobStatus, statusMessage: string, exitCode: number | null = null) {
   return { status, statusMessage, exitCode, since: '' }
-}
-
-/** What the scheduler says about nodes, and what it means. */
-const SHORTAGES: readonly (readonly [RegExp, string])[] = [
-  [/Insufficient cpu/, 'processors'],
-  [/Insufficient memory/, 'memory'],
-  [/Insufficient \S*gpu/, 'GPUs'],
-  [/Insufficient ephemeral-storage/, 'disk space'],
-  [/Too many pods/, 'places for pods'],
-]
-
-/** Explains why a job waits; empty if it is just about to start. */
-function waitSentence(pod: ApiPod | undefined, event: Seen['event']): string {
-  const { reason = '', message = '' } = event ?? {}
-  if (pod === undefined) {
-    if (reason !== 'FailedCreate') return ''
-    if (/exceeded quota/.test(message)) {
-      return `The job waits, because the quota of the namespace is used up: ${short(message)}`
-    }
-    return `Kubernetes refuses the pod of the job: ${short(message)}`
-  }
-  if (reason === 'TriggeredScaleUp') return 'The job waits for a new node, which is starting.'
-  const scheduled = pod.status.conditions.find(({ type }) => type === 'PodScheduled')
-  if (scheduled?.status === 'False') return placeSentence(scheduled.message)
-  const { initContainerStatuses, containerStatuses } = pod.status
-  const waiting = [...initContainerStatuses, ...containerStatuses].find(
-    ({ state }) => state.waiting && !IS_STARTING.includes(state.waiting.reason),
-  )
-  if (waiting?.state.waiting) return containerSentence(waiting.image, waiting.state.waiting)
-  if (/^Failed(Mount|AttachVolume|Binding)$/.test(reason)) {
-    return `The job waits for a volume: ${short(message)}`
-  }
-  if (reason === 'FailedCreatePodSandBox') {
-    return `The node ${pod.spec.nodeName} cannot start the job: ${short(message)}`
-  }
-  if (reason === 'Pulling') return `The node ${pod.spec.nodeName} is downloading the image.`
-  return ''
-}
-
-const IS_STARTING = ['', 'ContainerCreating', 'PodInitializing']
-
-function placeSentence(message: string): string {
-  const lacks = SHORTAGES.filter(([pattern]) => pattern.test(message)).map(([, what]) => what)
-  if (lacks.length > 0) return `The job waits until a node has enough free ${lacks.join(' and ')}.`
-  if (/persistentvolumeclaim/i.test(message)) return `The job waits for a volume: ${short(message)}`
-  if (message.startsWith('0/0 nodes') || message.includes('no nodes available')) {
-    return 'The job waits, because the cluster has no nodes.'
-  }
-  if (/affinity|selector|taint/.test(message)) {
-    return `The job waits, because no node is allowed for it: ${short(message)}`
-  }
-  return `The job waits for a node: ${short(message)}`
-}
-
-function containerSentence(
-  image: string,
-  { reason, message }: { readonly reason: string; readonly message: string },
-): string {
-  if (/^(ErrImage|ImagePull|RegistryUnavailable|ImageInspect)/.test(reason)) {
-    return `Kubernetes cannot pull the image ${image}: ${short(message)}`
-  }
-  if (reason === 'InvalidImageName') return `${image} is not the name of an image.`
-  return `The container of the job cannot start (${reason}): ${short(message)}`
-}
-
-/** Cuts off long messages. */
-function short(message: string): string {
-  const line = message.replaceAll(/\s+/g, ' ').trim()
-  return line.length > 300 ? `${line.slice(0, 300)}…` : line
 }

@@ -2,8 +2,15 @@ import { z } from 'zod'
 import type { Log } from '../../../log.ts'
 import { isFinalStatus } from '../../service/job.ts'
 import { type JobRecord, jobRecord } from '../kit/job-record.ts'
-import { type JobState, POD_MISSING, startedPod, stateOf, type SeenPod } from './job-state.ts'
-import { MARKS } from './labels.ts'
+import {
+  type JobState,
+  POD_MISSING,
+  remainingPods,
+  startedPod,
+  stateOf,
+  type SeenPod,
+} from './job-state.ts'
+import { isHelper, MARKS } from './labels.ts'
 import type { ApiEvent, ApiJob, ApiPod } from './objects.ts'
 import { isReleased } from './submission.ts'
 
@@ -30,6 +37,14 @@ export interface KnownJob {
   readonly pods: ReadonlyMap<string, SeenPod>
   readonly state: JobState
   readonly record: KubernetesRecord
+}
+
+/** Returns the pod of a job that has not ended, if it has a node and a volume that only one node can mount. */
+export function podWithVolume({ state, pods }: KnownJob): ApiPod | undefined {
+  if (isFinalStatus(state.status)) return undefined
+  return remainingPods(pods).find(
+    ({ metadata, spec }) => metadata.labels[MARKS.volume] !== undefined && spec.nodeName !== '',
+  )
 }
 
 /**
@@ -66,6 +81,12 @@ export class JobTable {
   get(id: string): KnownJob | undefined {
     const known = this.#jobs.get(id)
     return known && isReleased(known.job) ? known : undefined
+  }
+
+  /** Returns the pod of a session or job of this user that holds the user's volume on its node. */
+  volumeHolder(user: string): ApiPod | undefined {
+    const work = this.list().filter(({ record }) => record.user === user && !isHelper(record))
+    return work.map(podWithVolume).find((pod) => pod !== undefined)
   }
 
   seeJob(job: ApiJob): void {
@@ -159,7 +180,7 @@ export class JobTable {
     const computed = () => stateOf({ ...seen, memoryMib: submitted.memoryMib })
     const state = wasFinal ? before.state : isGiven ? given : computed()
     const wasPending = before === undefined || before.state.status === 'Pending'
-    const hasStarted = startedPod(seen.pods) !== undefined
+    const hasStarted = startedPod(seen.pods) !== undefined || state.exitCode !== null
     // A short job may have ended since the last report, but the Launcher expects each state.
     if (before && wasPending && hasStarted && isFinalStatus(state.status) && isReleased(job)) {
       const running = { ...state, status: 'Running' as const, statusMessage: '', exitCode: null }

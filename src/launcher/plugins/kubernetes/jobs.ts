@@ -6,10 +6,12 @@ import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import { maySee } from '../kit/job-record.ts'
 import { ApiRefusal } from './api.ts'
-import { hasEndedItself, startedPod } from './job-state.ts'
+import { Chores } from './chores.ts'
+import { JobObjects } from './job-objects.ts'
+import { startedPod } from './job-state.ts'
 import { JobTable, type KnownJob, type KubernetesRecord } from './job-table.ts'
-import { MARKS, selectorOf } from './labels.ts'
-import { apiEvent, apiJob, apiPod, apiService, pageOf } from './objects.ts'
+import { isHelper, MARKS, selectorOf } from './labels.ts'
+import { apiEvent, apiJob, type ApiPod, apiPod, apiService, pageOf } from './objects.ts'
 import {
   asPluginError,
   isConflict,
@@ -25,14 +27,13 @@ interface JobRequest {
   readonly username: string
 }
 
-interface KubernetesJobsParts extends SubmissionParts {
+interface KubernetesJobsParts extends Omit<SubmissionParts, 'volumeHolder'> {
   readonly log: Log
   /** After how many seconds Kubernetes ends each watch. */
   readonly watchSeconds: number
 }
 
-/** How long the Launcher that submitted a job has to do its chores, before others do them, in ms. */
-const CHORES_OF_OTHERS = 5_000
+const RETRY_AFTER = 5_000
 const EXPIRE_EVERY = 60_000
 /** How long a submission that broke off can still be completed, in ms. */
 const INCOMPLETE = 3_600_000
@@ -47,9 +48,8 @@ export class KubernetesJobs {
   readonly #submission: Submission
   readonly #watches: readonly { start(): Promise<void>; stop(): void }[]
   readonly #stopping = new AbortController()
-  /** The jobs that this Launcher has submitted. */
-  readonly #own = new Set<string>()
-  readonly #busy = new Set<string>()
+  readonly #objects: JobObjects
+  readonly #chores: Chores
   #expiries: NodeJS.Timeout | undefined
 
   constructor(parts: KubernetesJobsParts) {
@@ -59,9 +59,17 @@ export class KubernetesJobs {
     const ours = { ...common, labelSelector: selectorOf(cluster) }
     this.#parts = parts
     this.#table = table
-    this.#submission = new Submission(parts)
+    const { signal } = this.#stopping
+    const submission = new Submission({
+      ...parts,
+      volumeHolder: (user) => table.volumeHolder(user),
+    })
+    const objects = new JobObjects({ api, table })
+    this.#submission = submission
+    this.#objects = objects
+    this.#chores = new Chores({ api, table, objects, submission, signal, log })
     // Each job may wait for its chores.
-    setMaxListeners(0, this.#stopping.signal)
+    setMaxListeners(0, signal)
     this.#watches = [
       // Pods first, because a job without a pod would look as if it waited.
       new Watched({
@@ -69,7 +77,7 @@ export class KubernetesJobs {
         path: api.path('api/v1', 'pods'),
         schema: apiPod,
         onSeen: (pod) => table.seePod(pod),
-        onGone: (pod) => table.seePod(pod, true),
+        onGone: (pod) => void this.#losePod(pod),
       }),
       new Watched({
         ...ours,
@@ -91,13 +99,13 @@ export class KubernetesJobs {
 
   /** Loads all jobs, however long Kubernetes does not answer, because a job must not look as if it were gone. */
   async start(): Promise<void> {
-    this.#table.listen(({ id }) => void this.#tidy(id))
+    this.#table.listen((record) => this.#tidyAfter(record))
     const [pods, jobs, events] = this.#watches
     await pods?.start()
     await jobs?.start()
     // Events only explain why a job waits, and the Launcher may not have access to them.
-    void events?.start()
-    for (const { record } of this.#table.all()) void this.#tidy(record.id)
+    void events?.start().then(() => this.#readRefusals())
+    for (const { record } of this.#table.all()) void this.#chores.tidy(record.id)
     this.#expiries = setInterval(() => void this.#expire(), EXPIRE_EVERY).unref()
   }
 
@@ -120,7 +128,7 @@ export class KubernetesJobs {
     try {
       const job = await api.get(api.path('apis/batch/v1', 'jobs', jobId), apiJob)
       if (job.metadata.labels[MARKS.cluster] !== this.#parts.cluster) return
-      await this.#readPods(jobId)
+      await this.#objects.readPods(jobId)
       this.#table.seeJob(job)
     } catch {
       // Then the job is unknown here.
@@ -145,9 +153,20 @@ export class KubernetesJobs {
   async submit(submitted: SubmittedJob): Promise<KubernetesRecord> {
     const job = await this.#submission.submit(submitted)
     const { name: jobId } = job.metadata
-    this.#own.add(jobId)
+    this.#chores.adopt(jobId)
     this.#table.seeJob(job)
     return this.find({ jobId, username: '*' }).record
+  }
+
+  /** Reads a job again, and returns it; undefined if that is impossible. */
+  async reread(id: string): Promise<KnownJob | undefined> {
+    await this.#objects.readJob(id).catch(() => undefined)
+    return this.#table.get(id)
+  }
+
+  /** Notes that a client has read the whole output of a job, so that its pod can be removed. */
+  noteDelivery(id: string): void {
+    this.#chores.noteDelivery(id)
   }
 
   /** Returns the addresses of a running job: that of its pod, and of its Service if it has one. Throws a PluginError. */
@@ -169,7 +188,7 @@ export class KubernetesJobs {
   async control(request: JobRequest, operation: JobOperation): Promise<void> {
     try {
       // The last change may not have arrived yet.
-      await this.#readPods(this.find(request).record.id)
+      await this.#objects.readPods(this.find(request).record.id)
       const known = this.find(request)
       const { status } = known.record
       const allowed = operation === 'cancel' ? 'Pending' : 'Running'
@@ -211,79 +230,51 @@ export class KubernetesJobs {
 
   /** Takes back the permit of a job, and makes sure that it had not started before. */
   async #cancel(request: JobRequest): Promise<void> {
-    const { api } = this.#parts
     const { id } = this.find(request).record
     await this.#submission.withdraw(id)
-    await this.#readPods(id)
+    await this.#objects.readPods(id)
     const { state } = this.find(request)
     if (state.status !== 'Pending') throw wrongState(state.status, 'cancel')
-    const result = { ...state, status: 'Canceled', statusMessage: '' }
-    const annotations = { [MARKS.result]: JSON.stringify(result) }
-    const change = { metadata: { annotations }, spec: { parallelism: 0 } }
-    this.#table.seeJob(await api.patch(api.path('apis/batch/v1', 'jobs', id), change, apiJob))
+    await this.#objects.endJob(id, { ...state, status: 'Canceled', statusMessage: '' })
   }
 
-  async #readPods(id: string): Promise<void> {
-    const { api } = this.#parts
-    const query = { labelSelector: `${MARKS.id}=${id}` }
-    const { items } = await api.get(api.path('api/v1', 'pods'), pageOf(apiPod), { query })
-    for (const pod of items) this.#table.seePod(pod)
+  /** Starts the chores after a change of a job. If the job has got a node, the user's helper may have to make way. */
+  #tidyAfter({ id, user, status, host }: KubernetesRecord): void {
+    void this.#chores.tidy(id)
+    if (host === '' || isFinalStatus(status)) return
+    for (const { record } of this.#table.list()) {
+      if (record.user === user && isHelper(record)) void this.#chores.tidy(record.id)
+    }
   }
 
   /**
-   * Does what a job needs after a change, once for all Launchers: takes back the permit after the start, and stores the
-   * result, which must outlive the pod. Others do it if the Launcher that submitted the job does not.
+   * Enters that a pod is gone. If we have missed its end, another Launcher may have removed the pod after it stored the
+   * result. So the Job comes first, or the job would count as killed.
    */
-  async #tidy(id: string): Promise<void> {
-    if (this.#busy.has(id) || !hasChores(this.#table.get(id))) return
-    this.#busy.add(id)
+  async #losePod(pod: ApiPod): Promise<void> {
     const { signal } = this.#stopping
-    try {
-      while (!signal.aborted) {
-        if (!this.#own.has(id)) {
-          await delay(CHORES_OF_OTHERS * (1 + Math.random()), undefined, { signal })
-        }
-        const known = this.#table.get(id)
-        if (known === undefined || !hasChores(known)) return
-        try {
-          await this.#doChores(known)
-        } catch (error) {
-          if (error instanceof ApiRefusal && error.status === 404) return
-          this.#parts.log.debug({ err: error, job: id }, 'Cannot update a job in Kubernetes')
-          await delay(CHORES_OF_OTHERS, undefined, { signal })
-        }
+    const id = pod.metadata.labels[MARKS.id] ?? ''
+    while (!signal.aborted && !isFinalStatus(this.#table.get(id)?.state.status ?? 'Killed')) {
+      try {
+        await this.#objects.readJob(id)
+        break
+      } catch (error) {
+        if (error instanceof ApiRefusal) break
+        await delay(RETRY_AFTER, undefined, { signal }).catch(() => {})
       }
-    } catch {
-      // The plugin stops, and another one continues.
-    } finally {
-      this.#busy.delete(id)
     }
+    this.#table.seePod(pod, true)
   }
 
-  async #doChores({ job, state, pods }: KnownJob): Promise<void> {
+  /** Reads why waiting jobs have no pod, because Kubernetes repeats that only after minutes. Never throws. */
+  async #readRefusals(): Promise<void> {
     const { api } = this.#parts
-    const { name: id, annotations } = job.metadata
-    const isEnded = isFinalStatus(state.status)
-    if (!isEnded && startedPod([...pods.values()]) === undefined) {
-      // The job has started once, but its pod is missing.
-      await this.#readPods(id)
-      const now = this.#table.get(id)
-      if (now && startedPod([...now.pods.values()]) === undefined) this.#table.end(id)
-      return
-    }
-    if (!annotations[MARKS.started]) await this.#submission.withdraw(id)
-    const marks = {
-      [MARKS.started]: 'true',
-      ...(isEnded && { [MARKS.result]: JSON.stringify(state) }),
-    }
-    // Without parallelism, Kubernetes does not replace the pod of an ended job. A pod whose program has ended itself is never
-    // replaced, but Kubernetes could delete it with its output.
-    const mayBeReplaced = isEnded && ![...pods.values()].some(hasEndedItself)
-    const change = {
-      metadata: { annotations: marks },
-      ...(mayBeReplaced && { spec: { parallelism: 0 } }),
-    }
-    this.#table.seeJob(await api.patch(api.path('apis/batch/v1', 'jobs', id), change, apiJob))
+    const isRefused = ({ state, pods }: KnownJob) => state.status === 'Pending' && pods.size === 0
+    if (!this.#table.list().some(isRefused)) return
+    const query = { fieldSelector: 'reason=FailedCreate' }
+    const path = api.path('api/v1', 'events')
+    const page = await api.get(path, pageOf(apiEvent), { query }).catch(() => undefined)
+    for (const event of page?.items ?? []) this.#table.seeEvent(event)
   }
 
   async #expire(): Promise<void> {
@@ -295,21 +286,12 @@ export class KubernetesJobs {
         : Date.parse(job.metadata.creationTimestamp) < Date.now() - INCOMPLETE
       if (!isOld) continue
       this.#table.forget(record.id)
-      this.#own.delete(record.id)
+      this.#chores.forget(record.id)
       await this.#submission.remove(record.id).catch((error: unknown) => {
         this.#parts.log.debug({ err: error, job: record.id }, 'Cannot remove an old job')
       })
     }
   }
-}
-
-/** Returns whether a job has a state that is not yet stored in Kubernetes. */
-function hasChores(known: KnownJob | undefined): boolean {
-  if (known === undefined) return false
-  const { annotations } = known.job.metadata
-  if (isFinalStatus(known.state.status)) return !annotations[MARKS.result]
-  const hasStarted = startedPod([...known.pods.values()]) !== undefined
-  return hasStarted !== Boolean(annotations[MARKS.started])
 }
 
 function wrongState(status: string, operation: string): PluginError {

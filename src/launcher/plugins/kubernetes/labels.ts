@@ -1,3 +1,4 @@
+import { HELPER_TAG } from '../../service/job.ts'
 import type { JobRecord } from '../kit/job-record.ts'
 
 /** The labels and annotations of our objects. */
@@ -6,15 +7,28 @@ export const MARKS = {
   cluster: 'atelier/cluster',
   id: 'atelier/job',
   user: 'atelier/user',
+  /** The claim of the user's volume, if only one node can mount it. */
+  volume: 'atelier/volume',
+  /** Set on the pod of a user's helper. */
+  helper: 'atelier/helper',
   /** What was submitted, without secrets. */
   record: 'atelier/record',
   /** How the job ended. It is final, and outlives the pod. */
   result: 'atelier/result',
+  /** The end of the output of an ended job. */
+  output: 'atelier/output',
+  /** What the user must know while the pod runs. */
+  warning: 'atelier/warning',
   /** Set after the program has started. */
   started: 'atelier/started',
   /** A user has asked the pod to end: `stop` or `kill`. */
   ending: 'atelier/ending',
 } as const
+
+/** Returns whether a job is the helper that serves a user's files. */
+export function isHelper({ tags }: { readonly tags: readonly string[] }): boolean {
+  return tags.includes(HELPER_TAG)
+}
 
 const OWNER = 'atelier'
 
@@ -31,11 +45,15 @@ export function labelsOf({
   readonly record: Pick<JobRecord, 'id' | 'user'>
   readonly cluster: string
 }) {
+  return { ...userLabels(user, cluster), [MARKS.id]: id }
+}
+
+/** Returns the labels of a user's objects. */
+export function userLabels(user: string, cluster: string) {
   const isLabel = /^[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?$/.test(user)
   return {
     'app.kubernetes.io/managed-by': OWNER,
     [MARKS.cluster]: cluster,
-    [MARKS.id]: id,
     ...(isLabel && { [MARKS.user]: user }),
   }
 }

@@ -1,10 +1,15 @@
 import type { JobRecord } from '../kit/job-record.ts'
 import { JOB_ID_VARIABLE } from '../kit/processes.ts'
 import type { Choices } from './choices.ts'
-import { labelsOf, MARKS } from './labels.ts'
+import { gpuPlacement } from './gpus.ts'
+import { volumePlacement } from './home-volume.ts'
+import { isHelper, labelsOf, MARKS } from './labels.ts'
+import type { ApiPod } from './objects.ts'
 import type { KubernetesConfig, PodSettings } from './plugin-config.ts'
-import { CONTAINER, patched } from './pod-patch.ts'
-import { INPUT_KEY, podProgram, type ProgramParts } from './pod-program.ts'
+import { podMounts } from './pod-mounts.ts'
+import { CONTAINER, patched, withInitDefaults } from './pod-patch.ts'
+import { INPUT_KEY, isSession, podProgram, type ProgramParts } from './pod-program.ts'
+import { homeWarning } from './user-mounts.ts'
 
 /** What the objects of a job are made of. */
 export interface JobParts extends ProgramParts {
@@ -13,6 +18,10 @@ export interface JobParts extends ProgramParts {
   readonly config: Pick<KubernetesConfig, 'queues' | 'gpu_types' | 'stop_seconds' | 'programs'>
   /** The name of the Launcher cluster. */
   readonly cluster: string
+  /** Whether the namespace enforces the Pod Security standard `restricted`. */
+  readonly isRestricted: boolean
+  /** The placement of the pod that a helper must join, because that pod holds the user's volume. */
+  readonly beside?: Pick<ApiPod['spec'], 'nodeSelector' | 'tolerations'> | undefined
   /** When Kubernetes itself removes the job, in seconds after its end. */
   readonly expirySeconds: number
 }
@@ -48,24 +57,35 @@ export function jobManifest(parts: JobParts): object {
       // Kubernetes 1.29 and newer then do not replace a deleted pod. Older versions ignore this.
       podReplacementPolicy: 'Failed',
       ttlSecondsAfterFinished: parts.expirySeconds,
-      template: patched(podTemplate(parts), parts.settings.patch ?? {}),
+      template: withInitDefaults(patched(podTemplate(parts), parts.settings.patch ?? {})),
     },
   }
 }
 
 function podTemplate(parts: JobParts) {
-  const { record, submitted, account, choices, settings, config } = parts
+  const { record, account, choices, settings, config } = parts
   const queue = choices.queue === null ? undefined : config.queues[choices.queue]
-  const gpu = choices.gpuType === null ? undefined : config.gpu_types[choices.gpuType]
+  const gpu = gpuPlacement(choices, config)
+  const volume = volumePlacement(parts)
+  const mounts = podMounts(parts)
   const isAccount = settings.run_as !== 'image'
-  const { command, annotations, volumes, volumeMounts, initContainers } = podProgram(parts)
+  const warning = homeWarning(settings, account)
+  const forHelper = isHelper(record)
+  const isConfined = isAccount || parts.isRestricted
+  const { program, variables, annotations, volumes, volumeMounts, initContainers } =
+    podProgram(parts)
   return {
     metadata: {
-      labels: labelsOf(parts),
+      labels: {
+        ...labelsOf(parts),
+        ...volume?.labels,
+        ...(forHelper && { [MARKS.helper]: 'true' }),
+      },
       annotations: {
-        // Autoscalers would otherwise end sessions to save a node.
-        'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false',
-        'karpenter.sh/do-not-disrupt': 'true',
+        // Autoscalers would otherwise end sessions to save a node. A helper loses nothing, and must not keep a node alive.
+        'cluster-autoscaler.kubernetes.io/safe-to-evict': String(forHelper),
+        'karpenter.sh/do-not-disrupt': String(!forHelper),
+        ...(warning !== undefined && { [MARKS.warning]: warning }),
         ...annotations,
       },
     },
@@ -80,40 +100,37 @@ function podTemplate(parts: JobParts) {
       ...(settings.service_account && { serviceAccountName: settings.service_account }),
       imagePullSecrets: (settings.pull_secrets ?? []).map((name) => ({ name })),
       nodeSelector: { ...settings.node_selector, ...queue?.node_selector, ...gpu?.node_selector },
-      tolerations: [...STAYS, ...(settings.tolerations ?? []), ...(queue?.tolerations ?? [])],
-      ...(isAccount && {
-        securityContext: {
-          runAsNonRoot: true,
+      tolerations: [...STAYS, ...[settings, queue, gpu].flatMap((each) => each?.tolerations ?? [])],
+      ...(parts.beside && {
+        nodeSelector: parts.beside.nodeSelector,
+        tolerations: parts.beside.tolerations,
+      }),
+      ...(volume && { affinity: volume.affinity }),
+      securityContext: {
+        ...(isConfined && { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } }),
+        ...(isAccount && {
           runAsUser: account.uid,
           runAsGroup: account.gid,
           supplementalGroups: parts.groups.map(({ gid }) => gid),
-          seccompProfile: { type: 'RuntimeDefault' },
-        },
-      }),
-      volumes,
-      initContainers,
+        }),
+        ...mounts.securityContext,
+      },
+      volumes: [...mounts.volumes, ...volumes],
+      initContainers: [...mounts.initContainers, ...initContainers],
       containers: [
         {
           name: CONTAINER,
           image: choices.image,
-          command,
-          workingDir: submitted.workingDirectory || account.home,
-          env: environmentOf(parts).map(({ name }) => ({
-            name,
-            valueFrom: {
-              secretKeyRef: {
-                name: record.id,
-                key: `${VARIABLE_KEY}${name}`,
-                // The Secret may come from another node, whose submission has other variables.
-                optional: name !== JOB_ID_VARIABLE,
-              },
-            },
-          })),
-          resources: resourcesOf(choices, settings, gpu?.resource ?? queue?.gpu_resource),
-          ...(isAccount && {
+          ...program,
+          // The start script changes to the job's directory. Kubernetes would create a missing one, which would hide that the
+          // home of a session is missing.
+          workingDir: isSession(record) ? '/' : account.home,
+          env: [...variables, ...secretVariables(parts)],
+          resources: resourcesOf(choices, settings, gpu?.resource),
+          ...(isConfined && {
             securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
           }),
-          volumeMounts,
+          volumeMounts: [...mounts.volumeMounts, ...volumeMounts],
         },
       ],
     },
@@ -130,10 +147,10 @@ const STAYS = ['not-ready', 'unreachable'].map((state) => ({
   effect: 'NoExecute',
 }))
 
-function resourcesOf(choices: Choices, settings: PodSettings, gpuResource = 'nvidia.com/gpu') {
+function resourcesOf(choices: Choices, settings: PodSettings, gpuResource: string | undefined) {
   const { cpus, memoryMib, gpus } = choices
   const { cpu_request_ratio: cpuRatio = 1, memory_request_ratio: memoryRatio = 1 } = settings
-  const gpu = gpus > 0 && { [gpuResource]: String(gpus) }
+  const gpu = gpuResource !== undefined && { [gpuResource]: String(gpus) }
   const amounts = (cpu: number, memory: number) => ({
     ...(cpus !== null && { cpu: `${Math.ceil(cpus * cpu * 1000)}m` }),
     ...(memoryMib !== null && { memory: `${Math.ceil(memoryMib * memory)}Mi` }),
@@ -143,6 +160,21 @@ function resourcesOf(choices: Choices, settings: PodSettings, gpuResource = 'nvi
 }
 
 const VARIABLE_KEY = 'variable-'
+
+/** Returns the variables of the container that come from the job's Secret. */
+function secretVariables(parts: JobParts) {
+  return environmentOf(parts).map(({ name }) => ({
+    name,
+    valueFrom: {
+      secretKeyRef: {
+        name: parts.record.id,
+        key: `${VARIABLE_KEY}${name}`,
+        // The Secret may come from another node, whose submission has other variables.
+        optional: name !== JOB_ID_VARIABLE,
+      },
+    },
+  }))
+}
 
 function environmentOf({ submitted, account, record }: JobParts) {
   const { home, name, shell } = account

@@ -62,7 +62,14 @@ export type ContainerStatus = z.output<typeof containerStatus>
 /** A pod: containers that run together on a node. */
 export const apiPod = z.object({
   metadata,
-  spec: z.object({ nodeName: text, activeDeadlineSeconds: z.number().nullish() }).prefault({}),
+  spec: z
+    .object({
+      nodeName: text,
+      activeDeadlineSeconds: z.number().nullish(),
+      nodeSelector: texts,
+      tolerations: list(z.json()),
+    })
+    .prefault({}),
   status: z
     .object({
       phase: text,
@@ -93,13 +100,8 @@ export const apiService = z.object({
   spec: z.object({ clusterIP: text }).prefault({}),
 })
 
-/** A node of the cluster. */
-export const apiNode = z.object({
-  metadata,
-  spec: z.object({ unschedulable: z.boolean().default(false) }).prefault({}),
-  status: z.object({ allocatable: texts }).prefault({}),
-})
-export type ApiNode = z.output<typeof apiNode>
+/** Any object, such as a namespace or a claim. */
+export const apiObject = z.object({ metadata })
 
 /** The resource usage of a pod, in the metrics API. */
 export const podMetrics = z.object({

@@ -10,7 +10,7 @@ import { ApiRefusal, type KubernetesApi, NoAnswer } from './api.ts'
 import { startedPod } from './job-state.ts'
 import type { KnownJob } from './job-table.ts'
 import type { KubernetesJobs } from './jobs.ts'
-import { CONTAINER } from './pod-patch.ts'
+import { keptFrom, keptOutputOf, type LogSource, logSourceOf } from './kept-output.ts'
 
 /** The time between two attempts to read a log, in ms. */
 const RETRY_AFTER = 1_000
@@ -25,7 +25,7 @@ interface OutputStreamParts {
   readonly answers: Answers
 }
 
-/** Streams the output of jobs from the logs of Kubernetes, which do not separate standard output and error. */
+/** Streams the output of jobs from the logs of Kubernetes, which do not separate standard output and error, or from what a Job has kept. */
 export class OutputStream {
   readonly #parts: OutputStreamParts
   readonly #open = new Map<number, OutputAnswer>()
@@ -53,7 +53,9 @@ export class OutputStream {
       } else {
         await answer.send('mixed', await this.#tail(jobs.find(request), tailBytes))
       }
-      if (!answer.signal.aborted) await answer.complete()
+      if (answer.signal.aborted) return
+      await answer.complete()
+      if (tailBytes === undefined) jobs.noteDelivery(record.id)
     } finally {
       this.#open.delete(requestId)
     }
@@ -72,9 +74,12 @@ export class OutputStream {
       const job = await this.#started(id, signal)
       if (job === undefined) return
       const isLast = isFinalStatus(job.record.status)
+      const source = logSourceOf(job.pods)
+      const kept = keptOutputOf(job.job)
+      if (source === undefined || (kept !== undefined && kept.skipped <= position)) break
       try {
         let seen = 0
-        for await (const bytes of this.#log(job, { follow: !isLast }, signal)) {
+        for await (const bytes of this.#log(source, { follow: !isLast }, signal)) {
           const fresh = bytes.subarray(Math.max(0, position - seen))
           seen += bytes.length
           position += fresh.length
@@ -84,47 +89,67 @@ export class OutputStream {
         if (isLast || signal.aborted || (await this.#hasEnded(id, signal))) return
       } catch (error) {
         // The pod is gone, and its log with it.
-        if (error instanceof ApiRefusal && isLast) return
+        if (error instanceof ApiRefusal && isLast) break
         if (!(error instanceof NoAnswer || error instanceof ApiRefusal)) throw error
         await delay(RETRY_AFTER, undefined, { signal }).catch(() => {})
       }
     }
+    const kept = await this.#kept(id)
+    if (kept !== undefined) yield decoder.write(keptFrom(kept, position))
+  }
+
+  /** Returns what a job has kept of its output. Its pod may be gone before the changed Job is reported. */
+  async #kept(id: string) {
+    const { jobs } = this.#parts
+    const { job } = jobs.find({ jobId: id, username: '*' })
+    return keptOutputOf(job) ?? keptOutputOf((await jobs.reread(id))?.job ?? job)
   }
 
   /** Returns the end of the output so far. */
-  async #tail(job: KnownJob, bytes: number): Promise<string> {
-    const parts: Buffer[] = []
-    const { signal } = new AbortController()
-    try {
-      const query = { tailLines: TAIL_LINES }
-      for await (const part of this.#log(job, query, signal)) parts.push(part)
-    } catch (error) {
-      const message = 'The output is not available.'
-      throw new PluginError(PLUGIN_ERROR.outputNotFound, message, { cause: error })
+  async #tail({ job, pods, record }: KnownJob, bytes: number): Promise<string> {
+    const source = logSourceOf(pods)
+    const kept = keptOutputOf(job)
+    const isEnough = kept !== undefined && (kept.skipped === 0 || kept.bytes.length >= bytes)
+    const end =
+      source === undefined || isEnough
+        ? (await this.#kept(record.id))?.bytes
+        : await this.#lastLines(source)
+    if (end === undefined) {
+      throw new PluginError(PLUGIN_ERROR.outputNotFound, 'The output is not available.')
     }
-    return fromWholeCharacter(Buffer.concat(parts).subarray(-bytes)).toString('utf8')
+    return fromWholeCharacter(end.subarray(-bytes)).toString('utf8')
+  }
+
+  /** Returns the last lines of a log; undefined if it cannot be read. */
+  async #lastLines(source: LogSource): Promise<Buffer | undefined> {
+    const parts: Buffer[] = []
+    try {
+      for await (const part of this.#log(source, { tailLines: TAIL_LINES })) parts.push(part)
+      return Buffer.concat(parts)
+    } catch {
+      return undefined
+    }
   }
 
   #log(
-    { pods }: KnownJob,
+    { pod, container }: LogSource,
     query: Readonly<Record<string, boolean | number>>,
-    signal: AbortSignal,
+    signal?: AbortSignal,
   ): AsyncGenerator<Buffer> {
     const { api } = this.#parts
-    const name = startedPod([...pods.values()])?.pod.metadata.name ?? ''
-    const path = api.path('api/v1', 'pods', name, 'log')
-    const all = { container: CONTAINER, ...query }
+    const path = api.path('api/v1', 'pods', pod, 'log')
+    const all = { container, ...query }
     return api.stream(path, { query: all, signal, silence: SILENCE })
   }
 
-  /** Waits until a job has started, and returns it. Returns undefined if it never does. */
-  async #started(id: string, signal: AbortSignal): Promise<KnownJob | undefined> {
+  /** Waits until a job has started or ended, and returns it. Returns undefined if `signal` is aborted before that. */
+  #started(id: string, signal: AbortSignal): Promise<KnownJob | undefined> {
     const find = () => {
       const job = this.#parts.jobs.find({ jobId: id, username: '*' })
-      if (startedPod([...job.pods.values()]) !== undefined) return { job }
-      return isFinalStatus(job.record.status) ? { job: undefined } : undefined
+      const hasStarted = startedPod([...job.pods.values()]) !== undefined
+      return hasStarted || isFinalStatus(job.record.status) ? job : undefined
     }
-    return (await this.#when(find, signal))?.job
+    return this.#when(find, signal)
   }
 
   /** Returns whether a job ends soon after its log. */

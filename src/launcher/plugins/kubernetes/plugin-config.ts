@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { systemCode } from '../../../errors.ts'
 import { RELOAD_ERROR } from '../../service/protocol.ts'
 import { PluginConfigError } from '../kit/plugin-server.ts'
+import { helperSize } from './helper-size.ts'
 import { patchMistake } from './pod-patch.ts'
 
 const ABSOLUTE = 'must be an absolute path'
@@ -33,14 +34,35 @@ const mount = z
       .regex(/^(?!\/)(?!.*\.\.).+$/, 'must be a relative path without ..')
       .optional(),
     read_only: z.boolean().default(false),
-    /** Whether to create the home directories of users who have none. It needs `programs.image`. */
-    create_home: z.boolean().default(false),
+    /**
+     * Whether to create the home directories of users who have none. It needs `programs.image`. Root creates them, unless
+     * this is `user` or the namespace forbids root.
+     */
+    create_home: z.union([z.boolean(), z.literal('user')]).default(false),
   })
   .refine(
     (each) => SOURCES.filter((source) => each[source] !== undefined).length === 1,
     `needs exactly one of ${SOURCES.join(', ')}`,
   )
 export type Mount = z.output<typeof mount>
+
+/** A volume for each user, which is mounted as the home directory. */
+const homeVolume = z.strictObject({
+  size: z.string().regex(/^[1-9]\d*(\.\d+)?[MGT]i?$/, 'must be a size such as 10Gi'),
+  /** If it is missing or empty, the cluster's default class applies. */
+  storage_class: z.string().optional(),
+  access_mode: z.enum(['ReadWriteOnce', 'ReadWriteMany']).default('ReadWriteOnce'),
+  /** The name of each user's claim. */
+  claim: z
+    .string()
+    .max(23)
+    .regex(
+      /^([a-z0-9][-a-z0-9]*)?\{user\}([-a-z0-9]*[a-z0-9])?$/,
+      'must contain {user}, and otherwise only lowercase letters, digits and -',
+    )
+    .default('home-{user}'),
+})
+export type HomeVolume = z.output<typeof homeVolume>
 
 const toleration = z.strictObject({
   key: z.string().optional(),
@@ -60,6 +82,8 @@ const podSettings = z.strictObject({
   ...placement,
   /** The images that users may choose, `*` for any. Without a choice, the first one is used. */
   images: z.array(z.string().min(1)).optional(),
+  /** The images whose entrypoint runs its arguments, as patterns with `*`. */
+  entrypoint_images: z.array(z.string().min(1)).optional(),
   default_cpus: z.number().positive().optional(),
   default_memory_mib: z.int().positive().optional(),
   max_cpus: z.number().positive().optional(),
@@ -74,6 +98,9 @@ const podSettings = z.strictObject({
   /** `account`: the ids of the user's account. `image`: the user of the image. */
   run_as: z.enum(['account', 'image']).optional(),
   mounts: z.array(mount).optional(),
+  home_volume: homeVolume.optional(),
+  /** The size of /dev/shm. */
+  shared_memory_mib: z.int().positive().optional(),
   /** Merged into the template of the pod. */
   patch: z.record(z.string(), z.json()).optional(),
 })
@@ -109,6 +136,7 @@ const kubernetesConfig = z
         'has both an image and a mount',
       )
       .prefault({}),
+    helper: helperSize,
     /** Groups of nodes that users can choose. */
     queues: z
       .record(
@@ -122,7 +150,9 @@ const kubernetesConfig = z
         z.string().regex(/^[A-Za-z0-9][\w.-]{0,62}$/),
         z.strictObject({
           resource: z.string().default('nvidia.com/gpu'),
-          node_selector: words.default({}),
+          /** How many of them one node has. */
+          max: z.int().positive().optional(),
+          ...placement,
         }),
       )
       .default({}),
@@ -135,7 +165,7 @@ const kubernetesConfig = z
       if (mistake !== undefined) {
         context.addIssue({ code: 'custom', path: ['pods', name, 'patch'], message: mistake })
       }
-      const makesHomes = mounts.some((each) => each.create_home)
+      const makesHomes = mounts.some((each) => each.create_home !== false)
       if (makesHomes && programs.image === undefined) {
         const message = 'create_home needs programs.image, whose tools create the directories'
         context.addIssue({ code: 'custom', path: ['pods', name, 'mounts'], message })

@@ -5,12 +5,13 @@ import { JobAccounts } from '../kit/job-accounts.ts'
 import { Metrics } from '../kit/metrics.ts'
 import { type ClusterPluginOptions, servePlugin } from '../kit/plugin-server.ts'
 import { KubernetesApi, readKubeConfig } from './api.ts'
-import { ClusterFeatures } from './cluster-features.ts'
+import { clusterAnswer } from './cluster-features.ts'
 import { KubernetesJobs } from './jobs.ts'
 import { OutputStream } from './output-stream.ts'
 import { readKubernetesConfig, settingsFor } from './plugin-config.ts'
 import { UsageStream } from './usage-stream.ts'
 import { userGroups } from './user-groups.ts'
+import { homeWarning } from './user-mounts.ts'
 
 const HOUR = 3_600_000
 const WATCH_SECONDS = 40
@@ -22,15 +23,16 @@ export async function runKubernetesPlugin(options: ClusterPluginOptions): Promis
   let config = readKubernetesConfig(configFile)
   const { namespace } = config
   const api = new KubernetesApi({ config: readKubeConfig(config.kubeconfig, env), namespace })
+  // The cluster changes to the account, so our own account does not matter.
+  const accounts = new JobAccounts({
+    ownUid: 0,
+    onlyUser: options.user,
+    minimumUid: options.minimumUid,
+    serverUser: options.serverUser,
+  })
   const jobs = new KubernetesJobs({
     api,
-    // The cluster changes to the account, so our own account does not matter.
-    accounts: new JobAccounts({
-      ownUid: 0,
-      onlyUser: options.user,
-      minimumUid: options.minimumUid,
-      serverUser: options.serverUser,
-    }),
+    accounts,
     cluster,
     config: () => config,
     expiryMs: () => (config.job_expiry_hours ?? options.jobExpiryHours) * HOUR,
@@ -38,7 +40,6 @@ export async function runKubernetesPlugin(options: ClusterPluginOptions): Promis
     log,
   })
   const answers = new Answers({ output: options.stdout })
-  const features = new ClusterFeatures({ api })
   const outputs = new OutputStream({ jobs, api, answers })
   const usages = new UsageStream({ jobs, api, answers, cluster, interval: USAGE_INTERVAL, log })
   try {
@@ -75,7 +76,9 @@ export async function runKubernetesPlugin(options: ClusterPluginOptions): Promis
           // An unknown user gets the settings for all users.
           const groups = await userGroups(username).catch(() => [])
           const names = groups.map(({ name }) => name)
-          return features.answer(settingsFor(config, username, names), config)
+          const settings = settingsFor(config, username, names)
+          const account = await accounts.find(username).catch(() => undefined)
+          return clusterAnswer(settings, config, account && homeWarning(settings, account))
         },
         reload: () => {
           config = readKubernetesConfig(configFile)

@@ -32,6 +32,45 @@ function isSame(a: unknown, b: unknown): boolean {
   return b[key] !== undefined && a[key] === b[key]
 }
 
+/** The resources that quotas and limit ranges require of every container. */
+const REQUIRED = ['cpu', 'memory', 'ephemeral-storage']
+
+/**
+ * Completes the init containers of a pod's template. They get the resources of the program's container, which costs nothing,
+ * because Kubernetes reserves the larger of the two amounts. If one fails, its status contains the end of its log.
+ */
+export function withInitDefaults(template: unknown): unknown {
+  const spec = fieldsOf(template)['spec']
+  const resources = fieldsOf(ownContainer(template)['resources'])
+  const required = (kind: string) =>
+    Object.fromEntries(
+      Object.entries(fieldsOf(resources[kind])).filter(([name]) => REQUIRED.includes(name)),
+    )
+  const inherited = { limits: required('limits'), requests: required('requests') }
+  const initContainers = objectsOf(fieldsOf(spec)['initContainers']).map((each) => ({
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+    // With a restart policy it is a sidecar, whose resources add to those of the program.
+    ...(each['restartPolicy'] === undefined && { resources: inherited }),
+    ...each,
+  }))
+  return { ...fieldsOf(template), spec: { ...fieldsOf(spec), initContainers } }
+}
+
+/** Returns the directories that a patch mounts in the program's container. */
+export function patchedPaths(patch: unknown): readonly string[] {
+  return objectsOf(ownContainer(patch)['volumeMounts']).map((each) => String(each['mountPath']))
+}
+
+/** Returns the volumes that a patch adds. */
+export function patchedVolumes(patch: unknown): readonly JsonObject[] {
+  return objectsOf(fieldsOf(fieldsOf(patch)['spec'])['volumes'])
+}
+
+function ownContainer(template: unknown): JsonObject {
+  const containers = objectsOf(fieldsOf(fieldsOf(template)['spec'])['containers'])
+  return containers.find((each) => each['name'] === CONTAINER) ?? {}
+}
+
 /** Returns why a patch is not allowed, or undefined. It must not change what runs, and how often. */
 export function patchMistake(patch: JsonObject): string | undefined {
   const { metadata = {}, spec = {}, ...others } = patch
@@ -47,13 +86,18 @@ export function patchMistake(patch: JsonObject): string | undefined {
     if (ours) return `metadata.${kind}.${ours}: Atelier itself needs it`
   }
   if (spec['restartPolicy'] !== undefined) return 'spec.restartPolicy: a job must run only once'
-  const containers = Array.isArray(spec['containers']) ? spec['containers'] : []
-  const own = containers.find((each) => isObject(each) && each['name'] === CONTAINER)
-  const fixed = ['command', 'args', 'image', 'workingDir'].find(
-    (name) => isObject(own) && name in own,
-  )
+  const own = ownContainer(patch)
+  const fixed = ['command', 'args', 'image', 'workingDir'].find((name) => name in own)
   if (fixed !== undefined) return `spec.containers.${CONTAINER}.${fixed}: comes from the job`
   return undefined
+}
+
+function fieldsOf(value: unknown): JsonObject {
+  return isObject(value) ? value : {}
+}
+
+function objectsOf(value: unknown): readonly JsonObject[] {
+  return Array.isArray(value) ? value.filter(isObject) : []
 }
 
 function isObject(value: unknown): value is JsonObject {

@@ -1,9 +1,14 @@
 import type { Account } from '../../../system/accounts.ts'
+import { programText, withValues } from '../../../system/program-text.ts'
 import { AGENT_TAG, INSTALLATION, NODE_PROGRAM } from '../../service/job.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
+import { isVariableName, startValues } from '../kit/start/start-script.ts'
 import { submittedProgram } from '../kit/submitted-program.ts'
 import type { JobRecord } from '../kit/job-record.ts'
-import type { KubernetesConfig, Mount, PodSettings } from './plugin-config.ts'
+import type { Choices } from './choices.ts'
+import { isHelper } from './labels.ts'
+import type { KubernetesConfig, PodSettings } from './plugin-config.ts'
+import { homeWarning } from './user-mounts.ts'
 import type { Group } from './user-groups.ts'
 
 /** What decides which program a pod runs, and which files the program sees. */
@@ -12,6 +17,7 @@ export interface ProgramParts {
   readonly submitted: SubmittedJob
   readonly account: Account
   readonly groups: readonly Group[]
+  readonly choices: Pick<Choices, 'image'>
   readonly settings: PodSettings
   readonly config: Pick<KubernetesConfig, 'programs'>
 }
@@ -20,25 +26,27 @@ export interface ProgramParts {
 export const INPUT_KEY = 'stdin'
 const INPUT = '/run/atelier-input'
 
+const START_POD = programText(new URL('start-pod.sh', import.meta.url))
+
 /** Returns the command of a job as a part of its container, with the parts of the pod that provide its files. */
 export function podProgram(parts: ProgramParts) {
   const { record, submitted, settings } = parts
-  const { mounts, home } = mountsOf(parts)
   const files = settings.run_as === 'image' ? [] : accountFiles(parts)
   const hasInput = submitted.stdin !== ''
   const items = [{ key: INPUT_KEY, path: 'stdin' }]
   const input = { name: 'input', secret: { secretName: record.id, optional: true, items } }
+  const usesEntrypoint = hasEntrypoint(parts)
   return {
-    command: commandOf(parts),
+    // Without a command, Kubernetes passes the arguments to the entrypoint of the image.
+    program: usesEntrypoint ? { args: commandOf(parts) } : { command: commandOf(parts) },
+    variables: usesEntrypoint ? ENTRYPOINT_VARIABLES : [],
     annotations: Object.fromEntries(files.map(({ mark, text }) => [mark, text])),
     volumes: [
-      ...mounts.map(({ volume }) => volume),
       ...(bringsPrograms(parts) ? [{ name: 'programs', emptyDir: {} }] : []),
       ...(hasInput ? [input] : []),
       ...(files.length > 0 ? [filesVolume(files)] : []),
     ],
     volumeMounts: [
-      ...mounts.map(({ place }) => place),
       ...(bringsPrograms(parts) ? [{ name: 'programs', mountPath: PROGRAMS }] : []),
       ...(hasInput ? [{ name: 'input', mountPath: INPUT, readOnly: true }] : []),
       ...files.map(({ path, name }) => ({
@@ -48,23 +56,53 @@ export function podProgram(parts: ProgramParts) {
         readOnly: true,
       })),
     ],
-    initContainers: [
-      ...(home === undefined ? [] : [homeContainer(parts, home)]),
-      ...(bringsPrograms(parts) ? [programsContainer(parts)] : []),
-    ],
+    initContainers: bringsPrograms(parts) ? [programsContainer(parts)] : [],
   }
+}
+
+/** The images of the Jupyter Docker Stacks and of Pangeo, whose entrypoints activate conda. */
+const ENTRYPOINT_IMAGES = ['*jupyter/*-notebook*', '*pangeo/*-notebook*']
+/** Without these, the entrypoint of the Jupyter Docker Stacks prints a warning and the whole command into each job's output. */
+const ENTRYPOINT_VARIABLES = ['TINI_SUBREAPER', 'JUPYTER_DOCKER_STACKS_QUIET'].map((name) => ({
+  name,
+  value: '1',
+}))
+
+/** Returns whether the image's entrypoint runs its arguments. Kubernetes cannot tell, and many start a server instead. */
+function hasEntrypoint({ settings, choices }: ProgramParts): boolean {
+  return (settings.entrypoint_images ?? ENTRYPOINT_IMAGES).some((pattern) => {
+    const texts = pattern.split('*').map((text) => text.replaceAll(/\W/g, '\\$&'))
+    return new RegExp(`^${texts.join('.*')}$`).test(choices.image)
+  })
 }
 
 function commandOf(parts: ProgramParts): readonly string[] {
   const { submitted } = parts
   const { exe, args } = submittedProgram(submitted)
   const inserted = isSession(submitted) ? [exe, ...args].map(placesOf(parts)) : [exe, ...args]
-  const words = inserted.map(dollars)
-  if (submitted.stdin === '') return words
-  return ['/bin/sh', '-c', `exec "$$@" < ${INPUT}/stdin`, 'sh', ...words]
+  return ['/bin/sh', '-c', startScript(parts), 'job', ...inserted].map(dollars)
 }
 
-function isSession({ tags }: Pick<SubmittedJob, 'tags'>): boolean {
+/** Returns the script that starts the program in its arguments. It has the names of variables, but not their values. */
+function startScript(parts: ProgramParts): string {
+  const { submitted, account, settings, choices } = parts
+  // A home that the settings make read-only has its warning.
+  const mustWrite =
+    isSession(submitted) && !isHelper(submitted) && homeWarning(settings, account) === undefined
+  const names = submitted.environment.map(({ name }) => name)
+  return withValues(START_POD, {
+    GIVEN_DIRECTORY: submitted.workingDirectory || account.home,
+    GIVEN_IMAGE: choices.image,
+    GIVEN_NODE: isSession(submitted) ? placesOf(parts)(NODE_PROGRAM) : '',
+    GIVEN_WRITABLE: mustWrite ? account.home : '',
+    GIVEN_INPUT: submitted.stdin === '' ? '' : `${INPUT}/stdin`,
+    GIVEN_VARIABLES: names.filter(isVariableName).join(' '),
+    ...startValues({ keepsPath: true }),
+  })
+}
+
+/** Returns whether a job runs the session agent. */
+export function isSession({ tags }: Pick<SubmittedJob, 'tags'>): boolean {
   return tags.includes(AGENT_TAG)
 }
 
@@ -101,86 +139,9 @@ function programsContainer({ config: { programs } }: ProgramParts) {
   }
 }
 
-/**
- * Returns the init container that creates the home directory of a user who has none. Only root can do this, because the
- * directory above it is root's.
- */
-function homeContainer({ account, config: { programs } }: ProgramParts, place: object) {
-  const script =
-    '[ -d "$1" ] || mkdir -p -m 700 "$1"; [ "$(stat -c %u "$1")" != 0 ] || { chmod 700 "$1" && chown "$2" "$1"; }'
-  return {
-    name: 'home',
-    image: programs.image,
-    command: [
-      '/bin/sh',
-      '-c',
-      dollars(script),
-      'sh',
-      account.home,
-      `${account.uid}:${account.gid}`,
-    ],
-    volumeMounts: [place],
-    securityContext: {
-      runAsNonRoot: false,
-      runAsUser: 0,
-      runAsGroup: 0,
-      allowPrivilegeEscalation: false,
-      capabilities: { drop: ['ALL'], add: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER'] },
-    },
-  }
-}
-
 /** Escapes dollar signs, because Kubernetes replaces `$(NAME)` in commands. */
-function dollars(word: string): string {
+export function dollars(word: string): string {
   return word.replaceAll('$', () => '$$')
-}
-
-interface Place {
-  readonly volume: object
-  readonly place: object
-}
-
-/**
- * Returns the volumes and their places, and the place of the home directory if it may have to be created. Without a mount
- * for it, the home directory is new and empty.
- */
-function mountsOf(parts: ProgramParts): { mounts: readonly Place[]; home: object | undefined } {
-  const { name, home } = parts.account
-  const inserted = (text: string) => text.replaceAll('{user}', () => name)
-  const configured = parts.settings.mounts ?? []
-  const hasHome = configured.some(({ path }) => isWithin(home, inserted(path)))
-  const { mount } = parts.config.programs
-  const all: readonly Partial<Mount>[] = [
-    ...(hasHome ? [] : [{ path: home, empty: true as const }]),
-    ...configured,
-    ...(mount !== undefined && isSession(parts.submitted) ? [mount] : []),
-  ]
-  const mounts = all.map(({ path = '', claim, nfs, host_path, sub_path, read_only }, index) => {
-    const [server = '', ...directory] = inserted(nfs ?? '').split(':')
-    return {
-      volume: {
-        name: `mount-${index}`,
-        ...(claim !== undefined && { persistentVolumeClaim: { claimName: inserted(claim) } }),
-        ...(nfs !== undefined && { nfs: { server, path: directory.join(':') } }),
-        ...(host_path !== undefined && { hostPath: { path: inserted(host_path) } }),
-        ...((claim ?? nfs ?? host_path) === undefined && { emptyDir: {} }),
-      },
-      place: {
-        name: `mount-${index}`,
-        mountPath: inserted(path),
-        ...(sub_path !== undefined && { subPath: inserted(sub_path) }),
-        ...(read_only && { readOnly: true }),
-      },
-    }
-  })
-  const making = all.findIndex(
-    ({ path = '', create_home }) => create_home === true && isWithin(home, inserted(path)),
-  )
-  return { mounts, home: mounts[making]?.place }
-}
-
-function isWithin(path: string, directory: string): boolean {
-  return path === directory || path.startsWith(`${directory.replace(/\/$/, '')}/`)
 }
 
 interface AccountFile {
@@ -191,11 +152,14 @@ interface AccountFile {
 }
 
 /** Returns the files by which programs in the container know the names of the account and its groups. */
-function accountFiles({ account, groups }: ProgramParts): readonly AccountFile[] {
+function accountFiles(parts: ProgramParts): readonly AccountFile[] {
+  const { account, groups } = parts
   const { name, uid, gid, home, shell } = account
   const passwd = [
     'root:x:0:0:root:/root:/bin/sh',
     `${name}:x:${uid}:${gid}::${home}:${shell}`,
+    // The entrypoint of the Jupyter Docker Stacks exits if their own account is missing.
+    ...(hasEntrypoint(parts) ? ['jovyan:x:1000:100::/home/jovyan:/bin/bash'] : []),
     'nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin',
   ]
   const own = groups.filter((group) => group.gid !== 0)

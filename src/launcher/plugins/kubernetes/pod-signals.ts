@@ -1,20 +1,8 @@
 import type { KubernetesApi } from './api.ts'
 import { CONTAINER } from './pod-patch.ts'
+import { programText } from '../../../system/program-text.ts'
 
-/**
- * Sends a signal to the first process of each container, but not to the sandbox (process 1) and this shell itself. It uses
- * only what every shell has.
- */
-const SCRIPT = `
-signal=$1 result=1
-for file in /proc/[0-9]*/stat; do
-  read -r stat < "$file" || continue
-  pid=\${stat%% *}
-  # After the name of the program: its state, and its parent.
-  set -- \${stat##*) }
-  if [ "$2" = 0 ] && [ "$pid" != 1 ] && [ "$pid" != $$ ] && kill -s "$signal" "$pid"; then result=0; fi
-done 2> /dev/null
-exit $result`
+const SCRIPT = programText(new URL('signal-pod.sh', import.meta.url))
 
 /**
  * Sends a signal to the program of a pod. Returns false if that is impossible: the Launcher may lack the right, or the image

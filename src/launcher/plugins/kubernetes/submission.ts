@@ -8,9 +8,11 @@ import type { JobAccounts } from '../kit/job-accounts.ts'
 import { newRecord } from '../kit/job-record.ts'
 import { ApiRefusal, type KubernetesApi, NoAnswer } from './api.ts'
 import { readChoices } from './choices.ts'
-import { MARKS } from './labels.ts'
+import { provideHomeVolume } from './home-volume.ts'
+import { withHelperSize } from './helper-size.ts'
+import { isHelper, MARKS } from './labels.ts'
 import { type JobParts, jobManifest, secretManifest, serviceManifest } from './manifests.ts'
-import { type ApiJob, apiJob, apiService } from './objects.ts'
+import { type ApiJob, apiJob, apiObject, type ApiPod } from './objects.ts'
 import { type KubernetesConfig, settingsFor } from './plugin-config.ts'
 import { userGroups } from './user-groups.ts'
 
@@ -37,6 +39,8 @@ export interface SubmissionParts {
   readonly cluster: string
   readonly config: () => KubernetesConfig
   readonly expiryMs: () => number
+  /** Returns the pod of a session or job of this user that holds the user's volume. */
+  readonly volumeHolder: (user: string) => ApiPod | undefined
 }
 
 /** Returns the id of a job: the same for all attempts of one submission, on every server. */
@@ -77,8 +81,9 @@ export class Submission {
   }
 
   async #submit(id: string, submitted: SubmittedJob): Promise<ApiJob> {
-    const parts = await this.#partsOf(id, submitted)
     try {
+      const parts = await this.#partsOf(id, submitted)
+      await provideHomeVolume(this.#parts.api, parts)
       const job = await this.#createOrFind(parts)
       if (isReleased(job)) return job
       await this.#complete(parts, job)
@@ -94,17 +99,32 @@ export class Submission {
     }
   }
 
-  async #partsOf(id: string, submitted: SubmittedJob): Promise<JobParts> {
+  async #partsOf(id: string, asked: SubmittedJob): Promise<JobParts> {
     const { accounts, cluster, expiryMs } = this.#parts
     const config = this.#parts.config()
-    const account = await accounts.find(submitted.user)
+    const account = await accounts.find(asked.user)
     const groups = await userGroups(account.name)
     const names = groups.map(({ name }) => name)
-    const settings = settingsFor(config, account.name, names)
+    const usual = settingsFor(config, account.name, names)
+    const { submitted, settings } = withHelperSize(asked, usual, config.helper)
     const choices = readChoices(submitted, settings, config)
     const record = newRecord(id, submitted, account)
     const expirySeconds = Math.ceil(expiryMs() / 1000) + SPARE_SECONDS
-    return { record, submitted, account, groups, choices, settings, config, cluster, expirySeconds }
+    const beside = isHelper(submitted) ? this.#parts.volumeHolder(account.name)?.spec : undefined
+    const place = { cluster, expirySeconds, beside, isRestricted: await this.#isRestricted() }
+    return { record, submitted, account, groups, choices, settings, config, ...place }
+  }
+
+  /** Returns whether the namespace enforces the Pod Security standard `restricted`; false without the right to read it. */
+  async #isRestricted(): Promise<boolean> {
+    const { api } = this.#parts
+    try {
+      const { metadata } = await api.get(api.path('api/v1'), apiObject)
+      return metadata.labels['pod-security.kubernetes.io/enforce'] === 'restricted'
+    } catch (error) {
+      if (error instanceof ApiRefusal) return false
+      throw error
+    }
   }
 
   async #createOrFind(parts: JobParts): Promise<ApiJob> {
@@ -124,7 +144,7 @@ export class Submission {
     const ports = portsOf(parts.submitted)
     const create = async (kind: string, manifest: object) => {
       try {
-        await api.create(api.path('api/v1', kind), manifest, apiService)
+        await api.create(api.path('api/v1', kind), manifest, apiObject)
       } catch (error) {
         // Another attempt has created it.
         if (!isConflict(error)) throw error

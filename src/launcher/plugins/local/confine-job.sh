@@ -1,3 +1,4 @@
+# shellcheck shell=dash
 # Applies the limits of a job and then replaces itself with the job's command, which is in the arguments. Runs in the
 # job's directory, as the Launcher's account, after the PAM session has started, because logind moves the process that
 # opens a session to another cgroup.

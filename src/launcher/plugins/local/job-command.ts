@@ -1,8 +1,10 @@
 import { fileURLToPath } from 'node:url'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import type { Account } from '../../../system/accounts.ts'
-import { LOGIN_VARIABLE, TROUBLE_DESCRIPTOR } from '../../../system/pam/job-login.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { LOGIN_VARIABLE } from '../../../system/pam/job-login.ts'
+import { programText, withValues } from '../../../system/program-text.ts'
+import { invalidVariable, startValues, variableEntry } from '../kit/start/start-script.ts'
+import { type DrainKind, drainWords } from './output-drain.ts'
 
 /** A program with its arguments and its complete environment. */
 export interface Command {
@@ -34,7 +36,6 @@ function loginEnvironment({ home, name, shell }: Account): Record<string, string
     LOGNAME: name,
     SHELL: shell,
     PATH: DEFAULT_PATH,
-    LANG: 'C.UTF-8',
   }
 }
 
@@ -61,19 +62,24 @@ export function jobCommand(job: {
   readonly login: Login
   readonly workingDirectory: string
   readonly command: Command
+  /** Default `plain`. */
+  readonly drain?: DrainKind
 }): Command {
   const { directory, account, become, login, workingDirectory, command } = job
   const { umask, homeMarker, pam } = login
   const confine = ['/bin/sh', fileURLToPath(new URL('confine-job.sh', import.meta.url))]
-  const place = [workingDirectory, umask, homeMarker ?? '']
+  const drain = drainWords(job.drain ?? 'plain', account)
+  const place = [workingDirectory, homeMarker ?? '']
   return {
     exe: '/bin/sh',
     args: [
       fileURLToPath(new URL('start-job.sh', import.meta.url)),
       directory,
+      ...drain.asLauncher,
       ...(become && pam ? [...pam.program, 'open', pam.service, account.name] : []),
       ...confine,
       ...(become ? asAccount(account, pam !== undefined) : []),
+      ...drain.asAccount,
       '/bin/sh',
       '-c',
       `eval "$${SCRIPT_VARIABLE}"`,
@@ -85,7 +91,10 @@ export function jobCommand(job: {
     environment: {
       PATH: DEFAULT_PATH,
       [HOME_VARIABLE]: account.home,
-      [SCRIPT_VARIABLE]: BECOME_JOB,
+      [SCRIPT_VARIABLE]: withValues(BECOME_JOB, {
+        GIVEN_CHECK_HOME: CHECK_HOME,
+        ...startValues({ umask }),
+      }),
       ...numbered(LOGIN_VARIABLE, loginEnvironment(account)),
       ...numbered(ENTRY_VARIABLE, command.environment),
     },
@@ -111,10 +120,8 @@ function numbered(
 
 function environmentEntry([name, value]: [string, string]): string {
   const isOurs = name.startsWith(ENTRY_VARIABLE) || name.startsWith(LOGIN_VARIABLE)
-  if (/^[A-Za-z_][A-Za-z0-9_]*$/.test(name) && !isOurs && !value.includes('\0')) {
-    return `${name}=${value}`
-  }
-  throw new PluginError(PLUGIN_ERROR.invalidRequest, `${name} is not a valid environment variable.`)
+  if (isOurs) throw invalidVariable(name)
+  return variableEntry(name, value)
 }
 
 /**
@@ -123,139 +130,11 @@ function environmentEntry([name, value]: [string, string]): string {
  */
 const ENTRY_VARIABLE = 'ATELIER_ENV_'
 
-/** The variable that contains BECOME_JOB itself. As an argument, it would fill process lists while the job runs. */
+/** The variable that contains become-job.sh. As an argument, it would fill process lists while the job runs. */
 const SCRIPT_VARIABLE = 'ATELIER_BECOME_JOB'
 
 /** The variable with the home directory, for start-job.sh. */
 const HOME_VARIABLE = 'ATELIER_HOME'
 
-/** How many seconds a home directory may take to respond, because a lost file server never responds. */
-const HOME_LIMIT = 20
-/** How many seconds the startup files of a login shell may take. */
-const PROFILE_LIMIT = 30
-
-const TELL = `>&${TROUBLE_DESCRIPTOR}`
-
-/**
- * Checks the home directory $2, and the marker of mounted home directories $1 unless it is empty. Prints the problem
- * and fails if there is one.
- */
-const CHECK_HOME = `
-say() { echo "$1" ${TELL}; echo "$1" >&2; exit 1; }
-ask="Please tell an administrator."
-[ -z "$1" ] || [ -e "$1" ] || say "The home directories are not mounted on this server: $1 is missing. $ask"
-[ -e "$2" ] || say "Your home directory $2 does not exist on this server. $ask"
-[ -d "$2" ] || say "Your home directory $2 is not a directory on this server. $ask"
-[ -O "$2" ] || say "Your home directory $2 belongs to another account on this server. $ask"
-[ -x "$2" ] || say "You have no access to your home directory $2. To fix this, change its mode (chmod u+rwx)."
-`
-
-/**
- * Saves the environment of a login shell in a format for sh. The startup files may have set a PATH without the usual
- * programs.
- */
-const WRITE_LOGIN = `
-umask 077
-unset OLDPWD SHLVL _
-export -p >"$ATELIER_DIRECTORY/.login.new" &&
-  PATH=${DEFAULT_PATH} mv "$ATELIER_DIRECTORY/.login.new" "$ATELIER_DIRECTORY/.login"
-`
-
-/**
- * Runs in a login shell and reads its startup files as bash does. Saves the environment even if one of them exits, fails,
- * takes too long, or replaces the shell with `exec`.
- *
- * Environment Modules define `module` as a function that only bash can export, so scripts would not have it. Setting
- * BASH_ENV makes each bash that runs a script define it. Lmod does this itself.
- */
-const LOGIN = `
-atelier_save() {
-  if [ -z "\${BASH_ENV:-}" ] && [ -r "\${MODULESHOME:-}/init/bash" ] && declare -F module >/dev/null; then
-    export BASH_ENV="$MODULESHOME/init/bash"
-  fi
-  /bin/sh -c ${quoted(WRITE_LOGIN)}
-}
-trap atelier_save EXIT
-[ ! -r /etc/profile ] || . /etc/profile
-if [ -r ~/.bash_profile ]; then atelier_file=~/.bash_profile
-elif [ -r ~/.bash_login ]; then atelier_file=~/.bash_login
-else atelier_file=~/.profile
-fi
-if [ -r "$atelier_file" ]; then
-  case "$(<"$atelier_file")" in
-    *'exec '*)
-      set -T
-      trap 'case "$BASH_COMMAND" in "exec "*) atelier_save ;; esac' DEBUG
-      ;;
-  esac
-  . "$atelier_file"
-fi
-trap - EXIT DEBUG
-atelier_save
-`
-
-/**
- * A shell script that runs as the job's account. If the job works in the home directory, the script first checks that
- * it exists. It loads the environment of a login (PAM, /etc/profile, the account's own profile) and adds that of the
- * submission. Then it changes to the working directory and replaces itself with the command. The arguments are the
- * working directory, the umask, the marker of mounted home directories or an empty string, and the command. Until this
- * point, all variables have harmless names, because LD_PRELOAD must not affect processes of root.
- */
-const BECOME_JOB = `
-refuse() { echo "$1" ${TELL}; echo "$1" >&2; exit 126; }
-each() {
-  eval "ATELIER_TOTAL=\\\${$2COUNT:-0}"
-  ATELIER_INDEX=0
-  while [ "$ATELIER_INDEX" -lt "$ATELIER_TOTAL" ]; do
-    "$1" "$2$ATELIER_INDEX"
-    ATELIER_INDEX=$((ATELIER_INDEX + 1))
-  done
-}
-take() { eval "export \\"\\$$1\\""; }
-umask "$2"
-unset ${SCRIPT_VARIABLE} ${HOME_VARIABLE}
-each take ${LOGIN_VARIABLE}
-each unset ${LOGIN_VARIABLE}
-each take ${ENTRY_VARIABLE}
-case "$1/" in
-  "$HOME"/*)
-    echo "Your home directory $HOME does not respond. Please tell an administrator." ${TELL}
-    timeout -s KILL ${HOME_LIMIT} /bin/sh -c ${quoted(CHECK_HOME)} home "$3" "$HOME" || exit 126
-    echo ${TELL}
-    ;;
-esac
-if [ ! -x "$ATELIER_DIRECTORY/." ]; then
-  refuse "$LOGNAME has no access to $ATELIER_DIRECTORY. An administrator must allow access to each directory above it (chmod o+x)."
-fi
-(cd -- "$1") 2>/dev/null || refuse "The directory $1 does not exist, or you have no access to it."
-# Uses a file, because programs started by the profile could keep a pipe open.
-timeout -k 2 ${PROFILE_LIMIT} /bin/bash --noprofile --login -c ${quoted(LOGIN)} login </dev/null >&2 ${TROUBLE_DESCRIPTOR}>&-
-if [ $? = 124 ]; then
-  echo "The startup files of your login shell took longer than ${PROFILE_LIMIT} seconds, so some settings may be missing." >&2
-fi
-if [ -f "$ATELIER_DIRECTORY/.login" ]; then
-  # From here on, the account's own programs must not write there, because root reads it.
-  exec ${TROUBLE_DESCRIPTOR}>&-
-  . "$ATELIER_DIRECTORY/.login"
-  PATH=${DEFAULT_PATH} rm -f -- "$ATELIER_DIRECTORY/.login"
-  # A startup file that replaces PATH must not hide the programs of the system.
-  case ":\${PATH:-}:" in
-    *:/usr/bin:* | *:/bin:*) ;;
-    *) export PATH="\${PATH:+$PATH:}${DEFAULT_PATH}" ;;
-  esac
-  each take ${ENTRY_VARIABLE}
-else
-  echo "The settings of your login shell could not be saved, so they are missing." >&2
-fi
-each unset ${ENTRY_VARIABLE}
-unset ${LOGIN_VARIABLE}COUNT ${ENTRY_VARIABLE}COUNT ATELIER_TOTAL ATELIER_INDEX
-exec ${TROUBLE_DESCRIPTOR}>&-
-cd -- "$1" || exit 126
-unset OLDPWD
-shift 3
-exec "$@"
-`
-
-function quoted(text: string): string {
-  return `'${text.replaceAll("'", `'\\''`)}'`
-}
+const BECOME_JOB = programText(new URL('become-job.sh', import.meta.url))
+const CHECK_HOME = programText(new URL('check-home.sh', import.meta.url))

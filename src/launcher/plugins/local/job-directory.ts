@@ -29,6 +29,8 @@ export interface Enforcement {
 
 const RECORD = 'job.json'
 const BEGINNING = 'started'
+/** The process that copies the job's output: its id and start time. */
+const DRAIN = 'drain'
 /** The folders of the cgroups that the job enters, one per line. */
 const CGROUPS = 'cgroups'
 /** The folders of the unit for all jobs, which the leader enters too, one per line. */
@@ -67,8 +69,7 @@ export class JobDirectory {
   }
 
   /**
-   * Creates the whole directory or nothing. The output files belong to `owner`, because a job may open its own output
-   * again.
+   * Creates the whole directory or nothing. The output files belong to `owner`, so that they count for its quota.
    */
   static create(scratch: string, record: JobRecord, owner: Account | null): JobDirectory {
     const unfinished = new JobDirectory(join(scratch, `.${record.id}`))
@@ -159,6 +160,12 @@ export class JobDirectory {
     if (text === undefined) return undefined
     const [pid, startTime, bootId = ''] = text.trim().split(' ')
     return { pid: Number(pid), startTime: Number(startTime), bootId }
+  }
+
+  /** Returns the process that copies the job's output, if it has one. */
+  readDrain(): Leader | undefined {
+    const [, pid, startTime] = /^(\d+) (\d+)\n$/.exec(this.#read(DRAIN) ?? '') ?? []
+    return pid === undefined ? undefined : { pid: Number(pid), startTime: Number(startTime) }
   }
 
   /** Prevents a job from starting by taking the lock that its leader needs. Returns false if the job has already started. */

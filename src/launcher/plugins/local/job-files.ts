@@ -43,10 +43,14 @@ export class OutputFile {
     return this.#generation
   }
 
+  /** Returns the offset of the end. */
+  async size(): Promise<number> {
+    return (await stat(this.path)).size
+  }
+
   /** Returns how many bytes are available. */
   async keptBytes(): Promise<number> {
-    const { size } = await stat(this.path)
-    return Math.max(0, size - this.#start)
+    return Math.max(0, (await this.size()) - this.#start)
   }
 
   /** Determines the kept part after a restart. */

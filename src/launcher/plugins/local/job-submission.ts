@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { customAlphabet } from 'nanoid'
 import type { Log } from '../../../log.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
-import type { SubmittedJob } from '../../service/plugin-requests.ts'
+import { keptOutput, type SubmittedJob } from '../../service/plugin-requests.ts'
 import type { JobCgroups } from './job-cgroups.ts'
 import { jobCommand, jobEnvironment } from './job-command.ts'
 import { submittedProgram } from '../kit/submitted-program.ts'
@@ -19,6 +19,7 @@ import type { LocalJob } from './job.ts'
 import { JOB_ID_VARIABLE } from '../kit/processes.ts'
 import type { TrackingCgroups, UnitCgroups } from './tracking-cgroups.ts'
 import type { JobAccounts } from '../kit/job-accounts.ts'
+import { drainKind } from './output-drain.ts'
 import type { PamSessions } from './pam-sessions.ts'
 
 /** A short id in lower case, because it is part of a socket's path. */
@@ -65,6 +66,8 @@ export class JobSubmission {
       become: owner !== null,
       login: this.#parts.sessions.login,
       workingDirectory: submitted.workingDirectory || account.home,
+      // The output of sessions is only read if something fails.
+      drain: drainKind({ needsOrder: keptOutput(submitted.tags) > 0 }),
       command: {
         ...program,
         environment: jobEnvironment(submitted, {

@@ -22,7 +22,8 @@ import {
   sweep,
 } from '../kit/processes.ts'
 import { OutputFile } from './job-files.ts'
-import { WriteOrder } from './write-order.ts'
+import { OrderMarks } from './order-marks.ts'
+import { finishDrain } from './output-drain.ts'
 
 /** The time between two checks of a starting job, in ms. */
 const STEP = 20
@@ -46,8 +47,6 @@ export class LocalJob {
   readonly #parts: LocalJobParts
   readonly stdout: OutputFile
   readonly stderr: OutputFile
-  /** The order of both outputs, if a client stores them. The outputs of sessions are only read if something fails. */
-  readonly order: WriteOrder | undefined
   #record: JobRecord
   #beginning: Beginning | undefined
   #leaderGone = false
@@ -60,7 +59,6 @@ export class LocalJob {
     const head = keptOutput(this.#record.tags)
     this.stdout = new OutputFile(this.#parts.directory.stdout, { head })
     this.stderr = new OutputFile(this.#parts.directory.stderr, { head })
-    this.order = head > 0 ? new WriteOrder(this.#parts) : undefined
   }
 
   get record(): JobRecord {
@@ -71,12 +69,16 @@ export class LocalJob {
     return isFinalStatus(this.#record.status)
   }
 
+  /** Returns a new reader of the order in which the job wrote to its two outputs. */
+  readOrder(): OrderMarks {
+    return new OrderMarks(this.#parts.directory.order)
+  }
+
   /** Starts the job in its own session, so that it survives the plugin. Throws the errors of spawn. */
   async start(command: Command): Promise<void> {
     const stdin = this.#parts.directory.takeInput()
     const [stdout, stderr] = this.#parts.directory.openOutput()
     try {
-      this.order?.start()
       const leader = spawn(command.exe, command.args, {
         cwd: '/',
         env: command.environment,
@@ -106,7 +108,6 @@ export class LocalJob {
     if (this.hasEnded) return true
     if (this.#parts.directory.forbidBeginning()) return false
     await Promise.all([this.stdout.recover(), this.stderr.recover()])
-    this.order?.start()
     await this.check()
     return true
   }
@@ -148,7 +149,6 @@ export class LocalJob {
         this.#allow(status === 'Pending' && this.#parts.directory.forbidBeginning(), operation)
         await this.#parts.cleanUp()
         this.#parts.confinement.remove()
-        this.order?.close()
         return this.#become({ status: 'Canceled' })
     }
   }
@@ -167,13 +167,11 @@ export class LocalJob {
 
   /** Deletes the files of a job whose start was prevented. Throws the errors of node:fs. */
   withdraw(): void {
-    this.order?.close()
     this.#parts.directory.withdraw()
   }
 
   /** Deletes the files of the job. */
   remove(): void {
-    this.order?.close()
     this.#parts.directory.remove()
   }
 
@@ -205,7 +203,7 @@ export class LocalJob {
 
   async #end(ending: Ending & { pid?: number }): Promise<void> {
     await this.#sweep('SIGTERM')
-    await this.#orderOutput()
+    await this.#finishOutput()
     await this.#trim()
     await this.#parts.cleanUp().catch((error: unknown) => {
       this.#parts.log.warn({ err: error, job: this.#record.id }, 'Cannot clean up after a job')
@@ -221,15 +219,10 @@ export class LocalJob {
     this.#parts.log.error({ job: this.#record.id, pids }, 'Cannot kill all processes of a job')
   }
 
-  async #orderOutput(): Promise<void> {
-    try {
-      await this.order?.finish()
-    } catch (error) {
-      this.#parts.log.warn(
-        { err: error, job: this.#record.id },
-        'Cannot save the order of the output of a job',
-      )
-    }
+  async #finishOutput(): Promise<void> {
+    // After a restart of the system, the drain's id belongs to another process.
+    const drain = this.#leader() && this.#parts.directory.readDrain()
+    if (drain) await finishDrain(drain)
   }
 
   async #trim(): Promise<void> {

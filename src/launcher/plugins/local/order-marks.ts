@@ -1,83 +1,51 @@
-import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { systemCode } from '../../../errors.ts'
-import { type Mark, STREAMS } from './arrange-writes.ts'
+import type { OutputType } from '../kit/output-answer.ts'
+import { readAt } from './job-files.ts'
 
-/** How many marks are kept at least. Readers are rarely that far behind. */
-const KEPT = 50_000
+/** The number of bytes per read. */
+const CHUNK = 65_536
+
+/** The size of one output at the moment when the job switched to the other. */
+interface Mark {
+  readonly stream: OutputType
+  readonly end: number
+}
 
 /**
- * The order of a job's output as a list of marks, in memory and in a file for the next plugin. Of long lists, only the
- * end is kept. Readers then get the older output stream by stream.
+ * Reads the order of a job's two outputs while it grows. drain-output.pl writes each mark before the text that follows it. So
+ * text after the last mark belongs to a single stream.
  */
 export class OrderMarks {
   readonly #path: string
-  #marks: Mark[] = []
-  #first = 0
-  #saved = 0
-  #isCut = false
-  #isLoaded = false
+  #position = 0
 
   constructor(path: string) {
     this.#path = path
   }
 
-  /** The number of the first mark that is kept. */
-  get first(): number {
-    return this.#first
-  }
-
-  /** The number of the next mark. */
-  get next(): number {
-    return this.#first + this.#marks.length
-  }
-
-  /** Returns the mark with this number, if it is kept. */
-  at(number: number): Mark | undefined {
-    return this.#marks[number - this.#first]
-  }
-
-  add(mark: Mark): void {
-    this.#marks.push(mark)
-    if (this.#marks.length < 2 * KEPT) return
-    this.#marks = this.#marks.slice(KEPT)
-    this.#first += KEPT
-    this.#isCut = true
-  }
-
-  /** Reads the marks of an earlier plugin, once. Throws the errors of node:fs. */
-  load(): void {
-    if (this.#isLoaded) return
-    this.#isLoaded = true
-    for (const line of readOptional(this.#path).split('\n').slice(0, -1)) {
-      const [name, end] = line.split(' ')
-      const stream = STREAMS.find((each) => each === name)
-      if (stream !== undefined && /^\d{1,15}$/.test(end ?? ''))
-        this.add({ stream, end: Number(end) })
+  /** Yields the marks that are new since the last call. A job without the file has none. Throws the errors of node:fs. */
+  async *read(): AsyncGenerator<Mark> {
+    for (let text = await this.#next(); text !== ''; text = await this.#next()) {
+      for (const [, stream, end] of text.matchAll(/^(stdout|stderr) (\d{1,15})$/gm)) {
+        yield { stream: stream as OutputType, end: Number(end) }
+      }
     }
-    this.#saved = this.next
   }
 
-  /** Writes the new marks to the file. Throws the errors of node:fs. */
-  save(): void {
-    if (this.#saved === this.next) return
-    const fresh = this.#isCut ? this.#marks : this.#marks.slice(this.#saved - this.#first)
-    const text = fresh.map(({ stream, end }) => `${stream} ${end}\n`).join('')
-    if (this.#isCut) {
-      writeFileSync(`${this.#path}.new`, text, { mode: 0o600 })
-      renameSync(`${this.#path}.new`, this.#path)
-    } else {
-      appendFileSync(this.#path, text, { mode: 0o600 })
+  /** Returns the next whole lines. */
+  async #next(): Promise<string> {
+    const file = await open(this.#path).catch((error: unknown) => {
+      if (systemCode(error) !== 'ENOENT') throw error
+    })
+    if (!file) return ''
+    try {
+      const bytes = await readAt(file, this.#position, CHUNK)
+      const length = bytes.lastIndexOf('\n') + 1
+      this.#position += length
+      return bytes.toString('latin1', 0, length)
+    } finally {
+      await file.close()
     }
-    this.#saved = this.next
-    this.#isCut = false
-  }
-}
-
-function readOptional(path: string): string {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch (error) {
-    if (systemCode(error) === 'ENOENT') return ''
-    throw error
   }
 }

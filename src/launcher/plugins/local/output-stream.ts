@@ -65,25 +65,23 @@ async function follow(
   const followers = new Map<OutputType, OutputFollower>()
   try {
     for (const type of types) followers.set(type, await OutputFollower.open(job[type]))
-    const send = async (type: OutputType, end?: number) => {
+    const send = async (type: OutputType, end: number) => {
       for await (const text of followers.get(type)?.read(end) ?? []) {
         if (signal.aborted) return
         await answer.send(type, text)
       }
     }
-    const order = types.length > 1 ? job.order : undefined
-    order?.marks.load()
-    let next = 0
+    const order = types.length > 1 ? job.readOrder() : undefined
     for (let ended = false; !ended && !signal.aborted;) {
       // Checked before reading, so that all output of an ended job is read.
       ended = job.hasEnded
-      if (order !== undefined && !ended) await order.settle()
-      for (next = Math.max(next, order?.marks.first ?? 0); !signal.aborted; next++) {
-        const mark = order?.marks.at(next)
-        if (mark === undefined) break
-        await send(mark.stream, mark.end)
+      // Measured before reading the marks, because later text may follow a later mark.
+      const sizes = { stdout: await job.stdout.size(), stderr: await job.stderr.size() }
+      for await (const { stream, end } of order?.read() ?? []) {
+        if (signal.aborted) return
+        await send(stream, end)
       }
-      if (order === undefined || ended) for (const type of types) await send(type)
+      for (const type of types) await send(type, sizes[type])
       if (ended && !signal.aborted) {
         for (const [type, follower] of followers) await answer.send(type, follower.rest())
       }
@@ -144,7 +142,7 @@ export class OutputFollower {
       }
       const { start, head, generation } = this.#output
       const isBeforeGap = this.#position < head && start > head
-      const length = Math.min(CHUNK, (isBeforeGap ? head : end) - this.#position)
+      const length = Math.min(CHUNK, (isBeforeGap ? Math.min(head, end) : end) - this.#position)
       // Trimming may have freed what is before the start.
       const reach = this.#position > head ? this.#position - start : this.#position
       const known = this.#known.subarray(Math.max(0, this.#known.length - reach))
@@ -152,7 +150,7 @@ export class OutputFollower {
       const bytes = await readAt(this.#file, from, known.length + Math.max(0, length))
       // Reads again if the file was trimmed at the same time.
       if (this.#output.start !== start || this.#output.generation !== generation) continue
-      // The job has emptied its own output, as shells do for `> /dev/stderr`.
+      // A job of release b05062c4 writes to the file itself, and empties it with `> /dev/stderr`.
       if (!bytes.subarray(0, known.length).equals(known)) {
         this.#moveTo(0)
         continue

@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Runs a job until it ends. $1 is the job's directory, and the other arguments are its command. This shell leads the
 # job's session and runs as the Launcher's own account, so that the job cannot change the files here.
 
@@ -18,6 +19,7 @@ start_time() { shift 19; echo "$1"; }
 
   read -r stat < "/proc/$$/stat" || exit 1
   read -r boot < /proc/sys/kernel/random/boot_id || exit 1
+  # shellcheck disable=SC2086 # Splits the fields.
   echo "$$ $(start_time ${stat##*) }) $boot" > "$1/started.$$" || exit 1
 
   # Creates record and lock in one step, because only one link can succeed. It uses the whole path, which no longer

@@ -1,3 +1,5 @@
+import { z } from 'zod'
+import { SBATCH_OPTIONS } from '../../cluster-options.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import { readLimits } from '../kit/job-record.ts'
@@ -23,6 +25,8 @@ export interface Choices {
   readonly cpus: number | undefined
   readonly memoryMib: number | undefined
   readonly image: string | undefined
+  /** The options of a batch script. They replace processors, memory and GPUs, which are then totals. */
+  readonly sbatch: readonly string[] | undefined
 }
 
 /** Reads what a job asks for. Throws a PluginError with a message for the user if Slurm cannot do that. */
@@ -45,6 +49,7 @@ export function choicesOf(job: SubmittedJob): Choices {
     // Slurm understands 0 as all memory of the node.
     memoryMib: memoryBytes === null ? undefined : Math.max(1, Math.ceil(memoryBytes / 2 ** 20)),
     image: job.container?.image || undefined,
+    sbatch: sbatchOptions(settings.get(SBATCH_OPTIONS)),
   }
 }
 
@@ -54,7 +59,7 @@ function refuseUnsupported(job: SubmittedJob): void {
     job.mounts.length > 0 ? 'mounts' : '',
     job.placementConstraints.length > 0 ? 'placement constraints' : '',
     ...job.config
-      .filter(({ name }) => !SETTINGS.some((each) => each === name))
+      .filter(({ name }) => name !== SBATCH_OPTIONS && !SETTINGS.some((each) => each === name))
       .map(({ name }) => `the setting ${name}`),
     ...job.resourceLimits
       .filter(({ type }) => !SLURM_LIMITS.some((each) => each === type))
@@ -63,6 +68,18 @@ function refuseUnsupported(job: SubmittedJob): void {
   if (unsupported.length === 0) return
   const message = `Jobs on Slurm do not support ${unsupported.join(', ')}.`
   throw new PluginError(PLUGIN_ERROR.notSupported, message)
+}
+
+/** Any other word would be the script for sbatch. */
+const longOptions = z.array(z.string().regex(/^--\w[^\0]*$/))
+
+function sbatchOptions(json: string | undefined): readonly string[] | undefined {
+  try {
+    return json === undefined ? undefined : longOptions.parse(JSON.parse(json))
+  } catch {
+    const message = `${SBATCH_OPTIONS} must be a list in JSON, such as ["--nodes=2"].`
+    throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+  }
 }
 
 function wholeNumber(name: string, value: string): number {

@@ -1,20 +1,19 @@
 import type { Account } from '../../../system/accounts.ts'
 import type { ClusterOffers } from '../../cluster-offers.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import { RESPONSE } from '../../service/protocol.ts'
 import type { Answer } from '../kit/answers.ts'
 import type { JobAccounts } from '../kit/job-accounts.ts'
 import { type Choices, GPU_COUNT, SETTINGS } from './choices.ts'
 import type { SlurmCommands } from './commands.ts'
+import { imagesOf } from './images.ts'
 import {
   ASSOCIATIONS_FORMAT,
   parseAssociations,
   parsePartitions,
   PARTITIONS_FORMAT,
-  refusalOf,
   withOnlyQueue,
 } from './offers.ts'
-import { imagesOf, type Site } from './site.ts'
+import type { Site } from './site.ts'
 
 /** After this time, Slurm is asked again, in ms. */
 const FRESH = 60_000
@@ -81,20 +80,13 @@ export class ClusterFeatures {
         ...(maximum > 0 && { maxValue: String(maximum) }),
       })),
       resourceProfiles: [],
-      offers,
+      offers: { ...offers, decides: true },
     }
   }
 
-  /**
-   * Returns the choices for a job, with a partition if the user has only one and it is not the default. Throws a PluginError with
-   * the reason if the job could never start.
-   */
+  /** Returns the choices for a job, with a partition if the user has only one and it is not the default. */
   async check(choices: Choices, account: Account): Promise<Choices> {
-    const offers = await this.#offers(account)
-    const complete = withOnlyQueue(choices, offers)
-    const reason = refusalOf(complete, offers)
-    if (reason !== undefined) throw new PluginError(PLUGIN_ERROR.invalidRequest, reason)
-    return complete
+    return choices.queues.length > 0 ? choices : withOnlyQueue(choices, await this.#offers(account))
   }
 
   async #offers(account: Account | undefined): Promise<ClusterOffers> {

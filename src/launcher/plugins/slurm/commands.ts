@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { execa } from 'execa'
 import type { Account } from '../../../system/accounts.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import { Semaphore } from '../../service/semaphore.ts'
+import { obstacleOf } from './wait-reasons.ts'
 
 /**
  * The outcome of a command. `refused` means that Slurm answered with an error, and `unreached` that the request never
@@ -21,31 +21,51 @@ interface Ended {
   readonly stderr: string
 }
 
-/** Returns the error of a request that Slurm did not answer. The Launcher may repeat the request. */
-export function noAnswer(): PluginError {
-  return new PluginError(PLUGIN_ERROR.timeout, 'Slurm does not answer.')
-}
-
-/** What Slurm's commands print if the controller did not answer. */
-const NO_ANSWER = /timed out|zero bytes|send\/recv|unexpected message|communication/i
-const NO_CONNECTION = /unable to contact slurm controller|connect failure|connection refused/i
+/** Slurm's own messages if a request did not reach the controller, or got no answer. Sites use their words too, so they are whole. */
+const NO_CONNECTION =
+  /(Unable to contact slurm controller \(connect failure\)|: Connection refused)$/m
+const NO_ANSWER = new RegExp(
+  `(${[
+    'Socket timed out on send/recv operation',
+    'Zero Bytes were transmitted or received',
+    'Unexpected message received',
+    'Communication (connection|shutdown) failure',
+    'Message (send|receive) failure',
+    'Unable to contact slurm controller \\((send|receive|shutdown) failure\\)',
+    'Connection (timed out|reset by peer)',
+  ].join('|')})$`,
+  'm',
+)
 
 /** Determines the outcome of a command from its exit code and its messages. */
 export function outcomeOf({ exitCode, timedOut, code, stdout, stderr }: Ended): Outcome {
   if (exitCode === 0) return { kind: 'done', stdout, stderr }
   if (timedOut) return { kind: 'unknown', message: 'The command took too long.' }
-  const message = lastError(stderr)
   if (code === 'ENOENT') {
     return { kind: 'refused', message: 'Its commands are not installed on this server.' }
   }
-  if (exitCode === undefined || NO_ANSWER.test(stderr)) return { kind: 'unknown', message }
-  return { kind: NO_CONNECTION.test(stderr) ? 'unreached' : 'refused', message }
+  const message = errorsOf(stderr)
+  // The lines before this one may be text of the site.
+  const verdict = /Batch job submission failed: .*$/.exec(stderr.trim())?.[0] ?? stderr
+  if (exitCode === undefined || NO_ANSWER.test(verdict)) return { kind: 'unknown', message }
+  return { kind: NO_CONNECTION.test(verdict) ? 'unreached' : 'refused', message }
 }
 
-/** Returns the last error that a command printed, without the name of the command. */
-function lastError(stderr: string): string {
-  const line = stderr.trim().split('\n').at(-1) ?? ''
-  return line.replace(/^\w+: (error: )?/, '').replace(/^Batch job submission failed: /, '')
+const MESSAGE_MOST = 1000
+
+/** Returns the errors that a command printed as one text, without the name of the command. */
+function errorsOf(stderr: string): string {
+  const lines = stderr
+    .split('\n')
+    .map((line) => line.replace(/^s[a-z]+: (error: )?(Batch job submission failed: )?/, '').trim())
+    .filter((line) => line !== '' && !line.startsWith('Try "sbatch --help"'))
+  // Slurm adds this line to the message of a site's own rule.
+  const said = lines.length > 1 ? lines.filter((line) => line !== 'Unspecified error') : lines
+  const explained = [...new Set(said)].map((line) => obstacleOf(line) ?? line)
+  const sentences = explained.map((line, at) =>
+    at === explained.length - 1 || /[.!?:,]$/.test(line) ? line : `${line}.`,
+  )
+  return sentences.join(' ').slice(0, MESSAGE_MOST)
 }
 
 /** How many commands run at the same time. More would only wait in Slurm's controller. */
@@ -86,8 +106,6 @@ export class SlurmCommands {
   readonly #path: string
   readonly #ownUid: number
   readonly #turns = new Semaphore({ atOnce: AT_ONCE })
-  /** Homes that do not respond must not delay Slurm's commands. */
-  readonly #homeTurns = new Semaphore({ atOnce: AT_ONCE })
 
   /** `path` is the PATH for finding the commands. */
   constructor(options: CommandOptions & { path: string | undefined; ownUid: number }) {
@@ -99,11 +117,6 @@ export class SlurmCommands {
   /** Runs one of Slurm's commands, as an account if there is one. Never throws. */
   run(command: SlurmCommand, args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
     return this.#turns.take(() => this.#run(this.path(command), args, options))
-  }
-
-  /** Runs any other program in the same way, for the files in homes, which may not respond. Never throws. */
-  runProgram(program: string, args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
-    return this.#homeTurns.take(() => this.#run(program, args, options))
   }
 
   /** Returns how to run one of Slurm's commands. */

@@ -1,5 +1,4 @@
-import { type JobComment, parseComment } from './comment.ts'
-import { uidOf } from './job-id.ts'
+import { markIn } from './comment.ts'
 
 /** A job as Slurm reports it. */
 export interface SeenJob {
@@ -10,6 +9,8 @@ export interface SeenJob {
   /** The node that runs the job's script; empty if it is unknown. */
   readonly host: string
   readonly hasStarted: boolean
+  /** Whether the accounting has recorded its end. In the queue, only the state says that. */
+  readonly isOver?: boolean
   /** Slurm's word for why the job waits or has failed. */
   readonly reason: string
   /** When the job started or is expected to start, in ms since 1970; NaN if Slurm does not say. */
@@ -18,53 +19,48 @@ export interface SeenJob {
   readonly endsAt: number
 }
 
-/** One of our jobs in Slurm's queue. */
-export interface QueuedJob extends SeenJob {
+/** A job with its id and owner. */
+export interface OwnedJob extends SeenJob {
   readonly slurmId: string
   readonly uid: number
-  readonly user: string
+  /** The mark of our submission, if the job's comment has one. */
+  readonly mark?: string | undefined
+}
+
+/** A job in Slurm's queue. */
+export interface QueuedJob extends OwnedJob {
   readonly submittedAt: number
   readonly queue: string
-  readonly name: string
-  readonly comment: JobComment
 }
 
 const FIELDS =
-  'jobid,state,exit_code,batchhost,reason,starttime,endtime,timelimit,submittime,userid,username,partition'
+  'jobid,state,exit_code,batchhost,reason,starttime,endtime,timelimit,submittime,userid,partition'
 
 /**
- * Returns the format of squeue, for the variable SQUEUE_FORMAT2. Name and comment of a job are text of its user, who could
- * otherwise add lines about the jobs of others. So they end with a secret mark.
+ * Returns the format of squeue, for the variable SQUEUE_FORMAT2. The comment of a job is text of its user, who could
+ * otherwise add lines about the jobs of others. So it stands between two secret marks.
  */
 export function queueFormat(mark: string): string {
-  const plain = FIELDS.split(',').map((field) => `${field}:|`)
-  return [...plain, `name:|${mark}|`, `comment:|${mark}|`].join(',')
+  return `${FIELDS.replaceAll(',', ':|,')}:|${mark}|,comment:|${mark}|`
 }
 
-/** Parses the output of squeue in this format, and returns only our jobs. */
+/** Parses the output of squeue in this format. */
 export function parseQueue(text: string, mark: string): QueuedJob[] {
   const parts = text.split(`|${mark}|`)
   const jobs: QueuedJob[] = []
   for (let at = 0; at + 1 < parts.length; at += 2) {
-    const comment = parseComment(parts[at + 1] ?? '')
-    if (comment === undefined) continue
-    const [id = '', state = '', exit = '', host = '', reason = '', ...more] = (parts[at] ?? '')
-      .replace(/^\n/, '')
-      .split('|')
-    const [start = '', end = '', limit = '', submit = '', uid = '', user = '', queue = ''] = more
-    const owner = uidOf(comment.id)
-    // A user could name the job of another user.
-    if (!/^\d+$/.test(id) || (owner !== undefined && owner !== Number(uid))) continue
+    const line = parts[at]?.split('\n').at(-1) ?? ''
+    const [id = '', state = '', exit = '', host = '', reason = '', ...more] = line.split('|')
+    const [start = '', end = '', limit = '', submit = '', uid = '', queue = ''] = more
+    if (!/^\d+$/.test(id)) continue
     const ends = isEndless(limit) && state === 'RUNNING' ? '' : end
     jobs.push({
       ...seenJob({ state, exit, host, reason, start, end: ends }),
       slurmId: id,
       uid: Number(uid),
-      user,
       submittedAt: milliseconds(submit),
       queue,
-      name: more.slice(7).join('|'),
-      comment,
+      mark: markIn(parts[at + 1] ?? ''),
     })
   }
   return jobs
@@ -76,19 +72,18 @@ function isEndless(limit: string): boolean {
 }
 
 /** The fields of sacct. Its JSON has other exit codes. */
-export const ACCOUNTING_FORMAT = 'jobidraw,state,exitcode,nodelist,end'
+export const ACCOUNTING_FORMAT = 'jobidraw,state,exitcode,nodelist,end,uid'
 
-/** Parses the output of sacct in ACCOUNTING_FORMAT, by Slurm's job id. */
-export function parseAccounting(text: string): ReadonlyMap<string, SeenJob> {
-  return new Map(
-    text.split('\n').flatMap((line) => {
-      const [id = '', state = '', exit = '', host = '', end = ''] = line.split('|')
-      if (!/^\d+$/.test(id)) return []
-      // A cancelled job is `CANCELLED by 1000`.
-      const [word = ''] = state.split(' ')
-      return [[id, seenJob({ state: word, exit, host, reason: '', start: '', end })]]
-    }),
-  )
+/** Parses the output of sacct in ACCOUNTING_FORMAT. */
+export function parseAccounting(text: string): OwnedJob[] {
+  return text.split('\n').flatMap((line) => {
+    const [slurmId = '', state = '', exit = '', host = '', end = '', uid = ''] = line.split('|')
+    if (!/^\d+$/.test(slurmId)) return []
+    // A cancelled job is `CANCELLED by 1000`.
+    const [word = ''] = state.split(' ')
+    const seen = seenJob({ state: word, exit, host, reason: '', start: '', end })
+    return [{ ...seen, isOver: !Number.isNaN(seen.endsAt), slurmId, uid: Number(uid) }]
+  })
 }
 
 function seenJob(
@@ -111,7 +106,8 @@ function milliseconds(seconds: string): number {
   return /^\d+$/.test(seconds) ? Number(seconds) * 1000 : Number.NaN
 }
 
-/** Reads `7:0` (exit code and signal) of sacct, or the status of wait(2) of squeue, which is 1792 for the same job. */
+/** Reads `7:0` (exit code and signal) of sacct, or the status of wait(2) of squeue, which is 1792 for the same job.
+ * sacct subtracts 128 from larger exit codes, so the kit prefers the exit code in the job's folder. */
 function exitCodeOf(text: string): number {
   const status = Number(text)
   const [code = 0, signal = 0] = text.includes(':')

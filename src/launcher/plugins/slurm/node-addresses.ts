@@ -3,20 +3,24 @@ import type { SlurmCommands } from './commands.ts'
 /** How long an address is remembered, in ms. */
 const FRESH = 600_000
 
-/** Finds the addresses of compute nodes, by which Slurm itself reaches them. */
+/** Finds the addresses of compute nodes: by a pattern of the site, else those by which Slurm itself reaches them. */
 export class NodeAddresses {
   readonly #commands: SlurmCommands
+  readonly #pattern: string | undefined
   readonly #known = new Map<
     string,
     { readonly addresses: readonly string[]; readonly at: number }
   >()
 
-  constructor({ commands }: { commands: SlurmCommands }) {
+  /** In `pattern`, %n stands for the name of the node. */
+  constructor({ commands, pattern }: { commands: SlurmCommands; pattern: string | undefined }) {
+    this.#pattern = pattern
     this.#commands = commands
   }
 
   /** Returns the addresses of a node. The list is empty if Slurm does not answer. */
   async find(node: string): Promise<readonly string[]> {
+    if (this.#pattern !== undefined) return [this.#pattern.replace('%n', () => node)]
     const known = this.#known.get(node)
     if (known !== undefined && performance.now() - known.at < FRESH) return known.addresses
     const shown = await this.#commands.run('scontrol', ['--oneliner', 'show', 'node', node])
@@ -27,7 +31,7 @@ export class NodeAddresses {
   }
 }
 
-/** Parses the address and the host name of a node in the output of scontrol. */
+/** Parses the address of a node in the output of scontrol. */
 function parseAddresses(text: string): string[] {
   const [, address = ''] = / NodeAddr=(\S+)/.exec(text) ?? []
   return address === '' || address === '(null)' ? [] : [address]

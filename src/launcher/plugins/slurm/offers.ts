@@ -82,7 +82,9 @@ export function parseAssociations(
   const accounts = own.map(([, , account = '']) => account)
   const defaults = own.map(([account = '']) => account).filter((each) => accounts.includes(each))
   const levels = own.flatMap(([, , , qos = '']) => words(qos))
-  const defaultLevels = own.map(([, , , , qos = '']) => qos).filter((each) => levels.includes(each))
+  // Without a default of its own, an association has the QOS normal.
+  const named = [...own.map(([, , , , qos = '']) => qos), 'normal']
+  const defaultLevels = named.filter((each) => levels.includes(each))
   return {
     accounts: unique([...defaults, ...accounts]),
     qos: unique([...defaultLevels, ...levels]),
@@ -100,69 +102,5 @@ export function withOnlyQueue(
 ): Choices {
   const [only, ...others] = queues
   if (only === undefined || only.isDefault || others.length > 0) return choices
-  return choices.queues.length > 0 ? choices : { ...choices, queues: [only.name] }
-}
-
-/**
- * Returns why a job with these choices can never start, as a message for the user. With Slurm's default settings it would wait
- * for ever. Returns undefined if there is no reason, or if only Slurm can decide.
- */
-export function refusalOf(choices: Choices, offers: ClusterOffers): string | undefined {
-  const { queues: names, account, qos } = choices
-  if (offers.queues.length === 0) return undefined
-  const unknown = names.find((name) => !offers.queues.some((queue) => queue.name === name))
-  if (unknown !== undefined) {
-    return `You cannot use a partition ${unknown}. Choose ${listed(offers.queues.map(({ name }) => name))}.`
-  }
-  if (account !== undefined && isMissing(account, offers.accounts)) {
-    return `You cannot use the account ${account}. Choose ${listed(offers.accounts)}.`
-  }
-  if (qos !== undefined && isMissing(qos, offers.qos)) {
-    return `You cannot use the QOS ${qos}. Choose ${listed(offers.qos)}.`
-  }
-  const queues = offers.queues.filter(({ name, isDefault }) =>
-    names.length === 0 ? isDefault : names.includes(name),
-  )
-  const reasons = queues.map((queue) => excess(choices, queue))
-  return reasons.length > 0 && reasons.every((reason) => reason !== undefined)
-    ? reasons[0]
-    : undefined
-}
-
-function isMissing(name: string, names: readonly string[]): boolean {
-  return names.length > 0 && !names.includes(name)
-}
-
-/** Returns what the job wants more of than a node of the partition has. */
-function excess(choices: Choices, queue: Queue): string | undefined {
-  const { cpus = 0, memoryMib = 0, gpus, gpuType, timeLimitSeconds = 0, qos } = choices
-  const { name, maxCpus, maxMemoryMib, maxSeconds } = queue
-  if (maxCpus !== null && cpus > maxCpus) {
-    return `The job asks for ${cpus} processors, but a node of the partition ${name} has at most ${maxCpus}.`
-  }
-  if (maxMemoryMib !== null && memoryMib > maxMemoryMib) {
-    return `The job asks for ${memoryMib} MiB of memory, but a node of the partition ${name} has at most ${maxMemoryMib} MiB.`
-  }
-  const fitting = queue.gpus.filter(({ type }) => gpuType === undefined || type === gpuType)
-  const most = Math.max(0, ...fitting.map(({ max }) => max))
-  // Without a type, a job may get GPUs of several types on one node.
-  const isTooMuch = gpuType === undefined ? most === 0 : gpus > most
-  if (gpus > 0 && isTooMuch) {
-    const kind = gpuType === undefined ? 'GPUs' : `GPUs of the type ${gpuType}`
-    return `The job asks for ${gpus} ${kind}, but a node of the partition ${name} has ${most === 0 ? 'none' : `at most ${most}`}.`
-  }
-  // A QOS may allow more time than the partition.
-  if (maxSeconds !== null && qos === undefined && timeLimitSeconds > maxSeconds) {
-    return `The job asks for ${minutes(timeLimitSeconds)}, but the partition ${name} allows at most ${minutes(maxSeconds)}.`
-  }
-  return undefined
-}
-
-function minutes(seconds: number): string {
-  return `${Math.ceil(seconds / 60)} minutes`
-}
-
-function listed(names: readonly string[]): string {
-  const last = names.at(-1) ?? ''
-  return names.length > 1 ? `${names.slice(0, -1).join(', ')} or ${last}` : last
+  return { ...choices, queues: [only.name] }
 }

@@ -14,13 +14,11 @@ interface SlurmConfig extends PluginConfig {
   readonly binPath: string | undefined
   /** The path of slurm.conf; undefined for Slurm's default. */
   readonly slurmConf: string | undefined
-  /** The interval for reading Slurm's queue, in seconds. */
-  readonly pollSeconds: number | undefined
+  /** The name by which nodes reach a compute node, with %n for its name in Slurm; undefined for Slurm's own address. */
+  readonly nodeAddress: string | undefined
   readonly site: Omit<Site, 'nodeProgram' | 'installation'> &
     Record<'nodeProgram' | 'installation', string | undefined>
 }
-
-const LEAST_POLL_SECONDS = 0.1
 
 /** Reads the configuration file, which has the format of the local plugin's. Throws a PluginConfigError. */
 export function readSlurmConfig(file: string | undefined): SlurmConfig {
@@ -32,7 +30,7 @@ export function readSlurmConfig(file: string | undefined): SlurmConfig {
     ...readPluginConfig(file),
     binPath: path('slurm-bin-path'),
     slurmConf: path('slurm-conf'),
-    pollSeconds: seconds('poll-interval-seconds', text('poll-interval-seconds')),
+    nodeAddress: addressPattern(text('node-address')),
     site: {
       defaultQueue: text('default-queue'),
       modules: words('modules'),
@@ -51,11 +49,11 @@ function absolute(name: string, value: string | undefined): string | undefined {
   throw invalid(`${name} must be an absolute path, not “${value}”.`)
 }
 
-function seconds(name: string, value: string | undefined): number | undefined {
-  if (value === undefined || (Number(value) >= LEAST_POLL_SECONDS && Number(value) <= 3600)) {
-    return value === undefined ? undefined : Number(value)
-  }
-  throw invalid(`${name} must be a number from ${LEAST_POLL_SECONDS} to 3600, not “${value}”.`)
+function addressPattern(value: string | undefined): string | undefined {
+  if (value === undefined || /^[\w.-]*%n[\w.-]*$/.test(value)) return value
+  throw invalid(
+    `node-address must be a host name with %n for the node's name, such as %n-eth.example.com, not “${value}”.`,
+  )
 }
 
 function invalid(message: string): PluginConfigError {

@@ -1,8 +1,10 @@
-import { accessSync, readdirSync } from 'node:fs'
-import { join } from 'node:path'
+import { programText } from '../../../system/program-text.ts'
 import { AGENT_TAG, INSTALLATION, NODE_PROGRAM } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
+import { imagePath } from './images.ts'
+
+const ENTER_CONTAINER = programText(new URL('scripts/enter-container.sh', import.meta.url))
 
 /** How the compute nodes of a site are set up. */
 export interface Site {
@@ -18,20 +20,11 @@ export interface Site {
   readonly containerProgram: string
   /** More paths that containers see. */
   readonly containerBinds: readonly string[]
+  /** Where Atelier installs IDEs. Containers see this directory if their node has it. */
+  readonly idesDirectory?: string | undefined
   /** The program Node and the installation of Atelier on compute nodes. */
   readonly nodeProgram: string
   readonly installation: string
-}
-
-/** Returns the names of the images that jobs may use. */
-export function imagesOf({ imageDirectory }: Pick<Site, 'imageDirectory'>): string[] {
-  if (imageDirectory === undefined) return []
-  try {
-    const names = readdirSync(imageDirectory).filter((name) => !name.startsWith('.'))
-    return names.toSorted((a, b) => a.localeCompare(b))
-  } catch {
-    return []
-  }
 }
 
 /**
@@ -55,8 +48,13 @@ export function programOf(
     ? [site.nodeProgram, site.installation].map((path) => `${path}:${path}:ro`)
     : []
   return [
+    '/bin/sh',
+    '-c',
+    ENTER_CONTAINER,
+    'sh',
     site.containerProgram,
     hasProgram ? 'exec' : 'run',
+    site.idesDirectory ?? '',
     ...(needsGpus ? ['--nv'] : []),
     ...[home, ...ours, ...site.containerBinds].flatMap((path) => ['--bind', path]),
     imagePath(image, site),
@@ -64,49 +62,9 @@ export function programOf(
   ]
 }
 
-/** Returns the lines of a bash script that prepare the environment of every job. `quote` quotes a text for bash. */
-export function setupLines(
-  { modules, condaEnvironment }: Pick<Site, 'modules' | 'condaEnvironment'>,
-  quote: (text: string) => string,
-): string[] {
-  const names = modules.map(quote).join(' ')
-  const environment = quote(condaEnvironment ?? '')
-  return [
-    ...(modules.length === 0
-      ? []
-      : [
-          `module load ${names} >&2 || ${complaint(`Cannot load the modules ${modules.join(' ')}`)}`,
-        ]),
-    ...(condaEnvironment === undefined
-      ? []
-      : [
-          `{ eval "$("\${CONDA_EXE:-conda}" shell.bash hook)" && conda activate ${environment}; } >&2 || ${complaint(`Cannot activate the conda environment ${condaEnvironment}`)}`,
-        ]),
-  ]
-
-  function complaint(text: string): string {
-    return `{ printf '%s on %s.\\n' ${quote(text)} "$(hostname)" >&2; exit 126; }`
-  }
-}
-
 function placed(word: string, { nodeProgram, installation }: Site): string {
   if (word === NODE_PROGRAM) return nodeProgram
   return word.startsWith(`${INSTALLATION}/`) ? installation + word.slice(INSTALLATION.length) : word
-}
-
-function imagePath(image: string, { imageDirectory }: Site): string {
-  if (imageDirectory === undefined) {
-    throw refused('This cluster has no container images. An administrator can set image-directory.')
-  }
-  const images = imagesOf({ imageDirectory })
-  if (!images.includes(image)) {
-    const some =
-      images.length === 0 ? 'There are none at the moment' : `Choose ${images.join(', ')}`
-    throw refused(`There is no container image ${image}. ${some}.`)
-  }
-  const path = join(imageDirectory, image)
-  accessSync(path)
-  return path
 }
 
 function refused(message: string): PluginError {

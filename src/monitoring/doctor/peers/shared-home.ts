@@ -2,6 +2,7 @@ import { nanoid } from 'nanoid'
 import { z } from 'zod'
 import { failed, ok, type Check, type Finding } from '../check.ts'
 import { accountLookedAt } from '../users/checked-account.ts'
+import { requireLocalHomes } from '../users/local-homes.ts'
 import { runScript } from '../users/run-script.ts'
 import { listed, type PeerAnswer } from './asked-peers.ts'
 
@@ -17,6 +18,7 @@ export const sharedHome: Check = {
   area: 'cluster',
   looksAt: 'whether all nodes share the home directory, with locks and renames',
   async run(context) {
+    requireLocalHomes(context.config)
     const asked = await context.peers()
     const account = await accountLookedAt(context)
     const args = [account.home, `.atelier-doctor-${nanoid().replaceAll('_', '-')}`]

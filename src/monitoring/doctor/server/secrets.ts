@@ -8,13 +8,9 @@ import { nodeFilesOf } from './node-files.ts'
 import { dirname } from 'node:path'
 import type { Account } from '../../../system/accounts.ts'
 import { runScript } from '../users/run-script.ts'
+import { programText } from '../../../system/program-text.ts'
 
-/** Prints the arguments that the account cannot read or, for folders, enter. */
-const TRY_READING = `
-for path; do
-  if [ -d "$path" ]; then [ -x "$path" ]; else [ -r "$path" ]; fi || echo "$path"
-done
-`
+const TRY_READING = programText(new URL('try-reading.sh', import.meta.url))
 
 /** The files that an account cannot read. */
 interface Unreadable {

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { DOCTOR_SESSION, type IdeName } from '../../../sessions/session.ts'
 import type { DoctorContext } from '../doctor-context.ts'
 import { CheckSkipped } from '../check-skipped.ts'
+import { slurmOptions } from '../slurm/slurm-options.ts'
 import type { Answer } from './browser.ts'
 import { toldBy } from './signed-in.ts'
 
@@ -37,8 +38,9 @@ export async function withSession<T>(
   return context.sessionStarts.take(async () => {
     // The time to sign in does not count.
     await context.browser()
+    const choices = await choicesOf(context)
     const begin = performance.now()
-    const { status, body } = await startHere(context, { ide, name: DOCTOR_SESSION })
+    const { status, body } = await startHere(context, { ide, name: DOCTOR_SESSION, ...choices })
     const said = toldBy(body) ?? `the node responded with status ${status}`
     if (body.includes('"IDE_MISSING"')) throw new CheckSkipped('This IDE is not installed.')
     if (NOT_FOR_THEM.some((code) => body.includes(`"${code}"`))) throw new CheckSkipped(said)
@@ -68,6 +70,13 @@ export function isElsewhere(
   session: Pick<ProbeSession, 'node'>,
 ) {
   return node !== undefined && session.node !== node
+}
+
+/** Returns the further fields of a session if the default cluster is Slurm. */
+async function choicesOf(context: DoctorContext): Promise<object> {
+  const { clusters, default_cluster: cluster } = context.config.launcher
+  if (cluster === undefined || clusters[cluster]?.type !== 'slurm') return {}
+  return { cluster, options: await slurmOptions(context, cluster) }
 }
 
 async function startHere(context: DoctorContext, wanted: object): Promise<Answer> {

@@ -3,15 +3,18 @@ import type { DoctorContext } from '../doctor-context.ts'
 import { CheckSkipped } from '../check-skipped.ts'
 import { listed } from '../peers/asked-peers.ts'
 import { examineSlurm, hasSlurm } from './slurm-clusters.ts'
-import { probeSlurm, type SlurmProbe } from './slurm-probe.ts'
+import { ProbeRefused, probeSlurm, type SlurmProbe } from './slurm-probe.ts'
 
 /** The jobs of each run of the doctor, because several checks use the same job. */
 const probes = new WeakMap<DoctorContext, Map<string, Promise<SlurmProbe>>>()
+
+const NOT_RUN = skipped('The job did not run; see the check "slurm-job".')
 
 function slurmCheck(
   name: string,
   looksAt: string,
   judge: (probe: SlurmProbe, cluster: string) => Finding,
+  refused: (reason: string) => Finding = () => NOT_RUN,
 ): Check {
   return {
     name,
@@ -19,9 +22,14 @@ function slurmCheck(
     looksAt,
     isFor: hasSlurm,
     run: (context) =>
-      examineSlurm(context.config, async (place) =>
-        judge(await probe(context, place.name), place.name),
-      ),
+      examineSlurm(context.config, async ({ name: cluster }) => {
+        try {
+          return judge(await probe(context, cluster), cluster)
+        } catch (error) {
+          if (error instanceof ProbeRefused) return refused(error.message)
+          throw error
+        }
+      }),
   }
 }
 
@@ -43,18 +51,23 @@ export const slurmJob = slurmCheck(
       `Share or copy the directory of Atelier to the compute nodes. If its path differs there, set atelier-path in config_file of launcher.clusters.${cluster}.`,
     )
   },
+  (reason) =>
+    failed(
+      reason,
+      "If the site's rules require another partition, account or QOS, name them with --partition, --account and --qos.",
+    ),
 )
 
 /** Connects to that job as to a session. */
 export const slurmPorts = slurmCheck(
   'slurm-ports',
   'connections from this server to sessions on a compute node',
-  ({ job, ways, isFound, addresses }) => {
-    if (ways === undefined) return skipped('The job did not run; see the check "slurm-job".')
-    if (isFound) return ok(`This server reaches sessions on ${job.host}.`)
+  ({ job, ways, isFound, addresses, ports }, cluster) => {
+    if (ways === undefined) return NOT_RUN
+    if (isFound) return ok(`This server reaches sessions on ${job.host} (${listed(addresses)}).`)
     return failed(
       `This server cannot connect to a session on ${job.host} (${listed(addresses)}).`,
-      'Allow TCP ports 20000 to 29999 from the nodes of Atelier to all compute nodes. The address comes from NodeAddr: scontrol show node',
+      `Allow TCP ports ${ports.replace('-', ' to ')} from the nodes of Atelier to all compute nodes, or set launcher.clusters.${cluster}.agent_ports. If compute nodes have another address in this network, set node-address in its config_file.`,
     )
   },
 )
@@ -64,7 +77,7 @@ export const slurmReturn = slurmCheck(
   'slurm-return',
   'connections from a compute node to the nodes of Atelier',
   ({ job, ways }) => {
-    if (ways === undefined) return skipped('The job did not run; see the check "slurm-job".')
+    if (ways === undefined) return NOT_RUN
     if (ways.length === 0) {
       return warning(
         'Compute nodes know no address of Atelier, so the command atelier does not work in sessions there.',

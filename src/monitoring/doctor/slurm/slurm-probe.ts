@@ -1,7 +1,10 @@
 import { randomBytes } from 'node:crypto'
+import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { findAgent } from '../../../launcher/agent/agent-client.ts'
+import { AGENT_PORTS, agentPorts } from '../../../launcher/agent/agent-protocol.ts'
+import { withOptions } from '../../../launcher/cluster-options.ts'
 import {
   AGENT_TAG,
   INSTALLATION,
@@ -12,6 +15,7 @@ import {
 import type { DoctorContext } from '../doctor-context.ts'
 import { CheckSkipped } from '../check-skipped.ts'
 import { accountLookedAt } from '../users/checked-account.ts'
+import { slurmOptions } from './slurm-options.ts'
 
 const POLL_MS = 300
 /** How long the job may wait for a node. */
@@ -20,21 +24,7 @@ const REPORT_MS = 20_000
 const FIND_MS = 10_000
 const OUTPUT_BYTES = 65_536
 
-/**
- * Runs on the compute node: connects to each URL, prints a line of JSON with the results, and then waits until it is stopped. Its
- * connections close at once.
- */
-const PROGRAM = `
-const { connect } = require('node:net')
-const tries = process.argv.slice(1).map((url) => new Promise((resolve) => {
-  const { hostname, port, protocol } = new URL(url)
-  const socket = connect({ host: hostname.replace(/[[\\]]/g, ''), port: port || (protocol === 'https:' ? 443 : 80) })
-  const end = (error) => { socket.destroy(); resolve({ url, error }) }
-  socket.setTimeout(5000, () => end('ETIMEDOUT')).on('connect', () => end(null)).on('error', ({ code }) => end(code))
-}))
-Promise.all(tries).then((ways) => console.log(JSON.stringify({ ways })))
-setTimeout(() => {}, 120000)
-`
+const PROGRAM = readFileSync(new URL('try-connections.js', import.meta.url), 'utf8')
 
 const report = z.object({
   ways: z.array(z.object({ url: z.string(), error: z.string().nullable() })),
@@ -50,11 +40,18 @@ export interface SlurmProbe {
   /** Whether this server can connect to the agent on the compute node. */
   readonly isFound: boolean
   readonly addresses: readonly string[]
+  /** The range of ports of agents in this cluster. */
+  readonly ports: string
+}
+
+/** The cluster has not accepted the job; the message says why. */
+export class ProbeRefused extends Error {
+  override readonly name = 'ProbeRefused'
 }
 
 /**
  * Runs a job in a Slurm cluster as the examined user, in the same way as a session, and removes it. Throws a CheckSkipped if it
- * has to wait for a node.
+ * has to wait for a node, and a ProbeRefused if it is not accepted.
  */
 export async function probeSlurm(
   context: DoctorContext,
@@ -65,19 +62,23 @@ export async function probeSlurm(
   const account = await accountLookedAt(context)
   const key = randomBytes(32)
   const words = ['--', NODE_PROGRAM, '-e', PROGRAM, ...urls]
-  const { id } = await launcher.submit(
-    {
-      user: account.name,
-      cluster,
-      name: 'atelier doctor',
-      exe: NODE_PROGRAM,
-      args: [`${INSTALLATION}/dist/src/agent.js`, ...words],
-      environment: { ATELIER_AGENT_KEY: key.toString('hex') },
-      workingDirectory: account.home,
-      tags: [AGENT_TAG],
-    },
-    `doctor-${key.toString('hex').slice(0, 20)}`,
-  )
+  const ports = context.config.launcher.clusters[cluster]?.agent_ports ?? AGENT_PORTS
+  const spec = {
+    user: account.name,
+    cluster,
+    name: 'atelier doctor',
+    exe: NODE_PROGRAM,
+    args: [`${INSTALLATION}/dist/src/agent.js`, ...words],
+    environment: { ATELIER_AGENT_KEY: key.toString('hex'), ATELIER_AGENT_PORTS: ports },
+    workingDirectory: account.home,
+    tags: [AGENT_TAG],
+  }
+  const options = await slurmOptions(context, cluster)
+  const { id } = await launcher
+    .submit(withOptions(spec, options), `doctor-${key.toString('hex').slice(0, 20)}`)
+    .catch((cause: unknown) => {
+      throw new ProbeRefused(cause instanceof Error ? cause.message : String(cause), { cause })
+    })
   try {
     const started = await until(WAIT_MS, context.signal, async () => {
       const job = await launcher.get(id)
@@ -93,11 +94,11 @@ export async function probeSlurm(
       const ways = parseReport(output)
       return job !== undefined && (ways || isFinalStatus(job.status)) && { job, output, ways }
     })
-    const found = reported ?? { job: started, output: '', ways: undefined }
+    const found = { ports, ...(reported ?? { job: started, output: '', ways: undefined }) }
     if (found.ways === undefined) return { ...found, isFound: false, addresses: [] }
     const { ipAddresses, host } = await launcher.network(id)
     const addresses = ipAddresses.length > 0 ? ipAddresses : [host]
-    const place = await findAgent(addresses, key, FIND_MS)
+    const place = await findAgent(addresses, key, FIND_MS, agentPorts(key, ports))
     return { ...found, isFound: typeof place === 'object', addresses }
   } finally {
     await launcher.control(id, 'cancel').catch(() => launcher.control(id, 'kill').catch(() => {}))

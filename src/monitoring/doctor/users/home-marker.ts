@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { failed, ok, skipped, warning, type Check } from '../check.ts'
+import { requireLocalHomes } from './local-homes.ts'
 
 /** Checks the file that shows whether home directories are mounted. Without it, sessions could start in empty folders. */
 export const homeMarker: Check = {
@@ -10,6 +11,7 @@ export const homeMarker: Check = {
   async run({ config }) {
     const { home_marker: marker } = config.launcher
     if (marker === undefined) {
+      requireLocalHomes(config)
       if (!config.cluster.enabled)
         return skipped('Not configured, which is fine for home directories on this server.')
       return warning(

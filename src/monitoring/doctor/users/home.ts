@@ -1,30 +1,15 @@
 import { nanoid } from 'nanoid'
 import { failed, ok, warning, type Check } from '../check.ts'
 import { accountLookedAt } from './checked-account.ts'
+import { requireLocalHomes } from './local-homes.ts'
 import { runScript } from './run-script.ts'
+import { programText } from '../../../system/program-text.ts'
 
 const FILES = 50
 /** An IDE writes hundreds of small files when it starts, so this matters. */
 const SLOW_MS = 20
 
-/** Prints a word for the problem, or the time in ms for all files. $1 is the home directory, $2 a new folder in it. */
-const TRY_HOME = `
-say() { echo "$1"; exit 0; }
-[ -e "$1" ] || say missing
-[ -d "$1" ] || say no-folder
-[ -O "$1" ] || say strange
-mkdir "$1/$2" 2>/dev/null || say closed
-trap 'cd /; rm -rf "$1/$2"' EXIT
-cd "$1/$2" || say closed
-set -C
-(: >lock) 2>/dev/null || say full
-(: >lock) 2>/dev/null && say no-locks
-mv lock renamed && [ -e renamed ] && [ ! -e lock ] || say no-rename
-began=$(date +%s%N)
-for file in $(seq ${FILES}); do echo "$file" >"$file" || say full; done
-ended=$(date +%s%N)
-echo $(((ended - began) / 1000000))
-`
+const TRY_HOME = programText(new URL('try-home.sh', import.meta.url))
 
 /** The problem and its fix for each word that the script prints. NAME and HOME stand for the account's values. */
 const TROUBLES: Readonly<Record<string, readonly [says: string, mend: string]>> = {
@@ -68,9 +53,10 @@ export const home: Check = {
   area: 'users',
   looksAt: 'the owner, locks and speed of the home directory',
   async run(context) {
+    requireLocalHomes(context.config)
     const account = await accountLookedAt(context)
     const folder = `.atelier-doctor-${nanoid()}`
-    const args = [account.home, folder]
+    const args = [account.home, folder, String(FILES)]
     const printed = await runScript(account, TRY_HOME, args, context.account).catch(() => 'silent')
     const trouble = TROUBLES[printed]
     const reported = (text: string) =>

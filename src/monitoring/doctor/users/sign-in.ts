@@ -1,7 +1,8 @@
 import { execa } from 'execa'
 import { PAM } from '../../../system/linux/pam-codes.ts'
 import { accountState } from '../../../system/pam/account-state.ts'
-import type { Attempt, AttemptOutcome } from '../../../system/pam/attempt.ts'
+import type { Attempt } from '../../../system/pam/attempt.ts'
+import { RunningAttempt } from '../../../system/pam/running-attempt.ts'
 import { serviceTrouble } from '../../../system/pam/service-files.ts'
 import { failed, ok, skipped, type Check, type Finding } from '../check.ts'
 import type { DoctorContext } from '../doctor-context.ts'
@@ -30,10 +31,9 @@ export const signIn: Check = {
 }
 
 async function looksAt({ pam }: DoctorContext, service: string, name: string): Promise<Finding> {
-  const { code, words } = accountState.parse(
-    JSON.parse(await ask([...pam.account, service, name], '')),
-  )
-  if (code === PAM.success) return ok(`PAM accepts ${name}. The password was not checked.`)
+  const { code, words } = accountState.parse(JSON.parse(await ask([...pam.account, service, name])))
+  if (code === PAM.success)
+    return ok(`PAM accepts ${name}. The password and further factors were not checked.`)
   const mend =
     code === PAM.newPasswordRequired || code === PAM.passwordExpired
       ? `Change the password: passwd ${name}`
@@ -48,8 +48,24 @@ async function signsIn(
   password: string,
 ): Promise<Finding> {
   const minimumUid = config.launcher.minimum_uid
-  const attempt: Attempt = { service, user, password, minimumUid, remoteHost: 'localhost' }
-  const outcome = JSON.parse(await ask(pam.authenticate, JSON.stringify(attempt))) as AttemptOutcome
+  const attempt: Attempt = {
+    service,
+    user,
+    password,
+    minimumUid,
+    remoteHost: 'localhost',
+    converses: true,
+  }
+  const running = new RunningAttempt()
+  running.start(pam.authenticate, attempt, LIMIT_MS)
+  const outcome = await running.next()
+  if (outcome.outcome === 'unfinished') {
+    running.abandon()
+    const text = (outcome.prompt ?? outcome.messages.at(-1))?.text.trim()
+    return skipped(
+      `PAM needs more than a password from ${user}: "${text}". The sign-in page shows this text, so try the sign-in there.`,
+    )
+  }
   if (outcome.outcome === 'signed in') return ok(`${user} can sign in with this password.`)
   if (outcome.outcome === 'trouble') return failed(outcome.why, SLOW)
   return failed(
@@ -59,9 +75,9 @@ async function signsIn(
 }
 
 // Runs in a separate program, because a PAM module may hang or crash.
-async function ask([program = '', ...args]: readonly string[], input: string): Promise<string> {
+async function ask([program = '', ...args]: readonly string[]): Promise<string> {
   const { stdout } = await execa(program, args, {
-    input,
+    stdin: 'ignore',
     env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
     extendEnv: false,
     cwd: '/',

@@ -1,5 +1,7 @@
 import { findAccount, groupsOf } from '../../../system/accounts.ts'
 import { isMultiUser } from '../../../config/session-users.ts'
+import { requiredGroups, usesProvider } from '../../../config/tables/auth-table.ts'
+import { SSSD_CURE, sssdOutage } from '../../../system/sssd.ts'
 import { failed, ok, skipped, type Check } from '../check.ts'
 import { accountLookedAt } from './checked-account.ts'
 
@@ -10,6 +12,8 @@ export const user: Check = {
   looksAt: 'whether the account may have sessions: uid, groups',
   async run(context) {
     const { config } = context
+    const outage = await sssdOutage()
+    if (outage !== undefined) return failed(outage, SSSD_CURE)
     if (context.user !== undefined && (await findAccount(context.user)) === undefined) {
       return failed(
         `The account ${context.user} does not exist on this server.`,
@@ -24,17 +28,19 @@ export const user: Check = {
         `Use another account. If this is a user's account, set launcher.minimum_uid = ${uid} (never 0).`,
       )
     }
-    const groups = await groupsOf(name)
-    const { required_group: required, admin_group: admin } = config.auth
-    if (required !== undefined && !groups.includes(required)) {
-      if (config.auth.method === 'openid') {
+    const { admin_group: admin } = config.auth
+    const allowed = requiredGroups(config.auth.required_group)
+    const groups = await groupsOf(name, [allowed, admin ?? []].flat())
+    if (allowed.length > 0 && !allowed.some((group) => groups.includes(group))) {
+      const required = allowed.join(' or ')
+      if (usesProvider(config.auth.method)) {
         return skipped(
           `${name} is not in the group ${required} of this server, but the identity provider can name it too.`,
         )
       }
       return failed(
         `${name} is not in the group ${required}, so this account may not sign in.`,
-        `Add the account: gpasswd --add ${name} ${required}`,
+        `Add the account: gpasswd --add ${name} ${allowed[0]}`,
       )
     }
     if (groups.length === 0) return skipped(`The groups of ${name} are unknown.`)

@@ -1,18 +1,15 @@
 import { mkdir, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { InstallBuild } from '../install/build.ts'
+import { programText } from '../../../system/program-text.ts'
 
-/** The packages of a new personal environment. */
-export const TEMPLATE_PACKAGES = ['ipykernel', 'pip']
+/** The packages of a new personal environment. plotly draws only with nbformat, but does not install it. */
+export const TEMPLATE_PACKAGES = ['ipykernel', 'ipywidgets>=8,<9', 'nbformat', 'pip']
 
 /** The folder of a build with the templates of personal environments, named after their Python: python3.11. */
 const TEMPLATES = 'environments'
 
-/** Imports what a kernel and pip need, so that the template contains compiled modules and the first kernel starts fast. */
-const COMPILE = `
-import IPython.core.completer, ipykernel.debugger, ipykernel.kernelapp, jedi, runpy
-import pip._internal.commands.install, pip._internal.commands.list
-`
+const COMPILE = programText(new URL('compile-modules.py', import.meta.url))
 
 /** Unneeded files below site-packages: type information for libraries that are not installed. */
 const UNUSED = ['jedi/third_party/typeshed/stubs', 'jedi/third_party/django-stubs/django-stubs']

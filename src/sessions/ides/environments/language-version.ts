@@ -34,9 +34,6 @@ export function isEnvironment({ language, source }: LanguageVersion): boolean {
  */
 export const DEFAULT_ID = 'default'
 
-/** What `folders` contains for the home directory, whose path browsers do not know. */
-export const HOME = '~'
-
 /** One of `VERSION_SOURCES`. */
 type VersionSource = (typeof VERSION_SOURCES)[number]
 

@@ -10,7 +10,7 @@ import {
   type LanguageVersion,
   parseVersions,
 } from './language-version.ts'
-import { type VersionPlaces, versionsScript } from './versions-script.ts'
+import { addKernelScript, type VersionPlaces, versionsScript } from './versions-script.ts'
 
 /** Runs a script as an account and returns its output. Only that account can see the environment. */
 export type RunAs = (
@@ -40,6 +40,9 @@ export interface WantedVersions {
 export class Versions {
   readonly #places: VersionPlaces
   readonly #runAs: RunAs
+  readonly #glance: RunAs
+  readonly #install: RunAs
+  readonly #choiceMs: number
   readonly #read: ReadVersions
   readonly #log: Log
   readonly #now: () => number
@@ -51,12 +54,21 @@ export class Versions {
   constructor(parts: {
     places: VersionPlaces
     runAs: RunAs
+    /** Like `runAs`, for lists on pages, which do not wait for a busy cluster. */
+    glance?: RunAs
+    /** Like `runAs`, with more time. */
+    install?: RunAs
+    /** How long a version that was found can be chosen without a new search, in ms. */
+    choiceMs?: number
     read?: ReadVersions
     log: Log
     now?: () => number
   }) {
     this.#places = parts.places
     this.#runAs = parts.runAs
+    this.#glance = parts.glance ?? parts.runAs
+    this.#choiceMs = parts.choiceMs ?? FRESH_MS
+    this.#install = parts.install ?? parts.runAs
     this.#read = parts.read ?? (async (output) => parseVersions(output))
     this.#log = parts.log
     this.#now = parts.now ?? (() => performance.now())
@@ -67,7 +79,8 @@ export class Versions {
    * LAUNCHER_UNAVAILABLE if there is no earlier result.
    */
   async list(user: string, { rescan = false } = {}): Promise<readonly LanguageVersion[]> {
-    return this.#scanned(user, this.#now() - (rescan ? RESCAN_MS : FRESH_MS))
+    if (rescan) return this.#scanned(user, this.#now() - RESCAN_MS, this.#runAs)
+    return this.#scanned(user, this.#now() - FRESH_MS, this.#glance)
   }
 
   /** Returns the versions for a session. Throws VERSION_UNUSABLE if one is missing or the IDE cannot run it. */
@@ -78,7 +91,7 @@ export class Versions {
     if (python?.kernel === false && (ide === 'jupyterlab' || ide === 'jupyter-notebook')) {
       throw new AtelierError(
         'VERSION_UNUSABLE',
-        `Jupyter cannot run ${python.label}, because ipykernel is missing. Install it with: ${python.program} -m pip install ipykernel`,
+        `Jupyter cannot run ${python.label}, because ipykernel is missing. Press "Add ipykernel" in the dialog, or run: ${python.program} -m pip install ipykernel`,
       )
     }
     if (ide === 'rstudio' && r?.rstudioProblem !== undefined) {
@@ -90,16 +103,33 @@ export class Versions {
     return { ...(python && { python }), ...(r && { r }), ...(forget && { forget }) }
   }
 
+  /** Installs ipykernel for a Python unless it has a kernel. Throws VERSION_UNUSABLE with the last words of pip. */
+  async addKernel(user: string, id: string): Promise<LanguageVersion> {
+    const before = await this.#require(user, 'python', id)
+    if (before.kernel) return before
+    const output = await this.#install(user, addKernelScript(before, this.#places))
+    const after = await this.#require(user, 'python', id)
+    if (after.kernel) return after
+    const said = output.trim().split('\n').slice(-3).join(' ').slice(-600)
+    throw new AtelierError(
+      'VERSION_UNUSABLE',
+      `pip could not add ipykernel to ${before.label}. ${said || 'It took too long.'}`,
+    )
+  }
+
   async #find(
     user: string,
     language: Language,
     id: string | null,
   ): Promise<LanguageVersion | undefined> {
-    if (id === null) return undefined
+    return id === null ? undefined : this.#require(user, language, id)
+  }
+
+  async #require(user: string, language: Language, id: string): Promise<LanguageVersion> {
     const now = this.#now()
     // Scans again if a version is missing or incomplete, because it may have just been installed.
-    for (const since of [now - FRESH_MS, now]) {
-      const versions = await this.#scanned(user, since)
+    for (const since of [now - this.#choiceMs, now]) {
+      const versions = await this.#scanned(user, since, this.#runAs)
       const found = versions.find((each) => each.language === language && each.id === id)
       if (found !== undefined && (found.kernel || since === now)) return found
     }
@@ -110,10 +140,10 @@ export class Versions {
   }
 
   /** Returns the result of a scan that began at `since` or later. */
-  async #scanned(user: string, since: number): Promise<readonly LanguageVersion[]> {
+  async #scanned(user: string, since: number, runAs: RunAs): Promise<readonly LanguageVersion[]> {
     const known = this.#scans.get(user)
     if (known !== undefined && known.at >= since) return known.found
-    const found = this.#scan(user)
+    const found = this.#scan(user, runAs)
     this.#scans.set(user, { at: this.#now(), found })
     try {
       return await found
@@ -129,10 +159,10 @@ export class Versions {
 
   // Each user has at most one running and one waiting scan. The waiting one starts after the call, so its result is
   // fresh.
-  async #scan(user: string): Promise<readonly LanguageVersion[]> {
+  async #scan(user: string, runAs: RunAs): Promise<readonly LanguageVersion[]> {
     const running = this.#running.get(user)
     if (running === undefined) {
-      const scan = this.#scanNow(user).finally(() => this.#running.delete(user))
+      const scan = this.#scanNow(user, runAs).finally(() => this.#running.delete(user))
       this.#running.set(user, scan)
       return scan
     }
@@ -145,21 +175,21 @@ export class Versions {
       )
       .then(() => {
         this.#waiting.delete(user)
-        return this.#scan(user)
+        return this.#scan(user, runAs)
       })
     this.#waiting.set(user, next)
     return next
   }
 
-  async #scanNow(user: string): Promise<readonly LanguageVersion[]> {
-    return this.#read(await this.#runAs(user, versionsScript(this.#places)))
+  async #scanNow(user: string, runAs: RunAs): Promise<readonly LanguageVersion[]> {
+    return this.#read(await runAs(user, versionsScript(this.#places)))
   }
 }
 
 /** Returns the additional places with versions of Python and R from the configuration. */
 export function versionPlaces(config: Config): VersionPlaces {
   return {
-    kit: familyPaths(dataPaths(config).ides, 'jupyter').link,
+    jupyterBuild: familyPaths(dataPaths(config).ides, 'jupyter').link,
     rstudio: familyPaths(dataPaths(config).ides, 'rstudio').link,
     python: { paths: config.python.paths, modules: config.python.modules },
     r: { paths: config.r.paths, modules: config.r.modules },

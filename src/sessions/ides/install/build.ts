@@ -1,6 +1,7 @@
 import type { Log } from '../../../log.ts'
 import type { Installed } from './installed.ts'
 import type { IdeName } from '../../session.ts'
+import type { InstallOptions } from './options.ts'
 import type { InstallStep } from './steps.ts'
 
 /** What the steps of a build work with. */
@@ -32,6 +33,8 @@ export interface InstallPlan {
   versions(build: InstallBuild): Promise<Installed['versions']>
   /** Returns whether a new build would contain nothing newer than this one. Throws CommandFailed if that is unknown. */
   isNewest(build: InstallBuild): Promise<boolean>
+  /** Installs what lives beside a finished build, new or old. Returns the outcome, if there is something to report. */
+  addOns?(options: InstallOptions): Promise<string | undefined>
   /** Installs an IDE in another way after the steps failed. Returns whether this IDE is now available. */
   rescue?(build: InstallBuild, ide: IdeName): Promise<boolean>
 }

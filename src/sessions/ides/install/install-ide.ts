@@ -37,7 +37,10 @@ const FOLLOW_MS = 300
  */
 export async function installIde(options: InstallOptions, plans = PLANS): Promise<string> {
   try {
-    return await installAlone(options, plans[familyOf(options.ide)])
+    const plan = plans[familyOf(options.ide)]
+    const outcome = await installAlone(options, plan)
+    const more = await plan.addOns?.(options)
+    return more === undefined ? outcome : `${outcome}; ${more}`
   } catch (error) {
     if (!(error instanceof InstallError || options.signal.aborted)) {
       options.log.warn({ err: error, ide: options.ide }, 'the installation of an IDE cannot start')

@@ -2,6 +2,16 @@ import type { Log } from '../../../log.ts'
 import type { IdeName } from '../../session.ts'
 import type { InstallProgress } from './steps.ts'
 
+/** The extensions of VS Code that all users get. */
+export interface ExtensionChoice {
+  /** Such as `ms-python.python`, optionally with `@` and a version. */
+  readonly names: readonly string[]
+  /** The URL of the gallery's API, if it is not code-server's own. */
+  readonly gallery?: string | undefined
+  /** A folder whose .vsix files are installed instead of the gallery's. */
+  readonly vsixDirectory?: string | undefined
+}
+
 /** The options of an installation. */
 export interface InstallOptions {
   readonly ide: IdeName
@@ -18,4 +28,8 @@ export interface InstallOptions {
   readonly update?: boolean
   /** An account that sessions run as, if it is known. */
   readonly account?: string
+  /** Without it, the extensions of VS Code stay as they are. */
+  readonly extensions?: ExtensionChoice
+  /** Reports a problem with which the IDE still works. */
+  readonly warn?: (text: string) => void
 }

@@ -25,7 +25,7 @@ const BAR_CELLS = 24
 
 /**
  * Installs these IDEs in parallel and shows the progress: bars on a terminal, else one line per step. It prints
- * failures with the command that fixes them. Returns whether all succeeded, and never throws.
+ * warnings, and failures with the command that fixes them. Returns whether all succeeded, and never throws.
  */
 export async function installInTerminal(
   names: readonly IdeName[],
@@ -35,16 +35,18 @@ export async function installInTerminal(
   const { terminal = stdout, ...rest } = options
   const families = new Map(names.map((name) => [familyOf(name), name]))
   const failures: string[] = []
+  const warnings: string[] = []
+  const warn = rest.warn ?? ((text: string) => void warnings.push(`${text}\n`))
   const run = async (family: IdeFamily, ide: IdeName, report: InstallOptions['report']) => {
     try {
-      return await install({ ...rest, ide, report })
+      return await install({ ...rest, ide, report, warn })
     } catch (error) {
       failures.push(failureText(TITLES[family], error))
       throw error
     }
   }
   await (terminal.isTTY === true ? showBars(families, run) : showLines(families, run, terminal))
-  for (const failure of failures) terminal.write(failure)
+  for (const text of [...warnings, ...failures]) terminal.write(text)
   return failures.length === 0
 }
 

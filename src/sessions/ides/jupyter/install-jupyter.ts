@@ -10,11 +10,11 @@ import { canInstallPackages, installPackages } from '../install/system-packages.
 const PACKAGES = ['jupyterlab>=4,<5', 'notebook>=7,<8', 'ipykernel', 'uv']
 
 /** The number of packages including dependencies (JupyterLab 4.6, Notebook 7.6). */
-const EXPECTED_PACKAGES = 94
+const EXPECTED_PACKAGES = 97
 
 /** Installs JupyterLab and Jupyter Notebook in their own Python environment, and the template of personal environments. */
 export const jupyterPlan: InstallPlan = {
-  recipe: `${PACKAGES.join(' ')} (3)`,
+  recipe: `${[...PACKAGES, ...TEMPLATE_PACKAGES].join(' ')} (3)`,
   steps: (build) => {
     const venv = join(build.directory, 'venv')
     const python = join(venv, 'bin', 'python')

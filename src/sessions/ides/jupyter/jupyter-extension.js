@@ -1,6 +1,6 @@
 // Runs in the pages of JupyterLab 4 and Jupyter Notebook 7 as a prebuilt extension. It leads back to Atelier, shows notices,
 // warns before the session is stopped, and starts an ended session again, so that the open page can save its changes.
-// It uses page-api.js.
+// It uses page-api.js and user-extensions.js.
 
 /** The modules that JupyterLab shares with its extensions. */
 let shared = {}
@@ -9,15 +9,20 @@ window._JUPYTERLAB ??= {}
 window._JUPYTERLAB.atelier = {
   init: async (scope) => void (shared = scope),
   async get() {
-    const [application, apputils, mainmenu, widgets] = await Promise.all(
+    const [application, apputils, mainmenu, notebook, widgets] = await Promise.all(
       [
         '@jupyterlab/application',
         '@jupyterlab/apputils',
         '@jupyterlab/mainmenu',
+        '@jupyterlab/notebook',
         '@lumino/widgets',
       ].map(sharedModule),
     )
-    const plugins = [menuPlugin(mainmenu, widgets), watchPlugin(application, apputils)]
+    const plugins = [
+      menuPlugin(mainmenu, widgets),
+      watchPlugin(application, apputils),
+      userExtensionsPlugin(apputils, notebook, widgets),
+    ]
     return () => ({ __esModule: true, default: plugins })
   },
 }
@@ -65,7 +70,7 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
     const session = await ask('GET', `/sessions/${SESSION}`).catch(() => undefined)
     if (session === undefined) return undefined
     if (hasEnded(session)) void offerStart(session)
-    else warn(session)
+    warn(session)
     return session
   }
 

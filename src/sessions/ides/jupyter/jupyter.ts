@@ -9,7 +9,8 @@ import type {
   IdeParts,
   Probe,
 } from '../ide.ts'
-import { jupyterScript } from './jupyter-script.ts'
+import { jupyterScript, SERVER_MODULES } from './jupyter-script.ts'
+import { KEPT_OUTPUT_ENVIRONMENT } from './kept-output/kept-output.ts'
 
 const TITLES = { jupyterlab: 'JupyterLab', 'jupyter-notebook': 'Jupyter Notebook' } as const
 
@@ -37,13 +38,17 @@ export class Jupyter implements Ide {
 
   /** Returns the command of a session. Throws like `Ide.command`. */
   async command(context: IdeContext): Promise<IdeCommand> {
-    const { find, before = '', kit } = this.#parts
+    const { find, installation, keepsOutput } = this.#parts
     const { words, version } = await find()
     const isClassic = /^[1-6]\./.test(version ?? '')
     const dialect = this.name === 'jupyterlab' ? 'lab' : isClassic ? 'classic' : 'notebook'
     return {
-      script: before + jupyterScript(words[0], dialect, { ...(kit && { kit }), ...context }),
-      environment: { JUPYTER_TOKEN: context.secret },
+      script: jupyterScript(words[0], dialect, { ...installation, ...context }),
+      environment: {
+        JUPYTER_TOKEN: context.secret,
+        ATELIER_SERVER_MODULES: SERVER_MODULES,
+        ...(keepsOutput && dialect !== 'classic' && KEPT_OUTPUT_ENVIRONMENT),
+      },
     }
   }
 

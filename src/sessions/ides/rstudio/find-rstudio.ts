@@ -11,7 +11,11 @@ export interface RSession {
 }
 
 /** Where the image for sessions has RStudio. */
-const IN_IMAGE: RSession = { kind: 'session', build: '/opt/atelier/ides/rstudio', version: null }
+export const RSTUDIO_IN_IMAGE: RSession = {
+  kind: 'session',
+  build: '/opt/atelier/ides/rstudio',
+  version: null,
+}
 
 /** The advice for processors for which Atelier cannot install RStudio. */
 export const INSTALL_SERVER = 'Install R and RStudio Server 2024.12 or newer.'
@@ -49,20 +53,20 @@ export class RStudioFinder {
     const server = await this.#server.find()
     if (server !== undefined || file !== undefined) return server
     const own = await readInstalled(directory, 'rstudio')
-    if (own === undefined) return isInImages ? IN_IMAGE : undefined
+    if (own === undefined) return isInImages ? RSTUDIO_IN_IMAGE : undefined
     return { kind: 'session', build: own.build, version: own.installed.versions['rstudio'] ?? null }
   }
 
   /** Like `find`, but only for a build on this server. */
   async findOwn(): Promise<RSession | undefined> {
     const found = await this.find()
-    return found?.kind === 'session' && found !== IN_IMAGE ? found : undefined
+    return found?.kind === 'session' && found !== RSTUDIO_IN_IMAGE ? found : undefined
   }
 
   /** Returns whether sessions use RStudio Server. `isWhereTheyRun` counts only for images, which the node cannot read. */
   async usesServer(isWhereTheyRun: boolean): Promise<boolean> {
     const found = await this.find()
-    return found === IN_IMAGE ? isWhereTheyRun : found?.kind === 'server'
+    return found === RSTUDIO_IN_IMAGE ? isWhereTheyRun : found?.kind === 'server'
   }
 
   /** Explains why an installation by Atelier would not make a missing RStudio available. Returns undefined if it would. */

@@ -1,17 +1,13 @@
-import { BASH_RC, ENTER, sessionEnvironment } from '../environments/environment-lines.ts'
+import { programText, withValues } from '../../../system/program-text.ts'
+import { shellQuote } from '../../../system/shell-quote.ts'
 import type { IdeContext, OwnProgram } from '../ide.ts'
-import {
-  folderLines,
-  LOGIN_SHELL,
-  moduleLines,
-  ownProgramLines,
-  programWords,
-  shellQuote,
-} from '../script-lines.ts'
+import { programValues, sessionValues } from '../session-values.ts'
 import type { RSession } from './find-rstudio.ts'
 import { type FrontSettings, STATES } from './front/protocol.ts'
 import { SERVER_OPTIONS } from './front/server-options.ts'
 import type { RServer } from './rstudio-server.ts'
+
+const SCRIPT = programText(new URL('rstudio.sh', import.meta.url))
 
 /** Where the packages of RStudio Server install it. An image for sessions may have it instead of Atelier's RStudio. */
 const STANDARD_SERVER = {
@@ -27,26 +23,11 @@ export function rstudioScript(
 ): string {
   const { sessionId, prefix, home, program } = context
   const settings: FrontSettings = { sessionId, prefix, home, ...backendOf(rstudio) }
-  const [node, main] = programWords(program)
-  return [
-    'set -eu',
-    LOGIN_SHELL,
-    // RStudio needs UTF-8, and jobs on Slurm may start without a locale.
-    'export LANG="${LANG:-C.UTF-8}"',
-    ...moduleLines(context.versions ?? {}),
-    ...folderLines(context),
-    ...sessionEnvironment(context, { kernel: false }),
-    ENTER,
-    BASH_RC,
-    ...ownProgramLines(program),
-    'cd -- "$home"',
-    `main=${main}`,
-    // The user's options for Node are for the programs in the session, and not for the front.
-    'export ATELIER_NODE_OPTIONS="${NODE_OPTIONS:-}"',
-    'unset NODE_OPTIONS',
-    `exec ${node} "\${main%/*}/rstudio-front.js" ${shellQuote(JSON.stringify(settings))} "$folder"`,
-    '',
-  ].join('\n')
+  return withValues(SCRIPT, {
+    ...sessionValues(context),
+    ...programValues(program),
+    GIVEN_SETTINGS: JSON.stringify(settings),
+  })
 }
 
 /** Returns the script that deletes the state of a session from the home directory. */

@@ -36,13 +36,13 @@ export class RStudio implements Ide {
 
   /** Returns the command of a session. Throws like `Ide.command`. */
   async command(context: IdeContext): Promise<IdeCommand> {
-    const { find, before = '', kit } = this.#parts
+    const { find, installation } = this.#parts
     const found = await find()
     const { program } = context
     // Without the program, the caller only checks that RStudio is installed.
     if (program === undefined) return { script: '', environment: {} }
-    const script = rstudioScript(found, { ...(kit && { kit }), ...context, program })
-    return { script: before + script, environment: {} }
+    const script = rstudioScript(found, { ...installation, ...context, program })
+    return { script, environment: {} }
   }
 
   /** Returns no headers, because access to the socket is enough. */

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { arch } from 'node:process'
 import type { InstallBuild, InstallPlan } from '../install/build.ts'
 import { InstallError } from '../install/error.ts'
+import { installExtensions } from './install-extensions.ts'
 import { newestVersion, npmPath, runNpm } from './install-npm.ts'
 import { codeServerIn, nodeIn } from '../install/installed.ts'
 import { bringCompiler, compileModules } from './vscode-native.ts'
@@ -65,6 +66,7 @@ export const vscodePlan: InstallPlan = {
     await build.run([nodeIn(build.directory), '-e', check], { cwd: vscodeIn(build) })
     return { vscode: CODE_SERVER }
   },
+  addOns: installExtensions,
   // Only updates Node, because this release of Atelier was tested with exactly this code-server.
   async isNewest(build) {
     const node = await build.run([nodeIn(build.directory), '--version'])

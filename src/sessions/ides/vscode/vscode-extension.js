@@ -1,5 +1,6 @@
 // Runs in the pages of VS Code as a web extension, so that it keeps running when the session has ended. It leads back to
-// Atelier, shows notices, warns before the session is stopped, and starts an ended session again. It uses page-api.js.
+// Atelier, shows notices, warns before the session is stopped, and starts an ended session again. It uses page-api.js
+// and vscode-drafts.js.
 
 const { commands, env, StatusBarAlignment, Uri, window } = require('vscode')
 
@@ -16,6 +17,7 @@ exports.activate = ({ subscriptions }) => {
   look()
   subscriptions.push(
     way,
+    ...keepDrafts(),
     { dispose: () => clearInterval(timer) },
     commands.registerCommand('atelier.home', () =>
       env.openExternal(Uri.parse(`${location.origin}/`)),
@@ -50,7 +52,8 @@ async function startAgain() {
   try {
     await ask('POST', `/sessions/${SESSION}/restart`)
     await untilRunning()
-    // VS Code restores unsaved files when it loads.
+    // A browser without storage for drafts must still get its session back.
+    await storeDrafts().catch(() => undefined)
     await commands.executeCommand('workbench.action.reloadWindow')
   } catch (error) {
     await window.showErrorMessage(`The session could not be started again. ${error.message}`)

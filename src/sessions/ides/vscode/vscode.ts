@@ -7,7 +7,13 @@ import type {
   IdeParts,
   Probe,
 } from '../ide.ts'
+import { galleryVariable } from './gallery.ts'
 import { vscodeScript } from './vscode-script.ts'
+
+interface VsCodeParts extends IdeParts {
+  /** The gallery from which users install extensions, if it is not code-server's own. */
+  readonly gallery?: string | undefined
+}
 
 /** VS Code as code-server on a unix socket. It needs no prefix and no secret. */
 export class VsCode implements Ide {
@@ -17,20 +23,23 @@ export class VsCode implements Ide {
   readonly isUse = isVsCodeUse
   readonly isUseFrame = isVsCodeUseFrame
   readonly cookies = /^(?:code-server-|vscode-)/
-  readonly #parts: IdeParts
+  readonly #parts: VsCodeParts
 
-  constructor(parts: IdeParts) {
+  constructor(parts: VsCodeParts) {
     this.#parts = parts
   }
 
   /** Returns the command of a session. Throws like `Ide.command`. */
   async command(context: IdeContext): Promise<IdeCommand> {
-    const { find, before = '', kit } = this.#parts
+    const { find, installation, gallery } = this.#parts
     const { words } = await find()
     return {
-      script: before + vscodeScript(words, { ...(kit && { kit }), ...context }),
-      // For the list of ports, extensions and terminals. code-server's own proxy would give access to any port.
-      environment: { VSCODE_PROXY_URI: `/apps/${context.sessionId}/{{port}}/` },
+      script: vscodeScript(words, { ...installation, ...context }),
+      environment: {
+        // For the list of ports, extensions and terminals. code-server's own proxy would give access to any port.
+        VSCODE_PROXY_URI: `/apps/${context.sessionId}/{{port}}/`,
+        ...galleryVariable(gallery),
+      },
     }
   }
 

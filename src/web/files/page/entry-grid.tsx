@@ -18,6 +18,7 @@ import { viewOf } from '../view/view-of.ts'
 import { folderAddress, viewAddress } from './addresses.ts'
 import type { ListChoice } from './folder-query.ts'
 import styles from './page.module.css'
+import type { Selection } from './use-selection.ts'
 
 /** The height of a row, which the style sheet sets too. */
 const ROW_PX = 44
@@ -37,15 +38,14 @@ export interface Shown {
 
 /**
  * The entries of a folder. Only the visible rows exist, so that a folder with very many entries opens at once. The arrow keys
- * move, Space selects, Enter opens, F2 renames, Delete removes, and Backspace opens the parent folder.
+ * move, Space selects, Ctrl+A selects all, and Enter opens. `onKey` gets the other keys.
  */
 export function EntryGrid({
   total,
   entryAt,
   choice,
   onChoice,
-  selected,
-  onSelect,
+  selection,
   onShown,
   onKey,
   menuOf,
@@ -55,8 +55,7 @@ export function EntryGrid({
   entryAt: (row: number) => FileEntry | undefined
   choice: ListChoice
   onChoice: (changes: Partial<ListChoice>) => void
-  selected: ReadonlyMap<string, FileEntry>
-  onSelect: (entries: readonly FileEntry[], isSelected: boolean) => void
+  selection: Selection
   onShown: (shown: Shown) => void
   /** Called for keys that act on an entry or the folder. Returns true if the key did something. */
   onKey: (key: string, entry: FileEntry | undefined) => boolean
@@ -72,6 +71,12 @@ export function EntryGrid({
   const first = Math.max(0, Math.floor(place.top / ROW_PX) - MORE)
   const end = Math.min(total, Math.ceil((place.top + place.height) / ROW_PX) + MORE)
   const current = Math.min(active, total - 1)
+  const selected = selection.entries
+  const rows = Array.from({ length: Math.max(0, end - first) }, (_, n) => first + n)
+  // The selection may have entries that the filter hides, so its size alone is not enough.
+  const isAll =
+    selected.size >= total &&
+    rows.flatMap((row) => entryAt(row) ?? []).every(({ path }) => selected.has(path))
   useEffect(() => onShown({ first, end }), [onShown, first, end])
   useEffect(() => {
     const element = box.current
@@ -111,15 +116,19 @@ export function EntryGrid({
     const entry = entryAt(row)
     if (entry === undefined) return
     const [from, to] = range ? [Math.min(anchor, row), Math.max(anchor, row)] : [row, row]
-    const rows = Array.from({ length: to - from + 1 }, (_, n) => entryAt(from + n))
+    const entries = Array.from({ length: to - from + 1 }, (_, n) => entryAt(from + n))
     setAnchor(row)
-    onSelect(
-      rows.flatMap((each) => each ?? []),
+    selection.set(
+      entries.flatMap((each) => each ?? []),
       !selected.has(entry.path),
     )
   }
   const onKeyDown = (event: KeyboardEvent<HTMLElement>): void => {
     const isInRow = event.target instanceof Element && event.target.closest('[data-row]') !== null
+    if ((event.ctrlKey || event.metaKey) && event.key.toLowerCase() === 'a') {
+      event.preventDefault()
+      return selection.selectAll()
+    }
     if (!isInRow || event.ctrlKey || event.metaKey || event.altKey) return
     const page = Math.max(1, Math.floor(place.height / ROW_PX) - 1)
     const steps: Readonly<Record<string, number>> = {
@@ -144,11 +153,22 @@ export function EntryGrid({
       role="grid"
       aria-label="Files"
       aria-rowcount={total + 1}
+      aria-multiselectable
       onKeyDown={onKeyDown}
     >
       <div role="row" aria-rowindex={1} className={styles['head']}>
         <span role="columnheader" className={styles['box']}>
           <VisuallyHidden>Selected</VisuallyHidden>
+          <input
+            type="checkbox"
+            aria-label="Select all"
+            title="Select all"
+            checked={isAll}
+            ref={(input) => {
+              if (input !== null) input.indeterminate = !isAll && selected.size > 0
+            }}
+            onChange={isAll ? selection.clear : selection.selectAll}
+          />
         </span>
         {COLUMNS.map(([sort, title]) => (
           <span
@@ -175,7 +195,7 @@ export function EntryGrid({
       </div>
       <div ref={box} role="rowgroup" className={styles['rows']}>
         <div role="presentation" style={{ height: total * ROW_PX, position: 'relative' }}>
-          {Array.from({ length: Math.max(0, end - first) }, (_, n) => first + n).map((row) => {
+          {rows.map((row) => {
             const entry = entryAt(row)
             return (
               <div

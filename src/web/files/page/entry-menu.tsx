@@ -1,5 +1,13 @@
 import { ActionIcon, Menu } from '@mantine/core'
-import { IconDots, IconDownload, IconPencil, IconPlayerPlay, IconTrash } from '@tabler/icons-react'
+import {
+  IconCopy,
+  IconDots,
+  IconDownload,
+  IconFolderShare,
+  IconPencil,
+  IconPlayerPlay,
+  IconTrash,
+} from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import type { FileEntry } from '../../../files/protocol.ts'
 import type { IdeName } from '../../../sessions/session.ts'
@@ -16,6 +24,7 @@ export function EntryMenu({
   onOpen,
   onRun,
   onRename,
+  onRelocate,
   onRemove,
 }: {
   entry: FileEntry
@@ -25,6 +34,7 @@ export function EntryMenu({
   onOpen: (ide: IdeName) => void
   onRun: () => void
   onRename: () => void
+  onRelocate: (operation: 'move' | 'copy') => void
   onRemove: () => void
 }): ReactNode {
   const { name, path, kind } = entry
@@ -73,6 +83,12 @@ export function EntryMenu({
         )}
         <Menu.Item leftSection={<IconPencil size={16} />} onClick={onRename}>
           Rename…
+        </Menu.Item>
+        <Menu.Item leftSection={<IconFolderShare size={16} />} onClick={() => onRelocate('move')}>
+          Move…
+        </Menu.Item>
+        <Menu.Item leftSection={<IconCopy size={16} />} onClick={() => onRelocate('copy')}>
+          Copy…
         </Menu.Item>
         <Menu.Item leftSection={<IconTrash size={16} />} onClick={onRemove}>
           Remove

@@ -1,12 +1,16 @@
 import { keepPreviousData, useQueries, type UseQueryResult } from '@tanstack/react-query'
-import type { FolderPage } from '../../../files/protocol.ts'
+import type { FileEntry, FolderPage } from '../../../files/protocol.ts'
+import type { Api } from '../../api/api.ts'
 import { useServices } from '../../api/services.tsx'
 
 /** The number of entries in one request. */
 export const PAGE_ENTRIES = 200
 
+/** The API returns at most this many entries in one request. */
+const MOST_ENTRIES = 2000
+
 /** What to list, and in which order. */
-interface FolderView {
+export interface FolderView {
   /** Null for the home folder. */
   readonly path: string | null
   readonly sort: 'name' | 'size' | 'modifiedAt'
@@ -35,7 +39,7 @@ export function useFolderPages(
     queries: pages.map((page) => ({
       queryKey: [...FOLDERS, view, page],
       queryFn: ({ signal }: { signal: AbortSignal }) =>
-        api.request<FolderPage>('GET', `/files?${queryOf(view, page)}`, { signal }),
+        api.request<FolderPage>('GET', `/files?${queryOf(view, page, PAGE_ENTRIES)}`, { signal }),
       // No event reports changed files.
       refetchOnWindowFocus: true,
       gcTime: 60_000,
@@ -46,14 +50,32 @@ export function useFolderPages(
   return new Map(pages.map((page, n) => [page, results[n] as UseQueryResult<FolderPage>]))
 }
 
-function queryOf({ path, sort, descending, hidden, filter }: FolderView, page: number): string {
+/** Reads all entries of a list. */
+export async function allEntries(
+  api: Pick<Api, 'request'>,
+  view: FolderView,
+): Promise<readonly FileEntry[]> {
+  const all: FileEntry[] = []
+  for (let page = 0; ; page++) {
+    const address = `/files?${queryOf(view, page, MOST_ENTRIES)}`
+    const { entries, more } = await api.request<FolderPage>('GET', address)
+    all.push(...entries)
+    if (!more) return all
+  }
+}
+
+function queryOf(
+  { path, sort, descending, hidden, filter }: FolderView,
+  page: number,
+  size: number,
+): string {
   return new URLSearchParams({
     ...(path !== null && { path }),
     ...(filter !== '' && { filter }),
     sort,
     descending: String(descending),
     hidden: String(hidden),
-    offset: String(page * PAGE_ENTRIES),
-    limit: String(PAGE_ENTRIES),
+    offset: String(page * size),
+    limit: String(size),
   }).toString()
 }

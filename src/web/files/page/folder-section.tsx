@@ -5,7 +5,7 @@ import { useLocation } from 'wouter'
 import type { FileEntry } from '../../../files/protocol.ts'
 import type { IdeName } from '../../../sessions/session.ts'
 import { useCreateSession } from '../../api/actions.ts'
-import { useIdes, useLimits, useVersions } from '../../api/queries.ts'
+import { useIdes, useLimits, useSessionChoices, useVersions } from '../../api/queries.ts'
 import { HomeHead } from '../../home/home-head.tsx'
 import { useShortcuts } from '../../keyboard/use-shortcuts.ts'
 import { SearchField } from '../../list/search-field.tsx'
@@ -15,10 +15,13 @@ import { allowedIdes } from '../../new-session/allowed-ides.ts'
 import { firstVersion } from '../../new-session/remembered-version.ts'
 import { usualVersions } from '../../new-session/usual-versions.ts'
 import { useSettings } from '../../settings/use-settings.ts'
+import { ClusterWarning } from '../../resources/cluster-warning.tsx'
 import { LoadProblem } from '../../shell/load-problem.tsx'
+import { PendingNote } from '../../shell/pending-note.tsx'
 import { usePageHeading } from '../../shell/page.tsx'
 import { showProblem } from '../../shell/show-problem.ts'
 import type { NewFile, UploadQueue } from '../upload/upload-queue.ts'
+import { ActionBar } from './action-bar.tsx'
 import { downloadAll, folderAddress, isTextPath } from './addresses.ts'
 import { BinDialog } from './bin-dialog.tsx'
 import { BinlessDialog } from './binless-dialog.tsx'
@@ -28,9 +31,11 @@ import { EntryMenu } from './entry-menu.tsx'
 import { type ListChoice, PAGE_ENTRIES, useFolderPages } from './folder-query.ts'
 import { NameDialog, type Naming } from './name-dialog.tsx'
 import styles from './page.module.css'
+import { RelocateDialog, type Relocating } from './relocate-dialog.tsx'
 import { Trail } from './trail.tsx'
 import { UploadButton } from './upload-button.tsx'
 import { useFileChanges } from './use-file-changes.ts'
+import { useSelection } from './use-selection.ts'
 
 /** One folder with all its actions. */
 export function FolderSection({
@@ -49,13 +54,16 @@ export function FolderSection({
   const [, navigate] = useLocation()
   const [filter, setFilter] = useState('')
   const [shown, setShown] = useState<Shown>({ first: 0, end: 1 })
-  const [selected, setSelected] = useState<ReadonlyMap<string, FileEntry>>(new Map())
+  const selection = useSelection({ path, filter, ...choice })
+  const [relocating, setRelocating] = useState<Relocating | null>(null)
+  const [result, setResult] = useState<string | null>(null)
   const [naming, setNaming] = useState<Naming | null>(null)
   const [isBinOpen, setBinOpen] = useState(false)
   const [job, setJob] = useState<Partial<JobDraft> | null>(null)
   const search = useRef<HTMLInputElement>(null)
   const changes = useFileChanges()
   const ides = useOpenFolder()
+  const clusters = useSessionChoices().data
   const pages = useFolderPages({ path, filter, ...choice }, shown)
   const { data: folder, error, refetch } = pages.get(0) ?? { data: undefined, error: null }
   const entryAt = (row: number): FileEntry | undefined =>
@@ -72,8 +80,14 @@ export function FolderSection({
   const remove = (entries: readonly FileEntry[]): void => {
     if (entries.length === 0 || changes.isPending) return
     changes.remove(entries)
-    setSelected(new Map())
+    selection.clear()
+    setResult(null)
   }
+  const relocate = (operation: Relocating['operation'], entries: readonly FileEntry[]): void => {
+    if (folder !== undefined) setRelocating({ operation, entries, from: folder.path })
+  }
+  const selectedOr = (entry: FileEntry): readonly FileEntry[] =>
+    selection.entries.size > 0 ? [...selection.entries.values()] : [entry]
   const run = ({ kind, path: at }: Pick<FileEntry, 'kind' | 'path'>): void =>
     setJob(
       kind === 'directory'
@@ -85,17 +99,12 @@ export function FolderSection({
       if (folder?.parent != null) navigate(folderAddress(folder.parent))
     } else if (entry === undefined) return false
     else if (key === 'F2') setNaming({ kind: 'rename', entry })
-    else if (key === 'Delete') remove(selected.size > 0 ? [...selected.values()] : [entry])
+    else if (key === 'Delete') remove(selectedOr(entry))
+    else if (key === 'm') relocate('move', selectedOr(entry))
+    else if (key === 'c') relocate('copy', selectedOr(entry))
+    else if (key === 'Escape' && selection.entries.size > 0) selection.clear()
     else return false
     return true
-  }
-  const select = (entries: readonly FileEntry[], isSelected: boolean): void => {
-    const next = new Map(selected)
-    for (const entry of entries) {
-      if (isSelected) next.set(entry.path, entry)
-      else next.delete(entry.path)
-    }
-    setSelected(next)
   }
 
   return (
@@ -171,45 +180,15 @@ export function FolderSection({
             : `${folder.total} ${folder.total === 1 ? 'entry' : 'entries'}`}
         </Text>
       </div>
-      {changes.removed !== null && (
-        <div className={styles['notice']} role="status">
-          <span>
-            {changes.removed.names.length === 1
-              ? `${changes.removed.names[0]} is in the bin.`
-              : `${changes.removed.names.length} files and folders are in the bin.`}
-          </span>
-          <Button size="compact-md" fz="sm" loading={changes.isPending} onClick={changes.undo}>
-            Undo
-          </Button>
-          <Button size="compact-md" fz="sm" variant="default" onClick={changes.forget}>
-            Close
-          </Button>
-        </div>
-      )}
-      {selected.size > 0 && (
-        <div className={styles['notice']} role="group" aria-label="Selected files">
-          <span>{selected.size} selected</span>
-          <Button
-            size="compact-md"
-            fz="sm"
-            variant="default"
-            onClick={() => void downloadAll([...selected.values()])}
-          >
-            Download
-          </Button>
-          <Button
-            size="compact-md"
-            fz="sm"
-            variant="default"
-            onClick={() => remove([...selected.values()])}
-          >
-            Remove
-          </Button>
-          <Button size="compact-md" fz="sm" variant="subtle" onClick={() => setSelected(new Map())}>
-            Clear
-          </Button>
-        </div>
-      )}
+      <ActionBar
+        selection={selection}
+        changes={changes}
+        result={result}
+        onRelocate={relocate}
+        onRemove={remove}
+      />
+      <ClusterWarning text={clusters?.find(({ isDefault }) => isDefault)?.warning} />
+      <PendingNote reason={pages.get(0)?.failureReason} />
       {error !== null && (
         <LoadProblem
           title="The folder could not be loaded"
@@ -223,8 +202,7 @@ export function FolderSection({
           entryAt={entryAt}
           choice={choice}
           onChoice={onChoice}
-          selected={selected}
-          onSelect={select}
+          selection={selection}
           onShown={onShown}
           onKey={onKey}
           menuOf={(entry, isActive) => (
@@ -235,6 +213,7 @@ export function FolderSection({
               onOpen={(ide) => ides.open(entry.path, ide)}
               onRun={() => run(entry)}
               onRename={() => setNaming({ kind: 'rename', entry })}
+              onRelocate={(operation) => relocate(operation, [entry])}
               onRemove={() => remove([entry])}
             />
           )}
@@ -248,6 +227,17 @@ export function FolderSection({
         </Text>
       )}
       <NameDialog naming={naming} onClose={() => setNaming(null)} />
+      {relocating !== null && (
+        <RelocateDialog
+          relocating={relocating}
+          onProgress={(text) => {
+            setResult(text)
+            selection.clear()
+            changes.forget()
+          }}
+          onClose={() => setRelocating(null)}
+        />
+      )}
       <BinlessDialog changes={changes} />
       <BinDialog
         opened={isBinOpen}
@@ -275,7 +265,7 @@ function useOpenFolder(): {
 } {
   const all = useIdes().data ?? []
   const limits = useLimits()
-  const versions = useVersions().data ?? []
+  const versions = useVersions()
   const [settings] = useSettings()
   const create = useCreateSession((error) => showProblem('The folder could not be opened', error))
   const usable = allowedIdes(all, limits.data?.ides ?? null).filter(

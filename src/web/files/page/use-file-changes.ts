@@ -1,6 +1,6 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import type { Moved, Place } from '../../../files/protocol.ts'
+import type { Moved, Place, Relocation } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
 import { showProblem } from '../../shell/show-problem.ts'
 import { FOLDERS } from './folder-query.ts'
@@ -104,12 +104,12 @@ export function useFileChanges(): FileChanges {
   }
 }
 
-/** Moves files to the bin, back or away for good, and returns a result for each. */
+/** Applies an operation to any number of files, and returns a result for each. */
 export async function moveFiles(
   api: ReturnType<typeof useServices>['api'],
-  operation: 'remove' | 'restore' | 'erase',
+  operation: 'remove' | 'restore' | 'erase' | 'move' | 'copy',
   paths: readonly string[],
-  more: { readonly forGood?: boolean } = {},
+  more: { readonly forGood?: boolean } | Omit<Relocation, 'paths'> = {},
 ): Promise<readonly Moved[]> {
   const all: Moved[] = []
   for (let from = 0; from < paths.length; from += PATHS_MOST) {

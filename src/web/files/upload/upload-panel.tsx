@@ -18,12 +18,13 @@ export function UploadPanel({
   if (uploads.length === 0) return null
   const done = uploads.filter(({ state }) => state === 'done').length
   const existing = uploads.filter(({ state }) => state === 'exists')
+  const binless = uploads.filter(({ state }) => state === 'binless')
   const failed = uploads.filter(({ state }) => state === 'failed')
   const size = uploads.reduce((total, each) => total + each.size, 0)
   const sent = uploads.reduce((total, each) => total + Math.min(each.sent, each.size), 0)
   const percent = size === 0 ? (100 * done) / uploads.length : (100 * sent) / size
   const isOver = !uploads.some((each) => isRunning(each) || each.state === 'waiting')
-  const shown = [...existing, ...failed, ...uploads.filter(isRunning)]
+  const shown = [...existing, ...binless, ...failed, ...uploads.filter(isRunning)]
   const all = (list: readonly Upload[]): ReadonlySet<number> => new Set(list.map(({ key }) => key))
   return (
     <section aria-label="Uploads" className={styles['uploads']}>
@@ -47,11 +48,22 @@ export function UploadPanel({
       </Text>
       {existing.length > 1 && (
         <Group gap="xs" mt="xs">
-          <Text size="sm">{existing.length} files exist already.</Text>
-          <SmallButton onClick={() => queue.retry(all(existing), { replace: true })}>
+          <Text size="sm">
+            {existing.length} files exist already. “Replace” puts them into the bin.
+          </Text>
+          <SmallButton onClick={() => queue.retry(all(existing), { replace: 'bin' })}>
             Replace all
           </SmallButton>
           <SmallButton onClick={() => queue.remove(all(existing))}>Skip all</SmallButton>
+        </Group>
+      )}
+      {binless.length > 1 && (
+        <Group gap="xs" mt="xs">
+          <Text size="sm">The bin cannot take {binless.length} files.</Text>
+          <SmallButton onClick={() => queue.retry(all(binless), { replace: true })}>
+            Overwrite all for good
+          </SmallButton>
+          <SmallButton onClick={() => queue.remove(all(binless))}>Cancel all</SmallButton>
         </Group>
       )}
       {failed.length > 1 && (
@@ -84,12 +96,24 @@ function UploadRow({ upload, queue }: { upload: Upload; queue: UploadQueue }): R
       <Text span size="sm" c={state === 'failed' ? 'var(--mantine-color-error)' : 'dimmed'}>
         {state === 'running' && `${Math.floor((100 * sent) / Math.max(size, 1))} %`}
         {state === 'reconnecting' && 'Waiting for the server. The upload continues automatically.'}
-        {state === 'exists' && 'This file exists already.'}
+        {state === 'exists' && 'This file exists already. “Replace” puts it into the bin.'}
+        {state === 'binless' && 'The old file is on a file system without a bin.'}
         {state === 'failed' && problem}
       </Text>
       {state === 'exists' && (
-        <SmallButton label={`Replace ${name}`} onClick={() => queue.retry(only, { replace: true })}>
+        <SmallButton
+          label={`Replace ${name}`}
+          onClick={() => queue.retry(only, { replace: 'bin' })}
+        >
           Replace
+        </SmallButton>
+      )}
+      {state === 'binless' && (
+        <SmallButton
+          label={`Overwrite for good: ${name}`}
+          onClick={() => queue.retry(only, { replace: true })}
+        >
+          Overwrite for good
         </SmallButton>
       )}
       {state === 'failed' && (

@@ -1,3 +1,4 @@
+import type { UploadPart } from '../../../files/protocol.ts'
 import { ApiError, type Api } from '../../api/api.ts'
 import { sendPart, type SentPart } from './send-part.ts'
 
@@ -14,7 +15,8 @@ export interface Upload {
   readonly folder: string
   readonly size: number
   readonly sent: number
-  readonly state: 'waiting' | 'running' | 'reconnecting' | 'done' | 'exists' | 'failed'
+  /** `binless`: the file exists, and the bin cannot take it. */
+  readonly state: 'waiting' | 'running' | 'reconnecting' | 'done' | 'exists' | 'binless' | 'failed'
   /** Why it failed; null otherwise. */
   readonly problem: string | null
 }
@@ -28,10 +30,11 @@ const FILE_CHANGED =
   'This file was changed or removed on your computer during the upload. Choose it again.'
 /** Errors that pass: no connection, too many requests, a server that restarts. */
 const PASSING = new Set([0, 408, 421, 429, 499, 500, 502, 503, 504])
+const NEEDS_USER: ReadonlySet<Upload['state']> = new Set(['exists', 'binless', 'failed'])
 
 interface Item extends Upload {
   readonly file: File
-  readonly replace: boolean
+  readonly replace: UploadPart['replace']
   readonly stop: AbortController
 }
 
@@ -96,11 +99,11 @@ export class UploadQueue {
   }
 
   /** Tries uploads again that failed, or replaces files that exist. */
-  retry(keys: ReadonlySet<number>, { replace = false } = {}): void {
+  retry(keys: ReadonlySet<number>, { replace }: Partial<Pick<Item, 'replace'>> = {}): void {
     for (const key of keys) {
       const item = this.#items.get(key)
-      if (item?.state !== 'failed' && item?.state !== 'exists') continue
-      this.#put({ ...item, state: 'waiting', problem: null, replace: item.replace || replace })
+      if (item === undefined || !NEEDS_USER.has(item.state)) continue
+      this.#put({ ...item, state: 'waiting', problem: null, replace: replace ?? item.replace })
     }
     this.#next()
   }
@@ -137,7 +140,8 @@ export class UploadQueue {
     } catch (error) {
       const code = error instanceof ApiError ? error.code : ''
       const problem = error instanceof Error ? error.message : String(error)
-      const state = code === 'FILE_EXISTS' ? 'exists' : 'failed'
+      const state =
+        code === 'FILE_EXISTS' ? 'exists' : code === 'BIN_MISSING' ? 'binless' : 'failed'
       this.#change(item, { state, problem, sent: 0 })
     }
     this.#next()

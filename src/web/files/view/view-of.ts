@@ -13,30 +13,23 @@ const VIEWS: Readonly<Record<string, View>> = {
   webp: 'picture',
   ipynb: 'notebook',
   csv: 'table',
+  parquet: 'table',
+  pq: 'table',
+  psv: 'table',
+  tab: 'table',
   tsv: 'table',
+  xlsm: 'table',
+  xlsx: 'table',
   md: 'markdown',
 }
 
 /** Returns how to show a file, by the extension of its name. Everything unknown may be text. */
 export function viewOf(name: string): View {
-  const extension = /\.([a-z]+)$/i.exec(name)?.[1]?.toLowerCase() ?? ''
+  const extension = extensionOf(name)
   return (Object.hasOwn(VIEWS, extension) && VIEWS[extension]) || 'text'
 }
 
-/** Decodes the start of a text file; null if it is not text. The last character may be incomplete. */
-export function textOf(bytes: Uint8Array): string | null {
-  const [first, second] = bytes
-  const encoding =
-    first === 0xff && second === 0xfe
-      ? 'utf-16le'
-      : first === 0xfe && second === 0xff
-        ? 'utf-16be'
-        : 'utf-8'
-  if (encoding !== 'utf-8') return new TextDecoder(encoding).decode(bytes)
-  if (bytes.includes(0)) return null
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes, { stream: true })
-  } catch {
-    return new TextDecoder('windows-1252').decode(bytes)
-  }
+/** Returns the extension of a file name in lower case, without the dot. */
+export function extensionOf(name: string): string {
+  return /\.([a-z\d]+)$/i.exec(name)?.[1]?.toLowerCase() ?? ''
 }

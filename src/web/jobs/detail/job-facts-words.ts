@@ -1,6 +1,7 @@
 import type { JobView } from '../../api/job-view.ts'
 import { formatElapsed } from '../../format/format-time.ts'
 import { formatBytes, formatBytesOf, formatPercentOf } from '../../format/format-usage.ts'
+import { shellQuote } from '../../../system/shell-quote.ts'
 
 /** Returns the file or command with its arguments, quoted for a shell. */
 export function commandLineOf({
@@ -38,5 +39,5 @@ function secondsWords(seconds: number): string {
 }
 
 function quoted(word: string): string {
-  return /^[\w@%+=:,./~-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`
+  return /^[\w@%+=:,./~-]+$/.test(word) ? word : shellQuote(word)
 }

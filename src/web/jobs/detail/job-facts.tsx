@@ -1,9 +1,11 @@
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
+import { useJobPrograms } from '../../api/job-queries.ts'
 import type { JobView } from '../../api/job-view.ts'
-import { useMe, useVersions } from '../../api/queries.ts'
+import { useMe } from '../../api/queries.ts'
 import { formatExactly, formatMoment } from '../../format/format-moment.ts'
 import { formatProfile } from '../../format/format-profile.ts'
+import { DirectiveList } from '../directive-list.tsx'
 import { KIND_LOOKS } from '../job-kinds.ts'
 import { RanFor } from '../ran-for.tsx'
 import { useNow } from '../../live/use-now.ts'
@@ -39,15 +41,17 @@ export function JobFacts({ job }: { job: JobView }): ReactNode {
       <Fact term="Started">{job.startedAt === null ? null : <Moment time={job.startedAt} />}</Fact>
       <Fact term="Ended">{job.endedAt === null ? null : <Moment time={job.endedAt} />}</Fact>
       <Fact term="Where">{whereOf(job)}</Fact>
-      <Fact term="Versions">
-        <Versions job={job} />
-      </Fact>
+      <Fact term={`Job id in ${job.cluster}`}>{job.clusterJobId ?? null}</Fact>
       <Fact term="Folder">{job.workingDirectory}</Fact>
       <Fact term="Variables">
         {job.environmentNames.length === 0 ? null : job.environmentNames.join(', ')}
       </Fact>
       <Fact term="Webhook">{job.webhook}</Fact>
       <Fact term="Owner">{me === undefined || job.user === me ? null : job.user}</Fact>
+      <Programs job={job} />
+      <Fact term="#SBATCH lines" wide>
+        {job.directives === undefined ? null : <DirectiveList directives={job.directives} />}
+      </Fact>
     </dl>
   )
 }
@@ -89,13 +93,23 @@ function Limits({ job }: { job: JobView }): ReactNode {
   return formatProfile({ title: profile ?? 'Custom', cpus, memoryBytes, options })
 }
 
-function Versions({ job }: { job: JobView }): ReactNode {
-  const { data: versions = [] } = useVersions()
-  const chosen = [job.python, job.r].filter((id) => id !== null)
-  if (chosen.length === 0) {
-    return job.kind === 'python' ? 'Default Python' : job.kind === 'r' ? 'Default R' : 'Default'
-  }
-  return chosen.map((id) => versions.find((version) => version.id === id)?.label ?? id).join(', ')
+// The chosen versions stand in until the job has noted what it runs.
+function Programs({ job }: { job: JobView }): ReactNode {
+  const { data: programs = [] } = useJobPrograms(job)
+  return (['r', 'python'] as const).map((language) => {
+    const used = programs.find((program) => program.language === language)
+    return (
+      <Fact key={language} term={language === 'r' ? 'R' : 'Python'} wide={language === 'python'}>
+        {used === undefined ? (
+          job[language]
+        ) : (
+          <>
+            {used.version} at <code>{used.path}</code>
+          </>
+        )}
+      </Fact>
+    )
+  })
 }
 
 function whereOf({ cluster, host, node }: JobView): string {

@@ -8,6 +8,7 @@ import { ResourceFields } from '../../resources/resource-fields.tsx'
 import { VersionChoice } from '../../new-session/version-choice.tsx'
 import { MoreFields } from './more-fields.tsx'
 import styles from './new-job.module.css'
+import { ScriptDirectives } from './script-directives.tsx'
 import type { JobForm } from './use-job-form.ts'
 import type { JobChoices } from './job-choices.ts'
 import { WhatFields } from './what-fields.tsx'
@@ -48,6 +49,7 @@ export function JobFields({
       />
       <VersionChoice choice={form.versions} />
       <ResourceFields choice={form.resources} problems={problems} />
+      <ScriptDirectives preview={form.directives} />
       <details
         className={styles['more']}
         open={opened || mustOpen}

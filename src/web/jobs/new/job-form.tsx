@@ -128,7 +128,7 @@ export function JobForm({
           </Button>
           <Button
             type="submit"
-            disabled={form.versions.isLoading || (!scheduled && left?.isReached === true)}
+            disabled={!scheduled && left?.isReached === true}
             loading={sending.isPending}
           >
             {scheduled ? 'Create schedule' : left?.waits === true ? 'Queue job' : 'Run job'}

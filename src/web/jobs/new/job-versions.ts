@@ -1,11 +1,25 @@
 import type { Language, VersionView } from '../../../sessions/ides/environments/language-version.ts'
 import type { JobKind } from '../../../jobs/workbench-job.ts'
-import { type VersionOffer, versionOption } from '../../new-session/offered-versions.ts'
+import {
+  kernelOffers,
+  type VersionOffer,
+  versionOption,
+} from '../../new-session/offered-versions.ts'
 
 const NOTHING: VersionOffer = { options: [], note: null }
 
 /** Returns the versions of a language that a job of this kind can use; empty if the kind does not use the language. */
 export function jobVersions(
+  kind: JobKind | null,
+  language: Language,
+  versions: readonly VersionView[],
+): VersionOffer {
+  const offer = usableVersions(kind, language, versions)
+  if (kind !== 'notebook' || language !== 'python') return offer
+  return { ...offer, ...kernelOffers(versions.filter((version) => version.language === language)) }
+}
+
+function usableVersions(
   kind: JobKind | null,
   language: Language,
   versions: readonly VersionView[],

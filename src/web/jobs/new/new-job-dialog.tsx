@@ -41,7 +41,10 @@ export function NewJobDialog({
 
 function LikeJob({ id, onClose }: { id: string; onClose: () => void }): ReactNode {
   const { data, error, refetch } = useJob(id)
-  if (data !== undefined) return <JobForm like={data} scheduled={false} onClose={onClose} />
+  if (data !== undefined) {
+    // What the script has added would otherwise replace its lines.
+    return <JobForm like={{ ...data, ...data.chosen }} scheduled={false} onClose={onClose} />
+  }
   if (error !== null) {
     return <LoadProblem title="The job could not be loaded" error={error} onRetry={refetch} />
   }

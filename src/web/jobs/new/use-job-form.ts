@@ -1,4 +1,5 @@
 import { useState } from 'react'
+import type { DirectivesJson } from '../../../api/jobs/job-directives.ts'
 import { jobVersions } from './job-versions.ts'
 import { useVersionChoice, type VersionsChoice } from '../../new-session/version-choice.tsx'
 import {
@@ -18,6 +19,8 @@ import {
 import { type ClusterView, NO_CHOICE, resourcesLike } from '../../resources/resource-draft.ts'
 import { type ResourceChoice, useResources } from '../../resources/use-resources.ts'
 import { problemsByField } from './problems-by-field.ts'
+import { withScriptDefaults } from './script-fields.ts'
+import { useDirectives } from './use-directives.ts'
 
 /** The state of the job form. */
 export interface JobForm {
@@ -25,6 +28,8 @@ export interface JobForm {
   readonly change: (changes: Partial<JobDraft>) => void
   readonly versions: VersionsChoice
   readonly resources: ResourceChoice
+  /** What the `#SBATCH` lines of the script would do; undefined while that is unknown. */
+  readonly directives: DirectivesJson | undefined
   /** Messages by field; before the first attempt to submit, only those of the server. */
   readonly problems: Partial<Record<JobField, string>>
   /** Checks the form; returns true if it can be submitted, and shows its problems from then on. */
@@ -53,19 +58,23 @@ export function useJobForm(
   const versions = useVersionChoice((language, all) => jobVersions(kind, language, all), like)
   const resources = useResources(clusters, like === null ? NO_CHOICE : resourcesLike(like))
   const chosen = { ...versions.wanted, resources: resources.wanted }
-  const found = { ...resources.problems, ...problemsOf(draft) }
+  const directives = useDirectives(bodyOf(draft, chosen), kind)
+  const fields = withScriptDefaults(resources.view.fields, directives?.directives ?? [])
+  const { cpus: _, ...others } = resources.problems
+  // A batch script can say itself how many processors it needs.
+  const leavesCpus = directives?.total != null && chosen.resources.options?.cpus == null
+  const found = { ...(leavesCpus ? others : resources.problems), ...problemsOf(draft) }
   const reported = problemsByField(error, JOB_FIELDS).fields
   return {
     draft,
     change: (changes) => setDraft((before) => ({ ...before, ...changes })),
     versions,
-    resources,
+    resources: { ...resources, view: { ...resources.view, fields } },
+    directives,
     problems: tried ? { ...reported, ...found } : reported,
     attempt: () => {
       setTried(true)
-      if (versions.isLoading || Object.keys(found).length > 0) return false
-      versions.remember()
-      return true
+      return Object.keys(found).length === 0
     },
     body: () => bodyOf(draft, chosen),
     changes: (known) => changesOf(draft, known, chosen),

@@ -50,6 +50,8 @@ export async function sickListeners(t: Test, count: number, sessions: number): P
   )
   t.equal(rows.length, sessions - ghosts.removed.size)
   for (const [at, node] of nodes.entries()) {
+    // A ready node answers from its own memory, and not through a fallback node.
+    await until(() => fetch(`${node.address}/ready`).then(({ ok }) => ok))
     const here = user.at(node.address)
     await until(
       async () => JSON.stringify(await known(here, ghosts.nodes)) === JSON.stringify(rows),

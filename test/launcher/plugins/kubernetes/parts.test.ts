@@ -2,61 +2,22 @@ import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { readKubeConfig } from '../../../../src/launcher/plugins/kubernetes/api.ts'
 import { readChoices } from '../../../../src/launcher/plugins/kubernetes/choices.ts'
-import { clusterAnswer } from '../../../../src/launcher/plugins/kubernetes/cluster-features.ts'
 import {
-  type JobParts,
   jobManifest,
   secretManifest,
 } from '../../../../src/launcher/plugins/kubernetes/manifests.ts'
 import { stateOf } from '../../../../src/launcher/plugins/kubernetes/job-state.ts'
 import { JobTable } from '../../../../src/launcher/plugins/kubernetes/job-table.ts'
-import {
-  apiJob,
-  apiNode,
-  apiPod,
-  quantity,
-} from '../../../../src/launcher/plugins/kubernetes/objects.ts'
+import { apiJob, apiPod, quantity } from '../../../../src/launcher/plugins/kubernetes/objects.ts'
 import {
   parseKubernetesConfig,
   settingsFor,
 } from '../../../../src/launcher/plugins/kubernetes/plugin-config.ts'
 import { patched } from '../../../../src/launcher/plugins/kubernetes/pod-patch.ts'
 import { idOf } from '../../../../src/launcher/plugins/kubernetes/submission.ts'
-import { newRecord } from '../../../../src/launcher/plugins/kit/job-record.ts'
-import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 import { silent } from '../../../fixtures/silent-log.ts'
 import { strictly } from '../../../fixtures/strictly.ts'
-
-const ADA = { name: 'ada', uid: 1001, gid: 1001, home: '/home/ada', shell: '/bin/bash' }
-
-const submitted = (more: object = {}) =>
-  submittedJob.parse({ user: 'ada', exe: '/bin/sh', args: ['-c', 'true'], ...more })
-
-/** Returns what the objects of a job of Ada are made of, with this configuration. */
-function partsOf(toml: string, more: object = {}): JobParts {
-  const config = parseKubernetesConfig(toml)
-  const settings = settingsFor(config, 'ada', ['staff'])
-  const job = submitted(more)
-  return {
-    record: newRecord('atelier-1', job, ADA),
-    submitted: job,
-    account: ADA,
-    groups: [{ name: 'ada', gid: 1001 }],
-    choices: readChoices(job, settings, config),
-    settings,
-    config,
-    cluster: 'Kubernetes',
-    expirySeconds: 60,
-  }
-}
-
-/** Returns the pod's template for a job of Ada with this configuration. */
-function templateOf(toml: string, more: object = {}) {
-  const manifest = jobManifest(partsOf(toml, more)) as {
-    spec: { template: { spec: Record<string, unknown> } }
-  }
-  return manifest.spec.template.spec
-}
+import { partsOf, submitted, templateOf } from './fixtures/pod-templates.ts'
 
 t.test("the user's own table wins, then the last group, then everybody's", async (t) => {
   const config = parseKubernetesConfig(`
@@ -77,7 +38,7 @@ t.test('the settings in the manual are valid', async (t) => {
   const page = readFileSync(new URL('../../../../docs/kubernetes.md', import.meta.url), 'utf8')
   const blocks = [...page.matchAll(/^ *```\n([^`]+)```/gm)].map(([, text = '']) => text)
   const settings = blocks.filter((text) => text.includes('[pods.'))
-  t.equal(settings.length, 2)
+  t.ok(settings.length >= 2)
   for (const text of settings) t.ok(parseKubernetesConfig(text).pods)
 })
 
@@ -139,7 +100,8 @@ t.test('people choose within what the administrator allows', async (t) => {
   for (const [more, message] of refusals) t.throws(() => choose(more), message)
 })
 
-const ACCOUNT_FILES = [{ mountPath: '/etc/passwd' }, { mountPath: '/etc/group' }]
+const USUAL_MOUNTS = ['/dev/shm', '/etc/passwd', '/etc/group'].map((mountPath) => ({ mountPath }))
+const START = ['/bin/sh', '-c', /^atelier_start /m, 'job']
 
 t.test('a pod has the account, the mounts and the places that the settings say', async (t) => {
   const spec = templateOf(
@@ -164,6 +126,7 @@ t.test('a pod has the account, the mounts and the places that the settings say',
       volumes: [
         { persistentVolumeClaim: { claimName: 'homes' } },
         { nfs: { server: 'files', path: '/of/ada' } },
+        { name: 'shared-memory' },
         { name: 'account' },
       ],
       containers: [
@@ -172,11 +135,11 @@ t.test('a pod has the account, the mounts and the places that the settings say',
           image: 'r:4',
           imagePullPolicy: 'Always',
           // Kubernetes turns two dollar signs into one, and would otherwise replace the variable.
-          command: ['/bin/sh', '-c', 'echo $$(HOME)'],
+          command: [...START, '/bin/sh', '-c', 'echo $$(HOME)'],
           volumeMounts: [
             { mountPath: '/home' },
             { mountPath: '/data', readOnly: true },
-            ...ACCOUNT_FILES,
+            ...USUAL_MOUNTS,
           ],
         },
         { name: 'logs' },
@@ -215,8 +178,8 @@ interface Variable {
 
 t.test('without a mount for it, the home directory is new and empty', async (t) => {
   const { volumes, containers } = templateOf('[pods."*"]\nimages = ["r:4"]')
-  t.match(volumes, strictly([{ emptyDir: Object }, { name: 'account' }]))
-  t.match(containers, strictly([{ volumeMounts: [{ mountPath: '/home/ada' }, ...ACCOUNT_FILES] }]))
+  t.match(volumes, strictly([{ emptyDir: Object }, { name: 'shared-memory' }, { name: 'account' }]))
+  t.match(containers, strictly([{ volumeMounts: [{ mountPath: '/home/ada' }, ...USUAL_MOUNTS] }]))
 })
 
 t.test('a session gets Node and the agent from the configured image', async (t) => {
@@ -229,51 +192,42 @@ t.test('a session gets Node and the agent from the configured image', async (t) 
   const copied = templateOf(`programs.image = "atelier:1"\n${images}`, session)
   t.match(copied['initContainers'], strictly([{ name: 'programs', image: 'atelier:1' }]))
   const command = ['/run/atelier/node', '/run/atelier/dist/src/agent.js', '--', '/run/atelier/node']
-  t.match(copied['containers'], strictly([{ command }]))
+  t.match(copied['containers'], strictly([{ command: [...START, ...command] }]))
   const mounted = templateOf(`programs.node = "/usr/bin/node"\n${images}`, session)
   const inPlace = ['/usr/bin/node', '/usr/lib/atelier/dist/src/agent.js', '--', '/usr/bin/node']
-  t.match(mounted['containers'], strictly([{ command: inPlace }]))
+  t.match(mounted['containers'], strictly([{ command: [...START, ...inPlace] }]))
   t.match(
     templateOf(images, { ...session, tags: [] })['containers'],
-    strictly([{ command: [session.exe, ...session.args] }]),
+    strictly([{ command: [...START, session.exe, ...session.args] }]),
   )
 })
 
-t.test('the cluster offers what its largest node has, up to the limits', async (t) => {
-  const config = parseKubernetesConfig(`
-    [queues.small]
-    [queues.big]
-    node_selector = { size = "big" }
-    [pods."*"]
-    images = ["r:4", "*"]
-    max_memory_mib = 2048`)
-  const node = (cpu: string, labels: object, more: object = {}) =>
-    apiNode.parse({
-      metadata: { name: 'n', labels },
-      status: { allocatable: { cpu, memory: '4Gi', ...more } },
+t.test('the entrypoint of an image runs only if a pattern names the image', async (t) => {
+  const cases = [
+    ['mirror.example.org/jupyter/scipy-notebook:2025', '', true],
+    ['example.org/atelier-sessions:1', '', false],
+    ['example.org/lab:1', 'entrypoint_images = ["example.org/*"]', true],
+    ['example-org/lab:1', 'entrypoint_images = ["example.org/*"]', false],
+    ['jupyter/base-notebook', 'entrypoint_images = []', false],
+  ] as const
+  for (const [image, setting, runs] of cases) {
+    const { containers } = templateOf(`[pods."*"]\nimages = ["${image}"]\n${setting}`)
+    const [container = {}] = containers as readonly object[]
+    t.strictSame(['args' in container, 'command' in container], [runs, !runs], image)
+  }
+})
+
+t.test('autoscalers may evict only helpers', async (t) => {
+  for (const isHelper of [false, true]) {
+    const tags = isHelper ? ['agent', 'helper'] : ['agent']
+    const annotations = {
+      'cluster-autoscaler.kubernetes.io/safe-to-evict': String(isHelper),
+      'karpenter.sh/do-not-disrupt': String(!isHelper),
+    }
+    t.match(jobManifest(partsOf('[pods."*"]\nimages = ["a"]', { tags })), {
+      spec: { template: { metadata: { annotations } } },
     })
-  const nodes = [node('1500m', {}), node('64', { size: 'big' }, { 'nvidia.com/gpu': '8' })]
-  const answer = clusterAnswer(settingsFor(config, 'ada', []), config, nodes)
-  t.match(
-    answer,
-    strictly({
-      images: ['r:4'],
-      defaultImage: 'r:4',
-      allowUnknownImages: true,
-      queues: ['small', 'big'],
-      offers: {
-        queues: [
-          { name: 'small', isDefault: true, maxCpus: 64, maxMemoryMib: 2048 },
-          { name: 'big', isDefault: false, maxCpus: 64, gpus: [{ type: '', max: 8 }] },
-        ],
-      },
-    }),
-  )
-  const unknown = clusterAnswer(settingsFor(config, 'ada', []), config, [])
-  t.match(
-    unknown,
-    strictly({ offers: { queues: [{ maxCpus: null, maxMemoryMib: 2048, gpus: [] }, Object] } }),
-  )
+  }
 })
 
 t.test('the attempts of one submission have the same id, and no others', async (t) => {

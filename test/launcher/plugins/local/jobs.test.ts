@@ -6,11 +6,10 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
-  rmdirSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs'
-import { userInfo } from 'node:os'
+import { getPriority, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import t, { type Test } from 'tap'
@@ -24,6 +23,7 @@ import { JobDirectory } from '../../../../src/launcher/plugins/local/job-directo
 import type { JobRecord } from '../../../../src/launcher/plugins/kit/job-record.ts'
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
 import { LocalJobs } from '../../../../src/launcher/plugins/local/jobs.ts'
+import { needs } from '../../../fixtures/needs.ts'
 import { plainJobs } from './fixtures/plain-jobs.ts'
 import { bootId, listProcesses, readStat } from '../../../../src/launcher/plugins/kit/processes.ts'
 import { TrackingCgroups } from '../../../../src/launcher/plugins/local/tracking-cgroups.ts'
@@ -273,10 +273,10 @@ t.test('a command that is too long for the system is refused and leaves no files
 
 t.test(
   'on a full disk, no job starts, but the exit code of a running job is recorded',
+  needs('mounts'),
   async (t) => {
     const scratch = shortDirectory(t)
-    if (!mountSmall(t, scratch))
-      return t.pass('a full disk', { skip: 'no file system can be mounted here' })
+    mountSmall(t, scratch)
     const jobs = await startJobs(t, scratch)
     const go = join(t.testdir(), 'go')
     const ending = await jobs.submit(shell(`until [ -e '${go}' ]; do sleep 0.1; done; exit 6`))
@@ -310,16 +310,9 @@ async function runLeader(directory: string, script: string): Promise<void> {
   await once(spawn(exe, args, { env: environment, stdio: 'ignore' }), 'exit')
 }
 
-function mountSmall(t: Test, path: string): boolean {
-  try {
-    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=256k,mode=711', 'none', path], {
-      stdio: 'ignore',
-    })
-  } catch {
-    return false
-  }
+function mountSmall(t: Test, path: string): void {
+  execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=256k,mode=711', 'none', path])
   t.teardown(() => execFileSync('umount', ['-l', path]))
-  return true
 }
 
 /** Fills the disk and returns the number of bytes that were free. */
@@ -344,16 +337,15 @@ const limited = (type: string, value: string) => ({ resourceLimits: [{ type, val
 
 t.test(
   'a job that exceeds its memory limit is killed, and its status gives the reason',
+  needs('cgroups'),
   async (t) => {
     const places = ownCgroupPlaces()
-    const writable = places?.memory !== undefined && isWritable(places.memory)
-    if (!writable) return t.comment('skipped: there is no writable memory cgroup')
     const jobs = await startJobs(t, shortDirectory(t), DAY, places)
     const job = await jobs.submit(shell(HOG, limited('memory', '100')))
     await until(() => job.hasEnded)
     t.match(job.record, { exitCode: 137, statusMessage: /reached its memory limit of 100 MiB/ })
     t.notOk(
-      existsSync(join(places.memory ?? '', 'atelier-jobs', job.record.id)),
+      existsSync(join(places?.memory ?? '', 'atelier-jobs', job.record.id)),
       'no cgroup is left',
     )
   },
@@ -361,10 +353,9 @@ t.test(
 
 t.test(
   'a job keeps running if only a child process exceeds the memory limit, and reports it',
+  needs('cgroups'),
   async (t) => {
     const places = ownCgroupPlaces()
-    const writable = places?.memory !== undefined && isWritable(places.memory)
-    if (!writable) return t.comment('skipped: there is no writable memory cgroup')
     const jobs = await startJobs(t, shortDirectory(t), DAY, places)
     const job = await jobs.submit(shell(`(${HOG}); sleep 1000`, limited('memory', '100')))
     await until(() => job.record.statusMessage !== '')
@@ -384,22 +375,27 @@ t.test('without cgroups, the memory limit applies to each process of a job', asy
   t.match(readFileSync(job.stderr.path, 'utf8'), /MemoryError/)
 })
 
-t.test('a job cannot exceed its process limit, and its status reports the limit', async (t) => {
-  const places = ownCgroupPlaces()
-  const writable = places?.pids !== undefined && isWritable(places.pids)
-  if (!writable) return t.comment('skipped: there is no writable pids cgroup')
-  const jobs = await startJobs(t, shortDirectory(t), DAY, places)
-  const script = 'for each in 1 2 3 4 5 6 7 8 9; do sleep 1000 & done; wait'
-  const job = await jobs.submit(
-    shell(`sh -c '${script}'; exec sleep 1000`, limited('processes', '5')),
-  )
-  await until(() => job.record.statusMessage !== '')
-  t.match(job.record, { status: 'Running', statusMessage: /limit of 5 processes and threads/ })
-  t.match(readFileSync(job.stderr.path, 'utf8'), /[Cc]annot fork|Resource temporarily/)
-  t.ok(job.processes(listProcesses()).length <= 5)
-  await job.control('kill')
-  t.notOk(existsSync(join(places.pids ?? '', 'atelier-jobs', job.record.id)), 'no cgroup is left')
-})
+t.test(
+  'a job cannot exceed its process limit, and its status reports the limit',
+  needs('cgroups'),
+  async (t) => {
+    const places = ownCgroupPlaces()
+    const jobs = await startJobs(t, shortDirectory(t), DAY, places)
+    const script = 'for each in 1 2 3 4 5 6 7 8 9; do sleep 1000 & done; wait'
+    const job = await jobs.submit(
+      shell(`sh -c '${script}'; exec sleep 1000`, limited('processes', '5')),
+    )
+    await until(() => job.record.statusMessage !== '')
+    t.match(job.record, { status: 'Running', statusMessage: /limit of 5 processes and threads/ })
+    t.match(readFileSync(job.stderr.path, 'utf8'), /[Cc]annot fork|Resource temporarily/)
+    t.ok(job.processes(listProcesses()).length <= 5)
+    await job.control('kill')
+    t.notOk(
+      existsSync(join(places?.pids ?? '', 'atelier-jobs', job.record.id)),
+      'no cgroup is left',
+    )
+  },
+)
 
 t.test('limits that no cgroup enforces apply to each process of a job', async (t) => {
   const jobs = await startJobs(t, shortDirectory(t))
@@ -415,7 +411,11 @@ t.test('limits that no cgroup enforces apply to each process of a job', async (t
   const said = readFileSync(job.stdout.path, 'utf8')
   t.match(said, /open files +321 +321 /)
   t.match(said, /processes +4321 +4321 /)
-  t.match(said, /^7$/m)
+  t.match(
+    said,
+    new RegExp(`^${Math.min(getPriority() + 7, 19)}$`, 'm'),
+    'adds to our own nice value',
+  )
 })
 
 t.test('a stricter limit of the system stays in effect', async (t) => {
@@ -442,6 +442,7 @@ t.test('a detached process in the cgroup of a job is killed with the job', async
   t.teardown(() => isRunning(pid) && process.kill(pid, 'SIGKILL'))
   writeFileSync(join(places.cpu, 'atelier-jobs', job.record.id, 'cgroup.procs'), `0\n${pid}\n`)
   await job.control('kill')
+  await until(() => job.hasEnded)
   t.match(job.record, { status: 'Killed' })
   t.notOk(isRunning(pid))
 })
@@ -470,15 +471,12 @@ t.test('when the plugin starts, it removes old cgroups without a running job', a
   ])
 })
 
-t.test('a job cannot exceed its CPU limit', async (t) => {
+t.test('a job cannot exceed its CPU limit', needs('cgroups'), async (t) => {
   const places = ownCgroupPlaces()
-  if (places?.cpu === undefined || !isWritable(places.cpu)) {
-    return t.comment('skipped: there is no writable cpu cgroup')
-  }
   const jobs = await startJobs(t, shortDirectory(t), DAY, places)
   // The limit is so low that the job reaches it even on a busy machine.
   const job = await jobs.submit(shell('while :; do :; done', limited('cpuCount', '0.02')))
-  const stat = join(places.cpu, 'atelier-jobs', job.record.id, 'cpu.stat')
+  const stat = join(places?.cpu ?? '', 'atelier-jobs', job.record.id, 'cpu.stat')
   await until(() => Number(/nr_throttled (\d+)/.exec(readFileSync(stat, 'utf8'))?.[1]) > 0)
   await job.control('kill')
 })
@@ -496,14 +494,3 @@ t.test('a job with an invalid limit is refused and leaves no files', async (t) =
   }
   t.same(readdirSync(scratch).sort(), ['run'])
 })
-
-function isWritable(folder: string): boolean {
-  const probe = join(folder, `atelier-probe-${process.pid}`)
-  try {
-    mkdirSync(probe)
-    rmdirSync(probe)
-    return true
-  } catch {
-    return false
-  }
-}

@@ -66,8 +66,8 @@ t.test('other text contains no sockets, and only links to sockets have an inode'
 
 t.test('a port belongs to a job only at addresses where no other process responds', async (t) => {
   const own = new Map([
-    ['1', 'python3'],
-    ['2', 'R'],
+    ['1', { process: 'python3' }],
+    ['2', { process: 'R' }],
   ])
   const cases: [what: string, listeners: Listener[], served: string[]][] = [
     ['loopback', [listener(LOOPBACK, 80, '1')], ['127.0.0.1']],
@@ -126,7 +126,7 @@ t.test('a port never belongs to a job that does not hold its socket', async () =
       fc.array(anyListener),
       fc.uniqueArray(fc.integer({ min: 1, max: 20 })),
       (all, own) => {
-        const holders = new Map(own.map((inode) => [String(inode), 'app']))
+        const holders = new Map(own.map((inode) => [String(inode), { process: 'app' }]))
         return portsOf(all, 1000, holders).every(({ port, listener: name }) =>
           name
             .split(',')

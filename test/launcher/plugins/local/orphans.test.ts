@@ -18,6 +18,7 @@ import {
 import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
 import type { LocalJob } from '../../../../src/launcher/plugins/local/job.ts'
+import { needs } from '../../../fixtures/needs.ts'
 import { plainJobs } from './fixtures/plain-jobs.ts'
 import { LocalJobs } from '../../../../src/launcher/plugins/local/jobs.ts'
 import {
@@ -182,8 +183,7 @@ t.test(
   },
 )
 
-t.test('root finds a writable cgroup to track jobs', async (t) => {
-  if (PLACES.length === 0) return t.comment('skipped: there are no writable cgroups')
+t.test('root finds a writable cgroup to track jobs', needs('cgroups'), async (t) => {
   const place = ownTrackingPlace()
   t.ok(place && isWritable(place.folder), JSON.stringify(place))
 })

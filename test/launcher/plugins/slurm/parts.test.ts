@@ -5,10 +5,16 @@ import { execa } from 'execa'
 import t from 'tap'
 import { choicesOf } from '../../../../src/launcher/plugins/slurm/choices.ts'
 import { outcomeOf } from '../../../../src/launcher/plugins/slurm/commands.ts'
-import { commentOf, parseComment } from '../../../../src/launcher/plugins/slurm/comment.ts'
-import { newJobId, uidOf } from '../../../../src/launcher/plugins/slurm/job-id.ts'
-import { jobScript, quoted } from '../../../../src/launcher/plugins/slurm/job-script.ts'
-import { jobState, outlookOf } from '../../../../src/launcher/plugins/slurm/job-state.ts'
+import { commentOf, markIn } from '../../../../src/launcher/plugins/slurm/comment.ts'
+import { newJobId, uidOf } from '../../../../src/launcher/plugins/kit/batch/job-id.ts'
+import { pollInterval } from '../../../../src/launcher/plugins/kit/batch/plugin.ts'
+import { changeOf } from '../../../../src/launcher/plugins/kit/batch/updates.ts'
+import {
+  batchScript,
+  quoteForBatch,
+} from '../../../../src/launcher/plugins/kit/start/batch-script.ts'
+import { slurmScriptOptions } from '../../../../src/launcher/plugins/slurm/job-script.ts'
+import { jobState } from '../../../../src/launcher/plugins/slurm/job-state.ts'
 import {
   parseAccounting,
   parseQueue,
@@ -18,10 +24,13 @@ import {
   parseAssociations,
   parseDuration,
   parsePartitions,
-  refusalOf,
 } from '../../../../src/launcher/plugins/slurm/offers.ts'
+import { listedJob } from '../../../../src/launcher/plugins/slurm/system.ts'
 import { readSlurmConfig } from '../../../../src/launcher/plugins/slurm/plugin-config.ts'
-import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
+import {
+  type SubmittedJob,
+  submittedJob,
+} from '../../../../src/launcher/service/plugin-requests.ts'
 import { fc } from '../../../fixtures/properties.ts'
 import { strictly } from '../../../fixtures/strictly.ts'
 import { SITE } from './fixtures/slurm-jobs.ts'
@@ -40,14 +49,20 @@ t.test(
     )
     fc.assert(
       fc.property(texts, (values) => {
-        const script = `printf '%s\\0' ${values.map(quoted).join(' ')}`
+        const script = `printf '%s\\0' ${values.map(quoteForBatch).join(' ')}`
         const output = execFileSync('bash', { input: script, env: {} }).toString()
         return output === values.map((each) => `${each}\0`).join('') && !script.includes('\r')
       }),
     )
-    t.throws(() => quoted('a\0b'), /zero byte/)
+    t.throws(() => quoteForBatch('a\0b'), /zero byte/)
   },
 )
+
+function jobScript(job: SubmittedJob, { folder, home }: { folder: string; home: string }): string {
+  const options = slurmScriptOptions(job, { home, site: SITE, choices: { gpus: 0 } })
+  const place = { folder, home, permit: 'permit-one', idVariable: 'SLURM_JOB_ID' }
+  return batchScript(job, { ...place, program: [], ...options })
+}
 
 t.test('no text of users becomes an option of sbatch', async (t) => {
   const value = '\n#SBATCH --uid=0\n'
@@ -55,13 +70,9 @@ t.test('no text of users becomes an option of sbatch', async (t) => {
   const script = jobScript(job, {
     folder: '/home/a/\n#SBATCH',
     home: '/home/a',
-    umask: '0022',
-    attempt: 'one',
-    site: SITE,
-    choices: { gpus: 0 },
   })
   // sbatch reads options up to the first line that is a command.
-  t.match(script, /^#!\/bin\/bash\nATELIER_RUN=/)
+  t.match(script, /^#!\/bin\/bash\nGIVEN_FOLDER=/)
 })
 
 t.test('a job begins once, and reads when its time is nearly over', async (t) => {
@@ -72,8 +83,7 @@ t.test('a job begins once, and reads when its time is nearly over', async (t) =>
   writeFileSync(join(home, 'bin/squeue'), squeue, { mode: 0o755 })
   writeFileSync(join(home, '.bash_profile'), 'PATH="$HOME/bin:$PATH"\n')
   const job = submittedJob.parse({ exe: '/bin/sh', args: ['-c', 'sleep 2; exit 4'] })
-  const place = { folder: join(home, 'job'), home, umask: '0022', site: SITE, choices: { gpus: 0 } }
-  const input = jobScript(job, { ...place, attempt: 'one' })
+  const input = jobScript(job, { folder: join(home, 'job'), home })
   const environment = { HOME: home, PATH: '/usr/bin:/bin', SLURM_JOB_ID: '7' }
   const run = (more: object = {}) =>
     execa('bash', { input, env: { ...environment, ...more }, extendEnv: false, reject: false })
@@ -89,13 +99,13 @@ const ID = '1-0123456789abcdef'
 
 /** A job in the words of Slurm: state, exit code, host, reason and start. */
 const seen = (line: string): SeenJob => {
-  const more = `N/A|1:00:00|0|1|ada|long|name|x|atelier:${ID}:one|x|`
+  const more = `N/A|1:00:00|0|1|long|x|atelier:${ID}:one|x|`
   const [job] = parseQueue(`7|${line}|${more}\n`, 'x')
   if (job === undefined) throw new Error(`cannot parse ${line}`)
   return job
 }
-const endOf = (line: string, killRequested = false) => {
-  const { status, statusMessage, exitCode } = jobState(seen(line), { killRequested }) ?? {}
+const endOf = (line: string) => {
+  const { status, statusMessage, exitCode } = jobState(seen(line))
   return [status, exitCode, statusMessage]
 }
 
@@ -104,7 +114,6 @@ t.test('each way in which a job ends has its exit code or a sentence', async (t)
   t.same(endOf('FAILED|1792|n1|NonZeroExitCode|0'), ['Finished', 7, ''])
   t.same(endOf('FAILED|36608|n1|NonZeroExitCode|0'), ['Finished', 143, 'Ended by SIGTERM.'])
   t.same(endOf('FAILED|9|n1|JobLaunchFailure|0'), ['Finished', 137, 'Ended by SIGKILL.'])
-  t.same(endOf('CANCELLED|9|n1|None|0', true), ['Killed', 137, ''])
   t.same(endOf('CANCELLED|0|n/a|Priority|0'), ['Canceled', null, ''])
   const sentences = {
     CANCELLED: ['Killed', /cancelled in Slurm/],
@@ -118,7 +127,17 @@ t.test('each way in which a job ends has its exit code or a sentence', async (t)
   for (const [state, [status, sentence]] of Object.entries(sentences)) {
     t.match(endOf(`${state}|0|n1|None|0`), strictly([status, null, sentence]), state)
   }
-  t.equal(jobState(seen('NEW_STATE|0|n1|None|0'), { killRequested: false }), undefined)
+})
+
+t.test('a state of a newer Slurm is named, and ends a job only in the accounting', async (t) => {
+  t.same(endOf('NEW|0|n/a|None|N/A'), ['Pending', null, 'Slurm reports the state NEW.'])
+  t.same(endOf('NEW|0|n1|None|0'), ['Running', null, 'Slurm reports the state NEW.'])
+  t.same(endOf('POWER_UP_NODE|0|n1|None|0'), ['Pending', null, ''])
+  const recorded = parseAccounting('7|NEW|0:0|n1|1000|5\n8|NEW|0:0|n1|Unknown|5\n')
+  t.strictSame(
+    recorded.map((job) => jobState(job).status),
+    ['Failed', 'Running'],
+  )
 })
 
 t.test('a waiting job says why in plain words', async (t) => {
@@ -141,10 +160,10 @@ t.test(
   'a waiting job has an expected start, and a running one an end if it has a limit',
   async (t) => {
     const outlook = (state: string, limit: string) => {
-      const line = `7|${state}|0|n1|None|1000|2000|${limit}|0|1|ada|long|name|x|atelier:${ID}:one|x|`
+      const line = `7|${state}|0|n1|None|1000|2000|${limit}|0|1|long|x|atelier:${ID}:one|x|`
       const [job] = parseQueue(line, 'x')
-      const found = job && jobState(job, { killRequested: false })
-      return job && found && outlookOf(job, found)
+      const listed = job && listedJob(job)
+      return listed?.status && changeOf({ host: '' }, { ...listed, status: listed.status })
     }
     t.match(outlook('PENDING', '1:00'), { expectedStart: '1970-01-01T00:16:40.000Z', endsAt: null })
     t.match(outlook('RUNNING', '1:00'), { expectedStart: null, endsAt: '1970-01-01T00:33:20.000Z' })
@@ -153,26 +172,21 @@ t.test(
   },
 )
 
-t.test('names and comments of users cannot pretend to be the jobs of others', async (t) => {
-  const line = (uid: number, name: string, comment: string) =>
-    `7|RUNNING|0|n1|None|0|0|1:00|0|${uid}|eve|long|${name}|x|${comment}|x|\n`
-  const mine = `atelier:${ID}:one`
-  t.same(parseQueue(line(2, 'name', mine), 'x'), [], 'the id belongs to another account')
-  const trick = `a\n8|RUNNING|0|n1|None|0|0|1:00|0|1|ada|long|name|y|${mine}|y|\n`
-  const jobs = parseQueue(line(1, trick, mine) + line(1, 'name', trick), 'x')
-  t.same(
-    jobs.map(({ slurmId, user, name }) => [slurmId, user, name]),
-    [['7', 'eve', trick]],
+t.test('comments of users cannot pretend to be the jobs of others', async (t) => {
+  const trick = `a|y|\n8|RUNNING|0|n1|None|0|0|1:00|0|1|long|y|atelier:${ID}:one`
+  const jobs = parseQueue(`7|RUNNING|0|n1|None|0|0|1:00|0|2|long|x|${trick}|x|\n`, 'x')
+  t.strictSame(
+    jobs.map(({ slurmId, uid }) => [slurmId, uid]),
+    [['7', 2]],
   )
 })
 
-t.test('the comment of a job keeps its tags, and refuses too many', async (t) => {
-  const comment = { id: ID, attempt: 'one', tags: ['session:a b', 'key:é%|"'] }
-  t.same(parseComment(commentOf(comment)), comment)
-  t.equal(parseComment(`atelier:${ID}`), undefined)
-  t.equal(parseComment('a job of mine'), undefined)
-  t.equal(parseComment(`atelier:${ID}:one %E9`), undefined)
-  t.throws(() => commentOf({ ...comment, tags: ['x'.repeat(1000)] }), /too long for Slurm/)
+t.test('the mark of a job is found in a comment that the site has extended', async (t) => {
+  const mark = `atelier:${ID}:one`
+  t.equal(commentOf(mark, ['session:a b']), `${mark} session%3Aa%20b`)
+  t.equal(markIn(`site=1,${commentOf(mark, [])},billing=biology`), mark)
+  t.equal(markIn('a job of mine'), undefined)
+  t.throws(() => commentOf(mark, ['x'.repeat(1000)]), /too long for Slurm/)
 })
 
 t.test(
@@ -188,9 +202,10 @@ t.test(
 )
 
 t.test('the accounting database has the same results in other words', async (t) => {
-  const jobs = parseAccounting('7|FAILED|7:0|n1|1000\n8|CANCELLED by 1000|0:15|n2|Unknown\n')
-  t.match(jobs.get('7'), { state: 'FAILED', exitCode: 7, host: 'n1', endsAt: 1_000_000 })
-  t.match(jobs.get('8'), { state: 'CANCELLED', exitCode: 143, endsAt: Number.NaN })
+  const lines = '7|FAILED|7:0|n1|1000|5\n8|CANCELLED by 1000|0:15|n2|Unknown|5\n'
+  const [failed, cancelled] = parseAccounting(lines)
+  t.match(failed, { slurmId: '7', uid: 5, state: 'FAILED', exitCode: 7, endsAt: 1_000_000 })
+  t.match(cancelled, { state: 'CANCELLED', exitCode: 143, host: 'n2', endsAt: Number.NaN })
 })
 
 t.test('a command without an answer proves nothing, other failures do', async (t) => {
@@ -210,20 +225,21 @@ t.test('a command without an answer proves nothing, other failures do', async (t
 t.test('the configuration file names the commands, the cluster and the queue', async (t) => {
   const configOf = (text: string) => readSlurmConfig(join(t.testdir({ conf: text }), 'conf'))
   const lines = ['# ours', 'slurm-bin-path = /opt/slurm/bin', 'slurm-conf=/etc/s.conf']
-  const more = ['default-queue=long', 'poll-interval-seconds=5', 'job-expiry-hours=1']
+  const more = ['default-queue=long', 'job-expiry-hours=1']
   const site = ['modules=R/4.3 python', 'image-directory=/images']
   t.match(
     configOf([...lines, ...more, ...site].join('\n')),
     strictly({
       binPath: '/opt/slurm/bin',
       slurmConf: '/etc/s.conf',
-      pollSeconds: 5,
       jobExpiryHours: 1,
       site: { defaultQueue: 'long', modules: ['R/4.3', 'python'], imageDirectory: '/images' },
     }),
   )
   t.throws(() => configOf('slurm-conf=s.conf'), /slurm-conf must be an absolute path/)
-  t.throws(() => configOf('poll-interval-seconds=0'), /must be a number from 0.1 to 3600/)
+  const interval = (value: string) => pollInterval(new Map([['poll-interval-seconds', value]]))
+  t.equal(interval('5'), 5000)
+  t.throws(() => interval('0'), /must be a number from 0.1 to 3600/)
 })
 
 t.test('each partition offers what its largest node has', async (t) => {
@@ -272,33 +288,13 @@ t.test(
       accounts: ['lab', 'other'],
       qos: ['high', 'normal'],
     })
+    t.strictSame(parseAssociations('lab|test|lab|longer,normal|', 'test').qos, ['normal', 'longer'])
   },
 )
 
-t.test('a job that could never start is refused with the reason', async (t) => {
-  const offers = {
-    queues: parsePartitions('short*|1:00:00|16|4000|gpu:a100:2|avx\nlong|infinite|64|8000||\n'),
-    accounts: ['lab'],
-    qos: ['normal'],
-  }
-  const refusal = (more: object, job: object = {}) => {
-    const config = Object.entries(more).map(([name, value]) => ({ name, value: String(value) }))
-    return refusalOf(choicesOf(submittedJob.parse({ exe: 'x', config, ...job })), offers)
-  }
-  const limits = (type: string, value: string) => ({ resourceLimits: [{ type, value }] })
-  t.equal(refusal({ account: 'lab', qos: 'normal', timeLimitSeconds: 3600 }), undefined)
-  t.match(refusal({ account: 'far' }), /cannot use the account far. Choose lab./)
-  t.match(refusal({ qos: 'high' }), /cannot use the QOS high/)
-  t.match(refusal({ timeLimitSeconds: 7200 }), /120 minutes, but the partition short allows .* 60/)
-  t.equal(refusal({ timeLimitSeconds: 7200 }, { queues: ['long'] }), undefined)
-  t.match(refusal({}, { queues: ['none'] }), /cannot use a partition none. Choose short or long./)
-  t.match(
-    refusal({}, limits('cpuCount', '32')),
-    /32 processors, but a node .* short has at most 16/,
-  )
-  t.equal(refusal({}, { queues: ['short', 'long'], ...limits('cpuCount', '32') }), undefined)
-  t.match(refusal({ gpuType: 'h100' }, limits('nvidiaGpuCount', '1')), /type h100.* has none/)
-  t.match(refusal({ gpuType: 'a100' }, limits('nvidiaGpuCount', '4')), /has at most 2/)
-  t.throws(() => refusal({ reservation: 'x' }), /do not support the setting reservation/)
-  t.throws(() => refusal({ timeLimitSeconds: 'x' }), /must be a whole number above 0/)
+t.test('settings that Slurm lacks are refused by name', async (t) => {
+  const choices = (name: string, value: string) =>
+    choicesOf(submittedJob.parse({ exe: 'x', config: [{ name, value }] }))
+  t.throws(() => choices('reservation', 'x'), /do not support the setting reservation/)
+  t.throws(() => choices('timeLimitSeconds', 'x'), /must be a whole number above 0/)
 })

@@ -1,56 +1,12 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import {
-  chmodSync,
-  chownSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
-import { dirname, join } from 'node:path'
-import t, { type Test } from 'tap'
-import { CommandResolver } from '../../../../src/jobs/command-resolver.ts'
-import type { JobKind } from '../../../../src/jobs/workbench-job.ts'
-import { Ides } from '../../../../src/sessions/ides/ides.ts'
-import { silent } from '../../../fixtures/silent-log.ts'
+import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import t from 'tap'
+import { needs } from '../../../fixtures/needs.ts'
+import { makeFolder, notebook, runJob, uv, write } from '../fixtures/home-jobs.ts'
 import { openKernel, runInTerminal } from '../fixtures/kernel-socket.ts'
 import { asUser, CACHE, makeHome, type RunningIde, startIde } from '../fixtures/running-ide.ts'
 import { makeWheel } from '../fixtures/wheel.ts'
-
-const ides = new Ides({ directory: CACHE, path: '', log: silent })
-const uv = join(ides.kit, 'venv/bin/uv')
-
-/** Runs a file as a job of the account with this home directory, and returns what it prints. */
-async function runJob(t: Test, kind: JobKind, home: string, script: string): Promise<string> {
-  const commands = new CommandResolver({
-    homeOf: async () => home,
-    versions: { choose: async () => ({}) },
-    ides,
-    commands: () => ({}),
-  })
-  const nothing = { command: null, workingDirectory: null, webhook: null, profile: null }
-  const free = { python: null, r: null, cluster: null, options: null, args: [], environment: {} }
-  const request = { id: 'job1', user: 'ada', name: 'n', kind, script, ...nothing, ...free }
-  const { exe, args, environment, workingDirectory } = await commands.of(request)
-  // Next to another home, so that its path is short enough for the sockets of kernels.
-  const own = join(dirname(makeHome(t)), 'own')
-  mkdirSync(own)
-  if (asUser.uid !== undefined) chownSync(own, asUser.uid, asUser.uid)
-  const { stdout, stderr } = spawnSync(exe, args, {
-    cwd: workingDirectory,
-    encoding: 'utf8',
-    env: {
-      PATH: '/usr/bin:/bin',
-      HOME: home,
-      LANG: 'C.UTF-8',
-      ATELIER_DIRECTORY: own,
-      ...environment,
-    },
-    ...asUser,
-  })
-  return stdout + stderr
-}
 
 /** Runs code with the interpreter that VS Code's settings name, in the environment of its terminals. */
 function runInVsCode({ child, directory }: RunningIde, ...args: string[]): string {
@@ -66,24 +22,6 @@ function runInVsCode({ child, directory }: RunningIde, ...args: string[]): strin
   const env = { ...environment, PATH: resolved(more.PATH) }
   return execFileSync(resolved(python), args, { encoding: 'utf8', env, ...asUser })
 }
-
-/** Creates a folder in a home directory, as its account. */
-function makeFolder(path: string): void {
-  mkdirSync(path)
-  if (asUser.uid !== undefined) chownSync(path, asUser.uid, asUser.uid)
-}
-
-/** Writes a file into a home directory, as its account. */
-function write(home: string, name: string, text: string): string {
-  const file = join(home, name)
-  writeFileSync(file, text)
-  if (asUser.uid !== undefined) chownSync(file, asUser.uid, asUser.uid)
-  return file
-}
-
-const cell = { cell_type: 'code', metadata: {}, execution_count: null, outputs: [], id: 'a' }
-const notebook = (source: string, metadata = {}) =>
-  JSON.stringify({ nbformat: 4, nbformat_minor: 5, metadata, cells: [{ ...cell, source }] })
 
 t.test('a package from a notebook works in terminals, VS Code and jobs', async (t) => {
   const running = await startIde(t, 'jupyterlab')
@@ -127,14 +65,14 @@ t.test('a project runs in its own environment, also without ipykernel and pip', 
   })
   t.equal(made.status, 0)
   const running = await startIde(t, 'jupyterlab', { home, folder })
-  const kernel = await openKernel(running)
+  const kernel = await openKernel(running, 'python3', 'thesis')
   t.equal(await kernel.run('import sys; print(sys.prefix)'), `${folder}/.venv\n`)
   kernel.close()
   const terminal = await runInTerminal(
     running,
-    `pip install --offline ${makeWheel(t, 'mine')}; mine`,
+    `pip install --no-index ${makeWheel(t, 'mine')}; mine`,
   )
-  t.match(terminal, /\+ mine==1\.0[^]*hello/)
+  t.match(terminal, /Successfully installed mine[^]*hello/)
   mkdirSync(join(folder, 'scripts'))
   const script = write(folder, 'scripts/a.py', 'import mine; mine.main()')
   t.equal(await runJob(t, 'python', home, script), 'hello\n')
@@ -152,7 +90,7 @@ t.test(
     t.match(installed, 'Successfully installed brief')
     kernel.close()
     const { body } = await running.ask('GET', '/s/test/api/kernelspecs')
-    t.match(JSON.parse(body).kernelspecs.python3.spec.display_name, /^Python 3\.\d+ \(temporary\)$/)
+    t.match(JSON.parse(body).kernelspecs.python3.spec.display_name, 'else temporary')
     const shown = await runInTerminal(running, 'brief')
     t.match(
       shown,
@@ -165,7 +103,7 @@ t.test(
 
 t.test(
   'a session starts with a full home and leaves nothing half-made in it',
-  { skip: asUser.uid === undefined && 'only root can mount a small disk' },
+  needs('mounts'),
   async (t) => {
     const home = makeHome(t)
     const options = `size=1m,mode=755,uid=${asUser.uid},gid=${asUser.uid}`
@@ -206,23 +144,60 @@ t.test('uv installs into the environment of the folder, if there is one', async 
   t.match(shown, /\+ mine==1\.0[^]*\nhello[^]*mine: command not found/)
 })
 
-t.test("R installs into the user's library, and uses that of a renv project", async (t) => {
-  const home = makeHome(t)
-  const show = 'cat(.libPaths()[1], "\\n")'
-  const job = write(home, 'a.R', `# install.packages("x")\n${show}`)
-  t.match(await runJob(t, 'r', home, job), new RegExp(`^${home}/R/\\S+-library/\\d\\.\\d+ \\n$`))
+t.test(
+  "R installs into the user's library, and uses that of a renv project",
+  needs('r'),
+  async (t) => {
+    const home = makeHome(t)
+    const show = 'cat(.libPaths()[1], "\\n")'
+    const job = write(home, 'a.R', `# install.packages("x")\n${show}`)
+    t.match(await runJob(t, 'r', home, job), new RegExp(`^${home}/R/\\S+-library/\\d\\.\\d+ \\n$`))
 
-  const folder = join(home, 'thesis')
-  const library = join(folder, 'renv/library')
-  for (const path of [folder, join(folder, 'scripts'), join(folder, 'renv'), library])
-    makeFolder(path)
-  write(folder, '.Rprofile', 'source("renv/activate.R")\n')
-  // A stand-in for the file that renv creates.
-  write(folder, 'renv/activate.R', `.libPaths("${library}")\n`)
-  t.equal(await runJob(t, 'r', home, write(folder, 'scripts/a.R', show)), `${library} \n`)
-  const text = notebook(show, { kernelspec: { name: 'ir', language: 'R', display_name: 'R' } })
-  t.equal(
-    await runJob(t, 'notebook', home, write(folder, 'scripts/a.ipynb', text)),
-    `${library} \n`,
-  )
+    const folder = join(home, 'thesis')
+    const library = join(folder, 'renv/library')
+    for (const path of [folder, join(folder, 'scripts'), join(folder, 'renv'), library])
+      makeFolder(path)
+    write(folder, '.Rprofile', 'source("renv/activate.R")\n')
+    // A stand-in for the file that renv creates.
+    write(folder, 'renv/activate.R', `.libPaths("${library}")\n`)
+    t.equal(await runJob(t, 'r', home, write(folder, 'scripts/a.R', show)), `${library} \n`)
+    const text = notebook(show, { kernelspec: { name: 'ir', language: 'R', display_name: 'R' } })
+    t.equal(
+      await runJob(t, 'notebook', home, write(folder, 'scripts/a.ipynb', text)),
+      `${library} \n`,
+    )
+  },
+)
+
+t.test("a new user's first job has python, and pip for the programs that it starts", async (t) => {
+  const home = makeHome(t)
+  const where = write(home, 'a.sh', 'python -c "import sys; print(sys.prefix)"')
+  const released = await runJob(t, 'shell', home, where, { schedule: 'old' })
+  t.equal(released, '/usr\n', 'a schedule of an earlier release keeps the Python in PATH')
+  t.match(await runJob(t, 'shell', home, where), `${home}/.virtualenvs/python3`)
+  write(home, 'inner.sh', `pip install --no-index ${makeWheel(t, 'inner')} >log 2>&1`)
+  const outer = write(home, 'b.sh', 'sh inner.sh; python -c "import inner, IPython; inner.main()"')
+  t.equal(await runJob(t, 'shell', home, outer), 'hello\n')
+
+  const closed = makeHome(t)
+  const script = write(home, 'c.sh', 'python -c "print(42)"')
+  chmodSync(closed, 0o555)
+  t.equal(await runJob(t, 'shell', closed, script), '42\n', 'also with a read-only home')
+})
+
+t.test('a job activates a conda environment in place of that of the login shell', async (t) => {
+  const home = makeHome(t)
+  const [base, pixi] = [join(home, 'base'), join(home, '.pixi/envs/default')]
+  const folders = ['bin', 'conda-meta', 'etc/conda/activate.d', 'etc/conda/deactivate.d']
+  const paths = [base, pixi].flatMap((place) => folders.map((folder) => join(place, folder)))
+  execFileSync('mkdir', ['-p', ...paths], asUser)
+  for (const name of ['python', 'python3']) symlinkSync('/usr/bin/python3', join(pixi, 'bin', name))
+  write(base, 'etc/conda/deactivate.d/a.sh', 'unset OF_BASE')
+  write(pixi, 'conda-meta/state', JSON.stringify({ env_vars: { CHOSEN: `it's\n$x` } }))
+  write(pixi, 'etc/conda/activate.d/a.sh', '[[ -z $UNSET ]] && export FIRST=${CONDA_PREFIX: -7}')
+  write(pixi, 'etc/conda/activate.d/b.sh', 'export LAST=yes; exit 1')
+  const job = write(home, 'a.sh', 'echo "${OF_BASE-gone} $CHOSEN $FIRST $LAST $CONDA_PREFIX"')
+  const environment = { CONDA_PREFIX: base, OF_BASE: 'stays' }
+  const printed = await runJob(t, 'shell', home, job, { environment })
+  t.equal(printed, `gone it's\n$x default yes ${pixi}\n`)
 })

@@ -5,16 +5,15 @@ import assert from 'node:assert/strict'
 import { fc } from '../../../fixtures/properties.ts'
 import t, { type Test } from 'tap'
 import {
+  type ChosenVersions,
   type LanguageVersion,
   parseVersions,
   VERSION_MARK,
   VERSION_SOURCES,
 } from '../../../../src/sessions/ides/environments/language-version.ts'
-import {
-  moduleLines,
-  shellQuote,
-  versionLines,
-} from '../../../../src/sessions/ides/script-lines.ts'
+import { environmentValues } from '../../../../src/sessions/ides/environments/environment-values.ts'
+import { programText, withValues } from '../../../../src/system/program-text.ts'
+import { shellQuote } from '../../../../src/system/shell-quote.ts'
 import {
   type LanguagePlaces,
   versionsScript,
@@ -145,7 +144,7 @@ t.test('finds the environments in the home directory by the names of their proje
     strictly({
       id: `${personal}/bin/python3`,
       kernel: true,
-      folders: ['~', '/srv/shared'],
+      folders: ['/srv/shared'],
     }),
   )
   t.match(found.get('Python 3.12.4 (venv my thesis)'), { kernel: false, folders: undefined })
@@ -216,6 +215,13 @@ t.test('ignores lines that do not describe a version', async (t) => {
   t.equal(parseVersions(`Welcome!\n${good}\n`).length, 1)
 })
 
+/** Returns a script that runs these lines with the functions of chosen-programs.sh. */
+function withChosen(versions: ChosenVersions, ...lines: readonly string[]): string {
+  const file = '../../../../src/sessions/ides/environments/chosen-programs.sh'
+  const functions = programText(new URL(file, import.meta.url))
+  return withValues([functions, 'set -eu', ...lines].join('\n'), environmentValues({ versions }))
+}
+
 /** Creates a fake environment-modules installation with the module `tools/1`, and returns its variables. */
 function modules(folder: string): Record<string, string> {
   mkdirSync(`${folder}/init`, { recursive: true })
@@ -248,14 +254,14 @@ t.test('loads environment modules to find versions and to run them', async (t) =
   const [python, r] = found
   if (python === undefined || r === undefined) throw new Error('no version was found')
   command(`${folder}/tools/bin`, 'python3', 'echo "$TOOLS"')
-  const lines = [...versionLines({ python, r }), 'python3']
+  const byCommand = withChosen({ python, r }, 'add_chosen_commands', 'python3')
   const used = { ATELIER_DIRECTORY: folder, ...environment }
-  const { stdout: inCommand } = spawnSync('/bin/sh', ['-c', lines.join('\n')], {
+  const { stdout: inCommand } = spawnSync('/bin/sh', ['-c', byCommand], {
     encoding: 'utf8',
     env: { PATH: '/usr/bin:/bin', ...used },
   })
   t.equal(inCommand, '1\n', 'the command loads its module')
-  const loaded = ['set -eu', ...moduleLines({ python }), 'echo "$TOOLS"'].join('\n')
+  const loaded = withChosen({ python }, 'load_chosen_modules', 'echo "$TOOLS"')
   t.equal(
     spawnSync('/bin/sh', ['-c', loaded], { encoding: 'utf8', env: used }).stdout,
     '1\n',
@@ -267,8 +273,8 @@ t.test('a session runs the commands of the chosen version', async (t) => {
   const folder = join(t.testdir(), "it's here")
   const [chosen] = scan(folder, { r: { paths: [r(`${folder}/R-4`, '4.4.1')], modules: [] } })
   command(`${folder}/R-4/bin`, 'Rscript', 'echo "Rscript $*"')
-  const lines = versionLines({ ...(chosen && { r: chosen }) })
-  const script = ['set -eu', ...lines, 'R --version', 'Rscript a "b c"', 'command -v R'].join('\n')
+  const lines = ['add_chosen_commands', 'R --version', 'Rscript a "b c"', 'command -v R']
+  const script = withChosen({ ...(chosen && { r: chosen }) }, ...lines)
   t.equal(
     run(script, folder, { ATELIER_DIRECTORY: folder }),
     `R version 4.4.1 (2026-01-01) -- "Nickname"\nRscript a b c\n${folder}/bin/R\n`,

@@ -9,7 +9,7 @@ import { Ides } from '../../../../src/sessions/ides/ides.ts'
 import { type InstallPlans, installIde } from '../../../../src/sessions/ides/install/install-ide.ts'
 import { ownProgram } from '../../../../src/sessions/ides/install/installed.ts'
 import { stabilizePython } from '../../../../src/sessions/ides/jupyter/jupyter-python.ts'
-import { TEST_CACHE } from '../../../fixtures/atelier.ts'
+import { TEST_CACHE } from '../../../fixtures/cache.ts'
 import { silent } from '../../../fixtures/silent-log.ts'
 import { options, plans } from '../fixtures/build.ts'
 import { makeWheel } from '../fixtures/wheel.ts'
@@ -161,7 +161,7 @@ t.test('a session repairs files that refer to a removed build, and logs each rep
     const ide = new Ides({ directory: ides, path: '', log: silent }).get('jupyterlab')
     const { script } = await ide.command({ sessionId: 'i', prefix: '/s/i', home, secret: 's' })
     // Run only the part of the script before the start of the IDE.
-    const before = script.slice(0, script.indexOf('set -eu'))
+    const before = script.slice(0, script.lastIndexOf('\nset -eu'))
     return spawnSync('/bin/sh', ['-c', before], {
       encoding: 'utf8',
       env: { PATH: '/usr/bin:/bin', HOME: home },

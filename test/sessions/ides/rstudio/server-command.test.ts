@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
 import { dataDirectory } from '../../../fixtures/atelier.ts'
+import { needs } from '../../../fixtures/needs.ts'
 import { placeRServer } from '../../../fixtures/sessions/rserver.ts'
 import { asUser, makeHome, PREFIX, startIde } from '../fixtures/running-ide.ts'
 
@@ -28,6 +29,7 @@ async function startServer(t: Test, more: Parameters<typeof startIde>[2] = {}) {
 
 t.test(
   'RStudio Server starts in a home with an odd name, and its page gets our script',
+  needs('r'),
   async (t) => {
     const home = makeHome(t, `d'Arc "and" $(id) \`id\` \\ * ünï`)
     const { folder, options, page, ask } = await startServer(t, { home })

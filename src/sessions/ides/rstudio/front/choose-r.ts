@@ -2,7 +2,8 @@ import { execFile } from 'node:child_process'
 import { existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
-import { shellQuote } from '../../script-lines.ts'
+import { shellQuote } from '../../../../system/shell-quote.ts'
+import { SESSION_MARK } from '../../environments/used-programs.ts'
 import { canRunR, NEWEST_R } from '../usable-r.ts'
 import type { BackendParts } from './backend.ts'
 import type { Environment } from './protocol.ts'
@@ -29,6 +30,7 @@ export async function environmentOfR(
     )
   }
   log(`${inPath} RStudio uses ${program}.`)
+  log(`${SESSION_MARK}R ${fallback['RSTUDIO_DEFAULT_R_VERSION']} at ${program}`)
   const bin = join(directory, 'bin')
   mkdirSync(bin, { recursive: true })
   for (const name of ['R', 'Rscript']) {

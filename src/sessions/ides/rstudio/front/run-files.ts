@@ -7,7 +7,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { shellQuote } from '../../script-lines.ts'
+import { shellQuote } from '../../../../system/shell-quote.ts'
 import type { Environment } from './protocol.ts'
 import type { SessionState } from './session-state.ts'
 

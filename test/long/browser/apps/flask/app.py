@@ -1,4 +1,4 @@
-from flask import Flask, redirect, session
+from flask import Flask, redirect, session, url_for
 
 app = Flask(__name__)
 app.secret_key = 'x'
@@ -6,7 +6,8 @@ app.secret_key = 'x'
 
 @app.get('/')
 def start():
-    return '<form method=post action=/go><button>Go</button></form>' + session.get('told', 'waiting')
+    action = url_for('go', _external=True)
+    return f'<form method=post action={action}><button>Go</button></form>' + session.get('told', 'waiting')
 
 
 @app.post('/go')

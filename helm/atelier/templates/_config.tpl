@@ -1,0 +1,122 @@
+{{- /* The configuration file of Atelier. The values of the user win. */}}
+{{- define "atelier.config" -}}
+{{- $method := dig "auth" "method" "link" .Values.config -}}
+{{- $own := dict
+  "server" (dict
+    "host" "0.0.0.0"
+    "port" 8787
+    "stop_delay_seconds" 5
+    "trusted_proxies" (list "127.0.0.0/8" "::1" "10.0.0.0/8" "100.64.0.0/10" "172.16.0.0/12" "192.168.0.0/16" "fc00::/7"))
+  "data" (dict "directory" "/var/lib/atelier")
+  "database" (dict "url_file" "/etc/atelier/secrets/database-url")
+  "cluster" (dict "enabled" true "key_file" "/etc/atelier/secrets/cluster.key")
+  "jobs" (dict "directory" "/var/lib/atelier-jobs/output" "shared" (ne .Values.jobOutput.sharedClaim ""))
+  "ides" (dict "install" false "in_images" .Values.sessionPods.ides)
+  "metrics" (dict "host" "0.0.0.0" "port" 9464)
+  "launcher" (dict
+    "default_cluster" "Kubernetes"
+    "clusters" (dict "Kubernetes" (dict
+      "type" "kubernetes"
+      "config_file" "/etc/atelier/kubernetes.toml")))
+-}}
+{{- with include "atelier.publicUrl" . -}}
+{{- $_ := set $own "routing" (dict "public_url" .) -}}
+{{- end -}}
+{{- if eq $method "link" -}}
+{{- $_ := set $own.launcher "user" "atelier" -}}
+{{- end -}}
+{{- if has $method (list "openid" "saml") -}}
+{{- $_ := set $own "auth" (dict "openid_accounts" (list "shared") "openid_accounts_directory" "/var/lib/extrausers") -}}
+{{- if ne (include "atelier.userId" . | int) 1000 -}}{{- $_ := set $own.auth "openid_shared_uid" (include "atelier.userId" . | int) -}}{{- end -}}
+{{- end -}}
+{{- $all := mergeOverwrite $own (deepCopy .Values.config) -}}
+{{- include "atelier.toml" (dict "content" $all "byGroup" "limits" "order" .Values.groupOrder) -}}
+{{- end }}
+
+{{- /*
+The configuration file of the Kubernetes plugin. A list of the user replaces that of the chart, and a list for a group or a user
+replaces that of "*". So the homes and the pull secrets are added to every table that has such a list.
+*/}}
+{{- define "atelier.pluginConfig" -}}
+{{- $own := dict
+  "namespace" (include "atelier.sessionNamespace" .)
+  "programs" (dict "image" (include "atelier.image" .))
+  "pods" (dict "*" (dict "images" (include "atelier.sessionImages" . | fromJsonArray)))
+-}}
+{{- $volume := dict -}}
+{{- if .Values.homes.perUser -}}
+{{- $volume = include "atelier.homeVolume" . | fromYaml -}}
+{{- $_ := set (get $own.pods "*") "home_volume" (deepCopy $volume) -}}
+{{- end -}}
+{{- $all := mergeOverwrite $own (deepCopy .Values.sessionPods.plugin) -}}
+{{- $home := include "atelier.homeMount" . | fromYaml -}}
+{{- range $name, $table := $all.pods -}}
+{{- if and $.Values.imagePullSecrets (or (eq $name "*") (hasKey $table "pull_secrets")) -}}
+{{- $_ := set $table "pull_secrets" (concat $.Values.imagePullSecrets ($table.pull_secrets | default list) | uniq) -}}
+{{- end -}}
+{{- if and $table.home_volume $volume -}}
+{{- $_ := set $table "home_volume" (mergeOverwrite (deepCopy $volume) $table.home_volume) -}}
+{{- end -}}
+{{- if and $home (or (eq $name "*") (hasKey $table "mounts")) -}}
+{{- $mounts := $table.mounts | default list -}}
+{{- $hasHome := false -}}
+{{- range $mounts -}}
+{{- if has (clean (toString .path)) (list "/home" "/home/{user}" (printf "/home/%s" $name)) -}}{{- $hasHome = true -}}{{- end -}}
+{{- end -}}
+{{- if not $hasHome -}}{{- $_ := set $table "mounts" (prepend $mounts $home) -}}{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- include "atelier.toml" (dict "content" $all "byGroup" "pods" "order" .Values.groupOrder) -}}
+{{- end }}
+
+{{- /* The mount with which a session sees only the home of its user; empty without homes. */}}
+{{- define "atelier.homeMount" -}}
+{{- with include "atelier.homesClaim" . -}}
+{{- toYaml (dict "path" "/home/{user}" "claim" . "sub_path" "{user}" "create_home" true) -}}
+{{- end -}}
+{{- end }}
+
+{{- /* The volume that each user gets. */}}
+{{- define "atelier.homeVolume" -}}
+{{- $homes := .Values.homes -}}
+{{- if or $homes.existingClaim (not $homes.size) -}}
+{{- fail "homes.perUser creates a claim for each user. Set homes.size, and leave homes.existingClaim empty." -}}
+{{- end -}}
+size: {{ $homes.size }}
+storage_class: {{ quote $homes.storageClass }}
+access_mode: {{ has "ReadWriteMany" $homes.accessModes | ternary "ReadWriteMany" "ReadWriteOnce" }}
+{{- end }}
+
+{{- /*
+Writes `content` as TOML. The last matching group in a file wins, but Helm sorts tables by name. So the groups in `order` move from
+the table `byGroup` to the end of the file.
+*/}}
+{{- define "atelier.toml" -}}
+{{- $tables := get .content .byGroup | default dict -}}
+{{- $last := list -}}
+{{- range .order -}}
+{{- if hasKey $tables . -}}
+{{- $text := toToml (dict $.byGroup (pick $tables .)) -}}
+{{- $last = append $last (trimPrefix (printf "[%s]\n" $.byGroup) $text) -}}
+{{- $_ := unset $tables . -}}
+{{- end -}}
+{{- end -}}
+{{- prepend $last (toToml .content) | join "\n" -}}
+{{- end }}
+
+{{- /* The groups that set the same key as another group, but have no place in groupOrder. */}}
+{{- define "atelier.unorderedGroups" -}}
+{{- $found := list -}}
+{{- range $tables := list (.Values.config.limits | default dict) (.Values.sessionPods.plugin.pods | default dict) -}}
+{{- $owners := dict -}}
+{{- range $name, $table := $tables -}}
+{{- if and (hasPrefix "@" $name) (not (has $name $.Values.groupOrder)) -}}
+{{- range keys $table -}}
+{{- with get $owners . -}}{{- $found = concat $found (list . $name) -}}{{- end -}}
+{{- $_ := set $owners . $name -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- $found | uniq | sortAlpha | join ", " -}}
+{{- end }}

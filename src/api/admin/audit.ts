@@ -1,0 +1,109 @@
+import { Readable } from 'node:stream'
+import { z } from 'zod'
+import { detailsSchema } from '../../audit/audit-entry.ts'
+import { ACTION_FILTERS } from '../../audit/audit-event.ts'
+import type { AuditStore } from '../../audit/audit-store.ts'
+import type { Api } from '../api.ts'
+import { queryInteger, readCursor, writeCursor } from '../request-fields.ts'
+import { auditExport, EXPORT_TYPES } from './audit-export.ts'
+
+/** Dependencies of the routes of the audit log. */
+export interface AuditParts {
+  readonly auditStore: Pick<AuditStore, 'list'>
+}
+
+const SORT = '-number'
+
+const entryAnswer = z
+  .object({
+    number: z.int().describe('The place in the log, from 1 and without gaps.'),
+    id: z.string(),
+    at: z.iso.datetime().describe('When it happened.'),
+    action: z.string().describe('Later versions may add actions.'),
+    user: z.string().nullable().describe('The user whose access, work or files it concerns.'),
+    actor: z.string().nullable().describe('The user or account that acted, if known.'),
+    address: z.string().nullable().describe('The IP address of the client.'),
+    node: z
+      .string()
+      .nullable()
+      .describe('The node that saw it; null for the database and commands.'),
+    details: detailsSchema.describe('Further facts, which depend on the action.'),
+    storedAt: z.iso.datetime().describe('When it was added to the log.'),
+    key: z.string().describe('The fingerprint of the cluster key.'),
+    previous: z.string().describe('The hash of the entry before it.'),
+    hash: z.string().describe('The keyed hash of all other fields.'),
+  })
+  .meta({ id: 'AuditEntry', description: 'An entry of the audit log.' })
+
+const moment = z.iso.datetime({ offset: true }).transform((text) => new Date(text))
+const text = z.string().min(1).max(256).optional()
+const filter = {
+  user: text.describe('Only entries with this user or actor.'),
+  action: z.enum(ACTION_FILTERS).optional().describe('An action, or the part before its dot.'),
+  search: text.describe('Text in the address, node or details, in any letter case.'),
+  from: moment.optional().describe('Only entries of this time or later.'),
+  to: moment.optional().describe('Only entries before this time.'),
+}
+
+const listAudit = {
+  id: 'listAudit',
+  method: 'get',
+  path: '/audit',
+  summary: 'List the audit log, latest first',
+  administrators: true,
+  query: {
+    ...filter,
+    limit: queryInteger(1, 200, 50).describe('Maximum number of items.'),
+    cursor: z.string().max(500).optional().describe('The `next` value of the previous page.'),
+  },
+  answers: {
+    200: {
+      description: 'One page. `next` is the cursor of the next page, or null on the last page.',
+      body: z.object({ items: z.array(entryAnswer), next: z.string().nullable() }),
+    },
+  },
+} as const
+
+const exportAudit = {
+  id: 'exportAudit',
+  method: 'get',
+  path: '/audit/export',
+  summary: 'Download the audit log, oldest first',
+  administrators: true,
+  audited: true,
+  query: { ...filter, format: z.enum(['jsonl', 'csv']).default('jsonl') },
+  answers: {
+    200: {
+      description: 'All selected entries.',
+      headers: { 'Content-Disposition': 'The file name.' },
+      texts: {
+        [EXPORT_TYPES.jsonl]: 'One entry per line, with all fields.',
+        [EXPORT_TYPES.csv]:
+          'A header line, then one line per entry. In UTF-8 with a byte-order mark.',
+      },
+    },
+  },
+} as const
+
+/** Routes that read the audit log. */
+export function auditRoutes(api: Api, { auditStore }: AuditParts): void {
+  api.add('admin', listAudit, async ({ query: { limit, cursor, ...selected } }) => {
+    const before = cursor === undefined ? undefined : readCursor(cursor, SORT).time
+    // One extra item shows whether there is another page.
+    const found = await auditStore.list(selected, { before, limit: limit + 1 })
+    const items = found.slice(0, limit)
+    const last = found.length > limit ? items.at(-1) : undefined
+    const next = last === undefined ? null : writeCursor({ sort: SORT, time: last.number, id: '' })
+    return { status: 200, body: { items, next } }
+  })
+
+  api.add('admin', exportAudit, async ({ query: { format, ...selected }, ctx }) => {
+    // Before the response begins, an outage of the database can still be reported as an error.
+    await auditStore.list({}, { after: 0, limit: 1 })
+    const content = Readable.from(auditExport(auditStore, format, selected))
+    // An export that breaks off must not look complete.
+    content.once('error', () => ctx.res.destroy())
+    const headers = { 'Content-Disposition': `attachment; filename="atelier-audit.${format}"` }
+    return { status: 200, headers, text: { type: EXPORT_TYPES[format], content } }
+  })
+}

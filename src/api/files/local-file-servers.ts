@@ -1,0 +1,86 @@
+import { dirname, join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { nanoid } from 'nanoid'
+import { endJob } from '../../launcher/end-job.ts'
+import { isFinalStatus } from '../../launcher/service/job.ts'
+import type { Launcher } from '../../launcher/service/launcher.ts'
+import { FILE_SERVER_ENVIRONMENT } from '../../sessions/helper/helper-job.ts'
+import { connectToIde, type IdePlace } from '../../sessions/ide-connection.ts'
+import type { OwnProgram } from '../../sessions/ides/ide.ts'
+import { type FileServerPlaces, filesUnavailable } from './file-servers.ts'
+
+/** How long a file server may take to start, in ms. */
+const START_MS = 20_000
+const LOOK_AGAIN_MS = 20
+const CONNECT_MS = 5000
+
+interface LocalFileServersParts {
+  readonly launcher: Pick<Launcher, 'submit' | 'get' | 'network' | 'control'>
+  readonly program: OwnProgram
+  /** The Launcher cluster that runs jobs on this server, if it is not the default one. */
+  readonly cluster?: string | undefined
+}
+
+/** Starts file servers on this server, as jobs of the Launcher. */
+export class LocalFileServers implements FileServerPlaces {
+  readonly #parts: LocalFileServersParts
+  readonly #starts = new Map<string, Promise<IdePlace>>()
+
+  constructor(parts: LocalFileServersParts) {
+    this.#parts = parts
+  }
+
+  /** Starts a file server, and returns its socket. Simultaneous calls share one server. */
+  placeOf(user: string): Promise<IdePlace> {
+    const start =
+      this.#starts.get(user) ?? this.#start(user).finally(() => this.#starts.delete(user))
+    this.#starts.set(user, start)
+    return start
+  }
+
+  async #start(user: string): Promise<IdePlace> {
+    const { launcher, program, cluster } = this.#parts
+    const job = await launcher.submit(
+      {
+        user,
+        cluster,
+        name: 'files',
+        exe: program.node,
+        args: [join(dirname(program.script), 'files.js')],
+        environment: FILE_SERVER_ENVIRONMENT,
+        workingDirectory: '/',
+        tags: ['atelier-files'],
+      },
+      `files.${nanoid()}`,
+    )
+    try {
+      return await this.#socketOf(job.id)
+    } catch (error) {
+      await endJob(launcher, job, 'kill').catch(() => undefined)
+      throw error
+    }
+  }
+
+  /** Waits until a file server listens. */
+  async #socketOf(job: string): Promise<IdePlace> {
+    const { launcher } = this.#parts
+    const deadline = performance.now() + START_MS
+    let last: unknown
+    while (performance.now() < deadline) {
+      try {
+        const { socket } = await launcher.network(job)
+        if (socket === null) throw new Error('This Launcher cluster has no sockets.')
+        const place = { kind: 'socket', path: socket } as const
+        const connection = await connectToIde(place, CONNECT_MS)
+        connection.destroy()
+        return place
+      } catch (error) {
+        last = error
+      }
+      const found = await launcher.get(job)
+      if (found === undefined || isFinalStatus(found.status)) break
+      await delay(LOOK_AGAIN_MS)
+    }
+    throw filesUnavailable(last)
+  }
+}

@@ -1,0 +1,145 @@
+import type { IncomingMessage } from 'node:http'
+import type { Context } from 'koa'
+import { z } from 'zod'
+import type { Administrator } from '../../auth/users/user-administration.ts'
+import { AtelierError } from '../../errors.ts'
+import type { Jobs } from '../../jobs/jobs.ts'
+import type { Api } from '../api.ts'
+import { userDetailsAnswer } from './user-json.ts'
+import { detailsOf, USER_PARAMS, type UserParts, workOf } from './users.ts'
+
+/** Dependencies of the routes that change users. */
+export interface UserChangeParts extends UserParts {
+  readonly workbenchJobs: Pick<Jobs, 'stopJob'>
+  readonly clientOf: (request: IncomingMessage) => { readonly address: string }
+}
+
+const ofUser = {
+  administrators: true,
+  params: USER_PARAMS,
+  errors: ['USER_NOT_FOUND'],
+  answers: { 200: { description: 'The user as it is now.', body: userDetailsAnswer } },
+} as const
+
+const lockUser = {
+  ...ofUser,
+  id: 'lockUser',
+  method: 'put',
+  path: '/users/{user}/lock',
+  summary: 'Lock a user',
+  description:
+    'Ends the sign-ins and open connections on every node, revokes the tokens, pauses the schedules and closes the shared apps.',
+  body: z
+    .strictObject({
+      reason: z
+        .string()
+        .trim()
+        .min(1)
+        .max(500)
+        .nullable()
+        .default(null)
+        .describe('For other administrators. The user does not see it.'),
+      stopWork: z.boolean().default(false).describe('Stop the sessions and jobs of the user too.'),
+    })
+    .meta({ id: 'LockUser' })
+    .optional(),
+} as const
+
+const unlockUser = {
+  ...ofUser,
+  id: 'unlockUser',
+  method: 'delete',
+  path: '/users/{user}/lock',
+  summary: 'Unlock a user, who can then sign in again',
+} as const
+
+const rebindUser = {
+  ...ofUser,
+  id: 'rebindUser',
+  method: 'post',
+  path: '/users/{user}/rebind',
+  summary: 'Let the same person continue with another uid or another identity at the provider',
+  description: 'The next use binds the name again. Sign-ins end, and tokens and data stay.',
+} as const
+
+const releaseUser = {
+  ...ofUser,
+  id: 'releaseUser',
+  method: 'post',
+  path: '/users/{user}/release',
+  summary: 'Free a name for another person',
+  description:
+    'Ends sign-ins and tokens, removes a lock, and moves ended sessions, jobs, history and paused schedules to another user. Files in the home directory stay.',
+  body: z
+    .strictObject({
+      dataTo: USER_PARAMS.user
+        .nullable()
+        .default(null)
+        .describe('The user who gets the data; null for a new former user, who cannot sign in.'),
+    })
+    .meta({ id: 'ReleaseUser' })
+    .optional(),
+  errors: ['USER_NOT_FOUND', 'USER_HAS_WORK'],
+  answers: {
+    200: {
+      description: 'The name is free.',
+      body: z.object({ dataTo: z.string().describe('The user who has the data now.') }),
+    },
+  },
+} as const
+
+const revokeUserToken = {
+  ...ofUser,
+  id: 'revokeUserToken',
+  method: 'delete',
+  path: '/users/{user}/tokens/{id}',
+  summary: 'Revoke an API token of a user',
+  params: { ...USER_PARAMS, id: z.string() },
+  errors: ['TOKEN_NOT_FOUND'],
+  answers: { 204: { description: 'The token was revoked.' } },
+} as const
+
+/** Routes with which administrators end the access of users, and hand names over. */
+export function userChangeRoutes(api: Api, parts: UserChangeParts): void {
+  const { userAdministration: administration, apiTokens, sessions, workbenchJobs } = parts
+  const by = ({ user, ctx }: { readonly user: string; readonly ctx: Context }): Administrator => ({
+    actor: user,
+    address: parts.clientOf(ctx.req).address,
+  })
+
+  api.add('admin', lockUser, async (request) => {
+    const { params, body } = request
+    const user = await administration.lockUser(params.user, body?.reason ?? null, by(request))
+    if (body?.stopWork === true) {
+      const how = { force: false, by: 'administrator' } as const
+      const work = workOf(user.name, parts)
+      for (const { id } of work.jobs) await workbenchJobs.stopJob(user.name, id, how)
+      for (const { id } of work.sessions) await sessions.stopSession(user.name, id, how)
+    }
+    return { status: 200, body: await detailsOf(user, parts) }
+  })
+
+  api.add('admin', unlockUser, async (request) => {
+    const user = await administration.unlockUser(request.params.user, by(request))
+    return { status: 200, body: await detailsOf(user, parts) }
+  })
+
+  api.add('admin', rebindUser, async (request) => {
+    const user = await administration.rebindUser(request.params.user, by(request))
+    return { status: 200, body: await detailsOf(user, parts) }
+  })
+
+  api.add('admin', releaseUser, async (request) => {
+    const { params, body } = request
+    // The database checks this again, but the user is signed out by then.
+    const work = workOf(params.user, parts)
+    if (work.sessions.length + work.jobs.length > 0) throw new AtelierError('USER_HAS_WORK')
+    const dataTo = await administration.releaseUser(params.user, body?.dataTo ?? null, by(request))
+    return { status: 200, body: { dataTo } }
+  })
+
+  api.add('admin', revokeUserToken, async ({ params }) => {
+    await apiTokens.revokeToken(params.user, params.id)
+    return { status: 204 }
+  })
+}

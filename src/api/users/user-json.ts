@@ -1,0 +1,88 @@
+import { z } from 'zod'
+import { ROLES } from '../../auth/account-access.ts'
+import type { UserStanding } from '../../auth/users/user-access.ts'
+import { isFormerName, NO_ACCOUNT, OBSTACLES, type User } from '../../auth/users/user.ts'
+import type { DeepReadonly } from '../deep-readonly.ts'
+import { tokenAnswer } from '../sign-in/token-json.ts'
+
+const time = z.iso.datetime()
+
+/** A user in the list. */
+export const userAnswer = z
+  .object({
+    name: z.string(),
+    access: z
+      .enum(['admitted', ...OBSTACLES, 'refused', 'former', 'unknown'])
+      .describe(
+        'other-account: the name now has another uid. denied: the identity provider refuses the user. expired: it has not confirmed the user for too long. refused: the account is missing, or not in a required group. former: only the data of an earlier owner of a name. unknown: the name service does not answer.',
+      ),
+    refusal: z.string().nullable().describe('The sentence that the user reads; null with access.'),
+    role: z.enum(ROLES).nullable(),
+    uid: z.int().nullable().describe('The uid to which the name is bound.'),
+    issuer: z.string().nullable().describe('The identity provider to which the name is bound.'),
+    subject: z.string().nullable().describe('The id of the person there.'),
+    signedInAt: time.nullable(),
+    signedInBy: z.string().nullable().describe('The method of the last sign-in.'),
+    confirmedAt: time.nullable().describe('When the identity provider last confirmed the user.'),
+    accessEndsAt: time
+      .nullable()
+      .describe('When access ends without a new sign-in; null while Atelier renews the claims.'),
+    lock: z.object({ at: time, by: z.string(), reason: z.string().nullable() }).nullable(),
+    counts: z
+      .object({ sessions: z.int(), jobs: z.int(), tokens: z.int(), schedules: z.int() })
+      .describe('Sessions and jobs that have not ended, valid tokens, and all schedules.'),
+  })
+  .meta({ id: 'User', description: 'A user name, and the person who owns it.' })
+
+const work = z.object({ id: z.string(), name: z.string().nullable(), state: z.string() })
+
+/** A user with all that belongs to the user. */
+export const userDetailsAnswer = userAnswer
+  .extend({
+    providerGroups: z.array(z.string()).describe('The groups that the identity provider has sent.'),
+    sessions: z.array(work.extend({ ide: z.string() })).describe('Those that have not ended.'),
+    jobs: z.array(work).describe('Those that have not ended.'),
+    tokens: z.array(tokenAnswer),
+    schedules: z.array(
+      z.object({ id: z.string(), name: z.string(), cron: z.string(), enabled: z.boolean() }),
+    ),
+  })
+  .meta({ id: 'UserDetails', description: 'A user with sessions, jobs, tokens and schedules.' })
+
+/** `userAnswer` as a type. */
+export type UserJson = DeepReadonly<z.input<typeof userAnswer>>
+
+/** `userDetailsAnswer` as a type. */
+export type UserDetailsJson = DeepReadonly<z.input<typeof userDetailsAnswer>>
+
+/** What is known about a user beside the row. `standing` is undefined if the name service does not answer. */
+interface UserFacts {
+  readonly standing: UserStanding | undefined
+  readonly accessEnd: Date | null
+  readonly counts: UserJson['counts']
+}
+
+/** Converts a user to `userAnswer`. */
+export function userJson(user: User, { standing, accessEnd, counts }: UserFacts): UserJson {
+  const { name, uid, person, lock, signedInBy } = user
+  return {
+    name,
+    access: isFormerName(name) ? 'former' : accessOf(user, standing),
+    refusal: standing?.admitted === false ? standing.why : null,
+    role: standing?.admitted === true ? standing.role : null,
+    uid: uid === NO_ACCOUNT ? null : uid,
+    issuer: person?.issuer ?? null,
+    subject: person?.subject ?? null,
+    signedInAt: user.signedInAt?.toISOString() ?? null,
+    signedInBy,
+    confirmedAt: user.confirmedAt?.toISOString() ?? null,
+    accessEndsAt: accessEnd?.toISOString() ?? null,
+    lock: lock && { ...lock, at: lock.at.toISOString() },
+    counts,
+  }
+}
+
+function accessOf({ lock }: User, standing: UserStanding | undefined): UserJson['access'] {
+  if (standing === undefined) return lock === null ? 'unknown' : 'locked'
+  return standing.admitted ? 'admitted' : (standing.obstacle ?? 'refused')
+}

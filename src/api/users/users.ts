@@ -1,0 +1,128 @@
+import { z } from 'zod'
+import type { ApiTokens } from '../../auth/api-tokens.ts'
+import type { ProviderUsers } from '../../auth/openid/users.ts'
+import type { KnownUsers } from '../../auth/users/known-users.ts'
+import type { UserAccess } from '../../auth/users/user-access.ts'
+import type { UserAdministration } from '../../auth/users/user-administration.ts'
+import type { User } from '../../auth/users/user.ts'
+import type { RunningJobs } from '../../jobs/running-jobs.ts'
+import type { Schedules } from '../../jobs/schedules/schedules.ts'
+import { isFinal } from '../../sessions/session.ts'
+import type { Sessions } from '../../sessions/sessions.ts'
+import type { Api } from '../api.ts'
+import { tokenJson } from '../sign-in/token-json.ts'
+import { userAnswer, userDetailsAnswer, type UserDetailsJson, userJson } from './user-json.ts'
+
+/** Dependencies of the routes that show users. */
+export interface UserParts {
+  readonly users: Pick<KnownUsers, 'readAll' | 'all'>
+  readonly accounts: Pick<UserAccess, 'judge' | 'accessEnd'>
+  readonly userAdministration: UserAdministration
+  readonly claims: Pick<ProviderUsers, 'find'>
+  readonly apiTokens: Pick<ApiTokens, 'listTokens' | 'revokeToken'>
+  readonly sessions: Pick<Sessions, 'listSessions' | 'stopSession'>
+  readonly runningJobs: Pick<RunningJobs, 'all'>
+  readonly schedules: Pick<Schedules, 'listSchedules'>
+}
+
+/** The path parameter with the name of a user. */
+export const USER_PARAMS = { user: z.string().min(1).max(300) }
+
+/** How many users are looked up in the name service at the same time. */
+const AT_ONCE = 4
+
+const listUsers = {
+  id: 'listUsers',
+  administrators: true,
+  method: 'get',
+  path: '/users',
+  summary: 'List the users, by name',
+  query: {
+    text: z.string().max(300).default('').describe('Text in the name or subject, ignoring case.'),
+    after: z.string().max(300).default('').describe('`next` of the previous page.'),
+    limit: z.coerce.number().int().min(1).max(200).default(50),
+  },
+  answers: {
+    200: {
+      description: 'Users who have signed in, or for whom Atelier stores anything.',
+      body: z.object({
+        items: z.array(userAnswer),
+        next: z.string().nullable().describe('Null on the last page.'),
+      }),
+    },
+  },
+} as const
+
+const getUser = {
+  id: 'getUser',
+  administrators: true,
+  method: 'get',
+  path: '/users/{user}',
+  summary: 'Get a user with sessions, jobs, tokens and schedules',
+  params: USER_PARAMS,
+  errors: ['USER_NOT_FOUND'],
+  answers: { 200: { description: 'The user.', body: userDetailsAnswer } },
+} as const
+
+/** Routes that show users to administrators. */
+export function userRoutes(api: Api, parts: UserParts): void {
+  const { users, userAdministration } = parts
+
+  api.add('admin', listUsers, async ({ query: { text, after, limit } }) => {
+    await users.readAll()
+    const hasText = ({ name, person }: User) =>
+      [name, person?.subject ?? ''].some((each) => each.toLowerCase().includes(text.toLowerCase()))
+    const rest = users
+      .all()
+      .filter((user) => user.name > after && hasText(user))
+      .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+    const page = rest.slice(0, limit)
+    const items = []
+    for (let at = 0; at < page.length; at += AT_ONCE) {
+      const some = page.slice(at, at + AT_ONCE)
+      items.push(...(await Promise.all(some.map((user) => detailsOf(user, parts, 'check')))))
+    }
+    const next = rest.length > limit ? (page.at(-1)?.name ?? null) : null
+    return { status: 200, body: { items: items.map((item) => userAnswer.parse(item)), next } }
+  })
+
+  api.add('admin', getUser, async ({ params }) => ({
+    status: 200,
+    body: await detailsOf(await userAdministration.findUser(params.user), parts),
+  }))
+}
+
+/** Returns the sessions and jobs of a user that have not ended. */
+export function workOf(name: string, { sessions, runningJobs }: UserParts) {
+  return {
+    sessions: sessions.listSessions(name).filter(({ state }) => !isFinal(state)),
+    jobs: runningJobs.all().filter(({ user }) => user === name),
+  }
+}
+
+/** Collects all about a user. `how` says how old the account may be. */
+export async function detailsOf(
+  user: User,
+  parts: UserParts,
+  how: 'check' | 'lookUpNow' = 'lookUpNow',
+): Promise<UserDetailsJson> {
+  const { accounts, claims, apiTokens } = parts
+  const { sessions, jobs } = workOf(user.name, parts)
+  const standing = await accounts.judge(user.name, how).catch(() => undefined)
+  const tokens = await apiTokens.listTokens(user.name)
+  const schedules = await parts.schedules.listSchedules(user.name)
+  const counts = {
+    sessions: sessions.length,
+    jobs: jobs.length,
+    tokens: tokens.filter(({ expiresAt }) => expiresAt === null || expiresAt > new Date()).length,
+    schedules: schedules.length,
+  }
+  return {
+    ...userJson(user, { standing, accessEnd: accounts.accessEnd(user.name), counts }),
+    providerGroups: user.confirmedAt === null ? [] : ((await claims.find(user.name))?.groups ?? []),
+    sessions: sessions.map(({ id, name, ide, state }) => ({ id, name, ide, state })),
+    jobs: jobs.map(({ id, name, state }) => ({ id, name, state })),
+    tokens: tokens.map(tokenJson),
+    schedules: schedules.map(({ id, name, cron, enabled }) => ({ id, name, cron, enabled })),
+  }
+}

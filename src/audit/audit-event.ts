@@ -1,0 +1,81 @@
+/** The actions of the audit log, with their titles. Their names are stored, so never rename one. */
+export const AUDIT_ACTIONS = {
+  'sign-in.accepted': 'Signed in',
+  'sign-in.refused': 'Sign-in refused',
+  'sign-in.refusals-omitted': 'More sign-ins refused',
+  'sign-in.link-created': 'Sign-in link created',
+  'sign-out.browser': 'Signed out',
+  'sign-out.everywhere': 'Signed out everywhere',
+  'sign-out.provider': 'Signed out by the provider',
+  'user.locked': 'User locked',
+  'user.unlocked': 'User unlocked',
+  'user.rebound': 'User bound to a new identity',
+  'user.released': 'Name released for another person',
+  'user.access-ended': 'Access ended by the provider',
+  'token.created': 'Token created',
+  'token.revoked': 'Token revoked',
+  'session.started': 'Session started',
+  'session.lost': 'Session lost',
+  'session.ended': 'Session ended',
+  'job.submitted': 'Job submitted',
+  'job.started': 'Job started',
+  'job.lost': 'Job lost',
+  'job.ended': 'Job ended',
+  'app.shared': 'Web app shared',
+  'app.unshared': 'Sharing ended',
+  'file.downloaded': 'File downloaded',
+  'file.uploaded': 'File uploaded',
+  'admin.request': 'Administrator’s action',
+  'admin.refused': 'Administrator’s action refused',
+  'admin.command': 'Command on the server',
+  'config.reloaded': 'Configuration reloaded',
+  'config.refused': 'Configuration refused',
+  'audit.pruned': 'Old entries deleted',
+  'audit.overflow': 'Entries dropped',
+  'audit.cut': 'Entries missing',
+} as const
+
+/** What an entry of the audit log reports. */
+export type AuditAction = keyof typeof AUDIT_ACTIONS
+
+/** The parts before the dot in the names of actions, with their titles. */
+export const AUDIT_SUBJECTS = {
+  'sign-in': 'Sign-ins',
+  'sign-out': 'Sign-outs',
+  user: 'Users',
+  token: 'API tokens',
+  session: 'Sessions',
+  job: 'Jobs',
+  app: 'Sharing',
+  file: 'Files',
+  admin: 'Administrators',
+  config: 'Configuration',
+  audit: 'Audit log',
+} as const satisfies Record<SubjectOf<AuditAction>, string>
+
+type SubjectOf<A> = A extends `${infer Subject}.${string}` ? Subject : never
+
+/** What a filter can select: subjects and actions. */
+export const ACTION_FILTERS = [...Object.keys(AUDIT_SUBJECTS), ...Object.keys(AUDIT_ACTIONS)]
+
+/** A value in the details of an entry. */
+export type Detail = string | number | boolean | null | readonly string[]
+
+/** A fact for the audit log. It must not contain a secret. */
+export interface AuditEvent {
+  readonly action: AuditAction
+  /** The user whose access, work or files it concerns. */
+  readonly user?: string | null | undefined
+  /** The user or account that acted. Leave it out if Atelier or an identity provider did. */
+  readonly actor?: string | null | undefined
+  /** The IP address of the client. */
+  readonly address?: string | null | undefined
+  /** Further facts, such as `method`, `reason`, `issuer` and `subject`. */
+  readonly details?: Readonly<Record<string, Detail | undefined>>
+}
+
+/** Takes events for the audit log. */
+export interface Audit {
+  /** Records an event. Never throws, and never waits for the database. */
+  record(event: AuditEvent): void
+}

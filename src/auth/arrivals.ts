@@ -1,0 +1,144 @@
+import type { Audit } from '../audit/audit-event.ts'
+import { asAtelierError, AtelierError } from '../errors.ts'
+import { canonicalName } from '../system/accounts.ts'
+import type { FirstAccounts } from './first-accounts.ts'
+import { withCanonicalName } from './openid/account-sources.ts'
+import type { Identity } from './openid/identity.ts'
+import type { ProviderUsers } from './openid/users.ts'
+import type { SignIns } from './sign-ins.ts'
+import type { KnownUsers } from './users/known-users.ts'
+import type { FirstRefresh, ProviderStore } from './users/provider-store.ts'
+import type { UserAccess } from './users/user-access.ts'
+import { OPERATOR, type ProviderPerson, REFUSALS } from './users/user.ts'
+
+/** How a browser has proven who its user is. */
+export interface Arrival {
+  /** `link`, or the configured method. */
+  readonly method: string
+  /** The address of the client. */
+  readonly address: string
+  /** Whether the browser uses TLS. */
+  readonly secure: boolean
+}
+
+/** What an identity provider has confirmed. */
+export interface ProviderProof {
+  readonly identity: Identity
+  readonly person: ProviderPerson
+  /** With it, Atelier can ask the provider again while the user is away. */
+  readonly refresh?: FirstRefresh | undefined
+  /** The id for the new sign-in, if the caller must know it. */
+  readonly signIn?: string
+  /** All claims or attributes, for the program that creates accounts. */
+  readonly claims?: Readonly<Record<string, unknown>>
+  /** Says why claims may be missing. It replaces a refusal that they could have prevented. */
+  readonly missingClaims?: AtelierError | undefined
+}
+
+interface ArrivalParts {
+  readonly signIns: Pick<SignIns, 'begin'>
+  readonly access: Pick<UserAccess, 'judge' | 'signedIn'>
+  readonly users: Pick<KnownUsers, 'apply' | 'get'>
+  readonly provider: Pick<ProviderStore, 'confirm' | 'unbind'>
+  readonly claims: Pick<ProviderUsers, 'save'>
+  /** Throws ACCOUNT_REFUSED with what the administrator must do if a user of the provider has no account. */
+  readonly requireAccount: (user: string) => Promise<void>
+  readonly firstAccounts: Pick<FirstAccounts, 'provide'>
+  readonly audit: Audit
+}
+
+/**
+ * Signs in the users of all methods, after they have proven who they are. A sign-in returns the Set-Cookie header, and
+ * throws ACCOUNT_REFUSED and NAME_SERVICE_UNAVAILABLE.
+ */
+export class Arrivals {
+  readonly #parts: ArrivalParts
+
+  constructor(parts: ArrivalParts) {
+    this.#parts = parts
+  }
+
+  /** Signs in the user of a password, a proxy or a link. */
+  async asAccount(name: string, arrival: Arrival): Promise<string> {
+    // PAM and links already have the account's own name.
+    const isProxied = arrival.method === 'proxied'
+    const user = isProxied ? await canonicalName(name) : name
+    return this.#recorded(user, arrival, undefined, async () => {
+      if (user === OPERATOR && arrival.method !== 'link') throw new AtelierError('ACCOUNT_REFUSED')
+      if (isProxied) await this.#parts.firstAccounts.provide(user, arrival)
+      return this.#begin(user, arrival)
+    })
+  }
+
+  /** Signs in the user of an identity provider, and stores the claims. Also throws DATABASE_UNAVAILABLE. */
+  async fromProvider(given: ProviderProof, arrival: Arrival): Promise<string> {
+    const proof = { ...given, identity: await withCanonicalName(given.identity) }
+    const { identity, person } = proof
+    return this.#recorded(identity.user, arrival, person, () => this.#bind(proof, arrival))
+  }
+
+  /**
+   * Records that a password, a link or a provider's answer was refused before it proved a user. Ignores outages. The
+   * name that the client has `typed` is recorded only if it is a known user, because it may be a password.
+   */
+  refused(error: unknown, { method, address }: Arrival, typed = ''): void {
+    if (!(error instanceof AtelierError) || error.status >= 500) return
+    const { users, audit } = this.#parts
+    const user = (users.get(typed) ?? users.get(typed.toLowerCase()))?.name
+    audit.record({
+      action: 'sign-in.refused',
+      user,
+      address,
+      details: { method, reason: error.message },
+    })
+  }
+
+  async #recorded(
+    user: string,
+    { method, address }: Arrival,
+    person: ProviderPerson | undefined,
+    signIn: () => Promise<string>,
+  ): Promise<string> {
+    const { audit } = this.#parts
+    const event = { user, actor: user, address, details: { method, ...person } }
+    try {
+      const cookie = await signIn()
+      audit.record({ ...event, action: 'sign-in.accepted' })
+      return cookie
+    } catch (error) {
+      const details = { ...event.details, reason: asAtelierError(error).message }
+      audit.record({ ...event, action: 'sign-in.refused', details })
+      throw error
+    }
+  }
+
+  async #bind(proof: ProviderProof, arrival: Arrival): Promise<string> {
+    const { provider, users, claims, requireAccount } = this.#parts
+    const { user } = proof.identity
+    // First, so that the claims of another person never replace those of the name's owner.
+    const bound = await provider.confirm(user, proof.person, proof.refresh)
+    if (bound === undefined) throw new AtelierError('ACCOUNT_REFUSED', REFUSALS['other-person'])
+    try {
+      await claims.save(proof.identity)
+      users.apply([bound.user])
+      await this.#parts.firstAccounts.provide(user, arrival, proof)
+      await requireAccount(user)
+      return await this.#begin(user, arrival, proof)
+    } catch (error) {
+      // A person without access must not keep the name from its owner.
+      if (bound.isNew) await provider.unbind(user).catch(() => undefined)
+      throw error
+    }
+  }
+
+  async #begin(user: string, { method, secure }: Arrival, proof?: ProviderProof): Promise<string> {
+    const { signIns, access } = this.#parts
+    const standing = await access.judge(user, 'lookUpNow')
+    if (!standing.admitted) {
+      const cause = standing.obstacle === undefined ? proof?.missingClaims : undefined
+      throw cause ?? new AtelierError('ACCOUNT_REFUSED', standing.why)
+    }
+    access.signedIn(user, method)
+    return signIns.begin(user, secure, proof?.signIn)
+  }
+}

@@ -1,0 +1,62 @@
+import type { AccountSourceName } from '../../config/tables/auth-table.ts'
+import type { LiveConfig } from '../../config/live-config.ts'
+import { AtelierError } from '../../errors.ts'
+import {
+  type AccountSource,
+  canonicalName,
+  findAccount,
+  nameService,
+  setAccountSources,
+} from '../../system/accounts.ts'
+import { accountFiles } from './account-files.ts'
+import type { Identity } from './identity.ts'
+import { PublishedAccounts } from './published-accounts.ts'
+import {
+  accountsFromClaims,
+  groupsFromClaims,
+  type ProviderUsers,
+  sharedAccounts,
+} from './users.ts'
+
+/** Makes this process ask the configured sources for accounts and groups, including the identity provider's claims. */
+export function provideAccounts(live: Pick<LiveConfig, 'config'>, users: ProviderUsers): void {
+  const directory = live.config.auth.openid_accounts_directory
+  const published = directory === undefined ? undefined : new PublishedAccounts({ directory })
+  const publish = (source: AccountSource) => published?.publishing(source) ?? source
+  const sources: Readonly<Record<AccountSourceName, () => AccountSource>> = {
+    system: () => nameService,
+    files: () => {
+      const passwd = live.config.auth.openid_passwd_file ?? ''
+      return publish(accountFiles({ passwd, group: live.config.auth.openid_group_file }))
+    },
+    claims: () => publish(accountsFromClaims(users)),
+    shared: () => publish(sharedAccounts(users, live.config.auth.openid_shared_uid)),
+  }
+  setAccountSources(() => [
+    ...live.config.auth.openid_accounts.map((name) => sources[name]()),
+    groupsFromClaims(users),
+  ])
+}
+
+/** Returns the identity under the name that its account has, which may differ in letter case. */
+export async function withCanonicalName(identity: Identity): Promise<Identity> {
+  return { ...identity, user: await canonicalName(identity.user) }
+}
+
+/** Throws ACCOUNT_REFUSED with what the administrator must do if none of these sources has an account for the user. */
+export async function requireAccount(
+  user: string,
+  sources: readonly AccountSourceName[],
+): Promise<void> {
+  if ((await findAccount(user)) !== undefined) return
+  throw new AtelierError(
+    'ACCOUNT_REFUSED',
+    `You have signed in as ${user}, but there is no account with this name here. Ask your administrator ${cure(sources, user)}.`,
+  )
+}
+
+function cure(sources: readonly AccountSourceName[], user: string): string {
+  if (sources.includes('system')) return `to create the account ${user} on every server`
+  if (sources.includes('files')) return `to add ${user} to the file of accounts`
+  return 'to let your identity provider send the claim uidNumber'
+}

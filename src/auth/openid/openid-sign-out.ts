@@ -1,0 +1,128 @@
+import type { IncomingHttpHeaders } from 'node:http'
+import { parse, serialize } from 'cookie'
+import type { LiveConfig } from '../../config/live-config.ts'
+import type { Log } from '../../log.ts'
+import type { ClusterKey } from '../cluster-key.ts'
+import { SealedText } from '../sealed-text.ts'
+import type { SignIns } from '../sign-ins.ts'
+import type { KnownUsers } from '../users/known-users.ts'
+import type { ProviderStore } from '../users/provider-store.ts'
+import { reasonOf } from './failures.ts'
+import { type OpenIdProvider, redirectUri, SIGNED_OUT } from './provider.ts'
+
+/** A sign-in by OpenID Connect, also of a user who got no access. */
+export interface OpenIdSignInRecord {
+  /** The id of the sign-in in Atelier. */
+  readonly id: string
+  readonly user: string
+  /** The id of the user's session at the provider; null if the provider does not send it. */
+  readonly sid: string | null
+  readonly sealedIdToken: string
+  readonly endsAt: Date
+}
+
+/** Stores the sign-ins by OpenID Connect. Every method throws DATABASE_UNAVAILABLE. */
+export interface OpenIdSignInStore {
+  /** Stores a sign-in, and deletes those that have ended. */
+  insert(record: OpenIdSignInRecord): Promise<void>
+  find(id: string): Promise<OpenIdSignInRecord | undefined>
+  ofSession(sid: string): Promise<readonly OpenIdSignInRecord[]>
+}
+
+/** Where the cookie for signing out applies. */
+interface CookiePlace {
+  readonly secure: boolean
+  readonly path: string
+}
+
+interface OpenIdSignOutParts {
+  readonly live: Pick<LiveConfig, 'config'>
+  readonly clusterKey: ClusterKey
+  readonly provider: Pick<OpenIdProvider, 'signOutPage' | 'readLogoutToken'>
+  readonly store: OpenIdSignInStore
+  readonly renewals: Pick<ProviderStore, 'dropRefresh' | 'renewSoon'>
+  readonly users: Pick<KnownUsers, 'all'>
+  readonly signIns: Pick<SignIns, 'signOut' | 'signOutEverywhere'>
+  readonly log: Log
+}
+
+/** Ends a sign-in at the provider when it ends in Atelier, and the other way round. */
+export class OpenIdSignOut {
+  readonly #parts: OpenIdSignOutParts
+  readonly #sealed: SealedText
+  readonly #cookie: string
+
+  constructor(parts: OpenIdSignOutParts) {
+    this.#parts = parts
+    this.#sealed = new SealedText(parts)
+    this.#cookie = `atelier-${parts.clusterKey.fingerprint}-id-token`
+  }
+
+  /** Stores what signing out needs, and returns the Set-Cookie header that refers to it. Throws DATABASE_UNAVAILABLE. */
+  async prepare(
+    { idToken, ...signIn }: Pick<OpenIdSignInRecord, 'id' | 'user' | 'sid'> & { idToken: string },
+    place: CookiePlace,
+  ): Promise<string> {
+    const { lifetime_seconds: seconds } = this.#parts.live.config.auth
+    // The sign-in may begin up to a minute later, after a sign-out everywhere.
+    const endsAt = new Date(Date.now() + (seconds + 120) * 1000)
+    const sealedIdToken = await this.#sealed.seal(idToken)
+    await this.#parts.store.insert({ ...signIn, sealedIdToken, endsAt })
+    return this.#cookieOf(signIn.id, seconds, place)
+  }
+
+  /** Returns the Set-Cookie header that deletes the cookie of `prepare`. */
+  clear(place: CookiePlace): string {
+    return this.#cookieOf('', 0, place)
+  }
+
+  /** Returns the page that signs the browser out at the provider, or the sign-in page if that is impossible. */
+  async page({ cookie = '' }: IncomingHttpHeaders, address: string): Promise<string> {
+    const { live, provider, renewals, log } = this.#parts
+    const failed = (error: unknown): undefined =>
+      void log.warn({ reason: reasonOf(error) }, 'cannot sign out at the identity provider')
+    const id = parse(cookie)[this.#cookie]
+    const idToken = id === undefined ? undefined : await this.#idTokenOf(id).catch(failed)
+    const home = redirectUri(live.config.routing.public_url ?? address)
+    const page = await provider.signOutPage(idToken, home).catch(failed)
+    if (page === undefined) return `/sign-in?state=${SIGNED_OUT}`
+    // Otherwise the end of that refresh token would count as the end of the user's access.
+    if (id !== undefined) await renewals.dropRefresh(id).catch(failed)
+    return page
+  }
+
+  /**
+   * Ends the sign-ins that the provider names in a logout token (OpenID Connect Back-Channel Logout 1.0), and returns their
+   * users. Throws BAD_REQUEST for an invalid token, SIGN_IN_UNAVAILABLE and DATABASE_UNAVAILABLE.
+   */
+  async byProvider(logoutToken: string): Promise<readonly string[]> {
+    const { provider, store, users, signIns, renewals } = this.#parts
+    const { issuer, subject, sid } = await provider.readLogoutToken(logoutToken)
+    const names = new Set<string>()
+    if (sid === undefined) {
+      for (const { name, person } of users.all()) {
+        if (person?.issuer === issuer && person.subject === subject) names.add(name)
+      }
+      for (const name of names) await signIns.signOutEverywhere(name)
+    } else {
+      for (const { id, user, endsAt } of await store.ofSession(sid)) {
+        await signIns.signOut({ id, user, end: endsAt.getTime() })
+        names.add(user)
+      }
+    }
+    // An administrator who signs a user out may have disabled the user too.
+    for (const name of names) await renewals.renewSoon(name)
+    return [...names]
+  }
+
+  async #idTokenOf(id: string): Promise<string | undefined> {
+    // In b05062c4, the cookie contains the ID token itself.
+    if (id.includes('.')) return id
+    const record = await this.#parts.store.find(id)
+    return record && this.#sealed.open(record.sealedIdToken)
+  }
+
+  #cookieOf(value: string, maxAge: number, place: CookiePlace): string {
+    return serialize(this.#cookie, value, { httpOnly: true, sameSite: 'lax', maxAge, ...place })
+  }
+}

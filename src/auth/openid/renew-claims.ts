@@ -1,0 +1,115 @@
+import type { Audit } from '../../audit/audit-event.ts'
+import type { LiveConfig } from '../../config/live-config.ts'
+import { AtelierError } from '../../errors.ts'
+import type { Log } from '../../log.ts'
+import { isSameIgnoringCase } from '../../system/name-service.ts'
+import type { Task } from '../../system/task.ts'
+import type { SealedText } from '../sealed-text.ts'
+import type { SignIns } from '../sign-ins.ts'
+import type { DueRenewal, ProviderStore } from '../users/provider-store.ts'
+import { reasonOf } from './failures.ts'
+import type { Identity } from './identity.ts'
+import type { OpenIdProvider, ProviderAnswer } from './provider.ts'
+import type { ProviderUsers } from './users.ts'
+
+/** How many users one node renews at the same time. */
+const AT_ONCE = 10
+
+interface RenewClaimsParts {
+  readonly live: Pick<LiveConfig, 'config'>
+  readonly provider: Pick<OpenIdProvider, 'renew'>
+  /** Reads the user from an answer. Throws ACCOUNT_REFUSED, or another error if the answer is incomplete. */
+  readonly identityIn: (answer: ProviderAnswer) => Promise<Identity>
+  readonly store: Pick<ProviderStore, 'due' | 'renewed' | 'ended'>
+  readonly claims: Pick<ProviderUsers, 'save'>
+  readonly sealed: SealedText
+  readonly signIns: Pick<SignIns, 'signOutEverywhere'>
+  readonly audit: Audit
+  readonly log: Log
+}
+
+/**
+ * Asks the identity provider again about each user, with the user's refresh token. Refused users lose access. All
+ * nodes do it, and one of them handles each renewal.
+ */
+export class RenewClaims implements Task {
+  readonly name = 'renew-claims'
+  readonly period = 5000
+  readonly #parts: RenewClaimsParts
+  /** Results that wait for the database. Many providers accept a refresh token only once, so the next one must not be lost. */
+  readonly #unwritten = new Set<() => Promise<void>>()
+
+  constructor(parts: RenewClaimsParts) {
+    this.#parts = parts
+  }
+
+  async activate(signal: AbortSignal): Promise<void> {
+    const { live, store } = this.#parts
+    for (;;) {
+      for (const write of this.#unwritten) {
+        await write()
+        this.#unwritten.delete(write)
+      }
+      if (signal.aborted) return
+      const issuer = live.config.auth.openid_issuer ?? ''
+      const due = await store.due(issuer, live.config.auth.openid_renew_seconds, AT_ONCE)
+      if (due.length === 0) return
+      await Promise.all(due.map((each) => this.#renew(each)))
+    }
+  }
+
+  async #renew(due: DueRenewal): Promise<void> {
+    const { provider, sealed, log } = this.#parts
+    const token = await sealed.open(due.sealed)
+    if (token === undefined) return this.#lapse(due, 'the cluster key has changed')
+    try {
+      const answer = await provider.renew(token, due.subject)
+      if (!('refusal' in answer)) return await this.#answered(due, answer, token)
+      if (due.hasRunOut) this.#lapse(due, 'the token has reached its announced end')
+      else this.#deny(due, answer.refusal)
+    } catch (error) {
+      log.warn({ user: due.name, reason: reasonOf(error) }, 'cannot renew the claims of a user')
+    }
+  }
+
+  async #answered(due: DueRenewal, answer: ProviderAnswer, earlier: string): Promise<void> {
+    const { identityIn, store, claims, sealed, log } = this.#parts
+    const { token = earlier, endsIn = null } = answer.refresh ?? {}
+    const next = { sealed: await sealed.seal(token), endsIn }
+    let identity: Identity | undefined
+    try {
+      identity = await identityIn(answer)
+    } catch (error) {
+      const isRefusal = error instanceof AtelierError && error.code === 'ACCOUNT_REFUSED'
+      if (isRefusal) return this.#deny(due, error.message)
+      log.warn({ user: due.name, reason: reasonOf(error) }, 'cannot renew the claims of a user')
+    }
+    if (identity !== undefined && !isSameIgnoringCase(identity.user, due.name)) {
+      return this.#deny(due, `The user's name is now ${identity.user}.`)
+    }
+    this.#unwritten.add(async () => {
+      const user = await store.renewed(due, next, identity !== undefined)
+      if (user !== undefined && identity !== undefined)
+        await claims.save({ ...identity, user: due.name })
+    })
+  }
+
+  /** Drops a token whose end says nothing about the user. The claims then last like those without a token. */
+  #lapse(due: DueRenewal, reason: string): void {
+    const { store, log } = this.#parts
+    this.#unwritten.add(async () => {
+      if ((await store.ended(due, false)) === undefined) return
+      log.info({ user: due.name, reason }, 'the refresh token of a user has expired')
+    })
+  }
+
+  #deny(due: DueRenewal, reason: string): void {
+    const { store, signIns, audit } = this.#parts
+    this.#unwritten.add(async () => {
+      if ((await store.ended(due, true)) === undefined) return
+      audit.record({ action: 'user.access-ended', user: due.name, details: { reason } })
+      // Otherwise old cookies would work again after the user's next sign-in.
+      await signIns.signOutEverywhere(due.name)
+    })
+  }
+}

@@ -1,0 +1,95 @@
+import { randomBytes } from 'node:crypto'
+import type { IncomingHttpHeaders } from 'node:http'
+import { AtelierError } from '../../errors.ts'
+import type { Log } from '../../log.ts'
+import type { ProviderProof } from '../arrivals.ts'
+import type { ClusterKey } from '../cluster-key.ts'
+import { ATTEMPT_SECONDS, AttemptCookies, atPublicAddress } from '../openid/attempts.ts'
+import { tooManyGroups } from '../openid/identity.ts'
+import { userIn } from './assertion.ts'
+import { SamlProvider, type SamlProviderParts } from './provider.ts'
+
+/** Remembers for all nodes which requests the provider has answered. */
+export interface AnsweredRequests {
+  /** Adds a request for `seconds`. Returns false if it is already there. Throws DATABASE_UNAVAILABLE. */
+  add(requestId: string, seconds: number): Promise<boolean>
+}
+
+/** The browser of a request. */
+interface RequestingBrowser {
+  readonly headers: IncomingHttpHeaders
+  /** Whether it uses TLS. */
+  readonly secure: boolean
+}
+
+/** An attempt, whose state is the id of its request. */
+interface SamlAttempt {
+  readonly state: string
+}
+
+interface SamlSignInParts extends SamlProviderParts {
+  readonly clusterKey: ClusterKey
+  readonly answered: AnsweredRequests
+  readonly log: Log
+}
+
+/** Sign-in at a SAML identity provider. It can begin at one node and finish at another. */
+export class SamlSignIn {
+  readonly #parts: SamlSignInParts
+  readonly #provider: SamlProvider
+  readonly #attempts: AttemptCookies<SamlAttempt>
+
+  constructor(parts: SamlSignInParts) {
+    this.#parts = parts
+    this.#provider = new SamlProvider(parts)
+    this.#attempts = new AttemptCookies({ clusterKey: parts.clusterKey, method: 'saml' })
+  }
+
+  /** Returns Atelier's own metadata. Throws SIGN_IN_UNAVAILABLE. */
+  async metadata(): Promise<string> {
+    return this.#provider.ownMetadata()
+  }
+
+  /**
+   * Begins a sign-in for a browser at `address`. Returns the page that it must open next, and the cookies for it. Throws
+   * SIGN_IN_UNAVAILABLE.
+   */
+  async begin(
+    browser: RequestingBrowser,
+    wanted: {
+      readonly address: string
+      readonly next: string | undefined
+      readonly mayChange: boolean
+    },
+  ): Promise<{ readonly url: string; readonly cookies: readonly string[] }> {
+    const elsewhere = atPublicAddress(this.#parts.live.config.routing, wanted)
+    if (elsewhere !== undefined) return { url: elsewhere, cookies: [] }
+    // An id in XML must not begin with a digit.
+    const state = `_${randomBytes(20).toString('hex')}`
+    const url = await this.#provider.begin(state, wanted)
+    return { url, cookies: await this.#attempts.store({ state }, browser) }
+  }
+
+  /** Returns the attempt with this RelayState, if this browser began it. */
+  async attemptOf(browser: RequestingBrowser, state: string): Promise<SamlAttempt | undefined> {
+    return this.#attempts.find(state, browser)
+  }
+
+  /** Finishes an attempt once. Throws SIGN_IN_FAILED, SIGN_IN_UNAVAILABLE, ACCOUNT_REFUSED and DATABASE_UNAVAILABLE. */
+  async finish({ state }: SamlAttempt, response: string): Promise<ProviderProof> {
+    const { live, answered, log } = this.#parts
+    const { issuer, assertion } = await this.#provider.finish(state, response)
+    // Longer than the attempt's cookie, also by the clock of another node.
+    if (!(await answered.add(state, 2 * ATTEMPT_SECONDS))) {
+      throw new AtelierError('SIGN_IN_FAILED', 'This sign-in was already used. Sign in again.')
+    }
+    const { identity, subject, lacksGroups } = userIn(assertion, live.config)
+    const missingClaims = lacksGroups ? tooManyGroups(identity.user, log) : undefined
+    return { identity, person: { issuer, subject }, missingClaims }
+  }
+
+  /** Returns the Set-Cookie header that ends an attempt. */
+  clear(attempt: SamlAttempt, secure: boolean): string {
+    return this.#attempts.clear(attempt, secure)
+  }
+}

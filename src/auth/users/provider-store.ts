@@ -1,0 +1,48 @@
+import type { ProviderPerson, User } from './user.ts'
+
+/** A refresh token for the database. */
+export interface StoredRefresh {
+  readonly sealed: string
+  /** In how many seconds the token expires; null if the provider does not say it. */
+  readonly endsIn: number | null
+}
+
+/** The refresh token of a new sign-in. */
+export interface FirstRefresh extends StoredRefresh {
+  /** The sign-in with whose end at the provider the token ends; null for an offline token. */
+  readonly signIn: string | null
+}
+
+/** A user whose claims this node must renew. */
+export interface DueRenewal {
+  readonly name: string
+  readonly subject: string
+  readonly sealed: string
+  /** Whether the end that the provider has announced for the token has come. */
+  readonly hasRunOut: boolean
+}
+
+/**
+ * Stores who users are at the identity provider, and when it confirmed them. Every method throws DATABASE_UNAVAILABLE, and
+ * notifies the other nodes of changes. A result of a renewal is ignored if the user has another token by then.
+ */
+export interface ProviderStore {
+  /** Records a sign-in at the provider. Undefined if the name belongs to another person. */
+  confirm(
+    name: string,
+    person: ProviderPerson,
+    refresh: FirstRefresh | undefined,
+  ): Promise<{ readonly user: User; readonly isNew: boolean } | undefined>
+  /** Takes back the binding of a name to a person who got no access. */
+  unbind(name: string): Promise<User | undefined>
+  /** Reserves at most `most` users of this issuer whose last renewal was tried more than `seconds` ago. */
+  due(issuer: string, seconds: number, most: number): Promise<readonly DueRenewal[]>
+  /** Stores the next refresh token. `isConfirmed` says whether the provider has also sent the user's claims. */
+  renewed(due: DueRenewal, next: StoredRefresh, isConfirmed: boolean): Promise<User | undefined>
+  /** Deletes a token that does not work any more. `isDenied` ends the user's access. */
+  ended(due: DueRenewal, isDenied: boolean): Promise<User | undefined>
+  /** Deletes the token that ends with this sign-in, if there is one. */
+  dropRefresh(signIn: string): Promise<void>
+  /** Makes the user's next renewal due now. */
+  renewSoon(name: string): Promise<void>
+}

@@ -1,0 +1,126 @@
+import { AtelierError } from '../../errors.ts'
+import type { Log } from '../../log.ts'
+import type { Task } from '../../system/task.ts'
+import type { AccountCache, AccountStanding } from '../account-access.ts'
+import type { KnownUsers } from './known-users.ts'
+import {
+  claimsEnd,
+  isFormerName,
+  isRenewed,
+  NO_ACCOUNT,
+  type Obstacle,
+  obstacleOf,
+  OPERATOR,
+  REFUSALS,
+} from './user.ts'
+
+/** Whether a user has access. `obstacle` is missing if the rules for accounts refuse the user. */
+export type UserStanding = AccountStanding & { readonly obstacle?: Obstacle }
+
+interface UserAccessParts {
+  readonly accounts: Pick<AccountCache, 'of' | 'check' | 'lookUpNow' | 'found'>
+  readonly users: KnownUsers
+  /** Asks the sources of accounts, without a cache. Undefined if the sign-in method has a single user. */
+  readonly findAccount:
+    | ((name: string) => Promise<{ readonly uid: number } | undefined>)
+    | undefined
+  /** Returns how long a confirmation by the identity provider lasts, in ms; undefined without a provider. */
+  readonly claimsLast: () => number | undefined
+  readonly log: Log
+}
+
+/**
+ * Decides whether a user has access: the rules for accounts must admit the name, and it must still belong to the same
+ * person. Its first use binds a name to the uid of its account. As a task, it binds the names of earlier releases.
+ */
+export class UserAccess implements Task {
+  readonly name = 'bind-users'
+  readonly period = 10_000
+  readonly #parts: UserAccessParts
+
+  constructor(parts: UserAccessParts) {
+    this.#parts = parts
+  }
+
+  /** Returns the user's access and role. The account may be a minute old. Throws NAME_SERVICE_UNAVAILABLE. */
+  async of(name: string): Promise<UserStanding> {
+    return this.#bound(name, 'of')
+  }
+
+  /** Like `of`, with an account that is at most 20 s old. */
+  async check(name: string): Promise<UserStanding> {
+    return this.#bound(name, 'check')
+  }
+
+  /** Like `of`, but does not bind the name. With `lookUpNow`, it looks the account up first. */
+  async judge(name: string, how: 'of' | 'check' | 'lookUpNow' = 'of'): Promise<UserStanding> {
+    if (name === OPERATOR) return { admitted: true, role: 'administrator' }
+    if (isFormerName(name))
+      return { admitted: false, why: 'This name only holds the data of a former user.' }
+    const { accounts, users, claimsLast } = this.#parts
+    const standing = await accounts[how](name)
+    const user = users.get(name)
+    const uid = accounts.found(name)?.uid
+    const obstacle =
+      (user && obstacleOf(user, { uid, claimsLast: claimsLast(), now: Date.now() })) ??
+      (this.#isOther(name, uid) ? 'other-account' : undefined)
+    return obstacle === undefined
+      ? standing
+      : { admitted: false, why: REFUSALS[obstacle], obstacle }
+  }
+
+  /** Records a sign-in, which binds a new name. Call it after `judge` with `lookUpNow` has admitted the user. */
+  signedIn(name: string, method: string): void {
+    if (name === OPERATOR) return
+    const { accounts, users } = this.#parts
+    users.noteUse(name, { uid: accounts.found(name)?.uid ?? null, signedInBy: method })
+  }
+
+  /** Returns when the user's access ends without a new sign-in; null if it does not end, or while renewals work. */
+  accessEnd(name: string): Date | null {
+    const user = this.#parts.users.get(name)
+    if (user === undefined || isRenewed(user, Date.now())) return null
+    return claimsEnd(user, this.#parts.claimsLast())
+  }
+
+  /**
+   * Throws ACCOUNT_REFUSED if the name has passed to another account. Call it before anything runs as the account,
+   * because the cached account may be a minute old.
+   */
+  async requireSameAccount(name: string): Promise<void> {
+    const { accounts, findAccount } = this.#parts
+    // If no source answers, the Launcher cannot find the account either.
+    const account = await findAccount?.(name).catch(() => undefined)
+    if (!this.#isOther(name, account?.uid)) return
+    await accounts.lookUpNow(name)
+    throw new AtelierError('ACCOUNT_REFUSED', REFUSALS['other-account'])
+  }
+
+  async activate(signal: AbortSignal): Promise<void> {
+    const { users, findAccount, log } = this.#parts
+    await users.writeAll()
+    if (findAccount === undefined) return
+    for (const { name } of users.all().filter(({ isInherited }) => isInherited)) {
+      signal.throwIfAborted()
+      const account = await findAccount(name)
+      if (account === undefined) log.info({ user: name }, 'a known user has no account')
+      users.noteUse(name, { uid: account?.uid ?? NO_ACCOUNT })
+    }
+  }
+
+  async #bound(name: string, how: 'of' | 'check'): Promise<UserStanding> {
+    const { accounts, users, findAccount } = this.#parts
+    const standing = await this.judge(name, how)
+    const isOpen = findAccount !== undefined && name !== OPERATOR && users.uidOf(name) === null
+    if (!standing.admitted || !isOpen) return standing
+    // The cached account may be the one from which an administrator has just released the name.
+    const fresh = await this.judge(name, 'lookUpNow')
+    if (fresh.admitted) users.noteUse(name, { uid: accounts.found(name)?.uid ?? null })
+    return fresh
+  }
+
+  #isOther(name: string, uid: number | undefined): boolean {
+    const bound = this.#parts.users.uidOf(name)
+    return bound !== null && uid !== undefined && bound !== uid
+  }
+}

@@ -1,0 +1,106 @@
+/**
+ * The name under which commands on the server itself manage users. No account can have it, and only a sign-in link
+ * leads to it, which needs write access to the database.
+ */
+export const OPERATOR = ':root'
+
+/** The uid of a name whose account was missing when the name had to be bound. It matches no account. */
+export const NO_ACCOUNT = -1
+
+/** A person at an identity provider. Unlike the name, this never passes to another person. */
+export interface ProviderPerson {
+  readonly issuer: string
+  readonly subject: string
+}
+
+/** An administrator's lock of a user. */
+export interface UserLock {
+  readonly at: Date
+  readonly by: string
+  readonly reason: string | null
+}
+
+/** The owner of a user name. Sign-ins, tokens, schedules, shared apps and history all refer to the name. */
+export interface User {
+  readonly name: string
+  /** Null until the name is used. */
+  readonly uid: number | null
+  /** True for a name from b05062c4 or a later release without this record, until it is bound. */
+  readonly isInherited: boolean
+  readonly signedInAt: Date | null
+  /** The method of the last sign-in. */
+  readonly signedInBy: string | null
+  readonly lock: UserLock | null
+  readonly person: ProviderPerson | null
+  /** When the identity provider last confirmed the user; null if it never did. */
+  readonly confirmedAt: Date | null
+  /** Since when the provider refuses to confirm the user. */
+  readonly deniedAt: Date | null
+  /** Whether Atelier has a refresh token that outlives the user's session at the provider, or one that does not. */
+  readonly renewal: 'offline' | 'session' | null
+  readonly version: number
+}
+
+/** Why Atelier refuses a user, apart from the rules for accounts. */
+export const OBSTACLES = ['locked', 'other-account', 'denied', 'expired'] as const
+
+/** One of `OBSTACLES`. */
+export type Obstacle = (typeof OBSTACLES)[number]
+
+/** What holds at this moment. */
+export interface Circumstances {
+  /** The uid of the account that has this name now; undefined if there is none. */
+  readonly uid: number | undefined
+  /** How long a confirmation by the identity provider lasts, in ms; undefined if users do not sign in at one. */
+  readonly claimsLast: number | undefined
+  readonly now: number
+}
+
+/** Returns why the user has no access, or undefined if only the rules for accounts decide. */
+export function obstacleOf(user: User, circumstances: Circumstances): Obstacle | undefined {
+  const { uid, claimsLast, now } = circumstances
+  if (user.lock !== null) return 'locked'
+  if (user.uid !== null && uid !== undefined && uid !== user.uid) return 'other-account'
+  if (claimsLast !== undefined && user.deniedAt !== null) return 'denied'
+  const end = claimsEnd(user, claimsLast)
+  return end !== null && end.getTime() <= now ? 'expired' : undefined
+}
+
+/** Returns when the user's access ends unless the identity provider confirms the user again; null if it does not end. */
+export function claimsEnd({ confirmedAt }: User, claimsLast: number | undefined): Date | null {
+  if (confirmedAt === null || claimsLast === undefined) return null
+  return new Date(confirmedAt.getTime() + claimsLast)
+}
+
+/** After this time in ms without a confirmation, renewals count as failing. */
+const OVERDUE_MS = 3_600_000
+
+/** Returns whether Atelier can keep the user's claims valid for as long as the user is away. */
+export function isRenewed({ renewal, confirmedAt }: User, now: number): boolean {
+  return renewal === 'offline' && now - Number(confirmedAt) < OVERDUE_MS
+}
+
+const ASK = 'Ask your administrator to decide on the page Users whether you are the same person.'
+
+/** The sentences that refused users read. */
+export const REFUSALS: Readonly<Record<Obstacle | 'other-person', string>> = {
+  locked: 'An administrator has locked this user.',
+  'other-account': `This user name belongs to an earlier account with another uid. ${ASK}`,
+  'other-person': `This user name belongs to another identity at the identity provider. ${ASK}`,
+  denied: 'The identity provider has ended the access of this user. Sign in again.',
+  expired: 'The identity provider has not confirmed this user for too long. Sign in again.',
+}
+
+const FORMER = ':former-'
+
+/** Returns a free name for the data of an earlier owner of `name`. No account can have it. */
+export function formerName(name: string, isTaken: (name: string) => boolean): string {
+  let count = 1
+  while (isTaken(`${name}${FORMER}${count}`)) count += 1
+  return `${name}${FORMER}${count}`
+}
+
+/** Returns whether a name is from `formerName`. */
+export function isFormerName(name: string): boolean {
+  return name.includes(FORMER)
+}

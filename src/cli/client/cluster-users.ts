@@ -1,0 +1,93 @@
+import { z } from 'zod'
+import type { ApiClient } from './api-client.ts'
+import { tokenBody } from './own-tokens.ts'
+
+// Loose objects, so that --json prints all fields of the API.
+const userBody = z.looseObject({
+  name: z.string(),
+  access: z.string(),
+  refusal: z.string().nullable(),
+  role: z.string().nullable(),
+  uid: z.number().nullable(),
+  issuer: z.string().nullable(),
+  subject: z.string().nullable(),
+  signedInAt: z.string().nullable(),
+  accessEndsAt: z.string().nullable(),
+  lock: z.looseObject({ at: z.string(), by: z.string(), reason: z.string().nullable() }).nullable(),
+  counts: z.looseObject({
+    sessions: z.number(),
+    jobs: z.number(),
+    tokens: z.number(),
+    schedules: z.number(),
+  }),
+})
+const named = z.looseObject({ id: z.string(), name: z.string().nullable() })
+const detailsBody = userBody.extend({
+  sessions: z.array(named.extend({ state: z.string() })),
+  jobs: z.array(named.extend({ state: z.string() })),
+  tokens: z.array(tokenBody),
+  schedules: z.array(named.extend({ enabled: z.boolean() })),
+})
+const pageBody = z.object({ items: z.array(userBody), next: z.string().nullable() })
+
+/** A user as the API lists it. */
+export type ClusterUser = z.infer<typeof userBody>
+
+/** A user with sessions, jobs, tokens and schedules. */
+export type UserDetails = z.infer<typeof detailsBody>
+
+/** Calls the API for the users of the cluster, as an administrator. */
+export class ClusterUsers {
+  readonly #client: Pick<ApiClient, 'request'>
+
+  constructor(options: { readonly client: Pick<ApiClient, 'request'> }) {
+    this.#client = options.client
+  }
+
+  /** Returns all users, by name. */
+  async list(): Promise<readonly ClusterUser[]> {
+    const users: ClusterUser[] = []
+    for (let after: string | null = ''; after !== null;) {
+      const path = `/api/v1/users?after=${encodeURIComponent(after)}`
+      const { items, next }: z.infer<typeof pageBody> = pageBody.parse(
+        await this.#client.request('GET', path),
+      )
+      users.push(...items)
+      after = next
+    }
+    return users
+  }
+
+  async get(name: string): Promise<UserDetails> {
+    return detailsBody.parse(await this.#client.request('GET', pathOf(name)))
+  }
+
+  async lock(
+    name: string,
+    wish: { readonly reason: string | null; readonly stopWork: boolean },
+  ): Promise<UserDetails> {
+    return detailsBody.parse(await this.#client.request('PUT', `${pathOf(name)}/lock`, wish))
+  }
+
+  async unlock(name: string): Promise<UserDetails> {
+    return detailsBody.parse(await this.#client.request('DELETE', `${pathOf(name)}/lock`))
+  }
+
+  async rebind(name: string): Promise<UserDetails> {
+    return detailsBody.parse(await this.#client.request('POST', `${pathOf(name)}/rebind`))
+  }
+
+  /** Frees a name, and returns the user who has its data now. */
+  async release(name: string, dataTo: string | null): Promise<string> {
+    const answer = await this.#client.request('POST', `${pathOf(name)}/release`, { dataTo })
+    return z.object({ dataTo: z.string() }).parse(answer).dataTo
+  }
+
+  async revokeToken(name: string, id: string): Promise<void> {
+    await this.#client.request('DELETE', `${pathOf(name)}/tokens/${encodeURIComponent(id)}`)
+  }
+}
+
+function pathOf(name: string): string {
+  return `/api/v1/users/${encodeURIComponent(name)}`
+}

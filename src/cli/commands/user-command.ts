@@ -1,0 +1,180 @@
+import { Command } from 'commander'
+import { formatTime } from '../../system/format-time.ts'
+import { ownCommand } from '../../system/own-command.ts'
+import { type ClusterUser, ClusterUsers, type UserDetails } from '../client/cluster-users.ts'
+import { CONNECT_HELP, connectAsAdministrator } from '../client/connect.ts'
+import { withConfig, type ConfigOptions } from '../config-options.ts'
+import type { CliContext } from '../context.ts'
+import { describe, withJson, type JsonOption, type Teaching } from '../describe.ts'
+import { CommandFailure } from '../failure.ts'
+import { print, textTable } from '../print.ts'
+
+type Options = ConfigOptions & JsonOption
+
+const NAME = ['<name>', 'the name of the user'] as const
+
+/** `atelier user` */
+export function userCommand(context: CliContext): Command {
+  const command = describe(new Command('user'), {
+    summary: 'list and lock users, and hand names over',
+    description:
+      'The users of Atelier. On the server you need access to the database, elsewhere the token of an administrator.',
+    examples: [['atelier user lock ada --stop', 'ends all access of a user who has left']],
+  })
+  for (const each of [...showing(context), ...locking(context), ...handingOver(context)]) {
+    command.addCommand(each)
+  }
+  return command
+}
+
+function leaf(name: string, teaching: Teaching): Command {
+  const command = describe(withJson(withConfig(new Command(name))), teaching)
+  return command.addHelpText('after', CONNECT_HELP)
+}
+
+async function usersOf(context: CliContext, options: Options): Promise<ClusterUsers> {
+  return new ClusterUsers({ client: await connectAsAdministrator(context, options) })
+}
+
+function showing(context: CliContext): readonly Command[] {
+  const list = leaf('list', {
+    summary: 'show all users',
+    description: 'Shows all users: whether they have access, who they are, and what they have.',
+    examples: [['atelier user list', 'as a table']],
+  }).action(async (options: Options) => {
+    const items = await (await usersOf(context, options)).list()
+    const headings = [
+      'NAME',
+      'ACCESS',
+      'UID',
+      'SIGNED IN',
+      'SESSIONS',
+      'JOBS',
+      'TOKENS',
+      'SCHEDULES',
+    ]
+    print(context, options, { text: textTable(headings, items.map(rowOf)), json: { items } })
+  })
+
+  const show = leaf('show', {
+    summary: 'show a user',
+    description: 'Shows the identity of a user, and the sessions, jobs, tokens and schedules.',
+    examples: [['atelier user show ada', 'also if the account is deleted']],
+  })
+    .argument(...NAME)
+    .action(async (name: string, options: Options) => {
+      const user = await (await usersOf(context, options)).get(name)
+      print(context, options, { text: detailsText(user), json: user })
+    })
+  return [list, show]
+}
+
+function locking(context: CliContext): readonly Command[] {
+  const lock = leaf('lock', {
+    summary: 'end all access of a user',
+    description:
+      'Ends the sign-ins and open connections of a user on every node, revokes the tokens, pauses the schedules and closes the shared apps. The user cannot sign in until you unlock the name.',
+    examples: [
+      ['atelier user lock ada', 'sessions and jobs keep running'],
+      ['atelier user lock ada --stop --reason "Has left."', 'stops them too'],
+    ],
+  })
+    .argument(...NAME)
+    .option('--reason <text>', 'a note for other administrators')
+    .option('--stop', 'stop the sessions and jobs of the user too')
+    .action(async (name: string, options: Options & { reason?: string; stop?: true }) => {
+      const wish = { reason: options.reason ?? null, stopWork: options.stop === true }
+      const user = await (await usersOf(context, options)).lock(name, wish)
+      const isRunning = !wish.stopWork && user.counts.sessions + user.counts.jobs > 0
+      const offer = `\nSessions or jobs are still running. To stop them: ${ownCommand(`user lock ${name} --stop`)}`
+      print(context, options, { text: `${name}  locked${isRunning ? offer : ''}`, json: user })
+    })
+
+  const unlock = leaf('unlock', {
+    summary: 'let a locked user sign in again',
+    description:
+      'Lets a user sign in again. The tokens stay revoked, and the user must resume the schedules.',
+    examples: [['atelier user unlock ada', 'ada can sign in again']],
+  })
+    .argument(...NAME)
+    .action(async (name: string, options: Options) => {
+      const user = await (await usersOf(context, options)).unlock(name)
+      print(context, options, { text: `${name}  unlocked`, json: user })
+    })
+  return [lock, unlock]
+}
+
+function handingOver(context: CliContext): readonly Command[] {
+  const rebind = leaf('rebind', {
+    summary: 'let the same person continue with a new identity',
+    description:
+      'Lets the same person continue with another uid, or with another identity at the provider. The next use binds the name again. Sign-ins end, and tokens, schedules and history stay.',
+    examples: [
+      ['atelier user rebind ada', 'after the account has got a new uid'],
+      ['atelier user rebind --all', 'after a move to another identity provider'],
+    ],
+  })
+    .argument('[name]', NAME[1])
+    .option('--all', 'all users')
+    .action(async (name: string | undefined, options: Options & { all?: true }) => {
+      if ((name === undefined) !== (options.all === true)) {
+        throw new CommandFailure('USAGE', 'Give either the name of a user or --all.')
+      }
+      const users = await usersOf(context, options)
+      const isBound = ({ access }: ClusterUser) => access !== 'former'
+      const names =
+        name === undefined ? (await users.list()).filter(isBound).map((each) => each.name) : [name]
+      const items = []
+      for (const each of names) items.push(await users.rebind(each))
+      const text = names.map((each) => `${each}  is bound again at its next use`).join('\n')
+      print(context, options, { text, json: { items } })
+    })
+
+  const release = leaf('release', {
+    summary: 'free a name for another person',
+    description:
+      'Frees a name for another person. Sign-ins, tokens and a lock end. Ended sessions, jobs, history and schedules move to a former user, such as ada:former-1, and the schedules are paused. Atelier does not change the home directory.',
+    examples: [
+      ['atelier user release ada', 'the next ada begins with nothing'],
+      ['atelier user release ada --data-to bob', 'bob gets the history and the schedules'],
+    ],
+  })
+    .argument(...NAME)
+    .option(
+      '--data-to <name>',
+      'the user who gets the data; the same name keeps it for the next person',
+    )
+    .action(async (name: string, options: Options & { dataTo?: string }) => {
+      const dataTo = await (await usersOf(context, options)).release(name, options.dataTo ?? null)
+      const text = `${name}  released; its data belongs to ${dataTo}`
+      print(context, options, { text, json: { name, dataTo } })
+    })
+  return [rebind, release]
+}
+
+function rowOf({ name, access, role, uid, signedInAt, counts }: ClusterUser): readonly string[] {
+  const { sessions, jobs, tokens, schedules } = counts
+  const signedIn = signedInAt === null ? '-' : formatTime(signedInAt)
+  return [name, role ?? access, uid ?? '-', signedIn, sessions, jobs, tokens, schedules].map(String)
+}
+
+function detailsText(user: UserDetails): string {
+  const { lock, subject, signedInAt, accessEndsAt } = user
+  const facts = [
+    ['Access', user.role ?? `${user.access}. ${user.refusal ?? ''}`],
+    ['Locked', lock && `${formatTime(lock.at)} by ${lock.by}. ${lock.reason ?? ''}`],
+    ['Uid', user.uid?.toString()],
+    ['Identity', subject && `${subject} at ${user.issuer ?? ''}`],
+    ['Signed in', signedInAt && formatTime(signedInAt)],
+    ['Access ends', accessEndsAt && formatTime(accessEndsAt)],
+    ...user.sessions.map(({ id, name, state }) => ['Session', `${id}  ${state}  ${name ?? ''}`]),
+    ...user.jobs.map(({ id, name, state }) => ['Job', `${id}  ${state}  ${name ?? ''}`]),
+    ...user.tokens.map(({ id, name, scopes }) => ['Token', `${id}  ${scopes.join()}  ${name}`]),
+    ...user.schedules.map(({ id, name, enabled }) => [
+      'Schedule',
+      `${id}  ${enabled ? 'active' : 'paused'}  ${name ?? ''}`,
+    ]),
+  ]
+  const rows = facts.flatMap(([label, value]) => (label && value ? [[label, value]] : []))
+  return textTable(['User', user.name], rows)
+}

@@ -1,0 +1,54 @@
+import type { User } from '../../auth/users/user.ts'
+import type { Database } from '../connect.ts'
+import { sendHint } from '../hints.ts'
+
+/** The columns of `UserRow`. They leave out the refresh token. Numbers of the type bigint would arrive as text. */
+export const USER_COLUMNS = `users.user_name, users.uid::float8, users.is_inherited, users.signed_in_at, users.signed_in_by,
+  users.locked_at, users.locked_by, users.lock_reason, users.issuer, users.subject, users.confirmed_at, users.denied_at,
+  case when users.refresh_token is null then null when users.refresh_sign_in is null then 'offline' else 'session' end
+    as renewal, users.version`
+
+/** A row of the table `users`. */
+export type UserRow = {
+  readonly user_name: string
+  readonly uid: number | null
+  readonly is_inherited: boolean
+  readonly signed_in_at: Date | null
+  readonly signed_in_by: string | null
+  readonly locked_at: Date | null
+  readonly locked_by: string | null
+  readonly lock_reason: string | null
+  readonly issuer: string | null
+  readonly subject: string | null
+  readonly confirmed_at: Date | null
+  readonly denied_at: Date | null
+  readonly renewal: User['renewal']
+  readonly version: number
+}
+
+/** Assignments that delete the refresh token of a user. */
+export const NO_REFRESH = 'refresh_token = null, refresh_sign_in = null, refresh_ends_at = null'
+
+/** Converts a row to a user. */
+export function toUser(row: UserRow): User {
+  const { issuer, subject, locked_at: at, locked_by: by } = row
+  return {
+    name: row.user_name,
+    uid: row.uid,
+    isInherited: row.is_inherited,
+    signedInAt: row.signed_in_at,
+    signedInBy: row.signed_in_by,
+    lock: at === null ? null : { at, by: by ?? '', reason: row.lock_reason },
+    person: issuer === null || subject === null ? null : { issuer, subject },
+    confirmedAt: row.confirmed_at,
+    deniedAt: row.denied_at,
+    renewal: row.renewal,
+    version: row.version,
+  }
+}
+
+/** Converts a changed row, and notifies the other nodes. */
+export function changedUser(database: Pick<Database, 'query'>, row: UserRow): User {
+  sendHint(database, { kind: 'user', id: row.user_name })
+  return toUser(row)
+}

@@ -1,0 +1,90 @@
+import { dirname, resolve } from 'node:path'
+import type { SessionLimits } from '../../sessions/session.ts'
+import { nameOf } from '../job-request.ts'
+import type { JobRequest } from '../workbench-job.ts'
+import { type Allowance, batchResources } from './batch-resources.ts'
+import { digestOf, readDirectives } from './directives.ts'
+import type { JobBatch, OwnChoices } from './job-batch.ts'
+import { exported, type Judged, judgeDirectives, reported } from './judge-directives.ts'
+
+const NAME_MOST = 100
+
+/** A request for a job that runs a script. */
+export type ScriptRequest = Pick<JobRequest, 'environment'> &
+  OwnChoices & { readonly script: string }
+
+/** What the directives of a script make of its job. */
+export interface BatchPlan {
+  /** The fields of the job that change. The job must not run if a directive is refused. */
+  readonly changes: {
+    readonly batch: JobBatch
+    readonly limits?: SessionLimits
+  } & Partial<OwnChoices>
+  /** The most nodes that the job gets; missing if no directive applies. */
+  readonly nodes?: number
+}
+
+/** Returns the plan for a script in a cluster that is not Slurm; undefined if the script has no directives. */
+export function planElsewhere(head: Buffer): BatchPlan | undefined {
+  const reason = '#SBATCH lines have no effect here, because the job does not run on Slurm.'
+  const directives = readDirectives(head)
+    // Lines that not even sbatch reads may belong to a script that this one writes.
+    .filter(({ name, treatment }) => name !== '' || treatment !== 'ignored')
+    .map((directive) => reported({ ...directive, effect: 'ignored', reason }))
+  return directives.length === 0 ? undefined : { changes: { batch: { directives } } }
+}
+
+/** Returns the plan for a script on Slurm; undefined if it has no directives. Throws like `chooseResources`. */
+export function planOnSlurm(
+  head: Buffer,
+  request: ScriptRequest,
+  allowance: Allowance,
+): BatchPlan | undefined {
+  const { script, name, workingDirectory, profile, options, environment } = request
+  const own = {
+    hasName: name !== nameOf(script),
+    hasDirectory: workingDirectory !== null,
+    variables: Object.keys(environment),
+    options: options ?? {},
+  }
+  const judged = judgeDirectives(readDirectives(head), own, allowance.limits.sbatchOptions ?? [])
+  if (judged.length === 0) return undefined
+  const applied = judged.filter(({ effect }) => effect === 'applied')
+  const { refusals, sbatch, nodes, ...resources } = batchResources(applied, request, allowance)
+  const directives = judged.map((each) =>
+    reported(
+      refusals.has(each) ? { ...each, effect: 'refused', reason: refusals.get(each) } : each,
+    ),
+  )
+  const valueOf = (option: string) => applied.find((each) => each.name === option)?.value ?? ''
+  const submitDirectory = workingDirectory ?? dirname(script)
+  return {
+    nodes,
+    changes: {
+      ...resources,
+      name: Array.from(valueOf('job-name')).slice(0, NAME_MOST).join('') || name,
+      workingDirectory: valueOf('chdir')
+        ? resolve(submitDirectory, valueOf('chdir'))
+        : workingDirectory,
+      batch: {
+        directives,
+        applied: {
+          chosen: { name, workingDirectory, profile, options },
+          sbatch: [...applied.filter(isPassedOn).map(({ text }) => text), ...sbatch],
+          files: {
+            input: valueOf('input'),
+            output: valueOf('output'),
+            error: valueOf('error'),
+            append: /^a/i.test(valueOf('open-mode')),
+          },
+          environment: { ...exported(valueOf('export')).values, SLURM_SUBMIT_DIR: submitDirectory },
+          digest: digestOf(head),
+        },
+      },
+    },
+  }
+}
+
+function isPassedOn({ treatment }: Judged): boolean {
+  return treatment === 'free' || treatment === 'restricted'
+}

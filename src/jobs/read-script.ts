@@ -1,0 +1,55 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { asAtelierError } from '../errors.ts'
+
+/** Access to files with the permissions of a user. */
+export interface UserFiles {
+  /** Opens a file for reading. Throws FILE_NOT_FOUND, FILE_CLOSED, and LAUNCHER_UNAVAILABLE. */
+  open(
+    user: string,
+    request: { readonly operation: string; readonly ask: object },
+  ): Promise<{ readonly body: AsyncIterable<Buffer> }>
+}
+
+/** The beginning of a file, or why it is not known. `unknown` means that the user's files did not respond. */
+type Head =
+  | { readonly kind: 'read'; readonly head: Buffer }
+  | { readonly kind: 'missing' | 'closed'; readonly message: string }
+  | { readonly kind: 'unknown' }
+
+interface WantedHead {
+  readonly user: string
+  readonly path: string
+  readonly bytes: number
+  /** How long to wait, in ms. */
+  readonly patience: number
+}
+
+/** Reads the first bytes of a script through its user's file server. Never throws. */
+export async function readHead(files: UserFiles, wanted: WantedHead): Promise<Head> {
+  const waiting = new AbortController()
+  const late = delay(wanted.patience, undefined, { signal: waiting.signal }).catch(() => undefined)
+  try {
+    const head = await Promise.race([read(files, wanted), late])
+    return head === undefined ? { kind: 'unknown' } : { kind: 'read', head }
+  } catch (error) {
+    const { code, message } = asAtelierError(error)
+    if (code === 'FILE_NOT_FOUND' || code === 'FOLDER_NOT_FOUND')
+      return { kind: 'missing', message }
+    return code === 'FILE_CLOSED' ? { kind: 'closed', message } : { kind: 'unknown' }
+  } finally {
+    waiting.abort()
+  }
+}
+
+async function read(files: UserFiles, { user, path, bytes }: WantedHead): Promise<Buffer> {
+  const ask = { path, range: `bytes=0-${bytes - 1}` }
+  const chunks: Buffer[] = []
+  let size = 0
+  for await (const chunk of (await files.open(user, { operation: 'read', ask })).body) {
+    chunks.push(chunk)
+    size += chunk.length
+    // The user can change what the file server sends.
+    if (size > bytes) break
+  }
+  return Buffer.concat(chunks).subarray(0, bytes)
+}

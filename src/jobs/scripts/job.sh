@@ -1,0 +1,107 @@
+# shellcheck shell=sh
+# The beginning of the scripts that run the files of jobs, and functions for the rest. $1 is the file, followed by its
+# arguments. The scripts exit with the status of the program that they run. job-scripts.ts gives the values.
+. ../../sessions/ides/environments/user-variables.sh
+set -eu
+
+# Ends a job that cannot start, with the message $2 and exit code 127 for a missing file or 126 for an unusable one.
+give_up() { printf 'atelier: %s\n' "$2" >&2; exit "$1"; }
+
+tell() { printf 'atelier: %s\n' "$1" >&2; }
+
+[ -e "$1" ] || give_up 127 "There is no file $1 on this server, or you may not enter its folder."
+[ ! -d "$1" ] || give_up 126 "$1 is a folder, not a file."
+[ -r "$1" ] || give_up 126 "You may not read the file $1."
+. ./check-directives.sh
+
+. ../../sessions/ides/environments/login-shell.sh
+. ../../sessions/ides/environments/chosen-programs.sh
+. ../../sessions/ides/environments/python-environment.sh
+. ../../sessions/ides/environments/container-python.sh
+. ../../sessions/ides/environments/known-environments.sh
+. ../../sessions/ides/environments/used-programs.sh
+. ./released-environment.sh
+
+# Creates the folder of the file in which jobs note their programs, once a day, and removes the files of past years.
+prepare_record() {
+  [ -n "$GIVEN_RECORD" ] || return 1
+  if [ -e "$GIVEN_RECORD" ]; then return 0; fi
+  mkdir -p -- "${GIVEN_RECORD%/*}" 2>/dev/null || return 1
+  find "${GIVEN_RECORD%/*}" -type f -mtime +400 -delete 2>/dev/null || :
+}
+
+# Notes the programs of the languages in the arguments for the job's page; see job-programs.ts.
+record_programs() {
+  if prepare_record; then (for language; do "print_$language" "$GIVEN_RECORD_MARK"; done >>"$GIVEN_RECORD") 2>/dev/null || :; fi
+}
+
+# Creates a missing personal environment. Its packages take long to copy, so a job whose file $1 does not mention pip or uv
+# leaves that to the first use of pip, and sets `state` to `incomplete`. By the released rule, it runs the Python in PATH.
+prepare_for_job() {
+  if ! must_prepare; then return 0; fi
+  if ! grep -qwE 'pip3?|uv' -- "$1"; then
+    state=incomplete
+    if [ -n "$GIVEN_RELEASED_RULE" ] || ! { has_python || begin_environment "$environment" 2>/dev/null; }; then environment=; fi
+  elif ! problem=$({ begin_environment "$environment" && fill_environment "$environment"; } 2>&1); then
+    tell "Cannot create your Python environment: ${problem%%
+*}"
+    environment=
+  fi
+}
+
+# Makes `python` a command, because some systems only have `python3`.
+add_python_command() {
+  if [ -z "${ATELIER_DIRECTORY:-}" ] || command -v python >/dev/null || ! command -v python3 >/dev/null; then return 0; fi
+  mkdir -p -- "$ATELIER_DIRECTORY/bin"
+  printf '#!/bin/sh\nexec python3 "$@"\n' >"$ATELIER_DIRECTORY/bin/python"
+  chmod 700 "$ATELIER_DIRECTORY/bin/python"
+  export PATH="$PATH:$ATELIER_DIRECTORY/bin"
+}
+
+# Sets `environment` to the one that the job's schedule keeps.
+use_kept_environment() {
+  environment=$GIVEN_KEPT_ENVIRONMENT
+  if has_python || must_prepare; then return 0; fi
+  case "$environment" in
+    # A container image, or the server after an upgrade, has another Python.
+    "$home"/.virtualenvs/python3*)
+      tell "The environment $environment does not work here. Using your personal environment for this server."
+      find_personal_environment
+      ;;
+    *) give_up 127 "The Python environment of this schedule does not exist on this server: $environment. Create it again, or edit the schedule and choose another Python." ;;
+  esac
+}
+
+# Sets `environment` for the job's file $1. $2 is as for enter_job_environment.
+find_job_environment() {
+  if [ -n "$GIVEN_KEPT_ENVIRONMENT" ]; then
+    use_kept_environment
+    if [ "$2" = kernel ]; then export ATELIER_KERNEL_NAMED=yes; fi
+  elif [ -n "$GIVEN_RELEASED_RULE" ]; then
+    find_released_environment "$PWD" "$2"
+  elif [ "$2" = kernel ] && find_named_environment "$1"; then
+    export ATELIER_KERNEL_NAMED=yes
+  else
+    find_environment "$PWD"
+  fi
+}
+
+# Sets up the chosen programs, and enters the environment of the current folder for the job's file $1. $2 is `kernel` for a
+# notebook, else `any`. A job without an environment runs the Python in PATH.
+enter_job_environment() {
+  if [ -n "${ATELIER_DIRECTORY:-}" ]; then
+    # Jupyter's own Python runs a notebook, so only the commands of its kernels load modules.
+    if [ "$2" != kernel ]; then load_chosen_modules; fi
+    add_chosen_commands
+  elif [ -n "$GIVEN_FOLDERS" ]; then
+    load_chosen_modules
+    export PATH="$GIVEN_FOLDERS${PATH:-/usr/local/bin:/usr/bin:/bin}"
+  fi
+  home=${HOME:-/nonexistent}
+  environment=$GIVEN_ENVIRONMENT
+  state=
+  if must_find_environment; then find_job_environment "$1" "$2"; fi
+  if [ "$2" = kernel ]; then prepare_beside; else prepare_for_job "$1"; fi
+  if [ -n "$environment" ]; then enter_environment "$state"; else add_python_command; fi
+  activate_conda
+}

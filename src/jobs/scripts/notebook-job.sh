@@ -1,0 +1,32 @@
+# shellcheck shell=sh
+# Runs a notebook with the Python that runs Jupyter. The kernel runs in the user's environment. The chosen Python and R
+# replace the kernels that notebooks name. ATELIER_RUN_NOTEBOOK contains run-notebook.py, which reads the exported variables.
+. ./job.sh
+. ./first-line.sh
+
+[ -x "$GIVEN_JUPYTER" ] || give_up 127 "Jupyter is not installed on this server: there is no $GIVEN_JUPYTER"
+python=${jupyter_python:-$GIVEN_JUPYTER_PYTHON}
+if [ -z "$python" ]; then
+  read_first_line "$GIVEN_JUPYTER"
+  python=${program:-python3}
+fi
+enter_job_environment "$1" kernel
+. ./prepare-r.sh
+
+# Looks the programs up in PATH, where the job's own commands load their modules.
+if [ -n "$GIVEN_PYTHON" ]; then
+  ATELIER_KERNEL_PYTHON=$(command -v python3) || give_up 127 "$GIVEN_PYTHON_LABEL is not on this server."
+  export ATELIER_KERNEL_PYTHON
+fi
+if [ -n "$GIVEN_R" ]; then
+  ATELIER_KERNEL_R=$(command -v R) || give_up 127 "$GIVEN_R_LABEL is not on this server."
+  export ATELIER_KERNEL_R
+fi
+if [ -n "$environment" ]; then
+  export ATELIER_KERNEL_DEFAULT="$environment/bin/python3"
+  can_run_kernel "$environment" || export ATELIER_KERNEL_MISSING="$environment"
+fi
+if prepare_record; then export ATELIER_RECORD="$GIVEN_RECORD" ATELIER_CHOSEN_PYTHON="$GIVEN_PYTHON" ATELIER_CHOSEN_R="$GIVEN_R"; fi
+export ATELIER_START_KERNEL="$GIVEN_START_KERNEL" ATELIER_R_KERNEL="$GIVEN_R_KERNEL"
+export ATELIER_KERNELS="$jupyter_build/environments"
+become "$python" -I -c 'import os; exec(os.environ.pop("ATELIER_RUN_NOTEBOOK"))' "$1"

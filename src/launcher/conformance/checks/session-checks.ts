@@ -1,0 +1,88 @@
+import { randomBytes } from 'node:crypto'
+import { setTimeout as delay } from 'node:timers/promises'
+import { findAgent } from '../../agent/agent-client.ts'
+import { AGENT_TAG, isFinalStatus } from '../../service/job.ts'
+import { REQUEST } from '../../service/protocol.ts'
+import { jobsAnswer, networkAnswer } from '../answers.ts'
+import type { Check, CheckParts } from '../check.ts'
+import { LONG } from '../jobs.ts'
+import { answerOf } from '../message.ts'
+import { wholeOutput } from '../streams.ts'
+import { CheckFailure, expect, NotSupported } from '../verdict.ts'
+
+/** The time for one search for the agent, and the pause before the next one, in ms. */
+const FIND_MS = 2000
+const PAUSE_MS = 200
+/** A script with the size and the special characters of an IDE's. It fails if a shell has parsed it before. */
+const SCRIPT = `${`# it's "quoted" $(exit 1)\n`.repeat(2500)}${LONG}`
+
+/** The name of the check that runs a session. */
+export const SESSION_CHECK = 'session'
+
+/** Checks whether a plugin can run sessions. A plugin that cannot may still follow the protocol, so it never fails. */
+export const sessionChecks: readonly Check[] = [
+  {
+    name: SESSION_CHECK,
+    behaviour: 'runs the session agent where this server can connect to it',
+    says: 'A session is a job with `exe`, `args`, `environment` and `tags`, at the addresses of response 7.',
+    async run(parts) {
+      try {
+        await runSession(parts)
+      } catch (error) {
+        throw error instanceof CheckFailure ? new NotSupported(error.message) : error
+      }
+    },
+  },
+]
+
+/** Does what a node does with a session: submits it, finds it by its tag, connects to it and stops it. */
+async function runSession(parts: CheckParts): Promise<void> {
+  const { bench, jobs } = parts
+  const key = randomBytes(32)
+  const tag = `session:${bench.mark}`
+  const { id } = await jobs.submit('', {
+    exe: bench.places.node,
+    args: [`${bench.places.installation}/dist/src/agent.js`, '--', '/bin/sh', '-c', SCRIPT],
+    environment: [{ name: 'ATELIER_AGENT_KEY', value: key.toString('hex') }],
+    tags: [bench.mark, tag, AGENT_TAG],
+  })
+  const answer = await jobs.ask(REQUEST.get, '*', { tags: [tag] })
+  const listed = answerOf(answer, jobsAnswer, 'a list of jobs').jobs.find((job) => job.id === id)
+  expect(
+    listed?.tags?.includes(tag) === true,
+    'The plugin does not list jobs with their tags, by which Atelier finds its sessions.',
+  )
+  await untilAgentAnswers(parts, id, key)
+  await jobs.control(id, 'stop')
+  await jobs.final(id)
+}
+
+async function untilAgentAnswers(parts: CheckParts, id: string, key: Buffer): Promise<void> {
+  const { bench, jobs } = parts
+  let deadline = performance.now() + bench.timeout
+  let hosts: readonly string[] = []
+  while (performance.now() < deadline) {
+    const { status } = await jobs.get(id)
+    if (isFinalStatus(status)) throw new CheckFailure(await whyEnded(parts, id))
+    if (status === 'Running') {
+      if (hosts.length === 0) deadline = performance.now() + bench.timeout
+      const answer = await jobs.ask(REQUEST.network, id)
+      const { host, ipAddresses } = answerOf(answer, networkAnswer, 'the addresses of a job')
+      hosts = ipAddresses.length > 0 ? ipAddresses : [host]
+      if (typeof (await findAgent(hosts, key, FIND_MS)) === 'object') return
+    }
+    await delay(PAUSE_MS)
+  }
+  expect(hosts.length > 0, `The job of a session did not start within ${bench.timeout / 1000} s.`)
+  throw new CheckFailure(
+    `This server cannot connect to the session agent at ${hosts.join(', ')}. The plugin must report an address of the job's host, and firewalls must allow the TCP ports 20000 to 29999.`,
+  )
+}
+
+async function whyEnded(parts: CheckParts, id: string): Promise<string> {
+  const { node, installation } = parts.bench.places
+  const { status, statusMessage = '' } = await parts.jobs.get(id)
+  const output = await wholeOutput(parts, id, 2).catch(() => '')
+  const said = output.trim().slice(-300) || statusMessage || status
+  return `The session agent ended at once: “${said}” The job needs its arguments and environment unchanged, Node at ${node} and Atelier at ${installation}. Name other paths with --node-path and --installation-path.`
+}

@@ -1,0 +1,108 @@
+import type { z } from 'zod'
+import { parsePasswd } from '../../../../system/accounts.ts'
+import { PluginError } from '../../../service/plugin-error.ts'
+import type { Account } from '../batch-system.ts'
+import type { AccountCommands } from './commands.ts'
+import { CANCELED, type FolderState } from './folder-state.ts'
+import { silentFolder } from './folders.ts'
+import { uidOf } from './job-id.ts'
+import { type BatchParts, searchId } from './parts.ts'
+import { type BatchRecord, LOST, recordFields } from './record.ts'
+
+type AdoptionParts = Pick<BatchParts, 'system' | 'accounts' | 'folders' | 'log'> & {
+  readonly commands: AccountCommands
+}
+
+/**
+ * Returns the record of a job that another Launcher has submitted, from the job's folder. Returns undefined if there is no such
+ * job or its submission was abandoned. Throws if that is unknown, because a node would give up a job that is not found.
+ */
+export async function findRecord(
+  parts: AdoptionParts,
+  id: string,
+): Promise<BatchRecord | undefined> {
+  const account = await ownerOf(parts, id)
+  if (account === undefined) return undefined
+  const path = parts.folders.pathOf(account, id)
+  const folder = await parts.folders.inspect({ account, folder: path })
+  if (folder === undefined) throw silentFolder(path)
+  if (folder.attempt === undefined && !folder.hasBegun) return undefined
+  const job = adoptedRecord({ id, folder: path }, account, folder)
+  const batchId = folder.attempt === CANCELED ? LOST : (job.batchId ?? (await searchId(parts, job)))
+  return batchId === undefined ? undefined : { ...job, batchId }
+}
+
+async function ownerOf(parts: AdoptionParts, id: string): Promise<Account | undefined> {
+  const uid = uidOf(id)
+  if (uid === undefined) return undefined
+  const { stdout } = await parts.commands.run(['getent', 'passwd', String(uid)])
+  const name = parsePasswd(stdout)?.name
+  if (name === undefined) return undefined
+  const account = await parts.accounts.find(name).catch((error: unknown) => {
+    if (!(error instanceof PluginError)) throw error
+    return undefined
+  })
+  return account?.uid === uid ? account : undefined
+}
+
+/** The description of a job in its folder. The user may have changed it, which only concerns jobs of this user. */
+const description = recordFields
+  .pick({
+    name: true,
+    tags: true,
+    resourceProfile: true,
+    resourceLimits: true,
+    details: true,
+    submissionTime: true,
+    stdout: true,
+    stderr: true,
+  })
+  .partial()
+
+/** Returns the description of a job for its folder. */
+export function describeJob(record: BatchRecord): string {
+  return JSON.stringify(description.parse(record))
+}
+
+function adoptedRecord(
+  { id, folder }: Pick<BatchRecord, 'id' | 'folder'>,
+  { name: user, uid, gid, home }: Account,
+  state: FolderState,
+): BatchRecord {
+  const now = new Date().toISOString()
+  return recordFields.parse({
+    name: '',
+    tags: [],
+    resourceProfile: 'custom',
+    resourceLimits: [],
+    details: {},
+    submissionTime: now,
+    stdout: `${folder}/stdout`,
+    stderr: `${folder}/stderr`,
+    ...parseDescription(state.description),
+    id,
+    user,
+    uid,
+    gid,
+    home,
+    folder,
+    batchId: state.batchId ?? null,
+    attempt: state.attempt ?? 'recalled',
+    isOwn: false,
+    status: state.hasBegun ? 'Running' : 'Pending',
+    statusMessage: '',
+    exitCode: null,
+    pid: null,
+    host: '',
+    lastUpdateTime: now,
+    killRequested: false,
+  })
+}
+
+function parseDescription(text: string): z.infer<typeof description> {
+  try {
+    return description.parse(JSON.parse(text))
+  } catch {
+    return {}
+  }
+}

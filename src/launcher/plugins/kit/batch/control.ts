@@ -1,0 +1,98 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
+import type { Operation, Status } from '../batch-system.ts'
+import { CANCELED } from './folder-state.ts'
+import { type BatchParts, noAnswer, refusalOf } from './parts.ts'
+import { batchJobOf, type BatchRecord, LOST } from './record.ts'
+import type { JobUpdates } from './updates.ts'
+
+/** How long to try to suspend a job, and the time between two attempts, in ms. */
+const SUSPEND_LIMIT = 10_000
+const SUSPEND_EVERY = 250
+
+/** The statuses in which each operation is possible. */
+const ALLOWED: Readonly<Record<Operation, readonly Status[]>> = {
+  suspend: ['Running'],
+  resume: ['Suspended'],
+  stop: ['Running', 'Suspended'],
+  kill: ['Running', 'Suspended'],
+  cancel: ['Pending'],
+}
+
+/** Controls jobs as their users. */
+export class JobControl {
+  readonly #parts: BatchParts & { readonly updates: JobUpdates }
+
+  constructor(parts: BatchParts & { readonly updates: JobUpdates }) {
+    this.#parts = parts
+  }
+
+  /** Controls a job. Throws a PluginError if its state does not allow the operation, or if the batch system does not answer. */
+  async control(id: string, operation: Operation): Promise<void> {
+    const { jobs, folders, poller } = this.#parts
+    const job = await this.#current(id)
+    if (!ALLOWED[operation].includes(job.status)) throw wrongState(job.status, operation)
+    if (operation === 'cancel') return this.#cancel(job)
+    if (operation === 'suspend') return this.#suspend(job)
+    if (operation === 'kill') jobs.change(id, { killRequested: true })
+    if (operation !== 'resume') await folders.mark(job, operation)
+    await this.#send(job, operation)
+    // A stopped process handles SIGTERM only after it continues.
+    if (operation === 'stop' && job.status === 'Suspended') await this.#send(job, 'resume')
+    if (operation === 'resume') await poller.refresh()
+    poller.expectChange(id)
+  }
+
+  /** Takes the permit first, so that the job cannot begin meanwhile and no Launcher submits it again. */
+  async #cancel(job: BatchRecord): Promise<void> {
+    const { jobs, folders, updates } = this.#parts
+    const isTaken = await folders.movePermit(job, job.attempt, CANCELED)
+    if (isTaken === false) {
+      updates.doubt(job.id)
+      const { status } = await this.#current(job.id)
+      throw wrongState(status === 'Pending' ? 'Running' : status, 'cancel')
+    }
+    await this.#send(job, 'cancel')
+    if (isTaken) {
+      jobs.change(job.id, { attempt: CANCELED })
+      return updates.apply(job.id, { status: 'Canceled' })
+    }
+    // The home does not respond, so only the batch system knows what has happened.
+    const { status } = await this.#current(job.id)
+    if (status !== 'Canceled') throw wrongState(status, 'cancel')
+  }
+
+  /** Repeats the request until the batch system reports its effect, because signals to a job that is just starting get lost. */
+  async #suspend(job: BatchRecord): Promise<void> {
+    for (const begin = performance.now(); performance.now() - begin < SUSPEND_LIMIT;) {
+      await this.#send(job, 'suspend')
+      if ((await this.#current(job.id)).status !== 'Running') return
+      await delay(SUSPEND_EVERY)
+    }
+    const message = `${this.#parts.system.name} did not suspend the job.`
+    throw new PluginError(PLUGIN_ERROR.controlFailure, message)
+  }
+
+  async #current(id: string): Promise<BatchRecord> {
+    const { system, jobs, poller } = this.#parts
+    if (!(await poller.refresh())) throw noAnswer(system)
+    const job = jobs.get(id)
+    if (job !== undefined) return job
+    throw new PluginError(PLUGIN_ERROR.jobNotFound, 'This job does not exist.')
+  }
+
+  async #send(job: BatchRecord, operation: Operation): Promise<void> {
+    const { system, updates, log } = this.#parts
+    // The id of a job that is not listed may belong to another job by now.
+    if (job.batchId === LOST || updates.hasVanished(job.id)) return
+    await system.control(batchJobOf(job), operation).catch((error: unknown) => {
+      log.warn({ err: error, job: job.id, operation }, 'Cannot control a job')
+      throw refusalOf(error) ?? noAnswer(system)
+    })
+  }
+}
+
+function wrongState(status: Status, operation: Operation): PluginError {
+  const message = `The job is ${status}, so ${operation} is not possible.`
+  return new PluginError(PLUGIN_ERROR.invalidJobState, message)
+}

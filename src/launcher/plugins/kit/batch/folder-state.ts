@@ -1,0 +1,58 @@
+/*
+ * The folder of a job is what all Launchers and compute nodes share. Its names say how far the job is:
+ *
+ *   permit-ATTEMPT        An empty directory that allows this attempt to begin. The process that renames it decides: the
+ *                         job's script begins, another attempt takes over, or the job is canceled.
+ *   queued-ATTEMPT.ID     The batch system has this attempt under this id.
+ *   run-ID.HOST.PID       The permit, after the job with this id has begun.
+ *   stop, kill            A user has asked for this. Signals to a job that is just starting get lost.
+ *   exit-code             The program has ended.
+ *   job.json              The description of the job, for other Launchers.
+ *   submission            The request, until the job begins. It may contain secrets.
+ *   submission-ATTEMPT.sh The script, until the job begins, if the plugin does not submit its text.
+ */
+
+/** The attempt that gets the permit of a canceled job, and is never submitted. */
+export const CANCELED = 'canceled'
+
+/** What the folder of a job says. */
+export interface FolderState {
+  /** The attempt that has the permit; undefined if the job has begun or the folder is missing. */
+  readonly attempt: string | undefined
+  /** The id of the job that has begun or has the permit; undefined if no Launcher has noted it. */
+  readonly batchId: string | undefined
+  readonly hasBegun: boolean
+  /** The host on which the job has begun, or empty. */
+  readonly host: string
+  readonly isStopped: boolean
+  readonly isKilled: boolean
+  /** The exit code of the program, once it has ended. */
+  readonly exitCode: number | undefined
+  /** JSON that the user may have changed. */
+  readonly description: string
+}
+
+/** Returns the name of an attempt's permit. */
+export function permitOf(attempt: string): string {
+  return `permit-${attempt}`
+}
+
+/** Returns the state of a folder with these names, and these texts of `exit-code` and `job.json`. */
+export function folderState(names: readonly string[], code = '', description = ''): FolderState {
+  const find = (pattern: string) =>
+    names.map((name) => new RegExp(pattern).exec(name)).find((found) => found !== null) ?? []
+  // An id becomes an argument of the batch system's commands, and users can create any name.
+  const [, begunId, host = ''] = find(String.raw`^run-(\w+)\.(?:([\w.-]*)\.\d+$)?`)
+  const [, attempt] = begunId === undefined ? find('^permit-([0-9a-z]+)$') : []
+  const [, queuedId] = attempt === undefined ? [] : find(String.raw`^queued-${attempt}\.(\w+)$`)
+  return {
+    attempt,
+    batchId: begunId ?? queuedId,
+    hasBegun: begunId !== undefined,
+    host,
+    isStopped: names.includes('stop'),
+    isKilled: names.includes('kill'),
+    exitCode: /^\d{1,3}$/.test(code) ? Number(code) : undefined,
+    description,
+  }
+}

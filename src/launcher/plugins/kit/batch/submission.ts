@@ -1,0 +1,206 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
+import { type SubmittedJob, submittedJob } from '../../../service/plugin-requests.ts'
+import { type ScriptOptions, Unreachable } from '../batch-system.ts'
+import { describeJob } from './adoption.ts'
+import { markOf, newAttempt, newJobId } from './job-id.ts'
+import { type BatchParts, noAnswer, refusalOf, searchId } from './parts.ts'
+import { accountOf, type BatchRecord, LOST, newBatchRecord } from './record.ts'
+
+/** How often a Launcher repeats the submission of a job that the batch system has lost or has not confirmed. */
+const REPEATS_MOST = 3
+/** How long to wait for another Launcher that is submitting the same job, in ms. */
+const OTHER_LAUNCHER_MS = 1000
+
+/** The dependencies of `JobSubmission`. */
+interface JobSubmissionParts extends BatchParts {
+  /** Returns the script of a job. Throws a PluginError for an invalid job. */
+  readonly scriptOf: (job: BatchRecord, request: SubmittedJob, options?: ScriptOptions) => string
+  /** Loads a job of another Launcher. Throws a PluginError if it is unknown whether there is one. */
+  readonly recall: (id: string) => Promise<void>
+  /** Has the next look read the folder of a job. */
+  readonly doubt: (id: string) => void
+}
+
+/**
+ * Runs each job once, even if several Launchers submit it: only the attempt with the permit in the job's folder can begin. The
+ * record is on disk before the batch system gets the job, and has no `batchId` until the batch system has confirmed it.
+ */
+export class JobSubmission {
+  readonly #parts: JobSubmissionParts
+  readonly #submitting = new Map<string, Promise<void>>()
+  readonly #sending = new Set<string>()
+  /** How many submissions of a job got no answer and were not found either. */
+  readonly #unanswered = new Map<string, number>()
+
+  constructor(parts: JobSubmissionParts) {
+    this.#parts = parts
+  }
+
+  /**
+   * Submits a job as its user and returns its id. Throws a PluginError with a message for the user if the batch system refuses
+   * the job or does not answer. The Launcher repeats a submission without an answer, which returns the first job if it exists.
+   */
+  async submit(request: SubmittedJob): Promise<string> {
+    const { accounts, folders } = this.#parts
+    const account = await accounts.find(request.user)
+    const id = newJobId(account.uid, request)
+    const record = newBatchRecord({ id, folder: folders.pathOf(account, id) }, request, account)
+    const running = this.#submitting.get(id) ?? this.#submitOnce(record, request)
+    this.#submitting.set(id, running)
+    await running.finally(() => this.#submitting.delete(id))
+    return id
+  }
+
+  /** Returns whether a job is on its way to the batch system, which may not list it yet. */
+  isSending(id: string): boolean {
+    return this.#sending.has(id)
+  }
+
+  /**
+   * Finds out whether the batch system has a job whose submission got no answer. If not, this takes away the job's permit, so
+   * that a submission that arrives late cannot run, and removes the job. Throws if the batch system does not answer.
+   */
+  async confirm(job: BatchRecord): Promise<void> {
+    const { system, jobs, folders } = this.#parts
+    const found = await searchId(this.#parts, job)
+    if (found !== undefined) return this.#note(job, found)
+    const folder = await folders.inspect(job)
+    if (folder?.batchId !== undefined) {
+      jobs.change(job.id, { batchId: folder.batchId, attempt: folder.attempt ?? job.attempt })
+    } else if (folder?.attempt !== undefined && folder.attempt !== job.attempt) {
+      jobs.forget(job.id)
+    } else if (await folders.withdraw(job)) {
+      jobs.forget(job.id)
+      // Without a search, nothing shows that the batch system works at all.
+      if (system.search) this.#unanswered.set(job.id, (this.#unanswered.get(job.id) ?? 0) + 1)
+    }
+    // Otherwise the job has just begun, or its home does not respond. The next look decides.
+  }
+
+  /**
+   * Submits a job again that the batch system has lost before it began. `holder` is the attempt that has the permit. Returns the
+   * reason if the job can never run. Throws if the batch system does not answer.
+   */
+  async resubmit(job: BatchRecord, holder: string): Promise<string | undefined> {
+    this.#sending.add(job.id)
+    return this.#resubmit(job, holder).finally(() => this.#sending.delete(job.id))
+  }
+
+  async #resubmit(job: BatchRecord, holder: string): Promise<string | undefined> {
+    const { system, folders, jobs, log } = this.#parts
+    const held = { ...job, attempt: holder }
+    const found = await searchId(this.#parts, held)
+    if (found !== undefined && found !== job.batchId) return void (await this.#note(held, found))
+    const stored = await folders.readSubmission(job)
+    const attempt = newAttempt()
+    if (stored === undefined || !(await folders.movePermit(job, holder, attempt))) return undefined
+    // The batch system may give the old id to another job.
+    const change = { attempt, batchId: LOST, isOwn: true, resubmissions: job.resubmissions + 1 }
+    jobs.change(job.id, change)
+    const request = parseSubmission(stored)
+    if (request === undefined || job.resubmissions >= REPEATS_MOST) {
+      return `${system.name} has lost the job before it began. Submit it again.`
+    }
+    log.warn({ job: job.id }, `${system.name} has lost a job before it began; submitting it again`)
+    try {
+      await this.#send({ ...job, ...change }, request)
+      return undefined
+    } catch (error) {
+      if (error instanceof Unreachable) jobs.change(job.id, { resubmissions: job.resubmissions })
+      const refusal = refusalOf(error)
+      if (refusal === undefined) throw error
+      return refusal.message
+    }
+  }
+
+  async #submitOnce(record: BatchRecord, request: SubmittedJob): Promise<void> {
+    const { system, folders, jobs, poller, log } = this.#parts
+    const { id } = record
+    if (await this.#isKnown(id)) return
+    if ((this.#unanswered.get(id) ?? 0) > REPEATS_MOST) {
+      this.#unanswered.delete(id)
+      const message = `${system.name} has not confirmed the job after ${REPEATS_MOST + 1} attempts. Submit it again later.`
+      throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+    }
+    const content = { description: describeJob(record), submission: JSON.stringify(request) }
+    if (!(await folders.create(record, content))) {
+      if (await this.#isSubmittedElsewhere(record)) return
+      if (!(await folders.create(record, content))) throw noAnswer(system)
+    }
+    try {
+      jobs.add(record)
+    } catch (error) {
+      await folders.withdraw(record)
+      throw error
+    }
+    this.#sending.add(id)
+    try {
+      await this.#send(record, request).finally(() => this.#sending.delete(id))
+    } catch (error) {
+      const refusal = refusalOf(error)
+      if (refusal !== undefined || error instanceof Unreachable) {
+        jobs.forget(id)
+        await folders.withdraw(record)
+        throw refusal ?? noAnswer(system)
+      }
+      log.warn({ err: error, job: id }, `${system.name} did not confirm a job`)
+      await poller.refresh()
+      if (!jobs.get(id)?.batchId) throw noAnswer(system)
+    }
+  }
+
+  async #send(job: BatchRecord, request: SubmittedJob): Promise<void> {
+    const { system, folders, scriptOf } = this.#parts
+    const { stdout, stderr } = job
+    const script = (options?: ScriptOptions) => scriptOf(job, request, options)
+    const scriptFile = (options?: ScriptOptions) => folders.storeScript(job, script(options))
+    const facts = { request, account: accountOf(job), mark: markOf(job), stdout, stderr }
+    const id = await system.submit({ ...facts, script, scriptFile })
+    if (!/^\w+$/.test(id)) throw new Error(`“${id}” is not the id of a job.`)
+    await this.#note(job, id)
+  }
+
+  async #note(job: BatchRecord, batchId: string): Promise<void> {
+    const { jobs, folders, poller, doubt } = this.#parts
+    const hasPermit = await folders.noteId(job, batchId)
+    this.#unanswered.delete(job.id)
+    jobs.change(job.id, { batchId, attempt: job.attempt })
+    if (!hasPermit) doubt(job.id)
+    poller.expectChange(job.id)
+  }
+
+  /** Returns whether this Launcher already has the job. Throws a PluginError if that is not certain. */
+  async #isKnown(id: string): Promise<boolean> {
+    const { system, jobs, poller } = this.#parts
+    if (jobs.get(id)?.batchId === null) await poller.refresh()
+    const known = jobs.get(id)
+    if (known?.batchId === null) throw noAnswer(system)
+    return known !== undefined
+  }
+
+  /**
+   * Returns whether another Launcher has submitted the job. If the batch system does not have it, this removes the job's folder.
+   * Throws a PluginError if neither is certain.
+   */
+  async #isSubmittedElsewhere(record: BatchRecord): Promise<boolean> {
+    const { system, jobs, folders, recall } = this.#parts
+    const before = await folders.inspect(record)
+    if (before?.batchId === undefined) await delay(OTHER_LAUNCHER_MS)
+    await recall(record.id)
+    if (jobs.get(record.id) !== undefined) return true
+    if (before !== undefined && (await folders.withdraw(record, before.attempt))) return false
+    throw noAnswer(system)
+  }
+}
+
+/** Reads the request in a job's folder. The user may have changed it, which only concerns jobs of this user. */
+function parseSubmission(text: string): SubmittedJob | undefined {
+  try {
+    const request = submittedJob.parse(JSON.parse(text))
+    // The releases up to b05062c4 store something else.
+    return request.user === '' ? undefined : request
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,85 @@
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Log } from '../../../../log.ts'
+import { type BatchRecord, batchRecord } from './record.ts'
+
+const ENDING = '.json'
+
+/** The records of all jobs, in memory and in one file each, accessible only to us. */
+export class JobTable {
+  readonly #path: string
+  readonly #log: Log
+  readonly #jobs = new Map<string, BatchRecord>()
+  readonly #listeners = new Set<(job: BatchRecord) => void>()
+
+  constructor({ path, log }: { path: string; log: Log }) {
+    this.#path = path
+    this.#log = log
+  }
+
+  /** Reads all records from disk. Unreadable ones stay in place. */
+  load(): void {
+    mkdirSync(this.#path, { recursive: true, mode: 0o700 })
+    for (const file of readdirSync(this.#path).filter((name) => name.endsWith(ENDING))) {
+      try {
+        const text = readFileSync(join(this.#path, file), 'utf8')
+        const record = batchRecord.parse(JSON.parse(text))
+        this.#jobs.set(record.id, record)
+      } catch (error) {
+        this.#log.error({ err: error, file }, 'Cannot read the record of a job')
+      }
+    }
+  }
+
+  /** Calls `listener` after each change of a job, until the returned function is called. */
+  listen(listener: (job: BatchRecord) => void): () => void {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  list(): BatchRecord[] {
+    return [...this.#jobs.values()]
+  }
+
+  get(id: string): BatchRecord | undefined {
+    return this.#jobs.get(id)
+  }
+
+  /** Stores a new job. Throws the errors of node:fs. */
+  add(record: BatchRecord): void {
+    this.#save(record)
+    this.#jobs.set(record.id, record)
+  }
+
+  /** Changes a job that happened to change `at` this time, in ms since 1970; NaN means now. */
+  change(id: string, change: Partial<BatchRecord>, at = Number.NaN): void {
+    const job = this.#jobs.get(id)
+    if (job === undefined) return
+    const lastUpdateTime = new Date(Number.isNaN(at) ? Date.now() : Math.min(at, Date.now()))
+    const changed = { ...job, ...change, lastUpdateTime: lastUpdateTime.toISOString() }
+    this.#jobs.set(id, changed)
+    try {
+      this.#save(changed)
+    } catch (error) {
+      // A full disk must not hide the change. After a restart, the next look detects it again.
+      this.#log.error({ err: error, job: id }, 'Cannot save the record of a job')
+    }
+    for (const listener of this.#listeners) listener(changed)
+  }
+
+  forget(id: string): void {
+    this.#jobs.delete(id)
+    rmSync(this.#file(id), { force: true })
+  }
+
+  /** Replaces a record atomically. */
+  #save(record: BatchRecord): void {
+    const file = this.#file(record.id)
+    writeFileSync(`${file}.new`, JSON.stringify(record), { mode: 0o600 })
+    renameSync(`${file}.new`, file)
+  }
+
+  #file(id: string): string {
+    return join(this.#path, `${id}${ENDING}`)
+  }
+}

@@ -1,0 +1,206 @@
+import { isFinalStatus } from '../../../service/job.ts'
+import type { ListedJob } from '../batch-system.ts'
+import { CANCELED } from './folder-state.ts'
+import type { BatchParts } from './parts.ts'
+import { batchJobOf, type BatchRecord, isSameJob, LOST } from './record.ts'
+import type { JobSubmission } from './submission.ts'
+import { type Findings, type JobState, needsFolder, type Verdict, verdictOf } from './verdict.ts'
+
+/** A scheduler estimates the start of a job anew all the time. Smaller differences are not reported, in ms. */
+const NOTABLE = 60_000
+
+type Lookup = (job: BatchRecord) => ListedJob | undefined
+
+/** Applies what the batch system says to the records. A request that fails proves nothing, so it changes no job. */
+export class JobUpdates {
+  readonly #parts: BatchParts & { readonly submission: JobSubmission }
+  /** Since when the verdict on a job has been waiting for a second look. */
+  readonly #suspected = new Map<string, number>()
+  /** The jobs whose folder must be read even if the batch system says that they wait or run. */
+  readonly #doubted = new Set<string>()
+  #vanished: ReadonlySet<string> = new Set()
+  #answers = true
+
+  constructor(parts: BatchParts & { readonly submission: JobSubmission }) {
+    this.#parts = parts
+  }
+
+  /** Reads the folder of a job at the next look, or the folders of all jobs. */
+  doubt(id?: string): void {
+    for (const job of this.#active()) if ((id ?? job.id) === job.id) this.#doubted.add(job.id)
+  }
+
+  /** Returns whether the batch system did not list a job at the last look. */
+  hasVanished(id: string): boolean {
+    return this.#vanished.has(id)
+  }
+
+  /** Updates all jobs. Resolves with how long the batch system took, in ms, or with undefined if it did not answer. */
+  async look(): Promise<number | undefined> {
+    const { system, submission } = this.#parts
+    const active = this.#active().filter(({ id }) => !submission.isSending(id))
+    const confirmed = active.filter(({ batchId }) => batchId !== null)
+    const unconfirmed = active.filter(({ batchId }) => batchId === null)
+    const begin = performance.now()
+    let queue: Lookup
+    try {
+      queue = await lookup(confirmed, (jobs) => system.list(jobs))
+    } catch (error) {
+      return this.#noteSilence(error)
+    }
+    const answerMs = performance.now() - begin
+    this.#noteAnswer()
+    const vanished = confirmed.filter((job) => queue(job) === undefined)
+    this.#vanished = new Set(vanished.map(({ id }) => id))
+    const accounting = await lookup(vanished, async (jobs) => (await system.results?.(jobs)) ?? [])
+      // The folders of the jobs may be enough.
+      .catch(() => undefined)
+    await Promise.all(confirmed.map((job) => this.#update(job, queue, accounting)))
+    const searches = await Promise.allSettled(unconfirmed.map((job) => submission.confirm(job)))
+    return searches.some(({ status }) => status === 'rejected') ? undefined : answerMs
+  }
+
+  /** Changes the state of a job, unless it has ended. */
+  async apply(id: string, state: JobState): Promise<void> {
+    const { jobs, folders } = this.#parts
+    const job = jobs.get(id)
+    if (job === undefined || isFinalStatus(job.status)) return
+    const wasPending = job.status === 'Pending'
+    if (state.status === 'Pending' && !wasPending) return
+    const hasEnded = isFinalStatus(state.status)
+    const change = changeOf(job, state)
+    // A short job may have ended since the last look, but the Launcher expects each state.
+    if (wasPending && hasEnded && state.host && state.status !== 'Canceled') {
+      jobs.change(id, {
+        ...change,
+        status: 'Running',
+        statusMessage: '',
+        statusCode: null,
+        exitCode: null,
+      })
+    }
+    if (isNews(job, change)) jobs.change(id, change, hasEnded ? state.endsAt : undefined)
+    if (!hasEnded) return
+    this.#doubted.delete(id)
+    this.#suspected.delete(id)
+    if (state.status !== 'Finished') await folders.discardSubmission(job)
+  }
+
+  #active(): BatchRecord[] {
+    return this.#parts.jobs.list().filter(({ status }) => !isFinalStatus(status))
+  }
+
+  async #update(job: BatchRecord, queue: Lookup, accounting: Lookup | undefined): Promise<void> {
+    const { system, jobs, folders, submission } = this.#parts
+    const result = accounting?.(job)
+    const hasResult = result?.status !== undefined && isFinalStatus(result.status)
+    const listed = queue(job) ?? (hasResult ? result : undefined)
+    const isDoubted = this.#doubted.has(job.id) || this.#suspected.has(job.id)
+    const folder = isDoubted || needsFolder(job, listed) ? await folders.inspect(job) : undefined
+    if (folder !== undefined) this.#doubted.delete(job.id)
+    const now = jobs.get(job.id)
+    // These findings say nothing about a job that was submitted again meanwhile.
+    if (now?.attempt !== job.attempt || now.batchId !== job.batchId) return
+    if (submission.isSending(job.id)) return
+    // The folder of a canceled job is removed by this name.
+    if (folder?.attempt === CANCELED) jobs.change(job.id, { attempt: CANCELED })
+    const isAccountingLate = accounting === undefined || result !== undefined
+    const findings = { listed, folder, isAccountingLate }
+    await this.#act(now, verdictOf(now, findings, system), findings)
+  }
+
+  async #act(job: BatchRecord, verdict: Verdict, { listed }: Findings): Promise<void> {
+    const { system, jobs, poller, submission, log } = this.#parts
+    const { id } = job
+    if ('after' in verdict && !this.#isConfirmed(id, verdict.after)) return
+    this.#suspected.delete(id)
+    if ('state' in verdict) return this.apply(id, verdict.state)
+    if (verdict.do === 'follow') {
+      jobs.change(id, { batchId: verdict.batchId, attempt: verdict.attempt, isOwn: false })
+      poller.expectChange(id)
+      if (listed?.status !== 'Pending' || listed.id === verdict.batchId) return
+      // This copy has no permit, so it would only wait and end.
+      await system.control(batchJobOf(job), 'cancel').catch(() => undefined)
+    }
+    if (verdict.do !== 'resubmit') return
+    // The submission must not delay the next look.
+    void submission
+      .resubmit(job, verdict.attempt)
+      .then(async (message) => {
+        if (message !== undefined) await this.apply(id, { status: 'Failed', message })
+      })
+      .catch((error: unknown) => log.warn({ err: error, job: id }, 'Cannot submit a job again'))
+  }
+
+  #isConfirmed(id: string, after: number): boolean {
+    const since = this.#suspected.get(id)
+    if (since !== undefined) return performance.now() - since >= after
+    this.#suspected.set(id, performance.now())
+    this.#parts.poller.expectChange(id)
+    return false
+  }
+
+  #noteSilence(error: unknown): undefined {
+    const { system, log } = this.#parts
+    const reason = error instanceof Error ? error.message : String(error)
+    if (this.#answers) log.warn({ reason }, `${system.name} does not answer`)
+    this.#answers = false
+  }
+
+  #noteAnswer(): void {
+    if (this.#answers) return
+    this.#answers = true
+    this.#parts.log.info({}, `${this.#parts.system.name} answers again`)
+    this.doubt()
+  }
+}
+
+/** Asks about those jobs that have an id, if there are any. */
+async function lookup(
+  jobs: readonly BatchRecord[],
+  ask: BatchParts['system']['list'],
+): Promise<Lookup> {
+  const known = jobs.filter(({ batchId }) => batchId !== LOST).map(batchJobOf)
+  const listed = known.length === 0 ? [] : await ask(known)
+  const byId = new Map(listed.map((each) => [each.id, each]))
+  return (job) => {
+    const found = byId.get(job.batchId ?? LOST)
+    return found !== undefined && isSameJob(found, job) ? found : undefined
+  }
+}
+
+/** Returns the fields of a record for a state. */
+export function changeOf({ host }: Pick<BatchRecord, 'host'>, state: JobState) {
+  const { status, message = '', statusCode = null, exitCode = null, startsAt, endsAt } = state
+  const isPending = status === 'Pending'
+  return {
+    status,
+    statusMessage: message,
+    statusCode,
+    exitCode,
+    host: state.host || host,
+    waitsFor: isPending && message !== '' ? message : null,
+    expectedStart: isPending ? isoTime(startsAt) : null,
+    endsAt: isPending || isFinalStatus(status) ? null : isoTime(endsAt),
+  }
+}
+
+function isoTime(time = Number.NaN): string | null {
+  return Number.isNaN(time) ? null : new Date(time).toISOString()
+}
+
+function isNews(job: BatchRecord, change: ReturnType<typeof changeOf>): boolean {
+  return (
+    job.status !== change.status ||
+    job.statusMessage !== change.statusMessage ||
+    job.statusCode !== change.statusCode ||
+    job.host !== change.host ||
+    !isNear(job.expectedStart, change.expectedStart) ||
+    !isNear(job.endsAt, change.endsAt)
+  )
+}
+
+function isNear(one: string | null, other: string | null): boolean {
+  if (one === null || other === null) return one === other
+  return Math.abs(Date.parse(one) - Date.parse(other)) < NOTABLE
+}

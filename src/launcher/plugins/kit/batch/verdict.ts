@@ -1,0 +1,157 @@
+import { isFinalStatus } from '../../../service/job.ts'
+import type { BatchSystem, ListedJob, Status } from '../batch-system.ts'
+import { signalSentence } from '../job-record.ts'
+import { NO_PERMIT } from '../start/batch-script.ts'
+import { CANCELED, type FolderState } from './folder-state.ts'
+import { type BatchRecord, LOST } from './record.ts'
+
+/** A new state of a job. */
+export interface JobState extends Pick<
+  ListedJob,
+  'message' | 'statusCode' | 'exitCode' | 'host' | 'startsAt' | 'endsAt'
+> {
+  readonly status: Status
+}
+
+/**
+ * What follows from one look for a job. `conclude` and `resubmit` count only if a second look confirms them, at least `after` ms
+ * later. `follow` means that another attempt has replaced the one in the record.
+ */
+export type Verdict =
+  | { readonly do: 'nothing' }
+  | { readonly do: 'change'; readonly state: JobState }
+  | { readonly do: 'follow'; readonly batchId: string; readonly attempt: string }
+  | { readonly do: 'conclude'; readonly state: JobState; readonly after: number }
+  | { readonly do: 'resubmit'; readonly attempt: string; readonly after: number }
+
+/** What one look has found out about a job. */
+export interface Findings {
+  /** What the queue says, or the final state in the accounting. */
+  readonly listed: ListedJob | undefined
+  /** Undefined if the folder was not read or does not respond. */
+  readonly folder: FolderState | undefined
+  /** Whether the accounting may still learn how a job has ended that is not listed. */
+  readonly isAccountingLate: boolean
+}
+
+type Job = Pick<BatchRecord, 'batchId' | 'attempt' | 'status' | 'isOwn' | 'killRequested'>
+type System = Pick<BatchSystem, 'name' | 'losesJobs'>
+
+/** After this time, in ms, any Launcher submits a lost job again. Before, only the one that submitted it does so. */
+const ANYONE_AFTER = 30_000
+/** How long the batch system may take to say why a signal has ended a program, in ms. */
+const REASON_WITHIN = 120_000
+
+const NOTHING: Verdict = { do: 'nothing' }
+const KILLED: JobState = { status: 'Killed', exitCode: 137 }
+
+/**
+ * Returns whether the folder may know more about a job than the batch system. A controller that was killed restarts with an
+ * older state: it may start jobs again that have begun, cancel them, or not know that they have ended.
+ */
+export function needsFolder(job: Job, listed: ListedJob | undefined): boolean {
+  if (listed === undefined) return true
+  if (listed.status === 'Pending') return job.status !== 'Pending'
+  return listed.status !== undefined && isFinalStatus(listed.status)
+}
+
+/** Decides what happens to a job that has not ended. */
+export function verdictOf(job: Job, findings: Findings, system: System): Verdict {
+  const verdict = plainVerdict(job, findings, system)
+  if (verdict.do !== 'change' && verdict.do !== 'conclude') return verdict
+  const { state } = verdict
+  const { listed, folder } = findings
+  const host = state.host || listed?.host || folder?.host
+  // Another Launcher may have killed the job for its user.
+  const isWanted = job.killRequested || folder?.isKilled === true
+  const isKilled = isWanted && (state.status === 'Killed' || state.exitCode === KILLED.exitCode)
+  return { ...verdict, state: { ...(isKilled ? KILLED : state), host } }
+}
+
+function plainVerdict(job: Job, findings: Findings, system: System): Verdict {
+  const { listed, folder } = findings
+  if (folder === undefined) {
+    return listed === undefined || mayLackPermit(listed) ? NOTHING : asListed(listed)
+  }
+  const { attempt, batchId } = folder
+  if (attempt === CANCELED) return { do: 'change', state: { status: 'Canceled' } }
+  const isReplaced = attempt !== undefined && attempt !== job.attempt
+  if (batchId !== undefined && (isReplaced || batchId !== job.batchId)) {
+    return { do: 'follow', batchId, attempt: attempt ?? job.attempt }
+  }
+  // The other attempt is on its way to the batch system, unless its Launcher was killed.
+  if (isReplaced) return { do: 'resubmit', attempt, after: ANYONE_AFTER }
+  if (listed === undefined) return ofVanished(job, folder, findings.isAccountingLate, system)
+  return ofListed(job, folder, listed, system)
+}
+
+function ofListed(job: Job, folder: FolderState, listed: ListedJob, system: System): Verdict {
+  const { exitCode, hasBegun } = folder
+  const { status, interruption, host } = listed
+  if (exitCode !== undefined) {
+    // A program may exit with 0 at its time limit, while the batch system still cleans up.
+    if (listed.statusCode !== undefined && status === 'Running') return asListed(listed)
+    if (status === undefined || !isFinalStatus(status)) return ownEnd(exitCode, true)
+    // The batch system sends signals to the program if it removes the job or loses the node.
+    const hasEndedBefore = interruption !== undefined && exitCode <= 128
+    const isOwn = hasEndedBefore || (status === 'Finished' && exitCode !== listed.exitCode)
+    return isOwn ? ownEnd(exitCode, false) : asListed(listed)
+  }
+  if (interruption === 'node-failure' && isStillWanted(job, folder)) return resubmission(job)
+  if (!mayLackPermit(listed)) return asListed(listed)
+  // The batch system has started the same job twice.
+  if (hasBegun) return { do: 'change', state: noResult(system) }
+  return {
+    do: 'change',
+    state: { status: 'Failed', message: noFolderSentence(host ?? 'its node') },
+  }
+}
+
+/** Returns the message for a job whose node does not see the job's folder. */
+export function noFolderSentence(host: string): string {
+  return `The job could not start, because ${host} cannot write to the job's folder in your home directory. Compute nodes need the same home directories as this server.`
+}
+
+function ofVanished(job: Job, folder: FolderState, isLate: boolean, system: System): Verdict {
+  if (folder.exitCode !== undefined) return ownEnd(folder.exitCode, isLate)
+  if (job.killRequested || folder.isKilled || folder.isStopped) {
+    return { do: 'conclude', state: { status: 'Killed' }, after: 0 }
+  }
+  if (folder.attempt === undefined) {
+    return { do: 'conclude', state: noResult(system), after: isLate ? REASON_WITHIN : 0 }
+  }
+  if (system.losesJobs === true || job.batchId === LOST) return resubmission(job)
+  const message = `The job was removed from ${system.name} before it began.`
+  return { do: 'conclude', state: { status: 'Canceled', message }, after: 0 }
+}
+
+/** Returns the end of a job by its program's exit code. After a signal, a batch system that is late may give a reason. */
+function ownEnd(exitCode: number, isLate: boolean): Verdict {
+  const state: JobState = { status: 'Finished', message: signalSentence(exitCode), exitCode }
+  if (isLate && exitCode > 128) return { do: 'conclude', state, after: REASON_WITHIN }
+  return { do: 'change', state }
+}
+
+function asListed({ status, ...listed }: ListedJob): Verdict {
+  const { message, statusCode, exitCode, host, startsAt, endsAt } = listed
+  if (status === undefined) return NOTHING
+  return { do: 'change', state: { status, message, statusCode, exitCode, host, startsAt, endsAt } }
+}
+
+function isStillWanted({ killRequested }: Job, folder: FolderState): boolean {
+  return folder.attempt !== undefined && !killRequested && !folder.isKilled && !folder.isStopped
+}
+
+function resubmission({ attempt, isOwn }: Job): Verdict {
+  return { do: 'resubmit', attempt, after: isOwn ? 0 : ANYONE_AFTER }
+}
+
+/** Returns whether a job may have had no permit. The program could have the same exit code. */
+function mayLackPermit({ status, exitCode }: ListedJob): boolean {
+  return status === 'Finished' && exitCode === NO_PERMIT
+}
+
+function noResult({ name }: System): JobState {
+  const message = `${name} does not list the job any more, so its result is unknown.`
+  return { status: 'Failed', message }
+}

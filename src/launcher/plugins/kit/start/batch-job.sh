@@ -1,0 +1,68 @@
+#!/bin/bash
+# The script that a batch system runs for a job. Without its permit in the job's folder, it does nothing. batch-script.ts
+# gives the values.
+
+# The name is unique, because a controller that was killed may start the same job a second time.
+ATELIER_RUN=$GIVEN_FOLDER/run-${!GIVEN_ID_VARIABLE}.$HOSTNAME.$$
+# A file server may repeat a request that it has answered, so the result counts.
+mv -T -- "$GIVEN_FOLDER/$GIVEN_PERMIT" "$ATELIER_RUN" 2>/dev/null || [ -d "$ATELIER_RUN" ] || exit "$GIVEN_NO_PERMIT"
+rm -f -- "$GIVEN_FOLDER"/submission*
+
+. ./drain-output.sh
+. ./start.sh
+
+atelier_variables() { export ATELIER_DIRECTORY="$GIVEN_FOLDER" "${GIVEN_VARIABLES[@]}"; }
+
+# Sends SIGTERM to the job's process group when its user asks for a stop. The pattern makes the shell read the folder,
+# because the client of a file server remembers that a name was missing.
+atelier_poll_for_stop() {
+  PATH=/usr/local/bin:/usr/bin:/bin
+  while kill -0 $$; do
+    for file in "$GIVEN_FOLDER"/sto[p]; do [ ! -e "$file" ] || kill -TERM 0; done
+    sleep 1
+  done
+}
+
+# Ends the job with the exit code $1.
+atelier_end() {
+  trap '' TERM
+  if [ -n "$ATELIER_COMPANION" ]; then kill "$ATELIER_COMPANION" 2>/dev/null; fi
+  if [ -n "$ATELIER_POLLER" ]; then kill "$ATELIER_POLLER" 2>/dev/null; fi
+  exec 3>&-
+  atelier_finish_output
+  # This file outlives the batch system's memory of the job.
+  echo "$1" >"$GIVEN_FOLDER/exit-code"
+  exit "$1"
+}
+
+ATELIER_COMPANION='' ATELIER_POLLER=''
+exec 3>&-
+atelier_drain_output
+trap 'atelier_end "$?"' EXIT
+trap 'exit 143' TERM
+if [ -n "$GIVEN_POLLS_FOR_STOP" ]; then
+  atelier_poll_for_stop </dev/null >/dev/null 2>&1 &
+  ATELIER_POLLER=$!
+fi
+
+# Batch systems set few variables of a login, or take them from the submission or the queue.
+IFS=: read -r USER _ _ _ _ _ SHELL < <(getent passwd "$UID")
+export HOME="$GIVEN_HOME" USER LOGNAME="$USER" SHELL="${SHELL:-/bin/sh}"
+eval "$GIVEN_PRELUDE"
+[ ! -e "$GIVEN_FOLDER/stop" ] || exit 143
+atelier_start "$GIVEN_DIRECTORY"
+
+# The shell would report a signal with the whole command, so only the program gets standard error.
+exec 3>&2 2>/dev/null
+if [ -n "$GIVEN_COMPANION" ]; then
+  eval "$GIVEN_COMPANION" </dev/null >&3 3>&- &
+  ATELIER_COMPANION=$!
+fi
+
+# Keeps the shell alive when all processes get SIGTERM. The program itself gets the default action.
+trap : TERM
+(
+  [ ! -e "$GIVEN_FOLDER/stop" ] || exit 143
+  if [ -n "$GIVEN_INPUT" ]; then exec < <(printf %s "$GIVEN_INPUT"); fi
+  exec "${GIVEN_COMMAND[@]}"
+) </dev/null 2>&3 3>&-

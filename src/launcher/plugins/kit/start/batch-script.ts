@@ -1,0 +1,74 @@
+import { programText, withValues } from '../../../../system/program-text.ts'
+import { shellQuote } from '../../../../system/shell-quote.ts'
+import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
+import type { SubmittedJob } from '../../../service/plugin-requests.ts'
+import { type StartOptions, startValues, variableEntry } from './start-script.ts'
+
+const BATCH_JOB = programText(new URL('batch-job.sh', import.meta.url))
+
+/** The exit code of a job's script that has no permit to begin. */
+export const NO_PERMIT = 125
+
+/** Compute nodes load modules from file servers that many jobs use at once. */
+const LOGIN_SECONDS = 300
+
+/** What the script of a job needs in addition to the submission. */
+export interface BatchScriptOptions extends Pick<StartOptions, 'umask' | 'setup'> {
+  /** The job's folder in the home directory, and the name of the permit in it. */
+  readonly folder: string
+  readonly permit: string
+  /** The variable in which the job finds its id in the batch system, such as `JOB_ID`. */
+  readonly idVariable: string
+  /** The home directory, which is also the default working directory. */
+  readonly home: string
+  /** The words to run, with a wrapper such as a container before the submitted program. */
+  readonly program: readonly string[]
+  /** Lines of bash that run before the login, for example to correct the variables of the batch system. */
+  readonly prelude?: string | undefined
+  /** Lines of bash that run beside the program, and get SIGTERM when it ends. They print to the job's standard error. */
+  readonly companion?: string | undefined
+  /** Whether the job sends SIGTERM to its own processes when its folder has the file `stop`. */
+  readonly pollsForStop?: boolean | undefined
+}
+
+/**
+ * Returns the bash script that a batch system runs for a job. It contains the job's variables, so it must not become an
+ * argument. Throws a PluginError for values that a script cannot contain.
+ */
+export function batchScript(
+  job: Pick<SubmittedJob, 'environment' | 'stdin' | 'workingDirectory'>,
+  options: BatchScriptOptions,
+): string {
+  const { folder, permit, idVariable, home, program, umask, setup } = options
+  const values = {
+    GIVEN_FOLDER: folder,
+    GIVEN_PERMIT: permit,
+    GIVEN_NO_PERMIT: String(NO_PERMIT),
+    GIVEN_ID_VARIABLE: idVariable,
+    GIVEN_HOME: home,
+    GIVEN_DIRECTORY: job.workingDirectory || home,
+    GIVEN_COMMAND: program,
+    GIVEN_VARIABLES: job.environment
+      .filter(({ name }) => name !== 'ATELIER_DIRECTORY')
+      .map(({ name, value }) => variableEntry(name, value)),
+    GIVEN_INPUT: job.stdin,
+    GIVEN_PRELUDE: options.prelude ?? '',
+    GIVEN_COMPANION: options.companion ?? '',
+    GIVEN_POLLS_FOR_STOP: options.pollsForStop ? 'yes' : '',
+    ...startValues({ umask, setup, loginSeconds: LOGIN_SECONDS }),
+  }
+  return withValues(BATCH_JOB, values, quoteForBatch)
+}
+
+/**
+ * Quotes a text for bash, which gets exactly this text. It escapes carriage returns, which sbatch refuses. No line begins
+ * with `#`, because batch systems read options from such lines. Throws a PluginError for a text with a zero byte.
+ */
+export function quoteForBatch(text: string): string {
+  if (text.includes('\0')) {
+    throw new PluginError(PLUGIN_ERROR.invalidRequest, 'The job contains a zero byte.')
+  }
+  return shellQuote(text)
+    .replaceAll('\r', () => `'$'\\r''`)
+    .replaceAll('\n#', `\n''#`)
+}

@@ -1,0 +1,47 @@
+# shellcheck shell=bash source=/dev/null
+# Reads the startup files of a login shell as bash does, runs the site's setup, and prints the result on descriptor 7. It
+# does so even if a file exits, fails, takes too long, or replaces the shell with `exec`. Without bash, it runs in sh.
+
+# Environment Modules define `module` as a function that only bash can export, so scripts would not have it. Setting
+# BASH_ENV makes each bash that runs a script define it. Lmod does this itself.
+atelier_export_module() {
+  if [ -z "${BASH_ENV:-}" ] && [ -r "${MODULESHOME:-}/init/bash" ] && command -v module >/dev/null; then
+    export BASH_ENV="$MODULESHOME/init/bash"
+  fi
+}
+
+atelier_save() {
+  (
+    [ -z "${BASH_VERSION:-}" ] || trap - DEBUG
+    set +eu
+    atelier_export_module
+    eval "$GIVEN_SETUP"
+    # Exported functions, such as `spack`, travel in one variable, whose size the system limits.
+    ATELIER_FUNCTIONS=$(declare -fx 2>/dev/null) || :
+    [ "${#ATELIER_FUNCTIONS}" -gt 100000 ] || export ATELIER_FUNCTIONS
+    /bin/sh -c "$GIVEN_SAVE_LOGIN" >&7 || :
+  )
+  # With `||` after the subshell, bash would ignore a `set -e` of the setup.
+  case $? in 0) ;; *) echo ATELIER_LOGIN=refused >&7 ;; esac
+}
+
+trap 'set +e; atelier_save' EXIT
+if [ -n "${BASH_VERSION:-}" ]; then
+  set -T
+  trap 'case "$BASH_COMMAND" in "exec "[!0-9\<\>\&\{]*) set +e; atelier_save ;; esac' DEBUG
+fi
+atelier_path=$PATH
+[ ! -r /etc/profile ] || . /etc/profile
+# Debian's profile resets PATH, which would hide the programs of a container image.
+case "$GIVEN_KEEP_PATH:$PATH:" in
+  :* | *:"$atelier_path":*) ;;
+  *) PATH=$atelier_path:$PATH ;;
+esac
+if [ -n "${BASH_VERSION:-}" ] && [ -r ~/.bash_profile ]; then . ~/.bash_profile
+elif [ -n "${BASH_VERSION:-}" ] && [ -r ~/.bash_login ]; then . ~/.bash_login
+elif [ -r ~/.profile ]; then . ~/.profile
+fi
+# A startup file may have replaced the trap.
+trap - EXIT
+set +e
+atelier_save

@@ -1,0 +1,24 @@
+# shellcheck shell=sh
+# Starts the job of a pod as all plugins do. The arguments are its command. pod-program.ts gives the values.
+. ../kit/start/start.sh
+. ./check-pod.sh
+
+# The log mixes both outputs anyway, and a single pipe keeps their order.
+exec 2>&1
+# Kubernetes shows this file in the status of the pod, so it takes the reason of a refusal.
+if [ -w /dev/termination-log ]; then exec 3>/dev/termination-log; fi
+if [ -n "$GIVEN_NODE" ]; then atelier_check_node "$GIVEN_NODE"; fi
+if [ -n "$GIVEN_WRITABLE" ]; then atelier_check_home "$GIVEN_WRITABLE"; fi
+if [ -n "$GIVEN_INPUT" ]; then exec <"$GIVEN_INPUT"; fi
+
+# The submitted variables come from the job's Secret, which may lack some of them.
+ATELIER_SUBMITTED=
+for ATELIER_NAME in $GIVEN_VARIABLES; do
+  eval "[ -n \"\${$ATELIER_NAME+set}\" ]" || continue
+  eval "ATELIER_SUBMITTED_$ATELIER_NAME=\$$ATELIER_NAME"
+  ATELIER_SUBMITTED="$ATELIER_SUBMITTED export $ATELIER_NAME=\"\$ATELIER_SUBMITTED_$ATELIER_NAME\";"
+done
+atelier_variables() { eval "$ATELIER_SUBMITTED"; }
+
+atelier_start "$GIVEN_DIRECTORY"
+exec "$@"

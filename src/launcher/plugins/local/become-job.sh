@@ -1,0 +1,40 @@
+# shellcheck shell=sh
+# Runs as the job's account. If the job works in the home directory, the script first checks that it exists. Then it starts
+# the job as all plugins do. The arguments are the working directory, the marker of mounted home directories or an empty
+# string, and the command. Until this point, all variables have harmless names, because LD_PRELOAD must not affect
+# processes of root.
+#
+# Descriptor 3 takes the reason why the job cannot start. job-command.ts sets the numbered variables.
+. ../kit/start/start.sh
+
+each() {
+  eval "ATELIER_TOTAL=\${$2COUNT:-0}"
+  ATELIER_INDEX=0
+  while [ "$ATELIER_INDEX" -lt "$ATELIER_TOTAL" ]; do
+    "$1" "$2$ATELIER_INDEX"
+    ATELIER_INDEX=$((ATELIER_INDEX + 1))
+  done
+}
+take() { eval "export \"\$$1\""; }
+atelier_variables() { each take ATELIER_ENV_; }
+
+unset ATELIER_BECOME_JOB ATELIER_HOME
+each take ATELIER_LOGIN_
+each unset ATELIER_LOGIN_
+atelier_variables
+case "$1/" in
+  "$HOME"/*)
+    echo "Your home directory $HOME does not respond. Please tell an administrator." >&3
+    # A lost file server never responds.
+    timeout -s KILL 20 /bin/sh -c "$GIVEN_CHECK_HOME" home "$2" "$HOME" || exit 126
+    echo >&3
+    ;;
+esac
+if [ ! -x "$ATELIER_DIRECTORY/." ]; then
+  atelier_refuse "$LOGNAME has no access to $ATELIER_DIRECTORY. An administrator must allow access to each directory above it (chmod o+x)."
+fi
+atelier_start "$1"
+each unset ATELIER_ENV_
+unset ATELIER_LOGIN_COUNT ATELIER_ENV_COUNT ATELIER_TOTAL ATELIER_INDEX
+shift 2
+exec "$@"

@@ -1,0 +1,5 @@
+# shellcheck shell=bash
+# Gives a job the variables that it would have if its user had run sbatch in the directory $GIVEN_SUBMIT_DIRECTORY. Slurm passes
+# the plugin's own options and variables on, and srun and sbatch in the job would obey them.
+unset SLURM_EXPORT_ENV SLURM_PROPAGATE SLURM_TIME_FORMAT
+export SLURM_SUBMIT_DIR="$GIVEN_SUBMIT_DIRECTORY"

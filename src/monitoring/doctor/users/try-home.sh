@@ -1,0 +1,17 @@
+# shellcheck shell=sh
+# Prints a word for the problem, or the time in ms for $3 files. $1 is the home directory, $2 a new folder in it.
+say() { echo "$1"; exit 0; }
+[ -e "$1" ] || say missing
+[ -d "$1" ] || say no-folder
+[ -O "$1" ] || say strange
+mkdir "$1/$2" 2>/dev/null || say closed
+trap 'cd /; rm -rf "$1/$2"' EXIT
+cd "$1/$2" || say closed
+set -C
+(: >lock) 2>/dev/null || say full
+(: >lock) 2>/dev/null && say no-locks
+mv lock renamed && [ -e renamed ] && [ ! -e lock ] || say no-rename
+began=$(date +%s%N)
+for file in $(seq "$3"); do echo "$file" >"$file" || say full; done
+ended=$(date +%s%N)
+echo $(((ended - began) / 1000000))

@@ -1,0 +1,25 @@
+import { AuditLog } from '../audit/audit-log.ts'
+import { chainKey } from '../audit/chain.ts'
+import { PruneAudit } from '../audit/prune-audit.ts'
+import { Spool } from '../audit/spool.ts'
+import { dataPaths } from '../config.ts'
+import { PostgresAuditStore } from '../database/stores/audit-store.ts'
+import type { OpenedNode } from './joined-cluster.ts'
+
+/** The audit log of a node, its store and its tasks. */
+export type AuditServices = ReturnType<typeof buildAudit>
+
+/** Creates the audit log of a node. `hint` runs a task. */
+export function buildAudit(opened: OpenedNode, hint: (task: string) => void) {
+  const { live, node, log, database, clusterKey } = opened
+  const store = new PostgresAuditStore({ database })
+  const spool = new Spool({ directory: dataPaths(live.config).audit, log })
+  const parts = { node, log, store, key: chainKey(clusterKey) }
+  const audit = new AuditLog({ ...parts, spool, hint: () => hint('store-audit') })
+  const prune = new PruneAudit({ ...parts, days: () => live.config.audit.retention_days })
+  live.onOutcome((details) =>
+    audit.record({ action: 'mistakes' in details ? 'config.refused' : 'config.reloaded', details }),
+  )
+  live.onChange(() => hint(prune.name))
+  return { audit, store, spool, tasks: [audit, prune] }
+}

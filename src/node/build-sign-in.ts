@@ -1,0 +1,170 @@
+import type { SignInWays } from '../api/sign-in/sign-in-ways.ts'
+import type { Audit } from '../audit/audit-event.ts'
+import { accountCache } from '../auth/account-access.ts'
+import { AppCookie } from '../auth/app-passes.ts'
+import { Arrivals } from '../auth/arrivals.ts'
+import { identifyClients } from '../auth/clients.ts'
+import { configuredLifetimes, SignInCookie } from '../auth/credentials.ts'
+import { FirstAccounts } from '../auth/first-accounts.ts'
+import { provideAccounts, requireAccount } from '../auth/openid/account-sources.ts'
+import { OpenIdSignIn } from '../auth/openid/openid-sign-in.ts'
+import { OpenIdSignOut } from '../auth/openid/openid-sign-out.ts'
+import { OpenIdProvider } from '../auth/openid/provider.ts'
+import { RenewClaims } from '../auth/openid/renew-claims.ts'
+import { ProviderUsers } from '../auth/openid/users.ts'
+import { SamlSignIn } from '../auth/saml/saml-sign-in.ts'
+import { verifyInThread } from '../auth/saml/verify-in-thread.ts'
+import { SealedText } from '../auth/sealed-text.ts'
+import { EndSignIns, SignIns } from '../auth/sign-ins.ts'
+import { SignOuts } from '../auth/sign-outs.ts'
+import { KnownUsers } from '../auth/users/known-users.ts'
+import { UserAccess } from '../auth/users/user-access.ts'
+import { UserAdministration } from '../auth/users/user-administration.ts'
+import type { User } from '../auth/users/user.ts'
+import { usesProvider } from '../config/tables/auth-table.ts'
+import { PostgresOpenIdSignIns } from '../database/stores/openid-sign-ins.ts'
+import { PostgresOpenIdUsers } from '../database/stores/openid-users.ts'
+import { PostgresProviderStore } from '../database/stores/provider-store.ts'
+import { PostgresSamlRequests } from '../database/stores/saml-requests.ts'
+import { PostgresSignOuts } from '../database/stores/sign-outs.ts'
+import { PostgresUserChanges } from '../database/stores/user-changes.ts'
+import { PostgresUserStore } from '../database/stores/user-store.ts'
+import type { Launcher } from '../launcher/service/launcher.ts'
+import { findAccount, refreshAccounts } from '../system/accounts.ts'
+import { ownCommand } from '../system/own-command.ts'
+import { Tally } from '../system/tally.ts'
+import type { OpenedNode } from './joined-cluster.ts'
+
+/** The services that identify users and clients. Nothing is started. */
+export type SignInServices = ReturnType<typeof buildSignIn>
+
+type SignInNode = Pick<OpenedNode, 'live' | 'clusterKey' | 'hops' | 'log'> & {
+  readonly database: Pick<OpenedNode['database'], 'query'>
+  readonly audit: Audit
+  readonly createAccount: Launcher['createAccount']
+}
+
+/** Creates the services that identify users and clients. */
+export function buildSignIn(opened: SignInNode) {
+  const { live, clusterKey, hops, database, audit, log } = opened
+  const { config } = live
+  const clients = identifyClients(config, hops)
+  const lifetimes = configuredLifetimes(live)
+  const claims = new ProviderUsers({ store: new PostgresOpenIdUsers({ database }) })
+  const hasProvider = usesProvider(config.auth.method)
+  if (hasProvider) provideAccounts(live, claims)
+  const cache = accountCache(live, log)
+  const lookUpAgain = async (name: string): Promise<void> => {
+    await refreshAccounts()
+    // Twice, because the first call may join a lookup that has read the earlier claims.
+    await cache.lookUpNow(name)
+    await cache.lookUpNow(name)
+  }
+  const onChange = async (user: User, before: User | undefined): Promise<void> => {
+    const { name, uid, signedInAt } = user
+    const isOutdated = uid !== before?.uid || Number(signedInAt) !== Number(before.signedInAt)
+    // The node at which the user has signed in knows a newer account and newer groups.
+    const isInUse = cache.found(name) !== undefined || (hasProvider && before !== undefined)
+    if (isOutdated && isInUse) await lookUpAgain(name)
+    await signIns.closeRefused(name)
+  }
+  const users = new KnownUsers({
+    store: new PostgresUserStore({ database }),
+    // If a source of accounts does not answer, the task that ends sign-ins tries again.
+    onChange: (user, before) => void onChange(user, before).catch(() => undefined),
+    log,
+  })
+  const accounts = new UserAccess({
+    accounts: cache,
+    users,
+    findAccount: config.auth.method === 'link' ? undefined : findAccount,
+    claimsLast: () => (hasProvider ? lifetimes().absolute : undefined),
+    log,
+  })
+  const signOuts = new SignOuts({
+    store: new PostgresSignOuts({ database }),
+    onSignedOut: ({ user }) => signIns.closeSignedOut(user),
+  })
+  const cookie = new SignInCookie({ clusterKey })
+  const signIns: SignIns = new SignIns({
+    cookie,
+    signOuts,
+    accounts,
+    lifetimes,
+    readAgain: (name) => users.readSome([name]).then(() => lookUpAgain(name)),
+    proxiedUser: clients.proxiedUser,
+    // Pages of web apps can set cookies for the domain that they share with Atelier.
+    onlySecure: (request) => config.routing.app_domain !== undefined && clients.isSecure(request),
+  })
+  const renewals = new PostgresProviderStore({ database })
+  const { renewClaims, ...openId } = buildOpenId(opened, { claims, users, signIns, renewals })
+  return {
+    ...clients,
+    ...openId,
+    saml: new SamlSignIn({
+      ...opened,
+      answered: new PostgresSamlRequests(opened),
+      verify: verifyInThread(),
+    }),
+    cookie,
+    appCookie: new AppCookie({ clusterKey }),
+    signIns,
+    signOuts,
+    accounts,
+    users,
+    claims,
+    userAdministration: new UserAdministration({
+      users,
+      store: new PostgresUserChanges({ database }),
+      signIns,
+      hasAccount: async (name) => (await findAccount(name)) !== undefined,
+      audit,
+    }),
+    arrivals: new Arrivals({
+      signIns,
+      access: accounts,
+      users,
+      provider: renewals,
+      claims,
+      audit,
+      firstAccounts: new FirstAccounts({ ...opened, users }),
+      requireAccount: (user) => requireAccount(user, live.config.auth.openid_accounts),
+    }),
+    tasks: [
+      new EndSignIns({ signIns }),
+      accounts,
+      ...(config.auth.method === 'openid' ? [renewClaims] : []),
+    ],
+    lifetimes,
+    wrongSecrets: new Tally(['sign-in', 'token']),
+    ways: (): SignInWays => ({
+      method: config.auth.method,
+      signInUrl: live.config.auth.sign_in_url ?? null,
+      signOutUrl: live.config.auth.sign_out_url ?? null,
+      linkCommand: ownCommand('sign-in'),
+    }),
+  }
+}
+
+function buildOpenId(
+  opened: SignInNode,
+  parts: {
+    readonly claims: ProviderUsers
+    readonly users: KnownUsers
+    readonly signIns: SignIns
+    readonly renewals: PostgresProviderStore
+  },
+) {
+  const common = { ...opened, ...parts, provider: new OpenIdProvider(opened) }
+  const openId = new OpenIdSignIn(common)
+  return {
+    openId,
+    openIdSignOut: new OpenIdSignOut({ ...common, store: new PostgresOpenIdSignIns(opened) }),
+    renewClaims: new RenewClaims({
+      ...common,
+      store: parts.renewals,
+      sealed: new SealedText(opened),
+      identityIn: (answer) => openId.identityIn(answer),
+    }),
+  }
+}

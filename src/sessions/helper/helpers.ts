@@ -1,0 +1,231 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { AtelierError } from '../../errors.ts'
+import { endJob } from '../../launcher/end-job.ts'
+import type { Job } from '../../launcher/service/job.ts'
+import type { Launcher, LauncherClusters } from '../../launcher/service/launcher.ts'
+import type { Log } from '../../log.ts'
+import { runningTime } from '../../system/running-time.ts'
+import { SessionAgents } from '../external/session-agents.ts'
+import { connectToIde, type IdePlace } from '../ide-connection.ts'
+import { HelperUnavailable } from './helper-error.ts'
+import { type HelperJob, helperSpec, newestHelper, nextNumber } from './helper-job.ts'
+import {
+  mustRest,
+  type Need,
+  nextHelperStep,
+  type Phase,
+  phaseOf,
+  statusOf,
+} from './next-helper-step.ts'
+
+/** How long a request waits for a helper, in ms: less than the timeouts of proxies. */
+const REQUEST_MS = 25_000
+/** Like `REQUEST_MS`, while the cluster has no room, so that the user soon reads why. */
+const BLOCKED_REQUEST_MS = 2000
+/** How long work still needs a helper after its last request, in ms. Pages repeat their requests sooner. */
+const WORK_MS = 30_000
+const LOOK_AGAIN_MS = 200
+const CONNECT_MS = 2000
+const TAIL_BYTES = 300
+
+interface HelpersParts {
+  /** The external cluster in which helpers run. */
+  readonly cluster: string
+  /** The cluster's own range of ports for agents. */
+  readonly agentPorts: string | undefined
+  /** The tag of all helpers of this cluster of nodes. */
+  readonly tag: string
+  readonly launcher: Pick<Launcher, 'submit' | 'tail'> &
+    Pick<LauncherClusters, 'find' | 'get' | 'control' | 'network'>
+  /** Returns the key of an agent. */
+  readonly keyOf: (owner: { readonly id: string; readonly epoch: number }) => Buffer
+  readonly uidOf: (user: string) => Promise<number>
+  readonly log: Log
+}
+
+/** The start of a user's helper, which all requests of this node share. Times are running time. */
+interface Start {
+  readonly user: string
+  /** When work last asked for the helper. */
+  workAt: number
+  seen: { readonly phase: Phase; readonly since: number; readonly status: string }
+}
+
+/** A start with the account for which it is. A name may pass to another account, which must not get the old helper. */
+interface Owner {
+  readonly start: Start
+  readonly id: string
+  readonly tags: readonly string[]
+}
+
+/**
+ * Starts the helpers of users. A helper is a small job on an external cluster that runs the user's file server, because the
+ * nodes may not see the homes there. All nodes find the same helper by its tags and derive its key. The helper ends when no
+ * node uses it.
+ */
+export class Helpers {
+  readonly #parts: HelpersParts
+  readonly #agents: SessionAgents
+  readonly #stopping = new AbortController()
+  readonly #starts = new Map<string, { start: Start; place: Promise<IdePlace> }>()
+  readonly #failures = new Map<string, { end: 'drop' | 'fail'; at: number; status: string }>()
+
+  constructor(parts: HelpersParts) {
+    this.#parts = parts
+    this.#agents = new SessionAgents(parts)
+  }
+
+  /** Returns where the user's helper listens. Throws HelperUnavailable, also while the start continues. */
+  async placeOf(user: string, need: Need): Promise<IdePlace> {
+    const { start, place } = this.#starts.get(user) ?? this.#begin(user)
+    const asked = runningTime()
+    for (;;) {
+      if (need === 'work') start.workAt = runningTime()
+      const found = await Promise.race([place, delay(LOOK_AGAIN_MS)])
+      if (found !== undefined) return found
+      const { phase, since, status } = start.seen
+      const now = runningTime()
+      const isBlocked = phase === 'blocked' && now - Math.max(since, asked) >= BLOCKED_REQUEST_MS
+      if (isBlocked || now - asked >= REQUEST_MS) throw this.#unavailable(status, true)
+    }
+  }
+
+  /** Ends all starts, and cancels the helpers that still wait. */
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    await Promise.allSettled([...this.#starts.values()].map(({ place }) => place))
+  }
+
+  #begin(user: string): { start: Start; place: Promise<IdePlace> } {
+    const seen = { phase: 'starting', since: runningTime(), status: '' } as const
+    const start = { user, workAt: -Infinity, seen }
+    const begun = { start, place: this.#run(start).finally(() => this.#starts.delete(user)) }
+    this.#starts.set(user, begun)
+    return begun
+  }
+
+  async #run(start: Start): Promise<IdePlace> {
+    const { cluster, tag, launcher, uidOf } = this.#parts
+    const { user } = start
+    const uid = await uidOf(user)
+    const owner = { start, id: `helper.${user}.${uid}`, tags: [tag, `uid:${uid}`] }
+    const newest = newestHelper((await launcher.find({ cluster, user, tags: owner.tags })).jobs)
+    const isAlive = newest !== undefined && phaseOf(newest.job) !== 'ended'
+    if (!isAlive) this.#requireRest(start, newest?.job)
+    let helper = isAlive ? newest : await this.#submit(owner, newest?.number)
+    let wasRunning = isAlive && phaseOf(newest.job) === 'running'
+    for (;;) {
+      const place = await this.#follow(owner, helper, wasRunning)
+      if (place !== undefined) {
+        this.#failures.delete(user)
+        return place
+      }
+      helper = await this.#submit(owner, helper.number)
+      wasRunning = false
+    }
+  }
+
+  /** Throws if the last helper has just failed, so that pages which retry do not start one job after another. */
+  #requireRest(start: Start, last: Job | undefined): void {
+    const need = needOf(start)
+    const own = this.#failures.get(start.user)
+    if (own !== undefined && mustRest(own.end, runningTime() - own.at, need)) {
+      throw this.#unavailable(own.status)
+    }
+    // Another node has dropped it.
+    if (last?.status === 'Canceled' && mustRest('drop', agoMs(last.lastUpdateTime), need)) {
+      throw this.#unavailable('')
+    }
+  }
+
+  async #submit({ start, id, tags }: Owner, last: number | undefined): Promise<HelperJob> {
+    const { cluster, launcher, keyOf, agentPorts } = this.#parts
+    const number = nextNumber(last, Date.now())
+    const key = keyOf({ id, epoch: number })
+    const spec = helperSpec({ user: start.user, cluster, tags, number, key, agentPorts })
+    try {
+      return { job: await launcher.submit(spec, [...tags, number].join('.')), number }
+    } catch (error) {
+      if (!(error instanceof AtelierError) || error.code !== 'BAD_REQUEST') throw error
+      throw this.#failed(start, 'fail', error.message)
+    }
+  }
+
+  /** Waits until a helper answers. Returns undefined if it must be replaced. */
+  async #follow(owner: Owner, helper: HelperJob, wasRunning: boolean) {
+    const { launcher } = this.#parts
+    const { start } = owner
+    let { job } = helper
+    start.seen = { phase: phaseOf(job), since: runningTime(), status: statusOf(job) }
+    while (!this.#stopping.signal.aborted) {
+      const step = nextHelperStep({
+        job,
+        ageMs: agoMs(job.submissionTime),
+        phaseMs: runningTime() - start.seen.since,
+        wasRunning,
+        need: needOf(start),
+      })
+      if (step === 'replace') return undefined
+      if (step === 'drop' || step === 'fail') {
+        const status = (await this.#lastWords(job)) || start.seen.status
+        await endJob(launcher, job, 'kill').catch(() => undefined)
+        throw this.#failed(start, step, status)
+      }
+      const place = step === 'connect' ? await this.#connect(owner, helper) : undefined
+      if (place !== undefined) return place
+      await delay(LOOK_AGAIN_MS)
+      job = (await launcher.get(job.id)) ?? { ...job, status: 'Killed' }
+      const phase = phaseOf(job)
+      const since = phase === start.seen.phase ? start.seen.since : runningTime()
+      const status = statusOf(job) || (job.status === 'Canceled' ? start.seen.status : '')
+      start.seen = { phase, since, status }
+    }
+    if (job.status === 'Pending') await launcher.control(job.id, 'cancel')
+    throw this.#unavailable('', true)
+  }
+
+  /** Returns where a running helper listens; undefined if its file server does not answer yet. */
+  async #connect({ id }: Owner, { job, number: epoch }: HelperJob): Promise<IdePlace | undefined> {
+    const { launcher, keyOf, agentPorts } = this.#parts
+    try {
+      const network = await launcher.network(job.id)
+      const found = await this.#agents.find({ id, epoch }, network, CONNECT_MS, false, agentPorts)
+      if (typeof found !== 'object') return undefined
+      const place = { ...found, key: keyOf({ id, epoch }) }
+      const connection = await connectToIde(place, CONNECT_MS)
+      connection.destroy()
+      return place
+    } catch {
+      return undefined
+    }
+  }
+
+  /** Explains why a helper that has run did not answer; empty for other helpers. */
+  async #lastWords(job: Job): Promise<string> {
+    if (job.status === 'Running' || job.exitCode === 0) {
+      return 'The job ran, but the nodes of Atelier cannot connect to it.'
+    }
+    if (job.exitCode === null) return ''
+    const output = await this.#parts.launcher.tail(job.id, TAIL_BYTES).catch(() => '')
+    const lines = output.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim()
+    return [job.statusMessage || `It ended with exit code ${job.exitCode}.`, lines].join(' ').trim()
+  }
+
+  #failed({ user }: Start, end: 'drop' | 'fail', status: string): HelperUnavailable {
+    this.#failures.set(user, { end, at: runningTime(), status })
+    this.#parts.log.warn({ user, status }, 'the helper of a user could not start')
+    return this.#unavailable(status)
+  }
+
+  #unavailable(status: string, isPending = false): HelperUnavailable {
+    return new HelperUnavailable({ cluster: this.#parts.cluster, isPending, status })
+  }
+}
+
+function needOf({ workAt }: Start): Need {
+  return runningTime() - workAt < WORK_MS ? 'work' : 'glance'
+}
+
+function agoMs(time: string): number {
+  return Date.now() - Date.parse(time)
+}

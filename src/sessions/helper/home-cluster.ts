@@ -1,0 +1,20 @@
+/** The Launcher cluster in which a node reads homes. undefined is the default cluster. */
+export type HomeCluster =
+  | { readonly usesHelpers: true; readonly cluster: string }
+  | { readonly usesHelpers: false; readonly cluster: string | undefined }
+
+/**
+ * Decides where a node reads homes. `external` is the default cluster if that is an external one. A scheduler such as Slurm
+ * shares its homes with the nodes, so a local cluster spares its queue. Pods may have other homes and programs than nodes.
+ */
+export function homeCluster(
+  clusters: Readonly<Record<string, { readonly type: string }>>,
+  external: string | null,
+): HomeCluster {
+  if (external === null) return { usesHelpers: false, cluster: undefined }
+  const local = Object.keys(clusters).find((name) => clusters[name]?.type === 'local')
+  if (local === undefined || clusters[external]?.type === 'kubernetes') {
+    return { usesHelpers: true, cluster: external }
+  }
+  return { usesHelpers: false, cluster: local }
+}

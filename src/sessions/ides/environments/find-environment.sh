@@ -1,0 +1,49 @@
+# shellcheck shell=sh
+# The rule by which a folder gets its Python environment. Sessions, kernels, jobs and schedules share it. The caller sets
+# `home`.
+# shellcheck disable=SC2154
+
+# Jupyter's build has a template of personal environments, and uv. Atelier's image names its own build, and
+# container-python.sh mirrors that of the host.
+jupyter_build=${ATELIER_MIRRORED_BUILD:-${ATELIER_KIT:-${GIVEN_JUPYTER_BUILD:-/nonexistent}}}
+environment=
+
+has_python() { [ -x "$environment/bin/python" ]; }
+
+# Sets `environment` to that of the project which contains the folder $1, and `at` to the folder of the project.
+find_project_environment() {
+  at=$1
+  while :; do
+    for environment in "$at/.venv" "$at/.pixi/envs/default"; do
+      # In a shared folder, the environment of another account may be a trap.
+      if [ -O "$environment" ] && has_python; then return 0; fi
+    done
+    case "$at" in "$home") break ;; /*/*) at=${at%/*} ;; *) break ;; esac
+  done
+  environment=
+  return 1
+}
+
+# Sets `environment` to the personal one, which may not exist yet, or to an empty text if there can be none. The Python of a
+# cluster's modules or of a container image takes its place, because the personal one would hide its packages.
+find_personal_environment() {
+  environment=${ATELIER_SITE_PYTHON:-}
+  if [ -n "$environment" ] && [ -x "$environment/bin/python3" ]; then return 0; fi
+  for template in "$jupyter_build"/environments/python3*; do environment=$home/.virtualenvs/${template##*/}; done
+  if [ -d "$template" ]; then return 0; fi
+  # A host without Jupyter can still use an existing environment.
+  for environment in "$home"/.virtualenvs/python3*; do
+    if has_python; then return 0; fi
+  done
+  environment=
+}
+
+# Sets `environment` for the folder $1, to an empty text if there is none.
+find_environment() {
+  if find_project_environment "$1"; then return 0; fi
+  # The startup files of the user's login shell may activate an environment.
+  for environment in "${VIRTUAL_ENV:-/nonexistent}" "${CONDA_PREFIX:-/nonexistent}"; do
+    if has_python; then return 0; fi
+  done
+  find_personal_environment
+}

@@ -1,0 +1,122 @@
+# shellcheck shell=sh
+# Prints a line for each Python and R that the current account can run, which language-version.ts reads.
+. ./load-module.sh
+. ./known-environments.sh
+. ./remembered-environments.sh
+home=$HOME
+# Atelier's image has its IDEs in another folder than the nodes.
+jupyter_build=${ATELIER_KIT:-$GIVEN_JUPYTER_BUILD}
+rstudio_build=${ATELIER_KIT:+${ATELIER_KIT%/*}/rstudio}
+rstudio_build=${rstudio_build:-$GIVEN_RSTUDIO_BUILD}
+
+# How many seconds a program may take to print its version, and a search through the home directory.
+patience=10
+search_seconds=5
+
+tell() {
+  case "$2$3$4" in *[[:cntrl:]]*) return 0 ;; esac
+  printf 'atelier-version\t%s\t%s\t%s\t%s\t%s\n' "$1" "$2" "$3" "$4" "$5"
+}
+
+ask_python() {
+  if [ ! -x "$3" ] || [ -d "$3" ]; then return 0; fi
+  reported=$(timeout "$patience" "$3" -c "$GIVEN_DESCRIBE_PYTHON" 2>/dev/null </dev/null) || return 0
+  case "$1 $reported" in
+    venv*0 | conda*0)
+      short=${reported%%	*}
+      if [ -d "$jupyter_build/environments/python${short%.*}" ]; then reported=${reported%0}1; fi
+      ;;
+  esac
+  tell python "$1" "$2" "$3" "$reported"
+}
+
+ask_r() {
+  if [ ! -x "$3" ] || [ -d "$3" ]; then return 0; fi
+  reported=$(timeout "$patience" "$3" --version 2>/dev/null </dev/null | sed -n 's/^R version \([0-9.]*\).*/\1/p')
+  home=$(timeout "$patience" "$3" RHOME 2>/dev/null </dev/null) || return 0
+  linking=static
+  if [ -e "$home/lib/libR.so" ]; then linking=shared; fi
+  tell r "$1" "$2" "$3" "$(printf '%s\t%s\t1\t%s' "$reported" "$home" "$linking")"
+}
+
+found_in_path() {
+  saved=$IFS
+  IFS=:
+  for folder in $PATH; do
+    IFS=$saved
+    case "$folder" in /*) "$2" path "$folder" "$folder/$1" ;; esac
+    for program in "$folder/$1".[0-9] "$folder/$1".[0-9][0-9]; do "$2" path "$folder" "$program"; done
+  done
+  IFS=$saved
+}
+
+ask_place() {
+  source=other
+  if [ -f "$2/pyvenv.cfg" ]; then source=venv; elif [ -d "$2/conda-meta" ]; then source=conda; fi
+  name=$2
+  if [ "$source" != other ]; then name=${2##*/}; fi
+  if [ "$source" != other ] && [ "$1" = python ]; then note_environment "$2"; fi
+  program=$2
+  if [ -d "$2" ]; then
+    if [ "$1" = python ]; then program=$2/bin/python3; else program=$2/bin/R; fi
+  fi
+  "ask_$1" "$source" "$name" "$program"
+}
+
+ask_module() {
+  (
+    load_module "$2" || exit 0
+    if [ "$1" = python ]; then program=$(command -v python3); else program=$(command -v R); fi
+    "ask_$1" module "$2" "$program"
+  )
+}
+
+read_environment() {
+  describe_environment "$1"
+  if [ -x "$1/bin/python3" ]; then
+    note_environment "$1"
+    kernel=0
+    if has_kernel "$1"; then kernel=1; fi
+    tell python "$source" "$name" "$1/bin/python3" "$(printf '%s\t%s\t%s' "$version" "$1" "$kernel")"
+  fi
+  if [ -x "$1/bin/R" ]; then
+    version_in_records "$1" r-base
+    tell r "$source" "$name" "$1/bin/R" "$(printf '%s\t%s\t1' "$version" "$1/lib/R")"
+  fi
+}
+
+# Finds the environments in the home directory, and the known ones elsewhere. It reads their descriptions, because
+# starting each Python would take too long. It skips the builds of RStudio, whose real paths do not survive updates.
+{
+  timeout "$search_seconds" find "$HOME" -maxdepth 5 \
+    '(' -name node_modules -o -name site-packages -o -name pkgs -o -name .cache -o -name .git -o -name '.rstudio-??????' ')' -prune \
+    -o '(' -name pyvenv.cfg -o -name conda-meta ')' -print | sed 's,/[^/]*$,,'
+  known_environments
+} 2>/dev/null | sort -u | head -n 200 | while IFS= read -r place; do read_environment "$place"; done
+remembered_lines | while IFS= read -r line; do printf 'atelier-folder\t%s\n' "$line"; done
+
+found_in_path python3 ask_python
+for folder in "$GIVEN_OPT"/python/*; do ask_python opt "$folder" "$folder/bin/python3"; done
+for folder in "${PYENV_ROOT:-$HOME/.pyenv}"/versions/*; do
+  ask_python pyenv "${folder##*/}" "$folder/bin/python3"
+done
+eval "set -- $GIVEN_PYTHON_PLACES"
+for place; do ask_place python "$place"; done
+eval "set -- $GIVEN_PYTHON_MODULES"
+for name; do ask_module python "$name"; done
+
+found_in_path R ask_r
+for folder in "$GIVEN_OPT"/R/*; do ask_r opt "$folder" "$folder/bin/R"; done
+eval "set -- $GIVEN_R_PLACES"
+for place; do ask_place r "$place"; done
+eval "set -- $GIVEN_R_MODULES"
+for name; do ask_module r "$name"; done
+
+# Finds the Rs of RStudio's build, and notes whether RStudio Server is at its standard place.
+if [ -n "$rstudio_build" ]; then
+  ask_r other 'installed with RStudio' "$rstudio_build/r/bin/R"
+  program=$(readlink -- "$rstudio_build/default-r")
+  case "$program" in /*) ask_r other "${program%/*}" "$program" ;; esac
+  if [ -x /usr/lib/rstudio-server/bin/rserver ]; then echo atelier-rserver; fi
+fi
+exit 0

@@ -1,0 +1,11 @@
+# shellcheck shell=sh
+# Creates a missing library of the user in `home`. R uses that library only if its folder exists, and cannot install
+# packages from a notebook or job without it.
+# shellcheck disable=SC2154
+make_r_library() {
+  root=$(R RHOME) && version=$(sed -n 's/^Version: //p' "$root/library/base/DESCRIPTION") || return 0
+  for library in "$home"/R/*-library/"${version%.*}"; do
+    if [ -d "$library" ]; then return 0; fi
+  done
+  nice -n 19 R --vanilla --slave -e 'dir.create(strsplit(Sys.getenv("R_LIBS_USER"), ":")[[1]][1], recursive = TRUE)'
+}

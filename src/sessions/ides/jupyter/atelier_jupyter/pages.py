@@ -1,0 +1,86 @@
+"""Adds the user's extensions, and the messages about what was ignored, to the pages of JupyterLab and Notebook."""
+
+import glob
+import json
+import os
+import sys
+
+from jupyter_server.base.handlers import APIHandler
+from jupyter_server.serverapp import ServerApp
+from jupyter_server.utils import url_path_join
+from tornado import web
+
+from . import problems
+from .extensions import LINKS, Extensions, is_of_server
+
+
+def install():
+    load = ServerApp.load_server_extensions
+
+    def load_server_extensions(server):
+        try:
+            link(server)
+        except Exception:
+            server.log.exception("Atelier cannot add your extensions to this Jupyter.")
+        load(server)
+
+    ServerApp.load_server_extensions = load_server_extensions
+
+
+def link(server):
+    apps = [app for apps in server.extension_manager.extension_apps.values() for app in apps]
+    apps = [app for app in apps if app.has_trait("labextensions_path")]
+    usual = list(dict.fromkeys(folder for app in apps for folder in app.labextensions_path))
+    own = [folder for folder in usual if is_of_server(folder)]
+
+    def folders():
+        # The templates have the extension for widgets, which personal environments do not copy.
+        templates = glob.glob(glob.escape(os.path.realpath(sys.prefix + "/../environments")) + "/python3*")
+        prefixes = [os.environ.get("ATELIER_PYTHON_PREFIX", "/nonexistent"), *environments_of_kernels(server), *templates]
+        found = [os.path.join(prefix, "share/jupyter/labextensions") for prefix in prefixes]
+        return list(dict.fromkeys(found + [folder for folder in usual if folder not in own]))
+
+    extensions = Extensions(own, folders)
+    settings = server.web_app.settings
+    other_hook = settings.get("page_config_hook")
+
+    def page_config_hook(handler, config):
+        switch = handler.get_query_argument("user-extensions", None)
+        if switch is not None:
+            extensions.is_off = switch == "off"
+        try:
+            has_changed = extensions.update()
+        except OSError:
+            server.log.exception("Atelier cannot update the links to your extensions.")
+            has_changed = False
+        if has_changed:
+            # Jupyter has read the extensions before it calls this hook.
+            return handler.get_page_config()
+        config["atelier"] = json.dumps(
+            {
+                "ignored": problems.messages() + extensions.problems,
+                "extensions": sorted(extensions.links),
+                "isOff": extensions.is_off,
+            }
+        )
+        return other_hook(handler, config) if other_hook else config
+
+    class InstalledExtensions(APIHandler):
+        @web.authenticated
+        def get(self):
+            self.finish(json.dumps([] if extensions.is_off else sorted(extensions.find()[0])))
+
+    settings["page_config_hook"] = page_config_hook
+    server.web_app.add_handlers(".*$", [(url_path_join(server.base_url, "api/atelier/extensions"), InstalledExtensions)])
+    for app in apps:
+        app.labextensions_path = [*own, LINKS]
+
+
+def environments_of_kernels(server):
+    """Yields the environment that each of Atelier's kernels names, and for other kernels that of their program."""
+    for kernel in server.kernel_spec_manager.get_all_specs().values():
+        spec = kernel["spec"]
+        program = (spec.get("argv") or [""])[0]
+        prefix = spec.get("metadata", {}).get("atelier", {}).get("prefix") or os.path.dirname(os.path.dirname(program))
+        if os.path.isabs(prefix):
+            yield prefix

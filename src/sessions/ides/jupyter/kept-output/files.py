@@ -1,0 +1,83 @@
+# Reads and writes notebook files. Nothing here awaits, so no request of a page comes between a check and a write.
+from __future__ import annotations
+
+import hashlib
+import itertools
+import json
+import os
+import time
+from contextlib import suppress
+
+import nbformat
+
+RECEIPT_DAYS = 30
+
+
+class Files:
+    def __init__(self, contents) -> None:
+        self._contents = contents
+        self._receipts = os.path.expanduser("~/.local/share/atelier/jupyter/kept-output")
+
+    # Returns the bytes of a file and the hash by which pages know this version, or two times None.
+    def read(self, path: str) -> tuple[bytes | None, str | None]:
+        try:
+            with open(self._contents._get_os_path(path), "rb") as file:
+                data = file.read()
+        except OSError:
+            return None, None
+        return data, hashlib.new(self._contents.hash_algorithm, data).hexdigest()
+
+    def parse(self, path: str, data: bytes) -> dict:
+        notebook = nbformat.reads(data.decode(), as_version=4)
+        self._contents.mark_trusted_cells(notebook, path)
+        return notebook
+
+    def is_writable(self, path: str) -> bool:
+        return os.access(self._contents._get_os_path(path), os.W_OK)
+
+    # Saves as Jupyter does, with the user's hooks and signature. Returns the hash, or None if the file's hash is not
+    # `expected` any more.
+    def write(self, path: str, notebook: dict, expected: str | None) -> str | None:
+        contents = self._contents
+        os_path = contents._get_os_path(path)
+        model = {"type": "notebook", "path": path, "content": notebook}
+        contents.run_pre_save_hooks(model=model, path=path)
+        signed = nbformat.from_dict(model["content"])
+        contents.check_and_sign(signed, path)
+        data = (nbformat.writes(signed, version=nbformat.NO_CONVERT) + "\n").encode(errors="replace")
+        if self.read(path)[1] != expected:
+            return None
+        with contents.atomic_writing(os_path, text=False) as file:
+            file.write(data)
+            # On a full disk, Jupyter restores the old file only if the error comes inside this block.
+            file.flush()
+            os.fsync(file.fileno())
+        with suppress(Exception):
+            contents.run_post_save_hooks(model=model, os_path=os_path)
+        return hashlib.new(contents.hash_algorithm, data).hexdigest()
+
+    # Returns a free path beside a notebook, or in the top folder if its own folder is gone or closed.
+    def path_of_copy(self, path: str) -> str:
+        stem = os.path.splitext(path)[0]
+        if not self.is_writable(os.path.dirname(path)):
+            stem = os.path.basename(stem)
+        paths = (f"{stem}-output{number if number > 1 else ''}.ipynb" for number in itertools.count(1))
+        return next(each for each in paths if not os.path.lexists(self._contents._get_os_path(each)))
+
+    # A receipt says from which versions a file was made, and by which runs. A page that slept while its session was
+    # stopped needs it to tell these changes from those of other programs.
+    def write_receipt(self, file_hash: str, receipt: dict, former_hash: str) -> None:
+        os.makedirs(self._receipts, mode=0o700, exist_ok=True)
+        for entry in os.scandir(self._receipts):
+            with suppress(FileNotFoundError):
+                if entry.name == former_hash or entry.stat().st_mtime < time.time() - RECEIPT_DAYS * 86400:
+                    os.remove(entry.path)
+        with open(os.path.join(self._receipts, file_hash), "w") as file:
+            json.dump(receipt, file)
+
+    def read_receipt(self, file_hash: str) -> dict | None:
+        try:
+            with open(os.path.join(self._receipts, file_hash)) as file:
+                return json.load(file)
+        except (OSError, ValueError):
+            return None

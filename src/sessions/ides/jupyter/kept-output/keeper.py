@@ -1,0 +1,171 @@
+# The extension of Jupyter Server that keeps the output of cells while no page receives it.
+#
+# page.js marks the cells that it runs, and confirms their output every second. The server records all their output. It
+# writes the file only for output that the page has not confirmed, and only if the file is still the version that a page
+# loaded or saved. Otherwise the output goes into a copy. Pages ask for what they have missed, also before they save.
+from __future__ import annotations
+
+import atexit
+import json
+
+from jupyter_server.auth.decorator import authorized
+from jupyter_server.base.handlers import APIHandler
+from jupyter_server.services.contents.fileio import FileManagerMixin
+from jupyter_server.services.kernels.connection.channels import ZMQChannelsWebsocketConnection
+from jupyter_server.utils import url_path_join
+from tornado import ioloop, web
+
+from .connection import watched_connection
+from .files import Files
+from .kernels import KernelWatch
+from .notebooks import Notebook, news_from_receipt
+from .runs import Run
+
+
+class Keeper:
+    def __init__(self, server) -> None:
+        self.files = Files(server.contents_manager)
+        self.notebooks: dict[str, Notebook] = {}
+        self._server = server
+        self._watches: dict[str, KernelWatch] = {}
+        self._is_writing = False
+        self._timer = ioloop.PeriodicCallback(self._tick, 500)
+
+    def watch(self, kernel: str) -> KernelWatch:
+        if kernel not in self._watches:
+            self._watches[kernel] = KernelWatch(self._server.kernel_manager.get_kernel(kernel))
+        self.check(kernel)
+        if not self._timer.is_running():
+            self._timer.start()
+        return self._watches[kernel]
+
+    def check(self, kernel: str) -> None:
+        watch = self._watches.get(kernel)
+        if watch and kernel not in self._server.kernel_manager:
+            del self._watches[kernel]
+            watch.close()
+            for streams in watch.held.values():
+                for held in streams.values():
+                    held.stream.close()
+        elif watch and watch.manager.has_kernel:
+            watch.check()
+
+    def start_run(self, kernel: str, client: str, message: dict) -> None:
+        metadata, watch = message["metadata"], self.watch(kernel)
+        mark = metadata["atelier"]
+        run = Run(
+            id=message["header"]["msg_id"],
+            cell=metadata["cellId"],
+            code=message["content"]["code"],
+            kernel=kernel,
+            kernel_name=watch.manager.kernel_name,
+            client=client,
+            page=mark["page"],
+            index=mark["index"],
+            source=mark["source"],
+        )
+        notebook = self.notebooks.setdefault(mark["path"], Notebook(mark["path"], self.files))
+        notebook.start(run, mark["hash"], metadata.get("deletedCells") or [])
+        watch.start(run)
+
+    def before_save(self, model: dict, path: str, **_) -> None:
+        if not self._is_writing and path in self.notebooks and model.get("type") == "notebook":
+            self.notebooks[path].before_save(model["content"]["cells"])
+
+    def after_save(self, model: dict, **_) -> None:
+        notebook = self.notebooks.get(model["path"])
+        if notebook and not self._is_writing:
+            notebook.after_save()
+
+    async def on_file_event(self, logger, schema_id: str, data: dict) -> None:
+        if data["action"] == "rename":
+            old, new = data["source_path"].strip("/"), data["path"].strip("/")
+            for path in [each for each in self.notebooks if f"{each}/".startswith(f"{old}/")]:
+                notebook = self.notebooks.pop(path)
+                notebook.path = new + path[len(old) :]
+                self.notebooks[notebook.path] = notebook
+
+    def write_all(self) -> None:
+        for notebook in self.notebooks.values():
+            if notebook.unkept_runs():
+                self._write(notebook, lambda each: each.write(each.unkept_runs()))
+
+    def _tick(self) -> None:
+        for kernel in list(self._watches):
+            self.check(kernel)
+        for path, notebook in list(self.notebooks.items()):
+            self._write(notebook, Notebook.write_if_due)
+            if not notebook.unkept_runs() and not any(run.kernel in self._watches for run in notebook.runs.values()):
+                del self.notebooks[path]
+        if not self._watches and not self.notebooks:
+            self._timer.stop()
+
+    def _write(self, notebook: Notebook, write) -> None:
+        self._is_writing = True
+        try:
+            write(notebook)
+        except Exception as error:
+            self._server.log.error("Atelier cannot write the output of %s, and will retry: %r", notebook.path, error)
+        finally:
+            self._is_writing = False
+
+
+# Pages only use GET below /api, which does not count as use of the session.
+class NewsHandler(APIHandler):
+    auth_resource = "contents"
+    _track_activity = False
+
+    def initialize(self, keeper: Keeper) -> None:
+        self.keeper = keeper
+
+    @web.authenticated
+    @authorized
+    def get(self) -> None:
+        path, file_hash = self.get_argument("path", strip=False), self.get_argument("hash")
+        reason = self.get_argument("reason")
+        notebook = self.keeper.notebooks.get(path) or Notebook(path, self.keeper.files)
+        news = notebook.news(self.get_argument("page"), file_hash, self.since(), reason == "save")
+        if news["hash"] is None and reason != "routine":
+            earlier = news_from_receipt(self.keeper.files, path, file_hash)
+            news["hash"] = earlier.get("hash")
+            listed = {run["id"] for run in earlier.get("runs", [])}
+            news["runs"] = earlier.get("runs", []) + [run for run in news["runs"] if run["id"] not in listed]
+        self.finish(json.dumps(news))
+
+    def since(self) -> int:
+        since = self.get_argument("since")
+        if not since.isdecimal():
+            raise web.HTTPError(400, "since must be a whole number")
+        return int(since)
+
+
+class OutputsHandler(NewsHandler):
+    @web.authenticated
+    @authorized
+    def get(self) -> None:
+        notebook = self.keeper.notebooks.get(self.get_argument("path", strip=False))
+        run = notebook and notebook.runs.get(self.get_argument("cell"))
+        if not run or run.id != self.get_argument("run"):
+            raise web.HTTPError(404, "The cell has run again, or its kernel is gone")
+        since = self.since()
+        pieces = [[piece.id, piece.output if piece.version > since else None] for piece in run.outputs.pieces]
+        self.finish(json.dumps(pieces))
+
+
+def _load_jupyter_server_extension(server) -> None:
+    settings, contents = server.web_app.settings, server.contents_manager
+    base = settings["kernel_websocket_connection_class"]
+    # Real-time collaboration saves notebooks itself.
+    is_shared = any(server.jpserver_extensions.get(name) for name in ("jupyter_server_ydoc", "jupyter_server_documents"))
+    if is_shared or not issubclass(base, ZMQChannelsWebsocketConnection) or not isinstance(contents, FileManagerMixin):
+        server.log.warning("Atelier does not keep the output of cells, because an extension manages notebooks or kernels.")
+        return
+    keeper = Keeper(server)
+    settings["kernel_websocket_connection_class"] = watched_connection(base, keeper)
+    contents.register_pre_save_hook(keeper.before_save)
+    contents.register_post_save_hook(keeper.after_save)
+    server.event_logger.add_listener(schema_id=contents.event_schema_id, listener=keeper.on_file_event)
+    atexit.register(keeper.write_all)
+    api = url_path_join(server.base_url, "api/atelier")
+    handlers = [(f"{api}/runs", NewsHandler, {"keeper": keeper}), (f"{api}/outputs", OutputsHandler, {"keeper": keeper})]
+    server.web_app.add_handlers(".*$", handlers)

@@ -1,0 +1,55 @@
+# shellcheck shell=sh source-path=SCRIPTDIR/../environments
+# Starts a kernel of a session in the folder of its notebook. $1 is `python` or `r`. $2 is the environment, or empty for that
+# of the notebook. The kernel's own arguments follow. kernels.ts gives the values.
+. ../environments/user-variables.sh
+set -eu
+. ../environments/python-environment.sh
+. ../environments/known-environments.sh
+tell() { printf '%s\n' "$1" >&2; }
+home=$GIVEN_HOME
+
+# A project has its own environment, unless the user has chosen a Python for a session in that very project.
+find_notebook_environment() {
+  # Unlike PWD, the path of the notebook keeps its symbolic links, as in jobs.
+  folder=${JPY_SESSION_NAME:-}
+  folder=${folder%/*}
+  # shellcheck disable=SC3013 # dash, bash and BusyBox have it.
+  case "$folder" in /*) [ "$folder" -ef . ] || folder=$PWD ;; *) folder=$PWD ;; esac
+  if [ -z "$ATELIER_CHOSEN_IN" ]; then
+    VIRTUAL_ENV=$ATELIER_SHELL_VENV
+    find_environment "$folder"
+  elif find_project_environment "$folder"; then
+    case "$ATELIER_CHOSEN_IN/" in "$at"/*) environment=$ATELIER_ENVIRONMENT ;; esac
+  else
+    environment=$ATELIER_ENVIRONMENT
+  fi
+}
+
+switch_environment() {
+  if [ -n "$ATELIER_ENVIRONMENT" ]; then
+    case ":$PATH" in
+      *":$ATELIER_ENVIRONMENT/bin:"*) PATH=${PATH%%"$ATELIER_ENVIRONMENT/bin:"*}${PATH#*"$ATELIER_ENVIRONMENT/bin:"} ;;
+    esac
+  fi
+  unset UV_SYSTEM_PYTHON
+  enter_environment
+}
+
+language=$1
+environment=$2
+shift 2
+if [ -z "$environment" ]; then find_notebook_environment; fi
+case "$environment" in
+  '' | "$ATELIER_ENVIRONMENT") ;;
+  "$home"/.virtualenvs/python3*) prepare_beside ;;
+  *) note_environment "$environment" ;;
+esac
+if [ -n "$environment" ]; then switch_environment; fi
+activate_conda
+if [ "$language" = r ]; then become R "$@"; fi
+
+if [ -z "$environment" ]; then become python3 -c "$GIVEN_START_KERNEL" "$@"; fi
+if ! can_run_kernel "$environment" && [ -x "$jupyter_build/venv/bin/python" ]; then
+  become "$jupyter_build/venv/bin/python" -I -c "$GIVEN_OFFER_KERNEL" "$environment" "$@"
+fi
+become "$environment/bin/python3" -c "$GIVEN_START_KERNEL" "$@"

@@ -1,0 +1,16 @@
+# shellcheck shell=sh source-path=SCRIPTDIR/..
+# Enters the environment of an RStudio session and becomes its front. rstudio-script.ts gives the values.
+. ../session.sh
+
+# RStudio needs UTF-8, and jobs on Slurm may start without a locale.
+export LANG="${LANG:-C.UTF-8}"
+load_chosen_modules
+find_folder
+enter_session_environment any
+write_terminal_files
+add_atelier_command
+cd -- "$home"
+# The user's options for Node are for the programs in the session, and not for the front.
+export ATELIER_NODE_OPTIONS="${NODE_OPTIONS:-}"
+unset NODE_OPTIONS
+become "$GIVEN_NODE" "${GIVEN_MAIN%/*}/rstudio-front.js" "$GIVEN_SETTINGS" "$folder"

@@ -1,0 +1,96 @@
+# shellcheck shell=sh
+# The beginning of the script of each IDE, and functions for the rest. session-values.ts describes the given values.
+. ./environments/user-variables.sh
+. ./repair-home.sh
+set -eu
+. ./environments/login-shell.sh
+. ./environments/chosen-programs.sh
+. ./environments/python-environment.sh
+. ./environments/container-python.sh
+. ./environments/known-environments.sh
+. ./environments/remembered-environments.sh
+. ./environments/used-programs.sh
+. ./environments/r-library.sh
+
+# Shows a message in the session's log, and at the start of each new terminal.
+tell() { printf '%s\n' "$1" | tee -a "$ATELIER_DIRECTORY/notice" >&2; }
+
+# Sets `home`, and `folder` to the folder that the IDE opens.
+find_folder() {
+  home=$GIVEN_HOME
+  folder=$GIVEN_FOLDER
+  if [ "$folder" != "$home" ] && [ ! -d "$folder" ]; then
+    echo "The folder $folder does not exist, or you cannot access it. Opening the home directory instead." >&2
+    folder=$home
+  fi
+}
+
+# Sets `environment` for `folder`. ATELIER_CHOSEN_IN is that folder if the user has chosen the Python, else empty.
+choose_session_environment() {
+  ATELIER_CHOSEN_IN=$folder
+  if [ -n "$GIVEN_ENVIRONMENT" ]; then
+    environment=$GIVEN_ENVIRONMENT
+    remember "$folder" "$environment" 2>/dev/null || :
+  elif must_find_environment; then
+    if [ -n "$GIVEN_FORGET" ]; then remember "$folder" '' 2>/dev/null || :; fi
+    if [ -n "$GIVEN_FORGET" ] || ! find_remembered "$folder"; then
+      ATELIER_CHOSEN_IN=
+      find_environment "$folder"
+    fi
+  fi
+}
+
+# Enters the environment for `folder`. If $1 is `kernel` instead of `any`, kernels and terminals activate conda
+# environments themselves, because the variables of such an environment could break Jupyter's own Python. Afterwards,
+# `environment` is its path, or empty if there is none, and ATELIER_PATH is what this function has put before PATH.
+enter_session_environment() {
+  PATH=${PATH:-/usr/local/bin:/usr/bin:/bin}
+  login=$PATH
+  add_chosen_commands
+  choose_session_environment
+  prepare_beside
+  export ATELIER_CHOSEN_IN ATELIER_SHELL_VENV="${VIRTUAL_ENV:-}"
+  export ATELIER_ENVIRONMENT="$environment" ATELIER_R_ENVIRONMENT="$GIVEN_R_ENVIRONMENT"
+  if [ -n "$environment" ]; then enter_environment; fi
+  case "$environment" in '' | "$home"/.virtualenvs/* | "$ATELIER_DIRECTORY"/*) ;; *) note_environment "$environment" ;; esac
+  ATELIER_PATH=${PATH%"$login"}
+  export PATH ATELIER_PATH
+  if [ "$1" != kernel ]; then activate_conda; fi
+  # The node reads these lines from the log, and expects them in one piece.
+  used=$(print_python 'atelier: Using '; print_r 'atelier: Using ') || :
+  printf '%s\n' "${used:-atelier: Using no Python and no R}" >&2
+  # A little later, because R would slow down the start of the IDE.
+  if [ -n "$GIVEN_JUPYTER_BUILD" ] && command -v R >/dev/null; then
+    ({ sleep 2; make_r_library; } >/dev/null 2>&1 </dev/null &)
+  fi
+}
+
+# Makes `atelier` a command in the session.
+add_atelier_command() {
+  if [ -z "$GIVEN_ATELIER_COMMAND" ]; then return 0; fi
+  if [ ! -d "$ATELIER_DIRECTORY/bin" ]; then mkdir -p -- "$ATELIER_DIRECTORY/bin"; fi
+  printf %s "$GIVEN_ATELIER_COMMAND" >"$ATELIER_DIRECTORY/bin/atelier"
+  chmod 700 "$ATELIER_DIRECTORY/bin/atelier"
+  case ":${PATH:-}:" in
+    *":$ATELIER_DIRECTORY/bin:"*) ;;
+    *) PATH="$ATELIER_DIRECTORY/bin:${PATH:-/usr/local/bin:/usr/bin:/bin}" ;;
+  esac
+  export PATH
+}
+
+# Writes the files with which a terminal restores the session's PATH.
+write_terminal_files() {
+  printf %s "$GIVEN_ENTER" >"$ATELIER_DIRECTORY/enter"
+  printf %s "$GIVEN_BASHRC" >"$ATELIER_DIRECTORY/bashrc"
+  if [ -d "$environment/conda-meta" ] || [ -n "$GIVEN_R_ENVIRONMENT" ]; then
+    printf %s "$GIVEN_ACTIVATE_CONDA" >"$ATELIER_DIRECTORY/activate"
+  fi
+}
+
+# Becomes the command in the arguments. It exports `atelier` as a bash function, which bash passes to all child processes.
+# Login shells reset PATH and would not find the command otherwise. The terminals of Jupyter and tmux are login shells.
+become_ide() {
+  if [ -z "$GIVEN_ATELIER_COMMAND" ]; then become "$@"; fi
+  # shellcheck disable=SC2016 # For bash.
+  become env 'BASH_FUNC_atelier%%=() { "$ATELIER_DIRECTORY/bin/atelier" "$@"; }' "$@"
+}

@@ -1,0 +1,112 @@
+import { Button, Skeleton, Text } from '@mantine/core'
+import { useDebouncedValue } from '@mantine/hooks'
+import { IconDownload, IconRefresh } from '@tabler/icons-react'
+import { keepPreviousData, useInfiniteQuery } from '@tanstack/react-query'
+import type { ReactNode } from 'react'
+import type { AuditEntry } from '../../audit/audit-entry.ts'
+import { AdminHead } from '../admin/admin-head.tsx'
+import { AdministratorsOnly } from '../admin/administrators-only.tsx'
+import { useServices } from '../api/services.tsx'
+import type { Page } from '../api/session-view.ts'
+import styles from '../history/history.module.css'
+import { useAddressFilter } from '../list/use-address-filter.ts'
+import { LoadProblem } from '../shell/load-problem.tsx'
+import { usePageHeading } from '../shell/page.tsx'
+import { AuditFilterBar } from './audit-filter-bar.tsx'
+import { apiFilter, type AuditPageFilter, parseAuditFilter, queryOf } from './audit-filter.ts'
+import { AuditTable } from './audit-table.tsx'
+
+/** A search may read the whole log, so it waits for a pause in typing. */
+const SEARCH_AFTER_MS = 250
+const TOOL = { variant: 'default', size: 'compact-md', fz: 'sm' } as const
+const DOWNLOADS = { csv: 'CSV', jsonl: 'JSON lines' }
+
+/** The audit log, for administrators. */
+export function AuditPage(): ReactNode {
+  return (
+    <AdministratorsOnly>
+      <AuditList />
+    </AdministratorsOnly>
+  )
+}
+
+function AuditList(): ReactNode {
+  const heading = usePageHeading('Audit log')
+  const [filter, change] = useAddressFilter<AuditPageFilter>({
+    path: '/admin/audit',
+    parse: parseAuditFilter,
+    write: queryOf,
+  })
+  const { data, error, refetch, hasNextPage, isFetchingNextPage, fetchNextPage } = useAudit(filter)
+  const items = data?.pages.flatMap((page) => page.items)
+  const isFiltered = queryOf(filter) !== ''
+  return (
+    <>
+      <AdminHead title="Audit log" heading={heading} />
+      <AuditFilterBar filter={filter} onChange={change} />
+      <div className={styles['tools']}>
+        {isFiltered && (
+          <Button {...TOOL} variant="subtle" onClick={() => change(parseAuditFilter(''))}>
+            Clear filters
+          </Button>
+        )}
+        <Button
+          {...TOOL}
+          leftSection={<IconRefresh size={16} aria-hidden />}
+          onClick={() => void refetch()}
+        >
+          Refresh
+        </Button>
+        {Object.entries(DOWNLOADS).map(([format, title]) => (
+          <Button
+            {...TOOL}
+            key={format}
+            component="a"
+            href={`/api/v1/audit/export?${queryOf({ ...apiFilter(filter), format })}`}
+            download
+            leftSection={<IconDownload size={16} aria-hidden />}
+          >
+            Download as {title}
+          </Button>
+        ))}
+      </div>
+      {error !== null && (
+        <LoadProblem title="The audit log could not be loaded" error={error} onRetry={refetch} />
+      )}
+      {items === undefined && error === null && <Skeleton height={240} radius="md" aria-hidden />}
+      {items?.length === 0 && (
+        <Text c="dimmed" className={styles['empty'] ?? ''} role="status">
+          {isFiltered ? 'No entry matches these filters.' : 'No entries yet.'}
+        </Text>
+      )}
+      {items !== undefined && items.length > 0 && <AuditTable items={items} />}
+      {hasNextPage && (
+        <Button
+          mt="md"
+          variant="default"
+          loading={isFetchingNextPage}
+          onClick={() => void fetchNextPage()}
+        >
+          Show more
+        </Button>
+      )}
+    </>
+  )
+}
+
+/** Reads the entries that match the filter, page by page. */
+function useAudit(filter: AuditPageFilter) {
+  const { api } = useServices()
+  const [settled] = useDebouncedValue(filter, SEARCH_AFTER_MS)
+  return useInfiniteQuery({
+    queryKey: ['audit', settled],
+    initialPageParam: '',
+    queryFn: ({ pageParam: cursor, signal }) => {
+      const query = queryOf({ ...apiFilter(settled), cursor })
+      return api.request<Page<AuditEntry>>('GET', `/audit?${query}`, { signal })
+    },
+    getNextPageParam: ({ next }: Page<AuditEntry>) => next,
+    placeholderData: keepPreviousData,
+    staleTime: 0,
+  })
+}

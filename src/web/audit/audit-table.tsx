@@ -1,0 +1,81 @@
+import { Text } from '@mantine/core'
+import type { ReactNode } from 'react'
+import type { AuditEntry } from '../../audit/audit-entry.ts'
+import { AUDIT_ACTIONS } from '../../audit/audit-event.ts'
+import { detailTexts } from '../../audit/audit-text.ts'
+import { visibleText } from '../../log/visible-text.ts'
+import { formatExactly } from '../format/format-moment.ts'
+import { Cell, Unknown } from '../shell/card-cell.tsx'
+import card from '../shell/card-table.module.css'
+import styles from './audit.module.css'
+
+const COLUMNS = ['Action', 'Time', 'User', 'Client', 'Details'] as const
+const TITLES = new Map<string, string>(Object.entries(AUDIT_ACTIONS))
+
+/** Entries of the audit log; cards on a narrow screen. */
+export function AuditTable({ items }: { items: readonly AuditEntry[] }): ReactNode {
+  return (
+    <table role="table" className={`${card['table']} ${styles['table']}`} aria-label="Audit log">
+      <thead role="rowgroup" className={card['head']}>
+        <tr role="row">
+          {COLUMNS.map((column) => (
+            <th role="columnheader" scope="col" key={column}>
+              {column}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody role="rowgroup">
+        {items.map((entry) => (
+          <AuditRow key={entry.number} entry={entry} />
+        ))}
+      </tbody>
+    </table>
+  )
+}
+
+function AuditRow({ entry }: { entry: AuditEntry }): ReactNode {
+  const { number, at, action, user, actor, address, node } = entry
+  const person = user ?? actor
+  return (
+    <tr role="row" className={card['row']}>
+      <td role="cell" className={card['wide']}>
+        <Text fw={600} fz="inherit">
+          {TITLES.get(action) ?? visibleText(action)}
+        </Text>
+        <Note text={`Entry ${number}`} />
+      </td>
+      <Cell label="Time" className={styles['time']}>
+        <time dateTime={at}>{formatExactly(at)}</time>
+      </Cell>
+      <Cell label="User">
+        {person === null ? <Unknown /> : visibleText(person)}
+        {actor !== null && actor !== person && <Note text={`by ${actor}`} />}
+      </Cell>
+      <Cell label="Client">
+        {address === null ? <Unknown /> : visibleText(address)}
+        {node !== null && <Note text={`at ${node}`} />}
+      </Cell>
+      <td role="cell" className={card['wide']}>
+        <ul className={styles['details']}>
+          {detailTexts(entry).map(([name, text]) => (
+            <li key={name}>
+              <Text component="span" c="dimmed" inherit>
+                {name}
+              </Text>{' '}
+              <bdi>{text}</bdi>
+            </li>
+          ))}
+        </ul>
+      </td>
+    </tr>
+  )
+}
+
+function Note({ text }: { text: string }): ReactNode {
+  return (
+    <Text size="xs" c="dimmed">
+      {visibleText(text)}
+    </Text>
+  )
+}

@@ -1,0 +1,124 @@
+import type { LogicalType, SchemaElement, SchemaTree, TimeUnit } from 'hyparquet'
+import { isListLike, isMapLike } from 'hyparquet/src/schema.js'
+
+const DIGITS: Readonly<Record<TimeUnit, number>> = { MILLIS: 3, MICROS: 6, NANOS: 9 }
+const DAY_SECONDS = 86_400n
+/** The types that old writers state in the field `converted_type` alone. */
+const OLD_TYPES: Readonly<Record<string, LogicalType>> = {
+  DATE: { type: 'DATE' },
+  JSON: { type: 'JSON' },
+  TIME_MICROS: { type: 'TIME', unit: 'MICROS', isAdjustedToUTC: true },
+  TIME_MILLIS: { type: 'TIME', unit: 'MILLIS', isAdjustedToUTC: true },
+  TIMESTAMP_MICROS: { type: 'TIMESTAMP', unit: 'MICROS', isAdjustedToUTC: true },
+  TIMESTAMP_MILLIS: { type: 'TIMESTAMP', unit: 'MILLIS', isAdjustedToUTC: true },
+  UTF8: { type: 'STRING' },
+}
+
+/** Returns an element without the types that hyparquet would round to a JavaScript number or date. */
+export function asStored(element: SchemaElement): SchemaElement {
+  const kind = logicalType(element)?.type ?? ''
+  if (!['DECIMAL', 'DATE', 'JSON', 'TIME', 'TIMESTAMP'].includes(kind)) return element
+  const { converted_type: _old, logical_type: _new, ...stored } = element
+  return stored
+}
+
+/** Names the type of a column. */
+export function typeName(tree: SchemaTree): string {
+  if (isListLike(tree)) return 'list'
+  if (isMapLike(tree)) return 'map'
+  if (tree.children.length > 0) return 'struct'
+  const type = logicalType(tree.element)
+  if (type?.type === 'DECIMAL') return `decimal(${type.precision}, ${type.scale})`
+  if (type?.type === 'INTEGER') return `${type.isSigned ? '' : 'u'}int${type.bitWidth}`
+  if (type?.type === 'TIMESTAMP' && type.isAdjustedToUTC) return 'timestamp, UTC'
+  return (type?.type ?? tree.element.type ?? '').toLowerCase().replace(/.*byte_array/, 'binary')
+}
+
+/** Formats a value that was read with `asStored`, with all its digits. */
+export function formatValue(value: unknown, tree: SchemaTree | undefined): string | null {
+  if (value === null || value === undefined) return null
+  if (typeof value !== 'object' || value instanceof Uint8Array)
+    return formatLeaf(value, tree?.element)
+  const inner = (part: unknown, of: SchemaTree | undefined) =>
+    typeof part === 'string' ? JSON.stringify(part) : (formatValue(part, of) ?? 'null')
+  const repeated = tree?.children[0]
+  if (Array.isArray(value) || ArrayBuffer.isView(value)) {
+    const item = tree && isListLike(tree) ? (repeated?.children[0] ?? repeated) : tree
+    return `[${Array.from(value as ArrayLike<unknown>, (part) => inner(part, item)).join(', ')}]`
+  }
+  const fields = Object.entries(value).map(([name, part]) => {
+    const field =
+      tree && isMapLike(tree)
+        ? repeated?.children[1]
+        : tree?.children.find(({ element }) => element.name === name)
+    return `${name}: ${inner(part, field)}`
+  })
+  return `{${fields.join(', ')}}`
+}
+
+function logicalType(element: SchemaElement): LogicalType | undefined {
+  const { logical_type: type, converted_type: old = '', precision = 0, scale = 0 } = element
+  if (type !== undefined) return type
+  if (element.type === 'INT96') return { type: 'TIMESTAMP', unit: 'NANOS', isAdjustedToUTC: false }
+  return old === 'DECIMAL' ? { type: 'DECIMAL', precision, scale } : OLD_TYPES[old]
+}
+
+function formatLeaf(value: unknown, element: SchemaElement | undefined): string {
+  const type = element && logicalType(element)
+  switch (type?.type) {
+    case 'DECIMAL':
+      return withPoint(integerOf(value), type.scale)
+    case 'DATE':
+      return formatMoment(integerOf(value) * DAY_SECONDS, 0).replace(' 00:00:00', '')
+    case 'TIME':
+      return formatMoment(integerOf(value), DIGITS[type.unit]).replace('1970-01-01 ', '')
+    case 'TIMESTAMP':
+      return formatMoment(integerOf(value), DIGITS[type.unit])
+    default:
+      if (value instanceof Uint8Array) return formatBytes(value)
+      return typeof value === 'number' && element?.type === 'FLOAT'
+        ? formatFloat(value)
+        : String(value)
+  }
+}
+
+/** Bytes are a big-endian integer in two's complement. */
+function integerOf(value: unknown): bigint {
+  if (!(value instanceof Uint8Array)) return BigInt(String(value))
+  return BigInt.asIntN(value.length * 8, BigInt(`0x0${hexOf(value)}`))
+}
+
+function withPoint(integer: bigint, scale: number): string {
+  if (scale <= 0) return String(integer)
+  const digits = String(integer < 0n ? -integer : integer).padStart(scale + 1, '0')
+  return `${integer < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
+}
+
+/** Formats a time since 1970 whose last `digits` digits are the fraction of a second. */
+function formatMoment(ticks: bigint, digits: number): string {
+  const perSecond = 10n ** BigInt(digits)
+  const fraction = ((ticks % perSecond) + perSecond) % perSecond
+  const date = new Date(Number((ticks - fraction) / perSecond) * 1000)
+  if (Number.isNaN(date.getTime())) return `${withPoint(ticks, digits)} s since 1970`
+  const whole = date.toISOString().slice(0, -5).replace('T', ' ')
+  if (fraction === 0n) return whole
+  return `${whole}.${String(fraction)
+    .padStart(digits, '0')
+    .replace(/(?:000)+$/, '')}`
+}
+
+/** Returns the shortest number that is the same 32-bit float: 0.1 instead of 0.10000000149011612. */
+function formatFloat(value: number): string {
+  const shorter = [6, 7, 8, 9].map((digits) => Number(value.toPrecision(digits)))
+  return String(shorter.find((each) => Math.fround(each) === value) ?? value)
+}
+
+/** Some writers store text without saying so. */
+function formatBytes(bytes: Uint8Array): string {
+  const text = new TextDecoder().decode(bytes)
+  return /[^\P{Cc}\t\n\r]|\ufffd/u.test(text) ? `0x${hexOf(bytes)}` : text
+}
+
+function hexOf(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
+}

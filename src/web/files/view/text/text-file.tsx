@@ -1,0 +1,121 @@
+import { NativeSelect, Text } from '@mantine/core'
+import { Suspense, useMemo, useState, type ReactNode } from 'react'
+import { formatBytes } from '../../../format/format-usage.ts'
+import { pageLater } from '../../../shell/load-later.tsx'
+import { NotLoaded, Placeholder, useFileQuery } from '../file-query.tsx'
+import { Notes } from '../notes.tsx'
+import { MIB } from '../ranged-file.ts'
+import { extensionOf, viewOf } from '../view-of.ts'
+import styles from '../view.module.css'
+import { decodeText, type Detected, detectEncoding, type FileStart } from './decode-text.ts'
+import { ENCODINGS, isEncoding } from './encodings.ts'
+import { RawText } from './raw-text.tsx'
+
+const TextTableView = pageLater(
+  async () => (await import('../table/text-table-view.tsx')).TextTableView,
+)
+const NotebookView = pageLater(
+  async () => (await import('../notebook/notebook-view.tsx')).NotebookView,
+)
+const MarkdownView = pageLater(async () => (await import('../notebook/rich-text.tsx')).MarkdownView)
+
+/** How much of a text or table is loaded. */
+const TEXT_BYTES = MIB
+/** A notebook can only be shown whole. */
+const NOTEBOOK_BYTES = 64 * MIB
+/** Extensions that spreadsheets and R also use for tables. */
+const MAYBE_TABLES = new Set(['txt', 'dat', 'data'])
+
+const FORMS = { table: 'Table', notebook: 'Notebook', markdown: 'Formatted', text: 'Raw text' }
+type Form = keyof typeof FORMS
+
+const ENCODING_CHOICES = Object.entries(ENCODINGS).map(([value, each]) => ({
+  value,
+  label: 'script' in each ? `${each.name} (${each.script})` : each.name,
+}))
+
+interface Named {
+  readonly path: string
+  readonly name: string
+}
+
+/** A file that may be text: a table, a notebook, Markdown, code or anything else. */
+export function TextFile({ path, name }: Named): ReactNode {
+  const most = viewOf(name) === 'notebook' ? NOTEBOOK_BYTES : TEXT_BYTES
+  const query = useFileQuery(path, 'text', async (readPart) => {
+    const { bytes, size } = await readPart({ from: 0, most })
+    const start = { bytes, isWhole: bytes.length === size }
+    return { start, size, detected: detectEncoding(start) }
+  })
+  if (query.data === undefined) return <NotLoaded query={query} />
+  const { start, size, detected } = query.data
+  if (size === 0) return <Text c="dimmed">This file is empty.</Text>
+  if (detected === null) {
+    return <Text>This file is not text. Download it to open it in another program.</Text>
+  }
+  return <Decoded path={path} name={name} start={start} size={size} detected={detected} />
+}
+
+function Decoded({
+  path,
+  name,
+  start,
+  size,
+  detected,
+}: Named & { start: FileStart; size: number; detected: Detected }): ReactNode {
+  const forms = formsOf(name, start)
+  const [form, setForm] = useState(forms[0])
+  const [encoding, setEncoding] = useState(detected.encoding)
+  const decoded = useMemo(
+    () => ({ ...decodeText(start, encoding), isWhole: start.isWhole }),
+    [start, encoding],
+  )
+  const notes = [
+    detected.isGuess &&
+      encoding === detected.encoding &&
+      `This file is not UTF-8, so the page assumes ${ENCODINGS[encoding].name}. If letters look wrong, choose another encoding.`,
+    decoded.problem,
+    !start.isWhole &&
+      `This page loads only the first ${formatBytes(start.bytes.length)} of ${formatBytes(size)}.`,
+  ].filter((note) => typeof note === 'string')
+  return (
+    <div className={styles['viewer']}>
+      {forms.length > 1 && (
+        <NativeSelect
+          label="Show as"
+          data={forms.map((value) => ({ value, label: FORMS[value] }))}
+          value={form}
+          onChange={({ currentTarget: { value } }) => setForm(forms.find((each) => each === value))}
+        />
+      )}
+      {form !== 'notebook' && (
+        <NativeSelect
+          label="Encoding"
+          data={ENCODING_CHOICES}
+          value={encoding}
+          onChange={({ currentTarget: { value } }) => isEncoding(value) && setEncoding(value)}
+        />
+      )}
+      <Suspense fallback={<Placeholder />}>
+        {form === 'table' ? (
+          <TextTableView start={decoded} extension={extensionOf(name)} notes={notes} />
+        ) : (
+          <div className={styles['content']}>
+            <Notes notes={notes} />
+            {form === 'notebook' && <NotebookView text={decoded.text} path={path} name={name} />}
+            {form === 'markdown' && <MarkdownView text={decoded.text} path={path} />}
+            {form === 'text' && <RawText start={decoded} name={name} />}
+          </div>
+        )}
+      </Suspense>
+    </div>
+  )
+}
+
+/** Returns the ways to show a file, with the default first. */
+function formsOf(name: string, { isWhole }: FileStart): readonly Form[] {
+  const view = viewOf(name)
+  if (view === 'table') return ['table', 'text']
+  if ((view === 'notebook' || view === 'markdown') && isWhole) return [view, 'text']
+  return MAYBE_TABLES.has(extensionOf(name)) ? ['text', 'table'] : ['text']
+}

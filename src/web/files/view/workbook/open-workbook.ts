@@ -1,0 +1,95 @@
+import { type RangedFile, UnreadableFile } from '../ranged-file.ts'
+import { type DateSystem, type Meaning, meaningOf } from './cell-values.ts'
+import { readXml } from './read-xml.ts'
+import { type Archive, openArchive } from './zip-archive.ts'
+
+const MAX_SHEETS = 1000
+
+/** What all sheets of an xlsx file share. */
+export interface Workbook {
+  readonly archive: Archive
+  readonly sheets: readonly Sheet[]
+  readonly dateSystem: DateSystem
+  /** The meaning of numbers, by the index of a cell's style. */
+  readonly meanings: readonly Meaning[]
+  /** The path of the texts that cells refer to by index. */
+  readonly stringsPath: string | undefined
+}
+
+export interface Sheet {
+  readonly name: string
+  readonly path: string
+  readonly isHidden: boolean
+}
+
+interface Relation {
+  readonly type: string
+  readonly path: string
+}
+
+/** Reads the list of sheets and the number formats of an xlsx file. `limit` is that of each unpacked part, in bytes. */
+export async function openWorkbook(file: RangedFile, limit?: number): Promise<Workbook> {
+  const archive = await openArchive(file, limit)
+  const main = pathOf(await relationsOf(archive, ''), 'officeDocument') ?? 'xl/workbook.xml'
+  const relations = await relationsOf(archive, main)
+  const sheets: Sheet[] = []
+  let dateSystem: DateSystem = 1900
+  await readXml(archive, main, {
+    open(element, attribute) {
+      if (element === 'workbookPr' && /^(?:1|true)$/.test(attribute('date1904') ?? ''))
+        dateSystem = 1904
+      if (element !== 'sheet') return
+      const path = relations.get(attribute('id') ?? '')?.path ?? ''
+      const isHidden = (attribute('state') ?? 'visible') !== 'visible'
+      sheets.push({ name: attribute('name') ?? '', path, isHidden })
+    },
+    isDone: () => sheets.length > MAX_SHEETS,
+  })
+  if (sheets.length === 0) throw new UnreadableFile('This file has no sheets.')
+  if (sheets.length > MAX_SHEETS) {
+    throw new UnreadableFile(`This workbook has more sheets than the limit of ${MAX_SHEETS}.`)
+  }
+  const styles = pathOf(relations, 'styles')
+  const meanings = styles === undefined ? [] : await readMeanings(archive, styles)
+  return { archive, sheets, dateSystem, meanings, stringsPath: pathOf(relations, 'sharedStrings') }
+}
+
+/** Returns the files that a file of the archive refers to, by their ids. */
+async function relationsOf(archive: Archive, path: string): Promise<ReadonlyMap<string, Relation>> {
+  const folder = path.slice(0, path.lastIndexOf('/') + 1)
+  const relations = new Map<string, Relation>()
+  await readXml(archive, `${folder}_rels/${path.slice(folder.length)}.rels`, {
+    open(element, attribute) {
+      if (element !== 'Relationship') return
+      const target = attribute('Target') ?? ''
+      relations.set(attribute('Id') ?? '', {
+        type: attribute('Type') ?? '',
+        path: target.startsWith('/') ? target.slice(1) : folder + target,
+      })
+    },
+  })
+  return relations
+}
+
+function pathOf(relations: ReadonlyMap<string, Relation>, kind: string): string | undefined {
+  return [...relations.values()].find(({ type }) => type.endsWith(`/${kind}`))?.path
+}
+
+async function readMeanings(archive: Archive, path: string): Promise<readonly Meaning[]> {
+  const codes = new Map<number, string | undefined>()
+  const meanings: Meaning[] = []
+  let place: 'before' | 'within' | 'after' = 'before'
+  await readXml(archive, path, {
+    open(element, attribute) {
+      const id = Number(attribute('numFmtId'))
+      if (element === 'numFmt') codes.set(id, attribute('formatCode'))
+      if (element === 'cellXfs') place = 'within'
+      if (element === 'xf' && place === 'within') meanings.push(meaningOf(id, codes.get(id)))
+    },
+    close(element) {
+      if (element === 'cellXfs') place = 'after'
+    },
+    isDone: () => place === 'after',
+  })
+  return meanings
+}

@@ -1,0 +1,16 @@
+import { Group, Loader, Text } from '@mantine/core'
+import type { ReactNode } from 'react'
+import { isPendingError } from '../api/api.ts'
+
+/** Says what the server is starting for a query that is being retried. `reason` is the query's last failure. */
+export function PendingNote({ reason }: { reason: Error | null | undefined }): ReactNode {
+  if (!isPendingError(reason)) return null
+  return (
+    <Group gap="xs" my="xs" wrap="nowrap" role="status">
+      <Loader size="xs" aria-hidden />
+      <Text size="sm" c="dimmed">
+        {reason.message}
+      </Text>
+    </Group>
+  )
+}

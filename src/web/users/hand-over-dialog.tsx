@@ -1,0 +1,69 @@
+import { Radio, Stack, Text, TextInput } from '@mantine/core'
+import { useState, type ReactNode } from 'react'
+import type { UserJson } from '../../api/users/user-json.ts'
+import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { useChangeUser } from './use-users.ts'
+
+/** Hands a name to the new identity of the same person, or to another person. A former user has only data to hand over. */
+export function HandOverDialog({
+  user: { name, access },
+  opened,
+  onClose,
+}: {
+  user: UserJson
+  opened: boolean
+  onClose: () => void
+}): ReactNode {
+  const change = useChangeUser(name)
+  const isFormer = access === 'former'
+  // The default gives a stranger nothing.
+  const [path, setPath] = useState('/release')
+  const [dataTo, setDataTo] = useState('')
+  const body = path === '/release' ? { body: { dataTo: dataTo.trim() || null } } : {}
+  return (
+    <QuestionDialog
+      title={`Hand over ${name}?`}
+      button="Hand over"
+      dangerous
+      problem={`${name} could not be handed over`}
+      pending={change.isPending}
+      error={change.error}
+      opened={opened}
+      onConfirm={() => change.mutate({ method: 'POST', path, ...body }, { onSuccess: onClose })}
+      onClose={onClose}
+      onGone={change.reset}
+    >
+      {!isFormer && (
+        <Radio.Group label="The name goes to" value={path} onChange={setPath}>
+          <Stack gap="sm" mt="xs">
+            <Radio
+              value="/release"
+              label="Another person"
+              description="Sign-ins, API tokens and a lock end. History and schedules are set aside."
+            />
+            <Radio
+              value="/rebind"
+              label="The same person, with a new uid or identity"
+              description="Sign-ins end. API tokens, history and schedules stay."
+            />
+          </Stack>
+        </Radio.Group>
+      )}
+      {path === '/release' && (
+        <TextInput
+          label="Give history and schedules to this user"
+          description={`${isFormer ? '' : 'Optional. '}The schedules arrive paused.`}
+          maxLength={300}
+          value={dataTo}
+          onChange={(event) => setDataTo(event.currentTarget.value)}
+        />
+      )}
+      {!isFormer && (
+        <Text>
+          The next person who signs in as {name} gets the home directory of that account. Atelier
+          does not change the files in it.
+        </Text>
+      )}
+    </QuestionDialog>
+  )
+}

@@ -1,0 +1,70 @@
+import {
+  keepPreviousData,
+  useInfiniteQuery,
+  useMutation,
+  useQuery,
+  useQueryClient,
+  type InfiniteData,
+  type UseInfiniteQueryResult,
+  type UseMutationResult,
+  type UseQueryResult,
+} from '@tanstack/react-query'
+import type { UserDetailsJson, UserJson } from '../../api/users/user-json.ts'
+import { useServices } from '../api/services.tsx'
+import type { Page } from '../api/session-view.ts'
+
+const KEY = 'users'
+/** No event reports the changes of other users. */
+const READ_MS = 5000
+
+/** A request below the path of a user. */
+interface UserChange {
+  readonly method: 'PUT' | 'POST' | 'DELETE'
+  readonly path: string
+  readonly body?: object
+}
+
+/** Returns the address of a user's page. The name is in the query, where any character survives the router. */
+export function userAddress(name: string): string {
+  return `/admin/user?${new URLSearchParams({ name }).toString()}`
+}
+
+/** Reads the users whose name or subject contains `text`, page by page. */
+export function useUsers(text: string): UseInfiniteQueryResult<InfiniteData<Page<UserJson>>> {
+  const { api } = useServices()
+  return useInfiniteQuery({
+    queryKey: [KEY, 'list', text],
+    initialPageParam: '',
+    queryFn: ({ pageParam: after, signal }) => {
+      const query = new URLSearchParams({ text, after }).toString()
+      return api.request<Page<UserJson>>('GET', `/users?${query}`, { signal })
+    },
+    getNextPageParam: ({ next }: Page<UserJson>) => next,
+    placeholderData: keepPreviousData,
+  })
+}
+
+/** Reads a user with sessions, jobs, tokens and schedules. */
+export function useUser(name: string): UseQueryResult<UserDetailsJson> {
+  const { api } = useServices()
+  return useQuery({
+    queryKey: [KEY, 'one', name],
+    queryFn: ({ signal }) => api.request<UserDetailsJson>('GET', pathOf(name), { signal }),
+    refetchInterval: READ_MS,
+  })
+}
+
+/** Changes a user, and reads the users again. The caller reports a failure. */
+export function useChangeUser(name: string): UseMutationResult<unknown, Error, UserChange> {
+  const { api } = useServices()
+  const queries = useQueryClient()
+  return useMutation({
+    mutationFn: ({ method, path, body }: UserChange) =>
+      api.request<unknown>(method, pathOf(name) + path, { body }),
+    onSettled: () => queries.invalidateQueries({ queryKey: [KEY] }),
+  })
+}
+
+function pathOf(name: string): string {
+  return `/users/${encodeURIComponent(name)}`
+}

@@ -1,0 +1,129 @@
+import { Anchor, Button, Paper, Text, Title } from '@mantine/core'
+import { useState, type ReactNode } from 'react'
+import { Link } from 'wouter'
+import type { UserDetailsJson } from '../../api/users/user-json.ts'
+import { formatDay } from '../format/format-moment.ts'
+import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { useChangeUser } from './use-users.ts'
+import styles from './users.module.css'
+
+type Token = UserDetailsJson['tokens'][number]
+
+/** A line of a list. */
+interface Item {
+  readonly id: string
+  readonly title: ReactNode
+  readonly note: string
+  readonly action?: ReactNode
+}
+
+/** The sessions, jobs, tokens and schedules of a user. Administrators can revoke tokens here. */
+export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
+  const [revoking, setRevoking] = useState<Token | null>(null)
+  const [opened, setOpened] = useState(false)
+  const revoke = useChangeUser(user.name)
+  const ask = (token: Token) => {
+    setRevoking(token)
+    setOpened(true)
+  }
+  const close = () => setOpened(false)
+  return (
+    <div className={styles['lists']}>
+      <List
+        title="Sessions"
+        items={user.sessions.map(({ id, name, ide, state }) => ({
+          id,
+          title: name ?? id,
+          note: `${ide}, ${state}`,
+        }))}
+      />
+      <List
+        title="Jobs"
+        items={user.jobs.map(({ id, name, state }) => ({
+          id,
+          title: (
+            <Anchor component={Link} href={`/jobs/${id}`} inherit>
+              {name}
+            </Anchor>
+          ),
+          note: state,
+        }))}
+      />
+      <List
+        title="API tokens"
+        items={user.tokens.map((token) => ({
+          id: token.id,
+          title: token.name,
+          note: tokenNote(token),
+          action: (
+            <Button
+              size="compact-sm"
+              variant="default"
+              aria-label={`Revoke ${token.name}`}
+              onClick={() => ask(token)}
+            >
+              Revoke
+            </Button>
+          ),
+        }))}
+      />
+      <List
+        title="Schedules"
+        items={user.schedules.map(({ id, name, cron, enabled }) => ({
+          id,
+          title: name,
+          note: enabled ? cron : `${cron}, paused`,
+        }))}
+      />
+      <QuestionDialog
+        title={`Revoke ${revoking?.name ?? ''}?`}
+        button="Revoke"
+        dangerous
+        problem="The token could not be revoked"
+        pending={revoke.isPending}
+        error={revoke.error}
+        opened={opened}
+        onConfirm={() =>
+          revoke.mutate(
+            { method: 'DELETE', path: `/tokens/${revoking?.id ?? ''}` },
+            { onSuccess: close },
+          )
+        }
+        onClose={close}
+        onGone={revoke.reset}
+      >
+        <Text>Programs that use this token of {user.name} lose access immediately.</Text>
+      </QuestionDialog>
+    </div>
+  )
+}
+
+function List({ title, items }: { title: string; items: readonly Item[] }): ReactNode {
+  return (
+    <Paper withBorder radius="lg" p="md" component="section" aria-label={title}>
+      <Title order={2} size="h4" mb="xs">
+        {title}
+      </Title>
+      {items.length === 0 && <Text c="dimmed">None.</Text>}
+      <ul className={styles['list']}>
+        {items.map(({ id, title: name, note, action }) => (
+          <li key={id}>
+            <div className={styles['text']}>
+              <Text fw={600}>{name}</Text>
+              <Text size="sm" c="dimmed">
+                {note}
+              </Text>
+            </div>
+            {action}
+          </li>
+        ))}
+      </ul>
+    </Paper>
+  )
+}
+
+function tokenNote({ scopes, expiresAt, lastUsedAt }: Token): string {
+  const end = expiresAt === null ? 'Never expires' : `Valid until ${formatDay(expiresAt)}`
+  const use = lastUsedAt === null ? 'never used' : `last used ${formatDay(lastUsedAt)}`
+  return `${end}, ${use}. Scopes: ${scopes.join(', ')}`
+}

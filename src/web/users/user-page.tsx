@@ -1,0 +1,126 @@
+import { Anchor, Button, Group, Paper, Skeleton, Text, Title } from '@mantine/core'
+import { useState, type ReactNode } from 'react'
+import { Link, useSearchParams } from 'wouter'
+import type { UserDetailsJson } from '../../api/users/user-json.ts'
+import { AdministratorsOnly } from '../admin/administrators-only.tsx'
+import { useMe } from '../api/queries.ts'
+import { formatExactly } from '../format/format-moment.ts'
+import { LoadProblem } from '../shell/load-problem.tsx'
+import { usePageHeading } from '../shell/page.tsx'
+import { showProblem } from '../shell/show-problem.ts'
+import { AccessSign } from './access-sign.tsx'
+import { HandOverDialog } from './hand-over-dialog.tsx'
+import { LockDialog } from './lock-dialog.tsx'
+import { useChangeUser, useUser } from './use-users.ts'
+import { UserBelongings } from './user-belongings.tsx'
+import styles from './users.module.css'
+
+/** The page where administrators see one user, lock the user, or hand the name over. */
+export function UserPage(): ReactNode {
+  const name = useSearchParams()[0].get('name') ?? ''
+  return (
+    <AdministratorsOnly>
+      <OneUser key={name} name={name} />
+    </AdministratorsOnly>
+  )
+}
+
+function OneUser({ name }: { name: string }): ReactNode {
+  const heading = usePageHeading(name)
+  const { data: user, error, refetch } = useUser(name)
+  return (
+    <>
+      <Anchor component={Link} href="/admin/users" size="sm">
+        All users
+      </Anchor>
+      <Group justify="space-between" mt="xs" mb="md">
+        <Title order={1} size="h2" ref={heading} tabIndex={-1} className={styles['text'] ?? ''}>
+          {name}
+        </Title>
+        {user !== undefined && <Actions user={user} />}
+      </Group>
+      {error !== null && (
+        <LoadProblem title="The user could not be loaded" error={error} onRetry={refetch} />
+      )}
+      {user === undefined && error === null && <Skeleton height={160} radius="md" aria-hidden />}
+      {user !== undefined && (
+        <>
+          <Facts user={user} />
+          <UserBelongings user={user} />
+        </>
+      )}
+    </>
+  )
+}
+
+function Actions({ user }: { user: UserDetailsJson }): ReactNode {
+  const [asking, setAsking] = useState<'lock' | 'hand-over' | null>(null)
+  const unlock = useChangeUser(user.name)
+  const isSelf = useMe().data?.user === user.name
+  const isLocked = user.lock !== null
+  const close = () => setAsking(null)
+  const onUnlock = () =>
+    unlock.mutate(
+      { method: 'DELETE', path: '/lock' },
+      { onError: (error) => showProblem(`${user.name} could not be unlocked`, error) },
+    )
+  if (isSelf) return null
+  return (
+    <Group gap="xs">
+      {isLocked && user.counts.sessions + user.counts.jobs > 0 && (
+        <Button variant="default" onClick={() => setAsking('lock')}>
+          Stop sessions and jobs…
+        </Button>
+      )}
+      <Button variant="default" onClick={() => setAsking('hand-over')}>
+        Hand over…
+      </Button>
+      {/* One button for both, so that it keeps the focus. */}
+      {user.access !== 'former' && (
+        <Button
+          {...(!isLocked && { color: 'red.9' })}
+          loading={unlock.isPending}
+          onClick={isLocked ? onUnlock : () => setAsking('lock')}
+        >
+          {isLocked ? 'Unlock' : 'Lock…'}
+        </Button>
+      )}
+      <LockDialog user={user} opened={asking === 'lock'} onClose={close} />
+      <HandOverDialog user={user} opened={asking === 'hand-over'} onClose={close} />
+    </Group>
+  )
+}
+
+function Facts({ user }: { user: UserDetailsJson }): ReactNode {
+  const { lock, signedInAt, confirmedAt, accessEndsAt } = user
+  const facts = {
+    'The user reads': user.access === 'former' ? null : user.refusal,
+    Locked: lock && `${formatExactly(lock.at)} by ${lock.by}`,
+    Reason: lock?.reason,
+    Uid: user.uid?.toString(),
+    'Last sign-in': signedInAt && `${formatExactly(signedInAt)} (${user.signedInBy ?? ''})`,
+    'Identity provider': user.issuer,
+    Subject: user.subject,
+    'Groups from the provider': user.providerGroups.join(', '),
+    'Last confirmed': confirmedAt && formatExactly(confirmedAt),
+    'Access ends': user.access === 'admitted' && accessEndsAt && formatExactly(accessEndsAt),
+  }
+  return (
+    <Paper withBorder radius="lg" p="md" component="dl" className={styles['facts'] ?? ''}>
+      <Text component="dt">Access</Text>
+      <dd>
+        <AccessSign user={user} />
+      </dd>
+      {Object.entries(facts).flatMap(([label, value]) =>
+        value
+          ? [
+              <Text component="dt" key={label}>
+                {label}
+              </Text>,
+              <dd key={`${label} value`}>{value}</dd>,
+            ]
+          : [],
+      )}
+    </Paper>
+  )
+}

@@ -1,0 +1,74 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { closeSync, existsSync, openSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import t, { type Test } from 'tap'
+import {
+  batchScript,
+  quoteForBatch,
+} from '../../../../src/launcher/plugins/kit/start/batch-script.ts'
+import { until } from '../../../fixtures/until.ts'
+
+/** Starts a job's script as a batch system does: in its own process group, with files for its output. */
+function start(
+  t: Test,
+  code: string,
+  more: { profile?: string; setup?: string; to?: string } = {},
+) {
+  const home = t.testdir({ '.bash_profile': more.profile ?? '', job: { permit: {} } })
+  const folder = join(home, 'job')
+  const program = ['/bin/bash', '-c', code]
+  const script = batchScript(
+    { environment: [{ name: 'SUBMITTED', value: 'job' }], stdin: '', workingDirectory: '' },
+    { folder, permit: 'permit', idVariable: 'JOB_ID', home, program, setup: more.setup },
+  )
+  const files = [more.to ?? join(folder, 'stdout'), join(folder, 'stderr')]
+  const outputs = files.map((file) => openSync(file, 'a'))
+  const env = { JOB_ID: '7' }
+  const job = spawn('/bin/bash', { env, detached: true, stdio: ['pipe', ...outputs] })
+  for (const output of outputs) closeSync(output)
+  job.stdin?.end(script)
+  const read = (name: string) =>
+    existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8') : ''
+  const ended = once(job, 'exit').then(() => ['stdout', 'stderr', 'exit-code'].map(read))
+  return { signal: (name: string) => process.kill(-(job.pid ?? NaN), name), read, ended }
+}
+
+t.test(
+  'a job runs with the settings and limits of a profile that replaces its shell',
+  async (t) => {
+    const profile = 'export EARLY=1 SUBMITTED=profile; ulimit -Sn 99; echo hello; exec cat'
+    const setup = 'export LATE=$((EARLY + 1))'
+    const code = 'echo "$EARLY $LATE $SUBMITTED $(ulimit -n)"; exit 3'
+    t.strictSame(await start(t, code, { profile, setup }).ended, ['1 2 job 99\n', 'hello\n', '3\n'])
+  },
+)
+
+t.test('a job has the functions that its profile exports', async (t) => {
+  const profile = `spack() { echo "it's $1"; }; export -f spack`
+  t.strictSame(await start(t, 'spack here', { profile }).ended, ["it's here\n", '', '0\n'])
+})
+
+t.test('a job does not run if the setup of the site fails', async (t) => {
+  const { ended } = start(t, 'echo ran', { setup: 'echo No such module.; exit 1' })
+  t.strictSame(await ended, ['', 'No such module.\n', '126\n'])
+})
+
+t.test('a job keeps all output if it opens /dev/stderr, and after SIGTERM', async (t) => {
+  const code = `trap 'echo last > /dev/stdout; exit 5' TERM
+    echo one > /dev/stderr; echo two > /dev/stderr
+    (echo up; exec sleep 1000) & wait`
+  const { signal, read, ended } = start(t, code)
+  await until(() => read('stdout') !== '')
+  signal('SIGTERM')
+  t.strictSame(await ended, ['up\nlast\n', 'one\ntwo\n', '5\n'])
+})
+
+t.test('a job continues on a full disk', async (t) => {
+  const { ended } = start(t, 'head -c 1000000 /dev/zero && echo on >&2', { to: '/dev/full' })
+  t.strictSame(await ended, ['', 'on\n', '0\n'])
+})
+
+t.test('no text of a job begins a line that a batch system reads as an option', async (t) => {
+  t.notMatch(quoteForBatch('a\n#$ -q other\n#SBATCH --uid=0'), /^#/m)
+})

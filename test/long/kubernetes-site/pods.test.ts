@@ -1,0 +1,160 @@
+import { chmodSync, mkdirSync, realpathSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { stringify } from 'smol-toml'
+import t, { type Test } from 'tap'
+import { makeAccount } from '../../fixtures/identity/accounts.ts'
+import { kubernetesNamespace } from '../../fixtures/kubernetes/cluster.ts'
+import { claimOn, diskOn } from '../../fixtures/kubernetes/site-objects.ts'
+import { until } from '../../fixtures/until.ts'
+import {
+  job,
+  jobsOn,
+  outputOf,
+  says,
+} from '../../launcher/plugins/kubernetes/fixtures/kubernetes-jobs.ts'
+
+const IMAGE = 'localhost/atelier-test/busybox:1'
+const securityContext = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } }
+const SIDECAR = {
+  name: 'sidecar',
+  image: IMAGE,
+  command: ['sleep', '100000'],
+  securityContext,
+  resources: { limits: { cpu: '100m', memory: '32Mi' } },
+}
+const SESSION = { tags: ['agent'] }
+const FINISHED = { status: 'Finished', exitCode: 0 }
+
+t.test('pods in a namespace with a quota, a limit range and the standard restricted', async (t) => {
+  const namespace = await kubernetesNamespace(t, { isStrict: true })
+  const { name, kubectl, kubeconfig } = namespace
+  const { name: user } = await makeAccount(t)
+  /** Starts a Launcher with more keys in `[pods."*"]`. */
+  const launcher = (t: Test, pods: object = {}, programs: object = { image: IMAGE }) => {
+    const own = { images: [IMAGE], default_cpus: 0.5, default_memory_mib: 256, ...pods }
+    const settings = stringify({ namespace: name, programs, pods: { '*': own } })
+    return jobsOn(t, kubeconfig, { settings, answerWithin: 30_000, watchSeconds: 40 })
+  }
+  const untilNothingLeft = (id: string) =>
+    until(
+      async () => (await kubectl('get', 'pods,services,secrets', `-l=atelier/job=${id}`)) === '',
+    )
+  const folder = (own: string, mode: number) => {
+    const path = join(namespace.directory, own)
+    mkdirSync(path)
+    chmodSync(path, mode)
+    return path
+  }
+  const homesOn = (claim: string) => ({
+    mounts: [{ path: '/home/{user}', claim, sub_path: '{user}', create_home: true }],
+  })
+  await namespace.apply(
+    ...claimOn(name, 'open', folder('open', 0o1777)),
+    ...claimOn(name, 'closed', folder('closed', 0o755)),
+    diskOn(name, 'disk', folder('disk', 0o755)),
+  )
+
+  await t.test('a job with a sidecar leaves only its result and its output', async (t) => {
+    const patch = { spec: { containers: [SIDECAR] } }
+    const jobs = await launcher(t, { patch, ...homesOn('open') })
+    const script = 'echo saved > ~/file; cat ~/file; df -m /dev/shm'
+    const { id } = await jobs.submit(job(user, script, { exposedPorts: [{ targetPort: 80 }] }))
+    await says(t, jobs, id, FINISHED)
+    await untilNothingLeft(id)
+    const later = await launcher(t)
+    await says(t, later, id, FINISHED)
+    t.match(await outputOf(namespace, later, id), /^saved\n.*\ntmpfs +256 .*\/dev\/shm\n$/)
+    t.equal(await outputOf(namespace, later, id, 4), 'shm\n')
+    const { mode, uid } = statSync(join(namespace.directory, 'open', user))
+    t.ok((mode & 0o777) === 0o700 && uid !== 0, 'the user has created a private home')
+  })
+
+  await t.test('a long output keeps its pod until it is read, but no reservation', async (t) => {
+    const jobs = await launcher(t, { patch: { spec: { containers: [SIDECAR] } } })
+    // Few lines, because a busy containerd drops what it has not logged soon after the exit.
+    const { id } = await jobs.submit(job(user, 'printf "%01000d\\n" $(seq 200)'))
+    await says(t, jobs, id, FINISHED)
+    const used = () => kubectl('get', 'quota/site', '-o=jsonpath={.status.used.limits\\.cpu}')
+    await until(async () => (await used()) === '0')
+    const all = Array.from({ length: 200 }, (_, at) => `${at + 1}\n`.padStart(1001, '0')).join('')
+    t.ok((await outputOf(namespace, jobs, id)) === all, 'the output is complete')
+    await untilNothingLeft(id)
+    const notice = `[… ${all.length - 65_536} bytes of this output were removed with its pod …]\n`
+    t.ok((await outputOf(namespace, jobs, id)) === notice + all.slice(-65_536), 'its end is kept')
+  })
+
+  await t.test('a job says that it waits for the quota, and then runs', async (t) => {
+    const jobs = await launcher(t, { default_cpus: 1.5, cpu_request_ratio: 0.1 })
+    const first = await jobs.submit(job(user, 'sleep 100000'))
+    await says(t, jobs, first.id, { status: 'Running' })
+    const { id } = await jobs.submit(job(user))
+    const waitsFor =
+      'The job waits, because the quota of the namespace is used up (limits.cpu: needs 1500m, 1500m of 2 in use).'
+    await says(t, jobs, id, { waitsFor })
+    await says(t, await launcher(t), id, { waitsFor })
+    const canceled = await jobs.submit(job(user, 'true', { exposedPorts: [{ targetPort: 80 }] }))
+    await jobs.control({ jobId: canceled.id, username: user }, 'cancel')
+    await jobs.control({ jobId: first.id, username: user }, 'kill')
+    await says(t, jobs, id, FINISHED)
+    for (const each of [first.id, canceled.id, id]) await untilNothingLeft(each)
+  })
+
+  await t.test('a job says why an init container failed', async (t) => {
+    const jobs = await launcher(t, homesOn('closed'))
+    const { id } = await jobs.submit(job(user))
+    const statusMessage =
+      /^The init container home failed with exit code 1: .*Permission denied.*mode 1777/
+    await says(t, jobs, id, { status: 'Failed', statusMessage })
+    await untilNothingLeft(id)
+    t.match(await outputOf(namespace, jobs, id), /Cannot create the home directory/)
+  })
+
+  await t.test('a session says that its image lacks glibc', async (t) => {
+    await namespace.apply(...claimOn(name, 'node', dirname(realpathSync(process.execPath))))
+    const mount = { path: '/programs', claim: 'node', read_only: true }
+    const jobs = await launcher(t, {}, { mount, node: '/programs/node' })
+    const { id } = await jobs.submit(job(user, 'true', SESSION))
+    await says(t, jobs, id, { status: 'Failed', statusMessage: /^The image \S+ lacks glibc 2.28/ })
+  })
+
+  await t.test('a session does not start with a home that root owns', async (t) => {
+    // The node creates the missing directory, and nothing may give it to the user, as with root squash.
+    const mounts = [{ path: '/home/{user}', claim: 'closed', sub_path: '{user}' }]
+    const jobs = await launcher(t, { mounts }, { node: '/bin/true' })
+    const { id } = await jobs.submit(job(user, 'true', SESSION))
+    await says(t, jobs, id, { status: 'Failed', statusMessage: /^You cannot write to your home/ })
+  })
+
+  await t.test("a user's volume is made on demand, and outlives the jobs", async (t) => {
+    const jobs = await launcher(t, { home_volume: { size: '1Gi', storage_class: name } })
+    const scripts = ['echo kept > ~/file', 'until [ -s ~/file ]; do sleep 1; done']
+    const both = await Promise.all(scripts.map((script) => jobs.submit(job(user, script))))
+    for (const { id } of both) await says(t, jobs, id, FINISHED)
+    await kubectl('delete', 'jobs', ...both.map(({ id }) => id))
+    const { id } = await jobs.submit(job(user, 'cat ~/file'))
+    t.equal(await outputOf(namespace, jobs, id), 'kept\n')
+    t.match(await kubectl('get', 'pvc', `-l=atelier/user=${user}`), /Bound .* 1Gi +RWO/)
+  })
+
+  await t.test(
+    'the role of release b05062c4 still runs jobs, and removes their pods',
+    async (t) => {
+      const role = JSON.parse(await kubectl('get', 'role/atelier-launcher', '-o=json')) as {
+        readonly rules: readonly { readonly resources: readonly string[] }[]
+      }
+      const added = ['services', 'namespaces', 'persistentvolumeclaims']
+      const rules = [
+        ...role.rules.filter(({ resources }) => !resources.some((each) => added.includes(each))),
+        { apiGroups: [''], resources: ['services'], verbs: ['create', 'get'] },
+      ]
+      await namespace.apply({ ...role, rules })
+      const jobs = await launcher(t)
+      const { id } = await jobs.submit(
+        job(user, 'echo old', { exposedPorts: [{ targetPort: 80 }] }),
+      )
+      await says(t, jobs, id, FINISHED)
+      await until(async () => (await kubectl('get', 'pods', `-l=atelier/job=${id}`)) === '')
+      t.equal(await outputOf(namespace, jobs, id), 'old\n')
+    },
+  )
+})

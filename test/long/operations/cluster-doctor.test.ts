@@ -1,0 +1,74 @@
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import t from 'tap'
+import { SESSION_ACCOUNT } from '../../../src/system/accounts.ts'
+import { doctor } from '../../monitoring/doctor/doctor.ts'
+import type { TestNode } from '../../fixtures/cluster.ts'
+import { sharedCluster } from '../../fixtures/shared-cluster.ts'
+import { until } from '../../fixtures/until.ts'
+
+/** Runs the doctor on the host of a node, with its configuration. */
+function doctorOn(node: TestNode, ...args: readonly string[]) {
+  const file = join(node.directory, 'atelier.toml')
+  const within = ['nsenter', `--net=/run/netns/${node.host?.namespace}`]
+  return doctor(['--config', file, ...args], {}, within)
+}
+
+/** Drops incoming packets that match `what` on the host of a node. */
+function drop({ host }: TestNode, what: string): void {
+  const rule = `add rule inet test in ${what} drop`.split(' ')
+  execFileSync('ip', ['netns', 'exec', host?.namespace ?? '', 'nft', ...rule])
+}
+
+t.test('the doctor finds problems between the nodes of a cluster', async (t) => {
+  const { cluster, nodes } = await sharedCluster()
+  const [one] = nodes
+
+  const well = await doctorOn(one, '--only', 'cluster', 'ports', 'node-answers')
+  t.strictSame(well.failed, [])
+  t.equal(well.code, 0)
+  t.match(well.of('cluster-key'), /^ok: .*Other online nodes: node-2, node-3/)
+  t.match(well.of('peers-http'), 'ok: This node and node-2 and node-3 reach each other.')
+  t.match(well.of('gossip'), /^ok: /)
+  t.match(well.of('peers-alike'), /^ok: /)
+  t.match(well.of('peers-accounts'), `ok: ${SESSION_ACCOUNT}: the same uid on all nodes.`)
+  t.match(well.of('shared-home'), /^ok: All nodes share /)
+
+  t.comment('a firewall that lets UDP through one way only')
+  drop(one, 'udp dport 7946')
+  const deaf = await doctorOn(one, '--only', 'gossip', 'peers-http')
+  t.match(
+    deaf.of('gossip'),
+    /^failed: Gossip from node-2 does not reach node-1\. The other direction works\. Open UDP port 7946/,
+  )
+  t.match(deaf.of('peers-http'), /^ok: /)
+  one.host?.heal()
+
+  t.comment('a firewall that blocks connections to this node')
+  drop(one, 'tcp dport 8787 ct state new')
+  await until(async () => {
+    const closed = await doctorOn(one, '--only', 'peers-http')
+    return /^failed: node-\d cannot reach this node .* the server does not answer\. Open TCP port 8787/.test(
+      closed.of('peers-http'),
+    )
+  })
+  one.host?.heal()
+
+  t.comment('an unknown host name and a different configuration')
+  const stranger = await cluster.add('node-4', {
+    node: { url: 'http://node-4.invalid:8787' },
+    sessions: { maximum_age_seconds: 1000 },
+  })
+  t.teardown(() => stranger.die())
+  await stranger.revive()
+  const strange = await doctorOn(stranger, '--only', 'peers-http', 'peers-alike')
+  t.match(
+    strange.of('peers-http'),
+    /^failed: node-[123] cannot reach this node at http:\/\/node-4\.invalid:8787: the host name cannot be resolved\. Add node-4\.invalid to DNS/,
+  )
+  t.match(
+    strange.of('peers-alike'),
+    /^failed: node-[123] and this node have different values for sessions\.maximum_age_seconds\./,
+  )
+  t.equal(await stranger.stop(), 0)
+})

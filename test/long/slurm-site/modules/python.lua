@@ -1,0 +1,1 @@
+prepend_path("PATH", pathJoin(os.getenv("SITE_SOFTWARE"), "python/bin"))

@@ -1,0 +1,75 @@
+import type { NeedName } from '../fixtures/needs.ts'
+
+/**
+ * What all tests of a file or folder need. A path below test/ counts for all files that begin with it. If the machine lacks
+ * a need, the runner skips these files and reports why. A single test of another file uses `needs()` instead.
+ */
+export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
+  'balancers/': ['balancers'],
+  'e2e/cluster/partition': ['network'],
+  'e2e/configuration/limits': ['cgroups'],
+  'e2e/full-disk': ['mounts'],
+  'e2e/ides/jupyterlab': ['r'],
+  'e2e/other-users': ['accounts'],
+  'e2e/privileges': ['accounts'],
+  'e2e/shared-apps': ['accounts'],
+  'e2e/sign-in': ['accounts'],
+  'fixtures/identity/accounts': ['accounts'],
+  'launcher/plugins/slurm/choices': ['slurm'],
+  'long/browser/shiny': ['r', 'webApps'],
+  'long/browser/web-apps': ['webApps'],
+  'long/chart/': ['kubernetes'],
+  'long/cluster/balancers': ['network', 'balancers'],
+  'long/cluster/dead-links': ['network', 'balancers'],
+  'long/cluster/network': ['network'],
+  'long/cluster/node-without-service': ['network', 'balancers'],
+  'long/cluster/rolling-': ['network', 'nginx'],
+  'long/grid-engine/': ['gridEngine', 'accounts'],
+  'long/grid-engine/same-job': ['r'],
+  'long/identity/': ['accounts', 'nginx'],
+  'long/identity/directory': ['systemd', 'network'],
+  'long/installation/': ['systemd'],
+  'long/jobs/same-job': ['accounts', 'r'],
+  'long/kubernetes-jobs/same-job': ['accounts', 'r'],
+  'long/kubernetes': ['kubernetes'],
+  'long/kubernetes-helper/manual': ['systemd', 'network'],
+  'long/notebooks/': ['accounts'],
+  'long/operations/cluster-doctor': ['network'],
+  'long/operations/doctor-own-server': ['accounts'],
+  'long/operations/doctor-slurm': ['slurm'],
+  'long/operations/nginx-upstreams': ['network', 'nginx'],
+  'long/operations/prometheus': ['prometheus'],
+  'long/rstudio/cluster': ['slurm'],
+  'long/rstudio/everyday': ['knitting'],
+  'long/rstudio/open-ports': ['accounts', 'ss'],
+  'long/server/many-': ['accounts'],
+  'long/server/units': ['systemd'],
+  'long/services/tls': ['network'],
+  'long/sessions/vscode-extensions': ['accounts'],
+  'long/sign-in/first-accounts': ['accounts'],
+  'long/sign-in/launcher': ['accounts'],
+  'long/sign-in/leaving': ['accounts'],
+  'long/sign-in/login': ['accounts'],
+  'long/sign-in/pages': ['accounts'],
+  'long/slurm-jobs/': ['slurm'],
+  'long/slurm-site/': ['slurm', 'slurmSite', 'accounts'],
+  'long/slurm-site/modules': ['ss'],
+  'long/slurm-site/same-job': ['r'],
+  'long/slurm/': ['slurm'],
+  'long/slurm/accounting': ['slurmAccounting'],
+  'long/slurm/batch-scripts': ['slurmAccounting', 'accounts'],
+  'long/upgrade/slurm': ['slurm'],
+  'long/slurm/same-job': ['accounts', 'r'],
+  'long/upgrade/users': ['accounts'],
+  'monitoring/doctor/identity-provider': ['accounts'],
+  'monitoring/doctor/user-faults': ['accounts'],
+  'system/leave-root': ['accounts'],
+  'systemd/': ['systemd'],
+}
+
+/** Returns the needs of a test file, whose path begins with test/. */
+export function needsOf(file: string): readonly NeedName[] {
+  return Object.entries(FILE_NEEDS).flatMap(([path, names]) =>
+    file.startsWith(`test/${path}`) ? names : [],
+  )
+}
