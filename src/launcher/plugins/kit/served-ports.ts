@@ -49,6 +49,15 @@ export function parseListeners(table: string): Listener[] {
 }
 
 /**
+ * Returns each listening socket once. The kernel writes its tables page by page, so a socket that opens or closes
+ * meanwhile repeats or hides another one. A second reading finds the hidden socket.
+ */
+export function readListeners(readTables: () => string): Listener[] {
+  const seen = parseListeners(readTables() + readTables())
+  return [...new Map(seen.map((listener) => [listener.inode, listener])).values()]
+}
+
+/**
  * Returns the loopback ports on which a job listens, in order. `holders` contains the names of the job's process for
  * each inode. An address where another user's process might answer is left out.
  */
@@ -130,7 +139,7 @@ interface PortOwner {
  */
 export function servedPorts(job: PortOwner): JobPort[] {
   const { uid } = job.record
-  const listeners = parseListeners(readTcpTables())
+  const listeners = readListeners(readTcpTables)
   const wanted = new Set(listeners.filter((each) => each.uid === uid).map(({ inode }) => inode))
   // Most sessions serve nothing, and reading all of /proc is slow.
   if (wanted.size === 0) return []

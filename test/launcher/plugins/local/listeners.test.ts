@@ -4,6 +4,7 @@ import {
   type Listener,
   parseListeners,
   portsOf,
+  readListeners,
 } from '../../../../src/launcher/plugins/kit/served-ports.ts'
 import { parseSocketLink } from '../../../../src/launcher/plugins/kit/processes.ts'
 
@@ -34,6 +35,16 @@ t.test('reads the listening sockets from the kernel tables', async (t) => {
     { address: LOOPBACK, port: 8080, uid: 1001, inode: '12345' },
     { address: LOOPBACK_6, port: 80, uid: 0, inode: '777' },
   ])
+})
+
+t.test('a table that changes while it is read neither repeats nor hides a socket', async (t) => {
+  const repeated = listener(LOOPBACK, 80, '1')
+  const hidden = listener(LOOPBACK, 81, '2')
+  const readings = [line(repeated) + line(repeated), line(repeated) + line(hidden)]
+  t.same(
+    readListeners(() => readings.shift() ?? ''),
+    [repeated, hidden],
+  )
 })
 
 const anyListener = fc.record({
