@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import {
   programText,
   type ShellValues,
@@ -8,19 +8,19 @@ import {
 import type { IdeContext } from '../ide.ts'
 import { withPageApi } from '../page-scripts.ts'
 import { sessionValues } from '../session-values.ts'
-import { kernelValues, REFRESH_KERNELS } from './kernels.ts'
+import { kernelValues } from './kernels.ts'
 
 const SCRIPT = programText(new URL('jupyter.sh', import.meta.url))
 const START_JUPYTER = programText(new URL('start-jupyter.py', import.meta.url))
+const PACKAGE = new URL('atelier_jupyter/', import.meta.url)
 /**
  * The files of the package atelier_jupyter: each name is followed by its text. The script reads them from its environment,
  * because Linux limits an argument to 128 KiB.
  */
 export const SERVER_MODULES = shellWords(
-  ['extensions', 'pages', 'problems', 'setting_files', 'settings'].flatMap((name) => [
-    `${name}.py`,
-    programText(new URL(`atelier_jupyter/${name}.py`, import.meta.url)),
-  ]),
+  readdirSync(PACKAGE)
+    .filter((name) => name.endsWith('.py'))
+    .flatMap((name) => [name, programText(new URL(name, PACKAGE))]),
 )
 const TERMINAL = programText(new URL('terminal.sh', import.meta.url))
 const EXTENSION = ['user-extensions.js', 'jupyter-extension.js']
@@ -92,7 +92,7 @@ export function jupyterScript(
     ...firstPages(dialect, context),
     GIVEN_DIALECT: dialect,
     GIVEN_PROGRAM: program,
-    GIVEN_START_JUPYTER: isClassic ? '' : REFRESH_KERNELS + START_JUPYTER,
+    GIVEN_START_JUPYTER: isClassic ? '' : START_JUPYTER,
     GIVEN_SOCKET_OPTION: `--${app}.sock`,
     GIVEN_ROOT_OPTION: `--${app}.${isClassic ? 'notebook_dir' : 'root_dir'}`,
     GIVEN_PAGE_OPTION: `--${FIRST_PAGE[dialect]}.default_url`,

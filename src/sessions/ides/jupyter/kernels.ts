@@ -7,9 +7,6 @@ const KERNEL = programText(new URL('kernel.sh', import.meta.url))
 const LIST_KERNELS = programText(new URL('list-kernels.sh', import.meta.url))
 const OFFER_KERNEL = programText(new URL('offer-kernel.py', import.meta.url))
 
-/** The Python code with which a Jupyter server keeps its list of kernels current. */
-export const REFRESH_KERNELS = programText(new URL('refresh-kernels.py', import.meta.url))
-
 /** The program that starts a kernel for Python. */
 export const START_KERNEL = programText(new URL('start-kernel.py', import.meta.url))
 
