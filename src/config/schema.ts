@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { LOG_LEVELS } from '../log.ts'
+import { parseDatabaseUrl } from './database-url.ts'
 import { authTable, contradiction } from './tables/auth-table.ts'
 import {
   clusterTable,
@@ -18,10 +19,6 @@ import { metricsTable } from './tables/metrics-table.ts'
 import { serverTable } from './tables/server-table.ts'
 import { profilesTable, sessionsTable } from './tables/session-tables.ts'
 
-/** Refuses passwords with "#", "/" or "?", which would end the host or the whole address early. */
-const POSTGRES_URL =
-  /^postgres(?:ql)?:\/\/(?:[^/?#]*@)?(?:\[[^\]/?#]*\]|[^:/?#@]*)(?::\d*)?(?:\/[^?#@]*)?(?:\?[^#]*)?$/
-
 const tables = z.strictObject({
   server: serverTable,
   data: z.strictObject({
@@ -34,14 +31,18 @@ const tables = z.strictObject({
   }),
   database: z
     .strictObject({
-      url: z.string().regex(POSTGRES_URL).optional().register(KEY_FACTS, {
-        description: 'The Postgres database for sessions and jobs, version 14 or newer.',
-        otherwise: 'the built-in Postgres',
-        example: 'postgres://atelier:password@db.example.com:5432/atelier',
-        right:
-          'a URL such as "postgres://user:password@host:5432/database", with special characters of the password as codes, such as %23 for #',
-        secret: true,
-      }),
+      url: z
+        .stringFormat('postgres-url', (url) => parseDatabaseUrl(url) !== undefined)
+        .optional()
+        .register(KEY_FACTS, {
+          description:
+            'The Postgres database for sessions and jobs, version 14 or newer. If the URL names several hosts, Atelier uses the one that is writable, and follows a failover.',
+          otherwise: 'the built-in Postgres',
+          example: 'postgres://atelier:password@db.example.com:5432/atelier',
+          right:
+            'a URL such as "postgres://user:password@host:5432/database" or "postgres://user:password@one:5432,two:5432/database?target_session_attrs=read-write", with special characters of the password as codes, such as %23 for #',
+          secret: true,
+        }),
     })
     .prefault({}),
   node: nodeTable,

@@ -6,6 +6,9 @@ import type { Log } from '../log.ts'
 import { OutageLog } from '../log/repeated-errors.ts'
 import { databaseError, describeError, isTimeout } from './database-errors.ts'
 import type { LocalConnection } from './embedded/server-answer.ts'
+import { NoPrimary, PrimaryWatch } from './primary-watch.ts'
+import type { ServerState } from './server-state.ts'
+import { type Server, serversOf } from './servers.ts'
 import { urlProblem } from './url-problem.ts'
 
 /** The oldest supported major version of Postgres. */
@@ -15,7 +18,7 @@ const POOL_MOST = 10
 
 /**
  * Maximum number of connections of a node: its pool, the connection for hints, and one for
- * migrations.
+ * migrations or the search for the primary.
  */
 export const NODE_CONNECTIONS = POOL_MOST + 2
 
@@ -25,32 +28,49 @@ export const NODE_CONNECTIONS = POOL_MOST + 2
  * does.
  */
 export class Database {
-  /** Settings for separate connections. They contain the password, so never log them. */
-  readonly config: pg.ClientConfig
   /** Duration of all statements, including failed ones and the wait for a connection. */
   readonly took = new Durations()
-  readonly #pool: pg.Pool
+  readonly #log: Log
   readonly #outages: OutageLog
+  readonly #moveListeners: ((config: pg.ClientConfig) => void)[] = []
+  /** The open connections of the pool, also the busy ones. */
+  readonly #clients = new Set<pg.Client>()
+  #config: pg.ClientConfig
+  #pool: pg.Pool
+  #watch: PrimaryWatch | undefined
   /** True between the first response and `close`. Otherwise, the caller decides what to log. */
   #isOpen = false
   #failures = 0
 
   constructor(options: { readonly config: pg.ClientConfig; readonly log: Log }) {
-    this.config = options.config
-    this.#pool = new pg.Pool({
-      ...options.config,
-      // The listener and the migrations set their own timeouts.
-      query_timeout: 10_000,
-      max: POOL_MOST,
-      idleTimeoutMillis: 30_000,
-      onConnect: prepareConnection,
-    })
+    this.#log = options.log
+    this.#config = options.config
+    this.#pool = this.#newPool()
     this.#outages = new OutageLog({ log: options.log, service: 'the database' })
-    // Without a listener, losing an idle connection would end the process. The next statement opens
-    // another one.
-    this.#pool.on('error', (error) => {
-      options.log.debug({ reason: describeError(error) }, 'lost an idle database connection')
-    })
+  }
+
+  /**
+   * Settings for separate connections to the server that is now in use. They contain the password,
+   * so never log them.
+   */
+  get config(): pg.ClientConfig {
+    return this.#config
+  }
+
+  /** What the servers answered last; empty unless `database.url` names several. */
+  get servers(): readonly ServerState[] {
+    return this.#watch?.states ?? []
+  }
+
+  /** Moves to each new primary that `watch` finds, until `close`. */
+  follow(watch: PrimaryWatch): void {
+    this.#watch = watch
+    watch.start(({ config }) => this.#moveTo(config))
+  }
+
+  /** Calls `listener` with the new settings after each move to another server. */
+  onMove(listener: (config: pg.ClientConfig) => void): void {
+    this.#moveListeners.push(listener)
   }
 
   /** The numbers of all connections, of idle ones, and of statements that wait for one. */
@@ -84,6 +104,7 @@ export class Database {
       const error = databaseError(cause)
       if (error instanceof AtelierError) {
         this.#failures += 1
+        this.#watch?.hurry()
         const isOut = this.#isOpen && error.code === 'DATABASE_UNAVAILABLE'
         if (isOut && isTimeout(cause)) this.#outages.timedOut(error, performance.now() - askedAt)
         else if (isOut) this.#outages.failed(error)
@@ -105,22 +126,56 @@ export class Database {
   /** Closes all connections after their current statements. */
   async close(): Promise<void> {
     this.#isOpen = false
+    this.#watch?.stop()
     await this.#pool.end()
+  }
+
+  #newPool(): pg.Pool {
+    const pool = new pg.Pool({
+      ...this.#config,
+      // The listener and the migrations set their own timeouts.
+      query_timeout: 10_000,
+      max: POOL_MOST,
+      idleTimeoutMillis: 30_000,
+      onConnect: prepareConnection,
+    })
+    // Without a listener, losing an idle connection would end the process. The next statement opens
+    // another one.
+    pool.on('error', (error) => {
+      this.#log.debug({ reason: describeError(error) }, 'lost an idle database connection')
+    })
+    pool.on('connect', (client) => {
+      this.#clients.add(client)
+      client.once('end', () => this.#clients.delete(client))
+    })
+    return pool
+  }
+
+  /** Statements on the previous server fail at once. They are not repeated, because they may have committed. */
+  #moveTo(config: pg.ClientConfig): void {
+    void this.#pool.end()
+    for (const client of this.#clients) client.connection.stream.destroy()
+    this.#config = config
+    this.#pool = this.#newPool()
+    for (const listener of this.#moveListeners) listener(config)
   }
 }
 
 /**
  * Connects to the database at a URL (`database.url`) or to the built-in server. Throws ConfigError
  * if the URL or the server must be changed first, and DATABASE_UNAVAILABLE if the server does not
- * respond.
+ * respond. Of several servers it uses the primary, and follows a failover.
  */
 export async function connectDatabase(options: {
   readonly source: string | LocalConnection
   readonly applicationName: string
   readonly log: Log
 }): Promise<Database> {
-  const config = connectionConfig(options.source, options.applicationName)
-  const database = new Database({ config, log: options.log })
+  const { log } = options
+  const servers = serversOf(options.source, options.applicationName)
+  const watch = servers.length > 1 ? new PrimaryWatch({ servers, log }) : undefined
+  const { config } = watch ? await firstPrimary(watch) : servers[0]
+  const database = new Database({ config, log })
   try {
     const [server] = await database.query<ServerFacts>(
       `select current_setting('server_version_num')::int as version,
@@ -128,12 +183,22 @@ export async function connectDatabase(options: {
               pg_is_in_recovery() as standby`,
     )
     if (server) assertServerFits(server)
+    if (watch) database.follow(watch)
     return database
   } catch (error) {
     await database.close()
     const problem = urlProblem(error)
     throw problem === undefined ? error : new ConfigError([problem])
   }
+}
+
+async function firstPrimary(watch: PrimaryWatch): Promise<Server> {
+  const primary = await watch.search()
+  if (primary) return primary
+  // While a single server may still become usable, the caller can wait for it.
+  const problems = watch.states.map(({ error }) => urlProblem(error))
+  if (problems.every((each) => each !== undefined)) throw new ConfigError([...new Set(problems)])
+  throw new AtelierError('DATABASE_UNAVAILABLE', undefined, { cause: new NoPrimary(watch.states) })
 }
 
 /** The properties of a server that are checked before use. */
@@ -161,39 +226,6 @@ export function assertServerFits(server: ServerFacts): void {
     problems.push('database.url: the server is a read-only standby')
   }
   if (problems.length > 0) throw new ConfigError(problems)
-}
-
-/**
- * Returns the `pg` settings for a URL or the built-in server. Throws ConfigError, without the URL,
- * if it is invalid.
- */
-export function connectionConfig(
-  source: string | LocalConnection,
-  applicationName: string,
-): pg.ClientConfig {
-  const config: pg.ClientConfig = {
-    ...(typeof source === 'string' ? { connectionString: source } : source),
-    application_name: applicationName,
-    connectionTimeoutMillis: 3000,
-    keepAlive: true,
-    keepAliveInitialDelayMillis: 10_000,
-  }
-  if (typeof source === 'string' && !isUnderstood(config, source)) {
-    throw new ConfigError([
-      'database.url: must have the form postgres://user:password@host:5432/database',
-    ])
-  }
-  return config
-}
-
-function isUnderstood(config: pg.ClientConfig, url: string): boolean {
-  try {
-    // Only the constructor parses the whole URL, including certificates to load.
-    new pg.Client(config)
-    return /^postgres(ql)?:\/\//.test(url)
-  } catch {
-    return false
-  }
 }
 
 /**

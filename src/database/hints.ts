@@ -78,7 +78,8 @@ interface HintFollowers {
 
 /** Listens for hints on one connection, and reconnects whenever it is lost. */
 export class HintListener {
-  readonly #config: pg.ClientConfig
+  #config: pg.ClientConfig
+  #followers: HintFollowers | undefined
   readonly #log: Log
   readonly #isOut: () => boolean
   #subscriber: Subscriber | undefined
@@ -110,6 +111,23 @@ export class HintListener {
    */
   listen(followers: HintFollowers): void {
     if (this.#subscriber) throw new Error('listen() can be called only once')
+    this.#followers = followers
+    this.#subscribe(followers)
+  }
+
+  /** Continues to listen on another server. */
+  moveTo(config: pg.ClientConfig): void {
+    this.#config = config
+    if (this.#followers === undefined || this.#closed) return
+    this.#lose('the database has moved to another server')
+    this.#subscribe(this.#followers)
+  }
+
+  /** Opens a connection, which replaces the previous one. */
+  #subscribe(followers: HintFollowers): void {
+    clearTimeout(this.#timer)
+    // A silent server never confirms the end.
+    void this.#subscriber?.close()
     const subscriber = pgListen.default(
       // With this timeout, the regular connection check detects a server that no longer responds.
       { ...this.#config, query_timeout: 2000 },
@@ -131,16 +149,16 @@ export class HintListener {
     subscriber.events.on('connected', () => void this.#connected(subscriber, followers))
     subscriber.events.on('reconnect', (attempt) => {
       // Throwing is the only way to stop its retries after close().
-      if (this.#closed) throw new Error('closed')
+      if (this.#isOver(subscriber)) throw new Error('closed')
       if (attempt === 1) this.#lose('lost the connection for hints')
     })
     subscriber.events.on('error', (error) => {
-      if (this.#closed) return
-      this.#lose(describeError(error))
-      this.#listenAgain(subscriber, followers)
+      this.#listenAgain(subscriber, followers, error)
     })
     // It retries on its own; a second call would open a second connection.
-    subscriber.connect().catch((error: unknown) => this.#lose(describeError(error)))
+    subscriber.connect().catch((error: unknown) => {
+      if (!this.#isOver(subscriber)) this.#lose(describeError(error))
+    })
   }
 
   /** True while hints arrive, as far as known. */
@@ -175,17 +193,16 @@ export class HintListener {
   }
 
   async #connected(subscriber: Subscriber, followers: HintFollowers): Promise<void> {
-    // The listener was closed while this connection was opening.
-    if (this.#closed) return subscriber.close()
+    // The listener was closed or moved while this connection was opening.
+    if (this.#isOver(subscriber)) return subscriber.close()
     try {
       // Returns undefined after a reconnect, when it has already subscribed again.
       await subscriber.listenTo(HINT_CHANNEL)
     } catch (error) {
-      this.#lose(describeError(error))
-      this.#listenAgain(subscriber, followers)
+      this.#listenAgain(subscriber, followers, error)
       return
     }
-    if (this.#closed) return
+    if (this.#isOver(subscriber)) return
     clearInterval(this.#logTimer)
     if (this.#isLogged) this.#log.info('receiving hints from the database again')
     this.#isLogged = false
@@ -195,17 +212,18 @@ export class HintListener {
   }
 
   /**
-   * Retries if a server such as a standby responds but refuses LISTEN. Otherwise this node would
-   * never get hints again.
+   * Retries if a server such as a standby responds but refuses LISTEN. It needs a new connection,
+   * because the same address may lead to the primary by then.
    */
-  #listenAgain(subscriber: Subscriber, followers: HintFollowers): void {
+  #listenAgain(subscriber: Subscriber, followers: HintFollowers, error: unknown): void {
+    if (this.#isOver(subscriber)) return
+    this.#lose(describeError(error))
     clearTimeout(this.#timer)
-    if (this.#closed) return
-    this.#timer = setTimeout(() => {
-      // It subscribes only to channels that it does not consider active.
-      const forgotten = Promise.resolve(subscriber.unlisten(HINT_CHANNEL)).catch(() => undefined)
-      void forgotten.then(() => this.#connected(subscriber, followers))
-    }, LISTEN_AGAIN)
+    this.#timer = setTimeout(() => this.#subscribe(followers), LISTEN_AGAIN)
+  }
+
+  #isOver(subscriber: Subscriber): boolean {
+    return this.#closed || subscriber !== this.#subscriber
   }
 
   #lose(reason: string): void {

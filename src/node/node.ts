@@ -102,6 +102,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const hops = new SealedHops({ key: clusterKey.derive('peer hops'), node })
   const peerClient = new PeerClient({ hops, trust: files.peerTrust })
   const hints = new HintListener({ config: database.config, log, isOut: () => database.isOut })
+  database.onMove((config) => hints.moveTo(config))
   const nodeStore = new PostgresNodeStore({ database })
   try {
     const onWork = () =>

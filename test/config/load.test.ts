@@ -63,7 +63,7 @@ level = "verbose"
     `${file}, line 6: sesions: unknown table; did you mean sessions?`,
     `${file}, line 9: sessions.idle_after_seconds: is -5; it must be a whole number of seconds above 0, up to 86400`,
     `${file}, line 10: sessions.start_timout_seconds: unknown key; did you mean sessions.start_timeout_seconds?`,
-    `${file}, line 12: database.url: is not valid; it must be a URL such as "postgres://user:password@host:5432/database", with special characters of the password as codes, such as %23 for #`,
+    `${file}, line 12: database.url: is not valid; it must be a URL such as "postgres://user:password@host:5432/database" or "postgres://user:password@one:5432,two:5432/database?target_session_attrs=read-write", with special characters of the password as codes, such as %23 for #`,
     `${file}, line 14: node.name: is 7; it must be a string in quotes of 1 to 63 characters`,
     `${file}, line 16: data.directory: is "relative"; it must be an absolute path, such as "/srv/atelier"`,
     `${file}, line 18: log.level: is "verbose"; it must be one of "debug", "info", "warn", "error", "silent"`,

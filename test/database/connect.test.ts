@@ -4,7 +4,8 @@ import t from 'tap'
 import { ConfigError } from '../../src/config.ts'
 import type { Log } from '../../src/log.ts'
 import { awaitDatabase } from '../../src/database/await-database.ts'
-import { assertServerFits, connectDatabase, connectionConfig } from '../../src/database/connect.ts'
+import { assertServerFits, connectDatabase } from '../../src/database/connect.ts'
+import { serversOf } from '../../src/database/servers.ts'
 import { authority } from '../fixtures/network/authority.ts'
 import { database } from '../fixtures/database.ts'
 import { silent } from '../fixtures/silent-log.ts'
@@ -176,9 +177,11 @@ t.test('the error for an invalid URL does not contain the URL', async (t) => {
     'db.example.org',
     'http://me:s3cret@h/x',
     'postgres://me:s3cret@h:99999999/x',
+    'postgres://me:s3cret@a,b/x?port=1,2,3',
+    'postgres://me:s3cret@a,b/x?sslrootcert=/no/such/file',
   ]) {
     try {
-      connectionConfig(url, applicationName)
+      serversOf(url, applicationName)
       t.fail(url)
     } catch (error) {
       t.ok(error instanceof ConfigError)

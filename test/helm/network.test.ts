@@ -73,6 +73,22 @@ t.test('a database without a known address is closed by its port', (t) => {
   t.end()
 })
 
+t.test('every server of a database with several hosts is closed', (t) => {
+  for (const url of [
+    'postgres://atelier:a,b@one:15432,[2001:db8::7],two:6432,three:6433/atelier',
+    'postgres:///atelier?host=one,2001:db8::7,two,three&port=15432,5432,6432,6433',
+  ]) {
+    const allows = egressOf({ externalDatabase: { url } })
+    const ports = [5432, 6431, 6432, 6433, 6434, 15_431, 15_432, 15_433]
+    t.strictSame(
+      ports.filter((port) => !allows('192.0.2.7', port)),
+      [6432, 6433, 15_432],
+    )
+    t.notOk(allows('2001:db8::7', 5432))
+  }
+  t.end()
+})
+
 t.test('a database with a known address leaves other databases open', (t) => {
   const byUrl = egressOf({ externalDatabase: { url: 'postgres://[2001:db8::7]:5432/atelier' } })
   t.strictSame([byUrl('2001:db8::7', 5432), byUrl('2001:db8::8', 5432)], [false, true])

@@ -6,6 +6,12 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
   browser: ['src/web/', 'src/gateway/web-apps'],
   chart: ['Dockerfile', 'docker/', 'helm/', 'test/fixtures/kubernetes/'],
   cluster: ['cluster/', 'nginx/', 'src/gateway/', 'src/node/', 'src/nodes/'],
+  failover: [
+    'src/config/database-url.ts',
+    'src/database/primary-watch.ts',
+    'src/database/server',
+    'test/fixtures/postgres/replicated-database.ts',
+  ],
   files: ['src/api/files/', 'src/files/', 'src/web/files/'],
   'grid-engine': ['src/launcher/plugins/grid-engine/'],
   identity: ['src/audit/', 'src/auth/', 'src/web/users/', 'test/fixtures/identity/'],

@@ -42,28 +42,49 @@ spec:
           podSelector:
             matchExpressions: [{ key: {{ $key }}, operator: NotIn, values: [{{ quote $value }}] }]
         {{- end }}
-      {{- with $database.port }}
+      {{- with $database.ports }}
       ports:
-        - { protocol: TCP, port: 1, endPort: {{ sub . 1 }} }
-        - { protocol: TCP, port: {{ add . 1 }}, endPort: 65535 }
+        {{- $from := 1 }}
+        {{- range append . 65536 }}
+        {{- if gt (int .) (int $from) }}
+        - { protocol: TCP, port: {{ $from }}, endPort: {{ sub . 1 }} }
+        {{- end }}
+        {{- $from = add . 1 }}
+        {{- end }}
         - { protocol: UDP }
       {{- end }}
     {{- with $egress.allowed }}{{ toYaml . | nindent 4 }}{{ end }}
 {{- end }}
 {{- /*
-How the policy closes an external database: by `addresses` if the chart knows them, else by its `port` on all addresses.
-Kubernetes before 1.22 has no ranges of ports.
+How the policy closes the servers of an external database: by `addresses` if the chart knows them, else by their `ports` on all
+addresses, in ascending order. Kubernetes before 1.22 has no ranges of ports.
 */}}
 {{- define "atelier.closedDatabase" -}}
 {{- $egress := .Values.networkPolicy.sessionEgress -}}
+{{- $url := .Values.externalDatabase.url -}}
+{{- $hosts := list -}}
+{{- $ports := list -}}
 {{- /* Not urlParse, whose error would show the password. */}}
-{{- $server := regexReplaceAll "^[a-z]+://(?:[^/?]*@)?([^/?]*).*$" .Values.externalDatabase.url "${1}" -}}
-{{- $host := regexReplaceAll ":[0-9]+$" $server "" -}}
-{{- if $egress.databaseAddresses -}}
-addresses: {{ toJson $egress.databaseAddresses }}
-{{- else if regexMatch "^([0-9.]+|\\[[0-9a-fA-F:]+\\])$" $host -}}
-addresses: [{{ trimAll "[]" $host | quote }}]
-{{- else if and (not (include "atelier.ownPostgres" .)) (semverCompare ">=1.22.0-0" .Capabilities.KubeVersion.Version) -}}
-port: {{ regexFind ":[0-9]+$" $server | trimPrefix ":" | default (int $egress.databasePort) }}
+{{- range regexReplaceAll "^[a-z]+://(?:[^/?]*@)?([^/?]*).*$" $url "${1}" | splitList "," -}}
+{{- $hosts = append $hosts (regexReplaceAll ":[0-9]*$" . "" | trimAll "[]") -}}
+{{- $ports = append $ports (regexFind ":[0-9]+$" . | trimPrefix ":") -}}
+{{- end -}}
+{{- $query := regexFind "\\?.*$" $url | replace "%2C" "," | replace "%3A" ":" -}}
+{{- with regexFind "[?&]host=[^&]+" $query }}{{ $hosts = substr 6 -1 . | splitList "," }}{{ end -}}
+{{- with regexFind "[?&]port=[^&]+" $query }}{{ $ports = substr 6 -1 . | splitList "," }}{{ end -}}
+{{- $addresses := list -}}
+{{- $closed := list -}}
+{{- range $at, $host := $hosts -}}
+{{- if regexMatch "^([0-9.]+|[0-9a-fA-F]*:[0-9a-fA-F:]*)$" $host -}}
+{{- $addresses = append $addresses $host -}}
+{{- else -}}
+{{- $port := index $ports (min $at (sub (len $ports) 1)) | default $egress.databasePort -}}
+{{- /* Padded, because Helm sorts only text. */}}
+{{- $closed = append $closed (printf "%5d" (int $port)) -}}
+{{- end -}}
+{{- end -}}
+addresses: {{ $egress.databaseAddresses | default $addresses | toJson }}
+{{- if and (not $egress.databaseAddresses) (not (include "atelier.ownPostgres" .)) (semverCompare ">=1.22.0-0" .Capabilities.KubeVersion.Version) }}
+ports: [{{ sortAlpha $closed | join "," }}]
 {{- end -}}
 {{- end }}

@@ -1,6 +1,9 @@
 import { ConfigError } from '../../../config.ts'
 import { systemCode } from '../../../errors.ts'
 import { describeError } from '../../../database/database-errors.ts'
+import { NoPrimary } from '../../../database/primary-watch.ts'
+import { describeStates, type ServerState } from '../../../database/server-state.ts'
+import { urlProblem } from '../../../database/url-problem.ts'
 import { failed, ok, warning, type Check } from '../check.ts'
 import { CheckSkipped } from '../check-skipped.ts'
 
@@ -31,6 +34,7 @@ const MENDS: readonly (readonly [codes: RegExp, mend: string])[] = [
   ],
   [/^53300/, 'Increase max_connections of Postgres, and restart it.'],
 ]
+const PROMOTE = 'Add the primary to database.url, or promote a standby: select pg_promote()'
 const OTHERWISE = 'Try database.url with psql on this server, and check the log of Postgres.'
 
 /** Checks the connection to Postgres, its version and its response time. */
@@ -51,7 +55,10 @@ export const database: Check = {
       const [row] = await db.query<{ version: string }>(
         `select current_setting('server_version') as version`,
       )
-      const says = `Postgres ${row?.version ?? ''} answers in ${ms.toFixed(1)} ms`
+      const servers = db.servers.length === 0 ? '' : ` (${describeStates(db.servers)})`
+      const says = `Postgres ${row?.version ?? ''} answers in ${ms.toFixed(1)} ms${servers}`
+      const mend = mendOfServers(db.servers)
+      if (mend !== undefined) return warning(`${says}.`, mend)
       if (ms < SLOW_MS) return ok(`${says}.`)
       return warning(
         `${says}, which slows down every page.`,
@@ -72,7 +79,19 @@ function findingOf(error: unknown) {
     )
   }
   const cause = error instanceof Error && error.cause !== undefined ? error.cause : error
-  const code = systemCode(cause) ?? (/timeout/.test(describeError(cause)) ? 'ETIMEDOUT' : '')
-  const mend = MENDS.find(([codes]) => codes.test(code))?.[1] ?? OTHERWISE
+  const mend = cause instanceof NoPrimary ? (mendOfServers(cause.states) ?? PROMOTE) : mendOf(cause)
   return failed(`Cannot connect to the database (${describeError(cause)}).`, mend)
+}
+
+function mendOf(error: unknown): string {
+  const code = systemCode(error) ?? (/timeout/.test(describeError(error)) ? 'ETIMEDOUT' : '')
+  return MENDS.find(([codes]) => codes.test(code))?.[1] ?? OTHERWISE
+}
+
+/** Returns how to fix what endangers a failover: a second writable server, or one that this server cannot use. */
+function mendOfServers(states: readonly ServerState[]): string | undefined {
+  const outdated = states.find(({ role }) => role === 'outdated')
+  if (outdated) return `Stop Postgres on ${outdated.server.name}, and rebuild it as a standby.`
+  const away = states.find(({ role }) => role === 'away')
+  return away && `For ${away.server.name}: ${urlProblem(away.error) ?? mendOf(away.error)}`
 }
