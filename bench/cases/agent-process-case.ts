@@ -12,7 +12,7 @@ const CONNECTIONS = [1, 200]
 const TIMEOUT_MS = 10_000
 const SETTLE_MS = 1500
 
-/** Measures how soon a session agent listens, and its resident memory with open connections to the IDE. */
+/** Compares the start and the resident memory of a session agent with those of an empty Node program. */
 export const agentProcessCase: BenchCase = {
   name: 'agent-process',
   async run({ workplace, contenders, effort, say }) {
@@ -42,7 +42,15 @@ export const agentProcessCase: BenchCase = {
       { name: 'start until it listens, slowest', value: Math.max(...times), unit: 'ms' },
       { name: 'CPU until it listens, p50', value: median(used), unit: 'ms' },
       { name: 'an empty Node program, p50', value: median(bare), unit: 'ms' },
+      {
+        name: 'start compared with an empty Node program',
+        value: median(times.map((ms, index) => ms / (bare[index] ?? NaN))),
+        unit: 'x',
+      },
     ]
+    const empty = workplace.processes.start([process.execPath, '-e', 'process.stdin.resume()'], {
+      input: true,
+    })
     let open = 0
     for (const count of CONNECTIONS) {
       say(`${count} connections`)
@@ -59,6 +67,12 @@ export const agentProcessCase: BenchCase = {
         unit: 'MB',
       })
     }
+    figures.push({
+      name: `memory with ${open} connections compared with an empty Node program`,
+      value: agent.residentBytes() / empty.residentBytes(),
+      unit: 'x',
+    })
+    empty.stop()
     agent.stop()
     const title = `agent-process: ${effort.starts} session agents, one after another`
     return { benchmark: 'agent-process', title, unit: 'agents', series: [], figures }

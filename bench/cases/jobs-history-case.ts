@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { withBuiltInDatabase } from '../../test/fixtures/postgres/built-in-database.ts'
 import { fillHistory } from '../jobs-history/fill-history.ts'
 import { measureRoutes, type RouteTimes } from '../jobs-history/measure-routes.ts'
+import type { Figure } from '../report/result.ts'
 import { startWholeAtelier } from '../session-start/started-atelier.ts'
 import type { BenchCase } from './bench-case.ts'
 
@@ -31,11 +32,15 @@ export const jobsHistoryCase: BenchCase = {
       title: 'jobs-history: lists of ended jobs and sessions by the API',
       unit: 'requests',
       series: [],
-      figures: SIZES.map((size, index) => ({
-        name: `${name(size)}: the slowest route, p99`,
-        value: Math.max(...(measured[index] ?? []).map(({ p99 }) => p99)),
-        unit: 'ms',
-      })),
+      figures: [
+        ...SIZES.flatMap((size, index) => slowest(name(size), measured[index] ?? [])),
+        {
+          name: 'the first page, 100,000 compared with 10,000',
+          // Both are relative to a plain select, because the sizes cannot take turns.
+          value: (measured[1]?.[0]?.times ?? NaN) / (measured[0]?.[0]?.times ?? NaN),
+          unit: 'x',
+        },
+      ],
       grids: SIZES.map((size, index) => ({
         title: `${name(size)} (ms; times the plain select of the same round)`,
         columns: ['p50', 'p99', 'times'],
@@ -46,4 +51,19 @@ export const jobsHistoryCase: BenchCase = {
       })),
     }
   },
+}
+
+function slowest(size: string, routes: readonly RouteTimes[]): readonly Figure[] {
+  return [
+    {
+      name: `${size}: the slowest route, p99`,
+      value: Math.max(...routes.map(({ p99 }) => p99)),
+      unit: 'ms',
+    },
+    {
+      name: `${size}: the slowest route compared with a search of all rows`,
+      value: Math.max(...routes.map(({ searches }) => searches)),
+      unit: 'x',
+    },
+  ]
 }

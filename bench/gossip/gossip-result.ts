@@ -67,18 +67,32 @@ export function documentedGrid(sizes: readonly number[]): Grid {
   }
 }
 
-/** Returns the figures for the targets, measured with Atelier's default timing. */
+/**
+ * Returns the figures for the targets, measured with Atelier's default timing. A figure that lacks a measurement is NaN,
+ * which meets no target.
+ */
 export function judgedFigures(measured: readonly ClusterMeasurements[]): readonly Figure[] {
-  const ours = measured.filter(({ contender }) => contender === 'atelier')
-  const largest = ours.reduce<ClusterMeasurements | undefined>(
-    (best, each) => (best && best.size > each.size ? best : each),
-    undefined,
-  )
-  const deaths = ours.flatMap((each) => each.deaths.map(({ last }) => last))
-  // Without measurements, use NaN, because Math.max() returns -Infinity, which would meet any target.
-  const slowest = deaths.length === 0 ? NaN : Math.max(...deaths)
+  const ours = measured
+    .filter(({ contender }) => contender === 'atelier')
+    .toSorted((a, b) => a.size - b.size)
+  const [smallest, largest] = [ours[0], ours.at(-1)]
+  const deaths = ours.map((one) => {
+    const peer = measured.find(
+      ({ contender, size }) => contender === 'memberlist' && size === one.size,
+    )
+    return seenByAll(one) / seenByAll(peer)
+  })
   return [
-    { name: 'death seen by all, the slowest', value: slowest, unit: 'ms' },
+    {
+      name: 'death seen by all compared with memberlist, at the worst size',
+      value: deaths.length === 0 ? NaN : Math.max(...deaths),
+      unit: 'x',
+    },
+    {
+      name: 'CPU of a member, largest cluster compared with smallest',
+      value: (largest?.cpuPercent ?? NaN) / (smallest?.cpuPercent ?? NaN),
+      unit: 'x',
+    },
     {
       name: 'CPU of a member in the largest cluster',
       value: largest?.cpuPercent ?? NaN,
@@ -86,6 +100,10 @@ export function judgedFigures(measured: readonly ClusterMeasurements[]): readonl
     },
     { name: 'sent by a member of it', value: largest?.sentPerSecond ?? NaN, unit: 'B/s' },
   ]
+}
+
+function seenByAll(cluster: ClusterMeasurements | undefined): number {
+  return median(cluster?.deaths.map(({ last }) => last) ?? [])
 }
 
 function cell(spreads: readonly Spread[], valueOf: (spread: Spread) => number): Cell | undefined {

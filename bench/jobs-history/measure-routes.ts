@@ -2,18 +2,23 @@ import type pg from 'pg'
 import type { ApiUser } from '../../test/fixtures/api.ts'
 import { median, percentile } from '../report/statistics.ts'
 
-/** The response times of a route in ms, and relative to a plain select in the same round. */
+/** The response times of a route in ms, and relative to plain SQL in the same round. */
 export interface RouteTimes {
   readonly route: string
   readonly p50: number
   readonly p99: number
+  /** Relative to a select of one page. */
   readonly times: number
+  /** Relative to a search of all rows without an index. */
+  readonly searches: number
 }
 
 const DAY_MS = 86_400_000
 const PLAIN = 'select * from atelier.jobs order by id limit 50'
+const SEARCH = `select id from atelier.jobs where name ilike '%absent%'
+  union all select id from atelier.session_history where name ilike '%absent%'`
 
-/** Requests each route several times, alternating with a plain select, and checks the responses. */
+/** Requests each route several times, in turns with plain SQL, and checks the responses. The first route has no filter. */
 export async function measureRoutes(
   user: ApiUser,
   client: pg.Client,
@@ -22,7 +27,10 @@ export async function measureRoutes(
   const routes = await routesOf(user)
   const times = new Map<string, number[]>(routes.map((route) => [route, []]))
   const ratios = new Map<string, number[]>(routes.map((route) => [route, []]))
+  const searches: number[] = []
   for (let round = -3; round < count; round++) {
+    const search = await timed(() => client.query(SEARCH))
+    if (round >= 0) searches.push(search)
     for (const route of routes) {
       const plain = await timed(() => client.query(PLAIN))
       const took = await timed(() => asked(user, route))
@@ -39,6 +47,7 @@ export async function measureRoutes(
       p50: percentile(values, 50),
       p99: percentile(values, 99),
       times: median(ratios.get(route) ?? []),
+      searches: median(values.map((ms, round) => ms / (searches[round] ?? NaN))),
     }
   })
 }

@@ -134,35 +134,23 @@ t.test('documented values of memberlist are marked as not measured', async (t) =
   t.match(rows, strictly([{ name: '3 members' }, { name: '50 members' }]))
 })
 
-t.test(
-  'targets apply to the slowest death and the CPU usage of the largest Atelier cluster',
-  async (t) => {
-    const slow = [{ first: 4000, last: 5001 }]
-    const judge = (...clusters: ClusterMeasurements[]) => verdicts([resultOf(clusters)])
-    t.match(
-      judge(measured(), measured({ size: 50, cpuPercent: 2 })),
-      strictly([
-        { value: 3500, holds: true },
-        { value: 2, holds: true },
-      ]),
-    )
-    t.match(
-      judge(measured({ deaths: slow }), measured({ size: 50, cpuPercent: 2.1 })),
-      strictly([
-        { value: 5001, holds: false },
-        { value: 2.1, holds: false },
-      ]),
-    )
-    t.match(
-      judge(measured(), measured({ contender: 'memberlist', size: 50, deaths: slow })),
-      strictly([
-        { value: 3500, holds: true },
-        { value: 1.5, holds: true },
-      ]),
-    )
-    t.match(
-      judge(measured({ contender: 'memberlist' })),
-      strictly([{ holds: false }, { holds: false }]),
-    )
-  },
-)
+t.test('targets compare deaths with memberlist, and CPU time between sizes', async (t) => {
+  const after = (last: number) => [{ first: 0, last }]
+  const judge = (...clusters: ClusterMeasurements[]) =>
+    verdicts([resultOf(clusters)]).map(({ value, holds }) => [value, holds])
+  const small = [measured(), measured({ contender: 'memberlist', deaths: after(5200) })]
+  const peer = measured({ contender: 'memberlist', size: 50, deaths: after(8000) })
+  t.strictSame(judge(measured({ size: 50, deaths: after(2000), cpuPercent: 3 }), peer, ...small), [
+    [0.5, true],
+    [2, true],
+  ])
+  t.strictSame(judge(...small, measured({ size: 50, deaths: after(9000), cpuPercent: 6 }), peer), [
+    [1.125, false],
+    [4, false],
+  ])
+  t.strictSame(judge(measured())[0], [NaN, false], 'without memberlist')
+  t.strictSame(judge(peer), [
+    [NaN, false],
+    [NaN, false],
+  ])
+})

@@ -65,10 +65,7 @@ t.test('the JSON lines contain the same data', async (t) => {
 t.test('only targets of benchmarks that ran are checked', async (t) => {
   t.match(
     verdicts([result]),
-    strictly([
-      { target: /2 times the rate of configurable/, value: 3, holds: true },
-      { target: /4 times the CPU time of nginx/, value: 3, holds: true },
-    ]),
+    strictly([{ target: /3 times the rate of configurable/, value: 3, holds: true }]),
   )
   t.same(verdicts([]), [])
   const start = (value: number): Result => ({
