@@ -6,6 +6,7 @@ import {
 } from 'node:http'
 import type { Socket } from 'node:net'
 import { AtelierError } from '../../errors.ts'
+import { passBytes } from './pass-bytes.ts'
 import { HEADER_BYTES, upstreamError } from './target.ts'
 
 /** Maximum number of bytes that a browser may send before the IDE accepts the upgrade. */
@@ -158,7 +159,7 @@ export class Tunnel {
     ide: Socket
     /** How long the second side may continue after the first one has ended, in ms. */
     lingerMs: number
-    /** Called with the data from the browser, if set. */
+    /** Called with the data from the browser, if set. It must not keep the buffer. */
     onBrowserData: ((chunk: Buffer) => void) | undefined
     /** Called once, when both sockets are closed. */
     onClosed: () => void
@@ -174,9 +175,8 @@ export class Tunnel {
   start(): void {
     this.#follow(this.#browser, this.#ide)
     this.#follow(this.#ide, this.#browser)
-    if (this.#onBrowserData) this.#browser.on('data', this.#onBrowserData)
-    this.#browser.pipe(this.#ide)
-    this.#ide.pipe(this.#browser)
+    passBytes(this.#browser, this.#ide, this.#onBrowserData)
+    passBytes(this.#ide, this.#browser)
   }
 
   /** Closes both sockets immediately. */

@@ -2,10 +2,9 @@ import { once } from 'node:events'
 import { constants, deflateRawSync } from 'node:zlib'
 import { fc } from '../../fixtures/properties.ts'
 import t from 'tap'
+import { type Frame, FrameReader } from '../../../src/gateway/proxy/frame-reader.ts'
 import {
   compressedIndependently,
-  type Frame,
-  FrameReader,
   inflateStart,
 } from '../../../src/gateway/proxy/web-socket-uses.ts'
 import { ask, session, stage, until, upstream } from './stage.ts'
@@ -22,26 +21,36 @@ function encode(opcode: number, payload: Buffer, first = 0x80): Buffer {
   return Buffer.concat([Buffer.of(first | opcode, 0x80 | size), long, mask, masked])
 }
 
-t.test('reads messages from chunks of any size', async () => {
+t.test('reads the wanted messages from chunks of any size, and skips the others', async () => {
   const frames = fc.array(
     fc.record({
       opcode: fc.constantFrom(0, 1, 2, 8, 9, 10),
       length: fc.oneof(fc.nat(130), fc.constantFrom(0, 125, 126, 65_535, 65_536)),
+      isWanted: fc.boolean(),
     }),
     { maxLength: 8 },
   )
+  const size = fc.oneof(fc.integer({ min: 1, max: 15 }), fc.integer({ min: 1, max: 5000 }))
   fc.assert(
-    fc.property(frames, fc.infiniteStream(fc.integer({ min: 1, max: 5000 })), (sent, sizes) => {
+    fc.property(frames, fc.infiniteStream(size), (sent, sizes) => {
       const payload = (length: number) => Buffer.alloc(length, 'abcdefg')
       const bytes = Buffer.concat(sent.map(({ opcode, length }) => encode(opcode, payload(length))))
       const told: Frame[] = []
-      const reader = new FrameReader({ startBytes: 50, onFrame: (frame) => told.push(frame) })
+      const all = sent.filter(({ opcode }) => opcode === 1 || opcode === 2)
+      let asked = 0
+      const reader = new FrameReader({
+        startBytes: 50,
+        isWanted: () => all[asked++]?.isWanted === true,
+        onFrame: (frame) => told.push(frame),
+      })
       for (let at = 0; at < bytes.length;) {
-        const size = Number(sizes.next().value)
-        reader.take(bytes.subarray(at, at + size))
-        at += size
+        const chunk = bytes.subarray(at, at + Number(sizes.next().value))
+        reader.take(chunk)
+        // The caller may use the memory again.
+        chunk.fill(0)
+        at += chunk.length
       }
-      const messages = sent.filter(({ opcode }) => opcode === 1 || opcode === 2)
+      const messages = all.filter(({ isWanted }) => isWanted)
       return (
         told.length === messages.length &&
         told.every(({ compressed, length, start }, index) => {
@@ -51,14 +60,18 @@ t.test('reads messages from chunks of any size', async () => {
         })
       )
     }),
-    { numRuns: 20 },
+    { numRuns: 100 },
   )
 })
 
 t.test('invalid data causes no error', async () => {
   fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 40 })), (chunks) => {
-      const reader = new FrameReader({ startBytes: 16, onFrame: () => undefined })
+      const reader = new FrameReader({
+        startBytes: 16,
+        isWanted: () => true,
+        onFrame: () => undefined,
+      })
       for (const chunk of chunks) reader.take(Buffer.from(chunk))
     }),
   )
