@@ -5,9 +5,10 @@ import { buildConnector, Pool } from 'undici'
 import { nodeUnreachable, type Peer } from '../../nodes/peers/known-peers.ts'
 import { HOP_HEADER, refusalOf, type SealedHops } from '../../nodes/peers/sealed-hops.ts'
 import { returnAfterWrite } from '../../launcher/agent/large-pieces.ts'
-import { connectToIde, ideConnector, idePlace } from '../../sessions/ide-connection.ts'
+import { connectToIde, idePlace } from '../../sessions/ide-connection.ts'
 import type { Location, Session } from '../../sessions/session.ts'
 import { notWebApp } from '../../sessions/session-ports.ts'
+import { setSendBuffer } from '../../system/linux/raw-sockets.ts'
 import { AppHost } from './app-host.ts'
 import {
   forwardedRequestHeaders,
@@ -44,6 +45,11 @@ const PEER_CONNECT_TIMEOUT_MS = 3_000
 const KEEP_ALIVE_MS = 30_000
 /** For web apps: some servers close idle connections after only five seconds. */
 const APP_KEEP_ALIVE_MS = 3_000
+/**
+ * For unix sockets, whose buffers do not grow like those of TCP. With the default of 208 KiB, node and IDE wait for each
+ * other after every third piece of an upload. The kernel takes the memory only while data waits.
+ */
+const SEND_BUFFER_BYTES = 512 * 1024
 /** Names by which an app may refer to its own host in redirects. */
 const LOOPBACK_NAMES = ['localhost', '127.0.0.1', '[::1]', '0.0.0.0']
 
@@ -115,6 +121,11 @@ export class SessionTargets {
     const headers = Object.entries(ide.headers(facts.secretOf(session)))
     const prefix = `/s/${session.id}`
     const at = idePlace(session, location, (each) => facts.agentKeyOf(each))
+    const connect = async () => {
+      const socket = await connectToIde(at, CONNECT_TIMEOUT_MS, BUSY_AGENT_MS)
+      if (at.kind === 'socket') setSendBuffer(socket, SEND_BUFFER_BYTES)
+      return socket
+    }
     return {
       sessionId: session.id,
       port: undefined,
@@ -129,17 +140,13 @@ export class SessionTargets {
         withheld: withheld?.toLowerCase(),
         upstream: [],
       }),
-      pool: pool(
-        'http://localhost',
-        KEEP_ALIVE_MS,
-        ideConnector(at, CONNECT_TIMEOUT_MS, BUSY_AGENT_MS),
-      ),
+      pool: pool('http://localhost', KEEP_ALIVE_MS, connectorOf(connect)),
       ...(at.kind === 'address' && { afterWrite: returnAfterWrite }),
       connect: async () => {
         try {
           // Ignore errors until the caller adds its own listener; the socket is destroyed in that
           // case.
-          return (await connectToIde(at, CONNECT_TIMEOUT_MS, BUSY_AGENT_MS)).on('error', () => {})
+          return (await connect()).on('error', () => {})
         } catch (error) {
           throw upstreamError(error)
         }
@@ -159,12 +166,7 @@ export class SessionTargets {
       throw notWebApp(port)
     }
     const local = `localhost:${port}`
-    const connections = pool(`http://${local}`, APP_KEEP_ALIVE_MS, (_options, callback) => {
-      callbackify(connect)((error, socket) => {
-        if (error instanceof Error) callback(error, null)
-        else callback(null, socket)
-      })
-    })
+    const connections = pool(`http://${local}`, APP_KEEP_ALIVE_MS, connectorOf(connect))
     const appHost = new AppHost(connections, local)
     return {
       sessionId: session.id,
@@ -253,15 +255,16 @@ export class PeerTargets {
       sessionId: undefined,
       port: undefined,
       place,
-      requestHeaders: (request, client, session) => ({
-        ...forwardedRequestHeaders(request.headers),
-        [HOP_HEADER]: this.#hops.seal(request, {
+      requestHeaders: (request, client, session) => {
+        const headers = forwardedRequestHeaders(request.headers)
+        headers[HOP_HEADER] = this.#hops.seal(request, {
           session,
           to: via ?? name,
           client,
           ...(via !== undefined && { relay: true }),
-        }),
-      }),
+        })
+        return headers
+      },
       responseHeaders: forwardedResponseHeaders,
       refusalOf,
       pool: pool(url, KEEP_ALIVE_MS, connector, null),
@@ -279,6 +282,15 @@ function rewriting(headers: SessionHeaders): Pick<Target, 'requestHeaders' | 're
       const out = responseHeaders(received, host, headers)
       return scheme === 'https' && headers.upgradesLinks === true ? withUpgradedLinks(out) : out
     },
+  }
+}
+
+function connectorOf(connect: () => Promise<Socket>): buildConnector.connector {
+  return (_options, callback) => {
+    callbackify(connect)((error, socket) => {
+      if (error instanceof Error) callback(error, null)
+      else callback(null, socket)
+    })
   }
 }
 
