@@ -160,6 +160,7 @@ export function cookieValues(
   name: string,
 ): readonly string[] {
   const values: string[] = []
+  if (!cookie.includes(name)) return values
   for (const pair of cookie.split(';')) {
     const equals = pair.indexOf('=')
     if (equals > 0 && pair.slice(0, equals).trim() === name) {

@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http'
+import { nextTick } from 'node:process'
 import type { Dispatcher } from 'undici'
 import { AtelierError, systemCode } from '../../errors.ts'
 import { hasBody } from '../http-server.ts'
@@ -73,7 +74,7 @@ export class Exchange implements Dispatcher.DispatchHandler {
   /** Sends the request once, without retries. */
   start(): void {
     const { request, response, target, path, headers, body } = this.#parts
-    response.once('close', this.#onClientGone)
+    response.on('close', this.#onClientGone)
     if (response.destroyed || request.socket.destroyed) {
       this.#abortIfUnfinished()
       this.onResponseError(undefined, new AtelierError('CLIENT_GONE'))
@@ -141,7 +142,7 @@ export class Exchange implements Dispatcher.DispatchHandler {
     response.writeHead(statusCode, headers)
     this.#hasBegun = true
     if (isEmpty) response.end()
-    else queueMicrotask(() => this.#flush())
+    else nextTick(() => this.#flush())
   }
 
   // Send the headers of an event stream before its first event. If the body arrives together with

@@ -119,7 +119,7 @@ export class RequestForwarder {
       const destination = await resolveTarget(request, 'request', route, this.#parts)
       target = destination.target
       const leave = destination.admission.follow(() => response.destroy())
-      response.once('close', leave)
+      response.on('close', leave)
       if (target.peer !== undefined) {
         await this.#forwardToNode(request, response, route, destination)
         return
@@ -211,7 +211,8 @@ export class RequestForwarder {
       target,
       path,
       headers: target.requestHeaders(request, this.#parts.clientOf(request), session.id),
-      ...more,
+      body: more.body,
+      cookie: more.cookie,
       onUsed: () => isUse && used(),
       onFailed,
     })

@@ -222,10 +222,16 @@ export async function resolveTarget(
   parts: RouteParts,
 ): Promise<Destination> {
   const { facts, peers, apps, targets, peerTargets, activity } = parts
-  const forwarding = forwardingOf(request, route.id, parts.hops)
-  const admission = await admit(request, route, kind, parts)
+  const { isForwarded, isRelay } = forwardingOf(request, route.id, parts.hops)
+  let admission = await admit(request, route, kind, parts)
+  if (admission.session.state === 'Starting') {
+    // Another node may already know about the end of the start. If the database is unavailable, use
+    // the known state.
+    await peers.refresh(route.id).catch(() => undefined)
+    admission = await admit(request, route, kind, parts)
+  }
   const { session } = admission
-  const hop = nextHop(session, { node: facts.node, ...forwarding, peers })
+  const hop = nextHop(session, { node: facts.node, isForwarded, isRelay, peers })
   const { rest } = route
   const ide = facts.ides.get(session.ide)
   const used = (): void => {
@@ -234,43 +240,32 @@ export async function resolveTarget(
     admission.used()
   }
   const signs = route.kind === 'app' ? APP_USE : ide
-  const common = { session, admission, rest, signs, used }
-  if (hop.kind === 'node') {
-    // Forward the full URL; the other node parses it.
-    return { ...common, path: request.url ?? '', target: peerTargets.of(hop.peer) }
+  // No spread here: V8 would create new hidden classes for each request.
+  const destination = (path: string, target: Target): Destination => {
+    return { session, admission, rest, signs, used, path, target }
   }
-  const { location } = hop
+  // Forward the full URL; the other node parses it.
+  if (hop.kind === 'node') return destination(request.url ?? '', peerTargets.of(hop.peer))
   if (route.kind === 'session') {
     const path = idePath(session.id, rest, ide.keepsPrefix)
-    return { ...common, path, target: targets.ofIde(session, location) }
+    return destination(path, targets.ofIde(session, hop.location))
   }
-  const path = appPath(route)
   const [app] = await apps.find(session, route.port)
   if (app === undefined) throw new AtelierError('PORT_NOT_SERVED')
   const target = targets.ofApp(session, route, app.listener)
   if (kind === 'request') await target.prepare?.(request.headers.host ?? '')
-  return { ...common, path, target }
+  return destination(appPath(route), target)
 }
 
-/**
- * Checks access to a session. If the session is starting, also checks whether another node already
- * knows about its end.
- */
-async function admit(
+function admit(
   request: IncomingMessage,
   route: SessionRoute,
   kind: 'request' | 'upgrade',
-  { access, peers }: RouteParts,
+  { access }: RouteParts,
 ): Promise<Admission> {
-  const check = (): Promise<Admission> =>
-    route.kind === 'app' && route.hasOwnAddress
-      ? access.admitToApp(request, route, kind)
-      : access.admit(request, route.id, kind)
-  const admission = await check()
-  if (admission.session.state !== 'Starting') return admission
-  // If the database is unavailable, use the known state.
-  await peers.refresh(route.id).catch(() => undefined)
-  return check()
+  return route.kind === 'app' && route.hasOwnAddress
+    ? access.admitToApp(request, route, kind)
+    : access.admit(request, route.id, kind)
 }
 
 /**

@@ -189,7 +189,7 @@ class InFlight {
   add(response: ServerResponse): void {
     this.#count += 1
     this.#onChange?.()
-    response.once('close', this.#leave)
+    response.on('close', this.#leave)
   }
 
   /** Resolves after `lullMs` without requests, or after `graceMs`. */
