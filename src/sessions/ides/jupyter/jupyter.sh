@@ -88,6 +88,10 @@ if [ -n "$GIVEN_START_JUPYTER" ]; then
   write_server_modules "$server_modules"
   { IFS= read -r first <"$program"; } 2>/dev/null || first=
   python=${jupyter_python:-${first#'#!'}}
-  case "$python" in /*/python*) if [ -x "$python" ]; then set -- "$python" -c "$GIVEN_START_JUPYTER" "$@"; fi ;; esac
+  case "$python" in /*/python*) ;; *) python= ;; esac
+  if [ -x "$python" ]; then
+    export ATELIER_FIRST_FOLDER="$folder"
+    set -- "$python" -c "$GIVEN_START_JUPYTER" "$@"
+  fi
 fi
 become_ide "$@"

@@ -35,6 +35,24 @@ switch_environment() {
   enter_environment
 }
 
+# Takes a step of atelier_jupyter/early_kernel.py: prints the Python and the variables of the kernel, or starts it early.
+become_early_kernel() {
+  # The scripts that activate a conda environment are the user's, and run only for a kernel that the user has asked for.
+  if [ -z "$environment" ] || [ -d "$environment/conda-meta" ] || [ -n "$GIVEN_R_ENVIRONMENT" ]; then exit 1; fi
+  has_kernel "$environment" || exit 1
+  switch_environment
+  if [ "$ATELIER_KERNEL_STEP" = compare ]; then
+    printf '%s\0' "$environment/bin/python3"
+    become cat /proc/self/environ
+  fi
+  waited=0
+  while [ -e "$environment/.preparing" ]; do
+    [ $((waited += 1)) -le 100 ] || exit 1
+    sleep 0.2
+  done
+  become "$environment/bin/python3" -c "$GIVEN_START_KERNEL" "$@"
+}
+
 language=$1
 environment=$2
 shift 2
@@ -44,6 +62,7 @@ case "$environment" in
   "$home"/.virtualenvs/python3*) prepare_beside ;;
   *) note_environment "$environment" ;;
 esac
+if [ -n "${ATELIER_KERNEL_STEP:-}" ]; then become_early_kernel "$@"; fi
 if [ -n "$environment" ]; then switch_environment; fi
 activate_conda
 if [ "$language" = r ]; then become R "$@"; fi

@@ -9,11 +9,14 @@ import os, runpy
 del sys.argv[0]
 
 sys.path.append(os.environ["ATELIER_DIRECTORY"] + "/python")
-from atelier_jupyter import fast_start
+from atelier_jupyter import early_kernel, fast_start
+first_kernel = early_kernel.start()
 fast_start.begin()
 from atelier_jupyter import kernel_list, pages, setting_files, shortcuts
 shortcuts.install()
 kernel_list.install()
 setting_files.install()
 pages.install()
+if first_kernel:
+    early_kernel.install(first_kernel)
 runpy.run_path(sys.argv[0], run_name="__main__")

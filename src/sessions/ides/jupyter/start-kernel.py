@@ -2,12 +2,12 @@
 # Atelier still copies them. Then they come from the template for the same version of Python. The kernel waits only for
 # pip, which is copied first, so that `%pip install` works in the first cell.
 #
-# ATELIER_KERNELS is the folder of the templates.
+# ATELIER_KERNELS is the folder of the templates. ATELIER_KERNEL_STEP is set for an early kernel (early_kernel.py).
 # ruff: noqa: E402
 import sys
 if "" in sys.path:
     sys.path.remove("")
-import glob, importlib.util, os, time
+import gc, glob, importlib.util, os, time
 name = "python%d.%d" % sys.version_info[:2]
 lent = os.path.realpath(os.path.join(os.environ.pop("ATELIER_KERNELS", ""), name, "lib", name, "site-packages"))
 preparing = os.path.join(sys.prefix, ".preparing")
@@ -18,5 +18,19 @@ if os.path.exists(preparing):
         time.sleep(0.02)
 elif not all(map(importlib.util.find_spec, ("ipykernel", "ipywidgets", "nbformat"))):
     sys.path.append(lent)
-from ipykernel import kernelapp
-kernelapp.launch_new_instance()
+
+def import_kernel():
+    # Imports leave almost no garbage, so collections would only slow them down.
+    thresholds = gc.get_threshold()
+    gc.set_threshold(1000000)
+    from ipykernel import kernelapp
+    gc.set_threshold(*thresholds)
+    return kernelapp
+
+step = os.environ.pop("ATELIER_KERNEL_STEP", None)
+if step:
+    early = {}
+    with open(os.environ["ATELIER_DIRECTORY"] + "/python/atelier_jupyter/await_launch.py", "rb") as file:
+        exec(file.read(), early)
+    early["await_launch"](int(step), import_kernel)
+import_kernel().launch_new_instance()
