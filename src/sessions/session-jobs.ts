@@ -12,6 +12,7 @@ import { isFinalStatus, type Job, type JobSpec } from '../launcher/service/job.t
 import type { Launcher } from '../launcher/service/launcher.ts'
 import { jobLimits } from './grants.ts'
 import { idePlace, IdeProbe } from './ide-connection.ts'
+import { socketAppears, withScriptInEnvironment } from './ide-start.ts'
 import type { IdeName, Location, Session } from './session.ts'
 import { stripVTControlCharacters } from 'node:util'
 
@@ -113,7 +114,7 @@ export class SessionJobs {
   /** Submits the session's job, only once per epoch even if called repeatedly. */
   async submit(session: Session): Promise<Job> {
     const { spec, key } = await this.submission(session)
-    return this.#parts.launcher.submit(spec, key)
+    return this.#parts.launcher.submit(withScriptInEnvironment(spec), key)
   }
 
   /**
@@ -172,6 +173,7 @@ export class SessionJobs {
 
   /** True once the IDE is ready for use. */
   async isReady(session: Session, location: Location, signal: AbortSignal): Promise<boolean> {
+    if (location.kind === 'socket' && !(await socketAppears(location.path, signal))) return false
     return (
       (await this.#ask(session, location, signal, (ide, ...asked) => ide.ready(...asked))) ?? false
     )

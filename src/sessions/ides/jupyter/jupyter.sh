@@ -1,13 +1,13 @@
 # shellcheck shell=sh source-path=SCRIPTDIR/..
 # Starts a Jupyter server for one session. Kernels use sockets in the session's private folder, so that other accounts
 # cannot read their output. jupyter-script.ts gives the values.
+
+# Other programs need not inherit these long variables. This comes first, because session.sh reads all exported ones.
+ATELIER_MODULES=${ATELIER_SERVER_MODULES-}
+unset ATELIER_SERVER_MODULES
+. ./kept-output/kept-output.sh
 . ../session.sh
 . ../jupyter/write-kernels.sh
-. ./kept-output/kept-output.sh
-
-# Other programs need not inherit this variable.
-server_modules=${ATELIER_SERVER_MODULES-}
-unset ATELIER_SERVER_MODULES
 
 # Adds Atelier's menu to the pages, or a link to those of Notebook 6.
 write_pages() {
@@ -85,7 +85,7 @@ case "$program" in /*) ;; *) program=$(command -v "$program") || program=$GIVEN_
 unset JUPYTER_PORT
 set -- "$program" --no-browser "$GIVEN_SOCKET_OPTION=$ATELIER_SOCKET" "$GIVEN_ROOT_OPTION=$root" "$GIVEN_PAGE_OPTION=$url" "$@"
 if [ -n "$GIVEN_START_JUPYTER" ]; then
-  write_server_modules "$server_modules"
+  write_server_modules "$ATELIER_MODULES"
   { IFS= read -r first <"$program"; } 2>/dev/null || first=
   python=${jupyter_python:-${first#'#!'}}
   case "$python" in /*/python*) ;; *) python= ;; esac

@@ -25,8 +25,17 @@ atelier_save() {
   case $? in 0) ;; *) echo ATELIER_LOGIN=refused >&7 ;; esac
 }
 
+# Atelier's programs travel in long variables. The job's shell keeps them, and would read them back byte by byte.
+atelier_drop_programs() {
+  for atelier_name in "${!ATELIER_@}"; do
+    atelier_value=${!atelier_name}
+    [ "${#atelier_value}" -lt 2000 ] || unset "$atelier_name"
+  done
+}
+
 trap 'set +e; atelier_save' EXIT
 if [ -n "${BASH_VERSION:-}" ]; then
+  atelier_drop_programs
   set -T
   trap 'case "$BASH_COMMAND" in "exec "[!0-9\<\>\&\{]*) set +e; atelier_save ;; esac' DEBUG
 fi
