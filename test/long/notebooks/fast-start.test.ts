@@ -3,7 +3,9 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { gunzipSync } from 'node:zlib'
 import t, { type Test } from 'tap'
+import { Agent, request } from 'undici'
 import { makeFolder, write } from '../../sessions/ides/fixtures/home-jobs.ts'
 import { CACHE, makeHome, PREFIX, startIde } from '../../sessions/ides/fixtures/running-ide.ts'
 
@@ -80,6 +82,14 @@ await t.test('the server loads rarely used modules when it needs them', async (t
     const plain: { id: string }[] = JSON.parse(execFileSync(PYTHON, [program], { env }).toString())
     const { settings } = await json('lab/api/settings')
     t.ok(plain.length > 30)
+    const dispatcher = new Agent({ connect: { socketPath: running.socket } })
+    t.teardown(() => dispatcher.destroy())
+    const headers = { ...running.headers, 'accept-encoding': 'gzip' }
+    const { body } = await request(`http://localhost${PREFIX}/lab/api/settings`, {
+      dispatcher,
+      headers,
+    })
+    t.strictSame(JSON.parse(gunzipSync(await body.arrayBuffer()).toString()), { settings })
     t.strictSame(
       plain.map(({ id }) => settings.find((each: { id: string }) => each.id === id)),
       plain,
@@ -98,8 +108,10 @@ await t.test('the server loads rarely used modules when it needs them', async (t
 })
 
 await t.test('later sessions know the export formats without nbconvert', async (t) => {
-  const formats = await (await start(t)).json('api/nbconvert')
-  t.has(formats, { html: { output_mimetype: 'text/html' }, pdf: {} })
+  // With any setting of an exporter, the server asks nbconvert.
+  const formats = await (await start(t, 'c.PDFExporter.enabled = True')).json('api/nbconvert')
+  t.strictSame(await (await start(t)).json('api/nbconvert'), formats)
+  t.has(formats, { html: { output_mimetype: 'text/html' }, pdf: Object })
 
   const later = await start(t)
   t.strictSame(await later.json('api/nbconvert'), formats)

@@ -1,5 +1,6 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { programText } from '../../../system/program-text.ts'
 import type { InstallBuild, InstallPlan } from '../install/build.ts'
 import { makeTemplate, TEMPLATE_PACKAGES } from '../environments/environment-template.ts'
 import { choosePython } from '../install/python.ts'
@@ -8,6 +9,10 @@ import { STABLE_MODULE, stabilizePython } from './jupyter-python.ts'
 import { canInstallPackages, installPackages } from '../install/system-packages.ts'
 
 const PACKAGES = ['jupyterlab>=4,<5', 'notebook>=7,<8', 'ipykernel', 'uv']
+
+const STORE_EXPORT_FORMATS = programText(
+  new URL('atelier_jupyter/export_formats.py', import.meta.url),
+)
 
 /** The number of packages including dependencies (JupyterLab 4.6, Notebook 7.6). */
 const EXPECTED_PACKAGES = 97
@@ -54,6 +59,7 @@ export const jupyterPlan: InstallPlan = {
           ] as const
           await build.run([...pip, '--ignore-installed', ...PACKAGES])
           await writeSettings(venv)
+          await build.run([python, '-c', STORE_EXPORT_FORMATS])
           const { link } = familyPaths(dirname(build.directory), 'jupyter')
           await stabilizePython(venv, { stable: join(link, 'venv'), root: build.root })
         },

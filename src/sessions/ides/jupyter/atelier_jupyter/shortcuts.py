@@ -21,6 +21,8 @@ def install():
         skip_ipython,
         trust_own_schemas,
         parse_settings_as_json,
+        compress_settings,
+        connect_sooner,
         export_formats.install,
     ):
         try:
@@ -123,3 +125,32 @@ def parse_settings_as_json():
         return loads(text, *args, **options)
 
     json5.loads = load_quickly
+
+
+def compress_settings():
+    """Compresses the settings, of which a page loads 160 kB before it shows anything."""
+    from jupyterlab_server.settings_handler import SettingsHandler
+    from tornado.web import GZipContentEncoding
+
+    prepare = SettingsHandler.prepare
+
+    def prepare_compressed(handler, **options):
+        if not handler.settings.get("compress_response"):
+            handler._transforms.append(GZipContentEncoding(handler.request))
+        return prepare(handler, **options)
+
+    SettingsHandler.prepare = prepare_compressed
+
+
+def connect_sooner():
+    """Makes ZeroMQ try the sockets of a starting kernel every 20 to 40 ms, instead of every 100 to 200 ms."""
+    import zmq
+    from jupyter_client.connect import ConnectionFileMixin
+
+    connect = ConnectionFileMixin._create_connected_socket
+
+    def create_connected_socket(manager, *args, **options):
+        manager.context.setsockopt(zmq.RECONNECT_IVL, 20 if manager.transport == "ipc" else 100)
+        return connect(manager, *args, **options)
+
+    ConnectionFileMixin._create_connected_socket = create_connected_socket
