@@ -12,6 +12,7 @@ import {
 } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
 
 const root = dirname(fileURLToPath(import.meta.url))
 const ifStale = process.argv.includes('--if-stale')
@@ -177,6 +178,9 @@ const parts = [
     stamp: 'dist/.pages-built',
     async build() {
       run('vite', ['build', 'src/web', '--logLevel', 'warn'])
+      for (const file of filesBelow('dist/web/assets')) {
+        if (/\.(js|css)$/.test(file)) writeCompressed(join(root, file))
+      }
     },
   },
   {
@@ -205,6 +209,15 @@ function filesBelow(folder) {
   return readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name).slice(root.length + 1))
+}
+
+/** Writes the copies that nodes send to browsers. Brotli's best quality would save a tenth more, and take ten times as long. */
+function writeCompressed(file) {
+  const content = readFileSync(file)
+  if (content.length < 1024) return
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 9, [constants.BROTLI_PARAM_LGWIN]: 20 }
+  writeFileSync(`${file}.br`, brotliCompressSync(content, { params }))
+  writeFileSync(`${file}.gz`, gzipSync(content, { level: 9 }))
 }
 
 /** Returns the licenses of the packages that these files belong to. Most require that copies include them. */

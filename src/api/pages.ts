@@ -23,6 +23,8 @@ export function pages({ webDirectory }: PageParts): Middleware {
     const isFile = isAsset || /^\/[\w-]+\.\w+$/.test(ctx.path)
     // Browsers ask for this icon if an IDE or a web app has none.
     const file = ctx.path === '/favicon.ico' ? '/favicon.svg' : ctx.path
+    // `send` chooses among the compressed copies that the build has written.
+    if (isAsset) ctx.vary('Accept-Encoding')
     await send(ctx, isFile ? file : '/index.html', {
       root: webDirectory,
       setHeaders: (response) => {
