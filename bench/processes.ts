@@ -109,6 +109,12 @@ export class Program {
   }
 }
 
+/** Returns the CPU time so far of the running processes that have this text in their command or environment. */
+export function cpuSecondsWith(file: 'cmdline' | 'environ', text: string): number {
+  const found = processStats().filter(({ pid }) => read(`/proc/${pid}/${file}`).includes(text))
+  return found.reduce((sum, { cpuTicks }) => sum + cpuTicks, 0) / TICKS_PER_SECOND
+}
+
 function processStats(): readonly ProcStat[] {
   return pids().flatMap((pid) => parseStat(read(`/proc/${pid}/stat`)) ?? [])
 }

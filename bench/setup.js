@@ -1,4 +1,4 @@
-// Installs nginx, wrk, curl and Slurm for the benchmarks, if they are missing.
+// Installs nginx, wrk, curl, Slurm and Chromium for the benchmarks, if they are missing.
 import { spawnSync } from 'node:child_process'
 
 const NEEDED = [
@@ -9,6 +9,7 @@ const NEEDED = [
   { program: 'slurmd', package: 'slurmd' },
   { program: 'sbatch', package: 'slurm-client' },
   { program: 'munged', package: 'munge' },
+  { program: 'chromium', package: 'chromium' },
 ]
 // Debian installs nginx in a folder that only root has in PATH.
 const env = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin:/sbin` }

@@ -9,6 +9,7 @@ import { Processes } from './processes.ts'
 export class Workplace {
   readonly processes = new Processes()
   readonly directory = mkdtempSync(join(tmpdir(), 'atelier-bench-'))
+  readonly #cleanUps: (() => void)[] = []
 
   /** Creates a new folder. */
   folder(name: string): string {
@@ -17,9 +18,15 @@ export class Workplace {
     return path
   }
 
+  /** Registers a synchronous function that removes something outside the folder, after the programs have ended. */
+  onClear(cleanUp: () => void): void {
+    this.#cleanUps.push(cleanUp)
+  }
+
   /** Ends all programs and removes all files. Runs synchronously, so that a process can call it when it exits. */
   clear(): void {
     this.processes.killAll(this.directory)
+    for (const cleanUp of this.#cleanUps.splice(0)) cleanUp()
     rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 })
   }
 }

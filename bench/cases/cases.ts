@@ -3,6 +3,7 @@ import { agentProcessCase } from './agent-process-case.ts'
 import type { BenchCase } from './bench-case.ts'
 import { hops, REMOTE } from './compared.ts'
 import { echoCase } from './echo-case.ts'
+import { firstResultCase } from './first-result-case.ts'
 import { gossipCase } from './gossip-case.ts'
 import { httpCase } from './http-case.ts'
 import { idleMemoryCase } from './idle-memory-case.ts'
@@ -20,6 +21,7 @@ const HOPS = hops(process.env['BENCH_EARLIER'])
 
 /** All benchmarks, in the order in which they run. */
 export const CASES: readonly BenchCase[] = [
+  firstResultCase(process.env),
   httpCase({
     name: 'small-http',
     what: '200 bytes',

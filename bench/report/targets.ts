@@ -18,6 +18,48 @@ interface Target {
 
 const TARGETS: readonly Target[] = [
   {
+    target: 'first result in JupyterLab, first visit: at most 0.5 times the time of JupyterHub',
+    benchmark: 'first-result',
+    unit: 'x',
+    value: figure('JupyterLab, first visit: time compared with jupyterhub'),
+    holds: (value) => value <= 0.5,
+  },
+  {
+    target: 'first result in JupyterLab, returning user: at most 0.5 times the time of JupyterHub',
+    benchmark: 'first-result',
+    unit: 'x',
+    value: figure('JupyterLab, returning user: time compared with jupyterhub'),
+    holds: (value) => value <= 0.5,
+  },
+  {
+    target: 'download of the home page: at most 0.35 MB',
+    benchmark: 'first-result',
+    unit: 'MB',
+    value: figure('home page: downloaded'),
+    holds: (value) => value <= 0.35,
+  },
+  {
+    target: 'download of JupyterLab, first visit: at most 3 MB',
+    benchmark: 'first-result',
+    unit: 'MB',
+    value: figure('JupyterLab, first visit: downloaded'),
+    holds: (value) => value <= 3,
+  },
+  {
+    target: 'download of JupyterLab, returning user: at most 0.3 MB',
+    benchmark: 'first-result',
+    unit: 'MB',
+    value: figure('JupyterLab, returning user: downloaded'),
+    holds: (value) => value <= 0.3,
+  },
+  {
+    target: 'download of VS Code, returning user: at most 0.5 MB',
+    benchmark: 'first-result',
+    unit: 'MB',
+    value: figure('VS Code, returning user: downloaded'),
+    holds: (value) => value <= 0.5,
+  },
+  {
     target: 'small requests: at least 3 times the rate of configurable-http-proxy',
     benchmark: 'small-http',
     unit: 'x',
