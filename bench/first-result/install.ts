@@ -9,7 +9,8 @@ import type { IdeName } from '../../src/sessions/session.ts'
 /** The root of the checkout. This file runs from dist/bench/first-result. */
 export const PROJECT = fileURLToPath(new URL('../../..', import.meta.url))
 
-const HUB_PACKAGES = ['jupyterhub>=6,<7', 'jupyterlab', 'notebook', 'ipykernel']
+/** Includes ipywidgets, because Atelier's JupyterLab also loads that extension. */
+const HUB_PACKAGES = ['jupyterhub>=6,<7', 'jupyterlab', 'notebook', 'ipykernel', 'ipywidgets']
 
 /** What an administrator sets for a shared JupyterLab: no check for rebuilds, no news, no requests to the internet. */
 const LAB_SETTINGS = {
