@@ -24,6 +24,8 @@ export interface MemberMeta {
   readonly metricsUrl?: string | undefined
   /** The names of running members to which it cannot connect, although others can. */
   readonly unreachable?: readonly string[] | undefined
+  /** True if it serves the static files of IDEs; undefined for an older version. */
+  readonly servesIdeFiles?: true | undefined
 }
 
 /** A node as gossip sees it. */

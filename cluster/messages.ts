@@ -41,6 +41,8 @@ export const wireMetaSchema = z
     m: url.optional(),
     /** names of members to which it cannot connect, one a line */
     x: z.string().min(1).max(200).optional(),
+    /** serves the static files of IDEs */
+    f: z.literal(1).optional(),
     /** shutdown: 1 if it leaves soon, 2 if it is gone */
     g: z.literal([1, 2]).optional(),
   })
@@ -88,6 +90,7 @@ export function toWire(
     ...(draining && { d: 1 as const }),
     ...(metricsUrl !== undefined && { m: metricsUrl }),
     ...(unreachable.length > 0 && { x: unreachable.join('\n') }),
+    ...(meta.servesIdeFiles && { f: 1 as const }),
     ...(going && { g: going }),
   }
   // Measure with the longest possible numbers, so that the size cannot exceed the limit later.
@@ -109,7 +112,7 @@ export function rounded<Meta extends Pick<MemberMeta, 'load'>>(meta: Meta): Meta
 }
 
 /** Converts the wire format back to a member's properties. */
-export function metaFromWire({ v, s, l, d, m, x }: WireMeta): MemberMeta {
+export function metaFromWire({ v, s, l, d, m, x, f }: WireMeta): MemberMeta {
   return {
     version: v,
     sessions: s,
@@ -117,6 +120,7 @@ export function metaFromWire({ v, s, l, d, m, x }: WireMeta): MemberMeta {
     draining: d === 1,
     ...(m !== undefined && { metricsUrl: m }),
     ...(x !== undefined && { unreachable: x.split('\n') }),
+    ...(f === 1 && { servesIdeFiles: true as const }),
   }
 }
 

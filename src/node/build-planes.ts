@@ -10,7 +10,9 @@ import type { ApiTokens } from '../auth/api-tokens.ts'
 import { AppCodes } from '../auth/app-passes.ts'
 import { SessionAccess } from '../auth/session-access.ts'
 import { PostgresUsedCodes } from '../database/stores/used-app-codes.ts'
+import { dataPaths } from '../config.ts'
 import { fingerprints } from '../config/fingerprints.ts'
+import { IdeFiles } from '../gateway/ide-files/ide-files.ts'
 import type { ApiForwarder } from '../gateway/proxy/api-forwarder.ts'
 import type { PeerTargets } from '../gateway/proxy/targets.ts'
 import { SessionProxy } from '../gateway/proxy/session-proxy.ts'
@@ -26,6 +28,7 @@ import { PeerAssets } from '../nodes/peers/peer-assets.ts'
 import { reach } from '../nodes/peers/peer-client.ts'
 import { connectToApp } from '../sessions/session-ports.ts'
 import { IdeWatch } from '../sessions/ides/ide-watch.ts'
+import { SharedFiles } from '../sessions/ides/static-files/shared-files.ts'
 import type { RunAs } from '../sessions/ides/environments/versions.ts'
 import type { Session } from '../sessions/session.ts'
 import type { Sessions } from '../sessions/sessions.ts'
@@ -119,6 +122,27 @@ export function buildSessionProxy(
     apps: {
       find: (session, port) => ports.find(session, port),
       connect: appConnector(parts.sessionServices),
+    },
+  })
+}
+
+/** Creates what serves the static files of IDEs, in front of both planes. */
+export function buildIdeFiles(
+  { live, log, joined }: OpenedNode,
+  parts: Pick<PlaneParts, 'sessionServices' | 'signInServices'> & { sessionProxy: SessionProxy },
+): IdeFiles {
+  const { membership, nodes } = joined
+  return new IdeFiles({
+    shared: new SharedFiles({ directory: dataPaths(live.config).ides, log }),
+    signIns: parts.signInServices.signIns,
+    sessions: parts.sessionServices.sessionCache,
+    proxy: parts.sessionProxy,
+    allNodesServe() {
+      const members = [membership.local, ...membership.members()]
+      const serving = new Set(
+        members.flatMap(({ name, meta }) => (meta.servesIdeFiles ? [name] : [])),
+      )
+      return nodes.all().every(({ name, leased }) => !leased || serving.has(name))
     },
   })
 }

@@ -22,7 +22,12 @@ import { OutageLog } from '../log/repeated-errors.ts'
 import { buildAudit } from './build-audit.ts'
 import { buildHistory, buildJobs, buildSchedules } from './build-jobs.ts'
 import { buildMetrics } from './build-metrics.ts'
-import { buildControlPlane, buildSessionProxy, buildWebApps } from './build-planes.ts'
+import {
+  buildControlPlane,
+  buildIdeFiles,
+  buildSessionProxy,
+  buildWebApps,
+} from './build-planes.ts'
 import { buildPlacement, buildSessions } from './build-sessions.ts'
 import { buildSignIn } from './build-sign-in.ts'
 import { actOnChanges, buildTasks } from './build-tasks.ts'
@@ -184,9 +189,10 @@ export function buildServices(opened: OpenedNode) {
   actOnChanges(opened, { ...shared, sessions, sessionProxy, tasks })
   servers.measureAnswers(answerTimes)
   const answer = control.callback()
+  const ideFiles = buildIdeFiles(opened, { ...shared, sessionProxy })
   servers.connect(
-    (request, response) => void answer(request, response),
-    sessionProxy,
+    ideFiles.before((request, response) => void answer(request, response)),
+    ideFiles,
     browserRedirects(config, joined),
     webApps,
   )

@@ -120,7 +120,7 @@ export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
       lease: config.cluster.lease_seconds * 1000,
     },
   })
-  const meta: MemberMeta = { version, sessions: 0, load: 0, draining: false }
+  const meta: MemberMeta = { version, sessions: 0, load: 0, draining: false, servesIdeFiles: true }
   const membership =
     place === undefined
       ? new SingleMembership({ name, bootId, startedAt: Date.now(), url, meta })

@@ -58,6 +58,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/slurm/': ['slurm'],
   'long/slurm/accounting': ['slurmAccounting'],
   'long/slurm/batch-scripts': ['slurmAccounting', 'accounts'],
+  'long/static-files/jupyter': ['accounts'],
   'long/upgrade/slurm': ['slurm'],
   'long/slurm/same-job': ['accounts', 'r'],
   'long/upgrade/users': ['accounts'],

@@ -69,6 +69,11 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/monitoring/doctor/slurm/',
     'src/sessions/ides/environments/container-python.sh',
   ],
+  'static-files': [
+    'src/gateway/ide-files/',
+    'src/sessions/ides/jupyter/atelier_jupyter/static_files.py',
+    'src/sessions/ides/static-files/',
+  ],
   upgrade: ['src/database/', 'src/supervisor/', 'test/fixtures/releases/'],
 }
 

@@ -16,6 +16,7 @@ import { Announcement, usePageHeading } from '../shell/page.tsx'
 import { MissingView, OpenAnyway, ReadyView, StoppedView, StoppingView } from './ended-view.tsx'
 import { FailedView } from './failed-view.tsx'
 import { outputAsText, plainText, type OutputText } from './output-text.ts'
+import { usePrefetchedIde } from './prefetch-ide.ts'
 import styles from './start.module.css'
 import { StartingView } from './starting-view.tsx'
 import { clusterWords } from '../resources/outlook-words.ts'
@@ -27,6 +28,7 @@ export function StartPage({ id }: { id: string }): ReactNode {
   const missing = error instanceof ApiError && error.code === 'SESSION_NOT_FOUND'
   const session = missing ? undefined : data
   const output = useOutput(id, session?.state === 'Starting')
+  usePrefetchedIde(session?.state === 'Starting' ? session.ide : undefined)
   const title = missing ? 'Session not found' : titleOf(session)
   const heading = usePageHeading(title)
 

@@ -15,6 +15,7 @@ import { asInstallError } from './error.ts'
 import type { InstallOptions } from './options.ts'
 import { InstallReport } from './report.ts'
 import { runInstallSteps } from './steps.ts'
+import { packStaticFiles } from '../static-files/pack.ts'
 
 /** The timeout for a single command of an installation, in ms. */
 const COMMAND_TIMEOUT_MS = 10 * 60_000
@@ -39,6 +40,8 @@ export async function installFamily(
     try {
       await runInstallSteps(plan.steps(build), (progress) => report.progress(progress))
       await completeBuild(build, { recipe: plan.recipe, versions: await plan.versions(build) })
+      report.progress({ step: 'Compressing files for browsers', percent: 99 })
+      await packStaticFiles(directory, familyOf(ide), signal)
       await publishBuild(paths, directory)
     } catch (error) {
       if (!signal.aborted) rescued = await rescue(plan, build, options)

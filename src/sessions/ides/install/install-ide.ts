@@ -18,6 +18,7 @@ import { buildIn, installFamily } from './family.ts'
 import { isInstalling, readInstallState } from './state.ts'
 import type { InstallOptions } from './options.ts'
 import { rstudioPlan } from '../rstudio/install-rstudio.ts'
+import { packStaticFiles } from '../static-files/pack.ts'
 import { vscodePlan } from '../vscode/install-vscode.ts'
 import { dirname } from 'node:path'
 import { CommandFailed } from './command.ts'
@@ -62,6 +63,8 @@ async function installAlone(options: InstallOptions, plan: InstallPlan): Promise
     const isSame = present?.installed.recipe === plan.recipe
     const elsewhere = present && (await linkedFrom(directory, present.build))
     if (elsewhere !== undefined) return `linked from ${elsewhere}; update it there`
+    // Builds of earlier releases lack these copies, and administrators may have added extensions.
+    if (isSame) await packStaticFiles(present.build, family, options.signal)
     if (isSame && !update) return 'already installed'
     if (free === undefined && (await sharedSuccess(ide, paths, startedAt)) && isSame) {
       return 'installed'

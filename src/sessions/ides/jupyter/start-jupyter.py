@@ -12,11 +12,12 @@ sys.path.append(os.environ["ATELIER_DIRECTORY"] + "/python")
 from atelier_jupyter import early_kernel, fast_start
 first_kernel = early_kernel.start()
 fast_start.begin()
-from atelier_jupyter import kernel_list, pages, setting_files, shortcuts, warm_up
+from atelier_jupyter import kernel_list, pages, setting_files, shortcuts, warm_up, static_files
 shortcuts.install()
 kernel_list.install()
 setting_files.install()
 pages.install()
+static_files.install()
 warm_up.install()
 if first_kernel:
     early_kernel.install(first_kernel)

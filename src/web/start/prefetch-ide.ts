@@ -1,0 +1,29 @@
+import { useEffect } from 'react'
+
+/** Browsers open six connections to a host. The page needs the others for its events. */
+const AT_ONCE = 4
+
+/** Loads the static files of an IDE into the browser's cache while `ide` is defined. */
+export function usePrefetchedIde(ide: string | undefined): void {
+  useEffect(() => {
+    if (ide === undefined) return undefined
+    const stop = new AbortController()
+    // The IDE's page loads whatever is missing.
+    prefetch(ide, stop.signal).catch(() => undefined)
+    return () => stop.abort()
+  }, [ide])
+}
+
+async function prefetch(ide: string, signal: AbortSignal): Promise<void> {
+  const response = await fetch(`/ide-files/start/${ide}`, { signal })
+  const left = ((await response.json()) as string[]).values()
+  const load = async (): Promise<void> => {
+    for (const address of left) {
+      if (signal.aborted) return
+      // With keepalive, a download continues when the IDE's page replaces this one.
+      const file = await fetch(address, { keepalive: true, priority: 'low', redirect: 'manual' })
+      await file.blob()
+    }
+  }
+  await Promise.all(Array.from({ length: AT_ONCE }, load))
+}
