@@ -1,12 +1,13 @@
 import { compactDecrypt, CompactEncrypt } from 'jose'
 import type { ClusterKey } from './cluster-key.ts'
 
-/** Encrypts the tokens of an identity provider, so that a copy of the database does not contain them. */
+/** Encrypts and authenticates text that is stored where others may read or change it. */
 export class SealedText {
   readonly #key: Uint8Array
 
-  constructor({ clusterKey }: { readonly clusterKey: ClusterKey }) {
-    this.#key = clusterKey.derive('tokens of the identity provider')
+  /** Each `purpose` has its own key. */
+  constructor(parts: { readonly clusterKey: ClusterKey; readonly purpose?: string }) {
+    this.#key = parts.clusterKey.derive(parts.purpose ?? 'tokens of the identity provider')
   }
 
   async seal(text: string): Promise<string> {

@@ -23,8 +23,9 @@ export class JobReader extends HintedReader implements JobHints {
   async readAll(hinted: readonly string[] = []): Promise<void> {
     const { store, unfinished } = this.#parts
     const before = unfinished.all()
+    const since = performance.now()
     const rows = await store.unfinished()
-    unfinished.apply(rows)
+    unfinished.apply(rows, since)
     const present = new Set(rows.map(({ id }) => id))
     const others = [...before.map(({ id }) => id), ...hinted].filter((id) => !present.has(id))
     await this.readSome([...new Set(others)])
@@ -33,8 +34,9 @@ export class JobReader extends HintedReader implements JobHints {
   protected async readSome(ids: readonly string[]): Promise<void> {
     if (ids.length === 0) return
     const { store, unfinished } = this.#parts
+    const since = performance.now()
     const rows = await store.some(ids)
-    unfinished.apply(rows)
+    unfinished.apply(rows, since)
     const present = new Set(rows.map(({ id }) => id))
     for (const id of ids) if (!present.has(id)) unfinished.remove(id)
   }

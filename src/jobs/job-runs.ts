@@ -1,22 +1,45 @@
 import { withOptions, withSbatchOptions } from '../launcher/cluster-options.ts'
 import { endJob, type Ending } from '../launcher/end-job.ts'
+import { type RowCopies, submissionKey } from '../launcher/row-copies.ts'
 import { keepOutputTag } from '../launcher/service/plugin-requests.ts'
 import type { Job, JobSpec } from '../launcher/service/job.ts'
 import type { Launcher, LauncherClusters } from '../launcher/service/launcher.ts'
 import { jobLimits } from '../sessions/grants.ts'
 import type { JobCommand } from './job-command.ts'
+import { copyOfJob, type JobCopy, jobKey } from './job-copy.ts'
 import type { SeenJob } from './next-job-step.ts'
 import type { WorkbenchJob } from './workbench-job.ts'
 
 const ACTIVE = ['Pending', 'Running', 'Suspended'] as const
 const EVERY_CLUSTER = '*'
 
+/** The fields that every job has. Thousands of ended jobs with their scripts would not fit into one answer. */
+const BRIEF = [
+  'cluster',
+  'name',
+  'user',
+  'status',
+  'statusMessage',
+  'exitCode',
+  'pid',
+  'host',
+  'tags',
+  'submissionTime',
+  'lastUpdateTime',
+] as const
+
+/** A Launcher job with the id of its Workbench job. */
+export interface FoundJob {
+  readonly id: string
+  readonly job: Job
+}
+
 /** The Launcher's answer about its jobs that have not ended. */
 export interface LauncherLook {
   /** True if the Launcher cluster of this job responded. */
   answersFor(job: WorkbenchJob): boolean
-  /** The jobs that have not ended, each with the id of its Workbench job. */
-  readonly active: readonly { readonly id: string; readonly job: Job }[]
+  /** The jobs that have not ended. */
+  readonly active: readonly FoundJob[]
 }
 
 /** The result if the Launcher does not respond. */
@@ -27,6 +50,7 @@ export class JobRuns {
   readonly #launcher: Pick<Launcher, 'submit'> &
     Pick<LauncherClusters, 'find' | 'get' | 'control' | 'status'>
   readonly #commandOf: (job: WorkbenchJob) => Promise<JobCommand>
+  readonly #copies: RowCopies<JobCopy>
   readonly #tag: string
   readonly #keptOutput: () => number
 
@@ -35,6 +59,7 @@ export class JobRuns {
       Pick<LauncherClusters, 'find' | 'get' | 'control' | 'status'>
     /** Returns the command of a job. Throws if the job cannot run. */
     commandOf: (job: WorkbenchJob) => Promise<JobCommand>
+    copies: RowCopies<JobCopy>
     /** Distinguishes these jobs from those of other clusters that use the same Launcher. */
     cluster: string
     /** Returns how many bytes from the start of a job's output the Launcher should keep. */
@@ -42,6 +67,7 @@ export class JobRuns {
   }) {
     this.#launcher = parts.launcher
     this.#commandOf = parts.commandOf
+    this.#copies = parts.copies
     this.#keptOutput = parts.keptOutput
     this.#tag = `atelier-job:${parts.cluster}`
   }
@@ -62,11 +88,33 @@ export class JobRuns {
     )
     return {
       answersFor: ({ cluster }) => answering.has(cluster ?? standard ?? ''),
-      active: jobs.flatMap((job) => {
-        const id = workbenchId(job)
-        return id === undefined ? [] : [{ id, job }]
-      }),
+      active: foundJobs(jobs),
     }
+  }
+
+  /** Returns the Launcher clusters, each with a function that lists all its jobs briefly. Both throw LAUNCHER_UNAVAILABLE. */
+  async all(): Promise<readonly { cluster: string; list: () => Promise<readonly FoundJob[]> }[]> {
+    const { clusters } = await this.#launcher.status()
+    return clusters.map(({ name: cluster }) => ({
+      cluster,
+      list: async () =>
+        foundJobs((await this.#launcher.find({ cluster, tags: [this.#tag], fields: BRIEF })).jobs),
+    }))
+  }
+
+  /** Returns the epoch with which a Launcher job was submitted; undefined if it was submitted for another Workbench job. */
+  epochOf({ id, job }: FoundJob): number | undefined {
+    const key = submissionKey(job) ?? ''
+    const epoch = Number(key.split('.').at(-1))
+    return key === jobKey({ id, epoch }) ? epoch : undefined
+  }
+
+  /** Returns the copy of its row that a Launcher job carries; undefined if it has no valid one. */
+  async copyOf(found: FoundJob): Promise<JobCopy | undefined> {
+    const epoch = this.epochOf(found)
+    if (epoch === undefined) return undefined
+    const whole = await this.#launcher.get(found.job.id)
+    return whole && this.#copies.read(whole, jobKey({ id: found.id, epoch }))
   }
 
   /**
@@ -75,7 +123,7 @@ export class JobRuns {
    */
   async see(job: WorkbenchJob, look: LauncherLook): Promise<SeenJob> {
     if (!look.answersFor(job)) return 'unknown'
-    const active = look.active.find(({ id }) => id === job.id)
+    const active = look.active.find((found) => found.id === job.id && found.job.user === job.user)
     if (active !== undefined) return active.job
     try {
       if (job.jobId !== null) return (await this.#launcher.get(job.jobId)) ?? 'none'
@@ -84,7 +132,9 @@ export class JobRuns {
         tags,
         ...(job.cluster !== null && { cluster: job.cluster }),
       })
-      return jobs[0] ?? (unavailable.length > 0 ? 'unknown' : 'none')
+      return (
+        jobs.find(({ user }) => user === job.user) ?? (unavailable.length > 0 ? 'unknown' : 'none')
+      )
     } catch {
       return 'unknown'
     }
@@ -109,13 +159,21 @@ export class JobRuns {
       ...(job.limits !== null && jobLimits(job.profile, job.limits)),
     }
     const whole = withSbatchOptions(withOptions(spec, job.options), job.batch?.applied?.sbatch)
-    return this.#launcher.submit(whole, `job.${job.id}.${job.epoch}`)
+    const key = jobKey(job)
+    return this.#launcher.submit(await this.#copies.attach(whole, key, copyOfJob(job)), key)
   }
 
   /** Ends the Launcher job, whether it waits or runs. */
   async end(job: Job, ending: Ending): Promise<void> {
     await endJob(this.#launcher, job, ending)
   }
+}
+
+function foundJobs(jobs: readonly Job[]): readonly FoundJob[] {
+  return jobs.flatMap((job) => {
+    const id = workbenchId(job)
+    return id === undefined ? [] : [{ id, job }]
+  })
 }
 
 /** Returns the id of the Workbench job that this Launcher job runs, if any. */

@@ -1,4 +1,5 @@
 import type { Idempotency, TakenShare } from '../sessions/session-store.ts'
+import type { JobCopy } from './job-copy.ts'
 import type { JobState, WorkbenchJob } from './workbench-job.ts'
 
 /** The columns that change during a job's life. */
@@ -31,8 +32,16 @@ export type JobChanges = Partial<
 /** The fields of a new job. The database adds the times, state Pending and version 1. */
 export type NewJob = Omit<
   WorkbenchJob,
-  keyof JobChanges | 'epoch' | 'version' | 'createdAt' | 'stateAt'
+  keyof JobChanges | 'epoch' | 'version' | 'createdAt' | 'stateAt' | 'once'
 >
+
+/** The submission of a job, as a Launcher reports it. */
+export interface FoundSubmission {
+  /** The nodes that can follow the job, preferred one first. */
+  readonly nodes: readonly string[]
+  readonly jobId: string
+  readonly submittedAt: Date
+}
 
 /** Filters of a job list. A job must match all of them. */
 export interface JobListQuery {
@@ -112,6 +121,11 @@ export interface JobStore {
    * returned.
    */
   lose(node: string, external?: readonly string[]): Promise<readonly WorkbenchJob[]>
+  /**
+   * Writes a job that the database has forgotten as submitted, regardless of limits and draining. Returns undefined if its
+   * row is submitted or has ended, or if none of the nodes is registered.
+   */
+  takeBack(copy: JobCopy, submission: FoundSubmission): Promise<WorkbenchJob | undefined>
   /** Gives jobs on these external clusters to another node; see SessionStore. */
   takeOver(
     share: TakenShare & { readonly clusters: readonly string[] },

@@ -13,10 +13,13 @@ import { jobRequest, requestOf, type JobWish } from './job-request.ts'
 import { stoppedBy, type Stopper, stoppedWhileLost } from '../sessions/lost-sentences.ts'
 import type { JobChanges, JobListQuery, JobStore, NewJob } from './job-store.ts'
 import type { RunningJobs } from './running-jobs.ts'
+import type { TakeBackGate } from './take-back-jobs.ts'
 import { isFinalJob, type WorkbenchJob } from './workbench-job.ts'
 
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
 const ATTEMPTS = 30
+/** How long a request with a key waits after a failover until the job of an earlier request is taken back, in ms. */
+const TAKE_BACK_MS = 5000
 
 /** The origin of a job that was not submitted manually. */
 interface JobOrigin {
@@ -46,6 +49,7 @@ interface JobsParts {
   /** Returns private hosts to which webhooks may be sent. */
   readonly webhookHosts: () => readonly string[]
   readonly batchScripts: BatchScripts
+  readonly gate: Pick<TakeBackGate, 'wait'>
   readonly reconcile: () => void
 }
 
@@ -180,6 +184,7 @@ export class Jobs {
 
   async #replay(user: string, once: Idempotency | undefined): Promise<WorkbenchJob | undefined> {
     if (once === undefined) return undefined
+    await this.#parts.gate.wait(TAKE_BACK_MS)
     const earlier = await this.#parts.store.submittedWith(user, once.key)
     if (earlier === undefined) return undefined
     if (earlier.fingerprint !== once.fingerprint) throw new AtelierError('IDEMPOTENCY_KEY_REUSED')

@@ -4,6 +4,7 @@ import { turnSentence } from './job-sentences.ts'
 import type { JobSteps } from './job-steps.ts'
 import type { JobStore } from './job-store.ts'
 import type { RunningJobs } from './running-jobs.ts'
+import type { TakeBackGate } from './take-back-jobs.ts'
 import { isFinalJob, type WorkbenchJob } from './workbench-job.ts'
 import type { Log } from '../log.ts'
 import type { UserLimits } from '../sessions/limits.ts'
@@ -16,7 +17,8 @@ interface ReconcileJobsParts {
   readonly unfinished: RunningJobs
   readonly runs: JobRuns
   readonly steps: JobSteps
-  readonly orphans: Pick<JobOrphans, 'stop'>
+  readonly orphans: Pick<JobOrphans, 'checkActive'>
+  readonly gate: Pick<TakeBackGate, 'isOpen'>
   readonly limitsOf: (user: string) => Promise<Pick<UserLimits, 'jobs'>>
   readonly log: Log
   readonly again: () => void
@@ -39,8 +41,9 @@ export class ReconcileJobs implements Task {
   /** Starts the next step of each job that needs one. A long step does not delay other jobs. */
   async activate(signal: AbortSignal): Promise<void> {
     // Read the rows first, so that the list of Launcher jobs cannot miss the job of a row.
+    const since = performance.now()
     const jobs = await this.#parts.store.unfinished(this.#parts.node)
-    this.#parts.unfinished.apply(jobs)
+    this.#parts.unfinished.apply(jobs, since)
     const look = await this.#parts.runs.look().catch((error: unknown) => {
       if (jobs.length > 0)
         this.#parts.log.warn({ err: error }, 'cannot list the jobs of the Launcher')
@@ -51,11 +54,12 @@ export class ReconcileJobs implements Task {
       if (job.submittedAt !== null) void this.#take(job, signal, () => this.#follow(job, look))
     }
     const waiting = idle.filter(({ submittedAt }) => submittedAt === null)
-    for (const user of new Set(waiting.map((job) => job.user))) {
+    const mayStart = waiting.length > 0 && (await this.#parts.gate.isOpen())
+    for (const user of new Set(mayStart ? waiting.map((job) => job.user) : [])) {
       const theirs = waiting.filter((job) => job.user === user)
       void this.#letStart(theirs, look, signal)
     }
-    await this.#parts.orphans.stop(look.active, jobs)
+    await this.#parts.orphans.checkActive(look.active, jobs)
   }
 
   async #take(job: WorkbenchJob, signal: AbortSignal, act: () => Promise<void>): Promise<void> {

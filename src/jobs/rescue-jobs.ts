@@ -1,6 +1,7 @@
 import { asAtelierError } from '../errors.ts'
 import type { JobStore } from './job-store.ts'
 import type { RunningJobs } from './running-jobs.ts'
+import type { TakeBackGate } from './take-back-jobs.ts'
 import type { WorkbenchJob } from './workbench-job.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
 import type { Log } from '../log.ts'
@@ -9,7 +10,8 @@ import type { Task } from '../system/task.ts'
 
 /** What `RescueJobs` needs. */
 interface RescueJobsParts {
-  readonly store: Pick<JobStore, 'lose' | 'move'>
+  readonly store: Pick<JobStore, 'lose' | 'move' | 'handOver'>
+  readonly gate: Pick<TakeBackGate, 'behind'>
   readonly unfinished: RunningJobs
   readonly nodes: {
     get(name: string): { readonly lostAt: Date | null } | undefined
@@ -40,12 +42,18 @@ export class RescueJobs implements Task {
     // A node may have returned in the meantime.
     await this.#parts.nodes.readAll()
     const orphans = this.#orphans()
+    const behind = await this.#parts.gate.behind()
+    const waiting = orphans.filter(({ submittedAt }) => submittedAt === null)
+    // The database may have lost the submission, and only the Launcher of that node knows.
+    for (const { id, version, node } of waiting) {
+      if (behind.includes(node)) await this.#parts.store.handOver(id, version, null)
+    }
     for (const node of new Set(orphans.map((job) => job.node))) {
       const lost = await this.#parts.store.lose(node, this.#parts.externalClusters.shared)
       this.#parts.unfinished.apply(lost)
       if (lost.length > 0) this.#parts.log.warn({ node, jobs: lost.length }, 'marked jobs as lost')
     }
-    for (const job of orphans) if (job.submittedAt === null) await this.#move(job)
+    for (const job of waiting) if (!behind.includes(job.node)) await this.#move(job)
   }
 
   /** Returns jobs of lost and removed nodes that are not marked as lost yet. */

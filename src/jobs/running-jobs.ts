@@ -6,6 +6,9 @@ interface RunningJobEvents {
   changed: [job: WorkbenchJob, before: WorkbenchJob | undefined]
 }
 
+/** What tells the versions of a row apart. */
+type Stage = Pick<WorkbenchJob, 'version' | 'state'>
+
 /** The maximum delay of late news, in ms. */
 const LATE_MS = 10 * 60_000
 
@@ -15,7 +18,9 @@ const LATE_MS = 10 * 60_000
  */
 export class RunningJobs extends EventEmitter<RunningJobEvents> {
   readonly #jobs = new Map<string, WorkbenchJob>()
-  readonly #ended = new Map<string, { readonly version: number; readonly at: number }>()
+  /** When each job was last updated here, in ms. */
+  readonly #learnt = new Map<string, number>()
+  readonly #ended = new Map<string, Stage & { readonly at: number }>()
 
   constructor() {
     super()
@@ -42,14 +47,24 @@ export class RunningJobs extends EventEmitter<RunningJobEvents> {
     return this.all().filter((job) => job.user === user && job.submittedAt === null).length
   }
 
-  /** Applies rows that were read or written. Rows older than the cached ones are ignored. */
-  apply(rows: readonly WorkbenchJob[]): void {
+  /**
+   * Applies rows that were read or written. Rows older than the cached ones are ignored, unless the cached row was known
+   * before the read began (`readSince`, by performance.now()): then a failover or restore has lost the newer version.
+   */
+  apply(rows: readonly WorkbenchJob[], readSince = -Infinity): void {
     for (const row of rows) {
       const known = this.#jobs.get(row.id)
-      const version = known?.version ?? this.#ended.get(row.id)?.version ?? 0
-      if (version >= row.version) continue
+      const ended = this.#ended.get(row.id)
+      const before = known ?? ended
+      const isLost = (this.#learnt.get(row.id) ?? ended?.at ?? Infinity) < readSince
+      if (before !== undefined && !(isLost ? isOther(before, row) : before.version < row.version)) {
+        continue
+      }
       if (isFinalJob(row.state)) this.#bury(row)
-      else this.#jobs.set(row.id, row)
+      else {
+        this.#jobs.set(row.id, row)
+        this.#learnt.set(row.id, performance.now())
+      }
       this.emit('changed', row, known)
     }
   }
@@ -57,16 +72,22 @@ export class RunningJobs extends EventEmitter<RunningJobEvents> {
   /** Removes a job whose row was deleted. */
   remove(id: string): void {
     this.#jobs.delete(id)
+    this.#learnt.delete(id)
   }
 
-  #bury({ id, version }: WorkbenchJob): void {
+  #bury({ id, version, state }: WorkbenchJob): void {
     const now = performance.now()
     for (const [each, { at }] of this.#ended) {
       if (now - at < LATE_MS) break
       this.#ended.delete(each)
     }
-    this.#jobs.delete(id)
+    this.remove(id)
     this.#ended.delete(id)
-    this.#ended.set(id, { version, at: now })
+    this.#ended.set(id, { version, state, at: now })
   }
+}
+
+/** After a lost version, the same number may belong to a different change. */
+function isOther(known: Stage, row: Stage): boolean {
+  return known.version !== row.version || known.state !== row.state
 }

@@ -1,6 +1,7 @@
 import { isFinalStatus, JOB_STATUSES } from '../launcher/service/job.ts'
 import type { ClusterOptions } from '../launcher/cluster-options.ts'
 import type { SessionLimits } from '../sessions/session.ts'
+import type { Idempotency } from '../sessions/session-store.ts'
 import type { JobBatch } from './batch/job-batch.ts'
 
 /** The kinds of Workbench jobs: a script in a language, or a command that administrators allow. */
@@ -69,6 +70,8 @@ export interface WorkbenchJob extends JobRequest {
   /** The schedule that submitted the job, and the scheduled time; null for other jobs. */
   readonly schedule: string | null
   readonly tick: Date | null
+  /** The idempotency key of its request; missing if there is none. */
+  readonly once?: Idempotency
   /** The session from which the job was submitted. */
   readonly session: string | null
   /** The node that follows the job and whose Launcher runs it. */

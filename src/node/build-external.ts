@@ -42,6 +42,7 @@ export function externalTasks(
     ...externalClusters.names.map(
       (cluster) =>
         new ReconcileSessions({
+          node,
           store,
           sessionCache,
           cluster,

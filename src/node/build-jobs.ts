@@ -1,8 +1,10 @@
 import { join } from 'node:path'
 import { jobJson } from '../api/jobs/job-json.ts'
 import type { AccountCache } from '../auth/account-access.ts'
+import { SealedText } from '../auth/sealed-text.ts'
 import { dataPaths } from '../config.ts'
 import type { Database } from '../database/connect.ts'
+import { PostgresCheckStore } from '../database/stores/check-store.ts'
 import { PostgresDeliveryStore } from '../database/stores/delivery-store.ts'
 import { PostgresHistoryStore } from '../database/stores/history-store.ts'
 import { PostgresJobStore } from '../database/stores/job-store.ts'
@@ -23,10 +25,12 @@ import { RunningJobs } from '../jobs/running-jobs.ts'
 import { environmentKeeper } from '../jobs/schedules/kept-environment.ts'
 import { RunSchedules } from '../jobs/schedules/run-schedules.ts'
 import { Schedules } from '../jobs/schedules/schedules.ts'
+import { TakeBackGate } from '../jobs/take-back-jobs.ts'
 import { DeliverWebhooks } from '../jobs/webhooks/deliver-webhooks.ts'
 import { sendWebhook } from '../jobs/webhooks/send-webhook.ts'
 import { WebhookSecrets } from '../jobs/webhooks/webhook-secrets.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
+import { RowCopies } from '../launcher/row-copies.ts'
 import type { LauncherClient } from '../launcher/service/client.ts'
 import { placeOf } from '../launcher/service/plugin-requests.ts'
 import type { Ides } from '../sessions/ides/ides.ts'
@@ -61,9 +65,12 @@ export function buildJobs(
   const outputLimit = () => live.config.jobs.output_limit_mib * MIB
   const commands = () => live.config.jobs.commands
   const resolver = new CommandResolver({ homeOf, versions, ides, commands })
+  const checks = new PostgresCheckStore({ database })
   return {
     store,
     unfinished,
+    checks,
+    gate: new TakeBackGate({ checks, log }),
     reader: new JobReader({ store, unfinished, log }),
     watch: new JobWatch(),
     filesOf,
@@ -83,6 +90,7 @@ export function buildJobs(
     runs: new JobRuns({
       launcher,
       commandOf: (job) => resolver.of(job),
+      copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of jobs' }) }),
       cluster: clusterKey.fingerprint,
       // Keep a little more than the limit, so that readers can detect that the output exceeds it.
       keptOutput: () => outputLimit() + MIB,
@@ -101,7 +109,7 @@ export function buildSchedules(
     readonly homes: Pick<HomeServices, 'runner'>
     readonly ides: Pick<Ides, 'jupyterBuild'>
     readonly workbenchJobs: Jobs
-    readonly jobServices: Pick<JobServices, 'store' | 'unfinished'>
+    readonly jobServices: Pick<JobServices, 'store' | 'unfinished' | 'gate'>
     /** Chooses nodes for jobs. */
     readonly jobPlacement: Pick<Placement, 'place'>
     readonly userLimits: Pick<Limits, 'of'>
@@ -118,6 +126,7 @@ export function buildSchedules(
   const runSchedules = new RunSchedules({
     store,
     jobs: workbenchJobs,
+    gate: jobServices.gate,
     placement: parts.jobPlacement,
     requireUser: async (user) => {
       const standing = await parts.accounts.check(user)

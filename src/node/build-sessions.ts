@@ -1,6 +1,8 @@
 import type { Member } from '../../cluster/index.ts'
 import { Projects } from '../api/projects/projects.ts'
 import { agentKey, SessionTokens, sessionSecrets } from '../auth/credentials.ts'
+import { SealedText } from '../auth/sealed-text.ts'
+import { RowCopies } from '../launcher/row-copies.ts'
 import { heldJob } from '../jobs/held-job.ts'
 import type { RunningJobs } from '../jobs/running-jobs.ts'
 import { defaultCluster } from '../config/launcher-clusters.ts'
@@ -97,6 +99,7 @@ export function buildSessions(
       publicUrl: () => live.config.routing.public_url,
       tokenOf: (session) => sessionTokens.tokenOf(session),
     },
+    copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of sessions' }) }),
     homeOf,
     cluster: clusterKey.fingerprint,
   })

@@ -13,6 +13,7 @@ import { ReconcileJobs } from '../jobs/reconcile-jobs.ts'
 import { RemoveOutputs } from '../jobs/remove-outputs.ts'
 import { RescueJobs } from '../jobs/rescue-jobs.ts'
 import { submitAgainWithin } from '../jobs/submit-again-within.ts'
+import { TakeBackJobs } from '../jobs/take-back-jobs.ts'
 import { isFinalJob } from '../jobs/workbench-job.ts'
 import type { Launcher, LauncherClusters } from '../launcher/service/launcher.ts'
 import { LogRejections, PublishNodes } from '../nodes/gossip-events.ts'
@@ -35,6 +36,7 @@ import { TaskDriver } from '../system/task.ts'
 
 /** Time without hints in ms after which a test hint is sent. */
 const HINT_SILENCE_MS = 10_000
+const DAY_MS = 86_400_000
 
 /** The services that tasks use. */
 interface TaskParts {
@@ -67,11 +69,20 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
     startTimeout: live.config.sessions.start_timeout_seconds * 1000,
     stopTimeout: stopTimeout(),
   })
+  const orphans = new JobOrphans({
+    ...jobServices,
+    node,
+    externalClusters,
+    stopTimeout,
+    keptFor: () => keptDays(live.config).history * DAY_MS,
+    log,
+  })
   const driver: TaskDriver = new TaskDriver({
     log,
     tasks: [
       new ReconcileSessions({
         ...sessionServices,
+        node,
         cluster: null,
         isOwn: (session) => session.node === node && !externalClusters.has(session.cluster),
         log,
@@ -93,11 +104,12 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
           }),
           log,
         }),
-        orphans: new JobOrphans({ ...jobServices, stopTimeout, log }),
+        orphans,
         limitsOf: (user) => sessionServices.userLimits.of(user),
         log,
         again: () => driver.hint('reconcile-jobs'),
       }),
+      new TakeBackJobs({ ...jobServices, node, orphans }),
       new MarkIdle(idle),
       new StopIdle(idle),
       new WriteActivity(sessionServices),
@@ -171,7 +183,7 @@ function checkHints({ hints, database, node }: OpenedNode): void {
 interface ChangeParts {
   readonly sessionServices: SessionServices
   readonly jobServices: JobServices
-  readonly sessions: Pick<Sessions, 'takeBack'>
+  readonly sessions: Pick<Sessions, 'withdraw'>
   readonly sessionProxy: Pick<SessionProxy, 'closeSession' | 'closeNode'>
   readonly links: PeerLinks
   readonly tasks: Pick<TaskDriver, 'hint'>
@@ -203,7 +215,7 @@ function onSessions({ live, node, joined }: OpenedNode, parts: ChangeParts): voi
     // Connections to the superseded job are no longer valid.
     if (before !== undefined && before.epoch !== session.epoch) forget(session.id)
     if (session.state === 'Lost' && session.node !== node) sessionProxy.closeSession(session.id)
-    void sessions.takeBack(session).catch(() => undefined)
+    void sessions.withdraw(session).catch(() => undefined)
     if (isFinal(session.state)) forget(session.id)
     // The final measurement is available.
     if (isFinal(session.state) && session.node === node) tasks.hint('note-usage')

@@ -16,7 +16,7 @@ import type { LiveConfig } from '../config/live-config.ts'
 import type { Database } from '../database/connect.ts'
 import type { HintListener } from '../database/hints.ts'
 import type { Log } from '../log.ts'
-import { checkCluster, checkOthers, type OwnFacts } from '../nodes/node-checks.ts'
+import { checkCluster, checkOthers, JoinError, type OwnFacts } from '../nodes/node-checks.ts'
 import { type ClusterRow, type NodeStore, PROTOCOL } from '../nodes/cluster-node.ts'
 import {
   addressesOf,
@@ -40,6 +40,8 @@ interface JoinParts {
   readonly files: NodeFiles
   readonly version: string
   readonly store: NodeStore
+  /** Creates or updates the schema. */
+  readonly migrate: () => Promise<void>
   /** False while this node gets no hints from the database. */
   readonly listening: () => boolean
   /** Returns the local address of the database connection, if known. */
@@ -109,6 +111,7 @@ export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
   const lease = new NodeLease({
     store,
     listening: parts.listening,
+    rejoin: () => rejoin(parts, cluster),
     log,
     node: {
       name,
@@ -189,6 +192,17 @@ async function checkedCluster(parts: JoinParts): Promise<ClusterRow> {
   checkCluster(own, cluster, { askedAt, answeredAt: Date.now() })
   checkOthers(own, await store.all())
   return cluster
+}
+
+/** Creates the schema and the row of the cluster again, if the database has lost them while this node runs. */
+async function rejoin(parts: JoinParts, { id }: ClusterRow): Promise<void> {
+  await parts.migrate()
+  const cluster = await parts.store.cluster({ ...ownFacts(parts), id })
+  // The id is part of every gossip message.
+  if (cluster.id === id) return
+  throw new JoinError(
+    'Another node has set up a new cluster in the database, so this one stops. It joins that cluster at its next start.',
+  )
 }
 
 function ownFacts({ config, files }: JoinParts): OwnFacts {

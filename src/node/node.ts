@@ -113,6 +113,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       files,
       version,
       store: nodeStore,
+      migrate: () => migrate({ database, log }),
       listening: () => hints.listening,
       toDatabase: () => database.clientAddress(),
       resolvedByPeers: (known) => resolvedByPeers(known.all(), node, peerClient),

@@ -105,8 +105,10 @@ export type Renewal = Pick<NewNode, 'name' | 'bootId' | 'lease'> &
 
 /** Stores the nodes. Every method throws DATABASE_UNAVAILABLE if the database does not respond. */
 export interface NodeStore {
-  /** Returns the cluster of this database. The first node creates the row. */
-  cluster(own: { readonly keyFingerprint: string; readonly protocol: number }): Promise<ClusterRow>
+  /** Returns the cluster of this database. The first node creates the row, with a new id unless it names one. */
+  cluster(
+    own: Pick<ClusterRow, 'keyFingerprint' | 'protocol'> & { readonly id?: string },
+  ): Promise<ClusterRow>
   /** Deletes the identity of the cluster, unless a node is online; false if one is. */
   resetCluster(): Promise<boolean>
   /** Returns all nodes, sorted by name. */

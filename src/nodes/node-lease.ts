@@ -1,5 +1,6 @@
 import { loadavg } from 'node:os'
 import type { Membership } from '../../cluster/index.ts'
+import { systemCode } from '../errors.ts'
 import type { Log } from '../log.ts'
 import type { Task } from '../system/task.ts'
 import type { SessionCache } from '../sessions/session-cache.ts'
@@ -16,6 +17,9 @@ import {
 import type { NewNode, NodeRow, NodeStore } from './cluster-node.ts'
 import type { KnownNodes } from './known-nodes.ts'
 
+/** The SQLSTATEs for a missing schema, table and column. */
+const MISSING_SCHEMA = ['3F000', '42P01', '42703']
+
 /**
  * Maintains this node's row and its lease, which shows other nodes that its sessions are still
  * running. During a database outage the lease does not end: no other node can take over the
@@ -26,6 +30,7 @@ export class NodeLease {
   readonly #node: Omit<NewNode, 'url' | 'gossipAddress'>
   readonly #log: Log
   readonly #listening: () => boolean
+  readonly #rejoin: () => Promise<void>
   #url: string
   #gossipAddress: string | null
   #row: NodeRow | undefined
@@ -41,6 +46,8 @@ export class NodeLease {
     node: NewNode
     /** False while this node gets no hints. */
     listening: () => boolean
+    /** Prepares a database that has lost this node's row. Throws JoinError if the node cannot continue with it. */
+    rejoin?: () => Promise<void>
     log: Log
   }) {
     const { url, gossipAddress, ...node } = parts.node
@@ -49,6 +56,7 @@ export class NodeLease {
     this.#url = url
     this.#gossipAddress = gossipAddress
     this.#listening = parts.listening
+    this.#rejoin = parts.rejoin ?? (async () => undefined)
     this.#log = parts.log
   }
 
@@ -98,7 +106,7 @@ export class NodeLease {
   }
 
   /**
-   * Renews the lease, and registers the name again if the row was removed. Throws JoinError if
+   * Renews the lease, and registers the name again if the row was removed or lost. Throws JoinError if
    * another process has taken over this node, which is permanent, and DATABASE_UNAVAILABLE, after
    * which a retry makes sense.
    */
@@ -119,6 +127,7 @@ export class NodeLease {
       })
       .catch((error: unknown) => {
         this.#log.warn({ err: error }, 'cannot renew the lease of this node')
+        if (MISSING_SCHEMA.includes(systemCode(error) ?? '')) return undefined
         throw error
       })
     this.#databaseMs = performance.now() - since
@@ -126,8 +135,15 @@ export class NodeLease {
       this.#checkClock(row, { askedAt, answeredAt: Date.now() })
       return this.#renewed(row)
     }
+    await this.#rejoin()
     const present = (await this.#store.all()).find((each) => each.name === name)
-    if (present === undefined) return this.take()
+    // After a failover, the row may be that of an earlier start.
+    if (present === undefined || present.startedAt < (this.#row?.startedAt ?? new Date(0))) {
+      this.#log.warn('the database has forgotten this node, so it registers again')
+      return this.take()
+    }
+    // Only a column was missing.
+    if (present.bootId === bootId) return present
     throw new JoinError(
       `Another process has started as the node ${name}, so this one stops. Give each server its own node name (node.name) and data directory.`,
     )

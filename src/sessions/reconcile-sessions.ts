@@ -9,19 +9,21 @@ import type { SessionCache } from './session-cache.ts'
 import { noAnswerSentence } from './lost-sentences.ts'
 import { nextStep, type Step, type StepLimits } from './next-step.ts'
 import { isFinal, type Location, savesWorkspace, type Session } from './session.ts'
-import { jobFinder, type SessionJob, type SessionJobs } from './session-jobs.ts'
+import { jobFinder, type SessionJobs } from './session-jobs.ts'
+import { SessionOrphans } from './session-orphans.ts'
 import type { SessionChanges, SessionStore } from './session-store.ts'
 import { isSaving, type Save, savingSentence, withReport } from './workspace-saves.ts'
 import type { Task } from '../system/task.ts'
 
-const ORPHAN_AFTER_MS = 60_000
+/** A session that has waited this long for its job does not start any more, in ms. */
+const START_WITHIN_MS = 12 * 3_600_000
 /** The shortest time between two changes of a row that report the progress of a save, in ms. */
 const PROGRESS_MS = 1000
 
 /** The jobs of the sessions in one Launcher cluster. */
 interface ReconciledJobs extends Pick<
   SessionJobs,
-  'list' | 'submit' | 'isReady' | 'lastLines' | 'savedBytes'
+  'list' | 'submit' | 'isReady' | 'lastLines' | 'savedBytes' | 'copyOf'
 > {
   /** Returns where the session's job listens; undefined if that is not known yet. */
   location(job: Job, session: Session): Promise<Location | undefined>
@@ -42,6 +44,7 @@ export function reconcilerOf(cluster: string | null): string {
 
 /** What `ReconcileSessions` needs. */
 interface ReconcileSessionsParts {
+  readonly node: string
   /** The Launcher cluster; null for the default one. */
   readonly cluster: string | null
   /** True for the sessions of this node in that cluster. */
@@ -67,11 +70,12 @@ export class ReconcileSessions implements Task {
   /** When the IDE was first probed in its current state, or asked to stop, in running time. */
   readonly #askedSince = new Map<string, number>()
   readonly #saves = new Map<string, Save | undefined>()
-  readonly #orphanSince = new Map<string, number>()
+  readonly #orphans: SessionOrphans
 
   constructor(parts: ReconcileSessionsParts) {
     this.#parts = parts
     this.name = reconcilerOf(parts.cluster)
+    this.#orphans = new SessionOrphans(parts)
     this.#waiting = noAnswerSentence(parts.cluster)
   }
 
@@ -79,6 +83,7 @@ export class ReconcileSessions implements Task {
    * Starts the next step of each session that needs one. A long step does not delay other sessions.
    */
   async activate(signal: AbortSignal): Promise<void> {
+    await this.#orphans.writeBack()
     // Read the rows first, so that the list of jobs cannot miss the job of a session.
     const sessions = this.#parts.sessionCache.all().filter((each) => this.#parts.isOwn(each))
     const probeKeys = new Set(sessions.map(probeKey))
@@ -100,7 +105,7 @@ export class ReconcileSessions implements Task {
         nextStep(session, job, now, since, this.#parts.limits())
       if (step.do !== 'nothing') void this.#take(session, step, signal)
     }
-    await this.#stopOrphans(jobs)
+    await this.#orphans.check(jobs)
   }
 
   async #take(session: Session, step: Step, signal: AbortSignal): Promise<void> {
@@ -119,7 +124,11 @@ export class ReconcileSessions implements Task {
   }
 
   async #do(session: Session, step: Step, signal: AbortSignal): Promise<void> {
-    if (step.do === 'submit') {
+    if (step.do === 'submit' && Date.now() - session.stateAt.getTime() > START_WITHIN_MS) {
+      // The row may come from a backup, and the Launcher may have forgotten that the session ran.
+      const reason = 'It did not start within 12 hours. Start it again if you still need it.'
+      await this.#write(session, { state: 'Failed', reason })
+    } else if (step.do === 'submit') {
       const job = await this.#parts.jobs.submit(session)
       await this.#write(session, { jobId: job.id, ...newClusterJobId(session, job), reason: null })
     } else if (step.do === 'probe' && session.jobId !== step.job.id) {
@@ -238,44 +247,6 @@ export class ReconcileSessions implements Task {
       await this.#write(session, { reason }).catch(() => undefined)
     }
   }
-
-  /**
-   * Stops orphaned jobs: their session was removed, stopped while its server was lost, or restarted
-   * elsewhere.
-   */
-  async #stopOrphans(jobs: readonly SessionJob[]): Promise<void> {
-    const now = Date.now()
-    for (const { job, session: id, epoch } of jobs) {
-      const isYoung = now - Date.parse(job.submissionTime) < ORPHAN_AFTER_MS
-      const known = this.#parts.sessionCache.get(id)
-      const isWanted = known !== undefined && !this.#isOrphan(known, epoch)
-      if (isWanted || isFinalStatus(job.status) || (isYoung && known === undefined)) {
-        this.#orphanSince.delete(job.id)
-        continue
-      }
-      // Check the table, because the cache may be out of date.
-      const [row] = await this.#parts.store.some([id])
-      if (row !== undefined && !this.#isOrphan(row, epoch)) continue
-      const since = this.#orphanSince.get(job.id)
-      if (since === undefined) {
-        this.#orphanSince.set(job.id, runningTime())
-        const why = row === undefined ? 'without a session' : 'of a superseded session'
-        this.#parts.log.warn({ session: id, job: job.id, epoch }, `stopping a job ${why}`)
-      }
-      const waited = since === undefined ? 0 : runningTime() - since
-      const ending = waited > this.#parts.limits().stopTimeout ? 'kill' : 'stop'
-      await this.#parts.jobs.end(job, ending).catch((error: unknown) => {
-        this.#parts.log.warn({ err: error, job: job.id }, 'cannot stop an orphaned job')
-      })
-    }
-  }
-
-  /** True if the session's job of this epoch must end. The Launcher of a node that took it over may not know the job. */
-  #isOrphan(session: Session, epoch: number): boolean {
-    const endedElsewhere =
-      session.cluster !== null && isFinal(session.state) && !this.#parts.isOwn(session)
-    return endedElsewhere || isSuperseded(session, epoch)
-  }
 }
 
 /**
@@ -284,15 +255,6 @@ export class ReconcileSessions implements Task {
  */
 function probeKey({ id, epoch, state }: Pick<Session, 'id' | 'epoch' | 'state'>): string {
   return `${id}.${epoch}.${state}`
-}
-
-/**
- * True if the session no longer uses the job of this epoch. Compare only the epoch, which every
- * restart elsewhere increases: after a rename, a node still runs the sessions of its old name.
- */
-function isSuperseded(session: Session, epoch: number): boolean {
-  if (session.epoch !== epoch) return true
-  return session.state === 'Stopped' && session.desired === 'stopped'
 }
 
 /**

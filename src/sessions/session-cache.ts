@@ -3,7 +3,8 @@ import type { Log } from '../log.ts'
 import type { Task } from '../system/task.ts'
 import { HintedReader } from '../system/hinted-reader.ts'
 import type { SessionHints, SessionStore } from './session-store.ts'
-import type { Session } from './session.ts'
+import { isBehind } from './orphan-step.ts'
+import { isFinal, type Session } from './session.ts'
 
 /** Events of the cache: a new or changed session, and a removed one. */
 interface SessionCacheEvents {
@@ -13,11 +14,14 @@ interface SessionCacheEvents {
 
 /** The maximum delay of late news, in ms. */
 const TOMBSTONE_MS = 10 * 60_000
+/** How long a session that the database has forgotten waits for its node to take it back, in ms. */
+const TAKE_BACK_MS = 20_000
 
 /**
  * Caches every session in memory, so that a request to a running session needs no query and works
  * while the database is down. The table is authoritative; possibly late rows are accepted only if
- * their version is newer.
+ * their version is newer. If the table has forgotten a session, its restart or its stop, the cache keeps
+ * what it knows until the session's node has written that again. So open connections are not interrupted.
  */
 export class SessionCache extends EventEmitter<SessionCacheEvents> {
   readonly #sessions = new Map<string, Session>()
@@ -25,6 +29,9 @@ export class SessionCache extends EventEmitter<SessionCacheEvents> {
   readonly #learnt = new Map<string, number>()
   /** Ids of removed sessions with the time of removal in ms. Late news must not restore them. */
   readonly #tombstones = new Map<string, number>()
+
+  /** When a read first showed that the table has forgotten a session, in ms. */
+  readonly #forgotten = new Map<string, number>()
 
   /** Returns the session with this id from memory. */
   get(id: string): Session | undefined {
@@ -41,6 +48,18 @@ export class SessionCache extends EventEmitter<SessionCacheEvents> {
     return [...this.#sessions.values()]
   }
 
+  /** Returns the sessions whose rows are missing or behind. */
+  forgotten(): readonly Session[] {
+    return [...this.#forgotten.keys()].flatMap((id) => this.#sessions.get(id) ?? [])
+  }
+
+  /** Notes that the table has forgotten a session. Returns false if it has waited too long to be taken back. */
+  awaitTakeBack(id: string): boolean {
+    const since = this.#forgotten.get(id) ?? performance.now()
+    this.#forgotten.set(id, since)
+    return performance.now() - since < TAKE_BACK_MS
+  }
+
   /**
    * Applies rows that were read or written. Rows older than the cached ones are ignored, unless the
    * cached row was known before the read began (`readSince`, by performance.now()): then a failover
@@ -52,10 +71,15 @@ export class SessionCache extends EventEmitter<SessionCacheEvents> {
       if (goneSince !== undefined && goneSince >= readSince) continue
       const known = this.#sessions.get(row.id)
       const isLost = (this.#learnt.get(row.id) ?? Infinity) < readSince
+      if (known !== undefined && isLost) {
+        if (isBehind(row, known) && this.awaitTakeBack(row.id)) continue
+        this.#forgotten.delete(row.id)
+      }
       if (known !== undefined && !(isLost ? isOther(known, row) : known.version < row.version)) {
         continue
       }
       this.#tombstones.delete(row.id)
+      this.#forgotten.delete(row.id)
       this.#sessions.set(row.id, row)
       this.#learnt.set(row.id, performance.now())
       this.emit('changed', row, known)
@@ -65,6 +89,7 @@ export class SessionCache extends EventEmitter<SessionCacheEvents> {
   /** Removes a session whose row was deleted. Ids are never reused. */
   remove(id: string): void {
     this.#bury(id)
+    this.#forgotten.delete(id)
     const session = this.#sessions.get(id)
     if (session === undefined) return
     this.#sessions.delete(id)
@@ -88,21 +113,47 @@ function isOther(known: Session, row: Session): boolean {
   return known.version !== row.version || known.stateAt.getTime() !== row.stateAt.getTime()
 }
 
-/** Reads these sessions now. A session without a row was removed. Throws DATABASE_UNAVAILABLE. */
+/** The table and its cache. */
+interface CacheReading {
+  readonly store: Pick<SessionStore, 'some' | 'removals'>
+  readonly sessionCache: SessionCache
+}
+
+/** Reads these sessions now. Throws DATABASE_UNAVAILABLE. */
 export async function readSome(
   ids: readonly string[],
-  { store, sessionCache }: { store: Pick<SessionStore, 'some'>; sessionCache: SessionCache },
+  { store, sessionCache }: CacheReading,
 ): Promise<void> {
   const since = performance.now()
   const rows = await store.some(ids)
   sessionCache.apply(rows, since)
+  await removeMissing(ids, rows, { store, sessionCache })
+}
+
+/** Removes the sessions that a read has not found, except running ones whose removal the database has not recorded. */
+async function removeMissing(
+  ids: readonly string[],
+  rows: readonly Session[],
+  { store, sessionCache }: CacheReading,
+): Promise<void> {
   const present = new Set(rows.map((row) => row.id))
-  for (const id of ids) if (!present.has(id)) sessionCache.remove(id)
+  const running: Session[] = []
+  for (const id of ids.filter((each) => !present.has(each))) {
+    const known = sessionCache.get(id)
+    if (known === undefined || isFinal(known.state)) sessionCache.remove(id)
+    else running.push(known)
+  }
+  if (running.length === 0) return
+  const removals = await store.removals(running.map(({ id }) => id))
+  for (const { id, epoch } of running) {
+    const isRemoved = (removals.get(id) ?? 0) >= epoch
+    if (isRemoved || !sessionCache.awaitTakeBack(id)) sessionCache.remove(id)
+  }
 }
 
 /** What `SessionCacheSync` needs. */
 interface SessionCacheSyncParts {
-  readonly store: Pick<SessionStore, 'all' | 'some'>
+  readonly store: Pick<SessionStore, 'all' | 'some' | 'removals'>
   readonly sessionCache: SessionCache
   readonly log: Log
 }
@@ -121,12 +172,11 @@ export class SessionCacheSync extends HintedReader implements SessionHints {
     const { store, sessionCache } = this.#parts
     // Take this list before the read: a session that is inserted during the read is missing from
     // its result but not removed.
-    const before = sessionCache.all()
+    const before = sessionCache.all().map(({ id }) => id)
     const since = performance.now()
     const rows = await store.all()
     sessionCache.apply(rows, since)
-    const present = new Set(rows.map((row) => row.id))
-    for (const { id } of before) if (!present.has(id)) sessionCache.remove(id)
+    await removeMissing(before, rows, this.#parts)
   }
 
   /** Reads this session now. Throws DATABASE_UNAVAILABLE. */

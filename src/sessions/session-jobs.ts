@@ -10,6 +10,8 @@ import {
 import type { Versions } from './ides/environments/versions.ts'
 import { isFinalStatus, type Job, type JobSpec } from '../launcher/service/job.ts'
 import type { Launcher } from '../launcher/service/launcher.ts'
+import type { RowCopies } from '../launcher/row-copies.ts'
+import { copyOfSession, runKey, type SessionCopy } from './session-copy.ts'
 import { jobLimits } from './grants.ts'
 import { idePlace, IdeProbe } from './ide-connection.ts'
 import { socketAppears, withScriptInEnvironment } from './ide-start.ts'
@@ -67,18 +69,18 @@ interface ApiAccess {
 
 /**
  * Returns a function that finds the job of a session's current epoch. If there are several, it
- * prefers the running one.
+ * prefers the running one. The user must match, because users can change the tags of their jobs on a batch system.
  */
 export function jobFinder(
   jobs: readonly SessionJob[],
-): (session: Pick<Session, 'id' | 'epoch'>) => Job | undefined {
+): (session: Pick<Session, 'id' | 'epoch' | 'user'>) => Job | undefined {
   const found = new Map<string, Job>()
   for (const { job, session, epoch } of jobs) {
-    const key = `${session}.${epoch}`
+    const key = `${session}.${epoch}.${job.user}`
     const known = found.get(key)
     if (known === undefined || isFinalStatus(known.status)) found.set(key, job)
   }
-  return ({ id, epoch }) => found.get(`${id}.${epoch}`)
+  return ({ id, epoch, user }) => found.get(`${id}.${epoch}.${user}`)
 }
 
 /** The dependencies of `SessionJobs`. */
@@ -89,6 +91,7 @@ interface SessionJobsParts {
   /** Returns the key of the agent of a session on an external cluster. */
   readonly agentKeyOf: (session: Session) => Buffer
   readonly access: ApiAccess
+  readonly copies: RowCopies<SessionCopy>
   readonly homeOf: (user: string) => Promise<string>
   readonly versions: Pick<Versions, 'choose'>
   /** Distinguishes these jobs from those of other clusters that use the same Launcher. */
@@ -152,8 +155,16 @@ export class SessionJobs {
       tags: [this.tag, `session:${session.id}`, `epoch:${session.epoch}`],
       ...(session.limits && jobLimits(session.profile, session.limits)),
     }
-    const key = `${session.id}.${session.epoch}`
-    return { spec: withOptions(spec, session.options), key }
+    const key = runKey(session)
+    const chosen = withOptions(spec, session.options)
+    return { spec: await this.#parts.copies.attach(chosen, key, copyOfSession(session)), key }
+  }
+
+  /** Returns the copy of its session's row that a job carries; undefined if it has no valid one. */
+  async copyOf({ job, session: id, epoch }: SessionJob): Promise<SessionCopy | undefined> {
+    // Lists may omit the metadata.
+    const whole = await this.#parts.launcher.get(job.id)
+    return whole && this.#parts.copies.read(whole, runKey({ id, epoch }))
   }
 
   /** Ends the job, whether it waits or runs. */

@@ -15,10 +15,13 @@ export const ATTEMPTS = 30
 
 /** Changes rows of the sessions table, starting from the cache, which may be one version behind. */
 export class SessionRows {
-  readonly #store: Pick<SessionStore, 'some' | 'update'>
+  readonly #store: Pick<SessionStore, 'some' | 'removals' | 'update'>
   readonly #sessionCache: SessionCache
 
-  constructor(parts: { store: Pick<SessionStore, 'some' | 'update'>; sessionCache: SessionCache }) {
+  constructor(parts: {
+    store: Pick<SessionStore, 'some' | 'removals' | 'update'>
+    sessionCache: SessionCache
+  }) {
     this.#store = parts.store
     this.#sessionCache = parts.sessionCache
   }
@@ -108,7 +111,7 @@ export class OnceStarted {
   async replay(user: string, once: Idempotency | undefined): Promise<Session | undefined> {
     if (once === undefined) return undefined
     const earlier = await this.#store.startedWith(user, once.key)
-    if (earlier === undefined || (await this.#isTakenBack(earlier))) return undefined
+    if (earlier === undefined || (await this.#isWithdrawn(earlier))) return undefined
     if (earlier.fingerprint !== once.fingerprint) throw new AtelierError('IDEMPOTENCY_KEY_REUSED')
     this.#sessionCache.apply([earlier.session])
     return this.#sessionCache.get(earlier.session.id) ?? earlier.session
@@ -126,7 +129,7 @@ export class OnceStarted {
 
   // If the start returned an error and is then repeated: either return its row now, or ignore it
   // because it is already being stopped.
-  async #isTakenBack({ session }: EarlierStart): Promise<boolean> {
+  async #isWithdrawn({ session }: EarlierStart): Promise<boolean> {
     if (!this.#refused.has(session.id)) return false
     if (session.desired === 'running') {
       this.#refused.delete(session.id)

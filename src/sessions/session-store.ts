@@ -117,6 +117,13 @@ export interface SessionStore {
   restart(id: string, version: number, node: string, grant?: NewGrant): Promise<Session | undefined>
   /** Deletes the row if it still has this version. */
   remove(id: string, version: number): Promise<boolean>
+  /** Returns the last epoch of each of these sessions that was removed after its end, within the last year. */
+  removals(ids: readonly string[]): Promise<ReadonlyMap<string, number>>
+  /**
+   * Writes a session that the database has forgotten, regardless of limits and draining. Returns undefined if its row is
+   * not behind it, if this run was removed, or if its node is not registered.
+   */
+  takeBack(session: Session): Promise<Session | undefined>
   /** Deletes sessions that ended more than `days` days ago, oldest first and in batches. Returns them. */
   prune(days: number): Promise<readonly Session[]>
   /**

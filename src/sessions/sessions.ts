@@ -156,7 +156,7 @@ export class Sessions {
    * Ends a session whose start returned an error although its row was written; otherwise a user who
    * retries would have two.
    */
-  async takeBack(session: Session): Promise<void> {
+  async withdraw(session: Session): Promise<void> {
     if (!this.#once.isUnwanted(session)) return
     if (!isFinal(session.state)) {
       await this.stopSession(session.user, session.id, { force: true })

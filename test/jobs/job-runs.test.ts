@@ -2,6 +2,7 @@ import t from 'tap'
 import { AtelierError } from '../../src/errors.ts'
 import { JobRuns, NO_LOOK } from '../../src/jobs/job-runs.ts'
 import type { Job, JobQuery, JobSpec } from '../../src/launcher/service/job.ts'
+import { rowCopies } from '../fixtures/row-copies.ts'
 import { launcherJob, workbenchJob } from '../fixtures/jobs/job.ts'
 import { strictly } from '../fixtures/strictly.ts'
 
@@ -50,7 +51,13 @@ function runsOf(launcher: ReturnType<typeof launcherOf>): JobRuns {
     environment: { A: '1' },
     workingDirectory: '/home/ann',
   })
-  return new JobRuns({ launcher, commandOf, cluster: 'c1', keptOutput: () => 1000 })
+  return new JobRuns({
+    launcher,
+    commandOf,
+    copies: rowCopies(),
+    cluster: 'c1',
+    keptOutput: () => 1000,
+  })
 }
 
 const tags = (id: string, cluster = 'c1') => [`atelier-job:${cluster}`, `workbench-job:${id}`]

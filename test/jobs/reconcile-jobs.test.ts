@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import { AtelierError, type ErrorCode } from '../../src/errors.ts'
 import { type JobOutputs, JobSteps } from '../../src/jobs/job-steps.ts'
@@ -8,15 +9,11 @@ import { noAnswerSentence } from '../../src/sessions/lost-sentences.ts'
 import { JobWatch } from '../../src/jobs/job-watch.ts'
 import { RunningJobs } from '../../src/jobs/running-jobs.ts'
 import type { WorkbenchJob } from '../../src/jobs/workbench-job.ts'
-import {
-  isFinalStatus,
-  type Job,
-  type JobQuery,
-  type JobSpec,
-} from '../../src/launcher/service/job.ts'
+import type { Job, JobQuery, JobSpec } from '../../src/launcher/service/job.ts'
 import { ReconcileJobs } from '../../src/jobs/reconcile-jobs.ts'
 import { launcherJob, workbenchJob } from '../fixtures/jobs/job.ts'
 import { MemoryJobStore } from '../fixtures/jobs/memory-job-store.ts'
+import { rowCopies } from '../fixtures/row-copies.ts'
 import { silent } from '../fixtures/silent-log.ts'
 import { until } from '../fixtures/until.ts'
 
@@ -28,11 +25,12 @@ class MemoryLauncher {
   refusal: ErrorCode | undefined
   losesAnswer = false
 
-  async submit({ tags, name }: JobSpec, key: string): Promise<Job> {
+  async submit({ tags, name, metadata = {} }: JobSpec, key: string): Promise<Job> {
     if (this.isAway) throw new AtelierError('LAUNCHER_UNAVAILABLE')
     if (this.refusal !== undefined) throw new AtelierError(this.refusal, 'It cannot be.')
     const known = [...this.jobs.values()].find((job) => job.tags.includes(`key:${key}`))
-    const job = known ?? launcherJob({ id: `L-${name}`, name, tags: [...tags, `key:${key}`] })
+    const job =
+      known ?? launcherJob({ id: `L-${name}`, name, metadata, tags: [...tags, `key:${key}`] })
     this.jobs.set(job.id, job)
     if (!this.losesAnswer) return job
     throw new AtelierError('LAUNCHER_UNAVAILABLE')
@@ -78,8 +76,14 @@ function nodeWith(
   watch.on('started', ({ id }, launcherId) => told.push(`started ${id} ${launcherId}`))
   watch.on('ended', ({ id, state }) => told.push(`ended ${id} ${state}`))
   const commandOf = async () => ({ exe: 'x', args: [], environment: {}, workingDirectory: '/' })
-  const runs = new JobRuns({ launcher, commandOf, cluster: 'c', keptOutput: () => 1 })
-  const state = { draining: false, others: ['n2'] }
+  const runs = new JobRuns({
+    launcher,
+    commandOf,
+    copies: rowCopies(),
+    cluster: 'c',
+    keptOutput: () => 1,
+  })
+  const state = { draining: false, others: ['n2'], isChecked: true }
   const steps = new JobSteps({
     externalClusters: { isShared: () => false },
     store,
@@ -105,7 +109,17 @@ function nodeWith(
     unfinished,
     runs,
     steps,
-    orphans: new JobOrphans({ store, runs, stopTimeout: () => 1000, log: silent }),
+    orphans: new JobOrphans({
+      node: 'n1',
+      store,
+      unfinished,
+      runs,
+      externalClusters: { isShared: () => false },
+      stopTimeout: () => 1000,
+      keptFor: () => Infinity,
+      log: silent,
+    }),
+    gate: { isOpen: async () => state.isChecked },
     limitsOf: async () => ({ jobs: most }),
     log: silent,
     again: () => undefined,
@@ -245,26 +259,37 @@ t.test('a slow step of one job does not delay other jobs', async (t) => {
   await node.untilJob({ state: 'Finished', outputBytes: 1 }, 'slow')
 })
 
-t.test('stops only Launcher jobs whose Atelier job has ended or is missing', async (t) => {
+t.test('stops only Launcher jobs whose rows have ended', async (t) => {
   const node = nodeWith([
     workbenchJob({ id: 'killed', state: 'Killed' }),
     workbenchJob({ id: 'others', node: 'n2', state: 'Running', submittedAt: new Date() }),
   ])
-  const tags = (id: string) => ['atelier-job:c', `workbench-job:${id}`]
-  const young = new Date().toISOString()
-  for (const [id, submissionTime] of [
-    ['killed', '2026-01-01T00:00:00Z'],
-    ['others', '2026-01-01T00:00:00Z'],
-    ['gone', '2026-01-01T00:00:00Z'],
-    ['young', young],
-  ] as const) {
-    node.launcher.jobs.set(id, launcherJob({ id, tags: tags(id), submissionTime }))
+  for (const id of ['killed', 'others', 'without-copy']) {
+    const tags = ['atelier-job:c', `workbench-job:${id}`, `key:job.${id}.1`]
+    node.launcher.jobs.set(id, launcherJob({ id, tags }))
   }
   await node.task.activate(node.signal)
+  t.same(node.launcher.controls, ['stop killed'])
+  t.notOk(node.store.rows.has('without-copy'))
+})
+
+t.test('takes back a running job whose row is gone, and follows it to its end', async (t) => {
+  const node = nodeWith([workbenchJob({ name: 'a', environment: { A: '1' } })])
+  await node.untilJob({ state: 'Running' })
+  node.store.rows.clear()
+  await node.untilJob({ state: 'Running', jobId: 'L-a' })
+  node.launcher.end('L-a')
+  await node.untilJob({ state: 'Finished' })
+  t.strictSame(node.job().environment, { A: '1' })
+  t.same(node.launcher.controls, [])
+})
+
+t.test('after a failover, a waiting job starts only when all nodes have checked', async (t) => {
+  const node = nodeWith([workbenchJob({ name: 'a' })])
+  node.state.isChecked = false
   await node.task.activate(node.signal)
-  t.same(node.launcher.controls, ['stop killed', 'stop gone'])
-  for (const id of ['killed', 'gone']) node.launcher.end(id, { status: 'Killed', exitCode: 137 })
-  await node.task.activate(node.signal)
-  t.ok([...node.launcher.jobs.values()].some(({ status }) => !isFinalStatus(status)))
-  t.equal(node.launcher.controls.length, 2)
+  await setImmediate()
+  t.equal(node.job().submittedAt, null)
+  node.state.isChecked = true
+  await node.untilJob({ state: 'Running' })
 })

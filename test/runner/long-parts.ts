@@ -74,6 +74,16 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/sessions/ides/jupyter/atelier_jupyter/static_files.py',
     'src/sessions/ides/static-files/',
   ],
+  'take-back': [
+    'src/database/stores/check-store.ts',
+    'src/database/stores/job-take-back.ts',
+    'src/database/stores/session-take-back.ts',
+    'src/jobs/job-orphans.ts',
+    'src/jobs/take-back-jobs.ts',
+    'src/launcher/row-copies.ts',
+    'src/sessions/orphan-step.ts',
+    'src/sessions/session-orphans.ts',
+  ],
   upgrade: ['src/database/', 'src/supervisor/', 'test/fixtures/releases/'],
 }
 

@@ -49,7 +49,7 @@ t.test(
     const { sessions, sessionCache } = sessionsOn(store, { members: [a, b] })
     const { session } = await sessions.startSession('bea', wanted)
     t.equal(session.node, 'b')
-    await sessions.takeBack(session)
+    await sessions.withdraw(session)
     t.equal(
       sessionCache.get(session.id)?.desired,
       'running',

@@ -16,7 +16,9 @@ function table() {
     if (state.down) throw new AtelierError('DATABASE_UNAVAILABLE')
     return [...rows.values()].filter(({ id }) => ids?.includes(id) ?? true)
   }
-  return { rows, state, store: { all: () => read(), some: read } }
+  const removed = new Map<string, number>()
+  const removals = async () => removed
+  return { rows, removed, state, store: { all: () => read(), some: read, removals } }
 }
 
 t.test('older versions never replace newer ones', async (t) => {
@@ -57,7 +59,7 @@ t.test('a full read keeps changes that were made during the read', async (t) => 
 })
 
 t.test('many hints cause one read, and a lost connection causes a full read', async (t) => {
-  const { rows, state, store } = table()
+  const { rows, removed, state, store } = table()
   const sessionCache = new SessionCache()
   const reader = new SessionCacheSync({ store, sessionCache, log: silent })
   t.teardown(() => reader.stop())
@@ -68,6 +70,7 @@ t.test('many hints cause one read, and a lost connection causes a full read', as
   t.ok(state.reads <= 2, `100 hints caused ${state.reads} reads`)
 
   rows.clear()
+  removed.set('a', 1)
   rows.set('b', session({ id: 'b' }))
   reader.resync()
   await until(() => sessionCache.get('b') && !sessionCache.get('a'))
@@ -86,4 +89,25 @@ t.test('during a database outage, keeps hints for later and still serves the cac
   t.equal(sessionCache.get('a')?.version, 1)
   state.down = false
   await until(() => sessionCache.get('a')?.version === 2)
+})
+
+t.test('keeps a session, a restart and a stop that the table has forgotten', async (t) => {
+  const { rows, store } = table()
+  const sessionCache = new SessionCache()
+  const reader = new SessionCacheSync({ store, sessionCache, log: silent })
+  const known = [
+    session({ id: 'missing', state: 'Active', version: 3 }),
+    session({ id: 'restarted', state: 'Active', epoch: 2, version: 7 }),
+    session({ id: 'stopping', state: 'Stopping', desired: 'stopped', version: 4 }),
+  ]
+  sessionCache.apply([...known, session({ id: 'ended', state: 'Stopped' })])
+  rows.set('restarted', session({ id: 'restarted', state: 'Stopped', version: 5 }))
+  rows.set('stopping', session({ id: 'stopping', state: 'Active', version: 3 }))
+  await reader.readAll()
+  t.strictSame(sessionCache.all(), known)
+  t.strictSame(new Set(sessionCache.forgotten()), new Set(known))
+
+  for (const each of known) rows.set(each.id, { ...each, version: 1000 })
+  await reader.readAll()
+  t.strictSame(sessionCache.forgotten(), [], 'until their rows are back')
 })

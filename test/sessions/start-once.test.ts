@@ -50,7 +50,7 @@ t.test('a repeated start returns the session if the first response was lost', as
   await t.rejects(sessions.startSession('dan', wanted, once), /lost/)
   const again = await sessions.startSession('dan', wanted, once)
   t.match(again, { replayed: true, session: { desired: 'running' } })
-  await sessions.takeBack(again.session)
+  await sessions.withdraw(again.session)
   t.equal(
     sessionCache.get(again.session.id)?.desired,
     'running',
@@ -72,7 +72,7 @@ t.test('a repeated start creates a new session if the first one was canceled', a
   const row = (await store.all()).find(({ user }) => user === 'eve')
   if (row === undefined) throw new Error('the row is missing')
   sessionCache.apply([row])
-  await sessions.takeBack(row)
+  await sessions.withdraw(row)
   t.equal(sessionCache.get(row.id)?.desired, 'killed')
   failing = false
   const again = await sessions.startSession('eve', wanted, once)
@@ -93,7 +93,7 @@ t.test('does not cancel a session that is already in use', async (t) => {
   await store.touch(new Map([[row.id, new Date()]]))
   const [used = row] = await store.some([row.id])
   sessionCache.apply([used])
-  await sessions.takeBack(used)
+  await sessions.withdraw(used)
   t.equal(sessionCache.get(row.id)?.desired, 'running')
 })
 

@@ -47,6 +47,7 @@ export type JobRow = {
   readonly peak_memory_bytes: string | null
   readonly output_bytes: string | null
   readonly output_removed_at: Date | null
+  readonly idempotency_key: string | null
   readonly idempotency_fingerprint: string | null
 }
 
@@ -72,6 +73,9 @@ export function toJob(row: JobRow): WorkbenchJob {
     webhook: row.webhook,
     schedule: row.schedule,
     tick: row.tick,
+    ...(row.idempotency_key != null && {
+      once: { key: row.idempotency_key, fingerprint: row.idempotency_fingerprint ?? '' },
+    }),
     session: row.session,
     node: row.node,
     epoch: row.epoch,
@@ -146,7 +150,7 @@ export function newJobColumns(
   job: NewJob,
   marks: { readonly key: string | null; readonly fingerprint: string | null },
 ): readonly {
-  readonly name: keyof JobRow | 'idempotency_key'
+  readonly name: keyof JobRow
   readonly type: string
   readonly value: unknown
 }[] {

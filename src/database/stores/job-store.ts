@@ -1,12 +1,20 @@
 import { AtelierError } from '../../errors.ts'
 import { jobsLimitSentence, lostJobSentence } from '../../jobs/job-sentences.ts'
-import type { JobChanges, JobListQuery, JobStore, NewJob } from '../../jobs/job-store.ts'
+import type { JobCopy } from '../../jobs/job-copy.ts'
+import type {
+  FoundSubmission,
+  JobChanges,
+  JobListQuery,
+  JobStore,
+  NewJob,
+} from '../../jobs/job-store.ts'
 import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
 import type { Idempotency, TakenShare } from '../../sessions/session-store.ts'
 import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 import { jobListStatement } from './job-list.ts'
 import { jobAssignments, type JobRow, newJobColumns, toJob } from './job-row.ts'
+import { takeBackJob } from './job-take-back.ts'
 import { storableText } from '../storable-text.ts'
 
 const KEY_LIFE = "interval '24 hours'"
@@ -184,6 +192,10 @@ export class PostgresJobStore implements JobStore {
       [storableText(from), storableText(to), most, clusters],
     )
     return this.#hint(rows)
+  }
+
+  async takeBack(copy: JobCopy, submission: FoundSubmission): Promise<WorkbenchJob | undefined> {
+    return this.#hint(await takeBackJob(this.#database, copy, submission))[0]
   }
 
   async #insert(

@@ -67,10 +67,15 @@ export class PostgresNodeStore implements NodeStore {
     this.#database = options.database
   }
 
-  async cluster(own: { keyFingerprint: string; protocol: number }): Promise<ClusterRow> {
+  async cluster(own: {
+    keyFingerprint: string
+    protocol: number
+    id?: string
+  }): Promise<ClusterRow> {
     await this.#database.query(
-      `insert into atelier.cluster (key_fingerprint, protocol) values ($1, $2) on conflict do nothing`,
-      [own.keyFingerprint, own.protocol],
+      `insert into atelier.cluster (key_fingerprint, protocol, id)
+       values ($1, $2, coalesce($3, gen_random_uuid())) on conflict do nothing`,
+      [own.keyFingerprint, own.protocol, own.id ?? null],
     )
     const [row] = await this.#database.query<ClusterRow>(
       `select id, key_fingerprint as "keyFingerprint", protocol, clock_timestamp() as now

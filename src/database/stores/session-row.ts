@@ -133,7 +133,8 @@ export function assignments(
   return { sql: parts.join(', '), values }
 }
 
-function storable(value: string | number | object | null): unknown {
+/** Converts a value for a statement: objects become JSON. */
+export function storable(value: string | number | object | null): unknown {
   if (typeof value === 'string') return storableText(value)
   if (typeof value !== 'object' || value === null || value instanceof Date) return value
   return JSON.stringify(value, (_key, part: unknown) =>

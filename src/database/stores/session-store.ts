@@ -14,6 +14,7 @@ import type { Session } from '../../sessions/session.ts'
 import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 import { assignments, type SessionRow, toSession } from './session-row.ts'
+import { takeBackSession } from './session-take-back.ts'
 import { storableText } from '../storable-text.ts'
 
 const KEY_LIFE = "interval '24 hours'"
@@ -196,10 +197,23 @@ export class PostgresSessionStore implements SessionStore {
     return this.#hint(rows).length > 0
   }
 
+  async removals(ids: readonly string[]): Promise<ReadonlyMap<string, number>> {
+    const rows = await this.#database.query<{ id: string; epoch: number }>(
+      'select id, epoch from atelier.removed_sessions where id = any($1)',
+      [ids.map(storableText)],
+    )
+    return new Map(rows.map(({ id, epoch }) => [id, epoch]))
+  }
+
+  async takeBack(session: Session): Promise<Session | undefined> {
+    return this.#hint(await takeBackSession(this.#database, session))[0]
+  }
+
   /** Deletes up to 200 rows. Several nodes can do it at once, with different rows. */
   async prune(days: number): Promise<readonly Session[]> {
     const rows = await this.#database.query<SessionRow>(
-      `delete from atelier.sessions where id in (
+      `with expired as (delete from atelier.removed_sessions where removed_at < now() - interval '1 year')
+       delete from atelier.sessions where id in (
          select id from atelier.sessions
          where state in ('Stopped', 'Failed') and state_at < now() - make_interval(days => $1)
          order by state_at limit 200 for update skip locked) returning *`,

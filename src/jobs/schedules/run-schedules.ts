@@ -1,5 +1,6 @@
 import { asAtelierError } from '../../errors.ts'
 import type { Jobs } from '../jobs.ts'
+import type { TakeBackGate } from '../take-back-jobs.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 import type { Log } from '../../log.ts'
 import { nextTick, type TickStep } from './next-tick.ts'
@@ -41,6 +42,7 @@ interface RunSchedulesParts {
   readonly store: Pick<ScheduleStore, 'now' | 'claim' | 'untilDue' | 'run' | 'pass' | 'postpone'>
   readonly jobs: Pick<Jobs, 'prepare'>
   readonly placement: Pick<Placement, 'place'>
+  readonly gate: Pick<TakeBackGate, 'isOpen'>
   /** Throws if the account does not exist or has lost access. */
   readonly requireUser: (user: string) => Promise<void>
   /** Called for each new job. */
@@ -71,6 +73,8 @@ export class RunSchedules implements Task {
     for (;;) {
       const due = signal.aborted ? [] : await this.#parts.store.claim(AT_ONCE, LEASE_MS)
       if (due.length === 0) break
+      // The ticks are due again when their reservation expires.
+      if (!(await this.#parts.gate.isOpen())) return
       await Promise.all(due.map((each) => this.#step(each)))
     }
     const wait = (await this.#parts.store.untilDue()) ?? LONGEST_PERIOD_MS

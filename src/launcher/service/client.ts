@@ -120,7 +120,7 @@ export class LauncherClient implements Launcher, LauncherClusters {
     return this.#read(jobsPath({ tags }), z.array(job))
   }
 
-  async find(query: Omit<JobQuery, 'fields'>): Promise<FoundJobs> {
+  async find(query: JobQuery): Promise<FoundJobs> {
     const ask = { user: this.#user, limit: this.#http.readLimit }
     const { value, header } = await this.#http.json(jobsPath(query), z.array(job), ask)
     const unavailable = header(UNAVAILABLE_HEADER).split(',')

@@ -104,8 +104,8 @@ export interface LauncherClusters extends Pick<Launcher, 'get' | 'control' | 'ne
   metrics(): Promise<LauncherMetrics>
   /** Returns the features of a Launcher cluster, or the default one, for the user. Throws NOT_FOUND if it does not exist. */
   clusterInfo(cluster?: string): Promise<ClusterInfo>
-  /** Returns the jobs that match a query, and the clusters that did not answer. */
-  find(query: Omit<JobQuery, 'fields'>): Promise<FoundJobs>
+  /** Returns the jobs that match a query, and the clusters that did not answer. `fields` must include all that are not optional. */
+  find(query: JobQuery): Promise<FoundJobs>
   /** Streams the current state of a job and each change until the job ends. */
   follow(id: string, signal: AbortSignal): AsyncIterable<Job>
   /** Like `watch`, for all Launcher clusters. Jobs of unavailable clusters follow when their plugins answer. */

@@ -132,6 +132,8 @@ export class ExternalSessionJobs {
     await endJob(this.#parts.launcher, job, ending)
   }
 
+  copyOf: SessionJobs['copyOf'] = (...asked) => this.#parts.jobs.copyOf(...asked)
+
   isReady: SessionJobs['isReady'] = (...asked) => this.#parts.jobs.isReady(...asked)
 
   savedBytes: SessionJobs['savedBytes'] = (...asked) => this.#parts.jobs.savedBytes(...asked)

@@ -50,6 +50,7 @@ function runner(changes: {
         throw new AtelierError('NO_NODE')
       },
     },
+    gate: { isOpen: async () => true },
     requireUser: async () => undefined,
     started: ({ id }) => void started.push(id),
     log: silent,

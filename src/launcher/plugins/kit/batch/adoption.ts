@@ -5,7 +5,7 @@ import type { Account } from '../batch-system.ts'
 import type { AccountCommands } from './commands.ts'
 import { CANCELED, type FolderState } from './folder-state.ts'
 import { silentFolder } from './folders.ts'
-import { uidOf } from './job-id.ts'
+import { fitsKey, uidOf } from './job-id.ts'
 import { type BatchParts, searchId } from './parts.ts'
 import { type BatchRecord, LOST, recordFields } from './record.ts'
 
@@ -70,6 +70,9 @@ function adoptedRecord(
   state: FolderState,
 ): BatchRecord {
   const now = new Date().toISOString()
+  const described = parseDescription(state.description)
+  // Nodes trust the key, so the description of another job must not pass for that of this one.
+  const isOwnDescription = fitsKey(id, { user, tags: described.tags ?? [] })
   return recordFields.parse({
     name: '',
     tags: [],
@@ -79,7 +82,7 @@ function adoptedRecord(
     submissionTime: now,
     stdout: `${folder}/stdout`,
     stderr: `${folder}/stderr`,
-    ...parseDescription(state.description),
+    ...(isOwnDescription && described),
     id,
     user,
     uid,

@@ -22,6 +22,11 @@ export function newJobId(uid: number, { user, tags }: Pick<SubmittedJob, 'user' 
   return `${uid.toString(36)}-${key === undefined ? randomPart() : hashed(`${user}\0${key}`)}`
 }
 
+/** Returns false if the tags have the key of another submission than that of the job with this id. */
+export function fitsKey(id: string, job: Pick<SubmittedJob, 'user' | 'tags'>): boolean {
+  return !job.tags.some((tag) => tag.startsWith(KEY)) || newJobId(uidOf(id) ?? 0, job) === id
+}
+
 /** Returns the uid in a job's id, or undefined if the id is not one of ours. */
 export function uidOf(id: string): number | undefined {
   const [, uid] = /^([0-9a-z]{1,7})-[0-9a-z]{16}$/.exec(id) ?? []

@@ -1,0 +1,29 @@
+import { jobRequest } from './job-request.ts'
+import type { JobRequest, WorkbenchJob } from './workbench-job.ts'
+
+/** What the Launcher job of a Workbench job carries of its row. Jobs outlive upgrades, so a new field must be optional. */
+export interface JobCopy
+  extends
+    JobRequest,
+    Pick<
+      WorkbenchJob,
+      'id' | 'user' | 'limits' | 'batch' | 'schedule' | 'session' | 'node' | 'epoch' | 'once'
+    > {
+  /** In ms since 1970. */
+  readonly createdAt: number
+  readonly tick: number | null
+}
+
+/** Returns the key with which a job is submitted to the Launcher. */
+export function jobKey({ id, epoch }: Pick<WorkbenchJob, 'id' | 'epoch'>): string {
+  return `job.${id}.${epoch}`
+}
+
+/** Returns what is needed to write the row of a job again. */
+export function copyOfJob(job: WorkbenchJob): JobCopy {
+  const { id, user, limits, batch, schedule, session, node, epoch, once } = job
+  const times = { createdAt: job.createdAt.getTime(), tick: job.tick?.getTime() ?? null }
+  const optional = { ...(batch && { batch }), ...(once && { once }) }
+  const origin = { schedule, session, node, epoch }
+  return { ...jobRequest(job), id, user, limits, ...origin, ...times, ...optional }
+}

@@ -1,0 +1,101 @@
+import t from 'tap'
+import type { JobJson } from '../../../src/api/jobs/job-json.ts'
+import { steadyRequests } from '../../fixtures/clients/steady-requests.ts'
+import { jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
+import { replicatedDatabase } from '../../fixtures/postgres/replicated-database.ts'
+import { plainIdesIn, told } from '../../fixtures/sessions/plain-ide.ts'
+import { until } from '../../fixtures/until.ts'
+import { restart, startTwoNodes, stop, takenBack, usedSession } from './two-nodes.ts'
+
+t.test('a standby is promoted while it lags', async (t) => {
+  const replicated = await replicatedDatabase(t)
+  const settings = { limits: { '*': { jobs: 1 } } }
+  const { one, two, user, scripts } = await startTwoNodes(t, { replicated, settings })
+  const { db } = replicated
+  const drain = (node: string, verb = 'drain') => user.ask('POST', `/api/v1/nodes/${node}/${verb}`)
+  const [stopped, restarted] = [await usedSession(user, one), await usedSession(user, two)]
+
+  // The standby has a job that waits on node-1, and a schedule that is due. Both run on node-2.
+  await drain(two.name)
+  const blocking = await scripts.held('blocking.sh')
+  const blocker = await submit(user, { script: blocking })
+  const moving = await scripts.write('moving.sh', '')
+  const moved = await submit(user, { script: moving })
+  await drain(two.name, 'undrain')
+  await untilJob(user, blocker.id, { state: 'Running' })
+  const scheduled = await scripts.write('scheduled.sh', '')
+  const request = { script: scheduled }
+  await user.ask('POST', '/api/v1/schedules', { cron: '0 0 1 1 *', missed: 'once', request })
+  for (const node of [one, two]) await node.stop()
+  await db.query(`update atelier.schedules set next_at = date_trunc('year', now(), 'UTC')`)
+  await replicated.lag()
+  await db.query('update atelier.nodes set draining = true where name = $1', [one.name])
+  await two.start()
+  await one.start()
+  await untilJob(user, moved.id, { node: two.name })
+  await scripts.release(blocking)
+  await untilJob(user, moved.id, { state: 'Finished' })
+
+  const keyed = await scripts.write('keyed.sh', '')
+  const submitWithKey = async () => {
+    const headers = { 'content-type': 'application/json', 'idempotency-key': 'once' }
+    const body = JSON.stringify({ script: keyed })
+    const response = await user.fetch('/api/v1/jobs', { method: 'POST', headers, body })
+    return response.ok && ((await response.json()) as JobJson).id
+  }
+  const first = await until(submitWithKey)
+  await untilJob(user, first, { state: 'Finished' })
+  await until(async () => (await scripts.runs(scheduled)) === 1)
+  await stop(user, stopped)
+  await stop(user, restarted)
+  const newestRun = await restart(user, restarted)
+  const later = await usedSession(user, two)
+  const load = steadyRequests(t, async () => {
+    const asked = [later, restarted].map(({ url }) => user.ask('GET', `${url}api/told`))
+    const answers = await Promise.all(asked)
+    return answers.every(({ status }) => status === 200) ? undefined : JSON.stringify(answers)
+  })
+  const pids = [one.pid, two.pid]
+
+  // The Launcher that knows the jobs is the last to reach the new primary.
+  two.databases.forEach((relay) => relay.cut())
+  await replicated.primary.kill()
+  await replicated.promote()
+  await until(() => one.log().some(({ msg }) => msg.startsWith('new jobs wait until all nodes')))
+  two.databases.forEach((relay) => relay.heal())
+
+  await t.test('sessions continue without a failed request', async (t) => {
+    await until(() =>
+      [later, restarted].every(({ id }) => takenBack([two], 'session').includes(id)),
+    )
+    t.strictSame((await load.stop()).failures, [])
+    t.strictSame(await told(user, later), later.state)
+    t.strictSame(await told(user, restarted), newestRun)
+  })
+
+  await t.test('a stopped session stays stopped', async (t) => {
+    const isStopped = `select from atelier.sessions where id = $1 and state = 'Stopped' and desired = 'stopped'`
+    await until(async () => (await db.query(isStopped, [stopped.id])).length > 0)
+    t.strictSame(await plainIdesIn(one.directory), [])
+  })
+
+  await t.test('no job runs again', async (t) => {
+    await until(async () => (await jobNow(user, first)).state === 'Finished')
+    t.equal(await submitWithKey(), first, 'a repeated request returns its job')
+    t.match(await untilJob(user, moved.id, { state: 'Finished' }), { node: two.name })
+    const isBusy = `select from atelier.schedules where next_at < now()
+      union all select from atelier.jobs where state <> 'Finished'`
+    await until(async () => (await db.query(isBusy)).length === 0)
+    for (const script of [blocking, moving, scheduled, keyed]) {
+      t.equal(await scripts.runs(script), 1, script)
+    }
+  })
+
+  await t.test('nodes whose rows are from an earlier start keep running', async (t) => {
+    for (const node of [one, two]) {
+      t.ok(node.log().some(({ msg }) => msg.startsWith('the database has forgotten this node')))
+    }
+    for (const pid of pids) t.doesNotThrow(() => process.kill(pid, 0))
+    t.match(await user.start('jupyterlab'), { state: 'Active' })
+  })
+})
