@@ -94,7 +94,7 @@ export class JobOrphans {
     const submittedAt = new Date(Date.parse(submissionTime) || Date.now())
     const written = await store.takeBack(copy, { nodes, jobId, submittedAt })
     if (written === undefined) return false
-    unfinished.apply([written], performance.now())
+    unfinished.apply([written])
     const about = { job: written.id, user: written.user, launcherJob: jobId }
     log.warn(about, 'took back a job that the database had forgotten')
     return true

@@ -4,8 +4,7 @@ import type { OutputDirectories } from './output/output-directories.ts'
 import type { Log } from '../log.ts'
 import type { Task } from '../system/task.ts'
 
-/** Output without a known job is deleted only after this time, because its job may be new. */
-const UNKNOWN_AFTER_MS = 24 * 60 * 60_000
+const DAY_MS = 24 * 60 * 60_000
 
 /** What `RemoveOutputs` needs. */
 interface RemoveOutputsParts {
@@ -68,14 +67,15 @@ export class RemoveOutputs implements Task {
     return removed
   }
 
+  /** Keeps output without a row for as long as other output, because a restore or a node may bring the row back. */
   async #removeUnknown(signal: AbortSignal): Promise<number> {
+    const keptFor = Math.max(1, this.#parts.days().output) * DAY_MS
     let removed = 0
     for await (const ids of this.#parts.directories.ids()) {
       if (signal.aborted) break
       const known = await this.#parts.retention.known(ids)
       for (const id of ids) {
-        if (known.has(id) || !(await this.#parts.directories.isOlder(id, UNKNOWN_AFTER_MS)))
-          continue
+        if (known.has(id) || !(await this.#parts.directories.isOlder(id, keptFor))) continue
         if (await this.#removeDirectory(id)) removed++
       }
     }

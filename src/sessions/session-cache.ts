@@ -15,7 +15,7 @@ interface SessionCacheEvents {
 /** The maximum delay of late news, in ms. */
 const TOMBSTONE_MS = 10 * 60_000
 /** How long a session that the database has forgotten waits for its node to take it back, in ms. */
-const TAKE_BACK_MS = 20_000
+const TAKE_BACK_MS = 45_000
 
 /**
  * Caches every session in memory, so that a request to a running session needs no query and works

@@ -71,12 +71,12 @@ t.test('removes output and rows after their retention periods', async (t) => {
   t.notOk(existsSync(others), 'with shared storage, removes the output of all nodes')
 })
 
-t.test('removes files of unknown jobs after a day', async (t) => {
+t.test('removes files of unknown jobs after the retention period', async (t) => {
   const root = t.testdir({ '.n1.lock': '', odd: { file: '' } })
-  const fresh = await printed(root, 'ff-fresh')
-  const stale = await printed(root, 'gg-stale', daysAgo(2))
+  const fresh = await printed(root, 'ff-fresh', daysAgo(29))
+  const stale = await printed(root, 'gg-stale', daysAgo(31))
   await task(root, 'n1').activate(signal)
-  t.ok(existsSync(fresh), 'the job may have just been created')
+  t.ok(existsSync(fresh), 'the row may come back')
   t.notOk(existsSync(stale))
   t.ok(existsSync(`${root}/odd/file`), 'keeps files that do not belong to Atelier')
 })

@@ -73,7 +73,14 @@ t.test('writes nothing for a node that is lost or not registered', async (t) => 
 
 t.test('writes a missing job with its tick and its key', async (t) => {
   const once = { key: 'k', fingerprint: 'f' }
-  const known = workbenchJob({ id: 'a', schedule: 's', tick: new Date(0), args: ['x'], once })
+  const known = workbenchJob({
+    id: 'a',
+    schedule: 's',
+    tick: new Date(0),
+    args: ['x'],
+    once,
+    createdAt: new Date(),
+  })
   const written = await jobs.takeBack(copyOfJob(known), { ...found, nodes: ['lost', 'n2', 'n1'] })
   const { submittedAt, jobId } = found
   t.strictSame(

@@ -3,7 +3,7 @@ import type { JobJson } from '../../../src/api/jobs/job-json.ts'
 import { steadyRequests } from '../../fixtures/clients/steady-requests.ts'
 import { jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { replicatedDatabase } from '../../fixtures/postgres/replicated-database.ts'
-import { plainIdesIn, told } from '../../fixtures/sessions/plain-ide.ts'
+import { plainIdesIn, untilTold } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
 import { restart, startTwoNodes, stop, takenBack, usedSession } from './two-nodes.ts'
 
@@ -62,6 +62,8 @@ t.test('a standby is promoted while it lags', async (t) => {
   await replicated.primary.kill()
   await replicated.promote()
   await until(() => one.log().some(({ msg }) => msg.startsWith('new jobs wait until all nodes')))
+  await untilJob(user, blocker.id, { state: 'Finished' })
+  t.match(await jobNow(user, moved.id), { state: 'Pending' }, 'the job waits although it has its turn')
   two.databases.forEach((relay) => relay.heal())
 
   await t.test('sessions continue without a failed request', async (t) => {
@@ -69,8 +71,8 @@ t.test('a standby is promoted while it lags', async (t) => {
       [later, restarted].every(({ id }) => takenBack([two], 'session').includes(id)),
     )
     t.strictSame((await load.stop()).failures, [])
-    t.strictSame(await told(user, later), later.state)
-    t.strictSame(await told(user, restarted), newestRun)
+    t.strictSame(await untilTold(user, later), later.state)
+    t.strictSame(await untilTold(user, restarted), newestRun)
   })
 
   await t.test('a stopped session stays stopped', async (t) => {

@@ -5,7 +5,7 @@ import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { steadyRequests } from '../../fixtures/clients/steady-requests.ts'
 import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { replaceByEmptyDatabase } from '../../fixtures/postgres/empty-database.ts'
-import { plainIdesIn, told } from '../../fixtures/sessions/plain-ide.ts'
+import { plainIdesIn, untilTold } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
 import { restart, startTwoNodes, stop, takenBack, usedSession } from './two-nodes.ts'
 
@@ -35,12 +35,12 @@ t.test('nodes take back what a backup does not contain', async (t) => {
 
   await t.test('a later session continues at its address', async (t) => {
     t.match(await user.untilState(later.id, 'Active'), { name: later.name, node: two.name })
-    t.strictSame(await told(user, later), later.state)
+    t.strictSame(await untilTold(user, later), later.state)
   })
 
   await t.test('a restarted session keeps its newest run', async (t) => {
     await user.untilState(restarted.id, 'Active')
-    t.strictSame(await told(user, restarted), newestRun)
+    t.strictSame(await untilTold(user, restarted), newestRun)
     t.strictSame(new Set(takenBack([one, two], 'session')), new Set([later.id, restarted.id]))
   })
 
@@ -82,7 +82,7 @@ t.test('running nodes fill an empty database', async (t) => {
     await two.kill()
     await two.start()
     await untilAllSeeAll(user, cluster)
-    for (const session of sessions) t.strictSame(await told(user, session), session.state)
+    for (const session of sessions) t.strictSame(await untilTold(user, session), session.state)
     await scripts.release(held)
     await untilJob(user, job.id, { state: 'Finished' })
     t.equal(await scripts.runs(held), 1)
@@ -94,7 +94,7 @@ t.test('running nodes fill an empty database', async (t) => {
     await db.query('delete from atelier.sessions where id = $1', [session.id])
     await one.start()
     await user.untilState(session.id, 'Active')
-    t.strictSame(await told(user, session), session.state)
+    t.strictSame(await untilTold(user, session), session.state)
   })
 
   await t.test(

@@ -64,7 +64,8 @@ export function describeJob(record: BatchRecord): string {
   return JSON.stringify(description.parse(record))
 }
 
-function adoptedRecord(
+/** Returns the record of a job by what its folder says. */
+export function adoptedRecord(
   { id, folder }: Pick<BatchRecord, 'id' | 'folder'>,
   { name: user, uid, gid, home }: Account,
   state: FolderState,
