@@ -5,6 +5,7 @@ import type { Session } from '../sessions/session.ts'
 import type { Role } from './account-access.ts'
 import type { AppCookie } from './app-passes.ts'
 import { comesFromUs } from './clients.ts'
+import type { EpochFence } from './epoch-fence.ts'
 import type { SignIns, Visitor } from './sign-ins.ts'
 
 /** The access of a request to a session. */
@@ -39,6 +40,7 @@ interface SessionAccessParts {
   /** The cookies at the own addresses of web apps. */
   readonly appCookie: Pick<AppCookie, 'open' | 'seal'>
   readonly audience: AppAudience
+  readonly fence?: EpochFence
 }
 
 /** Checks access to sessions, for requests and upgrades. */
@@ -59,16 +61,20 @@ export class SessionAccess {
     kind: 'request' | 'upgrade',
   ): Promise<Admission> {
     if (!comesFromUs(request, kind)) throw new AtelierError('SESSION_NOT_FOUND')
-    const { signIns, isSecure, sessions } = this.#parts
+    const { signIns, isSecure, sessions, fence } = this.#parts
     const visitor = await signIns.visitor(request)
     if (visitor === undefined) throw new AtelierError('NOT_SIGNED_IN')
-    const session = await sessions.get(id)
-    if (session?.user !== visitor.user) throw new AtelierError('SESSION_NOT_FOUND')
+    const known = await sessions.get(id)
+    if (known?.user !== visitor.user) throw new AtelierError('SESSION_NOT_FOUND')
+    const session = fence?.isBehind(known, request.headers) ? await fence.catchUp(known) : known
     return {
       session,
       used: () => signIns.used(visitor.signIn),
       follow: (end) => signIns.follow(visitor, end),
-      renewal: () => signIns.renewal(visitor.signIn, isSecure(request)),
+      // A response has room for one cookie. The next one renews the sign-in.
+      renewal: async () =>
+        fence?.cookieFor(session, request.headers, () => isSecure(request)) ??
+        signIns.renewal(visitor.signIn, isSecure(request)),
     }
   }
 

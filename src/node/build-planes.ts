@@ -8,6 +8,8 @@ import type { PeerExamination } from '../api/nodes/peer-examination.ts'
 import type { Notices } from '../notices/notices.ts'
 import type { ApiTokens } from '../auth/api-tokens.ts'
 import { AppCodes } from '../auth/app-passes.ts'
+import { AtelierError } from '../errors.ts'
+import { EpochFence } from '../auth/epoch-fence.ts'
 import { SessionAccess } from '../auth/session-access.ts'
 import { PostgresUsedCodes } from '../database/stores/used-app-codes.ts'
 import { dataPaths } from '../config.ts'
@@ -74,12 +76,19 @@ export function buildWebApps(
     sessionServices,
     signInServices,
   }: Pick<PlaneParts, 'sessions' | 'sessionServices' | 'signInServices'>,
-): { readonly access: SessionAccess; readonly webApps: WebApps } {
+): { readonly access: SessionAccess; readonly fence: EpochFence; readonly webApps: WebApps } {
   const { signIns, isSecure, clientOf, appCookie } = signInServices
+  const fence = new EpochFence(async (id) => {
+    // Without waiting, so that the balancer tries another node.
+    if (database.isOut) throw new AtelierError('DATABASE_UNAVAILABLE')
+    await sessionServices.reader.readOne(id)
+    return sessionServices.sessionCache.get(id)
+  })
   const access = new SessionAccess({
     signIns,
     isSecure,
     appCookie,
+    fence,
     audience: sessionServices.sharing,
     sessions: { get: (id) => sessions.lookUp(id) },
   })
@@ -92,7 +101,7 @@ export function buildWebApps(
     cookie: appCookie,
     codes: new AppCodes({ clusterKey, used: new PostgresUsedCodes({ database }) }),
   })
-  return { access, webApps }
+  return { access, fence, webApps }
 }
 
 /** Creates the session proxy of a node without starting it. */
@@ -107,7 +116,7 @@ export function buildSessionProxy(
   const { server, peers, peerTargets, access, webApps } = parts
   const { clientOf } = parts.signInServices
   const { activity, ides, ports, secretOf, agentKeyOf } = parts.sessionServices
-  return new SessionProxy({
+  const proxy = new SessionProxy({
     server,
     activity,
     clientOf,
@@ -124,6 +133,8 @@ export function buildSessionProxy(
       connect: appConnector(parts.sessionServices),
     },
   })
+  parts.fence.on('superseded', (id) => proxy.closeSession(id))
+  return proxy
 }
 
 /** Creates what serves the static files of IDEs, in front of both planes. */

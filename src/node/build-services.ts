@@ -144,13 +144,14 @@ export function buildServices(opened: OpenedNode) {
     client: peerClient,
     reports: sessionServices.reports,
   })
-  const { access, webApps } = buildWebApps(opened, { ...shared, sessions })
+  const { access, fence, webApps } = buildWebApps(opened, { ...shared, sessions })
   const sessionProxy = buildSessionProxy(opened, {
     ...shared,
     server,
     peers,
     peerTargets,
     access,
+    fence,
     webApps,
   })
   const { clientOf } = signInServices

@@ -1,5 +1,5 @@
 import type { Test } from 'tap'
-import type { ApiUser, SessionAnswer } from '../../../fixtures/api.ts'
+import { ApiUser, type SessionAnswer } from '../../../fixtures/api.ts'
 import { TestCli } from '../../../fixtures/cli.ts'
 import type { TestCluster, TestNode } from '../../../fixtures/cluster.ts'
 import { sessionsAt, untilSeen, untilStateAt } from '../../../fixtures/clients/cluster-view.ts'
@@ -28,6 +28,9 @@ export async function lostNode(t: Test, leasesCut: number): Promise<void> {
     cutOff(t, stage, leasesCut),
   )
   await t.test('other nodes close the WebSockets to a lost session', (t) => tunnelsEnd(t, stage))
+  await t.test('a browser that has reached the restarted session does not reach the old IDE', (t) =>
+    oldIdeIsFenced(t, stage),
+  )
   await t.test('a node that returns after its lease has expired keeps its sessions', (t) =>
     processAway(t, stage),
   )
@@ -81,6 +84,33 @@ async function tunnelsEnd(t: Test, { nodes, user, far }: Stage) {
   await untilStateAt(user, [...nodes, far], session, 'Active')
   await until(() => socket.isOpen)
   await remove(user, session)
+}
+
+async function oldIdeIsFenced(t: Test, { nodes, user, far }: Stage) {
+  const session = await startOn(user, far)
+  const old = await told(user, session)
+  const socket = new FaithfulSocket({ user: user.at(far.address), path: `${session.url}api/echo` })
+  socket.start(t)
+  await until(() => socket.isOpen)
+  const heal = () => {
+    far.host?.heal()
+    if (far.database.isCut) far.database.heal()
+  }
+  t.teardown(heal)
+  far.database.cut()
+  far.host?.loseDatagrams(100)
+  await untilStateAt(user, nodes, session, 'Lost')
+  await startAgain(t, user, session)
+  const response = await user.fetch(`${session.url}api/told`)
+  const [epoch] = response.headers.getSetCookie().map((line) => line.split(';')[0])
+  const browser = new ApiUser({ address: far.address, cookie: `${user.cookie}; ${epoch}` })
+  t.equal((await browser.fetch(`${session.url}api/told`)).status, 503)
+  await until(() => socket.opened > 1)
+  heal()
+  t.not((await until(() => told(browser, session).catch(() => undefined))).pid, old.pid)
+  await untilSeen(user, nodes, 'far', 'alive')
+  await remove(user, session)
+  await until(async () => (await plainIdesIn(far.directory)).length === 0)
 }
 
 async function processAway(t: Test, { cluster, nodes, user, far, ides }: Stage) {
