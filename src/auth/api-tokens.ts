@@ -141,9 +141,14 @@ export class ApiTokens implements TokenHints {
    * reconnect.
    */
   resync(): void {
+    this.refresh()
+    this.#connections.endAll()
+  }
+
+  /** Reads every token again at its next use. */
+  refresh(): void {
     this.#startAnew()
     for (const known of this.#known.values()) known.freshUntil = -Infinity
-    this.#connections.endAll()
   }
 
   /** Discards running reads, because their results may be older than a revocation. */

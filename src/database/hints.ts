@@ -26,13 +26,14 @@ const schema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('user'), id: z.string().min(1).max(1000) }),
   z.object({ kind: z.literal('node'), id, version: z.number().int().positive() }),
   z.object({ kind: z.literal('notice'), id }),
+  z.object({ kind: z.literal('missed'), id }),
   z.object({ kind: z.literal('echo'), id }),
 ])
 
 /**
  * Reports a change: a new version of a session, job or node, a revoked token, a sign-out, or a
  * changed user, notice or schedule. An echo only proves that hints arrive. Hints can be late, duplicated
- * or lost.
+ * or lost, and with `missed` a node reports that some of its own may be.
  */
 export type Hint = z.infer<typeof schema>
 
@@ -53,9 +54,12 @@ export function parseHint(payload: string): Hint | undefined {
  * serialize all commits of the server. The next full read makes up for a lost hint.
  */
 export function sendHint(database: Pick<Database, 'query'>, hint: Hint): void {
-  database
-    .query('select pg_notify($1, $2)', [HINT_CHANNEL, JSON.stringify(hint)])
-    .catch(() => undefined)
+  notify(database, hint).catch(() => undefined)
+}
+
+/** Sends a hint. Throws DATABASE_UNAVAILABLE. */
+export async function notify(database: Pick<Database, 'query'>, hint: Hint): Promise<void> {
+  await database.query('select pg_notify($1, $2)', [HINT_CHANNEL, JSON.stringify(hint)])
 }
 
 /** Delay in ms before another attempt if the server refuses to send hints. */
@@ -74,6 +78,7 @@ interface HintFollowers {
   readonly user?: Pick<HintedReader, 'changed' | 'resync'>
   readonly node?: NodeHints
   readonly notice?: NoticeHints
+  readonly missed?: Pick<HintedReader, 'changed' | 'resync'>
 }
 
 /** Listens for hints on one connection, and reconnects whenever it is lost. */

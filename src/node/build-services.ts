@@ -127,6 +127,7 @@ export function buildServices(opened: OpenedNode) {
   }
   const tasks: TaskDriver = buildTasks(opened, {
     ...shared,
+    apiTokens,
     superseded: (error) => superseded.abort(error),
   })
 

@@ -1,7 +1,8 @@
 import { availableParallelism } from 'node:os'
+import type { ApiTokens } from '../auth/api-tokens.ts'
 import type { Notices } from '../notices/notices.ts'
 import { PublishNotices } from '../notices/publish-notices.ts'
-import { sendHint } from '../database/hints.ts'
+import { notify, sendHint } from '../database/hints.ts'
 import { PostgresJobRetention } from '../database/stores/job-retention.ts'
 import { KeepHistory } from '../database/keep-history.ts'
 import { TakeSample } from '../database/take-sample.ts'
@@ -17,6 +18,7 @@ import { TakeBackJobs } from '../jobs/take-back-jobs.ts'
 import { isFinalJob } from '../jobs/workbench-job.ts'
 import type { Launcher, LauncherClusters } from '../launcher/service/launcher.ts'
 import { LogRejections, PublishNodes } from '../nodes/gossip-events.ts'
+import { ReportMissedHints } from '../nodes/missed-hints.ts'
 import { LoseNodes, RenewLease } from '../nodes/node-lease.ts'
 import type { PeerLinks } from '../nodes/peers/peer-links.ts'
 import { MarkIdle, StopIdle } from '../sessions/idle-sessions.ts'
@@ -40,6 +42,7 @@ const DAY_MS = 86_400_000
 
 /** The services that tasks use. */
 interface TaskParts {
+  readonly apiTokens: Pick<ApiTokens, 'refresh'>
   readonly auditServices: AuditServices
   readonly launcher: LauncherClusters & Launcher
   readonly sessionServices: SessionServices
@@ -114,7 +117,18 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
       new StopIdle(idle),
       new WriteActivity(sessionServices),
       new SyncSessionCache({
-        readers: [reader, jobServices.reader, nodes, users, { resync: () => signOuts.refresh() }],
+        readers: [
+          reader,
+          jobServices.reader,
+          nodes,
+          users,
+          { resync: () => signOuts.refresh() },
+          { resync: () => parts.apiTokens.refresh() },
+        ],
+      }),
+      new ReportMissedHints({
+        failures: () => opened.database.failures,
+        report: () => notify(opened.database, { kind: 'missed', id: node }),
       }),
       new RenewLease({
         membership,
@@ -251,6 +265,8 @@ function onNodes({ node, joined }: OpenedNode, { tasks, links, sessionProxy }: C
     if (nodes.get(node)?.draining !== membership.local.meta.draining) tasks.hint('renew-lease')
   })
   membership.on('fail', () => tasks.hint('lose-nodes'))
+  // The node may have ended between a change and its hint.
+  membership.on('fail', () => tasks.hint('read-locations'))
   membership.on('leave', () => nodes.resync())
   news.on('changed', () => tasks.hint('tell-launcher'))
 }

@@ -183,6 +183,7 @@ async function startServices(
     user: signInServices.users,
     node: joined.nodes,
     notice: services.notices,
+    missed: { changed: () => tasks.hint('read-locations'), resync: () => undefined },
   })
   sessionServices.usage.start()
   services.peerReports.start()

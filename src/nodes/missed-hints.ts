@@ -1,0 +1,37 @@
+import type { Task } from '../system/task.ts'
+
+/** What `ReportMissedHints` needs. */
+interface ReportMissedHintsParts {
+  /** Returns how many statements of this node have failed so far. */
+  readonly failures: () => number
+  /** Asks all nodes to read everything again. Throws DATABASE_UNAVAILABLE. */
+  readonly report: () => Promise<unknown>
+}
+
+/**
+ * Reports that this node may have made changes without their hints. A hint follows its commit, so it is lost if the
+ * connection or the process ends between the two.
+ */
+export class ReportMissedHints implements Task {
+  readonly name = 'report-missed-hints'
+  readonly period = 2000
+  readonly #parts: ReportMissedHintsParts
+  /** The number of failures at the last report. The first run reports for the previous process. */
+  #reported: number | undefined
+
+  constructor(parts: ReportMissedHintsParts) {
+    this.#parts = parts
+  }
+
+  /** Reports once if a statement has failed since the last report. */
+  async activate(): Promise<void> {
+    const failures = this.#parts.failures()
+    if (failures === this.#reported) return
+    try {
+      await this.#parts.report()
+      this.#reported = failures
+    } catch {
+      // The database logs its outage itself.
+    }
+  }
+}
