@@ -110,6 +110,7 @@ export function buildSessions(
       return session !== undefined && !isFinal(session.state)
     },
     limits,
+    clockAhead: () => opened.joined.lease.clockAheadMs,
   })
   return {
     store,

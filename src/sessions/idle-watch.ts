@@ -35,6 +35,8 @@ interface IdleWatchParts {
   readonly limits: Pick<Limits, 'idleLimitsOf' | 'times'>
   /** False for a session that has ended or was removed. */
   readonly isLive: (id: string) => boolean
+  /** Returns by how many ms this server's clock is ahead of the database's, which sets the start of a session. */
+  readonly clockAhead?: () => number
   readonly now?: () => number
   readonly elapsed?: () => number
 }
@@ -116,7 +118,7 @@ export class IdleWatch {
     const seen = this.#seen.get(session.id)
     return outlook(
       {
-        startedAt: session.startedAt.getTime(),
+        startedAt: session.startedAt.getTime() + (this.#parts.clockAhead?.() ?? 0),
         lastUsedAt: this.#parts.activity.lastUsed(session).getTime(),
         lastBusyAt: this.#parts.activity.lastBusy(session)?.getTime() ?? null,
         mayBeBusy: seen?.mayBeBusy ?? true,

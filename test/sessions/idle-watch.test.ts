@@ -45,6 +45,18 @@ t.test('a session that was watched without a gap stops at its idle limit', async
   t.equal(stopsIn(), 0)
 })
 
+t.test('a clock that is ahead of the database does not make a session older', async (t) => {
+  const now = unused.startedAt.getTime() + 2 * HOUR
+  const watch = new IdleWatch({
+    activity: new Activity(),
+    limits: { idleLimitsOf: () => ({ ...LIMITS, maximumAge: HOUR }), times: [] },
+    isLive: () => true,
+    clockAhead: () => 2 * HOUR,
+    now: () => now,
+  })
+  t.equal(watch.outlook(unused).stopsAt, now + HOUR)
+})
+
 t.test('after a gap in watching, idle sessions get a grace period', async (t) => {
   for (const [what, gap] of [
     ['the machine was suspended', ({ pass }) => pass(10 * HOUR, 1000)],
