@@ -36,6 +36,8 @@ async function holdLock(
 
 /** How long the end of a job waits for more output, in ms since the last output. */
 const PATIENCE_MS = 10_000
+/** How often it checks in that time that the Launcher answers. */
+const CHECKS = 2
 
 /** Totals of a job that has ended. */
 interface OutputTotals extends UsageTotals {
@@ -121,15 +123,8 @@ export class JobOutputs {
     const followed = this.#followed.get(job.id)
     if (followed === undefined)
       return { outputBytes: null, cpuSeconds: null, peakMemoryBytes: null }
-    const { output, usage, kept } = followed
-    for (let taken = -1; !output.isComplete && taken !== output.taken;) {
-      taken = output.taken
-      const waiting = new AbortController()
-      const { signal } = waiting
-      const patience = delay(this.#patience, undefined, { signal }).catch(() => undefined)
-      await Promise.race([kept, patience])
-      waiting.abort()
-    }
+    const { output, usage } = followed
+    await this.#untilQuiet(followed, job.jobId ?? '')
     if (!output.isComplete && this.#stopping.signal.aborted) throw new AtelierError('NODE_STOPPING')
     if (!output.isComplete)
       this.#parts.log.warn({ job: job.id }, 'the output of a job is not completely stored')
@@ -155,6 +150,32 @@ export class JobOutputs {
     const all = [...this.#followed.values()]
     await Promise.all(all.flatMap(({ output, usage }) => [output.stop(), usage.stop()]))
     await (await this.#locking)?.release()
+  }
+
+  /** Only time in which output could arrive and be stored counts as quiet, so not an outage of the Launcher or a full disk. */
+  async #untilQuiet({ output, kept }: Followed, launcherJob: string): Promise<void> {
+    let isOver = false
+    const over = kept.then(() => (isOver = true))
+    for (let quiet = 0; quiet < CHECKS && !isOver;) {
+      const { taken } = output
+      const waiting = new AbortController()
+      const { signal } = waiting
+      let isAnswered = false
+      // Most outputs are complete within the first wait, which therefore asks nothing.
+      const wait = () => delay(this.#patience / CHECKS / 2, undefined, { signal })
+      const check = wait()
+        .then(() => {
+          this.#parts.launcher.get(launcherJob).then(
+            () => (isAnswered = true),
+            () => undefined,
+          )
+          return wait()
+        })
+        .catch(() => undefined)
+      await Promise.race([over, check])
+      waiting.abort()
+      quiet = isAnswered && !output.isTroubled && taken === output.taken ? quiet + 1 : 0
+    }
   }
 
   async #lastError(id: string): Promise<string | undefined> {

@@ -93,6 +93,11 @@ export class OutputKeeper {
     return this.#isComplete
   }
 
+  /** True while the output cannot be written. */
+  get isTroubled(): boolean {
+    return this.#isTroubled
+  }
+
   /** Increases with every piece received, even if that is already stored. */
   get taken(): number {
     return this.#taken

@@ -196,6 +196,29 @@ t.test('a job ends after a timeout even if its output is incomplete', async (t) 
   t.ok(outputs.isFollowing('job'), 'the output is still being read')
 })
 
+t.test('the end of a job waits for its output while the Launcher does not answer', async (t) => {
+  const root = await mkdtemp(join(tmpdir(), 'atelier-outputs-'))
+  t.teardown(() => rm(root, { recursive: true }))
+  let asked = 0
+  const { launcher } = launcherOf([[out('one\n'), () => until(() => asked > 5), out('two\n')]])
+  const outputs = new JobOutputs({
+    filesOf: (id) => outputFiles(root, id),
+    lockFile: join(root, '.lock'),
+    launcher: {
+      ...launcher,
+      get: async () => {
+        asked++
+        throw new AtelierError('LAUNCHER_UNAVAILABLE')
+      },
+    },
+    limit: () => 1e9,
+    log: silent,
+    patience: 10,
+  })
+  t.teardown(() => outputs.stop())
+  t.match(await outputs.finish({ id: 'job', jobId: 'L1' }), { outputBytes: 8 })
+})
+
 async function* abortable<T>(told: AsyncGenerator<T>, signal: AbortSignal): AsyncGenerator<T> {
   const aborted = new Promise<undefined>((resolve) => {
     signal.addEventListener('abort', () => resolve(undefined), { once: true })
