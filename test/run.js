@@ -17,7 +17,7 @@ const { conclusion, outcomeOf } = await importSource('test/runner/outcome.ts')
 const project = dirname(dirname(fileURLToPath(import.meta.url)))
 /** Folders whose tests need no built or installed programs, so that they can start at once. */
 const NEEDS_NOTHING =
-  /^test\/((api|auth|bench|cluster|config|nodes|runner|web)\/|(gateway\/proxy|sessions)\/[^/]*$)/
+  /^test\/((api|auth|bench|chaos|cluster|config|nodes|runner|web)\/|(gateway\/proxy|sessions)\/[^/]*$)/
 const SLOWEST = 15
 
 const [first, ...rest] = process.argv.slice(2)
@@ -52,7 +52,7 @@ if (chosen.includes('test/long/kubernetes/site.test.ts')) {
   say('Building the images of Atelier, of its sessions and of its last release')
   step('test/long/chart/chart-images.sh', 'atelier', 'sessions', 'b05062c4')
 }
-if (chosen.some((file) => file.startsWith('test/long/upgrade/'))) {
+if (chosen.some((file) => /^test\/long\/(upgrade|chaos)\//.test(file))) {
   step('test/fixtures/releases/build.sh')
 }
 if (chosen.some((file) => file.startsWith('test/long/identity/keycloak/'))) {

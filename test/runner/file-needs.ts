@@ -18,6 +18,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'launcher/plugins/slurm/choices': ['slurm'],
   'long/browser/shiny': ['r', 'webApps'],
   'long/browser/web-apps': ['webApps'],
+  'long/chaos/': ['network', 'balancers', 'faketime', 'bindfs'],
   'long/chart/': ['kubernetes'],
   'long/cluster/balancers': ['network', 'balancers'],
   'long/cluster/dead-links': ['network', 'balancers'],

@@ -4,6 +4,7 @@
  */
 export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
   browser: ['src/web/', 'src/gateway/web-apps'],
+  chaos: ['test/chaos/'],
   chart: ['Dockerfile', 'docker/', 'helm/', 'test/fixtures/kubernetes/'],
   cluster: ['cluster/', 'nginx/', 'src/gateway/', 'src/node/', 'src/nodes/'],
   failover: [

@@ -1,0 +1,72 @@
+import { readdir, readFile, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { type FaultKind, SERVERS, type Storm } from './plan.ts'
+import type { RuleName } from './rules/rules.ts'
+
+/** A mistake that a developer could make, as a replacement in the built program. */
+interface Defect {
+  readonly text: string
+  readonly correct: string
+  readonly wrong: string
+  /** Faults that bring it to light. */
+  readonly storm: Storm
+  /** What the rule says about it. */
+  readonly finding: RegExp
+}
+
+/** For each rule, a defect that it must find. */
+export const DEFECTS: Readonly<Record<RuleName, Defect>> = {
+  sessions: {
+    text: 'a restarted plugin kills the jobs that it should adopt',
+    correct: 'await Promise.all([this.stdout.recover(), this.stderr.recover()]);',
+    wrong: 'await this.control("kill");',
+    storm: onAllServers('kill-plugin'),
+    finding: /Its IDE .* ended without a cause/,
+  },
+  answers: {
+    text: 'a node does not check who owns a session',
+    correct: 'if (known?.user !== visitor.user) throw',
+    wrong: 'if (known === undefined) throw',
+    storm: onAllServers('drain'),
+    finding: /got an answer from an IDE of/,
+  },
+  jobs: {
+    text: 'a node that follows an output again does not skip what it has stored',
+    correct: 'this.#skip = { ...NO_BYTES, ...stored };',
+    wrong: 'this.#skip = { ...NO_BYTES };',
+    storm: onAllServers('kill-launcher'),
+    finding: /a repetition/,
+  },
+  changes: {
+    text: 'a node acknowledges a new name without storing it',
+    correct: 'return { name };',
+    wrong: 'return undefined;',
+    storm: onAllServers('drain'),
+    finding: /shows its name as/,
+  },
+  agreement: {
+    text: 'a node keeps removed sessions in its memory unless it has removed them itself',
+    correct: 'if (!present.has(id)) sessionCache.remove(id);',
+    wrong: ';',
+    storm: onAllServers('drain'),
+    finding: /The nodes agreed/,
+  },
+}
+
+/** Plants the defect of a rule in a copy of the program. Throws if the program has changed so that it does not fit. */
+export async function plantDefect(program: string, rule: RuleName): Promise<void> {
+  const { correct, wrong } = DEFECTS[rule]
+  const folder = dirname(program)
+  let isPlanted = false
+  for (const name of (await readdir(folder)).filter((file) => file.endsWith('.js'))) {
+    const text = await readFile(join(folder, name), 'utf8')
+    if (!text.includes(correct)) continue
+    await writeFile(join(folder, name), text.replaceAll(correct, wrong))
+    isPlanted = true
+  }
+  if (!isPlanted) throw new Error(`The program does not contain "${correct}". Adapt defects.ts.`)
+}
+
+function onAllServers(kind: FaultKind): Storm {
+  return SERVERS.map((target, at) => ({ kind, target, after: 4000 * (at + 1), lasts: 1000 }))
+}

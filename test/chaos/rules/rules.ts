@@ -1,0 +1,35 @@
+import type { History } from '../history.ts'
+import { checkAgreement } from './agreement.ts'
+import { checkAnswers } from './answers.ts'
+import { checkChanges } from './changes.ts'
+import type { Finding } from './facts.ts'
+import { checkJobs } from './jobs.ts'
+import { checkSessions } from './sessions.ts'
+
+/** The promises of docs/failures.md, each as a pure function of a history. */
+export const RULES = {
+  sessions: checkSessions,
+  answers: checkAnswers,
+  jobs: checkJobs,
+  changes: checkChanges,
+  agreement: checkAgreement,
+} as const
+
+export type RuleName = keyof typeof RULES
+
+export type RuleFinding = Finding & { readonly rule: RuleName }
+
+/** Returns the findings of all rules, oldest first. Each rule reports a subject once. */
+export function check(history: History): readonly RuleFinding[] {
+  return (Object.keys(RULES) as RuleName[])
+    .flatMap((rule) => firstOfEach(RULES[rule](history)).map((finding) => ({ rule, ...finding })))
+    .toSorted((a, b) => a.at - b.at)
+}
+
+function firstOfEach(findings: readonly Finding[]): readonly Finding[] {
+  const firsts = new Map<string, Finding>()
+  for (const finding of findings.toSorted((a, b) => a.at - b.at)) {
+    if (!firsts.has(finding.subject)) firsts.set(finding.subject, finding)
+  }
+  return [...firsts.values()]
+}

@@ -1,0 +1,18 @@
+#!/bin/sh
+# The first process in the new namespaces of a run. It gives the run its own accounts and folders, and runs the command in its
+# arguments. When it exits, the kernel ends all other processes, and with them the networks and mounts.
+set -eu
+[ "$$" = 1 ] || { echo "This script must be the first process of new namespaces." >&2; exit 1; }
+ip link set lo up
+# The fixtures create their folders here.
+own=/tmp/atelier-test-0
+mkdir -p "$own" /run/netns
+for folder in "$own" /run/netns; do mount -t tmpfs -o mode=755,size=4g chaos "$folder"; done
+# libfaketime leaves files there.
+mount -t tmpfs chaos /dev/shm
+cp -a /etc "$own/etc"
+mount --bind "$own/etc" /etc
+umask 022
+# Not with exec, because this shell collects the processes whose parents were killed.
+"$@"
+exit
