@@ -1,4 +1,3 @@
-import { rmSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { startAtelierHost } from '../first-result/atelier-host.ts'
@@ -65,15 +64,15 @@ async function inTurns(
   ide: Ide,
   hosts: readonly Host[],
 ): Promise<readonly VisitSeries[]> {
-  // JupyterHub waits for its servers with random pauses, so its times vary most.
-  const rounds = chosen ?? (ide === 'jupyterlab' ? 2 * effort.rounds - 1 : effort.rounds - 1)
+  // A round takes more than a minute, and only the times of JupyterLab have targets.
+  const rounds = chosen ?? (ide === 'jupyterlab' ? effort.rounds : 1)
   const visitOnce = (host: Host, kind: Kind, round: number): Promise<Visit> => {
     say(`${ide}, round ${round} of ${rounds}: ${host.name}, ${kind}`)
-    const profile = join(workplace.directory, 'profiles', `${ide}-${host.name}`)
-    if (kind === 'first visit') {
-      rmSync(profile, { recursive: true, force: true })
-      host.visitor.emptyHome()
-    } else host.visitor.closeDocuments()
+    // The returning user keeps the profile of the first round, because Chromium reuses compiled scripts from the third visit on.
+    const since = kind === 'first visit' ? round : 1
+    const profile = join(workplace.directory, 'profiles', `${ide}-${host.name}-${since}`)
+    if (kind === 'first visit') host.visitor.emptyHome()
+    else host.visitor.closeDocuments()
     const name = `${ide}-${host.name}-${kind.replace(' ', '-')}-${round}`
     return visit({ host, ide, profile, record: timelines && join(timelines, name) })
   }

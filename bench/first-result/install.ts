@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto'
-import { existsSync } from 'node:fs'
-import { mkdir, readdir, realpath, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, realpath, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
@@ -8,6 +7,8 @@ import type { IdeName } from '../../src/sessions/session.ts'
 
 /** The root of the checkout. This file runs from dist/bench/first-result. */
 export const PROJECT = fileURLToPath(new URL('../../..', import.meta.url))
+
+const INSTALL_HUB = join(PROJECT, 'bench/first-result/install-hub.sh')
 
 /** Includes ipywidgets, because Atelier's JupyterLab also loads that extension. */
 const HUB_PACKAGES = ['jupyterhub>=6,<7', 'jupyterlab', 'notebook', 'ipykernel', 'ipywidgets']
@@ -45,17 +46,13 @@ export async function installHub(ides: string): Promise<string> {
   const recipe = JSON.stringify([python, versions, HUB_PACKAGES, LAB_SETTINGS])
   const hash = createHash('sha256').update(recipe).digest('hex').slice(0, 8)
   const venv = join(dirname(ides), `jupyterhub-${hash}`)
-  const [constraints, done] = [join(venv, 'constraints.txt'), join(venv, 'installed')]
-  if (existsSync(done)) return venv
-  await rm(venv, { recursive: true, force: true })
-  await execa(python, ['-m', 'venv', venv])
-  await writeFile(constraints, versions)
-  await execa(join(venv, 'bin/pip'), ['install', '--constraint', constraints, ...HUB_PACKAGES])
+  await execa('flock', [`${venv}.lock`, 'sh', INSTALL_HUB, venv, python, ...HUB_PACKAGES], {
+    input: versions,
+  })
   for (const [name, content] of Object.entries(LAB_SETTINGS)) {
     await mkdir(dirname(join(venv, name)), { recursive: true })
     await writeFile(join(venv, name), JSON.stringify(content))
   }
-  await writeFile(done, '')
   return venv
 }
 
