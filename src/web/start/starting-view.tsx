@@ -18,7 +18,7 @@ const SLOW_AFTER_MS = 20_000
 
 const SIGNS: Readonly<Record<StartStep['status'], { sign: ReactNode; word: string }>> = {
   done: { sign: <IconCheck size={18} />, word: 'done' },
-  current: { sign: <Loader size={16} />, word: 'in progress' },
+  current: { sign: <Loader size={16} className={styles['spinner']} />, word: 'in progress' },
   failed: { sign: <IconAlertTriangle size={18} />, word: 'failed' },
   waiting: { sign: <IconCircle size={18} />, word: 'waiting' },
 }
