@@ -20,7 +20,7 @@ const POLL_MS = 10
 
 /**
  * Runs VS Code or RStudio from the folder `ides` without anything in front of it, always at the same address. The click starts
- * the program, and the browser opens its page as soon as it listens. No workbench can be faster with the unchanged IDE.
+ * the program, and the browser opens its page as soon as it listens.
  */
 export async function startBareHost(
   workplace: Workplace,
@@ -40,7 +40,9 @@ export async function startBareHost(
     line,
     visitor,
     idePath: /^\//,
-    openHome: async () => {},
+    // rsession refuses pages without this cookie, which RStudio Server sets at the sign-in.
+    openHome: (page) =>
+      page.context().addCookies([{ name: 'rs-csrf-token', value: name, url: line.origin }]),
     prepare: async (page) => async () => {
       program = workplace.processes.start([...become, ...clean, ...bare.command])
       for (; !(await accepts(bare.listens)); await delay(POLL_MS)) program.requireRunning()

@@ -10,13 +10,16 @@ export class Timeline {
     const record = async (request: Request) => {
       const { startTime, requestStart, responseStart, responseEnd } = request.timing()
       const { responseBodySize } = await request.sizes()
-      const numbers = [requestStart, responseStart, responseEnd, responseBodySize]
+      const numbers = [requestStart, responseStart, responseEnd, Math.max(responseBodySize, 0)]
       const { pathname, search } = new URL(request.url())
       const text = `${numbers.map(column).join('')}  ${request.method()} ${pathname}${search}`
       this.#lines.push({ at: startTime, text: text.slice(0, 180) })
     }
     // The browser may close before it has reported the sizes.
     context.on('requestfinished', (request) => void record(request).catch(() => undefined))
+    context.on('requestfailed', (request) =>
+      this.note(`failed: ${new URL(request.url()).pathname}`),
+    )
     for (const page of context.pages()) {
       page.on('websocket', (socket) => this.note(`WebSocket ${new URL(socket.url()).pathname}`))
     }

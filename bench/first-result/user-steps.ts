@@ -35,7 +35,7 @@ export const USER_STEPS: Readonly<Record<Ide, Steps>> = {
   async vscode(page, reached) {
     await see(page, { selector: '.monaco-workbench .explorer-folders-view' })
     reached('page usable')
-    await pressUntil(page, 'Control+Shift+Backquote', { selector: '.terminal-wrapper' }, 3000)
+    await pressUntil(page, 'Control+Backquote', { selector: '.terminal-wrapper' }, 30_000)
     const rows = '.terminal-wrapper.active .xterm-rows > div'
     const prompt = await see(page, { selector: rows, text: '\\$' })
     reached('kernel ready')
