@@ -74,6 +74,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/gateway/ide-files/',
     'src/sessions/ides/jupyter/atelier_jupyter/static_files.py',
     'src/sessions/ides/static-files/',
+    'src/sessions/ides/vscode/static-files.js',
   ],
   'take-back': [
     'src/database/stores/check-store.ts',

@@ -5,26 +5,33 @@ import type { Test } from 'tap'
 /** A way to a server that counts what browsers really request and receive, without what their cache answers. */
 export interface MeteredLine {
   readonly address: string
-  /** Returns the bytes received and the paths requested since the last call. */
-  take(): { readonly bytes: number; readonly paths: readonly string[] }
+  /** Returns the bytes of responses and of WebSockets, and the requested paths, since the last call. */
+  take(): {
+    readonly bytes: number
+    readonly socketBytes: number
+    readonly paths: readonly string[]
+  }
 }
 
 /** Opens a line to the server at `address`, and closes it when the test ends. */
 export async function meteredLine(t: Test, address: string): Promise<MeteredLine> {
   const { hostname, port } = new URL(address)
   const closed = new AbortController()
-  let count = { bytes: 0, paths: [] as string[] }
+  let count = { bytes: 0, socketBytes: 0, paths: [] as string[] }
   const server = createServer((browser) => {
     const node = connect(Number(port), hostname)
     const end = () => [browser, node].forEach((socket) => socket.destroy())
     for (const socket of [browser, node]) socket.on('error', end).setNoDelay()
     closed.signal.addEventListener('abort', end)
     browser.once('close', () => closed.signal.removeEventListener('abort', end))
+    let kind: 'bytes' | 'socketBytes' = 'bytes'
     browser.on('data', (data) => {
-      const path = /^[A-Z]+ (\/\S*) HTTP/.exec(data.toString('latin1'))?.[1]
+      const text = data.toString('latin1')
+      if (/^upgrade: websocket/im.test(text)) kind = 'socketBytes'
+      const path = /^[A-Z]+ (\/\S*) HTTP/.exec(text)?.[1]
       if (path !== undefined) count.paths.push(path)
     })
-    node.on('data', (data) => (count.bytes += data.length))
+    node.on('data', (data) => (count[kind] += data.length))
     browser.pipe(node).pipe(browser)
   })
   await once(server.listen(0, hostname), 'listening')
@@ -36,7 +43,7 @@ export async function meteredLine(t: Test, address: string): Promise<MeteredLine
     address: `http://${hostname}:${(server.address() as AddressInfo).port}`,
     take() {
       const taken = count
-      count = { bytes: 0, paths: [] }
+      count = { bytes: 0, socketBytes: 0, paths: [] }
       return taken
     },
   }

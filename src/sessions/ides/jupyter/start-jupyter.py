@@ -12,7 +12,7 @@ sys.path.append(os.environ["ATELIER_DIRECTORY"] + "/python")
 from atelier_jupyter import early_kernel, fast_start
 first_kernel = early_kernel.start()
 fast_start.begin()
-from atelier_jupyter import kernel_list, pages, setting_files, shortcuts, warm_up, static_files
+from atelier_jupyter import kernel_list, pages, setting_files, shortcuts, static_files, warm_up
 shortcuts.install()
 kernel_list.install()
 setting_files.install()

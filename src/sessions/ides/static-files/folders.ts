@@ -19,7 +19,47 @@ export async function staticFolders(
   build: string,
   family: IdeFamily,
 ): Promise<readonly StaticFolder[]> {
-  return family === 'jupyter' ? jupyterFolders(build) : []
+  if (family === 'jupyter') return jupyterFolders(build)
+  return [family === 'vscode' ? VSCODE : RSTUDIO]
+}
+
+/** What VS Code loads for every window, the largest first. */
+const VSCODE_START = [
+  'out/vs/code/browser/workbench/workbench.js',
+  'out/vs/workbench/api/worker/extensionHostWorkerMain.js',
+  'out/vs/code/browser/workbench/workbench.css',
+  'out/nls.messages.js',
+  'out/media/codicon.ttf',
+]
+
+/** The folders with VS Code's page, and with the modules for its terminals and colours. */
+const VSCODE_PARTS = /^out\/|^node_modules\/(?:$|(?:@xterm|vscode-oniguruma|vscode-textmate)\/)/
+/** The server's code, sources and sounds. Webviews stay below their session's address too, with their service worker. */
+const VSCODE_OMITTED =
+  /\/(?:node|src|typings|headless|webview\/browser\/pre)$|^out\/(?:server-|nls.*\.json$)|\.(?:map|mp3|dll)$/
+
+const VSCODE: StaticFolder = {
+  path: 'node_modules/code-server/lib/vscode',
+  ides: ['vscode'],
+  includes: (name) => VSCODE_PARTS.test(`${name}/`) && !VSCODE_OMITTED.test(name),
+  start: async (_directory, names) => VSCODE_START.filter((name) => names.includes(name)),
+}
+
+const RSTUDIO: StaticFolder = {
+  path: 'env/lib/rstudio/www',
+  ides: ['rstudio'],
+  includes: (name) => !name.endsWith('.map'),
+  async start(directory, names) {
+    // The page names some files, and GWT's loader names the program by its hash.
+    const texts = ['index.htm', 'rstudio/rstudio.nocache.js'].map((name) =>
+      readFile(join(directory, name), 'utf8').catch(() => ''),
+    )
+    const text = (await Promise.all(texts)).join()
+    const isProgram = (name: string) =>
+      text.includes(/^rstudio\/(\w{32})\.cache\.js$/.exec(name)?.[1] ?? '\0')
+    const isNamed = (name: string) => /\.(?:js|css)$/.test(name) && text.includes(`${name}"`)
+    return [...names.filter(isProgram), ...names.filter(isNamed)]
+  },
 }
 
 async function jupyterFolders(build: string): Promise<readonly StaticFolder[]> {

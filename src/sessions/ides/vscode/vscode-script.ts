@@ -10,6 +10,7 @@ const EXTENSION = [
   readFileSync(new URL('vscode-drafts.js', import.meta.url), 'utf8'),
 ].join('\n')
 const COPY_EXTENSIONS = readFileSync(new URL('copy-extensions.js', import.meta.url), 'utf8')
+const STATIC_FILES = readFileSync(new URL('static-files.js', import.meta.url), 'utf8')
 
 const MANIFEST = {
   name: 'atelier',
@@ -37,6 +38,7 @@ export function vscodeScript(program: readonly string[], context: IdeContext): s
     GIVEN_MANIFEST: JSON.stringify(MANIFEST),
     GIVEN_EXTENSION: withPageApi(context.sessionId, EXTENSION),
     GIVEN_COPY_EXTENSIONS: COPY_EXTENSIONS,
+    GIVEN_STATIC_FILES: STATIC_FILES,
   })
 }
 

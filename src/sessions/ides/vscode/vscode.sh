@@ -71,6 +71,9 @@ for own in "${entry%/*}/../lib/vscode/extensions" "${entry%/*}/../../lib/vscode/
   fi
 done
 
+printf %s "$GIVEN_STATIC_FILES" >"$data/static-files.cjs"
+export NODE_OPTIONS="--require \"$data/static-files.cjs\"${NODE_OPTIONS:+ $NODE_OPTIONS}"
+
 cd -- "$home"
 # No authentication is needed, because only the session and the server's group have access to the folder of the socket.
 # Without --disable-proxy, /proxy/<port>/ gives access to every port of the server.

@@ -6,6 +6,7 @@ import { pipeline } from 'node:stream/promises'
 import { constants, createGzip } from 'node:zlib'
 import { pathOf } from './forward.ts'
 import { withScript } from './page.ts'
+import { sharedPath, withSharedFiles } from './shared-files.ts'
 
 const TEXT_TYPES: Readonly<Record<string, string>> = {
   '.css': 'text/css',
@@ -36,15 +37,16 @@ const FIXED: Readonly<Record<string, string>> = {
 }
 
 /**
- * Returns a function that responds with the pages and files of RStudio's front end in the folder `www`. It returns false
+ * Returns a function that responds with the pages and files of RStudio's front end in a build. It returns false
  * for all other requests. rsession accepts requests whose header has the same token as their cookie.
  */
 export function frontEnd(parts: {
-  readonly www: string
+  readonly build: string
   readonly prefix: string
   readonly csrfToken: string
 }): (request: IncomingMessage, response: ServerResponse) => Promise<boolean> {
-  const { www, prefix, csrfToken } = parts
+  const { build, prefix, csrfToken } = parts
+  const www = join(build, 'env/lib/rstudio/www')
   const marks: Readonly<Record<string, string>> = {
     compiler_stack_mode: 'native',
     csrf_token_meta: CSRF_COOKIE,
@@ -63,10 +65,17 @@ export function frontEnd(parts: {
       return true
     }
     if (request.method !== 'GET') return false
-    if (path !== '/' && path !== '/progress')
-      return sendFile(join(www, normalize(path)), request, response)
+    if (path !== '/' && path !== '/progress') {
+      const shared = await sharedPath(path, build)
+      // The names of GWT's files contain a hash of their content.
+      const isImmutable = shared !== undefined || path.includes('.cache.')
+      return sendFile(join(www, normalize(shared ?? path)), isImmutable, request, response)
+    }
+    const offer = String(request.headers['atelier-files'] ?? '')
     const page =
-      path === '/' ? withScript(await template('index.htm')) : await template('progress.htm')
+      path === '/'
+        ? withScript(await withSharedFiles(await template('index.htm'), build, offer))
+        : await template('progress.htm')
     response.writeHead(200, {
       'content-type': 'text/html; charset=utf-8',
       'cache-control': 'no-store',
@@ -78,7 +87,12 @@ export function frontEnd(parts: {
   }
 }
 
-async function sendFile(file: string, request: IncomingMessage, response: ServerResponse) {
+async function sendFile(
+  file: string,
+  isImmutable: boolean,
+  request: IncomingMessage,
+  response: ServerResponse,
+) {
   const found = await stat(file).catch(() => undefined)
   if (!found?.isFile()) return false
   const text = TEXT_TYPES[extname(file)]
@@ -87,8 +101,7 @@ async function sendFile(file: string, request: IncomingMessage, response: Server
   const caching = {
     etag,
     vary: 'Accept-Encoding',
-    // The names of these files contain a hash of their content.
-    'cache-control': file.includes('.cache.') ? 'private, max-age=31536000, immutable' : 'no-cache',
+    'cache-control': isImmutable ? 'private, max-age=31536000, immutable' : 'no-cache',
   }
   if (request.headers['if-none-match'] === etag) {
     response.writeHead(304, caching).end()

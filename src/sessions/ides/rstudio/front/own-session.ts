@@ -56,7 +56,7 @@ export async function ownSession(build: string, parts: BackendParts): Promise<Ba
     `--session-root-path=${prefix}`,
     `--launcher-token=${randomBytes(4).toString('hex')}`,
   ]
-  const serveFile = frontEnd({ www: join(rstudio, 'www'), prefix, csrfToken: state.secret('csrf') })
+  const serveFile = frontEnd({ build, prefix, csrfToken: state.secret('csrf') })
   let child: ChildProcess | undefined
   /** Resolves with the exit code of the R that was started last. */
   let exited: Promise<unknown> | undefined
