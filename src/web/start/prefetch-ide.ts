@@ -16,7 +16,11 @@ export function usePrefetchedIde(ide: string | undefined): void {
 
 async function prefetch(ide: string, signal: AbortSignal): Promise<void> {
   const response = await fetch(`/ide-files/start/${ide}`, { signal })
-  const left = ((await response.json()) as string[]).values()
+  const list = await response.text()
+  // Reading the files from the cache would only take processor time.
+  const key = `atelier-prefetched-${ide}`
+  if (window.localStorage.getItem(key) === list) return
+  const left = (JSON.parse(list) as string[]).values()
   const load = async (): Promise<void> => {
     for (const address of left) {
       if (signal.aborted) return
@@ -26,4 +30,5 @@ async function prefetch(ide: string, signal: AbortSignal): Promise<void> {
     }
   }
   await Promise.all(Array.from({ length: AT_ONCE }, load))
+  if (!signal.aborted) window.localStorage.setItem(key, list)
 }
