@@ -27,11 +27,8 @@ export async function installIdes(ides: readonly IdeName[]): Promise<string> {
   const { stdout: cache } = await execa('sh', [join(PROJECT, 'test/fixtures/cache.sh')])
   const directory = join(cache, 'ides')
   const settings = [`ides.directory=${directory}`, 'ides.vscode_extensions=[]']
-  await execa(process.execPath, [
-    join(PROJECT, 'dist/src/main.js'),
-    ...['ide', 'install', '--missing', ...ides],
-    ...settings.flatMap((setting) => ['--set', setting]),
-  ])
+  const command = [join(PROJECT, 'dist/src/main.js'), 'ide', 'install', '--missing', ...ides]
+  await execa(process.execPath, [...command, ...settings.flatMap((each) => ['--set', each])])
   return directory
 }
 
