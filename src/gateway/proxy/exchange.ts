@@ -3,6 +3,7 @@ import { nextTick } from 'node:process'
 import type { Dispatcher } from 'undici'
 import { AtelierError, systemCode } from '../../errors.ts'
 import { hasBody } from '../http-server.ts'
+import { noteSpent } from './spent-buffers.ts'
 import { type Target, upstreamError } from './target.ts'
 
 /**
@@ -91,7 +92,10 @@ export class Exchange implements Dispatcher.DispatchHandler {
 
   onRequestStart(controller: Dispatcher.DispatchController): void {
     this.#controller = controller
+    const { request, body } = this.#parts
     if (this.#isClientGone) controller.abort(new AtelierError('CLIENT_GONE'))
+    // Not earlier: a listener makes the body flow, and undici only now begins to read it.
+    else if (body === undefined && hasBody(request)) request.on('data', noteSpent)
   }
 
   onResponseStart(
@@ -157,6 +161,7 @@ export class Exchange implements Dispatcher.DispatchHandler {
     this.#hasData = true
     if (response.destroyed || response.writableEnded) return
     const callback = target.afterWrite?.(chunk)
+    if (callback === undefined) noteSpent(chunk)
     if (callback === undefined ? response.write(chunk) : response.write(chunk, callback)) return
     controller.pause()
     response.once('drain', () => controller.resume())

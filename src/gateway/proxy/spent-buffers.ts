@@ -1,0 +1,31 @@
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+
+/** Half of the 32 MiB after which V8 collects young buffers itself. */
+const COLLECT_AFTER_BYTES = 16 * 1024 * 1024
+
+type Collect = (options: { type: 'minor' }) => void
+
+let collect: Collect | undefined
+let spentBytes = 0
+
+/**
+ * Counts a forwarded piece of a body, and frees the pieces regularly by collecting the young generation. Node allocates
+ * a buffer for each piece. V8 lets them pile up, takes that for growth of the heap, and then collects the whole heap
+ * about 35 times for each GiB. That would take most of the processor time of a transfer.
+ */
+export function noteSpent(piece: Buffer): void {
+  spentBytes += piece.length
+  if (spentBytes < COLLECT_AFTER_BYTES) return
+  spentBytes = 0
+  collect ??= collector()
+  collect({ type: 'minor' })
+}
+
+/** Returns V8's function `gc`, which exists only in contexts that are created while the flag is set. */
+function collector(): Collect {
+  setFlagsFromString('--expose-gc')
+  const gc = runInNewContext('globalThis.gc') as Collect | undefined
+  setFlagsFromString('--no-expose-gc')
+  return gc ?? (() => undefined)
+}
