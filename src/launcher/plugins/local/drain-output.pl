@@ -3,8 +3,8 @@
 # the files as its own outputs. Arguments: the architecture, the job's uid and gid, `ordered` or `plain`, and the command.
 #
 # The drain has its own session, so it outlives plugin and Launcher, and no signal for the job reaches it. It ends when the
-# pipes are closed, or after SIGUSR1. It is written in Perl, because a shell cannot make these system calls, and Node needs
-# ten times the memory. It loads no modules, because systems package them separately.
+# pipes are closed, or after SIGUSR1, once an ordered output is stored. It is written in Perl, because a shell cannot make these
+# system calls, and Node needs ten times the memory. It loads no modules, because systems package them separately.
 use strict;
 
 my ($architecture, $uid, $gid, $mode, @command) = @ARGV;
@@ -132,6 +132,10 @@ sub drain {
     if ($lacks_notices || $is_last) { copy($_, 'all') for @streams }
     store($_) for @streams;
     pace();
+  }
+  while ($mode eq 'ordered' && grep { $_->{held} ne '' } @streams) {
+    sleep 1;
+    store($_) for @streams;
   }
 }
 

@@ -203,7 +203,8 @@ export class LocalJob {
 
   async #end(ending: Ending & { pid?: number }): Promise<void> {
     await this.#sweep('SIGTERM')
-    await this.#finishOutput()
+    // The next check tries again.
+    if (!(await this.#finishOutput())) return
     await this.#trim()
     await this.#parts.cleanUp().catch((error: unknown) => {
       this.#parts.log.warn({ err: error, job: this.#record.id }, 'Cannot clean up after a job')
@@ -219,10 +220,10 @@ export class LocalJob {
     this.#parts.log.error({ job: this.#record.id, pids }, 'Cannot kill all processes of a job')
   }
 
-  async #finishOutput(): Promise<void> {
+  async #finishOutput(): Promise<boolean> {
     // After a restart of the system, the drain's id belongs to another process.
     const drain = this.#leader() && this.#parts.directory.readDrain()
-    if (drain) await finishDrain(drain)
+    return !drain || finishDrain(drain, { mayDiscard: this.#record.killRequested })
   }
 
   async #trim(): Promise<void> {

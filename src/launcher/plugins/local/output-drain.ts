@@ -11,8 +11,8 @@ const PERL = '/usr/bin/perl'
 const PERL_DRAIN = fileURLToPath(new URL('drain-output.pl', import.meta.url))
 const BASH_DRAIN = programText(new URL('../kit/start/drain-output.sh', import.meta.url))
 
-/** How long a drain may take to store what is left in the pipes, and the time between two checks, in ms. */
-const FINISH_LIMIT = 30_000
+/** How long to wait for a drain to store what is left in the pipes, and the time between two checks, in ms. */
+const FINISH_LIMIT = 3000
 const STEP = 10
 
 /**
@@ -39,11 +39,20 @@ export function drainWords(
   return { asLauncher: [], asAccount: ['/bin/bash', '--norc', '-c', script, 'drain'] }
 }
 
-/** Makes the drain of an ended job store the rest of the output and exit, even if another process still has its pipes. */
-export async function finishDrain({ pid, startTime }: Leader): Promise<void> {
+/**
+ * Makes the drain of an ended job store the rest of the output and exit, even if another process still has its pipes. Returns
+ * false if it still runs, as it does while the disk is full. With `mayDiscard`, kills it instead.
+ */
+export async function finishDrain(
+  { pid, startTime }: Leader,
+  { mayDiscard }: { readonly mayDiscard: boolean },
+): Promise<boolean> {
   const isRunning = () => readStat(pid)?.startTime === startTime
   if (isRunning()) signal(pid, 'SIGUSR1')
   for (const begin = runningTime(); isRunning(); await delay(STEP)) {
-    if (runningTime() - begin > FINISH_LIMIT) return signal(pid, 'SIGKILL')
+    if (runningTime() - begin <= FINISH_LIMIT) continue
+    if (mayDiscard) signal(pid, 'SIGKILL')
+    return mayDiscard
   }
+  return true
 }

@@ -205,6 +205,26 @@ t.test(
   },
 )
 
+t.test('a job that ends on a full disk keeps its output', needs('mounts'), async (t) => {
+  const { wait, open } = gates(t)
+  const scratch = join(shortDirectory(t), 's')
+  mkdirSync(scratch)
+  execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=2m', 'tmpfs', scratch])
+  t.teardown(() => execFileSync('umount', ['--lazy', scratch]))
+  const jobs = await startJobs(t, scratch)
+  const script = `: >"$ATELIER_DIRECTORY/began"; ${wait('full')}; echo last words`
+  const [kept, killed] = [await run(jobs, script), await run(jobs, script)]
+  await until(() => [kept, killed].every((id) => existsSync(join(scratch, 'run', id, 'began'))))
+  t.throws(() => writeFileSync(join(scratch, 'fill'), Buffer.alloc(2 ** 21)), { code: 'ENOSPC' })
+  open('full')
+  await until(() => [kept, killed].every((id) => directoryOf(jobs, id).readExitCode() === 0))
+  await jobs.get(killed).control('kill')
+  await until(() => jobs.get(killed).hasEnded)
+  t.equal(jobs.get(kept).hasEnded, false, 'only a kill ends a job whose output waits')
+  rmSync(join(scratch, 'fill'))
+  t.strictSame(await output(jobs, kept), ['stdout: last words\n'])
+})
+
 t.test('without Perl, a job keeps its output too', async (t) => {
   const file = join(t.testdir(), 'out')
   const { asAccount } = drainWords('bash', { uid: 0, gid: 0 })
