@@ -1,13 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { AtelierError } from '../errors.ts'
 import { readSome, type SessionCache } from './session-cache.ts'
-import type {
-  EarlierStart,
-  Idempotency,
-  NewSession,
-  SessionChanges,
-  SessionStore,
-} from './session-store.ts'
+import type { Idempotency, NewSession, SessionChanges, SessionStore } from './session-store.ts'
 import type { Session } from './session.ts'
 
 /** Maximum number of attempts if other changes keep interfering. */
@@ -67,16 +61,17 @@ export class SessionRows {
  * an error.
  */
 export class OnceStarted {
-  readonly #store: Pick<SessionStore, 'insert' | 'insertOnce' | 'startedWith' | 'releaseKey'>
+  readonly #store: Pick<SessionStore, 'insert' | 'insertOnce' | 'startedWith'>
   readonly #sessionCache: SessionCache
   /**
-   * Starts that returned an error but may still have a row: a stalled database can execute a
-   * statement after its timeout.
+   * Starts without a key that returned an error but may still have a row: a stalled database can
+   * execute a statement after its timeout. A start with a key is never withdrawn, because another
+   * node may have answered its repetition with that row.
    */
   readonly #refused = new Set<string>()
 
   constructor(parts: {
-    store: Pick<SessionStore, 'insert' | 'insertOnce' | 'startedWith' | 'releaseKey'>
+    store: Pick<SessionStore, 'insert' | 'insertOnce' | 'startedWith'>
     sessionCache: SessionCache
   }) {
     this.#store = parts.store
@@ -92,9 +87,9 @@ export class OnceStarted {
     most: number | null,
     once: Idempotency | undefined,
   ): Promise<Session | undefined> {
+    if (once !== undefined) return this.#store.insertOnce(session, once, most)
     try {
-      if (once === undefined) return await this.#store.insert(session, most)
-      return await this.#store.insertOnce(session, once, most)
+      return await this.#store.insert(session, most)
     } catch (error) {
       // These errors guarantee that nothing was written, and the session may start with this id on
       // another node.
@@ -105,13 +100,13 @@ export class OnceStarted {
   }
 
   /**
-   * Returns the session that an earlier request with the same key started, if it is still valid.
-   * Throws IDEMPOTENCY_KEY_REUSED.
+   * Returns the session that an earlier request with the same key started. Throws
+   * IDEMPOTENCY_KEY_REUSED.
    */
   async replay(user: string, once: Idempotency | undefined): Promise<Session | undefined> {
     if (once === undefined) return undefined
     const earlier = await this.#store.startedWith(user, once.key)
-    if (earlier === undefined || (await this.#isWithdrawn(earlier))) return undefined
+    if (earlier === undefined) return undefined
     if (earlier.fingerprint !== once.fingerprint) throw new AtelierError('IDEMPOTENCY_KEY_REUSED')
     this.#sessionCache.apply([earlier.session])
     return this.#sessionCache.get(earlier.session.id) ?? earlier.session
@@ -125,17 +120,5 @@ export class OnceStarted {
   /** Forgets a start whose session was removed. */
   forget(id: string): void {
     this.#refused.delete(id)
-  }
-
-  // If the start returned an error and is then repeated: either return its row now, or ignore it
-  // because it is already being stopped.
-  async #isWithdrawn({ session }: EarlierStart): Promise<boolean> {
-    if (!this.#refused.has(session.id)) return false
-    if (session.desired === 'running') {
-      this.#refused.delete(session.id)
-      return false
-    }
-    await this.#store.releaseKey(session.id)
-    return true
   }
 }

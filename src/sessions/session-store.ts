@@ -90,8 +90,6 @@ export interface SessionStore {
   ): Promise<Session | undefined>
   /** Returns the session that this user started with this key within 24 hours. */
   startedWith(user: string, key: string): Promise<EarlierStart | undefined>
-  /** Removes the key from the session, so that it can be used again. */
-  releaseKey(id: string): Promise<void>
   /**
    * Changes the row if it still has this version (compare-and-set); undefined if it was changed or
    * removed.

@@ -58,26 +58,34 @@ t.test('a repeated start returns the session if the first response was lost', as
   )
 })
 
-t.test('a repeated start creates a new session if the first one was canceled', async (t) => {
-  let failing = true
+t.test('a node keeps a start with a key, which another node may have acknowledged', async (t) => {
   const { sessions, sessionCache } = node({
     insertOnce: async (session, once) => {
-      const inserted = await store.insertOnce(session, once)
-      if (failing) throw new Error('the connection is lost')
-      return inserted
+      await store.insertOnce(session, once)
+      throw new Error('the connection is lost')
     },
   })
-  const once = { key: 'taken', fingerprint: 'f' }
+  const once = { key: 'elsewhere', fingerprint: 'f' }
   await t.rejects(sessions.startSession('eve', wanted, once), /lost/)
-  const row = (await store.all()).find(({ user }) => user === 'eve')
+  const { session } = await node().sessions.startSession('eve', wanted, once)
+  sessionCache.apply([session])
+  await sessions.withdraw(session)
+  t.equal(sessionCache.get(session.id)?.desired, 'running')
+})
+
+t.test('cancels a start without a key whose response was an error', async (t) => {
+  const { sessions, sessionCache } = node({
+    insert: async (session) => {
+      await store.insert(session)
+      throw new Error('the connection is lost')
+    },
+  })
+  await t.rejects(sessions.startSession('hal', wanted), /lost/)
+  const row = (await store.all()).find(({ user }) => user === 'hal')
   if (row === undefined) throw new Error('the row is missing')
   sessionCache.apply([row])
   await sessions.withdraw(row)
   t.equal(sessionCache.get(row.id)?.desired, 'killed')
-  failing = false
-  const again = await sessions.startSession('eve', wanted, once)
-  t.match(again, { replayed: false, session: { desired: 'running' } })
-  t.not(again.session.id, row.id)
 })
 
 t.test('does not cancel a session that is already in use', async (t) => {

@@ -88,13 +88,6 @@ export class PostgresSessionStore implements SessionStore {
     return row && { session: toSession(row), fingerprint: row.idempotency_fingerprint ?? '' }
   }
 
-  /** Keeps the version and sends no hint, because the session itself stays the same. */
-  async releaseKey(id: string): Promise<void> {
-    await this.#database.query('update atelier.sessions set idempotency_key = null where id = $1', [
-      storableText(id),
-    ])
-  }
-
   /** Compares the version and updates in one statement. */
   async update(id: string, version: number, changes: SessionChanges): Promise<Session | undefined> {
     const { sql, values } = assignments(changes, 3)

@@ -79,9 +79,6 @@ t.test('requests with the same key start one session per user and day', async (t
   t.equal(await store.startedWith('ann', 'k'), undefined, 'the key expires after a day')
   t.ok(await store.insertOnce({ ...newSession, id: 'next-day' }, { key: 'k', fingerprint: 'g' }))
   t.match(await store.startedWith('ann', 'k'), { session: { id: 'next-day' }, fingerprint: 'g' })
-  await store.releaseKey('next-day')
-  t.equal(await store.startedWith('ann', 'k'), undefined)
-  t.match(await store.some(['next-day']), strictly([{ version: 1 }]), 'the session is unchanged')
 })
 
 t.test('a code stays with its sentence, whatever the words are', async (t) => {
@@ -396,7 +393,6 @@ t.test('every method fails during a database outage, and works again afterwards'
     () => store.insert({ ...newSession, id: 'lost' }),
     () => store.insertOnce({ ...newSession, id: 'lost' }, { key: 'k', fingerprint: 'f' }),
     () => store.startedWith('ann', 'k'),
-    () => store.releaseKey('kept'),
     () => store.update('kept', 1, { name: 'lost' }),
     () => store.restart('kept', 1, 'n2'),
     () => store.remove('kept', 1),
