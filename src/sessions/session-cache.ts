@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events'
+import { isDeepStrictEqual } from 'node:util'
 import type { Log } from '../log.ts'
 import type { Task } from '../system/task.ts'
 import { HintedReader } from '../system/hinted-reader.ts'
@@ -108,9 +109,10 @@ export class SessionCache extends EventEmitter<SessionCacheEvents> {
   }
 }
 
-/** After a lost version, the same number may belong to a different change. */
+/** After a lost version, the same number may belong to a different change. The times of use change without a version. */
 function isOther(known: Session, row: Session): boolean {
-  return known.version !== row.version || known.stateAt.getTime() !== row.stateAt.getTime()
+  const { lastUsedAt, lastBusyAt } = known
+  return !isDeepStrictEqual(known, { ...row, lastUsedAt, lastBusyAt })
 }
 
 /** The table and its cache. */

@@ -22,3 +22,13 @@ t.test('ignores a version that is not newer than the cached one', async (t) => {
   sessionCache.apply([session({ version: 2, name: 'old' }), session({ version: 3, name: 'same' })])
   t.equal(sessionCache.get('abc123abc123')?.name, 'new')
 })
+
+t.test('after a failover, a read replaces another change with the same version', async (t) => {
+  const sessionCache = new SessionCache()
+  const told: (string | null)[] = []
+  sessionCache.on('changed', ({ name }) => void told.push(name))
+  sessionCache.apply([session({ version: 3, name: 'lost' })])
+  sessionCache.apply([session({ version: 3, name: 'kept' })], Infinity)
+  sessionCache.apply([session({ version: 3, name: 'kept', lastUsedAt: new Date() })], Infinity)
+  t.strictSame(told, ['lost', 'kept'])
+})
