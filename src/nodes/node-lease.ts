@@ -39,6 +39,7 @@ export class NodeLease {
   #renewedAt = 0
   #databaseMs: number | null = null
   #clockAheadMs: number | null = null
+  #clockOrigin = clockOrigin()
   #isClockWrong = false
 
   constructor(parts: {
@@ -71,11 +72,12 @@ export class NodeLease {
   }
 
   /**
-   * By how many ms this server's clock was ahead of the database's at the last renewal; negative if
-   * it was behind.
+   * By how many ms this server's clock is ahead of the database's; negative if it is behind. If the
+   * clock was set since the last renewal, that counts too, in whole seconds.
    */
   get clockAheadMs(): number {
-    return this.#clockAheadMs ?? 0
+    const step = Math.round((clockOrigin() - this.#clockOrigin) / 1000) * 1000
+    return (this.#clockAheadMs ?? 0) + step
   }
 
   /**
@@ -167,6 +169,7 @@ export class NodeLease {
     const ahead = clockAhead(now, asked)
     const isWrong = Math.abs(ahead) > NOTABLE_CLOCK_DIFFERENCE_MS
     this.#clockAheadMs = ahead
+    this.#clockOrigin = clockOrigin()
     if (isWrong && !this.#isClockWrong) {
       const fix = 'Synchronize both clocks (NTP): above 30 s, this node cannot start again.'
       this.#log.warn(`${clockSentence(ahead)} ${fix}`)
@@ -175,6 +178,11 @@ export class NodeLease {
     }
     this.#isClockWrong = isWrong
   }
+}
+
+/** Returns a time in ms that changes only if the clock is set. */
+function clockOrigin(): number {
+  return Date.now() - performance.now()
 }
 
 /** Renews this node's lease, and publishes its load, sessions and draining state by gossip. */

@@ -68,5 +68,8 @@ t.test(
     aheadMs = 0
     await lease.renew()
     t.match(lines[1], /agrees with the database's clock again/)
+    const { now } = Date
+    t.capture(Date, 'now', () => now() + 20_000)
+    t.equal(Math.round(lease.clockAheadMs / 1000), 20, 'a step counts before the next renewal')
   },
 )
