@@ -1,9 +1,14 @@
+import { existsSync } from 'node:fs'
+import { chmod } from 'node:fs/promises'
+import { join } from 'node:path'
 import t from 'tap'
 import type { SessionAnswer } from '../../fixtures/api.ts'
+import { dataDirectory } from '../../fixtures/atelier.ts'
 import { configurableAtelier } from '../../fixtures/configurable-atelier.ts'
 import { leavesNothing } from '../../fixtures/hosts/leaves-nothing.ts'
 import { changeIde } from '../../fixtures/sessions/misbehaving-ide.ts'
 import { usePlainIde } from '../../fixtures/sessions/plain-ide.ts'
+import { until } from '../../fixtures/until.ts'
 
 interface ErrorAnswer {
   readonly error: { readonly code: string; readonly message: string }
@@ -11,19 +16,13 @@ interface ErrorAnswer {
 
 t.test('a broken IDE gives a clear error and leaves nothing behind', async (t) => {
   const { atelier, user, configure, ides } = await configurableAtelier()
-  await configure('[sessions]\nstart_timeout_seconds = 2\nstop_timeout_seconds = 1\n')
+  const quickStop = '[sessions]\nstop_timeout_seconds = 1\n'
+  await configure(quickStop)
   t.teardown(() => usePlainIde(ides))
 
   const cases: [name: string, script: string, reason: RegExp, logTail: RegExp][] = [
     ['dies at once', 'echo no licence >&2; exit 3', /exit code 3/, /^no licence$/],
     ['cannot be run', 'exec /does/not/exist', /could not run/, /does\/not\/exist/],
-    [
-      'never gets ready',
-      'echo waiting; exec sleep 1000',
-      /did not answer within 2 seconds/,
-      /^waiting$/,
-    ],
-    ['ignores SIGTERM', 'trap "" TERM; while :; do sleep 1; done', /did not answer/, /^$/],
     ['leaves a process behind', 'setsid sleep 1000 & exit 1', /exit code 1/, /^$/],
     [
       'prints megabytes',
@@ -39,6 +38,26 @@ t.test('a broken IDE gives a clear error and leaves nothing behind', async (t) =
       t.match(failed, { reason, logTail })
       t.ok((failed.logTail ?? '').length < 30_000, 'the stored log is short')
       await leavesNothing(t, atelier.directory, user, failed)
+    })
+  }
+
+  for (const [name, begin] of [
+    ['never gets ready', ''],
+    ['ignores SIGTERM', 'trap "" TERM;'],
+  ] as const) {
+    await t.test(name, async (t) => {
+      const marks = await dataDirectory(t)
+      await chmod(marks, 0o777)
+      const running = join(marks, 'running')
+      await changeIde(ides, `${begin} echo waiting; : >'${running}'; exec sleep 1000`)
+      const { id } = await user.start('jupyterlab', 'Starting')
+      // The limit begins now, because a busy machine could reach it before the IDE runs.
+      await until(() => existsSync(running))
+      await configure(`${quickStop}start_timeout_seconds = 2\n`)
+      const failed = await user.untilState(id, 'Failed')
+      t.match(failed, { reason: /did not answer within 2 seconds/, logTail: /^waiting$/ })
+      await leavesNothing(t, atelier.directory, user, failed)
+      await configure(quickStop)
     })
   }
 
