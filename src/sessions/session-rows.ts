@@ -46,10 +46,12 @@ export class SessionRows {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const session = get()
       const wanted = changes(session)
-      if (wanted === undefined) return session
-      const changed = this.known(await this.#store.update(session.id, session.version, wanted))
+      const changed =
+        wanted && this.known(await this.#store.update(session.id, session.version, wanted))
       if (changed !== undefined) return changed
       await this.readAgain(session.id)
+      // Only the table can confirm that nothing needs to change, because the cache may have missed a restart.
+      if (wanted === undefined && changes(get()) === undefined) return get()
       await delay(Math.random() * 10 * attempt)
     }
     throw new AtelierError('VERSION_CONFLICT')

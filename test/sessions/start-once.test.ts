@@ -116,6 +116,16 @@ t.test('a repeated start on a named node returns the same session', async (t) =>
   t.match(again, { replayed: true, session: { id: first.session.id } })
 })
 
+t.test('a node that has missed a restart does not take a new stop for the old one', async (t) => {
+  const [one, other] = [node(), node()]
+  const { id } = (await one.sessions.startSession('kim', wanted)).session
+  const stopping = await one.sessions.stopSession('kim', id, { force: false })
+  await store.update(id, stopping?.version ?? 0, { state: 'Stopped' })
+  await other.sessions.restartSession('kim', id)
+  t.match(await one.sessions.stopSession('kim', id, { force: false }), { epoch: 2 })
+  t.equal((await store.some([id]))[0]?.desired, 'stopped')
+})
+
 t.test('changes a session only if its version matches the precondition', async (t) => {
   const { sessions } = node()
   const { session } = await sessions.startSession('fay', wanted)
