@@ -6,7 +6,8 @@ import type { RuleName } from './rules/rules.ts'
 /** A mistake that a developer could make, as a replacement in the built program. */
 interface Defect {
   readonly text: string
-  readonly correct: string
+  /** The bundler may rename local variables. */
+  readonly correct: RegExp
   readonly wrong: string
   /** Faults that bring it to light. */
   readonly storm: Storm
@@ -18,36 +19,36 @@ interface Defect {
 export const DEFECTS: Readonly<Record<RuleName, Defect>> = {
   sessions: {
     text: 'a restarted plugin kills the jobs that it should adopt',
-    correct: 'await Promise.all([this.stdout.recover(), this.stderr.recover()]);',
+    correct: /await Promise\.all\(\[this\.stdout\.recover.*/,
     wrong: 'await this.control("kill");',
     storm: onAllServers('kill-plugin'),
     finding: /Its IDE .* ended without a cause/,
   },
   answers: {
     text: 'a node does not check who owns a session',
-    correct: 'if (known?.user !== visitor.user) throw',
-    wrong: 'if (known === undefined) throw',
+    correct: /\?\.user !== visitor\d*\.user\) throw/,
+    wrong: ' === undefined) throw',
     storm: onAllServers('drain'),
     finding: /got an answer from an IDE of/,
   },
   jobs: {
     text: 'a node that follows an output again does not skip what it has stored',
-    correct: 'this.#skip = { ...NO_BYTES, ...stored };',
-    wrong: 'this.#skip = { ...NO_BYTES };',
+    correct: /(this\.#skip = \{ \.\.\.\w+), \.\.\.\w+/,
+    wrong: '$1',
     storm: onAllServers('kill-launcher'),
     finding: /a repetition/,
   },
   changes: {
     text: 'a node acknowledges a new name without storing it',
-    correct: 'return { name };',
-    wrong: 'return undefined;',
+    correct: /(\("VERSION_CONFLICT"\);\s*\}\s*return) \{ name.*/,
+    wrong: '$1 undefined;',
     storm: onAllServers('drain'),
     finding: /shows its name as/,
   },
   agreement: {
     text: 'a node keeps removed sessions in its memory unless it has removed them itself',
-    correct: 'if (!present.has(id)) sessionCache.remove(id);',
-    wrong: ';',
+    correct: /^async function removeMissing\(.*\{$/m,
+    wrong: '$& return;',
     storm: onAllServers('drain'),
     finding: /The nodes agreed/,
   },
@@ -60,11 +61,11 @@ export async function plantDefect(program: string, rule: RuleName): Promise<void
   let isPlanted = false
   for (const name of (await readdir(folder)).filter((file) => file.endsWith('.js'))) {
     const text = await readFile(join(folder, name), 'utf8')
-    if (!text.includes(correct)) continue
-    await writeFile(join(folder, name), text.replaceAll(correct, wrong))
+    if (!correct.test(text)) continue
+    await writeFile(join(folder, name), text.replace(correct, wrong))
     isPlanted = true
   }
-  if (!isPlanted) throw new Error(`The program does not contain "${correct}". Adapt defects.ts.`)
+  if (!isPlanted) throw new Error(`The program does not contain ${correct}. Adapt defects.ts.`)
 }
 
 function onAllServers(kind: FaultKind): Storm {
