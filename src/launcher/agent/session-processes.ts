@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { JobPort, JobUsage } from '../service/job.ts'
 import {
@@ -13,6 +12,7 @@ import {
   readStat,
   type UsageSample,
 } from '../plugins/kit/processes.ts'
+import { readLocked } from '../plugins/kit/process-files.ts'
 import { servedPorts } from '../plugins/kit/served-ports.ts'
 
 /** Reading all of /proc is slow, and the usage of a shorter time says little, in ms. */
@@ -96,13 +96,7 @@ export class SessionProcesses {
   #isForeign({ pid, jobId }: Process): boolean {
     const { id, slurmJob } = this.#parts
     if (slurmJob === undefined || jobId !== id) return false
-    try {
-      return !`\0${readFileSync(`/proc/${pid}/environ`, 'latin1')}`.includes(
-        `\0SLURM_JOB_ID=${slurmJob}\0`,
-      )
-    } catch {
-      // The process has ended.
-      return true
-    }
+    const environ = readLocked(pid, 'environ')?.toString('latin1') ?? ''
+    return !`\0${environ}`.includes(`\0SLURM_JOB_ID=${slurmJob}\0`)
   }
 }

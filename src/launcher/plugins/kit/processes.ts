@@ -5,6 +5,7 @@ import { kill } from 'node:process'
 import { setTimeout as delay } from 'node:timers/promises'
 import { systemCode } from '../../../errors.ts'
 import { isLive, parseStat, type ProcStat } from '../../../system/proc-stat.ts'
+import { readGone, readLocked } from './process-files.ts'
 import type { ProcessFacts } from './program-title.ts'
 
 /** The clock ticks per second (USER_HZ), which are always 100 for user space on Linux. */
@@ -54,12 +55,24 @@ export function bootId(): string {
   return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
 }
 
+/** The job of a process, which stays the same until the process runs another program. */
+interface Known {
+  /** Changes with each execve(2); undefined if the environment must be read again. */
+  readonly program: string | undefined
+  readonly jobId: string | undefined
+}
+
+/** The processes of the last list. Each environment is read only once, because `readLocked` is slow. */
+let listed: ReadonlyMap<number, Known> = new Map()
+
 /** Returns all live processes, without those that exit meanwhile. */
 export function listProcesses(): Process[] {
-  return readdirSync('/proc')
+  const found = readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
-    .map((name) => readProcess(Number(name)))
-    .filter((process) => process !== undefined)
+    .map((name) => readProcess(Number(name), listed.get(Number(name))))
+    .filter((each) => each !== undefined)
+  listed = new Map(found.map(([{ pid }, known]) => [pid, known]))
+  return found.map(([process]) => process)
 }
 
 /** Returns the live process with this pid. */
@@ -71,7 +84,7 @@ export function readStat(pid: number): ProcStat | undefined {
 
 /** Returns the job's directory from the environment of a process, if it is readable. */
 export function readJobDirectory(pid: number): string | undefined {
-  const environ = readGone(() => readFileSync(`/proc/${pid}/environ`))
+  const environ = readLocked(pid, 'environ')
   return environ && parseJobDirectory(environ)
 }
 
@@ -107,7 +120,7 @@ function readName(pid: number): string {
 
 /** Returns what a process runs, and where. The values are empty if it has exited. */
 export function readProcessFacts(pid: number): ProcessFacts {
-  const read = (file: string) => readGone(() => readFileSync(`/proc/${pid}/${file}`, 'utf8')) ?? ''
+  const read = (file: 'cmdline' | 'environ') => readLocked(pid, file)?.toString() ?? ''
   return {
     name: readName(pid),
     words: read('cmdline')
@@ -135,22 +148,25 @@ export function signal(pid: number, name: NodeJS.Signals): void {
   }
 }
 
-function readProcess(pid: number): Process | undefined {
-  const stat = readStat(pid)
+function readProcess(pid: number, known: Known | undefined): [Process, Known] | undefined {
+  // A new process may still be in execve(2).
+  const read = known ? readGone(() => readFileSync(`/proc/${pid}/stat`)) : readLocked(pid, 'stat')
+  const text = read?.toString() ?? ''
+  const stat = parseStat(text)
   const owner = readGone(() => statSync(`/proc/${pid}`))
-  if (stat === undefined || owner === undefined) return undefined
-  const environ = readGone(() => readFileSync(`/proc/${pid}/environ`))
-  return { ...stat, uid: owner.uid, jobId: environ && parseJobId(environ) }
+  if (stat === undefined || !isLive(stat) || owner === undefined) return undefined
+  // The fields 50 and 51 are the addresses of the environment.
+  const addresses = text.slice(text.lastIndexOf(') ')).split(' ').slice(48, 50)
+  const program = [stat.startTime, stat.command, owner.uid, ...addresses].join(' ')
+  const now = known?.program === program ? known : readKnown(pid, program)
+  return [{ ...stat, uid: owner.uid, jobId: now.jobId }, now]
 }
 
-/** Calls `read`. Returns undefined if the process has exited or is not accessible. */
-function readGone<T>(read: () => T): T | undefined {
-  try {
-    return read()
-  } catch (error) {
-    if (['ENOENT', 'ESRCH', 'EACCES', 'EPERM'].includes(systemCode(error) ?? '')) return undefined
-    throw error
-  }
+function readKnown(pid: number, program: string): Known {
+  const environ = readLocked(pid, 'environ')
+  // Without addresses, the process has no environment or hides it. Otherwise a failure may pass.
+  const isFinal = program.endsWith(' 0 0') ? !environ?.length : environ !== undefined
+  return { program: isFinal ? program : undefined, jobId: environ && parseJobId(environ) }
 }
 
 /** How long a list of all processes stays valid, in ms. */

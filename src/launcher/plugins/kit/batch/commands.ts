@@ -1,4 +1,4 @@
-import { type ChildProcessByStdio, spawn } from 'node:child_process'
+import { type ChildProcess, type ChildProcessByStdio, spawn } from 'node:child_process'
 import type { Readable } from 'node:stream'
 import { execa } from 'execa'
 import { Semaphore } from '../../../service/semaphore.ts'
@@ -9,6 +9,7 @@ import {
   type RunOptions,
   type RunResult,
 } from '../batch-system.ts'
+import { SilentHomes } from './silent-homes.ts'
 
 const AT_ONCE = 8
 const DEFAULT_PATH = '/usr/local/bin:/usr/bin:/bin'
@@ -19,8 +20,12 @@ export class AccountCommands {
   readonly #path: string
   readonly #ownUid: number
   readonly #semaphore = new Semaphore({ atOnce: AT_ONCE })
+  readonly #silent: SilentHomes | undefined
 
-  constructor({ path, ownUid }: { path: string | undefined; ownUid: number }) {
+  /** With `inHomes`, the programs work in the homes of their accounts, and fail at once while a home does not respond. */
+  constructor(options: { path: string | undefined; ownUid: number; inHomes?: boolean }) {
+    const { path, ownUid, inHomes = false } = options
+    this.#silent = inHomes ? new SilentHomes((...args) => this.#probe(...args)) : undefined
     this.#path = path ?? DEFAULT_PATH
     this.#ownUid = ownUid
   }
@@ -29,8 +34,10 @@ export class AccountCommands {
   async run(words: readonly string[], options: RunOptions = {}): Promise<RunResult> {
     const { account, environment, input = '', seconds = 15 } = options
     const { program, args, env } = this.#invocation({ words, environment }, account)
-    const { exitCode, stdout, stderr, timedOut, code } = await this.#semaphore.take(() =>
-      execa(program, args, {
+    const { exitCode, stdout, stderr, timedOut, code } = await this.#semaphore.take(async () => {
+      if (account && this.#silent?.has(account))
+        throw new Error(`${account.home} does not respond.`)
+      const result = await execa(program, args, {
         cwd: '/',
         env,
         extendEnv: false,
@@ -39,8 +46,10 @@ export class AccountCommands {
         killSignal: 'SIGKILL',
         maxBuffer: MAX_OUTPUT_BYTES,
         reject: false,
-      }),
-    )
+      })
+      if (account && result.timedOut) this.#silent?.add(account)
+      return result
+    })
     const [name] = words
     if (code === 'ENOENT' || (exitCode === 127 && stderr.startsWith('setpriv: '))) {
       throw new Refusal(`The program ${name} is not installed on this server.`)
@@ -53,6 +62,13 @@ export class AccountCommands {
   start(command: Command, account: Account): ChildProcessByStdio<null, Readable, null> {
     const { program, args, env } = this.#invocation(command, account)
     return spawn(program, args, { cwd: '/', env, stdio: ['ignore', 'pipe', 'ignore'] })
+  }
+
+  #probe(command: Command, account: Account): ChildProcess {
+    const { program, args, env } = this.#invocation(command, account)
+    const probe = spawn(program, args, { cwd: '/', env, stdio: 'ignore' })
+    probe.unref()
+    return probe
   }
 
   #invocation({ words, environment }: Command, account: Account | undefined) {

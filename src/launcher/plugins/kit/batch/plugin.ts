@@ -50,7 +50,7 @@ export async function serveBatchSystem(
   const accounts = new JobAccounts({ ownUid: own.ownUid, onlyUser, minimumUid, serverUser })
   const systemCommands = new AccountCommands(own)
   const system = create({ settings, accounts, log, run: (...args) => systemCommands.run(...args) })
-  const commands = new AccountCommands(own)
+  const commands = new AccountCommands({ ...own, inHomes: true })
   const times = { expiryMs: expiryMs(), interval: pollInterval(settings) }
   const jobs = new BatchJobs({ ...options, ...times, system, accounts, commands })
   const answers = new Answers({ output: options.stdout })

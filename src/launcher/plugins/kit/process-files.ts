@@ -1,0 +1,52 @@
+import { spawnSync } from 'node:child_process'
+import { readdirSync, readFileSync } from 'node:fs'
+import { systemCode } from '../../../errors.ts'
+
+/** How long a process that waits in the kernel may delay a read, in ms. Waits for a local disk end sooner. */
+const PATIENCE_MS = 500
+
+/** The processes whose files could not be read in time. They get no second attempt while they still wait. */
+const stuck = new Set<number>()
+
+/** Calls `read`. Returns undefined if the process has exited or is not accessible. */
+export function readGone<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch (error) {
+    if (['ENOENT', 'ESRCH', 'EACCES', 'EPERM'].includes(systemCode(error) ?? '')) return undefined
+    throw error
+  }
+}
+
+/**
+ * Reads a file of /proc/PID that needs a lock of the process. Returns undefined like `readGone`, and also if the process
+ * keeps the lock. A process that waits for a lost file server in mmap(2) or execve(2) does, which also makes ps(1) hang.
+ * A plain read would stop this program for all users until that server returns.
+ */
+export function readLocked(pid: number, file: 'cmdline' | 'environ' | 'stat'): Buffer | undefined {
+  const path = `/proc/${pid}/${file}`
+  if (!isWaiting(pid)) {
+    stuck.delete(pid)
+    return readGone(() => readFileSync(path))
+  }
+  if (stuck.has(pid)) return undefined
+  const { status, signal, stdout } = spawnSync('cat', [path], {
+    env: { PATH: '/usr/bin:/bin' },
+    timeout: PATIENCE_MS,
+    killSignal: 'SIGKILL',
+    maxBuffer: Infinity,
+  })
+  if (signal !== null) stuck.add(pid)
+  return status === 0 ? stdout : undefined
+}
+
+/** True if a thread of the process is in an uninterruptible wait. Unlike `stat`, `status` needs no lock. */
+function isWaiting(pid: number): boolean {
+  const statusOf = (path: string) => readGone(() => readFileSync(`${path}/status`, 'latin1')) ?? ''
+  const waits = (status: string) => status.includes('\nState:\tD')
+  const own = statusOf(`/proc/${pid}`)
+  if (waits(own)) return true
+  if (own.includes('\nThreads:\t1\n')) return false
+  const threads = readGone(() => readdirSync(`/proc/${pid}/task`)) ?? []
+  return threads.some((thread) => waits(statusOf(`/proc/${pid}/task/${thread}`)))
+}
