@@ -1,7 +1,7 @@
-import { readdir, rm, rmdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { systemCode } from '../../errors.ts'
 import { isJobId, outputFiles } from './output-files.ts'
+import { onStorage } from './storage.ts'
 
 /** Manages the directories below `root` that contain the output of jobs. */
 export class OutputDirectories {
@@ -25,7 +25,7 @@ export class OutputDirectories {
     const { directory, output } = outputFiles(this.#root, id)
     const times = await Promise.all(
       [directory, output].map(async (path) => {
-        const found = await stat(path).catch(() => undefined)
+        const found = await onStorage((fs) => fs.stat(path)).catch(() => undefined)
         return found?.mtimeMs ?? 0
       }),
     )
@@ -35,15 +35,21 @@ export class OutputDirectories {
   /** Deletes the output of a job, if any. Throws the errors of node:fs. */
   async remove(id: string): Promise<void> {
     const { directory } = outputFiles(this.#root, id)
-    await rm(directory, { recursive: true, force: true })
+    // One by one, because a recursive removal uses a thread for each file.
+    for (const name of await entries(directory)) await removeTree(join(directory, name))
+    await removeTree(directory)
     // The parent may contain other jobs, or get new ones.
-    await rmdir(join(directory, '..')).catch(() => undefined)
+    await onStorage((fs) => fs.rmdir(join(directory, '..'))).catch(() => undefined)
   }
+}
+
+function removeTree(path: string): Promise<void> {
+  return onStorage((fs) => fs.rm(path, { recursive: true, force: true }))
 }
 
 async function entries(path: string): Promise<readonly string[]> {
   try {
-    return await readdir(path)
+    return await onStorage((fs) => fs.readdir(path))
   } catch (error) {
     if (systemCode(error) === 'ENOENT' || systemCode(error) === 'ENOTDIR') return []
     throw error

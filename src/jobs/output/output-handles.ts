@@ -1,12 +1,12 @@
 import { constants } from 'node:fs'
-import { mkdir, open, type FileHandle } from 'node:fs/promises'
 import type { OutputFiles } from './output-files.ts'
+import { onStorage, openStored, type StoredFile } from './storage.ts'
 
 /** The open files of an output. */
 export interface OutputHandles {
-  readonly output: FileHandle
-  readonly streams: FileHandle
-  readonly lines: FileHandle
+  readonly output: StoredFile
+  readonly streams: StoredFile
+  readonly lines: StoredFile
 }
 
 /**
@@ -14,7 +14,7 @@ export interface OutputHandles {
  * the errors of node:fs.
  */
 export async function openForWriting(files: OutputFiles): Promise<OutputHandles> {
-  await mkdir(files.directory, { recursive: true, mode: 0o700 })
+  await onStorage((fs) => fs.mkdir(files.directory, { recursive: true, mode: 0o700 }))
   return openAll(files, constants.O_RDWR | constants.O_CREAT)
 }
 
@@ -29,9 +29,9 @@ export async function closeHandles(handles: OutputHandles): Promise<void> {
 }
 
 async function openAll(files: OutputFiles, flags: number): Promise<OutputHandles> {
-  const opened: FileHandle[] = []
+  const opened: StoredFile[] = []
   const openOne = async (path: string) => {
-    const handle = await open(path, flags | constants.O_NOFOLLOW, 0o600)
+    const handle = await openStored(path, flags | constants.O_NOFOLLOW)
     opened.push(handle)
     return handle
   }

@@ -1,7 +1,7 @@
-import type { FileHandle } from 'node:fs/promises'
+import type { StoredFile } from './storage.ts'
 
 /** Reads `length` bytes at `position`, or fewer at the end of the file. */
-export async function readAt(file: FileHandle, position: number, length: number): Promise<Buffer> {
+export async function readAt(file: StoredFile, position: number, length: number): Promise<Buffer> {
   const bytes = Buffer.allocUnsafe(length)
   let read = 0
   while (read < length) {
@@ -13,7 +13,7 @@ export async function readAt(file: FileHandle, position: number, length: number)
 }
 
 /** Writes all bytes at `position`. After an error the call can be repeated. */
-export async function writeAt(file: FileHandle, position: number, bytes: Buffer): Promise<void> {
+export async function writeAt(file: StoredFile, position: number, bytes: Buffer): Promise<void> {
   let written = 0
   while (written < bytes.length) {
     const rest = bytes.length - written

@@ -1,16 +1,16 @@
-import type { FileHandle } from 'node:fs/promises'
 import { readAt } from './read-write.ts'
 import { fromBytes, type RecordFormat } from './records.ts'
+import type { StoredFile } from './storage.ts'
 
 /** Number of records to read at once. */
 const BATCH = 4096
 
 /** Reads a file of sorted records of equal size. */
 export class RecordFile<T> {
-  readonly #file: FileHandle
+  readonly #file: StoredFile
   readonly #format: RecordFormat<T>
 
-  constructor({ file, format }: { file: FileHandle; format: RecordFormat<T> }) {
+  constructor({ file, format }: { file: StoredFile; format: RecordFormat<T> }) {
     this.#file = file
     this.#format = format
   }

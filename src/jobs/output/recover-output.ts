@@ -1,5 +1,4 @@
 import { readAt, writeAt } from './read-write.ts'
-import type { FileHandle } from 'node:fs/promises'
 import { LineCutter } from './line-cutter.ts'
 import type { OutputHandles } from './output-handles.ts'
 import { NO_BYTES, type OutputStreamName, type StreamBytes } from './output-streams.ts'
@@ -13,6 +12,7 @@ import {
   type StreamRecord,
 } from './records.ts'
 import { wholeCharacters } from './whole-characters.ts'
+import type { StoredFile } from './storage.ts'
 
 const CHUNK = 262_144
 /** Enough of the last line to know whether it is empty. */
@@ -62,7 +62,7 @@ export async function recoverOutput(files: OutputHandles): Promise<StoredOutput>
   }
 }
 
-async function wholeSize(output: FileHandle, begin: number, end: number): Promise<number> {
+async function wholeSize(output: StoredFile, begin: number, end: number): Promise<number> {
   const from = Math.max(begin, end - 4)
   return from + wholeCharacters(await readAt(output, from, end - from))
 }

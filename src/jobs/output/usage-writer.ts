@@ -1,9 +1,9 @@
 import { constants } from 'node:fs'
-import { mkdir, open, readFile, rename, writeFile } from 'node:fs/promises'
 import { systemCode } from '../../errors.ts'
 import type { OutputFiles } from './output-files.ts'
 import { writeAt } from './read-write.ts'
 import { fromBytes, toBytes, USAGE_RECORD, type UsageRecord } from './records.ts'
+import { onStorage, openStored } from './storage.ts'
 import {
   halve,
   isDue,
@@ -76,29 +76,38 @@ export class UsageWriter {
 
   // Write at a fixed position, so that a partial record from a crash is overwritten.
   async #append(records: readonly UsageRecord[]): Promise<void> {
-    await mkdir(this.#files.directory, { recursive: true, mode: 0o700 })
-    const file = await open(this.#files.usage, constants.O_RDWR | constants.O_CREAT, 0o600)
-    try {
-      const at = this.#kept.length * USAGE_RECORD.size
-      await writeAt(file, at, toBytes(USAGE_RECORD, records))
-    } finally {
-      await file.close()
-    }
+    await onStorage((fs) => fs.mkdir(this.#files.directory, { recursive: true, mode: 0o700 }))
+    await writeRecords(this.#files.usage, records, this.#kept.length)
   }
 
   // Replace the file by renaming, so that readers always see a complete version, even after a
   // crash.
   async #replace(records: readonly UsageRecord[]): Promise<void> {
     const fresh = `${this.#files.usage}.new`
-    await writeFile(fresh, toBytes(USAGE_RECORD, records), { mode: 0o600 })
-    await rename(fresh, this.#files.usage)
+    await onStorage((fs) => fs.rm(fresh, { force: true }))
+    await writeRecords(fresh, records, 0)
+    await onStorage((fs) => fs.rename(fresh, this.#files.usage))
+  }
+}
+
+/** Writes records after the first `kept` ones of a file. */
+async function writeRecords(
+  path: string,
+  records: readonly UsageRecord[],
+  kept: number,
+): Promise<void> {
+  const file = await openStored(path, constants.O_RDWR | constants.O_CREAT)
+  try {
+    await writeAt(file, kept * USAGE_RECORD.size, toBytes(USAGE_RECORD, records))
+  } finally {
+    await file.close()
   }
 }
 
 /** Reads the samples of a job; empty if there are none. Throws the errors of node:fs. */
 export async function readUsage({ usage }: Pick<OutputFiles, 'usage'>): Promise<UsageRecord[]> {
   try {
-    return fromBytes(USAGE_RECORD, await readFile(usage))
+    return fromBytes(USAGE_RECORD, await onStorage((fs) => fs.readFile(usage)))
   } catch (error) {
     if (systemCode(error) === 'ENOENT') return []
     throw error
