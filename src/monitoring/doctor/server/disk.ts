@@ -1,13 +1,13 @@
-import { existsSync } from 'node:fs'
-import { statfs } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { dirname } from 'node:path'
 import { dataPaths } from '../../../config.ts'
 import { failed, ok, warning, type Check } from '../check.ts'
+import { runOwnScript } from '../users/run-script.ts'
 
 const MIB = 2 ** 20
 const LEAST = 200 * MIB
 const SCARCE = 2048 * MIB
+/** Measures the nearest folder that exists. It is a script, because job output may be on a lost file server. */
+const MEASURE = `until [ -e "$1" ]; do set -- "$(dirname -- "$1")"; done; stat -f -c '%a %S %c %d\n%n' -- "$1"`
 
 interface Room {
   readonly path: string
@@ -23,7 +23,15 @@ export const disk: Check = {
   looksAt: 'free disk space',
   async run({ config }) {
     const paths = new Set([config.data.directory, dataPaths(config).jobOutput, tmpdir()])
-    const rooms = await Promise.all([...paths].map(roomAt))
+    const found = await Promise.all([...paths].map(roomAt))
+    const silent = found.find((each) => typeof each === 'string')
+    if (silent !== undefined) {
+      return failed(
+        `${silent} does not respond.`,
+        `Check its disk or file server: findmnt --target ${silent}`,
+      )
+    }
+    const rooms = found.filter((each) => typeof each !== 'string')
     const least = rooms.reduce((a, b) => (a.bytes < b.bytes ? a : b))
     const full = rooms.find(({ files }) => files === 0)
     if (full !== undefined) {
@@ -40,10 +48,12 @@ export const disk: Check = {
   },
 }
 
-async function roomAt(path: string): Promise<Room> {
-  let there = path
-  while (!existsSync(there)) there = dirname(there)
-  const { bavail, bsize, files, ffree } = await statfs(there)
+/** Returns the path itself if it does not respond. */
+async function roomAt(path: string): Promise<Room | string> {
+  const printed = await runOwnScript(MEASURE, [path]).catch(() => undefined)
+  if (printed === undefined) return path
+  const [numbers = '', there = path] = printed.split('\n')
+  const [blocks = 0, blockBytes = 0, files = 0, freeFiles = 0] = numbers.split(' ').map(Number)
   // Some file systems do not count files.
-  return { path: there, bytes: bavail * bsize, files: files === 0 ? 1 : ffree }
+  return { path: there, bytes: blocks * blockBytes, files: files === 0 ? 1 : freeFiles }
 }

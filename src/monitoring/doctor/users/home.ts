@@ -1,6 +1,7 @@
 import { nanoid } from 'nanoid'
 import { failed, ok, warning, type Check } from '../check.ts'
 import { accountLookedAt } from './checked-account.ts'
+import { mountRisk, remoteMountOf } from './home-mount.ts'
 import { requireLocalHomes } from './local-homes.ts'
 import { runScript } from './run-script.ts'
 import { programText } from '../../../system/program-text.ts'
@@ -41,6 +42,10 @@ const TROUBLES: Readonly<Record<string, readonly [says: string, mend: string]>> 
     'O_EXCL does not work in HOME, so programs cannot lock their files.',
     'Mount the home directories with NFS version 4, or another file system that supports O_EXCL.',
   ],
+  'no-server-locks': [
+    "The file server of HOME grants no locks, which IPython's history and Jupyter's list of trusted notebooks need.",
+    'Mount the home directories with NFS version 4, or start rpc.statd on both servers.',
+  ],
   'no-rename': [
     'Files in HOME cannot be renamed.',
     'Mount the home directories with NFS version 4.',
@@ -62,8 +67,13 @@ export const home: Check = {
     const reported = (text: string) =>
       text.replaceAll('NAME', account.name).replaceAll('HOME', account.home)
     if (trouble !== undefined) return failed(reported(trouble[0]), reported(trouble[1]))
-    const each = Number(printed) / FILES
-    const says = `${account.home} belongs to ${account.name}, locks work, and a small file takes ${each.toFixed(1)} ms`
+    const [ms, real = account.home] = printed.split('\n')
+    const each = Number(ms) / FILES
+    const mount = remoteMountOf(real)
+    const place = mount ? `${account.home} on ${mount.source} (${mount.type})` : account.home
+    const risk = mount && mountRisk(mount, { isCluster: context.config.cluster.enabled })
+    if (risk !== undefined) return warning(`The home directory is ${place}. ${risk[0]}`, risk[1])
+    const says = `${place} belongs to ${account.name}, locks work, and a small file takes ${each.toFixed(1)} ms`
     if (each < SLOW_MS) return ok(`${says}.`)
     return warning(
       `${says}, so IDEs start slowly.`,

@@ -1,7 +1,9 @@
-import { existsSync, statSync } from 'node:fs'
 import { findAccount } from '../../../system/accounts.ts'
 import { dataPaths } from '../../../config.ts'
 import { failed, ok, type Check } from '../check.ts'
+import { runOwnScript } from './run-script.ts'
+
+const OWNER_AND_MODE = '[ ! -e "$1" ] || stat -L -c "%u %a" -- "$1"'
 
 /** Checks the directory for job output. On shared storage, root may not be able to create it. */
 export const jobOutput: Check = {
@@ -11,14 +13,19 @@ export const jobOutput: Check = {
   async run({ config, account }) {
     const { jobOutput: path } = dataPaths(config)
     const owner = account.root ? config.node.user : account.name
-    if (!existsSync(path)) {
+    const seen = await runOwnScript(OWNER_AND_MODE, [path]).catch(() => undefined)
+    if (seen === undefined) {
+      return failed(`${path} does not respond.`, `Check its file server: findmnt --target ${path}`)
+    }
+    if (seen === '') {
       if (!config.jobs.shared) return ok(`${path} does not exist yet. The first start creates it.`)
       return failed(
         `The shared directory ${path} does not exist.`,
         `Mount it, or create it on the file server, only for the node: install -d -m 700 -o ${owner} ${path}`,
       )
     }
-    const { uid, mode } = statSync(path)
+    const [user, permissions = ''] = seen.split(' ')
+    const [uid, mode] = [Number(user), Number.parseInt(permissions, 8)]
     const wanted = await findAccount(owner)
     if (wanted !== undefined && uid !== wanted.uid) {
       return failed(

@@ -8,8 +8,8 @@ const LIMIT_MS = 20_000
  * Runs a shell script with an account and its groups, and returns its output. Throws if it fails or takes longer than
  * 20 s, for example because a file server does not respond.
  */
-export async function runScript(
-  { name, uid, gid, home }: Account,
+export function runScript(
+  { uid, gid, home }: Account,
   script: string,
   args: readonly string[],
   self: { readonly root: boolean },
@@ -17,7 +17,15 @@ export async function runScript(
   const become = self.root
     ? ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--init-groups', '--']
     : []
-  const [program = '', ...words] = [...become, '/bin/sh', '-c', script, 'doctor', ...args]
+  return run([...become, '/bin/sh', '-c', script, 'doctor', ...args], home)
+}
+
+/** Runs a shell script with the doctor's own account, and throws like `runScript`. A call of node:fs could hang for ever. */
+export function runOwnScript(script: string, args: readonly string[]): Promise<string> {
+  return run(['/bin/sh', '-c', script, 'doctor', ...args], '/')
+}
+
+async function run([program = '', ...words]: readonly string[], home: string): Promise<string> {
   const running = execa(program, words, {
     env: { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: home, LC_ALL: 'C' },
     extendEnv: false,
@@ -27,7 +35,7 @@ export async function runScript(
   })
   // A process that waits for a file server cannot be killed.
   const late = delay(LIMIT_MS, undefined, { ref: false }).then(() => {
-    throw new Error(`A script of ${name} in ${home} takes longer than ${LIMIT_MS / 1000} s.`)
+    throw new Error(`A script in ${home} takes longer than ${LIMIT_MS / 1000} s.`)
   })
   const { stdout } = await Promise.race([running, late])
   return stdout

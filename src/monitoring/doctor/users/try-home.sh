@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Prints a word for the problem, or the time in ms for $3 files. $1 is the home directory, $2 a new folder in it.
+# Prints a word for the problem, or the time in ms for $3 files and the real path of the home.
+# $1 is the home directory, $2 a new folder in it.
 say() { echo "$1"; exit 0; }
 [ -e "$1" ] || say missing
 [ -d "$1" ] || say no-folder
@@ -11,7 +12,10 @@ set -C
 (: >lock) 2>/dev/null || say full
 (: >lock) 2>/dev/null && say no-locks
 mv lock renamed && [ -e renamed ] && [ ! -e lock ] || say no-rename
+# On NFS, this asks the server for the kind of lock that SQLite needs.
+! command -v flock >/dev/null || flock -n renamed true 2>/dev/null || say no-server-locks
 began=$(date +%s%N)
 for file in $(seq "$3"); do echo "$file" >"$file" || say full; done
 ended=$(date +%s%N)
 echo $(((ended - began) / 1000000))
+cd -P .. && pwd
