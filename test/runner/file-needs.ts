@@ -34,6 +34,8 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/kubernetes-jobs/same-job': ['accounts', 'r'],
   'long/kubernetes': ['kubernetes'],
   'long/kubernetes-helper/manual': ['systemd', 'network'],
+  'long/nfs/homes': ['nfs'],
+  'long/nfs/ide-files': ['accounts', 'r'],
   'long/notebooks/': ['accounts'],
   'long/operations/cluster-doctor': ['network'],
   'long/operations/doctor-own-server': ['accounts'],

@@ -40,6 +40,13 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/launcher/plugins/kubernetes/kept-output.ts',
     'src/launcher/plugins/kubernetes/pod-mounts.ts',
   ],
+  nfs: [
+    'src/jobs/output/storage.ts',
+    'src/launcher/plugins/kit/batch/silent-homes.ts',
+    'src/launcher/plugins/kit/process-files.ts',
+    'src/monitoring/doctor/users/home',
+    'test/fixtures/nfs/',
+  ],
   notebooks: ['src/sessions/ides/environments/', 'src/sessions/ides/jupyter/'],
   operations: [
     'prometheus/',
