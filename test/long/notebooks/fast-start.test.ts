@@ -3,9 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { gunzipSync } from 'node:zlib'
 import t, { type Test } from 'tap'
-import { Agent, request } from 'undici'
 import { makeFolder, write } from '../../sessions/ides/fixtures/home-jobs.ts'
 import { CACHE, makeHome, PREFIX, startIde } from '../../sessions/ides/fixtures/running-ide.ts'
 
@@ -82,14 +80,6 @@ await t.test('the server loads rarely used modules when it needs them', async (t
     const plain: { id: string }[] = JSON.parse(execFileSync(PYTHON, [program], { env }).toString())
     const { settings } = await json('lab/api/settings')
     t.ok(plain.length > 30)
-    const dispatcher = new Agent({ connect: { socketPath: running.socket } })
-    t.teardown(() => dispatcher.destroy())
-    const headers = { ...running.headers, 'accept-encoding': 'gzip' }
-    const { body } = await request(`http://localhost${PREFIX}/lab/api/settings`, {
-      dispatcher,
-      headers,
-    })
-    t.strictSame(JSON.parse(gunzipSync(await body.arrayBuffer()).toString()), { settings })
     t.strictSame(
       plain.map(({ id }) => settings.find((each: { id: string }) => each.id === id)),
       plain,

@@ -112,3 +112,19 @@ await t.test('Jupyter starts without a file that hangs, and one that it fails wi
   const created = await user.ask('POST', `${session.url}api/contents`, { ext: '.txt' })
   t.match(created.body, { name: 'other.txt' }, 'other files still apply')
 })
+
+await t.test("JupyterLab's page has the user's settings, and the defaults of others", async (t) => {
+  const themes = 'lab/user-settings/@jupyterlab/apputils-extension/themes.jupyterlab-settings'
+  const { session } = await startWith('jupyterlab', { [themes]: '{"theme": "JupyterLab Dark"}' })
+  const { page } = browser
+  const refusals: string[] = []
+  page.on('console', (message) => {
+    if (/Validating .* failed|preload errors/.test(message.text())) refusals.push(message.text())
+  })
+  await page.goto(user.address + session.url, { waitUntil: 'commit' })
+  await page.locator('body[data-jp-theme-name="JupyterLab Dark"]').waitFor()
+  // Menus are defaults of settings.
+  await page.getByRole('menuitem', { name: 'Settings' }).click()
+  await page.locator('.lm-Menu-item', { hasText: 'Autosave Documents' }).waitFor()
+  t.strictSame(refusals, [])
+})

@@ -1,6 +1,6 @@
 // Runs in the pages of JupyterLab 4 and Jupyter Notebook 7 as a prebuilt extension. It leads back to Atelier, shows notices,
 // warns before the session is stopped, and starts an ended session again, so that the open page can save its changes.
-// It uses page-api.js and user-extensions.js.
+// It uses page-api.js, settings-check.js and user-extensions.js.
 
 /** The modules that JupyterLab shares with its extensions. */
 let shared = {}
@@ -9,15 +9,17 @@ window._JUPYTERLAB ??= {}
 window._JUPYTERLAB.atelier = {
   init: async (scope) => void (shared = scope),
   async get() {
-    const [application, apputils, mainmenu, notebook, widgets] = await Promise.all(
+    const [application, apputils, mainmenu, notebook, settings, widgets] = await Promise.all(
       [
         '@jupyterlab/application',
         '@jupyterlab/apputils',
         '@jupyterlab/mainmenu',
         '@jupyterlab/notebook',
+        '@jupyterlab/settingregistry',
         '@lumino/widgets',
       ].map(sharedModule),
     )
+    checkSettingsFaster(settings)
     const plugins = [
       menuPlugin(mainmenu, widgets),
       watchPlugin(application, apputils),
@@ -32,6 +34,12 @@ async function sharedModule(name) {
   const version = versions.find(({ loaded }) => loaded) ?? versions.at(-1)
   return (await version.get())()
 }
+
+// JupyterLab's splash screen would fade out when the page is ready, and take all clicks meanwhile. Without a graphics card,
+// smooth animations take as much processor time as the start of the page.
+document.head.appendChild(document.createElement('style')).textContent = `
+  #jupyterlab-splash.splash-fade { display: none }
+  #jupyterlab-splash .orbit, .jp-SpinnerContent { animation-timing-function: steps(12) !important }`
 
 /** Adds the menu "Atelier". */
 function menuPlugin({ IMainMenu }, { Menu }) {

@@ -13,11 +13,7 @@ def await_launch(descriptor, import_kernel):
     places = [*sys.path, site.getusersitepackages(), sys.prefix, os.path.join(sys.prefix, "pyvenv.cfg"), sys.executable]
     before = [changed_at(place) for place in places]
     import_kernel()
-    try:
-        # ipykernel imports its debugger later, which takes half as long again.
-        __import__("ipykernel.debugger")
-    except Exception:
-        pass
+    import_debugger()
     with open(descriptor, encoding="utf-8") as pipe:
         launch = pipe.read()
     if not launch:
@@ -27,6 +23,20 @@ def await_launch(descriptor, import_kernel):
     apply(variables, os.environ)
     if [changed_at(place) for place in places] != before:
         start_again(variables)
+
+
+def import_debugger():
+    """Imports the debugger, as ipykernel would at its launch. Its warning about frozen modules is not for the session's log."""
+    log = os.dup(2)
+    with open(os.devnull, "w") as nowhere:
+        os.dup2(nowhere.fileno(), 2)
+    try:
+        __import__("ipykernel.debugger")
+    except Exception:
+        pass
+    sys.stderr.flush()
+    os.dup2(log, 2)
+    os.close(log)
 
 
 def may_depend_on_notebook():

@@ -21,7 +21,6 @@ def install():
         skip_ipython,
         trust_own_schemas,
         parse_settings_as_json,
-        compress_settings,
         connect_sooner,
         export_formats.install,
     ):
@@ -125,21 +124,6 @@ def parse_settings_as_json():
         return loads(text, *args, **options)
 
     json5.loads = load_quickly
-
-
-def compress_settings():
-    """Compresses the settings, of which a page loads 160 kB before it shows anything."""
-    from jupyterlab_server.settings_handler import SettingsHandler
-    from tornado.web import GZipContentEncoding
-
-    prepare = SettingsHandler.prepare
-
-    def prepare_compressed(handler, **options):
-        if not handler.settings.get("compress_response"):
-            handler._transforms.append(GZipContentEncoding(handler.request))
-        return prepare(handler, **options)
-
-    SettingsHandler.prepare = prepare_compressed
 
 
 def connect_sooner():
