@@ -77,6 +77,9 @@ t.test(
     t.match(page.body, 'workbench')
     t.equal((await running.ask('GET', '/proxy/22/')).status, 403)
     t.match(readFileSync(`/proc/${child.pid}/cmdline`, 'utf8'), 'code-server')
+    const children = readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, 'utf8')
+    const variables = readFileSync(`/proc/${children.split(' ')[0]}/environ`, 'utf8')
+    t.notMatch(variables, 'lean-parent', 'the server does not inherit the option of its parent')
     t.equal(statSync(socket).mode & 0o777, 0o660)
     t.ok(statSync(join(home, '.local/share/atelier/vscode/User')).isDirectory())
   },

@@ -11,6 +11,7 @@ const EXTENSION = [
 ].join('\n')
 const COPY_EXTENSIONS = readFileSync(new URL('copy-extensions.js', import.meta.url), 'utf8')
 const STATIC_FILES = readFileSync(new URL('static-files.js', import.meta.url), 'utf8')
+const LEAN_PARENT = readFileSync(new URL('lean-parent.js', import.meta.url), 'utf8')
 
 const MANIFEST = {
   name: 'atelier',
@@ -33,6 +34,7 @@ export function vscodeScript(program: readonly string[], context: IdeContext): s
   return withValues(SCRIPT, {
     ...sessionValues(context),
     GIVEN_COMMAND: shellWords(program),
+    GIVEN_LEAN_PARENT: LEAN_PARENT,
     GIVEN_ENTRY: program.at(-1) ?? '',
     GIVEN_MACHINE_SETTINGS: machineSettings(context),
     GIVEN_MANIFEST: JSON.stringify(MANIFEST),

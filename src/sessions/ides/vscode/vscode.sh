@@ -82,4 +82,10 @@ set -- --socket "$ATELIER_SOCKET" --socket-mode 660 --auth none --disable-proxy 
   --app-name 'VS Code' --config "$data/config.yaml" --user-data-dir "$data" --extensions-dir "$shared/extensions" \
   "$@" "$folder"
 eval "set -- $GIVEN_COMMAND \"\$@\""
+printf %s "$GIVEN_LEAN_PARENT" >"$data/lean-parent.cjs"
+# In NODE_OPTIONS, quotes and backslashes have a meaning.
+case "$data" in
+  *[\"\\]*) ;;
+  *) export NODE_OPTIONS="--require \"$data/lean-parent.cjs\"${NODE_OPTIONS:+ $NODE_OPTIONS}" ;;
+esac
 become_ide "$@"
