@@ -123,6 +123,8 @@ await t.test("JupyterLab's page has the user's settings, and the defaults of oth
   })
   await page.goto(user.address + session.url, { waitUntil: 'commit' })
   await page.locator('body[data-jp-theme-name="JupyterLab Dark"]').waitFor()
+  await page.locator('.jp-LauncherCard').first().waitFor()
+  t.equal(await page.locator('.jp-Launcher').count(), 1)
   // Menus are defaults of settings.
   await page.getByRole('menuitem', { name: 'Settings' }).click()
   await page.locator('.lm-Menu-item', { hasText: 'Autosave Documents' }).waitFor()

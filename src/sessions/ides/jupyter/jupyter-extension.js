@@ -21,6 +21,7 @@ window._JUPYTERLAB.atelier = {
     )
     checkSettingsFaster(settings)
     const plugins = [
+      routePlugin,
       menuPlugin(mainmenu, widgets),
       watchPlugin(application, apputils),
       userExtensionsPlugin(apputils, notebook, widgets),
@@ -40,6 +41,24 @@ async function sharedModule(name) {
 document.head.appendChild(document.createElement('style')).textContent = `
   #jupyterlab-splash.splash-fade { display: none }
   #jupyterlab-splash .orbit, .jp-SpinnerContent { animation-timing-function: steps(12) !important }`
+
+/**
+ * Opens the launcher, or the file of the address, as soon as the layout is restored. JupyterLab would first wait until it
+ * has saved that layout again, which it puts off for about a second.
+ */
+const routePlugin = {
+  id: 'atelier:route',
+  autoStart: true,
+  activate({ commands, restored }) {
+    const execute = commands.execute.bind(commands)
+    commands.execute = (id, args) => {
+      const done = execute(id, args)
+      // The copy of a workspace must be saved before the page moves to it.
+      const canGoOn = id === 'apputils:load-statedb' && !/[?&]clone\b/.test(args?.search ?? '')
+      return canGoOn ? Promise.race([done, restored.then(() => undefined)]) : done
+    }
+  },
+}
 
 /** Adds the menu "Atelier". */
 function menuPlugin({ IMainMenu }, { Menu }) {
