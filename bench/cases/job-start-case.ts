@@ -42,7 +42,7 @@ async function inTurn(
   const began = (await ours.began()) - submitted
   await launcher.client.control(job.id, 'kill')
   const spawned = now()
-  const bare = await startBare(theirs, account)
+  const bare = await startBare(theirs, account, { login: true })
   const bareBegan = (await theirs.began()) - spawned
   await bare.kill()
   return { running, began, bare: bareBegan }

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ApiUser, SessionAnswer } from '../../test/fixtures/api.ts'
-import { percentile } from '../report/statistics.ts'
+import { median, percentile } from '../report/statistics.ts'
+import { timeBareIde } from '../session-start/bare-ide.ts'
 import { SessionEvents } from '../session-start/session-events.ts'
 import {
   type Moments,
@@ -12,7 +13,7 @@ import {
 import { startWholeAtelier } from '../session-start/started-atelier.ts'
 import type { BenchCase } from './bench-case.ts'
 
-/** Measures the time from the click until the session is ready, without the start time of the IDE. */
+/** Measures the time from the click until the session is ready, in turns with the same IDE in a bare login shell. */
 export const sessionStartCase: BenchCase = {
   name: 'session-start',
   async run({ workplace, effort, say }) {
@@ -21,10 +22,11 @@ export const sessionStartCase: BenchCase = {
     const events = await SessionEvents.open(atelier.user)
     // Warm up caches and the compiler.
     await startOne(atelier.user, events, atelier.moments)
-    const starts: Start[] = []
+    const starts: (Start & { readonly bare: number })[] = []
     for (let index = 1; index <= effort.starts; index++) {
       say(`start ${index} of ${effort.starts}`)
-      starts.push(await startOne(atelier.user, events, atelier.moments))
+      const start = await startOne(atelier.user, events, atelier.moments)
+      starts.push({ ...start, bare: await timeBareIde(atelier.moments) })
     }
     events.close()
     await atelier.stop()
@@ -41,6 +43,16 @@ export const sessionStartCase: BenchCase = {
       unit: 'starts',
       series: [],
       figures: [
+        {
+          name: 'a session compared with the bare IDE',
+          value: median(starts.map(({ clicked, active, bare }) => (active - clicked) / bare)),
+          unit: 'x',
+        },
+        figure(
+          'the bare IDE in a login shell',
+          starts.map(({ bare }) => bare),
+          50,
+        ),
         figure('overhead', totals, 50),
         figure('overhead', totals, 99),
         figure(

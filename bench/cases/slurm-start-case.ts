@@ -3,7 +3,8 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { startSlurm } from '../../test/launcher/plugins/slurm/fixtures/slurm-cluster.ts'
 import { jobAccount } from '../job-start/job-account.ts'
-import { percentile } from '../report/statistics.ts'
+import { median, percentile } from '../report/statistics.ts'
+import { timeBareIde } from '../session-start/bare-ide.ts'
 import { SessionEvents } from '../session-start/session-events.ts'
 import { overhead, type Start } from '../session-start/stand-in-moments.ts'
 import { startWholeAtelier } from '../session-start/started-atelier.ts'
@@ -12,11 +13,14 @@ import { type Submission, TimedSbatch } from '../slurm-start/timed-sbatch.ts'
 import type { BenchCase } from './bench-case.ts'
 import { startOne } from './session-start-case.ts'
 
-/** The start of a session with its submission, and the time from a bare sbatch until its script starts, in ms. */
+/** The start of a session with its submission, and two starts without Atelier. */
 interface Round {
   readonly start: Start
   readonly submission: Submission
+  /** From a bare sbatch until its script starts, in ms. */
   readonly bare: number
+  /** From the start of a login shell until the IDE in it can answer, in ms. */
+  readonly bareIde: number
 }
 
 /**
@@ -44,7 +48,7 @@ export const slurmStartCase: BenchCase = {
       await delay(Math.random() * 1000)
       const { user, moments } = atelier
       const start = await startOne(user, events, moments, { cluster: 'Slurm' })
-      return { bare, start, submission: sbatch.last() }
+      return { bare, start, submission: sbatch.last(), bareIde: await timeBareIde(moments) }
     }
     // Warm up caches and the compiler.
     await round()
@@ -63,12 +67,20 @@ export const slurmStartCase: BenchCase = {
     })
     const slurmTime = ({ submission: { called, began } }: Round) => began - called
     const total = (each: Round) => overhead(each.start).total - slurmTime(each)
+    const compared = (each: Round) =>
+      (each.start.active - each.start.clicked - slurmTime(each)) / each.bareIde
     return {
       benchmark: 'slurm-start',
       title: `slurm-start: ${rounds.length} starts on Slurm of an IDE that is ready at once`,
       unit: 'starts',
       series: [],
       figures: [
+        {
+          name: "a session without Slurm's own time, compared with the bare IDE",
+          value: median(rounds.map(compared)),
+          unit: 'x',
+        },
+        figure('the bare IDE in a login shell', ({ bareIde }) => bareIde),
         figure('overhead', total),
         figure('overhead', total, 99),
         figure(

@@ -7,7 +7,7 @@ export interface JobStart {
   readonly running: number
   /** From the submission until the command of the job starts. */
   readonly began: number
-  /** From the call that starts the command without the Launcher until the command starts. */
+  /** From the call that starts the command in a login shell, without the Launcher, until the command starts. */
   readonly bare: number
 }
 
@@ -33,7 +33,7 @@ export function jobStartFigures(starts: readonly JobStart[]): readonly Figure[] 
       starts.map(({ began }) => began),
     ),
     ...both(
-      '  a bare setpriv, env -i and the command',
+      '  a bare setpriv, login shell and the command',
       starts.map(({ bare }) => bare),
     ),
     {

@@ -20,10 +20,15 @@ export interface StartedAtelier {
   stop(): Promise<void>
 }
 
+/** Returns the sh script that becomes the fake JupyterLab, which records its times in the folder `moments`. */
+export function standInScript(moments: string): string {
+  return `exec '${process.execPath}' '${STAND_IN}' '${moments}' "$@"`
+}
+
 /** Starts an Atelier with a separate database and signs in. The sh script `standIn` replaces JupyterLab. */
 export async function startWholeAtelier(
   workplace: Workplace,
-  standIn = (moments: string) => `exec '${process.execPath}' '${STAND_IN}' '${moments}' "$@"`,
+  standIn = standInScript,
   more: readonly string[] = [],
 ): Promise<StartedAtelier> {
   const [data, moments] = [workplace.folder('atelier'), workplace.folder('moments')]

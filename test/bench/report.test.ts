@@ -71,10 +71,10 @@ t.test('only targets of benchmarks that ran are checked', async (t) => {
   const start = (value: number): Result => ({
     ...result,
     benchmark: 'session-start',
-    figures: [{ name: 'overhead, p50', value, unit: 'ms' }],
+    figures: [{ name: 'a session compared with the bare IDE', value, unit: 'x' }],
   })
-  t.match(verdicts([start(149)]), strictly([{ holds: true }]))
-  t.match(verdicts([start(150)]), strictly([{ holds: false }]))
+  t.match(verdicts([start(3.5)]), strictly([{ holds: true }]))
+  t.match(verdicts([start(3.6)]), strictly([{ holds: false }]))
   t.match(verdicts([{ ...start(1), figures: [] }]), strictly([{ value: undefined, holds: false }]))
 })
 
