@@ -122,7 +122,7 @@ await t.test("JupyterLab's page has the user's settings, and the defaults of oth
     if (/Validating .* failed|preload errors/.test(message.text())) refusals.push(message.text())
   })
   await page.goto(user.address + session.url, { waitUntil: 'commit' })
-  await page.locator('body[data-jp-theme-name="JupyterLab Dark"]').waitFor()
+  await page.locator('body[data-jp-theme-name="JupyterLab Dark"]').waitFor({ state: 'attached' })
   await page.locator('.jp-LauncherCard').first().waitFor()
   t.equal(await page.locator('.jp-Launcher').count(), 1)
   // Menus are defaults of settings.
