@@ -16,6 +16,8 @@ import type { ProxiedUser } from './clients.ts'
 import type { SignOuts } from './sign-outs.ts'
 
 const REMEMBERED = 50_000
+/** How many users are checked at the same time, so that their lookups can share a program. */
+const CHECKED_AT_ONCE = 50
 /** For how long another node may know more than this one about a user who has signed in there. */
 const NEW_MS = 60_000
 
@@ -224,10 +226,13 @@ export class SignIns {
   async closeExpired(signal: AbortSignal): Promise<void> {
     // Users may open new connections during the loop.
     const users = [...this.#connections.keys()]
-    for (const user of users) {
+    for (let first = 0; first < users.length; first += CHECKED_AT_ONCE) {
       signal.throwIfAborted()
-      await this.closeRefused(user)
-      this.#close(user, ({ signIn }) => signIn !== undefined && this.#hasEnded(signIn))
+      const checks = users.slice(first, first + CHECKED_AT_ONCE).map(async (user) => {
+        await this.closeRefused(user)
+        this.#close(user, ({ signIn }) => signIn !== undefined && this.#hasEnded(signIn))
+      })
+      await Promise.all(checks)
     }
     const oldest = this.#now() - this.#parts.lifetimes().idle
     for (const [id, at] of this.#usedAt) if (at < oldest) this.#usedAt.delete(id)

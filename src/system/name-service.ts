@@ -1,9 +1,14 @@
 import { readFile } from 'node:fs/promises'
 import { execa } from 'execa'
 import { AtelierError } from '../errors.ts'
+import { GatheredLookups } from './gathered-lookups.ts'
 import { SSSD_CURE } from './sssd.ts'
 
 const LOOKUP_MS = 10_000
+/** If a lookup of several names takes longer, each name gets its own. */
+const SHARED_MS = 2000
+/** Separated by zeros, because group names in directories may contain spaces. */
+const GROUP_NAMES = ['--groups', '--name', '--zero', '--']
 
 /** A Linux account, as in the passwd database. */
 export interface Account {
@@ -34,6 +39,8 @@ export class NameService {
   readonly #isLocal: typeof isInFile
   /** The accounts that were found in /etc/passwd, with their last groups. They do not depend on the directory. */
   readonly #local = new Map<string, readonly string[]>()
+  readonly #accounts = new GatheredLookups(accountsOfMany)
+  readonly #groups = new GatheredLookups(groupsOfMany)
 
   constructor(parts: {
     /** Returns why the directory does not answer, or undefined. */
@@ -53,7 +60,8 @@ export class NameService {
   /** Returns the account with this name, which a directory may spell in another letter case. */
   async resolve(name: string): Promise<Account | undefined> {
     if (!/^[^-\0:/\s][^\0:/\s]*$/.test(name)) return undefined
-    const account = parsePasswd((await this.#entry('passwd', name)) ?? '')
+    const entry = await this.#accounts.get(name, () => this.#entry('passwd', name))
+    const account = parsePasswd(entry ?? '')
     // getent also finds accounts by user id, and sssd by mail address, which users can often change.
     if (account === undefined || !isSameIgnoringCase(account.name, name)) return undefined
     if (!(await this.#isLocal('passwd', account.name))) this.#local.delete(account.name)
@@ -69,11 +77,7 @@ export class NameService {
   /** Returns the names of the account's groups, or undefined if there is no such account. */
   async groupsOf(name: string): Promise<readonly string[] | undefined> {
     const earlier = await this.#outage()
-    // Separated by zeros, because group names in directories may contain spaces.
-    const args = ['--groups', '--name', '--zero', '--', name]
-    const { stdout, exitCode } = await execa('id', args, { timeout: LOOKUP_MS, reject: false })
-    if (exitCode === undefined)
-      throw unavailable(`The lookup of the groups of ${name} did not end.`)
+    const stdout = await this.#groups.get(name, () => groupsOfOne(name))
     const groups = stdout.split('\0').filter((each) => each !== '')
     // id(1) also fails if one of the groups has no name, so only an empty list is a failure.
     if (groups.length === 0) {
@@ -110,6 +114,30 @@ export class NameService {
     if (outage !== undefined) throw unavailable(`${outage} ${SSSD_CURE}`)
     return undefined
   }
+}
+
+async function groupsOfOne(name: string): Promise<string> {
+  const options = { timeout: LOOKUP_MS, reject: false }
+  const { stdout, exitCode } = await execa('id', [...GROUP_NAMES, name], options)
+  if (exitCode !== undefined) return stdout
+  throw unavailable(`The lookup of the groups of ${name} did not end.`)
+}
+
+/** id(1) ends the groups of each name with two zeros. The lists belong to the names only if it has found all of them. */
+async function groupsOfMany(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const options = { timeout: SHARED_MS, reject: false }
+  const { stdout, exitCode } = await execa('id', [...GROUP_NAMES, ...names], options)
+  const lists = stdout.split('\0\0').slice(0, -1)
+  if (exitCode !== 0 || lists.length !== names.length) return new Map()
+  return new Map(names.map((name, place) => [name, lists[place] ?? '']))
+}
+
+async function accountsOfMany(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const options = { timeout: SHARED_MS, reject: false }
+  const { stdout, exitCode } = await execa('getent', ['passwd', '--', ...names], options)
+  // After a timeout, the last line may be incomplete.
+  const lines = exitCode === undefined ? [] : stdout.split('\n')
+  return new Map(lines.map((line) => [line.slice(0, line.indexOf(':')), line]))
 }
 
 /** Compares two names as a directory does that ignores letter case. */
