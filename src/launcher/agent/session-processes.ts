@@ -73,7 +73,7 @@ export class SessionProcesses {
     this.#ports ??= nextTurn().then(() => {
       this.#ports = undefined
       const { uid } = this.#parts
-      return servedPorts({ record: { uid }, processes: (all) => this.#of(all) })
+      return servedPorts({ record: { uid }, processes: this.list })
     })
     return this.#ports
   }

@@ -116,8 +116,8 @@ export class LauncherClient implements Launcher, LauncherClusters {
     }
   }
 
-  async list(tags: readonly string[]): Promise<readonly Job[]> {
-    return this.#read(jobsPath({ tags }), z.array(job))
+  async list(tags: readonly string[], fields?: readonly string[]): Promise<readonly Job[]> {
+    return this.#read(jobsPath({ tags, fields }), z.array(job))
   }
 
   async find(query: JobQuery): Promise<FoundJobs> {

@@ -149,6 +149,23 @@ export interface Job extends JobDetails {
   readonly lastUpdateTime: string
 }
 
+/** The fields of a job without those of its submission, which are many times as large. */
+export const STATE_FIELDS: readonly (keyof Job)[] = [
+  'cluster',
+  'name',
+  'user',
+  'status',
+  'statusMessage',
+  'statusCode',
+  'exitCode',
+  'pid',
+  'host',
+  'tags',
+  'submissionTime',
+  'lastUpdateTime',
+  'clusterJobId',
+]
+
 /** Returns the cluster's id of a job as a change of its row, or no change if the row has it. */
 export function newClusterJobId(
   row: Pick<Job, 'clusterJobId'>,
@@ -231,12 +248,11 @@ export function isWantedJob(
   },
   { tags = [], statuses = [], startTime, endTime }: JobFilter,
 ): boolean {
-  const submitted = milliseconds(job.submissionTime)
   return (
     tags.every((tag) => job.tags.includes(tag)) &&
     (statuses.length === 0 || statuses.includes(job.status)) &&
-    !(startTime && submitted < milliseconds(startTime)) &&
-    !(endTime && submitted > milliseconds(endTime))
+    !(startTime && milliseconds(job.submissionTime) < milliseconds(startTime)) &&
+    !(endTime && milliseconds(job.submissionTime) > milliseconds(endTime))
   )
 }
 

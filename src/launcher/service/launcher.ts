@@ -72,8 +72,8 @@ export interface Launcher {
   /** Starts a job once per `key`. A repeated submission with the same key returns the existing job. */
   submit(spec: JobSpec, key: string): Promise<Job>
   get(id: string): Promise<Job | undefined>
-  /** Returns the jobs in the default Launcher cluster that have all of these tags. */
-  list(tags: readonly string[]): Promise<readonly Job[]>
+  /** Returns the jobs in the default Launcher cluster that have all of these tags. `fields` must include `STATE_FIELDS`. */
+  list(tags: readonly string[], fields?: readonly string[]): Promise<readonly Job[]>
   control(id: string, operation: JobOperation): Promise<void>
   /** Returns the addresses of a running job. */
   network(id: string): Promise<JobNetwork>

@@ -76,9 +76,13 @@ interface Subscription {
   readonly username: string
 }
 
+/** An open stream with the number of its responses. */
+type Subscriber = Subscription & { sent: number }
+
 /** The open streams about jobs. */
 export class Subscribers {
-  readonly #byRequest = new Map<number, Subscription & { sent: number }>()
+  readonly #byRequest = new Map<number, Subscriber>()
+  readonly #byJob = new Map<string, Set<Subscriber>>()
 
   get isEmpty(): boolean {
     return this.#byRequest.size === 0
@@ -86,25 +90,31 @@ export class Subscribers {
 
   /** Opens the stream of this request. */
   add({ requestId, jobId, username }: Subscription): void {
-    this.#byRequest.set(requestId, { requestId, jobId, username, sent: 0 })
+    this.delete(requestId)
+    const subscriber = { requestId, jobId, username, sent: 0 }
+    this.#byRequest.set(requestId, subscriber)
+    this.#byJob.set(jobId, (this.#byJob.get(jobId) ?? new Set<Subscriber>()).add(subscriber))
   }
 
   /** Closes the stream of this request. */
   delete(requestId: number): void {
+    const subscriber = this.#byRequest.get(requestId)
+    if (subscriber === undefined) return
     this.#byRequest.delete(requestId)
+    const ofJob = this.#byJob.get(subscriber.jobId)
+    ofJob?.delete(subscriber)
+    if (ofJob?.size === 0) this.#byJob.delete(subscriber.jobId)
   }
 
   /** Closes the streams about one job. */
   deleteJob(jobId: string): void {
-    for (const [requestId, each] of this.#byRequest) {
-      if (each.jobId === jobId) this.#byRequest.delete(requestId)
-    }
+    for (const { requestId } of this.#byJob.get(jobId) ?? []) this.delete(requestId)
   }
 
   /** Returns the next sequence number of each stream about this job. */
   sequences({ id, user }: { readonly id: string; readonly user: string }): Sequence[] {
-    return [...this.#byRequest.values()]
-      .filter((each) => (each.jobId === id || each.jobId === '*') && maySee(each, user))
+    return [...(this.#byJob.get('*') ?? []), ...(this.#byJob.get(id) ?? [])]
+      .filter((each) => maySee(each, user))
       .map((each) => ({ requestId: each.requestId, seqId: each.sent++ }))
   }
 
@@ -152,11 +162,11 @@ function statusAnswer({ id, name, status, statusMessage }: JobRecord): Answer {
 }
 
 /** Converts a job for a response to the Launcher. `cluster` is the name of the plugin. */
-function reportJob(record: JobRecord, cluster: string): object {
+function reportJob(record: JobRecord, cluster: string, host: string): object {
   const { uid: _, killRequested: __, details, exitCode, pid, ...fields } = record
   return {
     ...details,
-    host: hostname(),
+    host,
     ...fields,
     cluster,
     // The protocol has no null values.
@@ -177,9 +187,17 @@ export function jobsAnswer(
   cluster: string,
   fields: readonly string[],
 ): Answer {
-  const details = JSON.stringify(records.map((record) => record.details))
-  const isTooMuch = records.length > 1 && Buffer.byteLength(details) > ROOM_FOR_DETAILS
+  const isTooMuch = records.length > 1 && !detailsFit(records, fields)
   const shown = isTooMuch ? records.map((record) => ({ ...record, details: {} })) : records
-  const jobs = shown.map((record) => onlyFields(reportJob(record, cluster), fields))
+  const host = hostname()
+  const jobs = shown.map((record) => onlyFields(reportJob(record, cluster, host), fields))
   return { messageType: RESPONSE.jobs, jobs }
+}
+
+function detailsFit(records: readonly JobRecord[], fields: readonly string[]): boolean {
+  let room = ROOM_FOR_DETAILS
+  return records.every(({ details }) => {
+    room -= Buffer.byteLength(JSON.stringify(onlyFields(details, fields)))
+    return room >= 0
+  })
 }

@@ -1,5 +1,14 @@
 import { runningTime } from '../../../system/running-time.ts'
-import { opendirSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs'
+import {
+  closeSync,
+  opendirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  readSync,
+  statSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { kill } from 'node:process'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -62,17 +71,19 @@ interface Known {
   readonly jobId: string | undefined
 }
 
-/** The processes of the last list. Each environment is read only once, because `readLocked` is slow. */
-let listed: ReadonlyMap<number, Known> = new Map()
+/** The processes that were read. Each environment is read only once, because `readLocked` is slow. */
+const listed = new Map<number, Known>()
 
-/** Returns all live processes, without those that exit meanwhile. */
+/** Returns the pids of all processes. */
+export function listPids(): number[] {
+  const pids = new Set(readdirSync('/proc').map(Number).filter(Number.isInteger))
+  for (const pid of listed.keys()) if (!pids.has(pid)) listed.delete(pid)
+  return [...pids]
+}
+
+/** Returns all live processes, without those that exit meanwhile. To search repeatedly, use a `ProcessTable`. */
 export function listProcesses(): Process[] {
-  const found = readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name))
-    .map((name) => readProcess(Number(name), listed.get(Number(name))))
-    .filter((each) => each !== undefined)
-  listed = new Map(found.map(([{ pid }, known]) => [pid, known]))
-  return found.map(([process]) => process)
+  return listPids().flatMap((pid) => readProcess(pid) ?? [])
 }
 
 /** Returns the live process with this pid. */
@@ -131,12 +142,31 @@ export function readProcessFacts(pid: number): ProcessFacts {
   }
 }
 
-/** Returns the tables of TCP sockets in our network namespace, IPv4 then IPv6 (proc_pid_net(5)). */
+/** Returns the listening part of the tables of TCP sockets in our network namespace, IPv4 then IPv6 (proc_pid_net(5)). */
 export function readTcpTables(): string {
   const tables = ['tcp', 'tcp6'].map((name) =>
-    readGone(() => readFileSync(`/proc/self/net/${name}`, 'latin1')),
+    readGone(() => readListening(`/proc/self/net/${name}`)),
   )
   return tables.join('')
+}
+
+/** The beginning of a line about a socket that does not listen. */
+const CONNECTION = /^ *\d+: \S+ \S+ (?!0A)\w\w /m
+
+/** Reads a table up to its first connection. Listening sockets come first, and a busy node has thousands of others. */
+function readListening(file: string): string {
+  const descriptor = openSync(file, 'r')
+  try {
+    const buffer = Buffer.allocUnsafe(16_384)
+    for (let text = ''; ;) {
+      const bytes = readSync(descriptor, buffer)
+      text += buffer.toString('latin1', 0, bytes)
+      const end = text.search(CONNECTION)
+      if (end >= 0 || bytes === 0) return end >= 0 ? text.slice(0, end) : text
+    }
+  } finally {
+    closeSync(descriptor)
+  }
 }
 
 /** Sends a signal. Does nothing if the process has exited or belongs to another account. */
@@ -148,7 +178,9 @@ export function signal(pid: number, name: NodeJS.Signals): void {
   }
 }
 
-function readProcess(pid: number, known: Known | undefined): [Process, Known] | undefined {
+/** Returns the live process with this pid, with its account and its job. */
+export function readProcess(pid: number): Process | undefined {
+  const known = listed.get(pid)
   // A new process may still be in execve(2).
   const read = known ? readGone(() => readFileSync(`/proc/${pid}/stat`)) : readLocked(pid, 'stat')
   const text = read?.toString() ?? ''
@@ -159,7 +191,8 @@ function readProcess(pid: number, known: Known | undefined): [Process, Known] | 
   const addresses = text.slice(text.lastIndexOf(') ')).split(' ').slice(48, 50)
   const program = [stat.startTime, stat.command, owner.uid, ...addresses].join(' ')
   const now = known?.program === program ? known : readKnown(pid, program)
-  return [{ ...stat, uid: owner.uid, jobId: now.jobId }, now]
+  listed.set(pid, now)
+  return { ...stat, uid: owner.uid, jobId: now.jobId }
 }
 
 function readKnown(pid: number, program: string): Known {
@@ -169,43 +202,20 @@ function readKnown(pid: number, program: string): Known {
   return { program: isFinal ? program : undefined, jobId: environ && parseJobId(environ) }
 }
 
-/** How long a list of all processes stays valid, in ms. */
-const FRESH_FOR = 50
-
-/**
- * Lists all processes of the system and shares the result for a short time. When many jobs end at once, each of them
- * checks repeatedly, and reading all of /proc is slow.
- */
-export class ProcessTable {
-  readonly #list: () => readonly Process[]
-  readonly #now: () => number
-  #read: { readonly processes: readonly Process[]; readonly at: number } | undefined
-
-  /** The parameters are for tests. */
-  constructor({ list = listProcesses, now = () => performance.now() } = {}) {
-    this.#list = list
-    this.#now = now
-  }
-
-  /** Returns the current processes. */
-  fresh(): readonly Process[] {
-    const processes = this.#list()
-    // The time after reading, so that a slow result is also used.
-    this.#read = { processes, at: this.#now() }
-    return processes
-  }
-
-  /** Returns the processes as of at most 50 ms ago. Call `fresh` first, because this list may miss new processes. */
-  recent(): readonly Process[] {
-    if (this.#read === undefined || this.#now() - this.#read.at > FRESH_FOR) return this.fresh()
-    return this.#read.processes
-  }
-}
-
 /** The shell that leads a job's session, with the values that it recorded. */
 export interface Leader {
   readonly pid: number
   readonly startTime: number
+}
+
+/** What identifies the processes of a job. */
+export interface JobMarks {
+  readonly id: string
+  /** Null if the job never started, or started before the last boot. */
+  readonly leader: Leader | null
+  readonly uid: number
+  /** The pids in the job's cgroups. */
+  readonly confined: ReadonlySet<number>
 }
 
 /**
@@ -213,17 +223,7 @@ export interface Leader {
  * cgroups, and those with its id in their environment. Jupyter's kernels and terminals, for example, have their own
  * sessions. The id only counts for processes of the job's account, because every user can set it.
  */
-export function processesOfJob(
-  processes: readonly Process[],
-  job: {
-    readonly id: string
-    /** Null if the job never started, or started before the last boot. */
-    readonly leader: Leader | null
-    readonly uid: number
-    /** The pids in the job's cgroups. */
-    readonly confined: ReadonlySet<number>
-  },
-): Process[] {
+export function processesOfJob(processes: readonly Process[], job: JobMarks): Process[] {
   const { leader } = job
   const first = leader === null ? undefined : processes.find(({ pid }) => pid === leader.pid)
   const leaderLives = first !== undefined && first.startTime === leader?.startTime
@@ -251,7 +251,7 @@ export type FindProcesses = () => readonly Process[]
 
 /** How many ms processes have to react to a signal. */
 const LIMIT = 2_000
-/** The time between two checks in ms. It doubles up to the second value, because each check reads all of /proc. */
+/** The time between two checks in ms. It doubles up to the second value, because each check lists /proc. */
 const STEP = 20
 const LONGEST_STEP = 200
 

@@ -1,11 +1,5 @@
 import type { JobPort } from '../../service/job.ts'
-import {
-  listProcesses,
-  type Process,
-  readDescriptors,
-  readProcessFacts,
-  readTcpTables,
-} from './processes.ts'
+import { type Process, readDescriptors, readProcessFacts, readTcpTables } from './processes.ts'
 import { programTitle } from './program-title.ts'
 
 /** A listening TCP socket, from a line of /proc/net/tcp or tcp6. */
@@ -129,8 +123,8 @@ export function findHolders(
 /** A job, as far as the search for its ports needs it. */
 interface PortOwner {
   readonly record: { readonly uid: number }
-  /** Returns the processes of the job. */
-  processes(all: readonly Process[]): Process[]
+  /** Returns the current processes of the job. */
+  processes(): readonly Process[]
 }
 
 /**
@@ -141,9 +135,9 @@ export function servedPorts(job: PortOwner): JobPort[] {
   const { uid } = job.record
   const listeners = readListeners(readTcpTables)
   const wanted = new Set(listeners.filter((each) => each.uid === uid).map(({ inode }) => inode))
-  // Most sessions serve nothing, and reading all of /proc is slow.
+  // Most sessions serve nothing, and a search for processes is slow.
   if (wanted.size === 0) return []
-  const processes = job.processes(listProcesses()).filter((process) => process.uid === uid)
+  const processes = job.processes().filter((process) => process.uid === uid)
   const pids = processes.sort((a, b) => a.startTime - b.startTime).map(({ pid }) => pid)
   const holders = [...findHolders(pids, wanted, readDescriptors)]
   return portsOf(listeners, uid, new Map(holders.map(([inode, pid]) => [inode, namesOf(pid)])))

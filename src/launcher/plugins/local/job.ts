@@ -10,12 +10,12 @@ import type { Command } from './job-command.ts'
 import { type Ending, endingOf, type JobRecord } from '../kit/job-record.ts'
 import type { JobConfinement } from './tracking-cgroups.ts'
 import type { Beginning, JobDirectory } from './job-directory.ts'
+import type { ProcessTable } from '../kit/process-table.ts'
 import {
   type FindProcesses,
+  type JobMarks,
   type Leader,
   type Process,
-  processesOfJob,
-  type ProcessTable,
   readStat,
   signalAll,
   suspend,
@@ -29,6 +29,8 @@ import { finishDrain } from './output-drain.ts'
 const STEP = 20
 /** How long to wait for a job to start before it is reported as Pending, in ms. */
 const START_LIMIT = 5_000
+/** How long a kill waits for the final status, in ms. */
+const END_LIMIT = 5_000
 
 /** The dependencies of `LocalJob`. */
 interface LocalJobParts {
@@ -143,7 +145,7 @@ export class LocalJob {
         this.#record = { ...this.#record, killRequested: true }
         this.#save()
         await this.#sweep('SIGKILL')
-        return this.check()
+        return this.#awaitEnd()
       case 'cancel':
         // If the leader takes the lock first, the job has started.
         this.#allow(status === 'Pending' && this.#parts.directory.forbidBeginning(), operation)
@@ -153,11 +155,20 @@ export class LocalJob {
     }
   }
 
-  /** Returns the processes of the job without its leader. */
-  processes(all: readonly Process[]): Process[] {
+  /** Returns the current processes of the job without its leader. */
+  processes(): Process[] {
+    return this.#parts.table.current(this.marks())
+  }
+
+  /** Returns what identifies the job's processes now. */
+  marks(): JobMarks {
     const { id, uid } = this.#record
-    const confined = this.#parts.confinement.pids()
-    return processesOfJob(all, { id, uid, leader: this.#leader(), confined })
+    return { id, uid, leader: this.#leader(), confined: this.#parts.confinement.pids() }
+  }
+
+  /** True if the status is known to change soon. */
+  get isChanging(): boolean {
+    return this.#leaderGone || this.#record.status === 'Pending'
   }
 
   /** The total memory of the job's processes in bytes; undefined if it is not measured. */
@@ -173,6 +184,16 @@ export class LocalJob {
   /** Deletes the files of the job. */
   remove(): void {
     this.#parts.directory.remove()
+  }
+
+  /** Gives the leader some time to record the end of its killed command. */
+  async #awaitEnd(): Promise<void> {
+    const begin = performance.now()
+    await this.check()
+    while (!this.hasEnded && performance.now() - begin < END_LIMIT) {
+      await delay(STEP)
+      await this.check()
+    }
   }
 
   async #check(): Promise<void> {
@@ -238,9 +259,9 @@ export class LocalJob {
   #processFinder(): FindProcesses {
     let isRepeated = false
     return () => {
-      const all = isRepeated ? this.#parts.table.recent() : this.#parts.table.fresh()
+      const age = isRepeated ? 'recent' : 'fresh'
       isRepeated = true
-      return this.processes(all)
+      return this.#parts.table.current(this.marks(), age)
     }
   }
 

@@ -14,10 +14,14 @@ import { type JobRecord, maySee } from '../kit/job-record.ts'
 import { LocalJob } from './job.ts'
 import { Orphans } from './orphans.ts'
 import { ScratchLock } from '../kit/scratch-lock.ts'
-import { bootId, ProcessTable } from '../kit/processes.ts'
+import { ProcessTable } from '../kit/process-table.ts'
+import { bootId, type Process } from '../kit/processes.ts'
 
-/** The time between two checks of all jobs, in ms. */
+/** The time between two rounds of checks, in ms. */
 const CHECK_EVERY = 250
+/** More jobs than this take turns, but each job is checked within the second number of rounds. */
+const CHECKS_PER_ROUND = 50
+const MOST_ROUNDS = 8
 /** The time between two searches for expired jobs and leftovers, in ms. */
 const EXPIRE_EVERY = 60_000
 
@@ -52,6 +56,7 @@ export class LocalJobs {
   /** The ids of jobs with unreadable records. Their processes are left alone. */
   readonly #unreadable = new Set<string>()
   #knowsAll = false
+  #round = 0
   #timers: NodeJS.Timeout[] = []
 
   /** `expiryMs` is how long ended jobs are kept. */
@@ -80,7 +85,9 @@ export class LocalJobs {
     await this.#lock.take()
     this.#private.prepare()
     const stored = this.#storedIds()
-    for (const id of stored) this.#load(id)
+    const loaded = stored.flatMap((id) => this.#load(id) ?? [])
+    loaded.sort((a, b) => a.record.submissionTime.localeCompare(b.record.submissionTime))
+    for (const { directory, record } of loaded) this.#add(directory, record)
     await Promise.all(this.list().map((job) => this.#recover(job)))
     const stale = this.#private
       .list()
@@ -131,8 +138,14 @@ export class LocalJobs {
 
   /** Returns all jobs, oldest first. */
   list(): LocalJob[] {
-    const key = (job: LocalJob) => job.record.submissionTime
-    return [...this.#jobs.values()].sort((a, b) => key(a).localeCompare(key(b)))
+    return [...this.#jobs.values()]
+  }
+
+  /** Returns each running job with its processes. Reads each process of the system once. */
+  running(): Map<LocalJob, readonly Process[]> {
+    this.#table.scan()
+    const running = this.list().filter(({ record }) => record.status === 'Running')
+    return new Map(running.map((job) => [job, this.#table.lastSeen(job.marks())]))
   }
 
   /** Returns a job if the requesting user may see it. Otherwise throws a PluginError. */
@@ -197,14 +210,15 @@ export class LocalJobs {
     return names.filter((name) => JOB_ID.test(name))
   }
 
-  #load(id: string): void {
+  #load(id: string): { directory: JobDirectory; record: JobRecord } | undefined {
     const directory = new JobDirectory(join(this.#parts.scratchPath, id))
     try {
-      this.#add(directory, directory.load())
+      return { directory, record: directory.load() }
     } catch (error) {
       // Left in place, because its processes are unknown.
       this.#unreadable.add(id)
       this.#parts.log.error({ err: error, job: id }, 'Cannot read the record of a job')
+      return undefined
     }
   }
 
@@ -223,7 +237,8 @@ export class LocalJobs {
   }
 
   #check(): void {
-    for (const job of this.#jobs.values()) if (!job.hasEnded) void job.check()
+    const live = this.list().filter((job) => !job.hasEnded)
+    for (const job of dueJobs(live, this.#round++)) void job.check()
   }
 
   #expire(): void {
@@ -246,4 +261,13 @@ export class LocalJobs {
   #wanted(): ReadonlySet<string> | undefined {
     return this.#knowsAll ? this.#alive() : undefined
   }
+}
+
+/** Returns the jobs to check in a round. Checking a thousand jobs in every round would take most of a processor. */
+export function dueJobs<Job extends Pick<LocalJob, 'isChanging'>>(
+  jobs: readonly Job[],
+  round: number,
+): Job[] {
+  const rounds = Math.min(MOST_ROUNDS, Math.ceil(jobs.length / CHECKS_PER_ROUND))
+  return jobs.filter((job, place) => job.isChanging || place % rounds === round % rounds)
 }

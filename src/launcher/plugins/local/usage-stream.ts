@@ -10,7 +10,6 @@ import {
   countTerminalPrograms,
   cpuPercent,
   cpuSeconds,
-  listProcesses,
   type Process,
   readMemory,
   type UsageSample,
@@ -56,6 +55,7 @@ export class UsageStream {
   async end(job: Pick<JobRecord, 'id' | 'user'>): Promise<void> {
     const sequences = this.#subscribers.sequences(job)
     this.#subscribers.deleteJob(job.id)
+    this.#samples.delete(job.id)
     this.#stopIfUnused()
     await this.#answers.sendToAll(sequences, { messageType: RESPONSE.usage, complete: true })
   }
@@ -82,14 +82,12 @@ export class UsageStream {
   }
 
   #measure(): Map<LocalJob, Answer> {
-    const processes = listProcesses()
-    const running = this.#jobs.list().filter(({ record }) => record.status === 'Running')
-    return new Map(running.map((job) => [job, this.#usage(job, processes)]))
+    const running = [...this.#jobs.running()]
+    return new Map(running.map(([job, processes]) => [job, this.#usage(job, processes)]))
   }
 
-  #usage(job: LocalJob, all: readonly Process[]): Answer {
+  #usage(job: LocalJob, processes: readonly Process[]): Answer {
     const { id } = job.record
-    const processes = job.processes(all)
     const now = { at: performance.now(), cpuSeconds: cpuSeconds(processes) }
     const before = this.#samples.get(id) ?? now
     this.#samples.set(id, now)

@@ -25,7 +25,7 @@ import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.t
 import { LocalJobs } from '../../../../src/launcher/plugins/local/jobs.ts'
 import { needs } from '../../../fixtures/needs.ts'
 import { plainJobs } from './fixtures/plain-jobs.ts'
-import { bootId, listProcesses, readStat } from '../../../../src/launcher/plugins/kit/processes.ts'
+import { bootId, readStat } from '../../../../src/launcher/plugins/kit/processes.ts'
 import { TrackingCgroups } from '../../../../src/launcher/plugins/local/tracking-cgroups.ts'
 import {
   ACCOUNT,
@@ -388,7 +388,7 @@ t.test(
     await until(() => job.record.statusMessage !== '')
     t.match(job.record, { status: 'Running', statusMessage: /limit of 5 processes and threads/ })
     t.match(readFileSync(job.stderr.path, 'utf8'), /[Cc]annot fork|Resource temporarily/)
-    t.ok(job.processes(listProcesses()).length <= 5)
+    t.ok(job.processes().length <= 5)
     await job.control('kill')
     t.notOk(
       existsSync(join(places?.pids ?? '', 'atelier-jobs', job.record.id)),
