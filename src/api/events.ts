@@ -77,10 +77,11 @@ export function eventRoutes(api: Api, parts: EventParts): void {
     const removed = (session: Session) => {
       if (session.user === user) stream.send('removed', { id: session.id })
     }
-    const measured = () => {
-      const items = sessionCache
-        .all()
-        .filter((session) => session.user === user && !isFinal(session.state))
+    const live = () => sessionCache.ofUser(user).filter(({ state }) => !isFinal(state))
+    const measured = (nodes: ReadonlySet<string>) => {
+      const sessions = live()
+      if (!sessions.some(({ node }) => nodes.has(node))) return
+      const items = sessions
         .map((session) => extras.report(session))
         .filter(({ cpuPercent }) => cpuPercent !== null)
         .map((report) => ({ id: report.id, ...reportJson(report) }))
@@ -93,8 +94,7 @@ export function eventRoutes(api: Api, parts: EventParts): void {
     const unlisten = ideWatch.listen((items) => stream.send('ides', { items }))
     const unwatch = watchReachable({
       news: nodeNews,
-      sessions: () =>
-        sessionCache.all().filter((session) => session.user === user && !isFinal(session.state)),
+      sessions: live,
       isReachable: (session) => extras.isReachable(session),
       changed,
     })

@@ -88,7 +88,7 @@ export function buildServices(opened: OpenedNode) {
     ideOf: (name) => ides.get(name),
     placement,
     keepAtMost: () => live.config.sessions.keep_at_most_seconds * 1000,
-    reconcile: () => tasks.hint('reconcile-sessions'),
+    reconcile: (id) => tasks.hint('reconcile-sessions', id),
   })
   const workbenchJobs = new Jobs({
     ...jobServices,

@@ -90,7 +90,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
         isOwn: (session) => session.node === node && !externalClusters.has(session.cluster),
         log,
         limits,
-        again: () => driver.hint('reconcile-sessions'),
+        again: (id) => driver.hint('reconcile-sessions', id),
       }),
       ...externalTasks(opened, { ...parts, limits, hint: (task) => driver.hint(task) }),
       new ReconcileJobs({
@@ -232,10 +232,11 @@ function onSessions({ live, node, joined }: OpenedNode, parts: ChangeParts): voi
     void sessions.withdraw(session).catch(() => undefined)
     if (isFinal(session.state)) forget(session.id)
     // The final measurement is available.
-    if (isFinal(session.state) && session.node === node) tasks.hint('note-usage')
+    if (isFinal(session.state) && session.node === node) tasks.hint('note-usage', session.id)
     if (session.node === node) {
       const isExternal = externalClusters.has(session.cluster)
-      tasks.hint(reconcilerOf(isExternal ? session.cluster : null))
+      if (isExternal) tasks.hint(reconcilerOf(session.cluster))
+      else tasks.hint(reconcilerOf(null), session.id)
     }
     joined.news.emit('changed')
   })

@@ -16,6 +16,7 @@ import type { Log } from '../log.ts'
 import { PeerClient, resolvedByPeers } from '../nodes/peers/peer-client.ts'
 import { SealedHops } from '../nodes/peers/sealed-hops.ts'
 import { follow } from '../launcher/service/live-stream.ts'
+import { sessionOf } from '../sessions/session-jobs.ts'
 import { reconcilerOf } from '../sessions/reconcile-sessions.ts'
 import { WriteActivity } from '../sessions/activity.ts'
 import { ownCommand } from '../system/own-command.ts'
@@ -191,7 +192,10 @@ async function startServices(
   const following = [
     follow(
       (until) => launcher.watch(until),
-      () => tasks.hint('reconcile-sessions'),
+      (job) => {
+        const session = sessionOf(job)
+        if (session !== undefined) tasks.hint('reconcile-sessions', session)
+      },
       stopping.signal,
     ),
     follow(

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Log } from '../log.ts'
 import type { Task } from '../system/task.ts'
 import type { Activity } from './activity.ts'
@@ -93,8 +94,18 @@ export class MarkIdle implements Task {
     this.#parts.watch.look(this.period)
     const sessions = this.#parts.sessionCache.all().filter(({ node }) => node === this.#parts.node)
     await this.#learnUses(sessions.filter(({ cluster }) => cluster !== null))
-    // Run the checks in parallel: an IDE that hangs must not delay the others.
-    await Promise.all(sessions.map((session) => this.#mark(session, signal)))
+    // The checks overlap, because an IDE that hangs must not delay the others. They begin one by one, because a
+    // thousand at once would stall the traffic of all sessions, and then miss their own time limits.
+    const checks: Promise<void>[] = []
+    for (const { id } of sessions) {
+      const session = this.#parts.sessionCache.get(id)
+      if (session?.node !== this.#parts.node) continue
+      const check = this.#mark(session, signal)
+      checks.push(check)
+      // Also keeps an early failure from counting as unhandled.
+      await Promise.race([check.catch(() => undefined), nextTurn()])
+    }
+    await Promise.all(checks)
   }
 
   /** Reads when sessions were last used, because every node serves those on external clusters. */

@@ -54,7 +54,7 @@ interface ReconcileSessionsParts {
   readonly jobs: ReconciledJobs
   readonly limits: () => StepLimits
   readonly log: Log
-  readonly again: () => void
+  readonly again: (id: string) => void
 }
 
 /**
@@ -80,17 +80,19 @@ export class ReconcileSessions implements Task {
   }
 
   /**
-   * Starts the next step of each session that needs one. A long step does not delay other sessions.
+   * Starts the next step of each session that needs one, or only of those with these `ids`. A long step does not delay
+   * other sessions.
    */
-  async activate(signal: AbortSignal): Promise<void> {
-    await this.#orphans.writeBack()
+  async activate(signal: AbortSignal, ids?: ReadonlySet<string>): Promise<void> {
+    if (ids === undefined) await this.#orphans.writeBack()
     // Read the rows first, so that the list of jobs cannot miss the job of a session.
-    const sessions = this.#parts.sessionCache.all().filter((each) => this.#parts.isOwn(each))
+    const sessions = this.#parts.sessionCache.some(ids).filter((each) => this.#parts.isOwn(each))
     const probeKeys = new Set(sessions.map(probeKey))
     for (const known of [this.#askedSince, this.#saves]) {
-      for (const key of known.keys()) if (!probeKeys.has(key)) known.delete(key)
+      for (const key of known.keys())
+        if (isAbout(key, ids) && !probeKeys.has(key)) known.delete(key)
     }
-    const jobs = await this.#parts.jobs.list().catch(async (error: unknown) => {
+    const jobs = await this.#parts.jobs.list(ids).catch(async (error: unknown) => {
       await this.#sayWaiting(sessions)
       throw error
     })
@@ -105,7 +107,7 @@ export class ReconcileSessions implements Task {
         nextStep(session, job, now, since, this.#parts.limits())
       if (step.do !== 'nothing') void this.#take(session, step, signal)
     }
-    await this.#orphans.check(jobs)
+    if (ids === undefined) await this.#orphans.check(jobs)
   }
 
   async #take(session: Session, step: Step, signal: AbortSignal): Promise<void> {
@@ -120,7 +122,7 @@ export class ReconcileSessions implements Task {
       this.#busy.delete(session.id)
     }
     const isChanged = (this.#parts.sessionCache.get(session.id)?.version ?? 0) > session.version
-    if (!signal.aborted && (isChanged || goesOn)) this.#parts.again()
+    if (!signal.aborted && (isChanged || goesOn)) this.#parts.again(session.id)
   }
 
   async #do(session: Session, step: Step, signal: AbortSignal): Promise<void> {
@@ -255,6 +257,10 @@ export class ReconcileSessions implements Task {
  */
 function probeKey({ id, epoch, state }: Pick<Session, 'id' | 'epoch' | 'state'>): string {
   return `${id}.${epoch}.${state}`
+}
+
+function isAbout(key: string, ids: ReadonlySet<string> | undefined): boolean {
+  return ids?.has(key.slice(0, key.indexOf('.'))) ?? true
 }
 
 /**

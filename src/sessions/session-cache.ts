@@ -26,6 +26,7 @@ const TAKE_BACK_MS = 45_000
  */
 export class SessionCache extends EventEmitter<SessionCacheEvents> {
   readonly #sessions = new Map<string, Session>()
+  readonly #byUser = new Map<string, Set<Session>>()
   /** When each session was last updated here, in ms. */
   readonly #learnt = new Map<string, number>()
   /** Ids of removed sessions with the time of removal in ms. Late news must not restore them. */
@@ -47,6 +48,16 @@ export class SessionCache extends EventEmitter<SessionCacheEvents> {
   /** Returns all sessions in no particular order. */
   all(): readonly Session[] {
     return [...this.#sessions.values()]
+  }
+
+  /** Returns those of these sessions that exist. Without `ids`, returns all sessions. */
+  some(ids: ReadonlySet<string> | undefined): readonly Session[] {
+    return ids === undefined ? this.all() : [...ids].flatMap((id) => this.#sessions.get(id) ?? [])
+  }
+
+  /** Returns the sessions of a user in no particular order. */
+  ofUser(user: string): readonly Session[] {
+    return [...(this.#byUser.get(user) ?? [])]
   }
 
   /** Returns the sessions whose rows are missing or behind. */
@@ -82,6 +93,8 @@ export class SessionCache extends EventEmitter<SessionCacheEvents> {
       this.#tombstones.delete(row.id)
       this.#forgotten.delete(row.id)
       this.#sessions.set(row.id, row)
+      if (known !== undefined) this.#unlist(known)
+      this.#byUser.set(row.user, (this.#byUser.get(row.user) ?? new Set<Session>()).add(row))
       this.#learnt.set(row.id, performance.now())
       this.emit('changed', row, known)
     }
@@ -94,8 +107,15 @@ export class SessionCache extends EventEmitter<SessionCacheEvents> {
     const session = this.#sessions.get(id)
     if (session === undefined) return
     this.#sessions.delete(id)
+    this.#unlist(session)
     this.#learnt.delete(id)
     this.emit('removed', session)
+  }
+
+  #unlist(session: Session): void {
+    const own = this.#byUser.get(session.user)
+    own?.delete(session)
+    if (own?.size === 0) this.#byUser.delete(session.user)
   }
 
   #bury(id: string): void {

@@ -8,7 +8,7 @@ import {
   type UsedProgram,
 } from './ides/environments/used-programs.ts'
 import type { Versions } from './ides/environments/versions.ts'
-import { isFinalStatus, type Job, type JobSpec } from '../launcher/service/job.ts'
+import { isFinalStatus, type Job, type JobSpec, STATE_FIELDS } from '../launcher/service/job.ts'
 import type { Launcher } from '../launcher/service/launcher.ts'
 import type { RowCopies } from '../launcher/row-copies.ts'
 import { copyOfSession, runKey, type SessionCopy } from './session-copy.ts'
@@ -16,6 +16,7 @@ import { jobLimits } from './grants.ts'
 import { idePlace, IdeProbe } from './ide-connection.ts'
 import { socketAppears, withScriptInEnvironment } from './ide-start.ts'
 import type { IdeName, Location, Session } from './session.ts'
+import { withinTime } from '../system/within-time.ts'
 import { stripVTControlCharacters } from 'node:util'
 
 const LINES = 40
@@ -109,9 +110,13 @@ export class SessionJobs {
     this.tag = `atelier-session:${parts.cluster}`
   }
 
-  /** Lists the jobs of all sessions that this Launcher knows. */
-  async list(): Promise<readonly SessionJob[]> {
-    return sessionJobs(await this.#parts.launcher.list([this.tag]))
+  /** Lists the jobs of all sessions that this Launcher knows, or of some of them, without the details of their submissions. */
+  async list(ids?: ReadonlySet<string>): Promise<readonly SessionJob[]> {
+    const queries = ids === undefined ? [[]] : [...ids].map((id) => [`session:${id}`])
+    const lists = queries.map((tags) =>
+      this.#parts.launcher.list([this.tag, ...tags], STATE_FIELDS),
+    )
+    return sessionJobs((await Promise.all(lists)).flat())
   }
 
   /** Submits the session's job, only once per epoch even if called repeatedly. */
@@ -258,9 +263,10 @@ export class SessionJobs {
       headersOf: (path) =>
         ide.requestHeaders?.({ prefix, url: `http://localhost${prefix}${path}` }),
     })
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(PROBE_TIMEOUT_MS)])
     try {
-      return await question(ide, probe.probe, prefix, limit)
+      return await withinTime(PROBE_TIMEOUT_MS, signal, (limit) =>
+        question(ide, probe.probe, prefix, limit),
+      )
     } catch {
       return undefined
     } finally {
@@ -272,9 +278,14 @@ export class SessionJobs {
 /** Returns the jobs that run sessions, with their sessions and epochs. */
 export function sessionJobs(jobs: readonly Job[]): readonly SessionJob[] {
   return jobs.flatMap((job) => {
-    const session = tagged(job, 'session')
+    const session = sessionOf(job)
     return session === undefined ? [] : [{ job, session, epoch: epochOf(job) }]
   })
+}
+
+/** Returns the id of the session that a job runs; undefined for other jobs. */
+export function sessionOf(job: Job): string | undefined {
+  return tagged(job, 'session')
 }
 
 function tagged({ tags }: Job, name: string): string | undefined {

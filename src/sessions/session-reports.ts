@@ -43,18 +43,19 @@ interface SessionReportsParts {
 
 /**
  * Provides reports about sessions on all nodes: measured here for this node's own sessions, and at
- * most 20 s old from the nodes that hold the others.
+ * most 20 s old from the nodes that hold the others. Its event names the nodes with new reports.
  */
-export class SessionReports extends EventEmitter<{ measured: [] }> {
+export class SessionReports extends EventEmitter<{ measured: [nodes: ReadonlySet<string>] }> {
   readonly #parts: SessionReportsParts
   readonly #remote = new Map<string, { readonly report: SessionReport; readonly at: number }>()
-  #gathering: NodeJS.Timeout | undefined
+  /** The nodes that have reported since the last event. */
+  #gathered = new Set<string>()
 
   constructor(parts: SessionReportsParts) {
     super()
     this.#parts = parts
     this.setMaxListeners(0)
-    this.#parts.usage.on('measured', () => void this.emit('measured'))
+    this.#parts.usage.on('measured', () => void this.emit('measured', new Set([parts.node])))
   }
 
   /** Returns the current report of a session. */
@@ -83,10 +84,13 @@ export class SessionReports extends EventEmitter<{ measured: [] }> {
     if (this.#parts.sessionCache.get(report.id)?.node !== from) return
     this.#remote.set(report.id, { report, at: performance.now() })
     // Reports about many sessions arrive separately; emit one event for all of them.
-    if (this.#gathering !== undefined) return
-    this.#gathering = setTimeout(() => {
-      this.#gathering = undefined
-      this.emit('measured')
+    const isFirst = this.#gathered.size === 0
+    this.#gathered.add(from)
+    if (!isFirst) return
+    setTimeout(() => {
+      const nodes = this.#gathered
+      this.#gathered = new Set()
+      this.emit('measured', nodes)
     }, GATHER_MS).unref()
   }
 

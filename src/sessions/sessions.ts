@@ -37,7 +37,7 @@ interface SessionsParts {
   readonly externalClusters: Pick<ExternalClusters, 'forSession'>
   /** How long a session can be kept in advance, in ms. */
   readonly keepAtMost: () => number
-  readonly reconcile: () => void
+  readonly reconcile: (id: string) => void
   /** Deletes what a removed session has left in its owner's home directory. */
   readonly removeState?: (session: Session) => Promise<void>
 }
@@ -59,7 +59,7 @@ export class Sessions {
 
   /** Returns the user's sessions, oldest first. */
   listSessions(user: string): readonly Session[] {
-    return inOrder(this.#parts.sessionCache.all().filter((session) => session.user === user))
+    return inOrder(this.#parts.sessionCache.ofUser(user))
   }
 
   /** Returns the sessions of all users, oldest first. */
@@ -121,7 +121,7 @@ export class Sessions {
   ): Promise<StartedSession> {
     const replayed = await this.#once.replay(user, once)
     if (replayed !== undefined) {
-      this.#parts.reconcile()
+      this.#parts.reconcile(replayed.id)
       return { session: replayed, replayed: true }
     }
     const id = newId()
@@ -148,7 +148,7 @@ export class Sessions {
       : this.#parts.placement.placeOn(named, insert))
     // Another request with the same key was faster.
     if (inserted === undefined) return this.startSession(user, wanted, once)
-    this.#parts.reconcile()
+    this.#parts.reconcile(id)
     return { session: inserted, replayed: false }
   }
 
@@ -257,7 +257,7 @@ export class Sessions {
         by === 'owner' ? { stopReason: null } : { stopReason: stoppedBy(by, how), stopCode: by }
       return { desired: wanted, state: 'Stopping', reason: null, ...why }
     })
-    this.#parts.reconcile()
+    this.#parts.reconcile(id)
     return stopped
   }
 
@@ -282,7 +282,7 @@ export class Sessions {
         this.#rows.known(await this.#parts.store.restart(id, session.version, node, grant)),
       )
       if (restarted !== undefined) {
-        this.#parts.reconcile()
+        this.#parts.reconcile(id)
         return restarted
       }
       await this.#rows.readAgain(id)

@@ -130,7 +130,7 @@ export interface MeasuredUse {
 /** The dependencies of `NoteUsage`. */
 interface NoteUsageParts {
   readonly node: string
-  readonly sessionCache: Pick<SessionCache, 'all'>
+  readonly sessionCache: Pick<SessionCache, 'some'>
   readonly usage: Pick<Usage, 'of'>
   readonly unfinished: { note(uses: readonly MeasuredUse[]): Promise<void> }
   /** Returns this node's jobs that have not ended. */
@@ -154,12 +154,12 @@ export class NoteUsage implements Task {
     this.#now = parts.now ?? (() => Date.now())
   }
 
-  /** Writes the measurements once. Values without a new measurement stay unchanged. */
-  async activate(): Promise<void> {
+  /** Writes all measurements once, or those of the sessions with these `ids`. Values without a new measurement stay unchanged. */
+  async activate(_signal?: AbortSignal, ids?: ReadonlySet<string>): Promise<void> {
     const sessions = this.#parts.sessionCache
-      .all()
+      .some(ids)
       .filter((session) => session.node === this.#parts.node && this.#isWanted(session))
-    const jobs = await this.#parts.jobs()
+    const jobs = ids === undefined ? await this.#parts.jobs() : []
     await this.#parts.unfinished.note([
       ...sessions.flatMap((session) => this.#measured('session', session)),
       ...jobs.flatMap((job) => this.#measured('job', job)),

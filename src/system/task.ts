@@ -1,4 +1,8 @@
+import { setMaxListeners } from 'node:events'
 import type { Log } from '../log.ts'
+
+/** With hints about more subjects than this, one complete run is cheaper. */
+const MOST_SUBJECTS = 32
 
 /**
  * A reconciler. It reads the current state itself, so it needs no input and can run at any time and
@@ -6,10 +10,13 @@ import type { Log } from '../log.ts'
  */
 export interface Task {
   readonly name: string
-  /** Maximum time between two runs in ms; hints cause additional runs. */
+  /** Maximum time between two complete runs in ms; hints cause additional runs. */
   readonly period: number
-  /** Does the pending work. The driver never runs it twice at the same time. */
-  activate(signal: AbortSignal): Promise<void>
+  /**
+   * Does the pending work. The driver never runs it twice at the same time. If all hints have named their subjects, such
+   * as sessions, the run may leave out all others. Otherwise each change would cost as much as all of them.
+   */
+  activate(signal: AbortSignal, subjects?: ReadonlySet<string>): Promise<void>
 }
 
 /** Statistics of a task since the start. */
@@ -32,11 +39,13 @@ export class TaskDriver {
 
   constructor({ tasks, log }: { tasks: readonly Task[]; log: Log }) {
     this.#log = log
+    // A task may wait for many sessions at once.
+    setMaxListeners(0, this.#stopping.signal)
     for (const task of tasks) {
       this.#tasks.set(task.name, {
         task,
         active: undefined,
-        again: false,
+        wanted: undefined,
         timer: undefined,
         runs: 0,
         failures: 0,
@@ -50,12 +59,15 @@ export class TaskDriver {
     for (const name of this.#tasks.keys()) this.hint(name)
   }
 
-  /** Runs this task as soon as possible. */
-  hint(name: string): void {
+  /** Runs this task as soon as possible, at least for `subject` if there is one. */
+  hint(name: string, subject?: string): void {
     const running = this.#tasks.get(name)
     if (running === undefined) throw new Error(`there is no task ${name}`)
-    if (running.active) running.again = true
-    else if (!this.#stopping.signal.aborted) running.active = this.#run(running)
+    if (this.#stopping.signal.aborted) return
+    const { wanted = new Set<string>() } = running
+    const isAll = subject === undefined || wanted === 'all' || wanted.size >= MOST_SUBJECTS
+    running.wanted = isAll ? 'all' : wanted.add(subject)
+    running.active ??= this.#run(running)
   }
 
   /** Returns the statistics of all tasks. */
@@ -78,29 +90,30 @@ export class TaskDriver {
 
   async #run(running: Running): Promise<void> {
     const { signal } = this.#stopping
-    clearTimeout(running.timer)
-    do {
-      running.again = false
+    while (running.wanted !== undefined && !signal.aborted) {
+      const subjects = running.wanted === 'all' ? undefined : running.wanted
+      running.wanted = undefined
       running.runs += 1
+      if (subjects === undefined) clearTimeout(running.timer)
       try {
-        await running.task.activate(signal)
-        running.succeededAt = performance.now()
+        await running.task.activate(signal, subjects)
+        if (subjects === undefined) running.succeededAt = performance.now()
       } catch (error) {
         running.failures += 1
         if (!signal.aborted) this.#log.warn({ err: error, task: running.task.name }, 'task failed')
       }
-    } while (running.again && !signal.aborted)
+      if (subjects !== undefined || signal.aborted) continue
+      running.timer = setTimeout(() => this.hint(running.task.name), running.task.period).unref()
+    }
     running.active = undefined
-    if (signal.aborted) return
-    running.timer = setTimeout(() => this.hint(running.task.name), running.task.period)
-    running.timer.unref()
   }
 }
 
 interface Running {
   readonly task: Task
   active: Promise<void> | undefined
-  again: boolean
+  /** What the hints since the beginning of the last run are about. */
+  wanted: 'all' | Set<string> | undefined
   timer: NodeJS.Timeout | undefined
   runs: number
   failures: number

@@ -11,7 +11,7 @@ t.test(
     const task = new NoteUsage({
       node: 'node-1',
       sessionCache: {
-        all: () => [
+        some: () => [
           session({ id: 'own', jobId: 'l1', epoch: 2, state: 'Active' }),
           session({ id: 'unmeasured', jobId: 'l2', state: 'Active' }),
           session({ id: 'elsewhere', jobId: 'l3', node: 'node-2', state: 'Active' }),

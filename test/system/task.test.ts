@@ -51,3 +51,42 @@ t.test('hints during a run cause one more run', async (t) => {
   await driver.stop()
   t.equal(runs, 2)
 })
+
+/** A driver with one task that records the subjects of its runs. Each run waits for `finish`. */
+function recording(period: number) {
+  const runs: (readonly string[] | 'all')[] = []
+  const waiting: (() => void)[] = []
+  const activate = (_signal: AbortSignal, subjects?: ReadonlySet<string>) => {
+    runs.push(subjects === undefined ? 'all' : [...subjects])
+    return new Promise<void>((resolve) => waiting.push(resolve))
+  }
+  const driver = new TaskDriver({ tasks: [{ name: 'task', period, activate }], log: silent })
+  const finish = async () => {
+    waiting.shift()?.()
+    await delay(0)
+  }
+  return { driver, runs, finish }
+}
+
+t.test('a run gets the subjects of its hints, unless one has none or there are many', async (t) => {
+  const { driver, runs, finish } = recording(3_600_000)
+  const many = Array.from({ length: 100 }, (_, index) => `s${index}`)
+  for (const subjects of [['a'], ['b', 'c', 'b'], ['d', undefined, 'e'], many]) {
+    const isFirst = runs.length === 0
+    for (const subject of subjects) driver.hint('task', subject)
+    if (!isFirst) await finish()
+  }
+  t.strictSame(runs, [['a'], ['b', 'c'], 'all', 'all'])
+  await Promise.all([driver.stop(), finish()])
+})
+
+t.test('constant hints about subjects do not postpone the complete run', async (t) => {
+  const { driver, runs, finish } = recording(20)
+  driver.start()
+  while (runs.lastIndexOf('all') === 0) {
+    driver.hint('task', 'a')
+    await finish()
+  }
+  t.strictSame(runs.slice(0, 2), ['all', ['a']])
+  await Promise.all([driver.stop(), finish()])
+})

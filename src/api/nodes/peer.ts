@@ -24,10 +24,10 @@ export interface PeerParts {
 }
 
 /**
- * Interval in ms at which a node sends its reports even without a new measurement. Reports older
- * than 20 s are ignored.
+ * Time in ms after which a node sends its reports even without a new measurement, which usually comes every 5 s.
+ * Reports older than 20 s are ignored.
  */
-const EVERY_MS = 5000
+const EVERY_MS = 6000
 
 /** `/peer/v1/…`: routes for other nodes. All other clients get NOT_FOUND. */
 export function peerRoutes({
@@ -57,6 +57,7 @@ export function peerRoutes({
     // A node without sessions sends nothing; the headers show the listener that the stream is open.
     ctx.flushHeaders()
     const tell = () => {
+      timer.refresh()
       // Skip updates for a peer that reads too slowly instead of buffering them.
       if (lines.writableNeedDrain) return
       lines.write(
