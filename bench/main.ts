@@ -17,6 +17,7 @@ const FULL: Effort = {
   clusterSizes: [3, 10, 30, 50],
   deaths: 6,
   quietSeconds: 12,
+  load: { sizes: [300, 3000], webSockets: 10_000, classSize: 100, idleSeconds: 30 },
 }
 const QUICK: Effort = {
   rounds: 2,
@@ -30,6 +31,7 @@ const QUICK: Effort = {
   clusterSizes: [3, 10],
   deaths: 2,
   quietSeconds: 5,
+  load: { sizes: [30, 300], webSockets: 1000, classSize: 20, idleSeconds: 15 },
 }
 
 const { values, positionals } = parseArgs({

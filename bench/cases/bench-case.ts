@@ -1,4 +1,5 @@
 import type { Contenders } from '../contenders/contenders.ts'
+import type { LoadPlan } from '../many-sessions/load-plan.ts'
 import type { Result } from '../report/result.ts'
 import type { Workplace } from '../workplace.ts'
 
@@ -26,6 +27,7 @@ export interface Effort {
   readonly deaths: number
   /** Seconds to measure each cluster while it is idle. */
   readonly quietSeconds: number
+  readonly load: LoadPlan
 }
 
 /** The resources of a benchmark. */

@@ -10,6 +10,7 @@ import { idleMemoryCase } from './idle-memory-case.ts'
 import { jobStartCase } from './job-start-case.ts'
 import { jobsHistoryCase } from './jobs-history-case.ts'
 import { jobsAtOnceCase } from './jobs-at-once-case.ts'
+import { loadCase } from './load-case.ts'
 import { routableCase } from './routable-case.ts'
 import { routingCase } from './routing-case.ts'
 import { sessionStartCase } from './session-start-case.ts'
@@ -75,4 +76,5 @@ export const CASES: readonly BenchCase[] = [
   routingCase,
   socketMemoryCase,
   gossipCase,
+  loadCase,
 ]

@@ -9,8 +9,10 @@ export async function openWebSocket(
   port: number,
   path: string,
   headers: Readonly<Record<string, string>>,
+  localAddress?: string,
 ): Promise<Socket> {
-  const socket = connect(port, '127.0.0.1').setNoDelay(true)
+  const from = localAddress === undefined ? {} : { localAddress }
+  const socket = connect({ port, host: '127.0.0.1', ...from }).setNoDelay(true)
   const host = `127.0.0.1:${port}`
   const lines = Object.entries({
     host,

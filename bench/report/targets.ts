@@ -202,6 +202,48 @@ const TARGETS: readonly Target[] = [
     value: figure('CPU of a member, largest cluster compared with smallest'),
     holds: (value) => value <= 3,
   },
+  {
+    target: 'cost of a session: grows at most 1.3 times with 10 times the sessions',
+    benchmark: 'load',
+    unit: 'x',
+    value: figure('largest growth of a cost'),
+    holds: (value) => value <= 1.3,
+  },
+  {
+    target: 'WebSockets: those of vanished browsers close, and no other breaks',
+    benchmark: 'load',
+    unit: 'wrong',
+    value: figure('WebSockets that stayed open or broke'),
+    holds: (value) => value === 0,
+  },
+  {
+    target: 'after WebSockets and sessions: at most 1.2 times the heap of before',
+    benchmark: 'load',
+    unit: 'x',
+    value: figure('heap afterwards'),
+    holds: (value) => value <= 1.2,
+  },
+  {
+    target: 'after WebSockets and sessions: at most 30 more descriptors in nine processes',
+    benchmark: 'load',
+    unit: 'more',
+    value: figure('more descriptors afterwards'),
+    holds: (value) => value <= 30,
+  },
+  {
+    target: 'after WebSockets and sessions: at most twice the event-loop delay of before',
+    benchmark: 'load',
+    unit: 'x',
+    value: figure('event-loop delay afterwards'),
+    holds: (value) => value <= 2,
+  },
+  {
+    target: 'a class that starts at once: all sessions answer within a minute',
+    benchmark: 'load',
+    unit: 's',
+    value: figure('class started after'),
+    holds: (value) => value <= 60,
+  },
 ]
 
 /** Compares the results with the targets that apply to them. */
