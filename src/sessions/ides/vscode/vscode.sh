@@ -71,9 +71,6 @@ for own in "${entry%/*}/../lib/vscode/extensions" "${entry%/*}/../../lib/vscode/
   fi
 done
 
-printf %s "$GIVEN_STATIC_FILES" >"$data/static-files.cjs"
-export NODE_OPTIONS="--require \"$data/static-files.cjs\"${NODE_OPTIONS:+ $NODE_OPTIONS}"
-
 cd -- "$home"
 # No authentication is needed, because only the session and the server's group have access to the folder of the socket.
 # Without --disable-proxy, /proxy/<port>/ gives access to every port of the server.
@@ -82,10 +79,11 @@ set -- --socket "$ATELIER_SOCKET" --socket-mode 660 --auth none --disable-proxy 
   --app-name 'VS Code' --config "$data/config.yaml" --user-data-dir "$data" --extensions-dir "$shared/extensions" \
   "$@" "$folder"
 eval "set -- $GIVEN_COMMAND \"\$@\""
+printf %s "$GIVEN_STATIC_FILES" >"$data/static-files.cjs"
 printf %s "$GIVEN_LEAN_PARENT" >"$data/lean-parent.cjs"
 # In NODE_OPTIONS, quotes and backslashes have a meaning.
 case "$data" in
   *[\"\\]*) ;;
-  *) export NODE_OPTIONS="--require \"$data/lean-parent.cjs\"${NODE_OPTIONS:+ $NODE_OPTIONS}" ;;
+  *) export NODE_OPTIONS="--require \"$data/lean-parent.cjs\" --require \"$data/static-files.cjs\"${NODE_OPTIONS:+ $NODE_OPTIONS}" ;;
 esac
 become_ide "$@"
