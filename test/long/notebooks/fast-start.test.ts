@@ -101,7 +101,10 @@ await t.test('later sessions know the export formats without nbconvert', async (
   // With any setting of an exporter, the server asks nbconvert.
   const formats = await (await start(t, 'c.PDFExporter.enabled = True')).json('api/nbconvert')
   t.strictSame(await (await start(t)).json('api/nbconvert'), formats)
-  t.has(formats, { html: { output_mimetype: 'text/html' }, pdf: Object })
+  t.has(formats, {
+    html: { output_mimetype: 'text/html' },
+    pdf: { output_mimetype: 'application/pdf' },
+  })
 
   const later = await start(t)
   t.strictSame(await later.json('api/nbconvert'), formats)
