@@ -226,3 +226,17 @@ t.test(
     })
   },
 )
+
+t.test('a node registers again if a failover has brought back its earlier start', async (t) => {
+  const lease = new NodeLease({
+    store,
+    node: node('restarted'),
+    listening: () => true,
+    log: silent,
+  })
+  const { bootId } = await lease.take()
+  await db.query(
+    `update atelier.nodes set boot_id = 'earlier', started_at = started_at - interval '1 minute' where name = 'restarted'`,
+  )
+  t.match(await lease.renew(), { bootId, leased: true })
+})

@@ -2,7 +2,7 @@ import t from 'tap'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
 import { steadyRequests } from '../../fixtures/clients/steady-requests.ts'
 import { jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
-import { replicatedDatabase } from '../../fixtures/postgres/replicated-database.ts'
+import { replicatedDatabase, sql } from '../../fixtures/postgres/replicated-database.ts'
 import { plainIdesIn, untilTold } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
 import { restart, startTwoNodes, stop, takenBack, usedSession } from './two-nodes.ts'
@@ -13,7 +13,9 @@ t.test('a standby is promoted while it lags', async (t) => {
   const { one, two, user, scripts } = await startTwoNodes(t, { replicated, settings })
   const { db } = replicated
   const drain = (node: string, verb = 'drain') => user.ask('POST', `/api/v1/nodes/${node}/${verb}`)
-  const [stopped, restarted] = [await usedSession(user, one), await usedSession(user, two)]
+  const releaseSchedule = () =>
+    sql(replicated.primary, 'update atelier.schedules set held_until = null')
+  const [stopped, restarted] = await Promise.all([usedSession(user, one), usedSession(user, two)])
 
   // The standby has a job that waits on node-1, and a schedule that is due. Both run on node-2.
   await drain(two.name)
@@ -26,12 +28,12 @@ t.test('a standby is promoted while it lags', async (t) => {
   const scheduled = await scripts.write('scheduled.sh', '')
   const request = { script: scheduled }
   await user.ask('POST', '/api/v1/schedules', { cron: '0 0 1 1 *', missed: 'once', request })
-  for (const node of [one, two]) await node.stop()
-  await db.query(`update atelier.schedules set next_at = date_trunc('year', now(), 'UTC')`)
+  await db.query(
+    `update atelier.schedules set next_at = date_trunc('year', now(), 'UTC'), held_until = now() + interval '1 day'`,
+  )
   await replicated.lag()
-  await db.query('update atelier.nodes set draining = true where name = $1', [one.name])
-  await two.start()
-  await one.start()
+  await drain(one.name)
+  await releaseSchedule()
   await untilJob(user, moved.id, { node: two.name })
   await scripts.release(blocking)
   await untilJob(user, moved.id, { state: 'Finished' })
@@ -46,24 +48,26 @@ t.test('a standby is promoted while it lags', async (t) => {
   const first = await until(submitWithKey)
   await untilJob(user, first, { state: 'Finished' })
   await until(async () => (await scripts.runs(scheduled)) === 1)
-  await stop(user, stopped)
-  await stop(user, restarted)
-  const newestRun = await restart(user, restarted)
-  const later = await usedSession(user, two)
+  await Promise.all([stop(user, stopped), stop(user, restarted)])
+  const [newestRun, later] = await Promise.all([restart(user, restarted), usedSession(user, two)])
   const load = steadyRequests(t, async () => {
     const asked = [later, restarted].map(({ url }) => user.ask('GET', `${url}api/told`))
     const answers = await Promise.all(asked)
     return answers.every(({ status }) => status === 200) ? undefined : JSON.stringify(answers)
   })
-  const pids = [one.pid, two.pid]
 
   // The Launcher that knows the jobs is the last to reach the new primary.
   two.databases.forEach((relay) => relay.cut())
   await replicated.primary.kill()
   await replicated.promote()
+  await releaseSchedule()
   await until(() => one.log().some(({ msg }) => msg.startsWith('new jobs wait until all nodes')))
   await untilJob(user, blocker.id, { state: 'Finished' })
-  t.match(await jobNow(user, moved.id), { state: 'Pending' }, 'the job waits although it has its turn')
+  t.match(
+    await jobNow(user, moved.id),
+    { state: 'Pending' },
+    'the job waits although it has its turn',
+  )
   two.databases.forEach((relay) => relay.heal())
 
   await t.test('sessions continue without a failed request', async (t) => {
@@ -91,13 +95,5 @@ t.test('a standby is promoted while it lags', async (t) => {
     for (const script of [blocking, moving, scheduled, keyed]) {
       t.equal(await scripts.runs(script), 1, script)
     }
-  })
-
-  await t.test('nodes whose rows are from an earlier start keep running', async (t) => {
-    for (const node of [one, two]) {
-      t.ok(node.log().some(({ msg }) => msg.startsWith('the database has forgotten this node')))
-    }
-    for (const pid of pids) t.doesNotThrow(() => process.kill(pid, 0))
-    t.match(await user.start('jupyterlab'), { state: 'Active' })
   })
 })
