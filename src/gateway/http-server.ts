@@ -9,13 +9,15 @@ import {
   STATUS_CODES,
 } from 'node:http'
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:https'
-import type { Socket } from 'node:net'
+import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { AtelierError, type ErrorCode, systemCode } from '../errors.ts'
 import type { PeerTls } from '../nodes/peers/peer-tls.ts'
 
 /** Default timeout for receiving the headers of a request, in ms. */
 const HEAD_MS = 60_000
+/** How long a connection stays open after its last response if the body of the request was not read, in ms. */
+const LINGER_MS = 2000
 /** The first byte of a TLS connection: a handshake record (RFC 8446, 5.1). */
 const HANDSHAKE = 0x16
 const PARSER_ERRORS: Readonly<Record<string, ErrorCode>> = {
@@ -58,9 +60,23 @@ function responsesOf(isOpen: () => boolean): typeof ServerResponse {
     override writeHead(status: number, headers?: Headers): this
     override writeHead(status: number, ...rest: [(string | Headers)?, Headers?]): this {
       if (!isOpen()) this.shouldKeepAlive = false
+      if (this.socket && !this.req.complete && hasBody(this.req)) linger(this.socket, this.req)
       this.onBegin?.(this, status, performance.now() - this.#arrivedAt)
       return super.writeHead(status, ...(rest as [string?, Headers?]))
     }
+  }
+}
+
+/**
+ * Delays the closing of a connection while the body of `request` is incomplete (RFC 9112, 9.6). If a connection closes with
+ * unread data, the kernel resets it and drops the unsent part of the response, such as the reason for refusing an upload.
+ */
+function linger(socket: Socket, request: IncomingMessage): void {
+  // Node's server calls this method after the last response of a connection.
+  socket.destroySoon = () => {
+    if (request.complete) return Socket.prototype.destroySoon.call(socket)
+    socket.end()
+    setTimeout(() => socket.destroy(), LINGER_MS).unref()
   }
 }
 
