@@ -1,8 +1,9 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http'
-import { nextTick } from 'node:process'
+import type { Socket } from 'node:net'
 import type { Dispatcher } from 'undici'
 import { AtelierError, systemCode } from '../../errors.ts'
 import { hasBody } from '../http-server.ts'
+import { afterReads } from './after-reads.ts'
 import { noteSpent } from './spent-buffers.ts'
 import { type Target, upstreamError } from './target.ts'
 
@@ -48,6 +49,9 @@ export class Exchange implements Dispatcher.DispatchHandler {
   #hasFailed = false
   #hasData = false
   #isSuccessful = false
+  #isComplete = false
+  /** The browser's connection while the response is held back; null if an earlier response still uses it. */
+  #corked: Socket | null | undefined
 
   constructor(parts: ExchangeParts) {
     this.#parts = parts
@@ -146,14 +150,25 @@ export class Exchange implements Dispatcher.DispatchHandler {
     response.writeHead(statusCode, headers)
     this.#hasBegun = true
     if (isEmpty) response.end()
-    else nextTick(() => this.#flush())
+    else this.#hold()
   }
 
-  // Send the headers of an event stream before its first event. If the body arrives together with
-  // the headers, send both in one piece.
-  #flush(): void {
+  /** Holds back the response, so that the headers leave in one piece with the data that has arrived with them. */
+  #hold(): void {
+    this.#corked = this.#parts.response.socket
+    this.#corked?.cork()
+    afterReads(() => this.#release())
+  }
+
+  #release(): void {
     const { response } = this.#parts
-    if (!this.#hasData && !response.writableEnded && !response.destroyed) response.flushHeaders()
+    const socket = this.#corked
+    if (socket === undefined) return
+    this.#corked = undefined
+    if (this.#isComplete) response.end()
+    // The browser must get the headers of an event stream before its first event.
+    else if (!this.#hasData && !response.destroyed) response.flushHeaders()
+    socket?.uncork()
   }
 
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
@@ -169,13 +184,16 @@ export class Exchange implements Dispatcher.DispatchHandler {
 
   onResponseEnd(): void {
     if (this.#isSuccessful) this.#parts.onUsed()
-    this.#parts.response.end()
+    this.#isComplete = true
+    if (this.#corked === undefined) this.#parts.response.end()
   }
 
   onResponseError(_controller: unknown, error: unknown): void {
     const { response, onFailed } = this.#parts
-    if (response.writableEnded) return
+    if (response.writableEnded || this.#isComplete) return
     if (this.#hasBegun) {
+      // If no byte of a response arrives, browsers repeat the request.
+      this.#release()
       response.destroy()
       return
     }

@@ -2,7 +2,9 @@ import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { request as httpRequest } from 'node:http'
+import { connect } from 'node:net'
 import { Readable } from 'node:stream'
+import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
@@ -191,4 +193,18 @@ t.test('if the IDE refuses a large upload early, the browser gets its response',
     t.ok(Buffer.concat((await response.toArray()) as Buffer[]).equals(chunk))
     upload.destroy()
   }
+})
+
+t.test('responses to requests that were sent together keep their order', async (t) => {
+  const ide = await upstream(t)
+  const waiting: (() => void)[] = []
+  ide.server.on('request', (request: IncomingMessage, response: ServerResponse) => {
+    waiting.unshift(() => response.end(`<${request.url?.at(-1)}>`))
+    if (waiting.length === 3) for (const respond of waiting) respond()
+  })
+  const { port } = await stage(t, { sessions: [session('one', ide.path)] })
+  const browser = connect(port, '127.0.0.1')
+  const get = (name: string, more = '') => `GET /s/one/${name} HTTP/1.1\r\nHost: h\r\n${more}\r\n`
+  browser.write(get('a') + get('b') + get('c', 'Connection: close\r\n'))
+  t.strictSame((await text(browser)).match(/<.>/g), ['<a>', '<b>', '<c>'])
 })

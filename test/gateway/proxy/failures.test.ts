@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { type IncomingMessage, request as httpRequest, type ServerResponse } from 'node:http'
 import { connect, createServer as createNetServer } from 'node:net'
+import { text } from 'node:stream/consumers'
 import t from 'tap'
 import { ask, echo, session, stage, until, upstream } from './stage.ts'
 import { strictly } from '../../fixtures/strictly.ts'
@@ -63,6 +64,20 @@ t.test('if the IDE interrupts a response, the browser gets a connection error', 
   })
   const { port } = await stage(t, { sessions: [session('one', ide.path)] })
   await t.rejects(ask(port, '/s/one/'), { code: 'ECONNRESET' })
+})
+
+t.test('if the IDE fails right after its headers, the browser still gets them', async (t) => {
+  const broken = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nhi\r\nno size\r\n'
+  const server = createNetServer((socket) => socket.once('data', () => socket.end(broken)))
+  const { path } = await upstream(t, server)
+  const { port } = await stage(t, { sessions: [session('one', path)] })
+  const browser = connect(port, '127.0.0.1')
+  browser.write('POST /s/one/ HTTP/1.1\r\nHost: h\r\nContent-Length: 0\r\n\r\n')
+  t.match(
+    await text(browser),
+    /^HTTP\/1.1 200 .*\r\n2\r\nhi\r\n$/s,
+    'without them, the browser would repeat the request',
+  )
 })
 
 t.test(
