@@ -24,8 +24,7 @@ async function prefetch(ide: string, signal: AbortSignal): Promise<void> {
   const load = async (): Promise<void> => {
     for (const address of left) {
       if (signal.aborted) return
-      // With keepalive, a download continues when the IDE's page replaces this one.
-      const file = await fetch(address, { keepalive: true, priority: 'low', redirect: 'manual' })
+      const file = await fetch(address, { priority: 'low', redirect: 'manual' })
       await file.blob()
     }
   }
