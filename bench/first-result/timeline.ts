@@ -1,5 +1,8 @@
 import type { BrowserContext, Request } from 'playwright-core'
 
+/** Smaller messages of WebSockets are not recorded. */
+const LARGE_MESSAGE_BYTES = 10_000
+
 /** Records the requests and moments of a visit, to find out what the browser waits for. */
 export class Timeline {
   readonly #lines: { readonly at: number; readonly text: string }[] = []
@@ -21,7 +24,14 @@ export class Timeline {
       this.note(`failed: ${new URL(request.url()).pathname}`),
     )
     for (const page of context.pages()) {
-      page.on('websocket', (socket) => this.note(`WebSocket ${new URL(socket.url()).pathname}`))
+      page.on('websocket', (socket) => {
+        this.note(`WebSocket ${new URL(socket.url()).pathname}`)
+        socket.on('framereceived', ({ payload }) => {
+          if (payload.length < LARGE_MESSAGE_BYTES) return
+          const start = String(payload.slice(0, 140)).replaceAll(/[^ -~]/g, '.')
+          this.note(`received ${payload.length} bytes after decompression: ${start}`)
+        })
+      })
     }
   }
 
