@@ -8,6 +8,7 @@ import { Workplace } from './workplace.ts'
 const FULL: Effort = {
   rounds: 3,
   seconds: 4,
+  shortRounds: 13,
   warmUpSeconds: 2,
   warmUpCount: 20_000,
   starts: 25,
@@ -22,6 +23,7 @@ const FULL: Effort = {
 const QUICK: Effort = {
   rounds: 2,
   seconds: 1,
+  shortRounds: 2,
   warmUpSeconds: 1,
   warmUpCount: 5000,
   starts: 8,

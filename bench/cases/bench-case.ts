@@ -9,6 +9,8 @@ export interface Effort {
   readonly rounds: number
   /** Seconds per contender and round. */
   readonly seconds: number
+  /** Number of rounds of requests, messages or transfers. They are short, because the speed of shared processors changes within seconds. */
+  readonly shortRounds: number
   /** Minimum warm-up time per contender, in seconds. */
   readonly warmUpSeconds: number
   /** Number of requests, messages or transfers in a warm-up. A slow contender may stop earlier. */

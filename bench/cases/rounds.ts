@@ -4,6 +4,7 @@ import type { BenchContext, Effort } from './bench-case.ts'
 
 /** Maximum number of warm-up periods to reach the warm-up count. */
 const MOST_WARM_UPS = 4
+const ROUND_SECONDS = 1
 
 /** The result of one measurement of a contender, without the CPU time. `inRounds` adds the CPU time. */
 export interface Measured {
@@ -30,11 +31,11 @@ export async function inRounds(
     say(`warming up ${contender.name}`)
     await warmUp(contender, measure, effort)
   }
-  for (let round = 1; round <= effort.rounds; round++) {
+  for (let round = 1; round <= effort.shortRounds; round++) {
     for (const contender of running) {
       say(`round ${round}: ${contender.name}`)
       const before = usedBy(contender)
-      const { sample, count } = await measured(contender, measure, effort.seconds)
+      const { sample, count } = await measured(contender, measure, ROUND_SECONDS)
       const used = Object.entries(usedBy(contender)).map(([name, after]) => [
         name,
         (after - (before[name] ?? 0)) / count,
