@@ -76,7 +76,10 @@ export class SealedHops {
 
   /** Returns the header value for a forwarded request. Use it once and immediately. */
   seal(line: RequestLine, hop: Pick<Hop, 'session' | 'to' | 'client' | 'relay'>): string {
-    return sealHop(this.#key, line, { ...hop, from: this.#node, hop: 1, time: this.#now() })
+    // No spread here: V8 would create new hidden classes for each request.
+    const { session, to, client, relay } = hop
+    const from = this.#node
+    return sealHop(this.#key, line, { session, to, client, relay, from, hop: 1, time: this.#now() })
   }
 
   /**
