@@ -65,9 +65,11 @@ await t.test('a further JupyterLab loads none of these files', async (t) => {
   const session = await user.start('jupyterlab')
   await page.goto('about:blank')
   line.take()
+  const settings = page.waitForResponse(/\/lab\/api\/settings\?\d/)
   await openLab(session)
   const { bytes, paths } = line.take()
   t.ok(bytes < 3e5, `${bytes} bytes in ${paths.length} requests`)
+  t.equal((await settings).headers()['content-encoding'], 'gzip', 'its largest answer')
   t.strictSame(
     paths.filter((path) => path.startsWith('/ide-files/')),
     [],

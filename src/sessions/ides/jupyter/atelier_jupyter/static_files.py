@@ -22,8 +22,9 @@ MOST_FILES = 3000
 CORE = re.compile(r"\w+_core\.([0-9a-f]+)\.js")
 # Proxies limit the size of headers.
 MOST_PRELOADS = 16
-# Large answers without secrets, whose compression saves more time than it takes.
-COMPRESSED = ("static/atelier-files/", "lab/api/themes/", "lab/extensions/", "lsp/status")
+# Large answers whose compression saves more time than it takes. None repeats a part of its request beside a secret, which
+# would let the compressed size reveal the secret (BREACH).
+COMPRESSED = ("static/atelier-files/", "lab/api/settings", "lab/api/themes/", "lab/extensions/", "lsp/status")
 
 # The folders that pages have got, by id: the path and the state of each file.
 folders = {}
