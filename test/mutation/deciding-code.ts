@@ -1,0 +1,32 @@
+const inside = (folder: string, names: string) => names.split(/\s+/).map((name) => folder + name)
+
+/** The code whose defects would cost users their work or privacy. `npm run mutate` takes the name of an area. */
+export const DECIDING_CODE: Readonly<Record<string, readonly string[]>> = {
+  access: [
+    ...inside(
+      'src/auth/',
+      `account-access.ts api-token.ts api-tokens.ts app-passes.ts arrivals.ts bearer.ts clients.ts credentials.ts
+       epoch-fence.ts first-accounts.ts session-access.ts sign-ins.ts sign-outs.ts token-connections.ts users/
+       openid/identity.ts openid/logout-token.ts openid/renew-claims.ts saml/assertion.ts saml/response.ts`,
+    ),
+    'src/gateway/proxy/route.ts',
+    'src/sessions/app-sharing.ts',
+    'src/sessions/run-as.ts',
+  ],
+  audit: ['src/audit/'],
+  sessions: inside(
+    'src/sessions/',
+    `next-step.ts reconcile-sessions.ts idle-sessions.ts idle-watch.ts external/next-external-step.ts
+     helper/next-helper-step.ts`,
+  ),
+  jobs: inside(
+    'src/jobs/',
+    'next-job-step.ts job-steps.ts job-runs.ts reconcile-jobs.ts rescue-jobs.ts submit-again-within.ts',
+  ),
+  'take-back': [
+    ...inside('src/jobs/', 'job-copy.ts job-orphans.ts orphan-job-step.ts take-back-jobs.ts'),
+    ...inside('src/sessions/', 'orphan-step.ts session-copy.ts session-orphans.ts'),
+    'src/launcher/row-copies.ts',
+    'src/nodes/take-over.ts',
+  ],
+}
