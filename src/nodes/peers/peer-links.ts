@@ -54,16 +54,16 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
   /** Returns a node that can forward requests to `name`, which this node cannot reach. */
   relayTo(name: string): Relay | undefined {
     const { local } = this.#membership
-    return this.#membership.members().find(
-      (member) =>
-        member.name !== name &&
-        member.name !== local.name &&
-        member.state === 'alive' &&
-        // Other versions may refuse relayed requests.
-        member.meta.version === local.meta.version &&
-        member.meta.unreachable?.includes(name) !== true &&
-        !this.#cutSince.has(member.name),
-    )
+    return this.#membership
+      .members()
+      .find(
+        (member) =>
+          member.name !== name &&
+          member.name !== local.name &&
+          member.state === 'alive' &&
+          member.meta.unreachable?.includes(name) !== true &&
+          !this.#cutSince.has(member.name),
+      )
   }
 
   /** Checks all members, also failed ones, whose connections must be closed. */

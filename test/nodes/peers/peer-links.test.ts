@@ -47,12 +47,12 @@ t.test('a node that cannot be connected to is announced once, until it is back',
   t.equal(logged.length, 2)
 })
 
-t.test('only a running node of this version that reaches the other one can relay', async (t) => {
+t.test('a running node of any version can relay if it reaches the other one', async (t) => {
   const cases: [changes: Partial<Member>, canRelay: boolean][] = [
     [{}, true],
     [{ state: 'leaving' }, false],
     [{ state: 'failed' }, false],
-    [{ meta: { ...META, version: '0.0.1' } }, false],
+    [{ meta: { ...META, version: '0.0.1' } }, true],
     [{ meta: { ...META, unreachable: ['b'] } }, false],
   ]
   for (const [changes, canRelay] of cases) {
