@@ -1,20 +1,23 @@
 // Compiles the tests and the sources that they import to JavaScript below .tap/js, one file for each. A loader in each process would
 // take longer than most tests. Each module keeps the URL of its source, so it finds the files beside it.
+import { createHash } from 'node:crypto'
 import {
+  existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
+  rmSync,
   statSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 
 const SOURCES = ['cluster', 'src', 'test', 'bench', 'docs', 'deb']
 
-const PROJECT = fileURLToPath(new URL('../..', import.meta.url))
+export const PROJECT = resolve(fileURLToPath(new URL('../..', import.meta.url)))
 let compiling
 
 /** Compiles the project and imports one of its TypeScript files, for scripts that run without a loader. */
@@ -26,7 +29,15 @@ export async function importSource(file) {
 /** Compiles all files that have changed since the last run. */
 async function compile(project) {
   const target = join(project, '.tap', 'js')
-  mkdirSync(target, { recursive: true })
+  // The compiled files name their sources, so those of a copied or moved project would test the old folder.
+  const mark = join(
+    target,
+    `for-${createHash('sha256').update(project).digest('hex').slice(0, 16)}`,
+  )
+  if (!existsSync(mark)) {
+    rmSync(target, { recursive: true, force: true })
+    mkdirSync(mark, { recursive: true })
+  }
   const stale = SOURCES.flatMap((folder) =>
     readdirSync(join(project, folder), { recursive: true }).map((file) => join(folder, file)),
   ).filter((file) => /\.tsx?$/.test(file) && isStale(join(project, file), compiled(project, file)))
