@@ -1,6 +1,8 @@
 # Two images of Atelier, for a cluster of containers or Kubernetes. Build them in this folder:
-#   docker build --target atelier --tag atelier .      the node and the Launcher, without IDEs
-#   docker build --target sessions --tag atelier-sessions .   the same, with JupyterLab, VS Code, RStudio, Python and R
+#   VERSION=$(packaging/version.sh)
+#   docker build --build-arg BUILD_VERSION=$VERSION --target atelier --tag atelier:$VERSION .
+#   docker build --build-arg BUILD_VERSION=$VERSION --target sessions --tag atelier-sessions:$VERSION .
+# The first has the node and the Launcher, the second also JupyterLab, VS Code, RStudio, Python and R.
 # Both run as the account atelier (uid 1000) and write only to /var/lib/atelier, /home and /tmp.
 ARG NODE_IMAGE=docker.io/library/node:24-bookworm-slim
 ARG DEBIAN_IMAGE=docker.io/library/debian:bookworm-slim
@@ -13,6 +15,8 @@ WORKDIR /build
 COPY package.json package-lock.json ./
 RUN npm ci --no-audit --no-fund
 COPY . .
+# The build sees no Git history. Without this argument, the version ends in "unknown" instead of the commit.
+ARG BUILD_VERSION=
 # The Debian package has the program at the same paths as on servers, with its own Node.
 RUN node build.js && node deb/build.js / && dpkg-deb --extract /atelier_*.deb /program
 

@@ -1,6 +1,6 @@
 // Builds dist/ from the sources: the server with esbuild, the pages with vite. With --if-stale, builds only parts that are older than
 // their sources. Does not check types; npm run check does.
-import { spawnSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import {
   cpSync,
   existsSync,
@@ -113,6 +113,11 @@ const inlinedFiles = {
 /** The licenses of the bundled packages, which this file and vite write with one heading for each package. */
 const licenseFiles = ['dist/src/licenses.md', 'dist/web/licenses.md']
 
+const versionFile = join(root, 'dist/src/version.txt')
+const version = execFileSync('sh', [join(root, 'packaging/version.sh')], {
+  encoding: 'utf8',
+}).trim()
+
 const parts = [
   {
     name: 'server',
@@ -184,10 +189,13 @@ const parts = [
     },
   },
   {
-    name: 'list of bundled packages',
-    sources: () => [...licenseFiles, 'package.json'],
+    name: 'version and the list of bundled packages',
+    sources: () => licenseFiles,
     stamp: 'dist/.list-built',
+    hasChanged: () =>
+      !existsSync(versionFile) || readFileSync(versionFile, 'utf8') !== `${version}\n`,
     async build() {
+      writeFileSync(versionFile, `${version}\n`)
       const text = JSON.stringify(billOfMaterials(), undefined, 2)
       writeFileSync(join(root, 'dist/src/atelier.cdx.json'), `${text}\n`)
     },
@@ -251,17 +259,17 @@ function billOfMaterials() {
       components.set(purl, { type: 'library', name, version, purl, licenses })
     }
   }
-  const { name, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   return {
     bomFormat: 'CycloneDX',
     specVersion: '1.6',
     version: 1,
-    metadata: { component: { type: 'application', name, version } },
+    metadata: { component: { type: 'application', name: 'atelier', version } },
     components: [...components.values()],
   }
 }
 
-function isStale({ sources, stamp }) {
+function isStale({ sources, stamp, hasChanged }) {
+  if (hasChanged?.()) return true
   const built = statSync(join(root, stamp), { throwIfNoEntry: false })?.mtimeMs
   return built === undefined || sources().some((file) => statSync(join(root, file)).mtimeMs > built)
 }

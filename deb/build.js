@@ -4,32 +4,25 @@ import { execFileSync } from 'node:child_process'
 import {
   chmodSync,
   cpSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
-  renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
+import { PROJECT as project, putPackage } from '../packaging/npm-package.js'
+import { putNode } from '../packaging/shipped-node.js'
 
-/** Debian 12 has only Node 18. */
-const NODE = '24.24.0'
-/** The installation of VS Code needs npm. New servers have none, and Debian's npm depends on hundreds of packages. */
-const NPM = '11.21.3'
 /** Files of koffi that no program loads: its sources, its manual, and the library for musl. */
 const SUPERFLUOUS =
   /\/(doc|lib|vendor|abi|musl_\w+|cnoke\.cjs|trampolines\.cjs|CMakeLists\.txt|[^/]+\.(md|cc|hh|inc|def|d\.ts))$/
 const ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' }
 
-const project = dirname(dirname(fileURLToPath(import.meta.url)))
-const { version } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'))
 const architecture = ARCHITECTURES[process.arch]
 if (architecture === undefined)
   throw new Error(`The package supports x64 and arm64, but this machine has ${process.arch}.`)
@@ -40,10 +33,12 @@ const stage = mkdtempSync(join(tmpdir(), 'atelier-deb-'))
 try {
   const root = join(stage, 'root')
   const program = join(root, 'usr/lib/atelier')
-  putProgram(program)
-  putNode(program)
-  putSystemFiles(root, program)
-  putControl(root)
+  // Debian sorts a version with ~ before the same version without it, as SemVer does with a hyphen.
+  const version = putPackage(program).replace('-', '~')
+  adaptProgram(program)
+  putNode(join(program, 'node'))
+  putSystemFiles(root, program, version)
+  putControl(root, version)
   const file = join(process.argv[2] ?? project, `atelier_${version}_${architecture}.deb`)
   run('dpkg-deb', ['--root-owner-group', '-Zzstd', '--build', root, file], {
     SOURCE_DATE_EPOCH: String(time),
@@ -53,51 +48,22 @@ try {
   rmSync(stage, { recursive: true, force: true })
 }
 
-/** Unpacks the tarball of npm and adds koffi. The package needs a Postgres server, so it has no built-in one. */
-function putProgram(program) {
-  run('npm', ['pack', '--silent', '--pack-destination', stage])
-  mkdirSync(program, { recursive: true })
-  unpack(join(stage, `atelier-${version}.tgz`), program)
+/** Adds koffi to the files of the npm package. The Debian package needs a Postgres server, so it has no built-in one. */
+function adaptProgram(program) {
   for (const name of ['koffi', `@koromix/koffi-linux-${process.arch}`]) {
     cpSync(join(project, 'node_modules', name), join(program, 'node_modules', name), {
       recursive: true,
       filter: (path) => !SUPERFLUOUS.test(path),
     })
   }
-  for (const name of ['LICENSE', 'README.md']) rmSync(join(program, name))
+  rmSync(join(program, 'LICENSE'))
   // The command runs this file with the package's own Node, not with one in PATH.
   const main = join(program, 'dist/src/main.js')
   writeFileSync(main, readFileSync(main, 'utf8').replace(/^#!.*\n/, ''))
   chmodSync(main, 0o644)
 }
 
-/** Adds Node and npm, in the folders where every installation of Node has them. */
-function putNode(program) {
-  const node = join(program, 'node')
-  const npm = join(node, 'lib/node_modules/npm')
-  mkdirSync(npm, { recursive: true })
-  unpack(fetched(`node-linux-${process.arch}`, NODE), node, ['package/bin/node', 'package/LICENSE'])
-  unpack(fetched('npm', NPM), npm)
-  for (const name of ['docs', 'man']) rmSync(join(npm, name), { recursive: true })
-  symlinkSync('../lib/node_modules/npm/bin/npm-cli.js', join(node, 'bin/npm'))
-  // The server's settings for npm, such as its registry. By default, npm would look for this file below our folder.
-  writeFileSync(join(npm, 'npmrc'), 'globalconfig = /etc/npmrc\n')
-}
-
-/** Returns the tarball of an npm package. Downloads it only once. */
-function fetched(name, version) {
-  const kept = join(project, 'node_modules/.cache/atelier-deb')
-  const tarball = join(kept, `${name}-${version}.tgz`)
-  mkdirSync(kept, { recursive: true })
-  if (!existsSync(tarball)) {
-    run('npm', ['pack', '--silent', `${name}@${version}`, '--pack-destination', stage])
-    cpSync(join(stage, `${name}-${version}.tgz`), `${tarball}.new`)
-    renameSync(`${tarball}.new`, tarball)
-  }
-  return tarball
-}
-
-function putSystemFiles(root, program) {
+function putSystemFiles(root, program, version) {
   const put = (from, to, mode = 0o644) => {
     mkdirSync(dirname(join(root, to)), { recursive: true })
     cpSync(from, join(root, to), { recursive: true })
@@ -110,20 +76,22 @@ function putSystemFiles(root, program) {
   put(join(here, 'needrestart.conf'), 'etc/needrestart/conf.d/atelier.conf')
   put(join(here, 'lintian-overrides'), 'usr/share/lintian/overrides/atelier')
   put(join(project, 'LICENSE'), 'usr/share/doc/atelier/copyright')
-  put(join(project, 'CHANGELOG.md'), 'usr/share/doc/atelier/CHANGELOG.md')
-  put(join(project, 'atelier.example.toml'), 'usr/share/doc/atelier/atelier.example.toml')
+  // The files themselves stay with the program, because small systems leave out /usr/share/doc.
+  for (const path of ['CHANGELOG.md', 'atelier.example.toml', 'docs']) {
+    symlinkSync(`../../../lib/atelier/${path}`, join(root, 'usr/share/doc/atelier', path))
+  }
+  // A copy, because dpkg does not replace the folder of an earlier release with a link.
   put(
     join(project, 'docs/examples/create-account.sh'),
     'usr/share/doc/atelier/examples/create-account.sh',
     0o755,
   )
-  rmSync(join(program, 'docs'), { recursive: true })
   const compressed = (text, to) => {
     mkdirSync(dirname(join(root, to)), { recursive: true })
     writeFileSync(join(root, to), gzipSync(text, { level: 9 }))
   }
   compressed(readFileSync(join(here, 'atelier.1')), 'usr/share/man/man1/atelier.1.gz')
-  compressed(changelog(), 'usr/share/doc/atelier/changelog.gz')
+  compressed(changelog(version), 'usr/share/doc/atelier/changelog.gz')
   for (const entry of readdirSync(join(project, 'systemd'), { withFileTypes: true })) {
     const folder = entry.isDirectory() ? 'usr/lib' : 'usr/lib/systemd/system'
     put(join(project, 'systemd', entry.name), join(folder, entry.name))
@@ -139,7 +107,7 @@ function putSystemFiles(root, program) {
 }
 
 /** Returns the changelog in the format of Debian, which names only the version. */
-function changelog() {
+function changelog(version) {
   const [, maintainer] = /^Maintainer: (.*)$/m.exec(
     readFileSync(join(project, 'deb/control'), 'utf8'),
   )
@@ -152,7 +120,7 @@ function changelog() {
 `
 }
 
-function putControl(root) {
+function putControl(root, version) {
   // The result must not depend on the umask of the user who builds the package.
   run('chmod', ['-R', 'u=rwX,go=rX', root])
   const control = join(root, 'DEBIAN')
@@ -174,10 +142,6 @@ function putControl(root) {
     chmodSync(join(control, name), 0o755)
   }
   run('chmod', ['go=rX', control])
-}
-
-function unpack(tarball, target, members = []) {
-  run('tar', ['-xzf', tarball, '-C', target, '--strip-components=1', '--no-same-owner', ...members])
 }
 
 /** Returns the time of the last commit in seconds, or the current time in a folder without Git history. */

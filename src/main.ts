@@ -3,19 +3,19 @@
 // cli/.
 import { readFileSync } from 'node:fs'
 import { homedir, userInfo } from 'node:os'
-import { dirname } from 'node:path'
+import { resolve } from 'node:path'
 import { isatty } from 'node:tty'
 import { fileURLToPath } from 'node:url'
 import type { ParentChannel } from './cli/context.ts'
 import { runCommand } from './cli/run-command.ts'
 
-const packageFile = fileURLToPath(new URL('../../package.json', import.meta.url))
-const { version } = JSON.parse(readFileSync(packageFile, 'utf8')) as { version: string }
+const version = readFileSync(new URL('version.txt', import.meta.url), 'utf8').trim()
 const terminals = [0, 1, 2].filter((descriptor) => isatty(descriptor))
 
 // npm runs scripts in the package's folder, but users mean paths relative to the folder where they called npm.
 const { npm_package_name: scriptOf, INIT_CWD: calledIn } = process.env
-const isOwnScript = scriptOf === 'atelier' && process.cwd() === dirname(packageFile)
+const packageFolder = resolve(fileURLToPath(new URL('../..', import.meta.url)))
+const isOwnScript = scriptOf === 'atelier' && process.cwd() === packageFolder
 if (isOwnScript && calledIn !== undefined) process.chdir(calledIn)
 
 function isTerminalGone(): boolean {

@@ -7,7 +7,7 @@ import type { Config } from '../config.ts'
 import { openToAll } from '../system/open-to-all.ts'
 
 /** The files whose times and sizes identify a build. */
-const STAMPS = ['package.json', 'dist/.server-built', 'dist/.pages-built']
+const STAMPS = ['package.json', 'dist/.server-built', 'dist/.pages-built', 'dist/src/version.txt']
 
 /** The link to the current copy. */
 const CURRENT = 'current'

@@ -12,15 +12,18 @@ const NEEDED = [
   'LICENSE',
 ]
 const PLACES = [
+  'CHANGELOG.md',
   'LICENSE',
   'README.md',
   'docs',
   'atelier.example.toml',
   'package.json',
   'nginx',
+  'prometheus',
   'systemd',
   'dist/.pages-built',
   'dist/.server-built',
+  'dist/docs',
   'dist/src',
   'dist/web',
 ]

@@ -1,12 +1,13 @@
 // Tests the npm tarball, unpacked next to its dependencies. The long tests install it with npm.
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { type SessionAnswer, signIn } from '../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../fixtures/atelier.ts'
 import { placePlainIde, told } from '../fixtures/sessions/plain-ide.ts'
 import { placePreparedServer } from '../fixtures/hosts/prepared-server.ts'
+import { pathsInManual } from './paths-in-manual.ts'
 import { PROJECT, tarballName } from './tarball-contents.ts'
 
 const { dependencies, optionalDependencies } = JSON.parse(
@@ -44,6 +45,18 @@ t.test('the tarball depends only on packages with native binaries', async (t) =>
     }
     t.notMatch(urls.join(' '), 'pkg:npm/tap@', 'it leaves out the tools for development')
   })
+
+  await t.test(
+    'it has the manual, and all files of the program that the manual names',
+    async (t) => {
+      const paths = pathsInManual().filter((path) => !path.startsWith('/'))
+      t.ok(paths.includes('prometheus/') && paths.includes('docs/slurm.md'))
+      t.strictSame(
+        paths.filter((path) => !existsSync(join(place, 'package', path))),
+        [],
+      )
+    },
+  )
 
   await t.test('it starts sessions', async (t) => {
     const session: SessionAnswer = await user.start('jupyterlab')

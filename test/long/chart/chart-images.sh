@@ -1,6 +1,7 @@
 #!/bin/bash
 # Builds the images for the tests of the Helm chart, and loads them into the Kubernetes for tests. Needs root. The arguments are:
 #   atelier, sessions  a target of the Dockerfile, as localhost/atelier-test/TARGET:1. It is built each time, with cached layers.
+#                      The image atelier also gets the version of the build as a tag.
 #   a commit           the target atelier of that release, as localhost/atelier-test/atelier:COMMIT. It is built once.
 # The script uses no image registry. It makes stand-ins for three published images once: Debian, Node and Postgres.
 set -euo pipefail
@@ -107,9 +108,11 @@ ides=localhost/atelier-test/ides:${recipe:0:12}
 
 build() { own bud --quiet --isolation chroot --pull-never "${options[@]}" --tag "$@" >/dev/null; }
 
+containerd=(ctr --address "$cache/run/containerd.sock" --namespace k8s.io images)
+
 # Loads an image into the cluster, unless it is there. An archive of gigabytes would delay each start of the cluster instead.
 load() {
-  local id containerd=(ctr --address "$cache/run/containerd.sock" --namespace k8s.io images)
+  local id
   id=$(own inspect --type image --format '{{.FromImageID}}' "$1")
   if [ -n "$("${containerd[@]}" list --quiet "name==$1,labels.built==$id")" ]; then return; fi
   own push --quiet "$1" "docker-archive:$work/image.tar:$1"
@@ -118,13 +121,14 @@ load() {
   rm "$work/image.tar"
 }
 
+version=$(cat dist/src/version.txt)
 for wanted; do
   name=localhost/atelier-test/$wanted:1
   case $wanted in
-    atelier) build "$name" --target atelier . ;;
+    atelier) build "$name" --target atelier --build-arg "BUILD_VERSION=$version" . ;;
     sessions)
       have "$ides" || build "$ides" --target ides .
-      build "$name" --target sessions --build-arg "IDES_IMAGE=$ides" .
+      build "$name" --target sessions --build-arg "IDES_IMAGE=$ides" --build-arg "BUILD_VERSION=$version" .
       ;;
     *)
       name=localhost/atelier-test/atelier:$wanted
@@ -136,4 +140,5 @@ for wanted; do
       ;;
   esac
   load "$name"
+  [ "$wanted" != atelier ] || "${containerd[@]}" tag --force "$name" "${name%:1}:$version" >/dev/null
 done

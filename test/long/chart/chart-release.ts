@@ -8,6 +8,7 @@ import type { Test } from 'tap'
 import type { Examined } from '../../../src/monitoring/doctor/examine.ts'
 import { signIn } from '../../fixtures/api.ts'
 import type { ApiUser } from '../../fixtures/api.ts'
+import { builtVersion } from '../../fixtures/hosts/built-package.ts'
 import { realKubernetes } from '../../fixtures/kubernetes/cluster.ts'
 
 const PROJECT = fileURLToPath(new URL('../../..', import.meta.url))
@@ -63,6 +64,20 @@ export class Release {
       this.#folder,
     ])
     return join(this.#folder, 'helm/atelier')
+  }
+
+  /** Packages the chart with the version of this build, as the manual says, and returns its file. */
+  async packagedChart(): Promise<string> {
+    const version = builtVersion()
+    const versions = ['--version', version, '--app-version', version]
+    await this.#run('helm', [
+      'package',
+      join(PROJECT, 'helm/atelier'),
+      ...versions,
+      '-d',
+      this.#folder,
+    ])
+    return join(this.#folder, `atelier-${version}.tgz`)
   }
 
   /** Offers a new folder of this machine as a volume, with the name of the namespace as its class. Returns the folder. */

@@ -8,7 +8,7 @@ import { CLIENT, startIdentityProvider } from '../../fixtures/identity/identity-
 import { steadyLoad } from '../../fixtures/clients/steady-load.ts'
 import { RStudioPage } from '../../fixtures/sessions/rstudio-page.ts'
 import { MACHINE, Release } from './chart-release.ts'
-import { nextCell, openNotebook, run } from './notebook-cells.ts'
+import { nextCell, openNotebook, run } from '../../fixtures/sessions/notebook-cells.ts'
 
 const IMAGE = 'localhost/atelier-test/atelier'
 

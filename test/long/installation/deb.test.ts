@@ -1,14 +1,16 @@
-import { mkdtemp, rm } from 'node:fs/promises'
-import { join } from 'node:path'
+import { copyFile, mkdtemp, rm } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
 import t from 'tap'
 import type { SessionAnswer } from '../../fixtures/api.ts'
 import { TEST_CACHE } from '../../fixtures/cache.ts'
-import { builtPackage, newerPackage } from '../../fixtures/hosts/built-package.ts'
+import { builtPackage, builtVersion } from '../../fixtures/hosts/built-package.ts'
 import { debianHost } from '../../fixtures/hosts/debian-host.ts'
 import { network } from '../../fixtures/network/network.ts'
+import { LAST_RELEASE } from '../../fixtures/releases/releases.ts'
 import { placePlainIde } from '../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../fixtures/until.ts'
 import { strictly } from '../../fixtures/strictly.ts'
+import { pathsInManual } from '../../packages/paths-in-manual.ts'
 
 const NODE = '/usr/lib/atelier/node/bin/node'
 const UNITS = 'atelier-launcher.service atelier.socket atelier.service'
@@ -20,8 +22,9 @@ const DATABASE = `
 const place = await mkdtemp(join(TEST_CACHE, 'deb-'))
 t.teardown(() => rm(place, { recursive: true }))
 const ides = await placePlainIde(place, NODE)
-const first = await builtPackage(place)
-const second = await newerPackage(first, place)
+const built = await builtPackage(place)
+const released = join(place, 'released.deb')
+await copyFile(LAST_RELEASE.package, released)
 const { hosts } = network(t, 1)
 const [host] = hosts
 if (!host) throw new Error('the network has no host')
@@ -49,12 +52,12 @@ const sessions = async () => {
 let ide = ''
 
 t.test('the package passes lintian', async (t) => {
-  const checked = await debian.run(`lintian --allow-root --fail-on error,warning ${first}`)
+  const checked = await debian.run(`lintian --allow-root --fail-on error,warning ${built}`)
   t.strictSame(checked, { code: 0, stdout: '', stderr: '' })
 })
 
 t.test('a new installation waits for its configuration without failed units', async (t) => {
-  t.match(await inside(`apt-get install -y ${first}`), /waits for its configuration/)
+  t.match(await inside(`apt-get install -y ${built}`), /waits for its configuration/)
   t.equal((await debian.run(`systemctl is-active ${UNITS}`)).stdout, 'inactive\n'.repeat(3))
   t.equal(await inside('systemctl list-units --failed --no-legend "atelier*"'), '')
   t.match(await inside('atelier config check'), /./)
@@ -62,6 +65,11 @@ t.test('a new installation waits for its configuration without failed units', as
     code: 1,
     stderr: /Set database.url to your own Postgres/,
   })
+})
+
+t.test('the package has all files that the manual names', async (t) => {
+  const paths = pathsInManual().map((path) => resolve('/usr/lib/atelier', path))
+  t.equal(await inside(`for path in ${paths.join(' ')}; do [ -e $path ] || echo $path; done`), '')
 })
 
 t.test('the configured installation runs sessions', async (t) => {
@@ -81,20 +89,26 @@ EOF`)
   t.notMatch(log, /^\(node:\d+\)/m, 'Node logs no warnings')
 })
 
-t.test('an upgrade restarts the node and the Launcher, but no session', async (t) => {
-  const before = await mainPids()
-  await inside(`apt-get install -y ${second}`)
-  t.equal(await inside('atelier --version'), '9.9.9')
-  await until(async () => (await debian.run('curl -fs http://127.0.0.1:8787/health')).code === 0)
-  const after = (await mainPids()).split(/\s+/)
-  t.notOk(
-    before.split(/\s+/).some((pid) => after.includes(pid)),
-    'both processes were restarted',
-  )
-  t.equal(await theIde(), ide)
-  t.match(await sessions(), strictly([{ state: 'Active' }]))
-  t.match(await inside('cat /etc/atelier/atelier.toml'), /database-url/)
-})
+t.test(
+  'a downgrade and an upgrade restart the node and the Launcher, but no session',
+  async (t) => {
+    await inside(`apt-get install -y --allow-downgrades ${released}`)
+    t.not(await inside('atelier --version'), builtVersion())
+    await until(async () => (await sessions().catch(() => []))[0]?.state === 'Active')
+    const before = await mainPids()
+    await inside(`apt-get install -y ${built}`)
+    t.equal(await inside('atelier --version'), builtVersion())
+    await until(async () => (await debian.run('curl -fs http://127.0.0.1:8787/health')).code === 0)
+    const after = (await mainPids()).split(/\s+/)
+    t.notOk(
+      before.split(/\s+/).some((pid) => after.includes(pid)),
+      'both processes were restarted',
+    )
+    t.equal(await theIde(), ide)
+    t.match(await sessions(), strictly([{ state: 'Active' }]))
+    t.match(await inside('cat /etc/atelier/atelier.toml'), /database-url/)
+  },
+)
 
 t.test('after a library update, needrestart lists the node but no session', async (t) => {
   const library = await inside("ldd /usr/bin/sleep | grep -o '/.*/libc.so.[0-9]*'")
@@ -110,7 +124,7 @@ t.test('a removal keeps data and sessions, and a purge removes all files', async
   await inside('apt-get remove -y atelier')
   t.equal(await theIde(), ide)
   await inside('test -e /etc/atelier/database-url -a -e /var/lib/atelier -a ! -e /usr/lib/atelier')
-  await inside(`apt-get install -y ${second} && systemctl start ${UNITS}`)
+  await inside(`apt-get install -y ${built} && systemctl start ${UNITS}`)
   await until(async () => (await sessions().catch(() => []))[0]?.state === 'Active')
   await inside('apt-get purge -y atelier')
   await inside('test ! -e /etc/atelier -a ! -e /var/lib/atelier -a ! -e /usr/lib/atelier')

@@ -12,8 +12,9 @@ import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
 import { signIn } from '../../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
+import { builtVersion } from '../../fixtures/hosts/built-package.ts'
 import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
-import { PROJECT, tarballName } from '../../packages/tarball-contents.ts'
+import { PROJECT } from '../../packages/tarball-contents.ts'
 
 const BUILDS_PROGRAMS =
   /^(.*-)?(cc|gcc|g\+\+|c\+\+|c89|c99|clang|make|cmake|ninja|python|rustc|cargo|go)[\d.-]*$/
@@ -24,13 +25,13 @@ process.env['PATH'] = programsWithoutCompilers(join(place, 'bin'))
 const run = (file: string, args: readonly string[], cwd: string) =>
   execFileSync(file, args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] })
 const install = ['install', '--prefer-offline']
-const packed = run('npm', ['pack', '--json', '--pack-destination', place], PROJECT)
-const tarball = join(place, tarballName(t, packed))
+const tarball = run('npm', ['run', '--silent', 'tarball', '--', place], PROJECT).trim()
 
 t.test('a global installation without a compiler starts sessions', async (t) => {
   const prefix = join(place, 'prefix')
   run('npm', [...install, '--global', '--prefix', prefix, tarball], place)
-  t.match(run(join(prefix, 'bin', 'atelier'), ['--version'], '/'), /^\d+\.\d+\.\d+\n$/)
+  t.equal(run(join(prefix, 'bin', 'atelier'), ['--version'], '/'), `${builtVersion()}\n`)
+  t.match(run('npm', ['list', '--global', '--prefix', prefix], place), `atelier@${builtVersion()}`)
   await startsSessions(t, join(prefix, 'lib'))
 })
 

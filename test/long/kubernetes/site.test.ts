@@ -6,16 +6,17 @@ import t from 'tap'
 import { ApiUser } from '../../fixtures/api.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { steadyLoad } from '../../fixtures/clients/steady-load.ts'
+import { builtVersion } from '../../fixtures/hosts/built-package.ts'
 import { CLIENT, startIdentityProvider } from '../../fixtures/identity/identity-provider.ts'
 import { jobNow, submit } from '../../fixtures/jobs/jobs.ts'
 import { authority } from '../../fixtures/network/authority.ts'
+import { nextCell, openNotebook, run } from '../../fixtures/sessions/notebook-cells.ts'
 import { until } from '../../fixtures/until.ts'
 import { MACHINE, Release } from '../chart/chart-release.ts'
-import { nextCell, openNotebook, run } from '../chart/notebook-cells.ts'
 import { freePort, startTraefik } from '../chart/traefik.ts'
 import { objectsOfWork, offerGpu, restrict } from './site-namespace.ts'
 
-/** test/run.js builds the image of this commit. */
+/** test/runner/preparations.ts builds the image of this commit. */
 const RELEASED = 'b05062c4'
 const SECRETS = '/etc/atelier/secrets'
 /** By default, Traefik ends a request whose body takes longer than 60 s. */
@@ -53,7 +54,7 @@ const sidecar = {
   command: ['sh', '-c', 'trap exit TERM; sleep 86400 & wait'],
   securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
 }
-/** Values that the released chart knows. Only the tag of the image changes with the upgrade. */
+/** Values that the released chart knows. Without a tag, the image has the version of the chart. */
 const valuesFor = (tag: string) => ({
   image: { repository: 'localhost/atelier-test/atelier', tag, pullPolicy: 'Never' },
   ingress: {
@@ -134,7 +135,8 @@ t.test('cells run, and no request fails, during the upgrade from the release', a
     connect,
   })
   let isUpgraded = false
-  const upgraded = release.install(valuesFor('1')).finally(() => (isUpgraded = true))
+  const chart = await release.packagedChart()
+  const upgraded = release.install(valuesFor(''), chart).finally(() => (isUpgraded = true))
   let cells = 0
   for (let isLast = false; !isLast; await delay(1000)) {
     isLast = isUpgraded
@@ -144,6 +146,7 @@ t.test('cells run, and no request fails, during the upgrade from the release', a
   }
   t.match(await upgraded, NO_TIMEOUT)
   await load.stop()
+  t.equal(await release.kubectl('exec', 'atelier-0', '--', 'atelier', '--version'), builtVersion())
   if (load.failures.length > 0) t.comment(await release.logs())
   t.strictSame(load.failures, [])
   t.comment(`${cells} cells, ${load.answered} requests, ${Math.round(load.slowest)} ms at most`)
