@@ -1,4 +1,5 @@
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname } from 'node:path'
+import { importsOf } from '../runner/imports.ts'
 
 /** Tests that run the built program, which has no mutants. */
 const BUILT = /^test\/(browser|e2e|long)\//
@@ -11,19 +12,16 @@ export function nearTests(
   sources: readonly string[],
   texts: ReadonlyMap<string, string>,
 ): readonly string[] {
-  const importsOf = (file: string) =>
-    [...(texts.get(file) ?? '').matchAll(/^import (?!type )[^']*'(\.[^']*)'/gm)].map(([, path]) =>
-      join(dirname(file), path ?? ''),
-    )
+  const importedBy = (file: string) => importsOf(file, texts.get(file) ?? '')
   const reaches = (test: string, file: string) =>
     sources.includes(file) ||
-    importsOf(file).some(
+    importedBy(file).some(
       (source) =>
         sources.includes(source) &&
         (dirname(source) === dirname(file) || file.startsWith(`${dirname(test)}/fixtures`)),
     )
   return [...texts.keys()]
     .filter((file) => basename(file).endsWith('.test.ts') && !BUILT.test(file))
-    .filter((test) => importsOf(test).some((file) => reaches(test, file)))
+    .filter((test) => importedBy(test).some((file) => reaches(test, file)))
     .toSorted()
 }

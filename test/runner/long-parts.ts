@@ -1,11 +1,19 @@
 /**
  * The parts of the long tests, and the code that each of them tests. A path counts for all files that begin with it. Each
- * part is also the folder of its name in test/long/.
+ * part is also the folder of its name in test/long/, with the fixtures and pages that its tests use.
  */
 export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
-  browser: ['src/web/', 'src/gateway/web-apps'],
+  browser: ['src/gateway/web-apps', 'src/notices/', 'src/web/'],
   chaos: ['test/chaos/'],
-  chart: ['Dockerfile', 'docker/', 'helm/', 'test/fixtures/kubernetes/'],
+  chart: [
+    '.dockerignore',
+    'Dockerfile',
+    'compose.yaml',
+    'packaging/version.sh',
+    'docker/',
+    'helm/',
+    'test/fixtures/kubernetes/',
+  ],
   cluster: ['cluster/', 'nginx/', 'src/gateway/', 'src/node/', 'src/nodes/'],
   failover: [
     'src/config/database-url.ts',
@@ -16,7 +24,19 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
   files: ['src/api/files/', 'src/files/', 'src/web/files/'],
   'grid-engine': ['src/launcher/plugins/grid-engine/'],
   identity: ['src/audit/', 'src/auth/', 'src/web/users/', 'test/fixtures/identity/'],
-  installation: ['build.js', 'deb/', 'docs/install-', 'src/sessions/ides/install/', 'systemd/'],
+  installation: [
+    'atelier.example.toml',
+    'deb/',
+    'nginx/',
+    'package.json',
+    'packaging/',
+    'prometheus/',
+    'src/sessions/ides/install/',
+    'src/sessions/ides/jupyter/install-',
+    'src/sessions/ides/rstudio/install-',
+    'src/sessions/ides/vscode/install-',
+    'systemd/',
+  ],
   'job-pages': ['src/web/jobs/', 'src/web/output/', 'src/web/schedules/'],
   jobs: ['src/jobs/', 'src/launcher/'],
   kubernetes: [
@@ -58,7 +78,17 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/supervisor/restore.ts',
   ],
   rstudio: ['src/sessions/ides/rstudio/', 'src/sessions/workspace-saves.ts'],
-  server: ['src/api/', 'src/auth/', 'src/launcher/conformance/', 'src/system/'],
+  server: [
+    'docs/examples/plugin',
+    'src/api/',
+    'src/auth/',
+    'src/cli/',
+    'src/config',
+    'src/errors.ts',
+    'src/launcher/conformance/',
+    'src/log',
+    'src/system/',
+  ],
   services: [
     'src/gateway/certificate-pair.ts',
     'src/gateway/live-certificate.ts',
@@ -93,31 +123,9 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/sessions/orphan-step.ts',
     'src/sessions/session-orphans.ts',
   ],
+  tour: ['deb/', 'nginx/', 'packaging/', 'systemd/'],
   upgrade: ['src/database/', 'src/supervisor/', 'test/fixtures/releases/'],
 }
 
-/**
- * Returns the part with the most files in the newest commit that changed any part. `commits` lists the files of each commit,
- * newest first. CI does not know where a submission begins, but its commits are the newest. So if a submission has changed
- * any parts, the result is one of them.
- */
-export function changedPart(commits: readonly (readonly string[])[]): string | undefined {
-  for (const files of commits) {
-    const parts = files.flatMap(partsOf)
-    const count = (part: string) => parts.filter((each) => each === part).length
-    const [most] = [...new Set(parts)].toSorted((a, b) => count(b) - count(a))
-    if (most !== undefined) return most
-  }
-  return undefined
-}
-
-/** Returns the parts with the longest path that matches a file. */
-function partsOf(file: string): readonly string[] {
-  const matches = Object.entries(LONG_PARTS).flatMap(([part, paths]) =>
-    [`test/long/${part}/`, ...paths]
-      .filter((path) => file.startsWith(path))
-      .map(({ length }) => ({ part, length })),
-  )
-  const longest = Math.max(...matches.map(({ length }) => length))
-  return matches.filter(({ length }) => length === longest).map(({ part }) => part)
-}
+/** Files whose change touches every part. */
+export const IN_EVERY_PART: readonly string[] = ['build.js', 'package-lock.json', 'src/main.ts']

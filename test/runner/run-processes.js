@@ -12,7 +12,6 @@ const SHARES_KUBERNETES =
 /** Runs the processes, `atOnce` of them at the same time. Calls `onEnd` with the result of each. */
 export async function runProcesses(processes, { project, atOnce, environment, onEnd }) {
   const waiting = [...processes]
-  const results = []
   let isKubernetesBusy = false
   const take = () => {
     const place = waiting.findIndex(
@@ -26,22 +25,21 @@ export async function runProcesses(processes, { project, atOnce, environment, on
       isKubernetesBusy ||= isAlone
       const result = await run(next, { project, environment })
       if (isAlone) isKubernetesBusy = false
-      results.push(result)
       onEnd(result)
     }
   }
   await Promise.all(Array.from({ length: atOnce }, work))
-  return results
 }
 
 /**
  * As root, each process gets its own loopback interface and no other network, because tests that create networks would disturb
  * the browsers of others. Exceptions are installations, which need registries, and the real Kubernetes, which has its own networks.
+ * Without a network, the machine's extra certificates would only add 0.1 s to each start of Node.
  */
-const ALONE = `ip link set lo up && exec "$@"`
+const ALONE = `ip link set lo up && unset NODE_EXTRA_CA_CERTS && exec "$@"`
 const isolated = (name, command) =>
   process.getuid() !== 0 ||
-  name.startsWith('test/long/installation/') ||
+  /^test\/long\/(installation|tour)\//.test(name) ||
   SHARES_KUBERNETES.test(name) ||
   !name.startsWith('test/')
     ? command

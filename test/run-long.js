@@ -1,0 +1,181 @@
+// Runs the long tests, one part after the other. See `npm run test:long -- --help`.
+import { execFileSync } from 'node:child_process'
+import { createHash, randomInt } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
+import { InvalidArgumentError, program } from 'commander'
+import { importSource, PROJECT } from './runner/compile.js'
+import {
+  conclude,
+  runScript,
+  runTests,
+  say,
+  setUp,
+  sortOut,
+  testProcesses,
+  testsIn,
+} from './runner/run-files.js'
+
+const { TEST_CACHE } = await importSource('test/fixtures/cache.ts')
+const { byLastChange, partsIn } = await importSource('test/runner/choose-parts.ts')
+const { preparationsFor } = await importSource('test/runner/preparations.ts')
+const { runPart, verdictOf } = await importSource('test/runner/run-part.ts')
+
+/** What the longest part takes, with a second run of a failed test. */
+const MINUTES_OF_A_PART = 12
+/** How many commits decide the order of the parts. */
+const HISTORY = 200
+const PASSED = join(TEST_CACHE, 'passed')
+
+const options = program
+  .name('npm run test:long --')
+  .description(
+    'Runs parts of the long tests, by default all. Skips tests that have passed on the same code.',
+  )
+  .argument('[parts...]', 'folders or files below test/long/')
+  .option('--changed <commit>', 'add the parts that the changes since this commit touch')
+  .option('--fill <minutes>', 'fill this time with the parts whose code changed last', minutes)
+  .option('--again', 'also run tests that have passed on the same code')
+  .parse()
+  .opts()
+
+const files = projectFiles()
+const parts = partsIn(files)
+const chosen = chosenTests()
+if (chosen.size === 0 && options.fill === undefined) {
+  say(`The changes since ${options.changed} touch no part.`)
+  process.exit()
+}
+// Unlike the quick tests, these look for new examples.
+const seed = process.env.ATELIER_TEST_SEED ?? String(randomInt(2 ** 31))
+say(`Properties use the seed ${seed}. To repeat this run, set ATELIER_TEST_SEED=${seed}.`)
+setUp()
+mkdirSync(PASSED, { recursive: true })
+
+const ended = []
+const left = []
+for (const [part, tests] of chosen) ended.push(await run(part, tests))
+if (options.fill !== undefined) {
+  const others = parts.filter((part) => !chosen.has(part))
+  for (const part of byLastChange(others, commits())) {
+    const hasTime = performance.now() / 60_000 + MINUTES_OF_A_PART <= options.fill
+    if (hasTime) ended.push(await run(part, testsIn(`test/long/${part.name}`)))
+    else left.push(part.name)
+  }
+}
+report()
+
+/** Returns the test files of each part that the arguments name. */
+function chosenTests() {
+  const { changed, fill } = options
+  const changes = changed === undefined ? [] : changesSince(changed)
+  const isAll = program.args.length === 0 && changed === undefined && fill === undefined
+  const touched = parts.filter((part) => isAll || changes.some(part.isTouchedBy))
+  const tests = [...program.args, ...touched.map(({ name }) => name)].flatMap((path) => {
+    if (existsSync(join(PROJECT, 'test/long', path))) return testsIn(join('test/long', path))
+    const names = parts.map(({ name }) => name).join(', ')
+    return program.error(`There is no test/long/${path}. The parts are: ${names}.`)
+  })
+  const byPart = new Map()
+  for (const test of new Set(tests)) {
+    const part = parts.find(({ name }) => test.startsWith(`test/long/${name}/`))
+    byPart.set(part, [...(byPart.get(part) ?? []), test])
+  }
+  return byPart
+}
+
+async function run(part, tests) {
+  say(`\n${part.name}`)
+  const began = performance.now()
+  const { runnable, skipped } = sortOut(tests)
+  const processes = testProcesses(runnable)
+  const code = `${process.version} ${part.fingerprint()}`
+  const record = (name) =>
+    join(PASSED, createHash('sha256').update(`${code} ${name}`).digest('hex'))
+  const results = await runPart(
+    processes.map(({ name }) => name),
+    {
+      prepare: () => preparationsFor(runnable).every(runScript),
+      run: (names, onEnd) =>
+        runTests(
+          processes.filter(({ name }) => names.includes(name)),
+          // Fewer than for the quick tests, because these start larger clusters.
+          {
+            atOnce: Number(process.env.ATELIER_TEST_PROCESSES ?? availableParallelism() + 1),
+            seed,
+            onEnd,
+          },
+        ),
+      kept: (name) =>
+        options.again || !existsSync(record(name))
+          ? undefined
+          : JSON.parse(readFileSync(record(name), 'utf8')),
+      keep: (name, result) =>
+        result === undefined
+          ? rmSync(record(name), { force: true })
+          : writeFileSync(record(name), JSON.stringify(result)),
+    },
+  )
+  const seconds = (performance.now() - began) / 1000
+  say(`${part.name}: ${verdictOf(results)}, ${seconds.toFixed(0)} s`)
+  return { name: part.name, results, skipped, seconds }
+}
+
+function report() {
+  const row = (seconds, verdict, name) =>
+    say(`${seconds.toFixed(0).padStart(5)} s  ${verdict.padEnd(13)}  ${name}`)
+  say('\n   time  result         part')
+  for (const { name, results, seconds } of ended) row(seconds, verdictOf(results), name)
+  row(performance.now() / 1000, '', 'in total')
+  if (left.length > 0) say(`\nNo time was left for: ${left.join(', ')}`)
+  const results = ended.flatMap((part) => part.results)
+  const flaky = results.filter(({ isFlaky }) => isFlaky).map(({ name }) => name)
+  if (flaky.length > 0)
+    say(`\nFlaky, because they failed and then passed alone: ${flaky.join(', ')}`)
+  conclude(
+    results,
+    ended.flatMap(({ skipped }) => skipped),
+  )
+}
+
+function projectFiles() {
+  const isFile = (file) => statSync(join(PROJECT, file), { throwIfNoEntry: false })?.isFile()
+  const names = git('ls-files', '--cached', '--others', '--exclude-standard').filter(isFile)
+  return new Map(
+    names.toSorted().map((file) => [file, readFileSync(join(PROJECT, file), 'latin1')]),
+  )
+}
+
+/** Returns the files that differ from a commit, committed or not. */
+function changesSince(commit) {
+  try {
+    return [
+      ...git('diff', '--name-only', '--no-renames', commit, '--'),
+      ...git('ls-files', '--others', '--exclude-standard'),
+    ]
+  } catch {
+    return program.error(`--changed needs a commit of this repository, and ${commit} is none.`)
+  }
+}
+
+/** Returns the files of the last commits, newest first. */
+function commits() {
+  const log = git('log', `-${HISTORY}`, '--name-only', '--no-renames', '--format=/')
+  return log
+    .join('\n')
+    .split(/^\/$/m)
+    .map((each) => each.split('\n').filter(Boolean))
+}
+
+function git(...args) {
+  const how = { cwd: PROJECT, encoding: 'utf8', stdio: 'pipe', maxBuffer: 2 ** 26 }
+  return execFileSync('git', ['-c', 'core.quotePath=false', ...args], how)
+    .split('\n')
+    .filter(Boolean)
+}
+
+function minutes(text) {
+  if (!/^-?\d+$/.test(text)) throw new InvalidArgumentError('It must be a whole number.')
+  return Number(text)
+}

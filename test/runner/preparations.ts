@@ -1,0 +1,30 @@
+import { join } from 'node:path'
+import { TEST_CACHE } from '../fixtures/cache.ts'
+
+const IMAGES = 'test/long/chart/chart-images.sh'
+
+/**
+ * The scripts that install or build what long tests need, each after the pattern of these tests' paths below test/long/. They
+ * are not part of the tests, whose time limit is too short for a first build.
+ */
+const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] = [
+  [/^browser\/web-apps\./, 'test/long/browser/install-frameworks.js'],
+  [/^(chaos\/|installation\/deb\.|tour\/|upgrade\/)/, 'test/fixtures/releases/build.sh'],
+  [/^chart\//, IMAGES, 'atelier'],
+  [/^grid-engine\//, 'test/long/grid-engine/fixtures/install.sh'],
+  [/^identity\/keycloak\//, 'test/fixtures/identity/install-keycloak.sh'],
+  [/^kubernetes-helper\/manual\./, IMAGES, 'atelier', 'sessions'],
+  [/^kubernetes\/site\./, IMAGES, 'atelier', 'sessions', 'b05062c4'],
+  [/^notebooks\//, 'test/long/notebooks/download-wheels.js'],
+  [/^notebooks\/(kernels|which-python)\./, 'test/long/notebooks/install-conda.sh'],
+  [/^rstudio\/everyday\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'r-4.4'), 'r-base=4.4'],
+  [/^slurm-site\//, 'test/long/slurm-site/install.sh'],
+]
+
+/** Returns the commands that must run before these long tests. Each is a script with its arguments. */
+export function preparationsFor(files: readonly string[]): readonly (readonly string[])[] {
+  const paths = files.map((file) => file.replace('test/long/', ''))
+  return PREPARATIONS.filter(([tests]) => paths.some((path) => tests.test(path))).map(
+    ([, ...command]) => command,
+  )
+}

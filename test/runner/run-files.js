@@ -1,0 +1,90 @@
+// What the quick and the long tests share: they find test files, install what these need, and run them.
+import { spawnSync } from 'node:child_process'
+import { existsSync, readdirSync, statSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { importSource, PROJECT } from './compile.js'
+import { processesFor } from './processes.js'
+import { runProcesses } from './run-processes.js'
+import { temporaryHome } from './temporary-home.js'
+
+const { TEST_CACHE } = await importSource('test/fixtures/cache.ts')
+const { whyUnmet } = await importSource('test/fixtures/needs.ts')
+const { needsOf } = await importSource('test/runner/file-needs.ts')
+const { conclusion, outcomeOf } = await importSource('test/runner/outcome.ts')
+
+// Debian installs servers such as HAProxy in folders that only root has in PATH.
+const path = `${process.env.PATH}:/usr/sbin:/sbin`
+const account = process.getuid() === 0 ? { PATH: path } : temporaryHome(path)
+
+/** Returns all test files below a folder of the project, or the file itself if `path` is one. */
+export function testsIn(path) {
+  if (!existsSync(join(PROJECT, path))) throw new Error(`There is no ${path}.`)
+  if (!statSync(join(PROJECT, path)).isDirectory()) return [path]
+  return readdirSync(join(PROJECT, path), { recursive: true })
+    .filter((file) => file.endsWith('.test.ts'))
+    .map((file) => join(path, file))
+    .toSorted()
+}
+
+/** Builds Atelier, and installs what most tests need. Exits if that fails. */
+export function setUp() {
+  // The linters are not left to npm run check, which runs without a network.
+  const steps = [['build.js', '--if-stale'], ['test/setup.js'], ['lint/install-linters.sh']]
+  if (!steps.every(runScript)) process.exit(1)
+}
+
+/** Runs a script of the project with its arguments, and returns whether it has succeeded. */
+export function runScript([script, ...args]) {
+  const program = script.endsWith('.sh') ? 'bash' : process.execPath
+  return spawnSync(program, [join(PROJECT, script), ...args], { stdio: 'inherit' }).status === 0
+}
+
+/** Splits test files into those that this machine can run, and skipped ones. Call it after `setUp`, which installs packages. */
+export function sortOut(files) {
+  const all = files.map((file) => ({ what: file, why: whyUnmet(needsOf(file)) }))
+  return {
+    runnable: all.filter(({ why }) => why === undefined).map(({ what }) => what),
+    skipped: all.filter(({ why }) => why !== undefined),
+  }
+}
+
+/** Returns the processes that run these test files, each with its name and command. */
+export function testProcesses(files) {
+  return processesFor(PROJECT, files).map(({ name, script }) => ({
+    name,
+    command: [process.execPath, '--enable-source-maps', script],
+  }))
+}
+
+/** Runs processes, and prints a line for each. Returns their results with the counts of their tests. `onEnd` gets each at once. */
+export async function runTests(processes, { atOnce, seed, onEnd }) {
+  const results = []
+  await runProcesses(processes, {
+    project: PROJECT,
+    atOnce,
+    environment: { ATELIER_TEST_SEED: seed, ATELIER_TEST_CACHE: TEST_CACHE, ...account },
+    onEnd: ({ text, failures, ...ended }) => {
+      const { name, passed, seconds, output } = ended
+      say(`${passed ? 'passed' : 'FAILED'} ${seconds.toFixed(1).padStart(6)} s  ${name}`)
+      if (!passed) say(`${failures}\n(complete output: ${relative(PROJECT, output)})`)
+      const result = { ...ended, outcome: outcomeOf(name, text, passed) }
+      results.push(result)
+      onEnd?.(result)
+    },
+  })
+  return results
+}
+
+/** Prints the last lines of a run, and sets the exit code. */
+export function conclude(results, skipped) {
+  const failed = results.filter(({ passed }) => !passed)
+  if (failed.length > 0) say(`\nFailed: ${failed.map(({ name }) => name).join(', ')}`)
+  const outcomes = [...results.map(({ outcome }) => outcome), { passed: 0, failed: 0, skipped }]
+  const { lines, hasSucceeded } = conclusion(outcomes, process.env.CI === 'true')
+  say(lines.join('\n'))
+  process.exitCode = hasSucceeded ? 0 : 1
+}
+
+export function say(line) {
+  process.stdout.write(`${line}\n`)
+}

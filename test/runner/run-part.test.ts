@@ -1,0 +1,69 @@
+import t from 'tap'
+import { type Result, runPart, verdictOf } from './run-part.ts'
+
+type End = 'passes' | 'fails' | 'skips'
+
+/** Returns a part whose processes end in these ways, one for each of their runs. */
+function part(ends: Record<string, End[]>, canPrepare = true) {
+  const kept = new Map<string, Result | undefined>()
+  const calls: string[] = []
+  const run = async () =>
+    verdictOf(
+      await runPart(Object.keys(ends), {
+        prepare: () => calls.push('prepare') > 0 && canPrepare,
+        async run(names, onEnd) {
+          calls.push(names.join(' '))
+          for (const name of names) {
+            const end = ends[name]?.shift()
+            if (end === undefined) throw new Error('interrupted')
+            const skipped = end === 'skips' ? [{ what: name, why: 'needs root' }] : []
+            const outcome = { passed: 1, failed: 0, skipped }
+            onEnd({ name, passed: end !== 'fails', seconds: 1, processorSeconds: 1, outcome })
+          }
+        },
+        kept: (name) => kept.get(name),
+        keep: (name, result) => kept.set(name, result),
+      }),
+    )
+  return { run, calls }
+}
+
+t.test('a part that has passed is neither prepared nor run again', async (t) => {
+  const { run, calls } = part({ a: ['passes'], b: ['passes'] })
+  t.strictSame([await run(), await run()], ['passed', 'passed before'])
+  t.strictSame(calls, ['prepare', 'a b'])
+})
+
+t.test('an interrupted part continues where it stopped', async (t) => {
+  const b: End[] = []
+  const { run, calls } = part({ a: ['passes'], b })
+  await t.rejects(run(), /interrupted/)
+  b.push('passes')
+  t.equal(await run(), 'passed')
+  t.strictSame(calls, ['prepare', 'a b', 'prepare', 'b'])
+})
+
+t.test('tests that fail and then pass alone make their part flaky, and it stays so', async (t) => {
+  const { run, calls } = part({ a: ['fails', 'passes'], b: ['passes'], c: ['fails', 'passes'] })
+  t.strictSame([await run(), await run()], ['flaky', 'flaky'])
+  t.strictSame(calls, ['prepare', 'a b c', 'a', 'c'])
+})
+
+t.test('a test that fails twice fails its part, and runs again the next time', async (t) => {
+  const { run, calls } = part({ a: ['fails', 'fails', 'passes'], b: ['fails', 'passes'] })
+  t.equal(await run(), 'FAILED')
+  await run()
+  t.strictSame(calls, ['prepare', 'a b', 'a', 'b', 'prepare', 'a'])
+})
+
+t.test('a run that skipped a test does not count as passed the next time', async (t) => {
+  const { run, calls } = part({ a: ['skips', 'passes'] })
+  t.strictSame([await run(), await run()], ['passed', 'passed'])
+  t.strictSame(calls, ['prepare', 'a', 'prepare', 'a'])
+})
+
+t.test('a part fails if what it needs cannot be installed', async (t) => {
+  const { run, calls } = part({ a: ['passes'] }, false)
+  t.equal(await run(), 'FAILED')
+  t.strictSame(calls, ['prepare'])
+})

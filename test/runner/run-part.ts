@@ -1,0 +1,62 @@
+import type { Outcome } from './outcome.ts'
+
+/** The result of one test process. */
+export interface Result {
+  readonly name: string
+  readonly passed: boolean
+  readonly seconds: number
+  readonly processorSeconds: number
+  readonly outcome: Outcome
+  /** True if it failed, and then passed alone. */
+  readonly isFlaky?: boolean
+  /** True if the result is that of an earlier run on the same code. */
+  readonly isKept?: boolean
+}
+
+/** How a part runs its processes, and where it keeps the results of those that passed. */
+export interface PartRunner {
+  /** Installs what the tests need, and returns whether that has succeeded. */
+  prepare(): boolean
+  /** Runs the processes with these names, and calls `onEnd` as each ends. */
+  run(names: readonly string[], onEnd: (result: Result) => void): Promise<unknown>
+  kept(name: string): Result | undefined
+  /** Stores a result. Without one, forgets the stored result. */
+  keep(name: string, result: Result | undefined): void
+}
+
+/** Runs the processes of a part that have not passed yet, and each failed one once more alone. Returns the last result of each. */
+export async function runPart(
+  names: readonly string[],
+  runner: PartRunner,
+): Promise<readonly Result[]> {
+  const results = new Map<string, Result>()
+  const note = (result: Result) => {
+    results.set(result.name, result)
+    const isProof = result.passed && result.outcome.skipped.length === 0
+    runner.keep(result.name, isProof ? result : undefined)
+  }
+  for (const name of names) {
+    const kept = runner.kept(name)
+    if (kept !== undefined) results.set(name, { ...kept, isKept: true })
+  }
+  const open = names.filter((name) => !results.has(name))
+  if (open.length === 0) return [...results.values()]
+  if (runner.prepare()) {
+    await runner.run(open, note)
+    for (const name of open.filter((each) => results.get(each)?.passed === false)) {
+      await runner.run([name], (result) => note({ ...result, isFlaky: result.passed }))
+    }
+  } else {
+    const outcome = { passed: 0, failed: 1, skipped: [] }
+    for (const name of open) note({ name, passed: false, seconds: 0, processorSeconds: 0, outcome })
+  }
+  return [...results.values()]
+}
+
+/** Returns the result of a part in a few words. */
+export function verdictOf(results: readonly Result[]): string {
+  if (results.length === 0) return 'skipped'
+  if (results.some(({ passed }) => !passed)) return 'FAILED'
+  if (results.some(({ isFlaky }) => isFlaky)) return 'flaky'
+  return results.every(({ isKept }) => isKept) ? 'passed before' : 'passed'
+}
