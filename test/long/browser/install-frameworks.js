@@ -1,4 +1,4 @@
-// Installs the web frameworks whose apps a long test opens. test/run.js calls it. It runs with low priority, because other
+// Installs the web frameworks whose apps a long test opens. test/runner/preparations.ts calls it. It runs with low priority, because other
 // tests may run at the same time, and byte-compiles nothing in advance.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'

@@ -1,4 +1,4 @@
-// Downloads the Python packages that users install in the tests of notebooks, which have no network. test/run.js calls it.
+// Downloads the Python packages that users install in the tests of notebooks, which have no network. test/runner/preparations.ts calls it.
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Installs a conda environment with another Python than Jupyter's, and downloads ipykernel for that Python. PROJ has a
-# script in activate.d. test/run.js calls this file.
+# script in activate.d. test/runner/preparations.ts calls this file.
 set -euo pipefail
 fixtures=$(dirname "$0")/../../fixtures
 cache=$(sh "$fixtures/cache.sh")

@@ -12,7 +12,7 @@ const REPORT = '---\ntitle: Größe\noutput: html_document\n---\n\n```{r}\n6 * 7
 const APP = `library(shiny)
 shinyApp(fluidPage(textInput("a", "Name"), textOutput("b")), function(input, output) output$b <- renderText(paste("Hello", input$a)))
 `
-/** A second version of R, which test/run.js installs. */
+/** A second version of R, which test/runner/preparations.ts installs. */
 const OTHER_R = join(TEST_CACHE, 'r-4.4')
 
 t.test('a day of work in RStudio', async (t) => {

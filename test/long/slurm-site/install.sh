@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs what a site has beside Debian 12's Slurm, into the tests' cache. Needs root. test/run.js calls this file.
+# Installs what a site has beside Debian 12's Slurm, into the tests' cache. Needs root. test/runner/preparations.ts calls this file.
 #   tools/      Apptainer and Lmod from conda-forge. Debian's Lmod would change every login shell of this machine.
 #   debian-13/  Debian 13 with Slurm 24.11, and without Python
 #   bin/        the programs of that Slurm, changed to use the libraries of that Debian
