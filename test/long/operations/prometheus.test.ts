@@ -5,6 +5,7 @@ import { ALL_METRICS } from '../../../src/monitoring/metrics/all-metrics.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
 import { startOnEach, untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
+import { builtVersion } from '../../fixtures/hosts/built-package.ts'
 import { placePlainIde } from '../../fixtures/sessions/plain-ide.ts'
 import { startPrometheus } from '../../fixtures/prometheus.ts'
 import { until } from '../../fixtures/until.ts'
@@ -42,6 +43,7 @@ t.test(
     await until(async () => (await valueOf('sum(atelier_sessions{state="Active"})')) === 2)
     const started = 'sum(atelier_session_start_duration_seconds_count{ide="jupyterlab"})'
     t.equal(await valueOf(started), 2, 'each start is counted by one node')
+    t.equal(await valueOf(`count(atelier_build_info{version="${builtVersion()}"})`), 2)
     t.notOk((await prometheus.firing()).includes('AtelierNodeLost'))
 
     await t.test('a node exports every metric of the dashboard and the alerts', async (t) => {

@@ -88,7 +88,6 @@ t.test('a user signs in, and sees the new version on all nodes', async (t) => {
     [version, version],
   )
   t.match(await on('node-1', 'atelier node list --user ada'), version)
-  t.match(await (await ada.fetch('/metrics')).text(), `{version="${version}"`)
 })
 
 t.test('a notebook computes through two nodes, and survives the end of each', async (t) => {
