@@ -9,15 +9,16 @@ import {
   STATUS_CODES,
 } from 'node:http'
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:https'
-import { Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { AtelierError, type ErrorCode, systemCode } from '../errors.ts'
 import type { PeerTls } from '../nodes/peers/peer-tls.ts'
+import { linger } from './linger.ts'
 
 /** Default timeout for receiving the headers of a request, in ms. */
 const HEAD_MS = 60_000
-/** How long a connection stays open after its last response if the body of the request was not read, in ms. */
-const LINGER_MS = 2000
+/** How long a client may continue an upload after the last response of its connection, in ms. nginx has the same default. */
+const LINGER_MS = 30_000
 /** The first byte of a TLS connection: a handshake record (RFC 8446, 5.1). */
 const HANDSHAKE = 0x16
 const PARSER_ERRORS: Readonly<Record<string, ErrorCode>> = {
@@ -50,7 +51,7 @@ function limitsOf(headMs: number): ServerOptions {
  * Creates a response class that closes the connection after the response once the server has begun
  * to close. This also applies to responses in progress.
  */
-function responsesOf(isOpen: () => boolean): typeof ServerResponse {
+function responsesOf(isOpen: () => boolean, lingerMs = LINGER_MS): typeof ServerResponse {
   return class<Request extends IncomingMessage = IncomingMessage> extends ServerResponse<Request> {
     /** Set by `onResponses`. */
     onBegin: ResponseListener | undefined = undefined
@@ -60,31 +61,23 @@ function responsesOf(isOpen: () => boolean): typeof ServerResponse {
     override writeHead(status: number, headers?: Headers): this
     override writeHead(status: number, ...rest: [(string | Headers)?, Headers?]): this {
       if (!isOpen()) this.shouldKeepAlive = false
-      if (this.socket && !this.req.complete && hasBody(this.req)) linger(this.socket, this.req)
+      if (this.socket && !this.req.complete && hasBody(this.req)) {
+        linger(this.socket, this.req, lingerMs)
+      }
       this.onBegin?.(this, status, performance.now() - this.#arrivedAt)
       return super.writeHead(status, ...(rest as [string?, Headers?]))
     }
   }
 }
 
-/**
- * Delays the closing of a connection while the body of `request` is incomplete (RFC 9112, 9.6). If a connection closes with
- * unread data, the kernel resets it and drops the unsent part of the response, such as the reason for refusing an upload.
- */
-function linger(socket: Socket, request: IncomingMessage): void {
-  // Node's server calls this method after the last response of a connection.
-  socket.destroySoon = () => {
-    if (request.complete) return Socket.prototype.destroySoon.call(socket)
-    socket.end()
-    setTimeout(() => socket.destroy(), LINGER_MS).unref()
-  }
-}
-
-/** Creates a server for browsers and other nodes. `headMs` is the timeout for request headers. */
-export function createHttpServer({ headMs = HEAD_MS }: { headMs?: number } = {}): Server {
+/** Creates a server for browsers and other nodes. `headMs` is the timeout for request headers, and `lingerMs` the limit of `linger`. */
+export function createHttpServer({
+  headMs = HEAD_MS,
+  lingerMs = LINGER_MS,
+}: { headMs?: number; lingerMs?: number } = {}): Server {
   const server: Server = createServer({
     ...limitsOf(headMs),
-    ServerResponse: responsesOf(() => server.listening),
+    ServerResponse: responsesOf(() => server.listening, lingerMs),
   })
   answerParserErrors(server)
   return server

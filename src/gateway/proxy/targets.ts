@@ -10,6 +10,7 @@ import type { Location, Session } from '../../sessions/session.ts'
 import { notWebApp } from '../../sessions/session-ports.ts'
 import { setSendBuffer } from '../../system/linux/raw-sockets.ts'
 import { AppHost } from './app-host.ts'
+import { keepEarlyResponses } from './early-responses.ts'
 import {
   forwardedRequestHeaders,
   forwardedResponseHeaders,
@@ -289,7 +290,7 @@ function connectorOf(connect: () => Promise<Socket>): buildConnector.connector {
   return (_options, callback) => {
     callbackify(connect)((error, socket) => {
       if (error instanceof Error) callback(error, null)
-      else callback(null, socket)
+      else callback(null, keepEarlyResponses(socket))
     })
   }
 }

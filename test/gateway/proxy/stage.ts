@@ -12,14 +12,13 @@ import { type AddressInfo, connect, type Server as NetServer, type Socket } from
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createSecureContext } from 'node:tls'
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Duplex } from 'node:stream'
 import { AtelierError } from '../../../src/errors.ts'
 import type { Ide } from '../../../src/sessions/ides/ide.ts'
 import type { Log } from '../../../src/log.ts'
 import type { SessionAccess } from '../../../src/auth/session-access.ts'
 import { clientOf } from '../../../src/auth/clients.ts'
-import { createPeerServer } from '../../../src/gateway/http-server.ts'
+import { createHttpServer, createPeerServer } from '../../../src/gateway/http-server.ts'
 import { isSessionTraffic } from '../../../src/gateway/request-guard.ts'
 import type { PeerTls } from '../../../src/nodes/peers/peer-tls.ts'
 import { NO_PEERS, type Peers, type WaitTimes } from '../../../src/nodes/peers/known-peers.ts'
@@ -30,6 +29,7 @@ import { PeerTargets } from '../../../src/gateway/proxy/targets.ts'
 import { SessionProxy } from '../../../src/gateway/proxy/session-proxy.ts'
 import type { UpgradeTimes } from '../../../src/gateway/proxy/upgrade.ts'
 import type { Session } from '../../../src/sessions/session.ts'
+import { until as untilTrue, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 
 /** The part of a tap test that the fixtures need. */
 export interface Teardown {
@@ -44,13 +44,9 @@ interface Seen {
   readonly body: Buffer
 }
 
-/** Waits until the condition is true. After 20 s, throws an error that contains `what`. */
+/** Waits until the condition is true. If it never is, throws an error that contains `what`. */
 export async function until(what: string, condition: () => unknown): Promise<void> {
-  for (let tries = 0; tries < 2000; tries++) {
-    if (condition()) return
-    await delay(10)
-  }
-  throw new Error(`timed out while waiting until ${what}`)
+  await untilTrue(condition, WAIT_LIMIT_MS, what)
 }
 
 /** Starts a fake IDE: a server on a Unix socket, by default of HTTP, that keeps track of its connections. */
@@ -147,6 +143,7 @@ export async function stage(
     sessions: readonly Session[]
     upgradeTimes?: UpgradeTimes
     waitTimes?: WaitTimes
+    lingerMs?: number
     apps?: Apps
     /** The name of the node. */
     node?: string
@@ -170,7 +167,9 @@ export async function stage(
   const renewals: (string | undefined)[] = []
   const logged: [level: string, fields: unknown][] = []
   const write = (level: string) => (fields: unknown) => void logged.push([level, fields])
-  const server = parts.tls ? createPeerServer(parts.tls) : createServer({ requestTimeout: 0 })
+  const server = parts.tls
+    ? createPeerServer(parts.tls)
+    : createHttpServer({ lingerMs: parts.lingerMs ?? WAIT_LIMIT_MS })
   const node = parts.node ?? 'here'
   const hops = new SealedHops({ key: HOP_KEY, node })
   const ide = (name: Ide['name']): Ide => ({
