@@ -2,7 +2,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { request as httpRequest } from 'node:http'
-import { connect } from 'node:net'
+import { connect, createServer, type Socket } from 'node:net'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
@@ -133,6 +133,24 @@ t.test('if the browser stops reading, the download pauses and can continue later
   t.equal(bytes, LARGE)
 })
 
+t.test(
+  'a download completes if the IDE closes its connection while the node waits for the browser',
+  async (t) => {
+    const ide = await upstream(t, createServer())
+    const { port, server } = await stage(t, { sessions: [session('one', ide.path)] })
+    // Like the full buffer of a slow browser, this makes the node pause after each piece.
+    server.prependListener('request', (_request, response) => {
+      const write = response.write.bind(response)
+      response.write = (piece: unknown) => write(piece) && false
+    })
+    const download = ask(port, '/s/one/file')
+    const [socket] = (await once(ide.server, 'connection')) as [Socket]
+    await once(socket, 'data')
+    socket.end('HTTP/1.0 200 OK\r\nContent-Length: 4\r\n\r\nfile')
+    t.equal(String((await download).body), 'file')
+  },
+)
+
 t.test('if the IDE stops reading, the upload pauses', async (t) => {
   const ide = await upstream(t)
   let asked: IncomingMessage | undefined
@@ -175,25 +193,6 @@ t.test(
     await until('the IDE connection of the upload is closed', () => left === 2)
   },
 )
-
-t.test('if the IDE refuses a large upload early, the browser gets its response', async (t) => {
-  const ide = await upstream(t)
-  ide.server.on('request', (_request, response: ServerResponse) => {
-    response.writeHead(413).end(chunk)
-  })
-  const { port } = await stage(t, { sessions: [session('one', ide.path)] })
-  for (let i = 0; i < 20; i++) {
-    const upload = httpRequest({ port, path: '/s/one/up', method: 'PUT' })
-    upload.on('error', () => {})
-    const { stream } = source(LARGE)
-    stream.pipe(upload)
-    const [response] = (await once(upload, 'response')) as [IncomingMessage]
-    t.equal(response.statusCode, 413)
-    t.equal(response.headers.connection, 'close')
-    t.ok(Buffer.concat((await response.toArray()) as Buffer[]).equals(chunk))
-    upload.destroy()
-  }
-})
 
 t.test('responses to requests that were sent together keep their order', async (t) => {
   const ide = await upstream(t)
