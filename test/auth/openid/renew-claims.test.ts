@@ -1,0 +1,145 @@
+import t from 'tap'
+import type { AuditEvent } from '../../../src/audit/audit-event.ts'
+import type { ProviderAnswer } from '../../../src/auth/openid/provider.ts'
+import { RenewClaims } from '../../../src/auth/openid/renew-claims.ts'
+import type { SealedText } from '../../../src/auth/sealed-text.ts'
+import type { DueRenewal } from '../../../src/auth/users/provider-store.ts'
+import type { Config } from '../../../src/config.ts'
+import { AtelierError } from '../../../src/errors.ts'
+import { silent } from '../../fixtures/silent-log.ts'
+import { PERSON, user } from '../fixtures/user-rows.ts'
+
+const { signal } = new AbortController()
+const ANN: DueRenewal = { name: 'ann', subject: 'person-1', sealed: '<old>', hasRunOut: false }
+const ANSWER = { claims: {}, userInfoFailure: undefined, refresh: { token: 'new', endsIn: 60 } }
+const REFUSAL = { refusal: 'Account disabled' }
+
+interface Situation {
+  readonly due?: readonly DueRenewal[]
+  readonly answer?: ProviderAnswer | typeof REFUSAL | Error
+  /** The name in the answer, or why it has none. */
+  readonly name?: string | Error
+  /** True if the user has got another token in the meantime. */
+  readonly isOutdated?: boolean
+}
+
+/** Returns a task with due renewals. `steps` lists what it has changed. */
+function stage({ due = [ANN], answer = ANSWER, name = 'ann', isOutdated = false }: Situation) {
+  const waiting = [...due]
+  const steps: string[] = []
+  const events: AuditEvent[] = []
+  const warned: unknown[] = []
+  const asked: string[] = []
+  const database = { isDown: false }
+  const write = async (step: string) => {
+    if (database.isDown) throw new AtelierError('DATABASE_UNAVAILABLE')
+    if (isOutdated) return undefined
+    steps.push(step)
+    return user()
+  }
+  const auth = { openid_issuer: PERSON.issuer, openid_renew_seconds: 300 }
+  const task = new RenewClaims({
+    live: { config: { auth } as Config },
+    provider: {
+      renew: async (token, subject) => {
+        asked.push(`${token} of ${subject}`)
+        if (answer instanceof Error) throw answer
+        return answer
+      },
+    },
+    identityIn: async () => {
+      if (name instanceof Error) throw name
+      return { user: name, groups: ['lab'], uid: null, gid: null, home: null }
+    },
+    store: {
+      due: async (issuer, seconds, most) =>
+        issuer === PERSON.issuer && seconds === 300 ? waiting.splice(0, most) : [],
+      renewed: (_due, { sealed, endsIn }, isConfirmed) =>
+        write(`${isConfirmed ? 'confirm' : 'keep'} ${sealed} for ${endsIn}`),
+      ended: (_due, isDenied) => write(isDenied ? 'deny' : 'drop the token'),
+    },
+    claims: { save: async ({ user, groups }) => void steps.push(`${user} in ${groups.join()}`) },
+    sealed: {
+      seal: async (text) => `<${text}>`,
+      open: async (sealed) => /^<(.*)>$/.exec(sealed)?.[1],
+    } as SealedText,
+    signIns: { signOutEverywhere: async (name) => void steps.push(`sign out ${name}`) },
+    audit: { record: (event) => void events.push(event) },
+    log: { ...silent, warn: (fields: unknown) => void warned.push(fields) },
+  })
+  return { task, steps, events, warned, asked, database }
+}
+
+t.test('only a refusal of the user ends access, and a confirmation extends it', async (t) => {
+  const confirmed = ['confirm <new> for 60', 'ann in lab']
+  const denied = ['deny', 'sign out ann']
+  const cases: [what: string, Situation, steps: string[]][] = [
+    ['a confirmation', {}, confirmed],
+    ['the name in another letter case', { name: 'ANN' }, confirmed],
+    [
+      'no new token',
+      { answer: { ...ANSWER, refresh: undefined } },
+      ['confirm <old> for null', 'ann in lab'],
+    ],
+    ['a refused token', { answer: REFUSAL }, denied],
+    ['refused claims', { name: new AtelierError('ACCOUNT_REFUSED') }, denied],
+    ['another name', { name: 'bob' }, denied],
+    [
+      'an expired token',
+      { answer: REFUSAL, due: [{ ...ANN, hasRunOut: true }] },
+      ['drop the token'],
+    ],
+    ['another cluster key', { due: [{ ...ANN, sealed: 'foreign' }] }, ['drop the token']],
+    ['incomplete claims', { name: new AtelierError('SIGN_IN_UNAVAILABLE') }, ['keep <new> for 60']],
+    ['an outage of the provider', { answer: new Error('timeout') }, []],
+    ['a confirmation of an earlier token', { isOutdated: true }, []],
+    ['a refusal of an earlier token', { isOutdated: true, answer: REFUSAL }, []],
+  ]
+  for (const [what, situation, wanted] of cases) {
+    const { task, steps, events } = stage(situation)
+    await task.activate(signal)
+    t.strictSame(steps, wanted, what)
+    t.equal(events.length, wanted === denied ? 1 : 0)
+  }
+})
+
+t.test('the audit log says why the access of a user has ended', async (t) => {
+  const cases: [Situation, reason: string][] = [
+    [{ answer: REFUSAL }, 'Account disabled'],
+    [{ name: new AtelierError('ACCOUNT_REFUSED', 'Another domain.') }, 'Another domain.'],
+    [{ name: 'bob' }, "The user's name is now bob."],
+  ]
+  for (const [situation, reason] of cases) {
+    const { task, events } = stage(situation)
+    await task.activate(signal)
+    t.strictSame(events, [{ action: 'user.access-ended', user: 'ann', details: { reason } }])
+  }
+})
+
+t.test('the log warns of a failed renewal with its user and reason', async (t) => {
+  for (const situation of [{ answer: new Error('timeout') }, { name: new Error('timeout') }]) {
+    const { task, warned } = stage(situation)
+    await task.activate(signal)
+    t.strictSame(warned, [{ user: 'ann', reason: 'timeout' }])
+  }
+})
+
+t.test('the next token survives a database outage, and is stored once', async (t) => {
+  const { task, steps, asked, database } = stage({})
+  database.isDown = true
+  await t.rejects(task.activate(signal), { code: 'DATABASE_UNAVAILABLE' })
+  database.isDown = false
+  await task.activate(AbortSignal.abort())
+  t.strictSame(steps, ['confirm <new> for 60', 'ann in lab'], 'also while the node shuts down')
+  await task.activate(signal)
+  t.equal(steps.length, 2)
+  t.strictSame(asked, ['old of person-1'])
+})
+
+t.test('one run renews all due users, unless the node shuts down', async (t) => {
+  const { task, asked } = stage({ due: Array.from({ length: 25 }, () => ANN) })
+  await task.activate(AbortSignal.abort())
+  t.equal(asked.length, 0)
+  await task.activate(signal)
+  t.equal(asked.length, 25)
+})

@@ -1,0 +1,64 @@
+import t from 'tap'
+import {
+  type Circumstances,
+  formerName,
+  isFormerName,
+  isRenewed,
+  NO_ACCOUNT,
+  type Obstacle,
+  obstacleOf,
+  type User,
+} from '../../../src/auth/users/user.ts'
+import { LOCK, user } from '../fixtures/user-rows.ts'
+
+const HOUR = 3_600_000
+const now = 1000 * HOUR
+const ago = (ms: number) => new Date(now - ms)
+
+t.test('a lock, another uid or the identity provider ends the access of a user', async (t) => {
+  const noProvider = { claimsLast: undefined }
+  const cases: [what: string, Partial<User>, Partial<Circumstances>, Obstacle | undefined][] = [
+    ['an ordinary user', {}, {}, undefined],
+    ['a locked user', { lock: LOCK }, {}, 'locked'],
+    ['a lock comes first', { lock: LOCK, deniedAt: ago(0) }, { uid: 1001 }, 'locked'],
+    ['the account has another uid', {}, { uid: 1001 }, 'other-account'],
+    ['the name is not bound yet', { uid: null }, { uid: 1001 }, undefined],
+    ['the rules for accounts judge a missing account', {}, { uid: undefined }, undefined],
+    ['a new account for a name without one', { uid: NO_ACCOUNT }, { uid: 1 }, 'other-account'],
+    ['denied by the provider', { deniedAt: ago(0), confirmedAt: ago(0) }, {}, 'denied'],
+    ['the claims are about to expire', { confirmedAt: ago(8 * HOUR - 1) }, {}, undefined],
+    ['the claims have expired', { confirmedAt: ago(8 * HOUR) }, {}, 'expired'],
+    ['denied by a provider that is not in use', { deniedAt: ago(0) }, noProvider, undefined],
+    ['claims of a provider that is not in use', { confirmedAt: ago(now) }, noProvider, undefined],
+  ]
+  for (const [what, changes, more, obstacle] of cases) {
+    const circumstances = { uid: 1000, claimsLast: 8 * HOUR, now, ...more }
+    t.equal(obstacleOf(user(changes), circumstances), obstacle, what)
+  }
+})
+
+t.test('only an offline token that has worked within an hour counts as renewed', async (t) => {
+  const cases: [renewal: User['renewal'], confirmedAt: Date | null, isRenewed: boolean][] = [
+    ['offline', ago(HOUR - 1), true],
+    ['offline', ago(HOUR), false],
+    ['offline', null, false],
+    ['session', ago(0), false],
+    [null, ago(0), false],
+  ]
+  for (const [renewal, confirmedAt, wanted] of cases) {
+    t.equal(
+      isRenewed(user({ renewal, confirmedAt }), now),
+      wanted,
+      `${renewal}, ${Number(confirmedAt)}`,
+    )
+  }
+})
+
+t.test('the data of each former owner of a name gets a name of its own', async (t) => {
+  const taken: string[] = []
+  for (let owner = 0; owner < 3; owner++) {
+    taken.push(formerName('ann', (name) => taken.includes(name)))
+  }
+  t.strictSame(taken, ['ann:former-1', 'ann:former-2', 'ann:former-3'])
+  t.strictSame([...taken, 'ann', 'ann-former-1'].filter(isFormerName), taken)
+})
