@@ -1,10 +1,16 @@
 import t from 'tap'
 import {
   AccountCache,
+  accountCache,
   type FoundAccount,
   type RoleRules,
   standingOf,
 } from '../../src/auth/account-access.ts'
+import type { Config } from '../../src/config.ts'
+import { silent } from '../fixtures/silent-log.ts'
+import { useClock } from './fixtures/clock.ts'
+import { type Directory, useDirectory } from './fixtures/directory.ts'
+import { settled } from './fixtures/settled.ts'
 
 const rules: RoleRules = {
   onlyUser: undefined,
@@ -66,6 +72,8 @@ class World {
   now = 1_000_000
   lookUps = 0
   silent = false
+  /** Lookups wait for this. */
+  held: Promise<void> | undefined
   /** The users of a directory that fails at once. */
   readonly refusing = new Set<string>()
   readonly logged: string[] = []
@@ -79,13 +87,22 @@ class World {
         this.lookUps += 1
         if (this.silent) this.now += 10_000
         if (this.silent || this.refusing.has(user)) throw new Error('no response')
-        return this.accounts.get(user)
+        const found = this.accounts.get(user)
+        if (this.held) await this.held
+        return found
       },
       rules: () => rules,
       grace: () => 86_400_000,
       log: { warn: () => void this.logged.push('out'), info: () => void this.logged.push('back') },
       now: () => this.now,
     })
+  }
+
+  /** Delays the answers of the name service until the returned function is called. */
+  hold(): () => void {
+    let release = () => {}
+    this.held = new Promise((resolve) => (release = resolve))
+    return release
   }
 }
 
@@ -94,7 +111,7 @@ const USER = { admitted: true, role: 'user' }
 t.test('with a single user, no account is looked up', async (t) => {
   const world = new World('ann')
   t.strictSame(await world.cache.of('ann'), { admitted: true, role: 'administrator' })
-  t.strictSame(await world.cache.of('bob'), USER)
+  t.strictSame(await world.cache.lookUpNow('bob'), USER)
   t.equal(world.lookUps, 0)
 })
 
@@ -150,6 +167,9 @@ t.test(
     for (let each = 0; each < 5; each++) t.strictSame(await world.cache.of('ann'), USER)
     t.equal(world.lookUps, 2)
     await t.rejects(world.cache.of('bob'), { code: 'NAME_SERVICE_UNAVAILABLE' })
+    t.strictSame(await world.cache.lookUpNow('ann'), USER)
+    world.now += 5000
+    t.strictSame(await world.cache.check('ann'), USER)
     t.equal(world.lookUps, 2, 'no retry for other accounts either')
     world.silent = false
     world.accounts.set('ann', { uid: 1000, groups: ['wheel'] })
@@ -183,4 +203,129 @@ t.test('keeps known users during an outage for a limited time, also after a relo
   world.refusing.clear()
   t.strictSame(await world.cache.of('ann'), USER)
   t.strictSame(world.logged, ['out', 'out', 'back'])
+})
+
+t.test('a sign-in sees a change of the account at once', async (t) => {
+  const world = new World()
+  t.equal(world.cache.found('ann'), undefined)
+  await world.cache.of('ann')
+  world.accounts.set('ann', { uid: 1001, groups: ['wheel'] })
+  t.match(await world.cache.lookUpNow('ann'), { role: 'administrator' })
+  t.equal(world.cache.found('ann')?.uid, 1001)
+})
+
+t.test('a known user does not wait for a name service that hangs', async (t) => {
+  const world = new World()
+  await world.cache.of('ann')
+  world.now += 61_000
+  const release = world.hold()
+  t.teardown(release)
+  // The cache's timer does not keep the process alive.
+  const alive = setInterval(() => {}, 1000)
+  t.teardown(() => clearInterval(alive))
+  const standings = await Promise.all([world.cache.of('ann'), world.cache.lookUpNow('ann')])
+  t.strictSame(standings, [USER, USER])
+})
+
+t.test('looks up a vanished account at most every 3 s', async (t) => {
+  const world = new World()
+  await world.cache.of('ann')
+  world.accounts.clear()
+  const lookUps: number[] = []
+  for (const later of [20_000, 2999, 1]) {
+    world.now += later
+    await world.cache.check('ann')
+    lookUps.push(world.lookUps)
+  }
+  t.strictSame(lookUps, [2, 2, 3])
+})
+
+t.test('a new user can still arrive if the lookup began before an outage', async (t) => {
+  const world = new World()
+  const release = world.hold()
+  const first = world.cache.of('ann')
+  world.silent = true
+  await t.rejects(world.cache.of('bob'), { cause: { message: 'no response' } })
+  const second = world.cache.of('ann')
+  release()
+  t.strictSame(await Promise.all([first, second]), [USER, USER])
+})
+
+t.test('after a reload, requests share a new lookup instead of an earlier one', async (t) => {
+  const world = new World()
+  const releaseEarlier = world.hold()
+  void world.cache.of('ann')
+  world.cache.outdate()
+  world.accounts.set('ann', { uid: 1000, groups: ['wheel'] })
+  const release = world.hold()
+  const standings = [world.cache.of('ann')]
+  releaseEarlier()
+  await settled()
+  standings.push(world.cache.lookUpNow('ann'))
+  release()
+  for (const standing of standings) t.match(await standing, { role: 'administrator' })
+  t.equal(world.lookUps, 2)
+})
+
+/** Returns a cache with these keys of `[auth]`, and a function that reloads them. */
+function configured(auth: Partial<Config['auth']>) {
+  const launcher = { user: 'ann', minimum_uid: 1000 }
+  const config = { auth: { method: 'pam', outage_grace_seconds: 300, ...auth }, launcher } as Config
+  const listeners: ((config: Config) => void)[] = []
+  const cache = accountCache({ config, onChange: (each) => void listeners.push(each) }, silent)
+  const reload = (changes: Partial<Config['auth']>) => {
+    Object.assign(config.auth, changes)
+    for (const listener of listeners) listener(config)
+  }
+  const roleOf = async (user: string) => {
+    const standing = await cache.of(user)
+    return standing.admitted ? standing.role : 'refused'
+  }
+  return { roleOf, reload }
+}
+
+const directory: Directory = {
+  ann: { uid: 1000, groups: ['lab'] },
+  bob: { uid: 1001, groups: ['wheel'] },
+  daemon: { uid: 1 },
+}
+
+t.test('applies the configured rules to the accounts of the name service', async (t) => {
+  useDirectory(t, directory)
+  const cases: [auth: Partial<Config['auth']>, roles: string][] = [
+    [{}, 'user user refused refused'],
+    [{ required_group: 'lab' }, 'user refused refused refused'],
+    [{ admin_group: 'wheel' }, 'user administrator refused refused'],
+    [{ method: 'link' }, 'administrator user user user'],
+  ]
+  for (const [auth, roles] of cases) {
+    const found = await Promise.all(['ann', 'bob', 'daemon', 'eve'].map(configured(auth).roleOf))
+    t.equal(found.join(' '), roles, JSON.stringify(auth))
+  }
+})
+
+t.test('looks up groups only if a rule needs them, at once after a reload', async (t) => {
+  let lookUps = 0
+  const groupsOf = async () => {
+    lookUps += 1
+    return ['wheel']
+  }
+  useDirectory(t, directory, { groupsOf })
+  const { roleOf, reload } = configured({})
+  t.strictSame([await roleOf('bob'), lookUps], ['user', 0])
+  reload({ admin_group: 'wheel' })
+  t.equal(await roleOf('bob'), 'administrator')
+})
+
+t.test('auth.outage_grace_seconds limits access during an outage', async (t) => {
+  let now = Date.now()
+  useClock(t, () => now)
+  useDirectory(t, directory)
+  const { roleOf } = configured({ outage_grace_seconds: 300 })
+  await roleOf('ann')
+  useDirectory(t, directory, { find: () => Promise.reject(new Error('no response')) })
+  now += 300_000
+  t.equal(await roleOf('ann'), 'user')
+  now += 1
+  await t.rejects(roleOf('ann'), { code: 'NAME_SERVICE_UNAVAILABLE' })
 })

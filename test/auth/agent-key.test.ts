@@ -15,3 +15,11 @@ t.test('all nodes derive the same key for the agent of a session, until it resta
   t.not(secret, key.toString('base64url'), 'the IDE knows its secret, but not this key')
   t.end()
 })
+
+t.test('each session has its own secret, until it restarts', async (t) => {
+  const secretOf = sessionSecrets(new ClusterKey(randomBytes(32)))
+  const sessions = ['a 1', 'a 1', 'a 2', 'b 1'].map((each) => each.split(' '))
+  const secrets = sessions.map(([id = '', epoch]) => secretOf({ id, epoch: Number(epoch) }))
+  t.equal(new Set(secrets).size, 3)
+  t.match(secrets[0], /^[\w-]{43}$/, 'the secret fits into a header')
+})

@@ -1,8 +1,8 @@
 import t, { type Test } from 'tap'
 import { ApiTokens } from '../../src/auth/api-tokens.ts'
 import { newBearerToken } from '../../src/auth/bearer.ts'
-import { SCOPES } from '../../src/auth/api-token.ts'
-import type { ErrorCode } from '../../src/errors.ts'
+import { SCOPE_HELP, SCOPES } from '../../src/auth/api-token.ts'
+import { AtelierError, type ErrorCode } from '../../src/errors.ts'
 import { until } from '../fixtures/until.ts'
 import { strictly } from '../fixtures/strictly.ts'
 import { TokenRows } from './fixtures/token-rows.ts'
@@ -149,6 +149,89 @@ t.test('closes open connections of a token when it is revoked or expires', async
   tokens.changed(lasting.id)
   tokens.resync()
   t.strictSame(ended, ['expiring', 'lasting', 'again'])
+})
+
+t.test('users list their tokens, each with its own id and without repeated scopes', async (t) => {
+  const { tokens } = stage()
+  const wanted = { name: 'ci', scopes: ['jobs', 'read', 'jobs'] as const, expiresInDays: null }
+  const { apiToken } = await tokens.createToken(ann, wanted)
+  t.match(apiToken, strictly({ id: /^[a-z0-9]{12}$/, name: 'ci', scopes: ['jobs', 'read'] }))
+  t.strictSame(await tokens.listTokens('ann'), [apiToken])
+  await t.rejects(tokens.revokeToken('ann', 'other'), { code: 'TOKEN_NOT_FOUND' })
+})
+
+t.test('the help explains every scope', async (t) => {
+  const explained = SCOPE_HELP.split('. ').map((each) => /^(\w+): \w+,? /.exec(each)?.[1])
+  t.strictSame(explained, ['read', 'sessions', 'jobs', 'files', 'admin'])
+})
+
+t.test('a token is remembered from its first use until its own revocation', async (t) => {
+  const { tokens } = stage()
+  const headers = [await make(tokens), await make(tokens), await make(tokens), 'Bearer x']
+  const { id } = await tokens.verify(headers[0] ?? '')
+  await tokens.verify(headers[1] ?? '')
+  tokens.changed(id)
+  t.strictSame(
+    headers.map((header) => tokens.isRemembered(header)),
+    [false, true, false, false],
+  )
+})
+
+t.test('requests after a revocation do not join a read that began before it', async (t) => {
+  const { tokens, store } = stage()
+  const header = await make(tokens)
+  const answerEarly = store.hold()
+  const early = tokens.verify(header)
+  store.rows.clear()
+  tokens.refresh()
+  const answerLate = store.hold()
+  const late = [refuses(t, tokens, header, 'TOKEN_INVALID')]
+  answerEarly()
+  await early
+  late.push(refuses(t, tokens, header, 'TOKEN_INVALID'))
+  answerLate()
+  await Promise.all(late)
+  t.equal(store.finds, 2)
+})
+
+t.test('an outage does not bring back a token that the database has deleted', async (t) => {
+  const { tokens, store, clock } = stage()
+  const header = await make(tokens)
+  await tokens.verify(header)
+  store.rows.clear()
+  clock.now += 30_000
+  await refuses(t, tokens, header, 'TOKEN_INVALID')
+  store.isDown = true
+  await refuses(t, tokens, header, 'DATABASE_UNAVAILABLE')
+})
+
+t.test('retries the database every 2 s during an outage, and hides no other error', async (t) => {
+  const { tokens, store, clock } = stage()
+  const header = await make(tokens)
+  await tokens.verify(header)
+  store.isDown = true
+  const finds: number[] = []
+  for (const later of [MINUTE, 1999, 1]) {
+    clock.now += later
+    await tokens.verify(header)
+    finds.push(store.finds)
+  }
+  t.strictSame(finds, [2, 2, 3])
+  clock.now += MINUTE
+  store.find = () => Promise.reject(new AtelierError('INTERNAL'))
+  await refuses(t, tokens, header, 'INTERNAL')
+})
+
+t.test('closes the connections of all tokens after hints may have been lost', async (t) => {
+  const { tokens } = stage()
+  let ends = 0
+  for (const header of [await make(tokens), await make(tokens, 1)]) {
+    tokens.follow(await tokens.verify(header), () => (ends += 1))
+  }
+  tokens.refresh()
+  t.equal(ends, 0, 'a periodic refresh closes nothing')
+  tokens.resync()
+  t.equal(ends, 2)
 })
 
 function stage() {

@@ -3,6 +3,7 @@ import t from 'tap'
 import { AppCodes, AppCookie } from '../../src/auth/app-passes.ts'
 import { ClusterKey } from '../../src/auth/cluster-key.ts'
 import { cookieValues, SignInCookie } from '../../src/auth/credentials.ts'
+import { useClock } from './fixtures/clock.ts'
 
 const clusterKey = new ClusterKey(randomBytes(32))
 const app = { id: 'abc', port: 8050 }
@@ -26,7 +27,14 @@ t.test('the cookie of a web app is for its host only, and valid for no other app
     undefined,
   )
   const name = headers.cookie.split('=')[0]
-  for (const value of ['', 'x', 'x.y', '.', `${headers.cookie.split('=')[1]}x`]) {
+  for (const value of [
+    '',
+    'x',
+    'x.y',
+    '.',
+    `${headers.cookie.split('=')[1]}x`,
+    `${headers.cookie.split('=')[1]}.`,
+  ]) {
     t.equal(cookie.open({ cookie: `${name}=${value}` }, app, false), undefined, value)
   }
   const atelier = new SignInCookie({ clusterKey })
@@ -34,6 +42,11 @@ t.test('the cookie of a web app is for its host only, and valid for no other app
     await atelier.open({ cookie: `${atelier.name}=${headers.cookie.split('=')[1]}` }),
     undefined,
   )
+})
+
+t.test('the cookie of a web app expires with its sign-in', async (t) => {
+  useClock(t, () => now + 600_000)
+  t.match(new AppCookie({ clusterKey }).seal(app, pass, false), '; Max-Age=3000;')
 })
 
 t.test('a code works once, for one app, for some seconds', async (t) => {
@@ -49,8 +62,10 @@ t.test('a code works once, for one app, for some seconds', async (t) => {
   t.equal(await codes.redeem(`${code}x`, app), undefined)
   t.same(await codes.redeem(code, app), { pass, path: '/deep?x=1', isValid: true })
   t.match(await codes.redeem(code, app), { isValid: false, path: '/deep?x=1' })
-  const late = codes.create(app, pass, '/')
-  world.now += 60_000
+  const [timely, late] = [codes.create(app, pass, '/'), codes.create(app, pass, '/')]
+  world.now += 19_999
+  t.match(await codes.redeem(timely, app), { isValid: true })
+  world.now += 1
   t.match(await codes.redeem(late, app), { isValid: false })
 })
 

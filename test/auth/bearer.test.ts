@@ -1,6 +1,13 @@
 import { fc } from '../fixtures/properties.ts'
 import t from 'tap'
-import { bearerTokenHash, isOurBearer, newBearerToken, readBearer } from '../../src/auth/bearer.ts'
+import {
+  bearerTokenHash,
+  isBearer,
+  isBearerOf,
+  isOurBearer,
+  newBearerToken,
+  readBearer,
+} from '../../src/auth/bearer.ts'
 
 const characters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'
 const token = fc
@@ -56,6 +63,8 @@ t.test(
       [`Basic ${good}`, false],
       [`token ${good}`, false],
       ['Bearer', false],
+      [`Basic Bearer ${good}`, false],
+      [`Bearer x${good}`, false],
       ['Bearer of-the-browser', false],
       [`Bearer${good}`, false],
       [`Bearer ${good}x`, true],
@@ -73,3 +82,25 @@ t.test(
     t.end()
   },
 )
+
+t.test('a secret counts only as the whole bearer token', async (t) => {
+  const cases: [header: string, isBearer: boolean, hasSecret: boolean][] = [
+    ['Bearer secret', true, true],
+    [' bearer  secret ', true, true],
+    ['Bearer Secret', true, false],
+    ['Bearer secret more', true, false],
+    ['Bearer', true, false],
+    ['Bearers secret', false, false],
+    ['Basic Bearer secret', false, false],
+    ['secret', false, false],
+  ]
+  for (const [header, ...wanted] of cases) {
+    t.strictSame([isBearer(header), isBearerOf(header, 'secret')], wanted, header)
+  }
+})
+
+t.test('ignores white space around a header', async (t) => {
+  const token = newBearerToken()
+  t.equal(readBearer(` Bearer ${token} `), token)
+  t.ok(isOurBearer(` Bearer ${token} `))
+})

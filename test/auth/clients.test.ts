@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import t from 'tap'
-import { clientOf, forwardedHost, proxiedUser } from '../../src/auth/clients.ts'
+import { clientOf, forwardedHost, identifyClients, proxiedUser } from '../../src/auth/clients.ts'
+import type { Config } from '../../src/config.ts'
 import { addressesIn } from '../../src/config/networks.ts'
 
 const isTrusted = addressesIn(['127.0.0.0/8', '::1', '10.0.0.0/24', 'fd00::/8'])
@@ -25,6 +26,9 @@ t.test('takes the client address from X-Forwarded-For only behind trusted proxie
     ['10.0.0.5', '10.0.0.7,10.0.0.6', '10.0.0.7'],
     ['10.0.0.5', '198.51.100.7:51234', '198.51.100.7'],
     ['10.0.0.5', '[2001:db8::7]:51234', '2001:db8::7'],
+    ['10.0.0.5', '[2001:db8::7]', '2001:db8::7'],
+    ['10.0.0.5', '::ffff:198.51.100.7:80', '10.0.0.5'],
+    ['10.0.0.5', '198.51.100.7:80x', '10.0.0.5'],
     ['fd00::5', '2001:db8::7', '2001:db8::7'],
     ['10.0.0.5', '198.51.100.7, unknown', '10.0.0.5'],
     ['10.0.0.5', '198.51.100.7, <script>, 10.0.0.6', '10.0.0.6'],
@@ -112,4 +116,59 @@ t.test('accepts the user header only once, and only from the proxy with its secr
     t.strictSame(proxiedUser(twice, address, header), none, 'with the secret twice')
   }
   t.end()
+})
+
+/** Returns the functions of a node behind a load balancer (10.0.0.6) and a proxy that signs users in (10.0.0.5). */
+function clientsOf(auth: Partial<Config['auth']> = {}) {
+  const { name: proxied_header, secret: proxied_secret } = header
+  const config = {
+    auth: {
+      method: 'proxied',
+      proxied_from: ['10.0.0.5'],
+      proxied_header,
+      proxied_secret,
+      ...auth,
+    },
+    server: { trusted_proxies: ['10.0.0.6'] },
+  } as Config
+  const client = { address: '198.51.100.7', scheme: 'https' } as const
+  const hop = { session: '-', from: 'there', to: 'here', hop: 1, time: 0, client }
+  return identifyClients(config, { open: ({ headers }) => (headers['hop'] ? hop : undefined) })
+}
+
+const requestFrom = (remoteAddress: string, headers: IncomingHttpHeaders = {}) =>
+  ({
+    socket: { remoteAddress },
+    headers,
+    rawHeaders: [...shown, header.name, 'ann'],
+  }) as IncomingMessage
+
+t.test('both kinds of proxies and other nodes can report the client', async (t) => {
+  const clients = clientsOf()
+  const proxied = { 'x-forwarded-for': '198.51.100.7', 'x-forwarded-proto': 'https' }
+  const cases: [IncomingMessage, address: string, isSecure: boolean, isFromPeer: boolean][] = [
+    [requestFrom('10.0.0.5', proxied), '198.51.100.7', true, false],
+    [requestFrom('10.0.0.6', proxied), '198.51.100.7', true, false],
+    [requestFrom('10.0.0.7', proxied), '10.0.0.7', false, false],
+    [requestFrom('10.0.0.8', { hop: 'sealed' }), '198.51.100.7', true, true],
+  ]
+  for (const [each, ...wanted] of cases) {
+    const seen = [clients.clientOf(each).address, clients.isSecure(each), clients.isFromPeer(each)]
+    t.strictSame(seen, wanted, each.socket.remoteAddress)
+  }
+  t.equal(clientOf(requestFrom('10.0.0.5', proxied)).address, '10.0.0.5', 'no proxy by default')
+})
+
+t.test('only a connection from auth.proxied_from names a user', async (t) => {
+  const fromProxy = requestFrom('10.0.0.5')
+  t.strictSame(clientsOf().proxiedUser(fromProxy), { kind: 'user', user: 'ann' })
+  const cases: [what: string, IncomingMessage, auth?: Partial<Config['auth']>][] = [
+    ['another proxy', requestFrom('10.0.0.6', { 'x-forwarded-for': '10.0.0.5' })],
+    ['a node on the host of the proxy', requestFrom('10.0.0.5', { hop: 'sealed' })],
+    ['another method', fromProxy, { method: 'pam' }],
+    ['no secret is configured', fromProxy, { proxied_secret: undefined }],
+  ]
+  for (const [what, request, auth] of cases) {
+    t.strictSame(clientsOf(auth).proxiedUser(request), { kind: 'none' }, what)
+  }
 })

@@ -3,8 +3,18 @@ import { randomBytes } from 'node:crypto'
 import { SignJWT } from 'jose'
 import t from 'tap'
 import { ClusterKey, readClusterKey } from '../../src/auth/cluster-key.ts'
-import { endOf, isRenewalDue, type SignIn, SignInCookie } from '../../src/auth/credentials.ts'
+import {
+  configuredLifetimes,
+  endOf,
+  isOurCookie,
+  isRenewalDue,
+  type SignIn,
+  SignInCookie,
+  withoutCookies,
+} from '../../src/auth/credentials.ts'
+import type { Config } from '../../src/config.ts'
 import { fc } from '../fixtures/properties.ts'
+import { useClock } from './fixtures/clock.ts'
 
 const DAY_MS = 86_400_000
 const clusterKey = new ClusterKey(randomBytes(32))
@@ -50,7 +60,7 @@ t.test('sign-out removes the cookie under both names', (t) => {
   const names = (secure: boolean) => cookie.clear(secure).map((each) => each.split('=')[0])
   t.strictSame(names(true), [cookie.name, `__Host-${cookie.name}`])
   t.strictSame(names(false), [cookie.name], 'over plain HTTP, browsers accept only the plain name')
-  for (const each of cookie.clear(true)) t.match(each, /=; Max-Age=0;/)
+  for (const each of cookie.clear(true)) t.match(each, /=; Max-Age=0;.*; Secure/)
   t.end()
 })
 
@@ -165,4 +175,31 @@ t.test('renews a cookie after use, but not with each request', (t) => {
   ]
   for (const [what, due, of] of cases) t.equal(isRenewalDue(...of), due, what)
   t.end()
+})
+
+t.test('the configured lifetimes are in seconds', async (t) => {
+  const config = { auth: { idle_seconds: 3600, lifetime_seconds: 86_400 } } as Config
+  t.strictSame(configuredLifetimes({ config })(), { idle: HOUR, absolute: 24 * HOUR })
+})
+
+t.test('rejects an expired cookie, even if it is cached', async (t) => {
+  const signIn = signInOf('alice')
+  const headers = { cookie: (await cookie.seal(signIn, false)).split(';')[0] }
+  t.ok(await cookie.open(headers))
+  useClock(t, () => signIn.end)
+  t.equal(await cookie.open(headers), undefined)
+})
+
+t.test("programs in sessions get all cookies except Atelier's and the hidden ones", async (t) => {
+  const cases: [sent: string, forwarded: string, hidden?: RegExp][] = [
+    ['a=1;b=2', 'a=1;b=2'],
+    ['atelier-x=1; a=1; __Host-atelier-y=2; __Secure-Atelier=3; b=2', 'a=1; b=2'],
+    ['atelier-x=1', ''],
+    ['my-atelier=1; a=atelier', 'my-atelier=1; a=atelier'],
+    ['a=1; ide=2', 'a=1', /^ide$/],
+  ]
+  for (const [sent, forwarded, hidden] of cases) {
+    t.equal(withoutCookies(sent, hidden), forwarded, sent)
+  }
+  t.ok(isOurCookie(cookie.name))
 })

@@ -36,6 +36,12 @@ t.test('a node that is behind closes its connections, and needs the database', a
   const fence = withoutDatabase()
   const closed: string[] = []
   fence.on('superseded', (id) => closed.push(id))
-  await t.rejects(fence.catchUp(first), { code: 'NODE_UNREACHABLE' })
+  await t.rejects(fence.catchUp(first), {
+    code: 'NODE_UNREACHABLE',
+    message: /was restarted/,
+    cause: { code: 'DATABASE_UNAVAILABLE' },
+  })
   t.strictSame(closed, [first.id])
+  const deleted = new EpochFence(async () => undefined)
+  await t.rejects(deleted.catchUp(first), { code: 'SESSION_NOT_FOUND' })
 })

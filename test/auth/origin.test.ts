@@ -46,6 +46,16 @@ const requests: [
     { 'sec-fetch-site': 'same-site', 'sec-fetch-mode': 'no-cors' },
     false,
   ],
+  ['a script of Atelier', 'GET', { 'sec-fetch-site': 'same-origin' }, true],
+  ['a preflight of a program', 'OPTIONS', { origin: 'https://evil.example' }, true],
+  ['a check of a link', 'HEAD', { origin: 'https://evil.example' }, true],
+  ['another scheme', 'POST', { origin: `ftp://${host}` }, false],
+  [
+    'a document that another site fetches',
+    'GET',
+    { 'sec-fetch-site': 'cross-site', 'sec-fetch-mode': 'cors', 'sec-fetch-dest': 'document' },
+    false,
+  ],
   ['a typed address', 'GET', { 'sec-fetch-site': 'none', 'sec-fetch-mode': 'navigate' }, true],
 ]
 

@@ -20,7 +20,7 @@ t.test('a session token is valid on every node with the same cluster key', (t) =
   const mine = session({ epoch: 3 })
   const token = tokens().tokenOf(mine)
   t.equal(tokens(mine).verify(bearer(token)), mine)
-  t.equal(tokens(mine).verify(`bearer   ${token}`), mine)
+  t.equal(tokens(mine).verify(` bearer   ${token} `), mine)
   t.equal(tokens(mine).tokenOf(mine), token, 'the token of a session does not change')
   t.match(token, /^atl_/, 'secret scanners recognize the prefix')
   t.ok(isOurBearer(bearer(token)), 'the token is not forwarded to IDEs')
@@ -62,6 +62,7 @@ t.test('rejects changed tokens', (t) => {
     `Basic ${token}`,
     bearer(token.slice(0, -1)),
     bearer(`${token}A`),
+    bearer(`A${token}`),
     bearer(`atl_session.${id}.${epoch}.${other}`),
     bearer(`atl_session.${id}.03.${signature}`),
     bearer(`atl_session.${id}.4.${signature}`),

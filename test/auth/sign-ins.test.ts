@@ -6,12 +6,13 @@ import { ClusterKey } from '../../src/auth/cluster-key.ts'
 import { AppSharing } from '../../src/sessions/app-sharing.ts'
 import { SignInCookie } from '../../src/auth/credentials.ts'
 import { SessionAccess } from '../../src/auth/session-access.ts'
-import { SignIns } from '../../src/auth/sign-ins.ts'
+import { EndSignIns, SignIns } from '../../src/auth/sign-ins.ts'
 import type { ProxiedUser } from '../../src/auth/clients.ts'
 import type { AccountStanding } from '../../src/auth/account-access.ts'
 import { SignOuts } from '../../src/auth/sign-outs.ts'
 import { AtelierError } from '../../src/errors.ts'
 import { session } from '../fixtures/sessions/session.ts'
+import { useDirectory } from './fixtures/directory.ts'
 
 const MINUTE = 60_000
 const HOUR = 60 * MINUTE
@@ -33,8 +34,10 @@ class World {
     now: () => this.now(),
   })
   readonly signIns: SignIns
+  /** The names whose spelling was looked up. */
+  readonly spelled: string[] = []
 
-  constructor() {
+  constructor(more: Partial<ConstructorParameters<typeof SignIns>[0]> = {}) {
     const of = async (user: string): Promise<AccountStanding> => {
       if (this.failure !== undefined) throw this.failure
       return this.standings.get(user) ?? { admitted: false, why: 'Nobody.' }
@@ -46,8 +49,12 @@ class World {
       lifetimes: () => this.lifetimes,
       proxiedUser: () => this.proxied,
       // Ann is another account than ann.
-      canonicalName: async (name) => (name === 'ANN' ? 'ann' : name),
+      canonicalName: async (name) => {
+        this.spelled.push(name)
+        return name === 'ANN' ? 'ann' : name
+      },
       now: () => this.now(),
+      ...more,
     })
   }
 
@@ -210,6 +217,7 @@ t.test('rejects a cookie if the proxy reports a different user', async (t) => {
     [{ kind: 'none' }, true],
     [{ kind: 'user', user: 'ann' }, true],
     [{ kind: 'user', user: 'ANN' }, true],
+    [{ kind: 'user', user: 'ANN' }, true],
     [{ kind: 'user', user: 'Ann' }, false],
     [{ kind: 'user', user: 'bob' }, false],
     [{ kind: 'contradiction' }, false],
@@ -218,6 +226,7 @@ t.test('rejects a cookie if the proxy reports a different user', async (t) => {
     world.proxied = proxied
     t.equal((await world.signIns.visitor(request)) !== undefined, holds, JSON.stringify(proxied))
   }
+  t.strictSame(world.spelled, ['ANN', 'Ann'], 'only a new spelling needs a lookup')
 })
 
 t.test(
@@ -258,3 +267,77 @@ t.test(
     await t.rejects(ask({}), notSignedIn, 'after the sign-out')
   },
 )
+
+t.test('reads a refused user again once if the sign-in is new', async (t) => {
+  const read: string[] = []
+  const world: World = new World({
+    readAgain: async (user) => {
+      read.push(user)
+      if (user === 'bob') throw new AtelierError('DATABASE_UNAVAILABLE')
+      world.standings.set(user, { admitted: true, role: 'user' })
+    },
+  })
+  const [ann, bob, old] = [
+    await world.begin('ann'),
+    await world.begin('bob'),
+    await world.begin('ann'),
+  ]
+  world.standings.clear()
+  t.match(await world.signIns.visitor(ann), { role: 'user' }, 'another node knew the new groups')
+  for (const request of [bob, bob]) t.equal(await world.signIns.visitor(request), undefined)
+  world.standings.clear()
+  world.ahead = 2 * MINUTE
+  t.equal(await world.signIns.visitor(old), undefined)
+  t.strictSame(read, ['ann', 'bob'])
+})
+
+t.test('the cookie needs its __Host- name where other hosts could set the plain one', async (t) => {
+  const { signIns } = new World({ onlySecure: () => true })
+  t.equal(await signIns.visitor(asking(await signIns.begin('ann', false))), undefined)
+  t.ok(await signIns.visitor(asking(await signIns.begin('ann', true))))
+  t.match(signIns.clear(true)[1], /^__Host-atelier-\w+=;/)
+})
+
+t.test('an old cookie does not shorten a sign-in that is in use', async (t) => {
+  const world = new World()
+  const request = await world.begin('ann')
+  const signIn = await world.signIns.signInOf(request)
+  if (signIn === undefined) throw new Error('not signed in')
+  world.ahead = HOUR
+  world.signIns.used(signIn)
+  await world.signIns.visitor(request)
+  await world.signIns.closeExpired(new AbortController().signal)
+  world.ahead = 2 * HOUR + MINUTE
+  t.ok(await world.signIns.visitor(request))
+})
+
+t.test('the task closes the connections of all refused users, even in an outage', async (t) => {
+  let refreshes = 0
+  const refresh = async () => {
+    refreshes += 1
+    throw new Error('no response')
+  }
+  useDirectory(t, {}, { refresh })
+  const { signIns } = new World()
+  const open = new Set(['bob', ...Array.from({ length: 120 }, (_, at) => `gone-${at}`)])
+  for (const user of open) {
+    signIns.follow({ user, role: 'user', signIn: undefined }, () => open.delete(user))
+  }
+  const task = new EndSignIns({ signIns })
+  await t.rejects(task.activate(AbortSignal.abort()), { name: 'AbortError' })
+  await task.activate(new AbortController().signal)
+  t.strictSame([...open], ['bob'])
+  t.equal(refreshes, 2)
+})
+
+t.test('leaving a connection twice does not hide a later one', async (t) => {
+  const { signIns } = new World()
+  const access = { user: 'eve', role: 'user', signIn: undefined } as const
+  const leave = signIns.follow(access, () => t.fail('ended after it was left'))
+  leave()
+  let ends = 0
+  signIns.follow(access, () => (ends += 1))
+  leave()
+  await signIns.closeRefused('eve')
+  t.equal(ends, 1)
+})

@@ -2,6 +2,7 @@ import t from 'tap'
 import { type SignOut, SignOuts, type SignOutStore } from '../../src/auth/sign-outs.ts'
 import { AtelierError } from '../../src/errors.ts'
 import { until } from '../fixtures/until.ts'
+import { settled } from './fixtures/settled.ts'
 
 const HOUR = 3_600_000
 
@@ -132,7 +133,7 @@ t.test('deletes sign-outs from memory once their sign-ins have expired', async (
     one.refresh()
     await until(() => table.asked.length > before)
     // Wait until the result of the query is processed.
-    await new Promise(setImmediate)
+    await settled()
   }
   await refresh()
   t.ok(one.has(world.signIn('a', 'eve')))
@@ -140,4 +141,34 @@ t.test('deletes sign-outs from memory once their sign-ins have expired', async (
   await refresh()
   t.notOk(one.has(world.signIn('a', 'eve')))
   t.equal(one.beginOf('ann'), world.now)
+})
+
+t.test('a sign-out everywhere lasts as long as the cookies that it ends', async (t) => {
+  const world = new World()
+  const { one, table } = world
+  const signIn = world.signIn('a')
+  await one.signOutEverywhere('ann', 'all', 30 * HOUR)
+  await one.readAll()
+  t.strictSame(world.told, ['one all'], 'the node reports the sign-out once')
+  table.rows.clear()
+  // Another node's clock may be a minute ahead at the sign-in, and a minute behind at the end.
+  world.now += 30 * HOUR + 120_000
+  one.refresh()
+  await settled()
+  t.ok(one.has(signIn))
+})
+
+t.test('repeats a failed read of all sign-outs, until the node stops', async (t) => {
+  const world = new World()
+  const { one, two, table } = world
+  await one.signOut(world.signIn('a'))
+  table.away = true
+  two.resync()
+  one.resync()
+  await settled()
+  two.refresh()
+  await one.stop()
+  table.away = false
+  await until(() => two.has(world.signIn('a')))
+  t.strictSame(table.asked, ['insert ann', 'list all', 'list all', 'list all'])
 })

@@ -1,10 +1,14 @@
 import t from 'tap'
 import {
+  claimRules,
   identityOf,
   lacksAddress,
   lacksGroups,
+  tooManyGroups,
   type Claims,
 } from '../../../src/auth/openid/identity.ts'
+import type { Config } from '../../../src/config.ts'
+import { silent } from '../../fixtures/silent-log.ts'
 
 const RULES = {
   user: 'preferred_username',
@@ -25,6 +29,7 @@ const userOf = (
 t.test('a claim names the account', (t) => {
   t.equal(userOf({ preferred_username: 'alice' }), 'alice')
   t.equal(userOf({ preferred_username: 'Zoë.O-Neil_2' }), 'Zoë.O-Neil_2')
+  t.equal(userOf({ preferred_username: '2fast4' }), '2fast4')
   t.equal(userOf({ profile: { login: 'bob' } }, { user: 'profile.login' }), 'bob')
   t.equal(userOf({ 'https://x.example/login': 'bob' }, { user: 'https://x.example/login' }), 'bob')
   t.end()
@@ -63,6 +68,7 @@ t.test('configured domains are removed from addresses, and others are refused', 
   for (const foreign of ['alice@evil.example', 'alice@example.com.evil.example', 'alice@']) {
     t.throws(() => of(foreign), { code: 'ACCOUNT_REFUSED', message: /Only users of example\.com/ })
   }
+  t.throws(() => of('root@example.com@evil.example'), { code: 'ACCOUNT_REFUSED' })
   t.throws(() => of('root@evil.example@example.com'), { code: 'ACCOUNT_REFUSED' }, 'two at signs')
   t.equal(userOf({ preferred_username: 'alice@example.com' }), 'alice@example.com')
   t.end()
@@ -81,7 +87,13 @@ t.test('with domains, a plain name needs a verified address there, or trust', (t
   const rules = { ...RULES, domains: ['example.com'] }
   const of = (claims: Claims) => userOf({ preferred_username: 'alice', ...claims }, rules)
   t.equal(of({ email: 'A.Smith@Example.com', email_verified: true }), 'alice')
-  for (const email of ['alice@example.net', 'a@example.com@example.net', 'example.com']) {
+  for (const email of [
+    'alice@example.net',
+    'a@example.com@example.net',
+    '@a@example.com',
+    'a@example.com\nb',
+    'example.com',
+  ]) {
     t.throws(() => of({ email, email_verified: true }), { message: /may sign in here\.$/ })
   }
   for (const claims of [{}, { email: 'alice@example.com', email_verified: false }]) {
@@ -91,6 +103,11 @@ t.test('with domains, a plain name needs a verified address there, or trust', (t
   t.equal(lacksAddress({ preferred_username: 'alice' }, rules), true)
   t.equal(lacksAddress({ preferred_username: 'alice@example.com' }, rules), false)
   t.equal(lacksAddress({ preferred_username: 'alice' }, RULES), false)
+  t.equal(lacksAddress({}, rules), false)
+  const byAddress = { ...RULES, user: 'email' }
+  t.equal(lacksAddress({ email: 'a@example.com' }, byAddress), true)
+  t.equal(lacksAddress({ email: 'a@example.com', email_verified: 'true' }, byAddress), false)
+  t.equal(lacksAddress({ email: 7, email_verified: true }, byAddress), true)
   t.end()
 })
 
@@ -98,7 +115,7 @@ t.test('with Entra ID, an email address counts if the tenant owns its domain', (
   const iss = 'https://login.microsoftonline.com/00000000-0000-0000-0000-000000000000/v2.0'
   const of = (claims: Claims) =>
     userOf({ iss, email: 'al@example.com', ...claims }, { user: 'email', domains: ['example.com'] })
-  t.equal(of({ xms_edov: true }), 'al')
+  for (const xms_edov of [true, 'true', 1]) t.equal(of({ xms_edov }), 'al')
   const partner = 'https://sts.windows.net/11111111-1111-1111-1111-111111111111/'
   t.equal(of({ xms_edov: '1', idp: partner }), 'al')
   t.throws(() => of({}), { message: /add the optional claim xms_edov/ })
@@ -108,6 +125,8 @@ t.test('with Entra ID, an email address counts if the tenant owns its domain', (
     { idp: 'live.com' },
     { idp: personal },
     { iss: personal },
+    { iss: `https://evil.example/${iss}` },
+    { idp: [partner] },
     { iss: 'https://sso.example.com', idp: partner },
   ]
   for (const claims of others) {
@@ -127,6 +146,7 @@ t.test('a private Google account with an address at work is refused', (t) => {
   const of = (more: Claims) =>
     userOf({ ...claims, ...more }, { user: 'email', domains: ['example.com'] })
   t.equal(of({ hd: 'example.com' }), 'alice')
+  t.equal(userOf(claims, { user: 'email' }), 'alice@example.com', 'without domains')
   for (const more of [{}, { hd: 'example.net' }]) {
     t.throws(() => of(more), { code: 'ACCOUNT_REFUSED', message: /Only users of example\.com/ })
   }
@@ -148,7 +168,9 @@ t.test('groups come from several claims of several forms', (t) => {
     'admin',
     'editor',
   ])
-  t.equal(lacksGroups(claims, rules), false)
+  for (const _claim_names of [undefined, null, { address: 'src1' }]) {
+    t.equal(lacksGroups({ _claim_names }, rules), false)
+  }
   t.equal(lacksGroups({ _claim_names: { groups: 'src1' } }, rules), true)
   t.end()
 })
@@ -167,4 +189,45 @@ t.test('invalid ids and homes count as missing', (t) => {
   const odd = { uidNumber: -1, gidNumber: 4_294_967_295, homeDirectory: 'home:/' }
   t.strictSame(of(odd), [null, null, null])
   t.end()
+})
+
+t.test('a uid is a whole number of 32 bits, and a home an absolute path', async (t) => {
+  const of = (claims: Claims) => identityOf({ preferred_username: 'alice', ...claims }, RULES)
+  for (const uidNumber of [0, 4_294_967_294]) t.equal(of({ uidNumber }).uid, uidNumber)
+  for (const uidNumber of [1.5, ' 7', '7 ', '1e3', '', [7], true]) {
+    t.equal(of({ uidNumber }).uid, null, JSON.stringify(uidNumber))
+  }
+  for (const homeDirectory of ['srv/alice', '/srv:/bin/sh', '/srv\nroot', ['/srv']]) {
+    t.equal(of({ homeDirectory }).home, null, JSON.stringify(homeDirectory))
+  }
+})
+
+t.test('a path of claims leads only through own fields of objects', async (t) => {
+  for (const user of ['empty.name', 'text.0', 'profile.constructor.name']) {
+    const claims = { empty: null, text: 'a', profile: {} }
+    t.throws(() => userOf(claims, { user }), { message: /did not send the name/ }, user)
+  }
+})
+
+t.test('keeps at most 2,000 groups, and says what to do if the provider sends none', async (t) => {
+  const groups = Array.from({ length: 2001 }, (_, at) => `group-${at}`)
+  t.equal(identityOf({ preferred_username: 'alice', groups }, RULES).groups.length, 2000)
+  const warned: unknown[] = []
+  const log = { ...silent, warn: (fields: unknown) => void warned.push(fields) }
+  t.match(tooManyGroups('alice', log), { code: 'ACCOUNT_REFUSED', message: /too many/ })
+  t.match(warned[0], { user: 'alice' })
+})
+
+t.test('the configuration chooses the claims and the domains', async (t) => {
+  const auth = {
+    openid_user_claim: 'login',
+    openid_domains: ['Example.com'],
+    openid_trust_plain_names: true,
+    openid_groups_claims: ['roles'],
+  }
+  const rules = claimRules({ auth } as Config)
+  for (const login of ['alice', 'alice@example.com']) {
+    const { user, groups } = identityOf({ login, roles: ['lab'] }, rules)
+    t.strictSame([user, groups], ['alice', ['lab']])
+  }
 })

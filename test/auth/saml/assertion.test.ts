@@ -9,7 +9,9 @@ import {
 } from '../../fixtures/identity/saml-provider.ts'
 
 async function userOf(differences: Differences, auth: Record<string, unknown> = {}) {
-  const [assertion = {}] = elementsAt(await parseXml(assertionXml(differences)), 'Assertion')
+  const { before = String } = differences
+  const xml = before(assertionXml(differences))
+  const [assertion = {}] = elementsAt(await parseXml(xml), 'Assertion')
   return userIn(assertion, samlConfig(auth))
 }
 
@@ -23,8 +25,9 @@ t.test('attributes give name, groups and ids, by name, OID or friendly name', as
     attribute('groups', 'urn:mace:example.com:lab'),
     attribute('Name="urn:oid:1.2.3" FriendlyName="roles"', 'editor'),
     attribute('urn:oid:1.3.6.1.1.1.1.0', '7001'),
-    attribute('gidNumber', '700'),
-    attribute('homeDirectory', '/srv/ada'),
+    attribute('urn:oid:1.3.6.1.1.1.1.1', '700'),
+    attribute('urn:oid:1.3.6.1.1.1.1.3', '/srv/ada'),
+    attribute('FriendlyName="other"', 'no-group'),
   ]
   t.strictSame(await userOf({ attributes }, { saml_groups_attributes: ['groups', 'roles'] }), {
     identity: {
@@ -68,6 +71,8 @@ t.test('a persistent NameID or a configured attribute identifies the person', as
   for (const format of ['transient', 'emailAddress']) {
     await t.rejects(userOf({ format }), refusal(new RegExp(`${format}.*saml_subject_attribute`)))
   }
+  const before = (xml: string) => xml.replace(/ Format="[^"]*"/, '')
+  await t.rejects(userOf({ before }), refusal(/NameID is unspecified/))
   const subjectOf = async (format: string, name: string, value = 'id-7') => {
     const attributes = [ADA, attribute('subject-id', value)]
     return (await userOf({ format, attributes }, { saml_subject_attribute: name })).subject
@@ -75,9 +80,12 @@ t.test('a persistent NameID or a configured attribute identifies the person', as
   t.equal(await subjectOf('transient', 'subject-id'), 'id-7')
   t.equal(await subjectOf('transient', 'subject-id', '<saml:NameID>id-8</saml:NameID>'), 'id-8')
   t.equal(await subjectOf('emailAddress', 'NameID'), 'person-1')
-  await t.rejects(subjectOf('transient', 'NameID'), refusal(/transient/))
+  await t.rejects(subjectOf('transient', 'NameID'), refusal(/transient.*saml_subject_attribute/))
+  t.equal(await subjectOf('persistent', 'subject-id', 'x'.repeat(1024)), 'x'.repeat(1024))
+  await t.rejects(subjectOf('persistent', 'subject-id', 'a&#9;b'), refusal(/control characters/))
+  await t.rejects(subjectOf('persistent', 'subject-id', ''), refusal(/did not send/))
   await t.rejects(subjectOf('persistent', 'other'), refusal(/did not send the attribute other/))
-  await t.rejects(subjectOf('persistent', 'subject-id', 'x'.repeat(2000)), refusal(/too long/))
+  await t.rejects(subjectOf('persistent', 'subject-id', 'x'.repeat(1025)), refusal(/too long/))
 })
 
 t.test("Entra ID's link instead of groups is recognised", async (t) => {

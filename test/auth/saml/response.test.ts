@@ -8,6 +8,7 @@ import {
   keyPair,
   OWN_ID,
   PROVIDER_ID,
+  PUBLIC_URL,
   REQUEST_ID,
   samlConfig,
   samlResponse,
@@ -91,7 +92,44 @@ t.test('large and malformed responses are refused', async (t) => {
   const padded = (text: string) => outcome({ after: replacing('</Status>', `${text}</Status>`) })
   t.match(await padded(' '.repeat(400_000)), /^SIGN_IN_FAILED: .* too large/)
   t.match(await padded('<a/>'.repeat(7000)), /^SIGN_IN_FAILED: .* too large/)
+  for (const each of [' b=""', " b= ''"]) {
+    t.match(await padded(`<a${each.repeat(7000)}/>`), /^SIGN_IN_FAILED: .* too large/, each)
+  }
   for (const after of [() => '', () => 'text', (xml: string) => `<!DOCTYPE Response>${xml}`]) {
     t.match(await outcome({ after }), /^SIGN_IN_FAILED: This server cannot read/)
+  }
+})
+
+t.test('the bearer confirmation has its own end, with the same tolerance', async (t) => {
+  const endedAgo = (seconds: number) => {
+    const end = new Date(Date.now() - 1000 * seconds).toISOString()
+    const data = `<saml:SubjectConfirmationData InResponseTo="${REQUEST_ID}" Recipient="${PUBLIC_URL}/sign-in" NotOnOrAfter="${end}"/>`
+    const bearer = `<saml:SubjectConfirmation Method="urn:oasis:names:tc:SAML:2.0:cm:bearer">${data}</saml:SubjectConfirmation>`
+    // The library is content with the valid confirmation of another method.
+    const before = (xml: string) =>
+      xml.replace('cm:bearer', 'cm:holder-of-key').replace('</saml:Subject>', `${bearer}$&`)
+    return outcome({ before })
+  }
+  t.equal(await endedAgo(5), 'ada')
+  t.match(await endedAgo(61), /^SIGN_IN_FAILED: This server cannot read/)
+})
+
+t.test('administrators find the reason for a refusal in its cause', async (t) => {
+  const cases: [differences: Differences, cause: RegExp][] = [
+    [{ signed: 'nothing' }, /^Invalid signature/],
+    [{ requestId: '_other' }, /answers another request/],
+    [{ before: replacing(/Recipient="[^"]*"/, '') }, /recipient of the assertion is none/],
+    [
+      { before: replacing('.com/sign-in"', `.com/a&#10;&#10;${'b'.repeat(999)}"`) },
+      /a b{1,300}, and/,
+    ],
+    [{ before: replacing('cm:bearer', 'cm:other') }, /no valid bearer confirmation/],
+    [{ after: (xml) => `<!DOCTYPE Response>${xml}` }, /document type/],
+  ]
+  for (const [differences, message] of cases) {
+    const parts = { config: samlConfig(), provider }
+    await t.rejects(verifyResponse(samlResponse(differences), REQUEST_ID, parts), {
+      cause: { message },
+    })
   }
 })

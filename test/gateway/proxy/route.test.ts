@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import type { IncomingMessage } from 'node:http'
 import { fc, runs } from '../../fixtures/properties.ts'
 import t from 'tap'
 import { AtelierError } from '../../../src/errors.ts'
@@ -12,7 +13,10 @@ import {
   idePath,
   nextHop,
   parseRoute,
+  resolveTarget,
+  type RouteParts,
   type RoutingFacts,
+  type SessionRoute,
 } from '../../../src/gateway/proxy/route.ts'
 import { session } from './stage.ts'
 
@@ -302,4 +306,99 @@ t.test('the server passes every URL of a session to the session proxy', (t) => {
     { numRuns: runs(500) },
   )
   t.end()
+})
+
+t.test('only a relay forwards a request again, and never to another relay', async (t) => {
+  const there = session('abc', '/x', { node: 'there' })
+  const relay = { node: 'here', isForwarded: true, isRelay: true }
+  const distant = { ...peer, via: 'third' }
+  t.equal(holderOf(there, { ...relay, peers: holder(peer) }), peer)
+  t.equal(holderOf(there, { ...alone, peers: holder(distant) }), distant)
+  for (const peers of [holder(distant), holder(undefined)]) {
+    t.throws(() => holderOf(there, { ...relay, peers }), { code: 'NODE_UNREACHABLE' })
+  }
+})
+
+t.test('work on an external cluster needs no holder, and other work a live one', async (t) => {
+  const there = session('abc', '/x', { node: 'there' })
+  t.equal(holderOf({ ...there, cluster: 'slurm' }, alone), undefined)
+  t.throws(() => holderOf({ ...there, state: 'Lost' }, alone), { code: 'SESSION_LOST' })
+  t.throws(() => holderOf({ ...there, isJob: true }, alone), { message: /output of this job/ })
+})
+
+/** Returns a node on which the session abc serves the port 8050. `steps` lists what the node has done. */
+function routing(changes: Partial<Session> = {}, hop?: { session: string; relay?: true }) {
+  let known = session('abc', '/x', changes)
+  const steps: string[] = []
+  const admitAt = (address: string) => async () => {
+    steps.push(`admit at ${address}`)
+    return { session: known, used: () => steps.push('sign-in used') }
+  }
+  const prepare = async (host: string) => void steps.push(`prepare ${host}`)
+  const parts = {
+    access: { admit: admitAt('Atelier'), admitToApp: admitAt('the app') },
+    facts: { node: 'here', ides: { get: () => ({ keepsPrefix: true, isUse: () => 'IDE' }) } },
+    hops: { open: () => hop },
+    peers: { get: () => peer, refresh: async () => (known = { ...known, state: 'Active' }) },
+    apps: { find: async (_: Session, port: number) => (port === 8050 ? [{ listener: 'l' }] : []) },
+    targets: { ofIde: () => ({ place: 'IDE' }), ofApp: () => ({ place: 'app', prepare }) },
+    peerTargets: { of: ({ name }: Peer) => ({ place: name }) },
+    activity: { used: (id: string) => steps.push(`${id} used`) },
+  } as unknown as RouteParts
+  const resolve = (url: string, kind: 'request' | 'upgrade' = 'request') => {
+    const request = { url, headers: { host: 'h' } } as IncomingMessage
+    return resolveTarget(request, kind, parseRoute(url) as SessionRoute, parts)
+  }
+  return { resolve, steps }
+}
+
+t.test('an admitted request goes to the IDE, to a web app or to the holder', async (t) => {
+  const cases: [url: string, node: string, destination: string, steps: string[]][] = [
+    ['/s/abc/lab?x', 'here', 'IDE /s/abc/lab?x', ['admit at Atelier', 'abc used']],
+    ['/s/abc/p/8050/x', 'here', 'app /x', ['admit at Atelier', 'prepare h', 'abc used']],
+    ['/s/abc/.app/8050/x', 'here', 'app /x', ['admit at the app', 'prepare h', 'abc used']],
+    ['/s/abc/p/8050/x', 'there', 'there /s/abc/p/8050/x', ['admit at Atelier']],
+  ]
+  for (const [url, node, destination, wanted] of cases) {
+    const { resolve, steps } = routing({ node })
+    const { target, path, used } = await resolve(url)
+    t.equal(`${target.place} ${path}`, destination)
+    used()
+    t.strictSame(steps, [...wanted, 'sign-in used'], url)
+  }
+  const { resolve, steps } = routing()
+  await resolve('/s/abc/p/8050/', 'upgrade')
+  t.strictSame(steps, ['admit at Atelier'], 'an upgrade needs no preparation')
+  await t.rejects(resolve('/s/abc/p/8051/'), { code: 'PORT_NOT_SERVED' })
+})
+
+t.test('a request reaches a session whose start another node has seen end', async (t) => {
+  const { target } = await routing({ state: 'Starting' }).resolve('/s/abc/')
+  t.equal(target.place, 'IDE')
+})
+
+t.test('the seal of a forwarded request counts only for its own session', async (t) => {
+  const forwarded = (hop: { session: string; relay?: true }) =>
+    routing({ node: 'there' }, hop).resolve('/s/abc/')
+  await t.rejects(forwarded({ session: 'other' }), { code: 'HOP_REFUSED' })
+  await t.rejects(forwarded({ session: 'abc' }), { code: 'SESSION_MOVED' })
+  t.equal((await forwarded({ session: 'abc', relay: true })).target.place, 'there')
+})
+
+t.test("polling by a web app's own scripts does not count as use", async (t) => {
+  const { resolve } = routing()
+  const { signs } = await resolve('/s/abc/p/8050/')
+  const cases: [method: string, destination: string | undefined, isUse: boolean][] = [
+    ['GET', 'empty', false],
+    ['HEAD', 'empty', false],
+    ['POST', 'empty', true],
+    ['GET', 'document', true],
+    ['GET', undefined, true],
+  ]
+  for (const [method, destination, isUse] of cases) {
+    const sent = destination === undefined ? {} : { headers: { 'sec-fetch-dest': destination } }
+    t.equal(signs.isUse({ method, path: '/', ...sent }), isUse, `${method} ${destination}`)
+  }
+  t.ok(signs.isUseFrame({} as never), 'every message of a WebSocket counts')
+  t.not((await resolve('/s/abc/')).signs, signs, 'an IDE has its own rules')
 })

@@ -1,0 +1,93 @@
+import { randomBytes } from 'node:crypto'
+import { EventEmitter } from 'node:events'
+import t, { type Test } from 'tap'
+import { SingleMembership } from '../../cluster/index.ts'
+import { FileServers } from '../../src/api/files/file-servers.ts'
+import { ClusterKey } from '../../src/auth/cluster-key.ts'
+import { LiveConfig } from '../../src/config/live-config.ts'
+import { loadConfig } from '../../src/config/load.ts'
+import { buildServices } from '../../src/node/build-services.ts'
+import type { OpenedNode } from '../../src/node/joined-cluster.ts'
+import { silent } from '../fixtures/silent-log.ts'
+import { useDirectory } from './fixtures/directory.ts'
+import { settled } from './fixtures/settled.ts'
+import { LOCK, user } from './fixtures/user-rows.ts'
+
+const HOUR = 3_600_000
+const SAML = [
+  'auth.method=saml',
+  'auth.saml_metadata_file=/nowhere',
+  'routing.public_url=https://workbench.example.com',
+]
+
+/** Returns the services of a node, which has an empty database and no Launcher. Nothing is started. */
+function services(t: Test, ...settings: string[]) {
+  const dataDirectory = t.testdir()
+  const meta = { version: '0', sessions: 0, load: 0, draining: false, servesIdeFiles: true }
+  const member = { name: 'node-1', bootId: 'boot', startedAt: 0, url: 'http://node-1', meta }
+  const built = buildServices({
+    live: new LiveConfig(loadConfig({ settings, dataDirectory })),
+    files: {},
+    log: silent,
+    version: '0',
+    webDirectory: dataDirectory,
+    program: { node: 'node', script: '/nowhere/main.js' },
+    node: 'node-1',
+    clusterKey: new ClusterKey(randomBytes(32)),
+    database: { query: async () => [] },
+    hints: new EventEmitter(),
+    joined: {
+      membership: new SingleMembership(member),
+      nodes: new EventEmitter(),
+      news: new EventEmitter(),
+    },
+  } as unknown as OpenedNode)
+  t.teardown(() => built.metrics.close())
+  return built
+}
+
+t.test('a node starts no job and opens no file for a name with another uid', async (t) => {
+  const { signInServices, launcher, sessionServices } = services(t, 'auth.method=pam')
+  const directory = { ann: { uid: 1000 } }
+  useDirectory(t, directory)
+  signInServices.users.apply([user({ uid: 1000 })])
+  const attempts = [
+    () => launcher.submit({ user: 'ann', name: 'job', exe: '/bin/true' }, 'key'),
+    () => sessionServices.fileServers.open('ann', { operation: 'list', ask: {} }),
+  ]
+  for (const attempt of attempts) await t.rejects(attempt, { code: 'LAUNCHER_UNAVAILABLE' })
+  directory.ann.uid = 1001
+  for (const attempt of attempts) await t.rejects(attempt, { code: 'ACCOUNT_REFUSED' })
+})
+
+t.test('the check of the uid comes before a file server is chosen', async (t) => {
+  const fileServers = new FileServers({
+    places: { placeOf: () => Promise.reject(new Error('chosen')) },
+    requireSameAccount: () => Promise.reject(new Error('another uid')),
+  })
+  await t.rejects(fileServers.open('ann', { operation: 'list', ask: {} }), /another uid/)
+})
+
+t.test('a lock closes the connections of a user, and ends the access', async (t) => {
+  const { users, signIns } = services(t, 'auth.method=pam').signInServices
+  useDirectory(t, { ann: { uid: 1000 } })
+  users.apply([user()])
+  t.equal(await signIns.roleOf('ann'), 'user')
+  let isOpen = true
+  signIns.follow({ user: 'ann', role: 'user', signIn: undefined }, () => (isOpen = false))
+  users.apply([user({ lock: LOCK, version: 2 })])
+  await settled()
+  t.notOk(isOpen)
+  t.equal(await signIns.roleOf('ann'), undefined)
+  await t.rejects(signIns.begin('ann', false), { code: 'ACCOUNT_REFUSED', message: /locked/ })
+})
+
+t.test('the claims of an identity provider last for auth.lifetime_seconds', async (t) => {
+  const { users, signIns } = services(t, ...SAML, 'auth.lifetime_seconds=28800').signInServices
+  useDirectory(t, { ann: { uid: 1000 }, bob: { uid: 1001 } })
+  users.apply([
+    user({ confirmedAt: new Date(Date.now() - 7 * HOUR) }),
+    user({ name: 'bob', uid: 1001, confirmedAt: new Date(Date.now() - 9 * HOUR) }),
+  ])
+  t.strictSame([await signIns.roleOf('ann'), await signIns.roleOf('bob')], ['user', undefined])
+})
