@@ -110,8 +110,7 @@ function withoutPort(entry: string): string {
 
 /** Returns the value from the nearest proxy: proxies append to a header that already exists. */
 function lastOf(header: string | string[] | undefined): string | undefined {
-  const last = header === undefined ? undefined : String(header).split(',').at(-1)?.trim()
-  return last === '' ? undefined : last
+  return header === undefined ? undefined : String(header).split(',').at(-1)?.trim()
 }
 
 /** The user that the proxy names in a request: none, one, or contradictory values. */

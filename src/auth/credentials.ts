@@ -123,16 +123,11 @@ export class SignInCookie {
     const known = this.#verified.get(token)
     if (known !== undefined) return known
     try {
-      const { payload } = await jwtVerify(token, this.#key, {
-        algorithms: ['HS256'],
-        requiredClaims: ['sub', 'jti', 'iat', 'exp', 'auth_time'],
-      })
+      const { payload } = await jwtVerify(token, this.#key, { algorithms: ['HS256'] })
       const { sub, jti, iat, exp, auth_time: at } = payload
       if (sub === undefined || jti === undefined || typeof at !== 'number') return undefined
       if (iat === undefined || exp === undefined) return undefined
-      const [began, renewedAt, end] = [at, iat, exp].map((seconds) => Math.round(seconds * 1000))
-      if (began === undefined || renewedAt === undefined || end === undefined) return undefined
-      const signIn = { id: jti, user: sub, at: began, renewedAt, end }
+      const signIn = { id: jti, user: sub, at: toMs(at), renewedAt: toMs(iat), end: toMs(exp) }
       this.#remember(token, signIn)
       return signIn
     } catch {
@@ -145,6 +140,10 @@ export class SignInCookie {
     if (this.#verified.size >= REMEMBERED) this.#verified.clear()
     this.#verified.set(token, signIn)
   }
+}
+
+function toMs(seconds: number): number {
+  return Math.round(seconds * 1000)
 }
 
 function attributes(secure: boolean, maxAge: number) {
