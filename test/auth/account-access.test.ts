@@ -8,7 +8,7 @@ import {
 } from '../../src/auth/account-access.ts'
 import type { Config } from '../../src/config.ts'
 import { silent } from '../fixtures/silent-log.ts'
-import { useClock } from './fixtures/clock.ts'
+import { skipTimers, useClock } from './fixtures/clock.ts'
 import { type Directory, useDirectory } from './fixtures/directory.ts'
 import { settled } from './fixtures/settled.ts'
 
@@ -214,17 +214,15 @@ t.test('a sign-in sees a change of the account at once', async (t) => {
   t.equal(world.cache.found('ann')?.uid, 1001)
 })
 
-t.test('a known user does not wait for a name service that hangs', async (t) => {
+t.test('a known user waits only 2 s for a name service that hangs', async (t) => {
   const world = new World()
   await world.cache.of('ann')
   world.now += 61_000
-  const release = world.hold()
-  t.teardown(release)
-  // The cache's timer does not keep the process alive.
-  const alive = setInterval(() => {}, 1000)
-  t.teardown(() => clearInterval(alive))
+  world.hold()
+  const delays = skipTimers(t)
   const standings = await Promise.all([world.cache.of('ann'), world.cache.lookUpNow('ann')])
   t.strictSame(standings, [USER, USER])
+  t.strictSame(delays, [2000, 2000])
 })
 
 t.test('looks up a vanished account at most every 3 s', async (t) => {
@@ -265,6 +263,14 @@ t.test('after a reload, requests share a new lookup instead of an earlier one', 
   release()
   for (const standing of standings) t.match(await standing, { role: 'administrator' })
   t.equal(world.lookUps, 2)
+})
+
+t.test('caches many users, but not without a limit', async (t) => {
+  const world = new World()
+  for (const user of ['ann', 'bob', 'ann']) await world.cache.of(user)
+  t.equal(world.lookUps, 2)
+  for (let count = 3; count <= 10_001; count++) await world.cache.of(`guess-${count}`)
+  t.equal(world.cache.found('ann'), undefined)
 })
 
 /** Returns a cache with these keys of `[auth]`, and a function that reloads them. */

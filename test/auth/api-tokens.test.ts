@@ -3,8 +3,9 @@ import { ApiTokens } from '../../src/auth/api-tokens.ts'
 import { newBearerToken } from '../../src/auth/bearer.ts'
 import { SCOPE_HELP, SCOPES } from '../../src/auth/api-token.ts'
 import { AtelierError, type ErrorCode } from '../../src/errors.ts'
-import { until } from '../fixtures/until.ts'
 import { strictly } from '../fixtures/strictly.ts'
+import { skipTimers } from './fixtures/clock.ts'
+import { settled } from './fixtures/settled.ts'
 import { TokenRows } from './fixtures/token-rows.ts'
 
 const MINUTE = 60_000
@@ -23,7 +24,7 @@ t.test('reads a token at most every 30 s, and stores its use at most once a minu
   await tokens.verify(header)
   t.equal(store.finds, 2)
   t.equal(store.touches.length, 1)
-  clock.now += MINUTE
+  clock.now += MINUTE - 30_001
   await tokens.verify(header)
   t.equal(store.touches.length, 2)
 })
@@ -56,7 +57,7 @@ t.test('a read that began before the revocation does not restore the token', asy
   const [id = ''] = [...store.rows.values()].map((row) => row.id)
   const answer = store.hold()
   const early = tokens.verify(header)
-  await until(() => store.finds === 1)
+  t.equal(store.finds, 1)
   await tokens.revokeToken('ann', id)
   answer()
   await early
@@ -87,7 +88,7 @@ t.test('during a database outage, only cached tokens work, for 15 minutes', asyn
   const unknown = await make(tokens)
   await tokens.verify(known)
   store.isDown = true
-  clock.now += 14 * MINUTE
+  clock.now += 15 * MINUTE
   t.match(await tokens.verify(known), { user: 'ann' })
   await refuses(t, tokens, unknown, 'DATABASE_UNAVAILABLE')
   await refuses(t, tokens, `Bearer ${newBearerToken()}`, 'DATABASE_UNAVAILABLE')
@@ -102,6 +103,7 @@ t.test('rejects malformed tokens without a database query', async (t) => {
   for (const header of ['', 'Basic YTpi', 'Bearer x', `Bearer ${newBearerToken()}=`]) {
     await refuses(t, tokens, header, 'TOKEN_INVALID')
   }
+  await t.rejects(tokens.verify('Basic YTpi'), { message: /Authorization: Bearer atl_/ })
   t.equal(store.finds, 0)
   await refuses(t, tokens, `Bearer ${newBearerToken()}`, 'TOKEN_INVALID')
 })
@@ -142,8 +144,10 @@ t.test('closes open connections of a token when it is revoked or expires', async
   const leave = tokens.follow(lasting, () => ended.push('gone'))
   leave()
   clock.now += DAY - 5
+  const delays = skipTimers(t)
   tokens.follow(expiring, () => ended.push('expiring'))
-  await until(() => ended.length > 0)
+  await settled()
+  t.strictSame(delays, [5])
   t.strictSame(ended, ['expiring'])
   await tokens.revokeToken('ann', lasting.id)
   tokens.changed(lasting.id)
@@ -168,8 +172,8 @@ t.test('the help explains every scope', async (t) => {
 t.test('a token is remembered from its first use until its own revocation', async (t) => {
   const { tokens } = stage()
   const headers = [await make(tokens), await make(tokens), await make(tokens), 'Bearer x']
-  const { id } = await tokens.verify(headers[0] ?? '')
   await tokens.verify(headers[1] ?? '')
+  const { id } = await tokens.verify(headers[0] ?? '')
   tokens.changed(id)
   t.strictSame(
     headers.map((header) => tokens.isRemembered(header)),

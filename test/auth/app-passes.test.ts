@@ -44,6 +44,14 @@ t.test('the cookie of a web app is for its host only, and valid for no other app
   )
 })
 
+t.test('rejects a cookie whose content was changed', async (t) => {
+  const cookie = new AppCookie({ clusterKey })
+  const of = (user: string) =>
+    pairOf(cookie.seal(app, { ...pass, signIn: { ...signIn, user } }, false)).split('.')
+  const forged = `${of('ann')[0]}.${of('eve')[1]}`
+  t.equal(cookie.open({ cookie: forged }, app, false), undefined)
+})
+
 t.test('the cookie of a web app expires with its sign-in', async (t) => {
   useClock(t, () => now + 600_000)
   t.match(new AppCookie({ clusterKey }).seal(app, pass, false), '; Max-Age=3000;')
@@ -84,6 +92,6 @@ t.test("Atelier's cookie survives cookies that a web app sets for the whole doma
   )
   const secure = pairOf(await cookie.seal(signIn, true))
   t.match(await cookie.open({ cookie: `${other}; ${secure}` }, true), { user: 'ann' })
-  t.same(cookieValues({ cookie: 'a=1; b=2;a=3; =4; a' }, 'a'), ['3', '1'])
+  t.same(cookieValues({ cookie: 'a=1 ; b=2;a=3; =4; a; ab' }, 'a'), ['3', '1'])
   t.same(cookieValues({}, 'a'), [])
 })

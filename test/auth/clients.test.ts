@@ -99,6 +99,7 @@ t.test('accepts the user header only once, and only from the proxy with its secr
     [['x-atelier-user', 'ann', 'x-atelier-user', 'bob'], '10.0.0.6', { kind: 'none' }],
     [['x-atelier-users', 'ann'], '10.0.0.5', { kind: 'none' }],
     [['host', 'x-atelier-user'], '10.0.0.5', { kind: 'none' }],
+    [['host', 'x-atelier-user', 'ann', 'x'], '10.0.0.5', { kind: 'none' }],
     [[], '10.0.0.5', { kind: 'none' }],
     [['x-atelier-user', 'ann', 'X-Atelier-User', 'bob'], '10.0.0.5', { kind: 'contradiction' }],
     [['x-atelier-user', 'ann', 'x-atelier-user', 'ann'], '10.0.0.5', { kind: 'contradiction' }],

@@ -87,6 +87,8 @@ t.test('a WebSocket upgrade must have the origin of Atelier', async (t) => {
     t.equal(comesFromUs({ method: 'GET', headers }, 'upgrade'), allowed, origin ?? 'no Origin')
   }
   t.equal(comesFromUs({ method: 'GET', headers: { origin: own } }, 'upgrade'), false, 'no Host')
+  const invalid = { host: 'a b', origin: own }
+  t.equal(comesFromUs({ method: 'GET', headers: invalid }, 'upgrade'), false, 'an invalid Host')
 })
 
 t.test('ignores the default port when it compares origins', async (t) => {

@@ -17,7 +17,7 @@ function tokens(known?: ReturnType<typeof session>, key = clusterKey): SessionTo
 const bearer = (token: string) => `Bearer ${token}`
 
 t.test('a session token is valid on every node with the same cluster key', (t) => {
-  const mine = session({ epoch: 3 })
+  const mine = session({ epoch: 12 })
   const token = tokens().tokenOf(mine)
   t.equal(tokens(mine).verify(bearer(token)), mine)
   t.equal(tokens(mine).verify(` bearer   ${token} `), mine)

@@ -12,6 +12,7 @@ import type { AccountStanding } from '../../src/auth/account-access.ts'
 import { SignOuts } from '../../src/auth/sign-outs.ts'
 import { AtelierError } from '../../src/errors.ts'
 import { session } from '../fixtures/sessions/session.ts'
+import { useClock } from './fixtures/clock.ts'
 import { useDirectory } from './fixtures/directory.ts'
 
 const MINUTE = 60_000
@@ -340,4 +341,35 @@ t.test('leaving a connection twice does not hide a later one', async (t) => {
   leave()
   await signIns.closeRefused('eve')
   t.equal(ends, 1)
+})
+
+t.test('a sign-in ends at the moment of its idle limit', async (t) => {
+  let now = Date.now()
+  useClock(t, () => now)
+  const world = new World()
+  const request = await world.begin('ann')
+  now += 2 * HOUR
+  t.equal(await world.signIns.visitor(request), undefined)
+})
+
+t.test('the task looks up only users with connections, 50 at a time', async (t) => {
+  const checked: string[] = []
+  let release = () => {}
+  const held = new Promise<void>((resolve) => (release = resolve))
+  const check = async (user: string): Promise<AccountStanding> => {
+    checked.push(user)
+    await held
+    return { admitted: true, role: 'user' }
+  }
+  const { signIns } = new World({ accounts: { of: check, check } })
+  const follow = (user: string) =>
+    signIns.follow({ user, role: 'user', signIn: undefined }, () => {})
+  follow('left')()
+  for (let count = 0; count < 60; count++) follow(`user-${count}`)
+  const closing = signIns.closeExpired(new AbortController().signal)
+  t.equal(checked.length, 50)
+  release()
+  await closing
+  await signIns.closeRefused('left')
+  t.equal(checked.length, 60)
 })

@@ -64,9 +64,11 @@ t.test('a sign-out applies immediately on its node, and on other nodes after a h
   t.notOk(two.has(signIn))
   two.changed('a')
   two.changed('never-was')
-  await until(() => two.has(signIn))
+  await settled()
+  t.ok(two.has(signIn))
   two.changed('a')
-  await until(() => world.table.asked.filter((each) => each === 'find').length === 3)
+  await settled()
+  t.strictSame(world.table.asked, ['insert ann', 'find', 'find', 'find'])
   t.strictSame(world.told, ['one a', 'two a'], 'each node reports the sign-out once')
   t.match(world.table.rows.get('a'), { user: 'ann', before: null, expiresAt: signIn.end })
 })
@@ -80,7 +82,8 @@ t.test('a sign-out everywhere ends all existing sign-ins, but no later ones', as
   for (const signIn of [ahead, old]) t.ok(one.has(signIn), signIn.id)
   t.notOk(one.has(world.signIn('x', 'bob')))
   two.resync()
-  await until(() => two.has(old))
+  await settled()
+  t.ok(two.has(old))
   for (const node of [one, two]) {
     t.notOk(node.has(world.signIn('new', 'ann', node.beginOf('ann'))), 'a new sign-in is valid')
   }
@@ -102,7 +105,8 @@ t.test(
     const signIn = world.signIn('a')
     await t.rejects(one.signOut(signIn), { code: 'DATABASE_UNAVAILABLE' })
     t.ok(one.has(signIn))
-    await until(() => table.asked.length > 2)
+    await settled()
+    t.strictSame(table.asked, ['insert ann', 'insert ann'], 'pauses between retries')
     t.equal(table.rows.size, 0)
     table.away = false
     await until(() => table.rows.has('a'))
@@ -113,9 +117,9 @@ t.test('reads all sign-outs after a lost connection, otherwise only recent ones'
   const world = new World()
   const { two, table } = world
   two.resync()
-  await until(() => table.asked.length === 1)
+  await settled()
   two.refresh()
-  await until(() => table.asked.length === 2)
+  await settled()
   t.strictSame(table.asked, ['list all', 'list 600'])
   await world.one.signOut(world.signIn('a'))
   await two.readAll()
@@ -129,10 +133,7 @@ t.test('deletes sign-outs from memory once their sign-ins have expired', async (
   await one.signOutEverywhere('ann', 'all', 30 * HOUR)
   table.rows.clear()
   const refresh = async () => {
-    const before = table.asked.length
     one.refresh()
-    await until(() => table.asked.length > before)
-    // Wait until the result of the query is processed.
     await settled()
   }
   await refresh()

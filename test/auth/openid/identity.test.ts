@@ -50,7 +50,10 @@ t.test('names that cannot be an account are refused', (t) => {
     'x'.repeat(300),
   ]
   for (const preferred_username of bad) {
-    const refusal = { code: 'ACCOUNT_REFUSED', message: /cannot be the name of an account/ }
+    const refusal = {
+      code: 'ACCOUNT_REFUSED',
+      message: /cannot be the name of an account.* auth\.openid_user_claim/,
+    }
     t.throws(() => userOf({ preferred_username }), refusal, preferred_username)
   }
   for (const preferred_username of [undefined, null, '', 7, ['alice'], { a: 1 }]) {

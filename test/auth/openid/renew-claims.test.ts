@@ -7,6 +7,7 @@ import type { DueRenewal } from '../../../src/auth/users/provider-store.ts'
 import type { Config } from '../../../src/config.ts'
 import { AtelierError } from '../../../src/errors.ts'
 import { silent } from '../../fixtures/silent-log.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 import { PERSON, user } from '../fixtures/user-rows.ts'
 
 const { signal } = new AbortController()
@@ -28,7 +29,7 @@ function stage({ due = [ANN], answer = ANSWER, name = 'ann', isOutdated = false 
   const waiting = [...due]
   const steps: string[] = []
   const events: AuditEvent[] = []
-  const warned: unknown[] = []
+  const logged: unknown[] = []
   const asked: string[] = []
   const database = { isDown: false }
   const write = async (step: string) => {
@@ -37,6 +38,7 @@ function stage({ due = [ANN], answer = ANSWER, name = 'ann', isOutdated = false 
     steps.push(step)
     return user()
   }
+  const note = (fields: unknown) => void logged.push(fields)
   const auth = { openid_issuer: PERSON.issuer, openid_renew_seconds: 300 }
   const task = new RenewClaims({
     live: { config: { auth } as Config },
@@ -65,9 +67,9 @@ function stage({ due = [ANN], answer = ANSWER, name = 'ann', isOutdated = false 
     } as SealedText,
     signIns: { signOutEverywhere: async (name) => void steps.push(`sign out ${name}`) },
     audit: { record: (event) => void events.push(event) },
-    log: { ...silent, warn: (fields: unknown) => void warned.push(fields) },
+    log: { ...silent, warn: note, info: note },
   })
-  return { task, steps, events, warned, asked, database }
+  return { task, steps, events, logged, asked, database }
 }
 
 t.test('only a refusal of the user ends access, and a confirmation extends it', async (t) => {
@@ -116,11 +118,16 @@ t.test('the audit log says why the access of a user has ended', async (t) => {
   }
 })
 
-t.test('the log warns of a failed renewal with its user and reason', async (t) => {
-  for (const situation of [{ answer: new Error('timeout') }, { name: new Error('timeout') }]) {
-    const { task, warned } = stage(situation)
+t.test('the log names the user and the reason if a renewal fails', async (t) => {
+  const cases: [Situation, reason: RegExp][] = [
+    [{ answer: new Error('timeout') }, /timeout/],
+    [{ name: new Error('timeout') }, /timeout/],
+    [{ due: [{ ...ANN, sealed: 'foreign' }] }, /cluster key/],
+  ]
+  for (const [situation, reason] of cases) {
+    const { task, logged } = stage(situation)
     await task.activate(signal)
-    t.strictSame(warned, [{ user: 'ann', reason: 'timeout' }])
+    t.match(logged, strictly([{ user: 'ann', reason }]))
   }
 })
 

@@ -28,6 +28,7 @@ t.test('a URL is routed to its session with an unchanged path', async (t) => {
     ['/s/abc/', 'abc', '/'],
     ['/s/abc/lab?x=/../y', 'abc', '/lab?x=/../y'],
     ['/s/abc/?x', 'abc', '/?x'],
+    ['/s/abc/s/', 'abc', '/s/'],
     ['/s/A_b-9/a%2Fb|c', 'A_b-9', '/a%2Fb|c'],
     ['/s/abc/..foo/...', 'abc', '/..foo/...'],
     ['/s/abc/./a//b', 'abc', '/./a//b'],
