@@ -155,7 +155,7 @@ t.test('both kinds of proxies and other nodes can report the client', async (t) 
   ]
   for (const [each, ...wanted] of cases) {
     const seen = [clients.clientOf(each).address, clients.isSecure(each), clients.isFromPeer(each)]
-    t.strictSame(seen, wanted, each.socket.remoteAddress)
+    t.strictSame(seen, wanted, `from ${each.socket.remoteAddress}`)
   }
   t.equal(clientOf(requestFrom('10.0.0.5', proxied)).address, '10.0.0.5', 'no proxy by default')
 })

@@ -1,8 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { EventEmitter } from 'node:events'
 import t, { type Test } from 'tap'
-import { SingleMembership } from '../../cluster/index.ts'
-import { FileServers } from '../../src/api/files/file-servers.ts'
+import { type MemberMeta, SingleMembership } from '../../cluster/index.ts'
 import { ClusterKey } from '../../src/auth/cluster-key.ts'
 import { LiveConfig } from '../../src/config/live-config.ts'
 import { loadConfig } from '../../src/config/load.ts'
@@ -23,7 +22,13 @@ const SAML = [
 /** Returns the services of a node, which has an empty database and no Launcher. Nothing is started. */
 function services(t: Test, ...settings: string[]) {
   const dataDirectory = t.testdir()
-  const meta = { version: '0', sessions: 0, load: 0, draining: false, servesIdeFiles: true }
+  const meta: MemberMeta = {
+    version: '0',
+    sessions: 0,
+    load: 0,
+    draining: false,
+    servesIdeFiles: true,
+  }
   const member = { name: 'node-1', bootId: 'boot', startedAt: 0, url: 'http://node-1', meta }
   const built = buildServices({
     live: new LiveConfig(loadConfig({ settings, dataDirectory })),
@@ -46,26 +51,26 @@ function services(t: Test, ...settings: string[]) {
   return built
 }
 
-t.test('a node starts no job and opens no file for a name with another uid', async (t) => {
-  const { signInServices, launcher, sessionServices } = services(t, 'auth.method=pam')
+t.test('a node starts no job for a name whose account has another uid', async (t) => {
+  const { signInServices, launcher } = services(t, 'auth.method=pam')
   const directory = { ann: { uid: 1000 } }
   useDirectory(t, directory)
   signInServices.users.apply([user({ uid: 1000 })])
-  const attempts = [
-    () => launcher.submit({ user: 'ann', name: 'job', exe: '/bin/true' }, 'key'),
-    () => sessionServices.fileServers.open('ann', { operation: 'list', ask: {} }),
-  ]
-  for (const attempt of attempts) await t.rejects(attempt, { code: 'LAUNCHER_UNAVAILABLE' })
+  const program = { exe: '/bin/true', args: [], environment: {}, workingDirectory: '/' }
+  const submit = () => launcher.submit({ user: 'ann', name: 'job', tags: [], ...program }, 'key')
+  await t.rejects(submit(), { code: 'LAUNCHER_UNAVAILABLE' }, 'the same uid passes')
   directory.ann.uid = 1001
-  for (const attempt of attempts) await t.rejects(attempt, { code: 'ACCOUNT_REFUSED' })
+  await t.rejects(submit(), { code: 'ACCOUNT_REFUSED' })
 })
 
-t.test('the check of the uid comes before a file server is chosen', async (t) => {
-  const fileServers = new FileServers({
-    places: { placeOf: () => Promise.reject(new Error('chosen')) },
-    requireSameAccount: () => Promise.reject(new Error('another uid')),
-  })
-  await t.rejects(fileServers.open('ann', { operation: 'list', ask: {} }), /another uid/)
+t.test('a node opens no file for a name whose account has another uid', async (t) => {
+  const { signInServices, launcher, sessionServices } = services(t, 'auth.method=pam')
+  useDirectory(t, { ann: { uid: 1001 } })
+  signInServices.users.apply([user({ uid: 1000 })])
+  // The check before a job is not enough, because the file server may already run.
+  launcher.submit = () => Promise.reject(new Error('submitted'))
+  const opening = sessionServices.fileServers.open('ann', { operation: 'list', ask: {} })
+  await t.rejects(opening, { code: 'ACCOUNT_REFUSED' })
 })
 
 t.test('a lock closes the connections of a user, and ends the access', async (t) => {

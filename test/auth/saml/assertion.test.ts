@@ -47,6 +47,12 @@ t.test('exactly one value must name the account', async (t) => {
     userOf({ attributes: [attribute('login', 'ada'), attribute('mail', 'a@b')] }),
     refusal(/did not send the attribute uid\. It sent login, mail\. .* auth\.saml_user_attribute/),
   )
+  const many = Array.from({ length: 500 }, (_, at) => attribute(`name-${at}`, 'x'))
+  await t.rejects(
+    userOf({ attributes: many }),
+    refusal(/It sent .{1000}\. Ask/),
+    'a long list is cut',
+  )
   await t.rejects(userOf({ attributes: [] }), refusal(/It sent no attributes/))
   await t.rejects(userOf({ attributes: [ADA, attribute('uid', 'bob')] }), refusal(/several values/))
   await t.rejects(

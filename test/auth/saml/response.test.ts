@@ -83,6 +83,18 @@ t.test('users read why the provider has refused them', async (t) => {
   )
 })
 
+t.test('a signed response without an assertion signs in no user', async (t) => {
+  const noPassive = '<StatusCode Value="urn:oasis:names:tc:SAML:2.0:status:NoPassive"/>'
+  const before = (xml: string) =>
+    xml.replace(ASSERTION, '').replace('Success"/>', `Responder">${noPassive}</StatusCode>`)
+  const response = samlResponse({ signed: 'Response', before })
+  await t.rejects(verifyResponse(response, REQUEST_ID, { config: samlConfig(), provider }), {
+    code: 'SIGN_IN_FAILED',
+    message: /Please tell an administrator/,
+    cause: { message: /no assertion/ },
+  })
+})
+
 t.test('an encrypted assertion needs a key', async (t) => {
   const before = replacing(ASSERTION, '<EncryptedAssertion/>')
   t.match(await outcome({ signed: 'Response', before }), 'set auth.saml_key_file')
