@@ -29,7 +29,7 @@ delete process.env.NODE_EXTRA_CA_CERTS
 const results = await new Stryker({
   mutate: sources,
   testRunner: 'tap',
-  plugins: ['@stryker-mutator/tap-runner'],
+  plugins: [join(import.meta.dirname, 'own-test-first.js')],
   tap: { testFiles: tests, nodeArgs: ['test/mutation/run-test.js'] },
   buildCommand: 'node test/mutation/prepare.js',
   ignorePatterns: ['.tap', 'test/screenshots'],
