@@ -2,7 +2,7 @@ import t from 'tap'
 import { AtelierError } from '../../src/errors.ts'
 import { JobRuns, NO_LOOK } from '../../src/jobs/job-runs.ts'
 import type { Job, JobQuery, JobSpec } from '../../src/launcher/service/job.ts'
-import { rowCopies } from '../fixtures/row-copies.ts'
+import { plainCopies } from '../fixtures/row-copies.ts'
 import { launcherJob, workbenchJob } from '../fixtures/jobs/job.ts'
 import { strictly } from '../fixtures/strictly.ts'
 
@@ -13,7 +13,7 @@ function launcherOf(jobs: Job[], away: readonly string[] = []) {
   return {
     asked,
     submitted,
-    async find({ cluster = 'Local', tags = [], statuses = [] }: JobQuery) {
+    async find({ cluster = 'Local', tags = [], statuses = [], fields }: JobQuery) {
       asked.push(`find ${cluster} ${tags.join(' ')}`)
       if (away.includes(cluster)) throw new AtelierError('LAUNCHER_UNAVAILABLE')
       const found = jobs.filter(
@@ -23,7 +23,11 @@ function launcherOf(jobs: Job[], away: readonly string[] = []) {
           tags.every((tag) => job.tags.includes(tag)) &&
           (statuses.length === 0 || statuses.includes(job.status)),
       )
-      return { jobs: found, unavailable: away }
+      const brief = (job: Job) =>
+        Object.fromEntries(
+          Object.entries(job).filter(([name]) => ['id', ...(fields ?? [name])].includes(name)),
+        ) as Job
+      return { jobs: fields ? found.map(brief) : found, unavailable: away }
     },
     async get(id: string) {
       asked.push(`get ${id}`)
@@ -31,8 +35,8 @@ function launcherOf(jobs: Job[], away: readonly string[] = []) {
     },
     async status() {
       const clusters = [
-        { name: 'Local', isDefault: true },
         { name: 'Slurm', isDefault: false },
+        { name: 'Local', isDefault: true },
       ]
       return { status: 'green', uptimeSeconds: 1, clusters } as never
     },
@@ -54,7 +58,7 @@ function runsOf(launcher: ReturnType<typeof launcherOf>): JobRuns {
   return new JobRuns({
     launcher,
     commandOf,
-    copies: rowCopies(),
+    copies: plainCopies(),
     cluster: 'c1',
     keptOutput: () => 1000,
   })
@@ -67,7 +71,8 @@ t.test('finds jobs in every Launcher cluster', async (t) => {
   const local = launcherJob({ id: '1', tags: tags('a') })
   const remote = launcherJob({ id: 'Slurm:1', cluster: 'Slurm', tags: tags('b') })
   const foreign = launcherJob({ id: '2', tags: tags('c', 'another') })
-  const launcher = launcherOf([local, remote, foreign])
+  const unnamed = launcherJob({ id: '3', tags: ['atelier-job:c1'] })
+  const launcher = launcherOf([local, remote, foreign, unnamed])
   const runs = runsOf(launcher)
   const look = await runs.look()
   t.same(
@@ -88,6 +93,7 @@ t.test('finds an ended job by its ID or by its tags', async (t) => {
   const runs = runsOf(launcher)
   const look = await runs.look()
   t.match(await runs.see(workbenchJob({ id: 'a', jobId: '1', ...handed }), look), { id: '1' })
+  t.match(await runs.see(workbenchJob({ id: 'a', ...handed }), look), { id: '1' })
   const unknown = workbenchJob({ id: 'b', cluster: 'Slurm', ...handed })
   t.match(await runs.see(unknown, look), { id: 'Slurm:2' })
   t.equal(await runs.see(workbenchJob({ id: 'x', ...handed }), look), 'none')
@@ -107,6 +113,44 @@ t.test('the state of a job is unknown if its cluster does not respond', async (t
     'a removed cluster does not respond',
   )
   t.equal(await runs.see(workbenchJob(handed), NO_LOOK), 'unknown')
+})
+
+t.test('a job counts as missing only if its cluster has answered the search', async (t) => {
+  const away: string[] = []
+  const runs = runsOf(launcherOf([], away))
+  const look = await runs.look()
+  away.push('Slurm')
+  t.equal(await runs.see(workbenchJob(handed), look), 'unknown')
+})
+
+t.test('a job with the same tags but of another user or cluster is not the job', async (t) => {
+  for (const status of ['Running', 'Finished'] as const) {
+    const runs = runsOf(
+      launcherOf([
+        launcherJob({ id: '1', user: 'mallory', tags: tags('a'), status }),
+        launcherJob({ id: '2', tags: tags('a', 'another'), status }),
+      ]),
+    )
+    t.equal(await runs.see(workbenchJob({ id: 'a', ...handed }), await runs.look()), 'none', status)
+  }
+})
+
+t.test('lists the jobs of each cluster, also ended ones, without their scripts', async (t) => {
+  const ended = launcherJob({ id: '1', tags: tags('a'), status: 'Finished', exitCode: 0 })
+  const foreign = launcherJob({ id: '2', tags: tags('b', 'another') })
+  const clusters = await runsOf(launcherOf([{ ...ended, args: ['long'] }, foreign])).all()
+  const lists = clusters.map(async ({ cluster, list }) => [cluster, await list()])
+  t.strictSame(await Promise.all(lists), [
+    ['Slurm', []],
+    ['Local', [{ id: 'a', job: ended }]],
+  ])
+})
+
+t.test('a job without choices gets the default cluster and no limits', async (t) => {
+  const launcher = launcherOf([])
+  await runsOf(launcher).submit(workbenchJob())
+  const { cluster, resourceLimits, config } = launcher.submitted[0]?.spec ?? {}
+  t.strictSame([cluster, resourceLimits, config], [undefined, undefined, undefined])
 })
 
 t.test('the state of a job is unknown if the request fails', async (t) => {

@@ -3,6 +3,7 @@ import { nextJobStep, type JobFacts, type SeenJob } from '../../src/jobs/next-jo
 import { FORGOTTEN, NOT_KNOWN } from '../../src/jobs/job-sentences.ts'
 import { noAnswerSentence } from '../../src/sessions/lost-sentences.ts'
 import type { WorkbenchJob } from '../../src/jobs/workbench-job.ts'
+import type { Job } from '../../src/launcher/service/job.ts'
 import { launcherJob, workbenchJob } from '../fixtures/jobs/job.ts'
 import { strictly } from '../fixtures/strictly.ts'
 
@@ -76,11 +77,22 @@ const TABLE: readonly Row[] = [
     { do: 'end', changes: { state: 'Canceled' } },
   ],
   [
+    'was handed over, is unknown to the Launcher and should be killed',
+    { ...HANDED, desired: 'killed' },
+    'none',
+    { do: 'end', changes: { state: 'Canceled' } },
+  ],
+  ['waits and should be killed', { desired: 'killed' }, 'none', { do: 'end' }],
+  ['was killed and is forgotten', { ...HANDED, state: 'Killed' }, 'none', { do: 'nothing' }],
+  [
     'was handed over while the Launcher is unavailable',
     HANDED,
     'unknown',
     { do: 'set', changes: { reason: AWAY } },
   ],
+  ['is queued in an unavailable cluster', { ...HANDED, jobId: 'L1' }, 'unknown', { do: 'nothing' }],
+  ['should stop without a Launcher', { ...HANDED, ...STOPPED }, 'unknown', { do: 'nothing' }],
+  ['was lost before it was seen', { ...HANDED, state: 'Lost' }, 'unknown', { do: 'nothing' }],
   ['runs while the Launcher is unavailable', RUNNING, 'unknown', { do: 'nothing' }],
   [
     'is lost while the Launcher is unavailable',
@@ -100,6 +112,12 @@ const TABLE: readonly Row[] = [
     HANDED,
     launcherJob({ status: 'Pending', host: '', statusMessage: 'Waits for memory.' }),
     { do: 'set', changes: { jobId: 'L1', reason: 'Waits for memory.' } },
+  ],
+  [
+    'stays in the queue',
+    { ...HANDED, jobId: 'L1' },
+    launcherJob({ status: 'Pending', host: '' }),
+    { do: 'nothing' },
   ],
   [
     'is first seen running',
@@ -195,7 +213,7 @@ const TABLE: readonly Row[] = [
     { ...RUNNING, ...STOPPED },
     seen,
     { do: 'nothing' },
-    { stoppingFor: 10_000 },
+    { stoppingFor: 15_000 },
   ],
   [
     'does not stop in time',
@@ -235,10 +253,30 @@ for (const [when, job, told, step, more] of TABLE) {
   })
 }
 
+t.test('the end of a job keeps its start, and gives none to a job that never ran', async (t) => {
+  const endOf = (job: Partial<WorkbenchJob>, ended: Partial<Job>) => {
+    const step = nextJobStep(workbenchJob(job), launcherJob(ended), facts)
+    return step.do === 'end' ? [step.changes.host, step.changes.startedAt] : []
+  }
+  t.strictSame(endOf(RUNNING, { status: 'Finished', exitCode: 0 }), ['server-1', undefined])
+  t.strictSame(endOf(HANDED, { status: 'Canceled', host: '' }), [null, undefined])
+})
+
+t.test('the last error line explains only an end that the owner did not request', async (t) => {
+  const ended = launcherJob({ status: 'Finished', exitCode: 143 })
+  t.match(nextJobStep(workbenchJob(RUNNING), ended, facts), { ended })
+  t.notOk('ended' in nextJobStep(workbenchJob({ ...RUNNING, ...STOPPED }), ended, facts))
+})
+
 t.test('a message of the Launcher does not replace the reason for a stop', async (t) => {
   const job = workbenchJob({ ...HANDED, ...STOPPED })
   const step = nextJobStep(job, launcherJob({ statusMessage: 'It runs.' }), facts)
   t.notOk('changes' in step && 'reason' in step.changes)
+})
+
+t.test('a job that was handed over keeps its place before newer jobs of its user', async (t) => {
+  const step = nextJobStep(workbenchJob(HANDED), 'unknown', facts)
+  t.strictSame(step, { do: 'set', changes: { reason: AWAY } })
 })
 
 t.test('does not update a job that has not changed', async (t) => {

@@ -1,10 +1,11 @@
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
-import { AtelierError, type ErrorCode } from '../../src/errors.ts'
+import { AtelierError } from '../../src/errors.ts'
 import { type JobOutputs, JobSteps } from '../../src/jobs/job-steps.ts'
 import { JobOrphans } from '../../src/jobs/job-orphans.ts'
 import { JobRuns } from '../../src/jobs/job-runs.ts'
-import { NO_SERVER, turnSentence } from '../../src/jobs/job-sentences.ts'
+import { FORGOTTEN, NO_SERVER, NOT_KNOWN, turnSentence } from '../../src/jobs/job-sentences.ts'
+import { HelperUnavailable } from '../../src/sessions/helper/helper-error.ts'
 import { noAnswerSentence } from '../../src/sessions/lost-sentences.ts'
 import { JobWatch } from '../../src/jobs/job-watch.ts'
 import { RunningJobs } from '../../src/jobs/running-jobs.ts'
@@ -13,24 +14,28 @@ import type { Job, JobQuery, JobSpec } from '../../src/launcher/service/job.ts'
 import { ReconcileJobs } from '../../src/jobs/reconcile-jobs.ts'
 import { launcherJob, workbenchJob } from '../fixtures/jobs/job.ts'
 import { MemoryJobStore } from '../fixtures/jobs/memory-job-store.ts'
-import { rowCopies } from '../fixtures/row-copies.ts'
-import { silent } from '../fixtures/silent-log.ts'
-import { until } from '../fixtures/until.ts'
+import { logFields } from '../fixtures/log-fields.ts'
+import { plainCopies } from '../fixtures/row-copies.ts'
+import { stoppedClock } from '../fixtures/stopped-clock.ts'
+import { strictly } from '../fixtures/strictly.ts'
 
 /** A fake Launcher in memory. It can be unavailable, reject jobs, or accept a job without a response. */
 class MemoryLauncher {
   readonly jobs = new Map<string, Job>()
   readonly controls: string[] = []
+  /** The names in all requests to submit a job. */
+  readonly submitted: string[] = []
   isAway = false
-  refusal: ErrorCode | undefined
+  refusal: Error | undefined
   losesAnswer = false
 
-  async submit({ tags, name, metadata = {} }: JobSpec, key: string): Promise<Job> {
+  async submit({ tags, name, user, metadata = {} }: JobSpec, key: string): Promise<Job> {
+    this.submitted.push(name)
     if (this.isAway) throw new AtelierError('LAUNCHER_UNAVAILABLE')
-    if (this.refusal !== undefined) throw new AtelierError(this.refusal, 'It cannot be.')
+    if (this.refusal !== undefined) throw this.refusal
     const known = [...this.jobs.values()].find((job) => job.tags.includes(`key:${key}`))
     const job =
-      known ?? launcherJob({ id: `L-${name}`, name, metadata, tags: [...tags, `key:${key}`] })
+      known ?? launcherJob({ id: `L-${name}`, name, user, metadata, tags: [...tags, `key:${key}`] })
     this.jobs.set(job.id, job)
     if (!this.losesAnswer) return job
     throw new AtelierError('LAUNCHER_UNAVAILABLE')
@@ -51,7 +56,7 @@ class MemoryLauncher {
   }
 
   async status() {
-    return { clusters: [{ name: 'Local', isDefault: true }] } as never
+    return { clusters: [{ name: 'Local', isDefault: true }, { name: 'hpc' }] } as never
   }
 
   async control(id: string, operation: string): Promise<void> {
@@ -64,232 +69,343 @@ class MemoryLauncher {
   }
 }
 
+const HOUR = 3_600_000
+const TOTALS = { outputBytes: 7, cpuSeconds: 1, peakMemoryBytes: 2 }
+
 function nodeWith(
   jobs: readonly WorkbenchJob[],
-  { most = null, outputs }: { most?: number | null; outputs?: JobOutputs } = {},
+  { most = null, finish = async () => TOTALS }: { most?: number | null } & Partial<JobOutputs> = {},
 ) {
   const store = new MemoryJobStore(jobs)
   const launcher = new MemoryLauncher()
   const unfinished = new RunningJobs()
+  const { log, logged } = logFields()
   const watch = new JobWatch()
   const told: string[] = []
   watch.on('started', ({ id }, launcherId) => told.push(`started ${id} ${launcherId}`))
   watch.on('ended', ({ id, state }) => told.push(`ended ${id} ${state}`))
-  const commandOf = async () => ({ exe: 'x', args: [], environment: {}, workingDirectory: '/' })
   const runs = new JobRuns({
     launcher,
-    commandOf,
-    copies: rowCopies(),
+    commandOf: async () => ({ exe: 'x', args: [], environment: {}, workingDirectory: '/' }),
+    copies: plainCopies(),
     cluster: 'c',
     keptOutput: () => 1,
   })
-  const state = { draining: false, others: ['n2'], isChecked: true }
+  const state = { draining: false, nodes: ['n1', 'n2'], isChecked: true, againCalls: 0 }
+  const externalClusters = { isShared: (cluster: string | null) => cluster === 'hpc' }
+  const shared = { node: 'n1', store, unfinished, runs, externalClusters, log }
   const steps = new JobSteps({
-    externalClusters: { isShared: () => false },
-    store,
-    unfinished,
-    runs,
+    ...shared,
     watch,
-    outputs: outputs ?? {
-      finish: async () => ({ outputBytes: 7, cpuSeconds: 1, peakMemoryBytes: 2 }),
-    },
+    outputs: { finish },
     placement: {
-      place: async (_, put) => {
-        const [other] = state.others
+      place: async ({ last }, put) => {
+        const other = state.nodes.find((name) => name !== last)
         if (other === undefined) throw new AtelierError('NO_NODE')
         return put(other)
       },
     },
-    facts: () => ({ draining: state.draining, submitAgainWithin: 3_600_000, stopTimeout: 1000 }),
-    log: silent,
+    facts: () => ({ draining: state.draining, submitAgainWithin: HOUR, stopTimeout: 1000 }),
   })
   const task = new ReconcileJobs({
-    node: 'n1',
-    store,
-    unfinished,
-    runs,
+    ...shared,
     steps,
-    orphans: new JobOrphans({
-      node: 'n1',
-      store,
-      unfinished,
-      runs,
-      externalClusters: { isShared: () => false },
-      stopTimeout: () => 1000,
-      keptFor: () => Infinity,
-      log: silent,
-    }),
+    orphans: new JobOrphans({ ...shared, stopTimeout: () => 1000, keptFor: () => Infinity }),
     gate: { isOpen: async () => state.isChecked },
     limitsOf: async () => ({ jobs: most }),
-    log: silent,
-    again: () => undefined,
+    again: () => void state.againCalls++,
   })
-  const { signal } = new AbortController()
-  const job = (id = 'job-1') => {
-    const row = store.rows.get(id)
-    if (row === undefined) throw new Error(`there is no ${id}`)
-    return row
+  const shutdown = new AbortController()
+  const job = (id = 'job-1') => store.rows.get(id)
+  /** Changes a row as a request of its owner does. */
+  const change = (changes: Partial<WorkbenchJob>, id = 'job-1') =>
+    store.update(id, job(id)?.version ?? 0, changes)
+  /** Runs the task, and waits for the steps that it has started. */
+  const run = async (times = 1) => {
+    for (let count = 0; count < times; count++) {
+      await task.activate(shutdown.signal)
+      await setImmediate()
+    }
   }
-  /** Runs the task repeatedly until the job has the values in `wanted`. */
-  const untilJob = (wanted: Partial<WorkbenchJob>, id = 'job-1') =>
-    until(async () => {
-      await task.activate(signal)
-      const row = job(id)
-      const keys = Object.keys(wanted) as (keyof WorkbenchJob)[]
-      return keys.every((key) => row[key] === wanted[key])
-    })
-  return { store, launcher, told, state, task, signal, job, untilJob }
+  return { store, unfinished, launcher, told, logged, state, shutdown, job, change, run }
 }
 
+const named = (id: string, changes: Partial<WorkbenchJob> = {}) =>
+  workbenchJob({ id, name: id, ...changes })
+const A = workbenchJob({ name: 'a' })
+
 t.test('hands a job over, follows it and stores its usage at the end', async (t) => {
-  const node = nodeWith([workbenchJob({ name: 'a' })])
-  await node.untilJob({ state: 'Running', jobId: 'L-a' })
-  node.launcher.end('L-a', { status: 'Finished', exitCode: 3 })
-  await node.untilJob({ state: 'Finished' })
-  t.match(node.job(), { exitCode: 3, outputBytes: 7, cpuSeconds: 1, peakMemoryBytes: 2 })
-  t.same(node.told, ['started job-1 L-a', 'ended job-1 Finished'])
+  const node = nodeWith([A], { finish: async () => ({ ...TOTALS, lastError: 'no data' }) })
+  await node.run()
+  t.match(node.job(), { state: 'Running', jobId: 'L-a' })
+  t.strictSame(node.unfinished.all(), [node.job()])
+  node.launcher.end('L-a', { statusMessage: 'Low on memory.' })
+  await node.run(2)
+  node.launcher.end('L-a', { status: 'Finished', exitCode: 3, statusMessage: '' })
+  await node.run()
+  const reason = 'It ended with exit code 3: no data'
+  t.match(node.job(), { state: 'Finished', exitCode: 3, reason, ...TOTALS })
+  t.strictSame(node.told, ['started job-1 L-a', 'ended job-1 Finished'])
+  t.strictSame(node.logged.info, [
+    { job: 'job-1', state: 'Running', reason: null },
+    { job: 'job-1', state: 'Finished', reason },
+  ])
+  t.strictSame([node.unfinished.all(), node.logged.warn], [[], []])
 })
 
-t.test(
-  'does not submit a job again if the Launcher accepted it but its response was lost',
-  async (t) => {
-    const node = nodeWith([workbenchJob({ name: 'a' })])
-    node.launcher.losesAnswer = true
-    await until(async () => {
-      await node.task.activate(node.signal)
-      return node.launcher.jobs.size === 1
-    })
-    t.ok(node.job().submittedAt)
-    await node.untilJob({ jobId: 'L-a', state: 'Running', reason: null })
-    t.equal(node.launcher.jobs.size, 1)
-  },
-)
+t.test('runs again at once after a change, but not while jobs just run or end', async (t) => {
+  const node = nodeWith([A])
+  await node.run()
+  t.ok(node.state.againCalls > 0)
+  node.state.againCalls = 0
+  await node.run()
+  node.launcher.end('L-a')
+  await node.run()
+  t.equal(node.state.againCalls, 0)
+})
 
-t.test('submits a job that was handed over before a crash once', async (t) => {
-  const node = nodeWith([workbenchJob({ name: 'a', submittedAt: new Date() })])
-  await node.untilJob({ jobId: 'L-a' })
-  t.equal(node.launcher.jobs.size, 1)
+t.test('does not repeat a submission whose response was lost', async (t) => {
+  for (const status of ['Running', 'Finished', 'Killed'] as const) {
+    const node = nodeWith([A])
+    node.launcher.losesAnswer = true
+    await node.run()
+    t.match(node.job(), { jobId: null, reason: noAnswerSentence(null) })
+    node.launcher.end('L-a', { status })
+    await node.run(2)
+    const outputBytes = status === 'Running' ? null : TOTALS.outputBytes
+    t.match(node.job(), { jobId: 'L-a', state: status, outputBytes })
+    t.strictSame(node.launcher.submitted, ['a'], status)
+  }
+})
+
+t.test('after a crash, submits a job only if it is wanted and cannot have run', async (t) => {
+  const cases: readonly (readonly [string, Partial<WorkbenchJob>, object])[] = [
+    ['just handed over', {}, { state: 'Running' }],
+    ['stopped', { desired: 'stopped' }, { state: 'Canceled', outputBytes: null }],
+    ['killed', { desired: 'killed' }, { state: 'Canceled', outputBytes: null }],
+    ['seen before', { jobId: 'L-a' }, { state: 'Failed', reason: FORGOTTEN, ...TOTALS }],
+    ['too long ago', { submittedAt: new Date(0) }, { state: 'Failed', reason: NOT_KNOWN }],
+  ]
+  for (const [what, changes, row] of cases) {
+    const node = nodeWith([{ ...A, submittedAt: new Date(), ...changes }])
+    await node.run(2)
+    t.match(node.job(), row, what)
+    t.equal(node.launcher.submitted.length, node.job()?.state === 'Running' ? 1 : 0, what)
+  }
 })
 
 t.test('while the Launcher is unavailable, a job waits and shows the reason', async (t) => {
-  const node = nodeWith([workbenchJob({ name: 'a' })])
+  const node = nodeWith([])
   node.launcher.isAway = true
-  await node.untilJob({ reason: noAnswerSentence(null) })
-  t.equal(node.job().submittedAt, null)
+  await node.run()
+  t.strictSame(node.logged.warn, [], 'a node without jobs does not warn')
+  node.store.rows.set(A.id, A)
+  await node.run()
+  t.match(node.job(), { reason: noAnswerSentence(null), submittedAt: null })
+  t.match(node.logged.warn, strictly([{ err: { code: 'LAUNCHER_UNAVAILABLE' } }]))
   node.launcher.isAway = false
-  await node.untilJob({ state: 'Running', reason: null })
+  await node.run()
+  t.match(node.job(), { state: 'Running', reason: null })
 })
 
 t.test('a job that the Launcher rejects fails with the reason', async (t) => {
-  const node = nodeWith([workbenchJob()])
-  node.launcher.refusal = 'BAD_REQUEST'
-  await node.untilJob({ state: 'Failed', reason: 'It cannot be.' })
-  t.ok(node.job().endedAt)
-  t.same(node.told, ['ended job-1 Failed'])
+  const node = nodeWith([A])
+  node.launcher.refusal = new AtelierError('BAD_REQUEST', 'It cannot be.')
+  await node.run()
+  t.match(node.job(), { state: 'Failed', reason: 'It cannot be.' })
+  t.ok(node.job()?.endedAt)
+  t.strictSame(node.told, ['ended job-1 Failed'])
 })
 
-t.test('retries after a temporary error', async (t) => {
-  const node = nodeWith([workbenchJob({ name: 'a' })])
-  node.launcher.refusal = 'NAME_SERVICE_UNAVAILABLE'
-  await until(async () => {
-    await node.task.activate(node.signal)
-    return node.job().submittedAt !== null
-  })
-  t.equal(node.job().state, 'Pending')
-  node.launcher.refusal = undefined
-  await node.untilJob({ state: 'Running' })
+t.test('retries after a temporary error, and says why if the owner can use that', async (t) => {
+  const helper = new HelperUnavailable({ cluster: 'pods', isPending: true, status: '' })
+  for (const [error, reason] of [
+    [new AtelierError('LAUNCHER_UNAVAILABLE'), noAnswerSentence(null)],
+    [helper, helper.message],
+    [new AtelierError('DATABASE_UNAVAILABLE'), null],
+    [new AtelierError('NAME_SERVICE_UNAVAILABLE'), null],
+    [new AtelierError('IDE_INSTALLING'), null],
+    [new Error('unexpected'), null],
+  ] as const) {
+    const node = nodeWith([A])
+    node.launcher.refusal = error
+    await node.run()
+    const waiting = node.job()
+    t.match(waiting, { state: 'Pending', reason }, error.message)
+    t.strictSame(node.unfinished.all(), [waiting])
+    t.match(node.logged.warn, strictly([{ job: 'job-1' }]))
+    await node.run()
+    t.equal(node.job(), waiting, 'the same error does not change the row again')
+    node.launcher.refusal = undefined
+    await node.run()
+    t.equal(node.job()?.state, 'Running')
+  }
 })
 
-t.test('jobs over the limit show that they wait, and start in order', async (t) => {
-  const jobs = ['a', 'b', 'c'].map((id) => workbenchJob({ id, name: id }))
+t.test('retries end when the Launcher could have forgotten that the job ran', async (t) => {
+  const node = nodeWith([A])
+  node.launcher.refusal = new AtelierError('LAUNCHER_UNAVAILABLE')
+  await node.run()
+  const pass = stoppedClock(t)
+  for (let quarter = 1; quarter <= 5; quarter++) {
+    pass(HOUR / 4)
+    await node.run()
+  }
+  t.match(node.job(), { state: 'Failed', reason: NOT_KNOWN })
+  t.equal(node.launcher.submitted.length, 4)
+})
+
+t.test('jobs over the limit of their user show that they wait, and start in order', async (t) => {
+  const jobs = [named('a'), named('b'), named('c'), named('other', { user: 'bob' })]
   const node = nodeWith(jobs, { most: 1 })
-  await node.untilJob({ state: 'Running' }, 'a')
-  for (const id of ['b', 'c']) await node.untilJob({ reason: turnSentence(1) }, id)
+  await node.run(2)
+  t.strictSame(node.launcher.submitted, ['a', 'other'])
+  for (const id of ['b', 'c']) t.equal(node.job(id)?.reason, turnSentence(1))
   node.launcher.end('L-a')
-  await node.untilJob({ state: 'Running', reason: null }, 'b')
-  t.match(node.job('c'), { state: 'Pending', submittedAt: null })
+  await node.run(2)
+  t.strictSame(node.launcher.submitted, ['a', 'other', 'b'])
+  t.match(node.job('b'), { state: 'Running', reason: null })
+  t.strictSame(node.store.standingAside, new Set(), 'waiting jobs keep their places')
+})
+
+t.test('a long queue does not ask the database for each job', async (t) => {
+  for (const [where, requests] of [
+    ['n1', 0],
+    ['n2', 1],
+  ] as const) {
+    const running = named('a', { node: where, submittedAt: new Date() })
+    const node = nodeWith([running, named('b'), named('c')], { most: 1 })
+    const calls = t.capture(node.store, 'handOver', async () => 'waits')
+    await node.run()
+    t.equal(calls().length, requests, `the running job is on ${where}`)
+  }
+})
+
+t.test('a job that its owner stops during the hand-over is not submitted', async (t) => {
+  const node = nodeWith([A])
+  const handOver = node.store.handOver.bind(node.store)
+  node.store.handOver = async (...args) => {
+    await node.change({ desired: 'stopped' })
+    return handOver(...args)
+  }
+  await node.run(2)
+  t.equal(node.job()?.state, 'Canceled')
+  t.strictSame([node.launcher.submitted, node.logged.warn], [[], []])
 })
 
 t.test('a draining node moves waiting jobs to another node that accepts them', async (t) => {
-  const running = workbenchJob({ id: 'b', name: 'b' })
-  const node = nodeWith([running])
-  await node.untilJob({ state: 'Running' }, 'b')
-  node.store.rows.set('a', workbenchJob({ id: 'a' }))
+  const node = nodeWith([named('runs')])
+  await node.run()
+  node.store.rows.set('waits', named('waits')).set('far', named('far', { cluster: 'hpc' }))
   node.state.draining = true
-  node.state.others = []
-  await node.untilJob({ reason: NO_SERVER }, 'a')
-  node.state.others = ['n2']
-  await node.untilJob({ node: 'n2' }, 'a')
-  t.match(node.job('b'), { node: 'n1', state: 'Running' })
+  node.state.nodes = ['n1']
+  await node.run()
+  t.match(node.job('waits'), { node: 'n1', reason: NO_SERVER })
+  t.match(node.job('far'), { node: 'n1', state: 'Running' }, 'an external job starts anyway')
+  node.state.nodes = ['n1', 'n2']
+  await node.run()
+  t.equal(node.job('waits')?.node, 'n2')
+  t.strictSame(node.unfinished.get('waits'), node.job('waits'))
+  t.match(node.job('runs'), { node: 'n1', state: 'Running' })
 })
 
-t.test('stops a job once, and kills it if it does not stop in time', async (t) => {
-  const node = nodeWith([workbenchJob({ name: 'a' })])
-  await node.untilJob({ state: 'Running' })
-  node.store.rows.set('job-1', { ...node.job(), desired: 'stopped', version: 90 })
-  await until(async () => {
-    await node.task.activate(node.signal)
-    return node.launcher.controls.includes('kill L-a')
-  })
-  t.same(
-    node.launcher.controls.filter((each) => each.startsWith('stop')),
-    ['stop L-a'],
-  )
+t.test('a move that the database does not carry out leaves the job as it is', async (t) => {
+  for (const [move, warnings] of [
+    [async () => undefined, 0],
+    [() => Promise.reject(new AtelierError('DATABASE_UNAVAILABLE')), 1],
+  ] as const) {
+    const node = nodeWith([A])
+    node.state.draining = true
+    node.store.move = move
+    await node.run()
+    t.strictSame([node.job(), node.logged.warn.length], [A, warnings])
+  }
 })
 
-t.test('a slow step of one job does not delay other jobs', async (t) => {
-  let release = (): void => undefined
-  const held = new Promise<void>((resolve) => (release = resolve))
-  const totals = { outputBytes: 1, cpuSeconds: null, peakMemoryBytes: null }
-  const outputs = {
-    finish: async ({ id }: { id: string }) => {
-      if (id === 'slow') await held
-      return totals
+t.test('stops a job once, and kills it until it ends if it does not stop in time', async (t) => {
+  const pass = stoppedClock(t)
+  const node = nodeWith([A])
+  await node.run()
+  pass(5000)
+  await node.change({ desired: 'stopped' })
+  await node.run()
+  pass(900)
+  await node.run()
+  t.strictSame(node.launcher.controls, ['stop L-a'])
+  pass(200)
+  await node.run(2)
+  t.strictSame(node.launcher.controls, ['stop L-a', 'kill L-a', 'kill L-a'])
+})
+
+t.test('a slow step is not repeated, and does not delay other jobs', async (t) => {
+  const held: (() => void)[] = []
+  const node = nodeWith([named('slow'), named('quick')], {
+    finish: async ({ id }) => {
+      if (id === 'slow') await new Promise<void>((resolve) => held.push(resolve))
+      return TOTALS
     },
-  }
-  const jobs = ['slow', 'quick'].map((id) => workbenchJob({ id, name: id }))
-  const node = nodeWith(jobs, { outputs })
-  for (const id of ['slow', 'quick']) {
-    await node.untilJob({ state: 'Running' }, id)
-    node.launcher.end(`L-${id}`)
-  }
-  await node.untilJob({ state: 'Finished' }, 'quick')
-  t.equal(node.job('slow').state, 'Running', 'the job ends after its output is stored')
-  release()
-  await node.untilJob({ state: 'Finished', outputBytes: 1 }, 'slow')
+  })
+  await node.run()
+  for (const id of ['L-slow', 'L-quick']) node.launcher.end(id)
+  await node.run(2)
+  t.strictSame([node.job('quick')?.state, node.job('slow')?.state], ['Finished', 'Running'])
+  t.equal(held.length, 1)
+  await node.change({ name: 'renamed' }, 'slow')
+  held[0]?.()
+  await setImmediate()
+  t.equal(node.job('slow')?.state, 'Running', 'the step does not overwrite a newer row')
+  await node.run()
+  held[1]?.()
+  await setImmediate()
+  t.match(node.job('slow'), { state: 'Finished', name: 'renamed', ...TOTALS })
+  t.strictSame(node.logged.warn, [])
 })
 
-t.test('stops only Launcher jobs whose rows have ended', async (t) => {
-  const node = nodeWith([
-    workbenchJob({ id: 'killed', state: 'Killed' }),
-    workbenchJob({ id: 'others', node: 'n2', state: 'Running', submittedAt: new Date() }),
-  ])
-  for (const id of ['killed', 'others', 'without-copy']) {
-    const tags = ['atelier-job:c', `workbench-job:${id}`, `key:job.${id}.1`]
-    node.launcher.jobs.set(id, launcherJob({ id, tags }))
+t.test('a job ends even if its output cannot be stored, or never ends', async (t) => {
+  for (const finish of [
+    () => Promise.reject(new Error('full')),
+    () => new Promise<never>(() => {}),
+  ]) {
+    const node = nodeWith([A], { finish })
+    await node.run()
+    node.launcher.end('L-a')
+    const timers = t.capture(globalThis, 'setTimeout')
+    await node.run()
+    timers.restore()
+    for (const { args } of timers()) (args[0] as () => void)()
+    await setImmediate()
+    t.match(node.job(), { state: 'Finished', outputBytes: null })
+    t.match(node.logged.warn, strictly([{ job: 'job-1' }]))
   }
-  await node.task.activate(node.signal)
-  t.same(node.launcher.controls, ['stop killed'])
-  t.notOk(node.store.rows.has('without-copy'))
+})
+
+t.test('a node that shuts down leaves the end of a job to its next start', async (t) => {
+  const node = nodeWith([A], { finish: () => Promise.reject(new AtelierError('NODE_STOPPING')) })
+  await node.run()
+  node.launcher.end('L-a')
+  node.shutdown.abort()
+  await node.run()
+  t.strictSame([node.job()?.state, node.logged.warn], ['Running', []])
 })
 
 t.test('takes back a running job whose row is gone, and follows it to its end', async (t) => {
-  const node = nodeWith([workbenchJob({ name: 'a', environment: { A: '1' } })])
-  await node.untilJob({ state: 'Running' })
+  const node = nodeWith([{ ...A, environment: { A: '1' } }])
+  await node.run()
   node.store.rows.clear()
-  await node.untilJob({ state: 'Running', jobId: 'L-a' })
+  await node.run(2)
+  t.match(node.job(), { state: 'Running', jobId: 'L-a' })
   node.launcher.end('L-a')
-  await node.untilJob({ state: 'Finished' })
-  t.strictSame(node.job().environment, { A: '1' })
-  t.same(node.launcher.controls, [])
+  await node.run()
+  t.match(node.job(), { state: 'Finished', environment: { A: '1' } })
+  t.strictSame([node.launcher.submitted, node.launcher.controls], [['a'], []])
 })
 
 t.test('after a failover, a waiting job starts only when all nodes have checked', async (t) => {
-  const node = nodeWith([workbenchJob({ name: 'a' })])
+  const node = nodeWith([A])
   node.state.isChecked = false
-  await node.task.activate(node.signal)
-  await setImmediate()
-  t.equal(node.job().submittedAt, null)
+  await node.run()
+  t.equal(node.job()?.submittedAt, null)
   node.state.isChecked = true
-  await node.untilJob({ state: 'Running' })
+  await node.run()
+  t.equal(node.job()?.state, 'Running')
 })

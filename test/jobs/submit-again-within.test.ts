@@ -13,6 +13,7 @@ t.test('a job can be submitted again only while the Launcher still keeps its rec
   ]
   t.equal(within(), 12 * HOUR)
   t.equal(within(...expiry('Local', 4)), 2 * HOUR)
+  t.equal(within(...expiry('Local', 4), ...expiry('Short', 2)), HOUR, 'in every cluster')
   t.equal(within(...expiry('Local', 1000)), 12 * HOUR, 'at most 12 hours')
   t.equal(
     within(...expiry('Local', 0)),

@@ -9,6 +9,7 @@ import { sharedDatabase } from '../../fixtures/database.ts'
 import { newJob, workbenchJob } from '../../fixtures/jobs/job.ts'
 import { session } from '../../fixtures/sessions/session.ts'
 import { silent } from '../../fixtures/silent-log.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 
 const database = await sharedDatabase(t)
 const sessions = new PostgresSessionStore({ database })
@@ -48,6 +49,12 @@ t.test('changes a row only towards a newer run or its end', async (t) => {
   t.equal(await sessions.takeBack(active({ id, desired: 'stopped' })), undefined)
   t.ok(await sessions.takeBack(active({ id, epoch: 2, desired: 'stopped' })))
   t.equal(await sessions.takeBack(active({ id, epoch: 2 })), undefined)
+  for (const ending of [{ desired: 'killed' }, { state: 'Failed' }] as const) {
+    const id = Object.values(ending).join()
+    await sessions.takeBack(active({ id }))
+    t.match(await sessions.takeBack(active({ id, ...ending })), ending)
+    t.equal(await sessions.takeBack(active({ id })), undefined, `${id} stays so`)
+  }
 })
 
 t.test(
@@ -94,8 +101,25 @@ t.test('writes a missing job with its tick and its key', async (t) => {
 
 t.test('marks a waiting job as submitted, once', async (t) => {
   const copy = copyOfJob({ ...(await jobs.insert(newJob({ id: 'waits', node: 'n2' }))), epoch: 2 })
-  t.match(await jobs.takeBack(copy, found), { node: 'n1', epoch: 2, jobId: 'L1' })
+  const { submittedAt, jobId } = found
+  t.match(await jobs.takeBack(copy, found), strictly({ node: 'n1', epoch: 2, jobId, submittedAt }))
   t.equal(await jobs.takeBack(copy, { ...found, jobId: 'L2' }), undefined)
+})
+
+t.test('leaves the row of a job that has ended, or that belongs to another user', async (t) => {
+  for (const state of ['Canceled', 'Killed'] as const) {
+    const row = await jobs.insert(newJob({ id: state, node: 'n2' }))
+    await jobs.update(row.id, row.version, { state, endedAt: new Date() })
+    t.equal(await jobs.takeBack(copyOfJob(row), found), undefined, state)
+  }
+  const row = await jobs.insert(newJob({ id: 'foreign', node: 'n2' }))
+  t.equal(await jobs.takeBack(copyOfJob({ ...row, user: 'mallory' }), found), undefined)
+})
+
+t.test('a job that its owner has killed stays killed when it is taken back', async (t) => {
+  const row = await jobs.insert(newJob({ id: 'unwanted', node: 'n2' }))
+  await jobs.update(row.id, row.version, { desired: 'killed' })
+  t.match(await jobs.takeBack(copyOfJob(row), found), { desired: 'killed', jobId: 'L1' })
 })
 
 t.test('jobs wait for the nodes that have checked only an earlier incarnation', async (t) => {
