@@ -1,11 +1,17 @@
 import t from 'tap'
 import type { SessionStore } from '../../src/sessions/session-store.ts'
+import { Database } from '../../src/database/connect.ts'
 import { PostgresSessionStore } from '../../src/database/stores/session-store.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
 import { memberOf } from '../cluster/cluster-of.ts'
 import { sessionsOn } from '../fixtures/sessions/sessions-on.ts'
+import { silent } from '../fixtures/silent-log.ts'
+import { until } from '../fixtures/until.ts'
 
-const db = await sharedDatabase(t)
+// On a busy machine, 20 requests wait longer for a connection of the pool than a node allows.
+const { config } = await sharedDatabase(t)
+const db = new Database({ config: { ...config, connectionTimeoutMillis: 0 }, log: silent })
+t.teardown(() => db.close())
 const store = new PostgresSessionStore({ database: db })
 const wanted = { ide: 'vscode', name: null, python: null, r: null, profile: null } as const
 
@@ -98,6 +104,8 @@ t.test('does not cancel a session that is already in use', async (t) => {
   await t.rejects(sessions.startSession('ivy', wanted), /lost/)
   const row = (await store.all()).find(({ user }) => user === 'ivy')
   if (row === undefined) throw new Error('the row is missing')
+  // A use in the millisecond of the start does not count.
+  await until(() => Date.now() > row.createdAt.getTime())
   await store.touch(new Map([[row.id, new Date()]]))
   const [used = row] = await store.some([row.id])
   sessionCache.apply([used])
