@@ -16,7 +16,7 @@ const rests: Load = { cpuPercent: 1, terminalPrograms: 0 }
 for (const [what, load, own, expected] of [
   ['no sign of activity', rests, false, false],
   ['a kernel is busy', rests, true, true],
-  ['high CPU usage', { ...rests, cpuPercent: 80 }, false, true],
+  ['a tenth of a processor is in use', { ...rests, cpuPercent: 10 }, false, true],
   ['a program runs in a terminal', { ...rests, terminalPrograms: 1 }, false, true],
   ['high CPU usage, and the IDE does not respond', { ...rests, cpuPercent: 99 }, undefined, true],
   ['the IDE does not respond', rests, undefined, undefined],
@@ -34,6 +34,18 @@ for (const [what, load, own, expected] of [
     t.equal(await signs.isBusy(active, 60_000, signal), expected)
   })
 }
+
+t.test('the load of the last minute at most counts, also without an address', async (t) => {
+  const windows: number[] = []
+  const signs = new BusySigns({
+    usage: { load: (_, window) => (windows.push(window), rests) },
+    jobs: { isBusy: async () => false },
+  })
+  for (const window of [5000, 3_600_000]) {
+    t.equal(await signs.isBusy({ ...active, location: null }, window, signal), undefined)
+  }
+  t.strictSame(windows, [5000, 60_000])
+})
 
 function measuring(...seconds: number[]) {
   const told: JobUsage[] = seconds.map((cpuSeconds) => ({

@@ -103,6 +103,32 @@ const cases: [
     { answer: 'answers', ...for1s },
     { do: 'set', state: 'Active', reason: null },
   ],
+  ['but not before it does', { ...open, ...silent }, running, undefined, NOTHING],
+  ['a short silence is not reported', open, running, { answer: 'silent', ...for1s }, USUAL],
+  ['a running job counts until the agent is asked', open, running, undefined, USUAL],
+  [
+    'an idle session stays open too',
+    { ...open, state: 'Idle' },
+    failed,
+    { answer: 'answers', ...forLong },
+    NOTHING,
+  ],
+  ['a lost session follows its job', { ...open, state: 'Lost' }, failed, undefined, USUAL],
+  [
+    'the address names a host that the cluster does not name',
+    open,
+    job({ host: '' }),
+    { answer: 'silent', ...forLong },
+    { reason: 'No response from 10.0.0.7,' },
+  ],
+  [
+    'a host without name and address is still reported',
+    { state: 'Active' },
+    job({ host: '' }),
+    { answer: 'silent', ...forLong },
+    { reason: 'No response from its host,' },
+  ],
+  ['a new step outweighs an old message', { ...open, reason: 'Old.' }, running, undefined, USUAL],
   [
     'a session that is being stopped follows its job',
     { ...open, desired: 'stopped' },
@@ -125,6 +151,7 @@ t.test('a session repeats a message of its cluster until the cluster takes it ba
   const next = (found: Job) => nextExternalStep(told, found, answers, { do: 'nothing' })
   t.same(next(job({ statusMessage })), NOTHING)
   t.same(next(running), { do: 'set', state: 'Active', reason: null })
+  t.same(nextExternalStep(session(open), running, answers, { do: 'nothing' }), NOTHING)
 })
 
 t.test('a session says why its job waits, until it runs', async (t) => {
@@ -139,4 +166,10 @@ t.test('a session says why its job waits, until it runs', async (t) => {
   const probe: Step = { do: 'probe', job: running }
   t.same(next({ reason: waitsFor }, running, probe), { ...told, reason: null })
   t.same(next({}, running, probe), probe)
+  t.same(next({}, job({ statusMessage: 'It runs.' }), probe), probe)
+  t.same(next({}, job({ status: 'Pending', statusMessage: waitsFor }), nothing), told)
+  t.same(next({}, job({ status: 'Pending' }), nothing), nothing)
+  t.same(next({}, pending, USUAL), USUAL, 'other steps come first')
+  t.same(next({ desired: 'stopped' }, pending, nothing), nothing)
+  t.same(nextExternalStep(session(), undefined, undefined, nothing), nothing)
 })

@@ -3,6 +3,7 @@ import type { Job } from '../../src/launcher/service/job.ts'
 import { nextStep } from '../../src/sessions/next-step.ts'
 import { probeDelay } from '../../src/sessions/reconcile-sessions.ts'
 import type { Session } from '../../src/sessions/session.ts'
+import { NOT_SAVED } from '../../src/sessions/workspace-saves.ts'
 import { job, session } from '../fixtures/sessions/session.ts'
 import { strictly } from '../fixtures/strictly.ts'
 
@@ -130,6 +131,22 @@ const cases: [string, Partial<Session>, Job | undefined, after: number, expected
     0,
     { do: 'nothing' },
   ],
+  ['an IDE gets the whole start timeout', {}, job(), 60_000, { do: 'probe' }],
+  ['a late crash is no timeout', {}, crashed, 60_001, { reasonCode: 'ended-early' }],
+  [
+    'a late kill with a reason is no timeout',
+    {},
+    job({ status: 'Killed', statusMessage: 'The pod was deleted.' }),
+    60_001,
+    { reasonCode: 'ended-early' },
+  ],
+  [
+    'a session keeps its reason if the job has no message',
+    { state: 'Active', reason: 'Earlier.' },
+    job(),
+    0,
+    { do: 'nothing' },
+  ],
   ['a pending job has no start timeout', {}, pending, 60_001, { do: 'nothing' }],
   [
     'a session fails with the end of its log if it crashes during the start',
@@ -172,7 +189,7 @@ const cases: [string, Partial<Session>, Job | undefined, after: number, expected
     { state: 'Active' },
     finished,
     0,
-    { do: 'set', state: 'Stopped' },
+    { do: 'set', state: 'Stopped', reason: /closed from inside/ },
   ],
   [
     'a session fails if its IDE crashes',
@@ -193,7 +210,7 @@ const cases: [string, Partial<Session>, Job | undefined, after: number, expected
     { state: 'Active' },
     undefined,
     0,
-    { do: 'set', state: 'Failed' },
+    { do: 'set', state: 'Failed', reason: /Launcher no longer knows/ },
   ],
   [
     'a session that should stop becomes Stopping',
@@ -206,7 +223,7 @@ const cases: [string, Partial<Session>, Job | undefined, after: number, expected
     'stops the job of a Stopping session',
     { state: 'Stopping', desired: 'stopped' },
     job(),
-    0,
+    10_000,
     { do: 'stop' },
   ],
   [
@@ -245,6 +262,21 @@ const cases: [string, Partial<Session>, Job | undefined, after: number, expected
     { do: 'nothing' },
   ],
   ['kills the job of a failed session', { state: 'Failed' }, job(), 0, { do: 'kill' }],
+  [
+    'kills the job of a session that failed while it should stop',
+    { state: 'Failed', desired: 'stopped' },
+    job(),
+    0,
+    { do: 'kill' },
+  ],
+  [
+    'kills the job of a session that was killed while its server was lost',
+    { state: 'Stopped', desired: 'killed' },
+    job(),
+    0,
+    { do: 'kill' },
+  ],
+  ['does not submit a killed session', { desired: 'killed' }, undefined, 0, { state: 'Stopped' }],
   ['does not restart a failed session', { state: 'Failed' }, undefined, 0, { do: 'nothing' }],
 ]
 
@@ -256,6 +288,40 @@ t.test('the next step depends on the desired state and the state of the job', as
       name,
     )
   }
+})
+
+t.test('the owner learns how the job of a session has ended', async (t) => {
+  const MEMORY = 'The server may have run out of memory.'
+  for (const [status, exitCode, statusMessage, how] of [
+    ['Canceled', null, '', 'canceled.'],
+    ['Killed', 0, '', 'exit code 0.'],
+    ['Finished', 2, 'Out of memory', 'exit code 2 (Out of memory).'],
+    ['Finished', 126, '', 'its program could not run.'],
+    ['Killed', 137, '', `it was killed. ${MEMORY}`],
+    ['Killed', 137, 'SIGKILL', `it was killed (SIGKILL). ${MEMORY}`],
+    ['Killed', 137, 'OUT_OF_MEMORY', 'OUT_OF_MEMORY'],
+  ] as const) {
+    const ended = job({ status, exitCode, statusMessage })
+    t.strictSame(nextStep(session({ state: 'Active' }), ended, 1e9, 0, limits), {
+      do: 'set',
+      state: 'Failed',
+      reason: `It ended unexpectedly: ${how}`,
+      withLog: ended,
+    })
+  }
+})
+
+t.test('a stopped session says who stopped it, and whether R has lost its workspace', async (t) => {
+  const rstudio = { ide: 'rstudio', location: { kind: 'socket', path: '/s' } } as const
+  const stopped = { do: 'set', state: 'Stopped', reason: 'Stopped by its owner.' }
+  const stepOf = (changes: Partial<Session>, ended?: Job) =>
+    nextStep(session({ state: 'Stopping', desired: 'stopped', ...changes }), ended, 0, 0, limits)
+  t.strictSame(stepOf({ desired: 'killed' }, oom), { ...stopped, reason: 'Killed by its owner.' })
+  t.strictSame(stepOf({ stopReason: 'Too old.' }), { ...stopped, reason: 'Too old.' })
+  t.strictSame(stepOf(rstudio, finished), stopped)
+  t.strictSame(stepOf(rstudio), stopped)
+  const reason = `${stopped.reason} ${NOT_SAVED}`
+  t.strictSame(stepOf(rstudio, oom), { ...stopped, reason, withLog: oom })
 })
 
 t.test('after a pause of Atelier, checks the IDE before a timeout applies', async (t) => {

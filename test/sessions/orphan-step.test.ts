@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { JobStatus } from '../../src/launcher/service/job.ts'
-import { type OrphanFacts, orphanStep } from '../../src/sessions/orphan-step.ts'
+import { isBehind, type OrphanFacts, orphanStep } from '../../src/sessions/orphan-step.ts'
 import type { Session } from '../../src/sessions/session.ts'
 import { launcherJob } from '../fixtures/jobs/job.ts'
 import { session } from '../fixtures/sessions/session.ts'
@@ -45,6 +45,11 @@ t.test('a job stops on evidence', async (t) => {
 
 t.test('the current job of a session is left to its node', async (t) => {
   t.equal(stepOf({}), 'nothing')
+  t.equal(stepOf({}, { removedAt: 2 }), 'nothing', 'a row outweighs a removal')
+  t.equal(stepOf({ state: 'Stopping', desired: 'stopped' }), 'nothing')
+  t.equal(stepOf({ state: 'Stopped', desired: 'killed', cluster: 'Slurm' }), 'nothing')
+  t.equal(stepOf({ state: 'Failed' }, { isOwn: false }), 'nothing')
+  t.equal(stepOf({ cluster: 'Slurm' }, { isOwn: false }), 'nothing')
   t.equal(stepOf({ state: 'Lost' }, { isOwn: false }), 'nothing')
   t.equal(stepOf({ state: 'Starting', jobId: null }, { isOwn: false }), 'nothing')
 })
@@ -55,4 +60,20 @@ t.test('an ended job only corrects the epoch of an older row', async (t) => {
   t.equal(stepOf(STOPPED, { status }), 'nothing')
   t.equal(stepOf({ epoch: 1 }, { status }), 'take-back')
   t.equal(stepOf({ epoch: 1 }, { status, newest: 3 }), 'nothing')
+})
+
+t.test('a row is behind if it lacks a restart or the end of its session', async (t) => {
+  const cases: readonly (readonly [row: Partial<Session>, known: Partial<Session>, boolean])[] = [
+    [{}, { epoch: 2 }, true],
+    [STOPPED, { epoch: 2 }, true],
+    [{}, { desired: 'killed' }, true],
+    [{}, { state: 'Failed' }, true],
+    [{}, { state: 'Active' }, false],
+    [{ epoch: 2 }, STOPPED, false],
+    [{ desired: 'stopped' }, STOPPED, false],
+    [STOPPED, {}, false],
+  ]
+  for (const [row, known, wanted] of cases) {
+    t.equal(isBehind(session(row), session(known)), wanted, JSON.stringify({ row, known }))
+  }
 })

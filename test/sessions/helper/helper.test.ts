@@ -28,10 +28,10 @@ t.test('the next step of a helper that has not answered', async (t) => {
     ['but not for ever', { job: BLOCKED, ageMs: 5 * MINUTE, need: 'work' }, 'fail'],
     ['a glance waits for an image', { job: PULLING, phaseMs: MINUTE }, 'wait'],
     ['a new helper may be slow', { job: RUNNING, phaseMs: MINUTE }, 'connect'],
-    ['an unreachable one fails', { job: RUNNING, phaseMs: 2 * MINUTE }, 'fail'],
+    ['an unreachable one fails', { job: RUNNING, phaseMs: 90_000 }, 'fail'],
     [
       'one on a lost host is replaced',
-      { job: RUNNING, phaseMs: MINUTE, wasRunning: true },
+      { job: RUNNING, phaseMs: 30_000, wasRunning: true },
       'replace',
     ],
     ['one that was just ending too', { job: jobOf('Finished'), wasRunning: true }, 'replace'],
@@ -42,6 +42,17 @@ t.test('the next step of a helper that has not answered', async (t) => {
       'replace',
     ],
     ['a glance does not', { job: jobOf('Canceled') }, 'drop'],
+    [
+      'nor work that has waited too long',
+      { job: jobOf('Canceled'), ageMs: 5 * MINUTE, need: 'work' },
+      'fail',
+    ],
+    [
+      'a glance waits in a queue that gives no reason',
+      { job: jobOf('Pending'), phaseMs: MINUTE },
+      'wait',
+    ],
+    ['a running one gets some seconds', { phaseMs: 29_000, wasRunning: true }, 'connect'],
   ]
   const usual = { job: RUNNING, ageMs: 0, phaseMs: 0, wasRunning: false, need: 'glance' } as const
   for (const [title, start, step] of cases)
