@@ -133,6 +133,7 @@ t.test('access to the database cannot disguise a deletion as retention', async (
   t.equal((await numbers()).length, 6, 'by a changed time')
   await db.query(`select atelier.audit('audit.pruned', null, '{"through": 5}')`)
   await audit.activate()
+  await t.rejects(db.query(`delete from ${LOG} where number <= 5`), /append-only/)
   await tamper(db, `delete from ${LOG} where number <= 5`)
   t.strictSame(await problemsOf(db), ['removed 1-5'], 'by an entry in the inbox')
 })
