@@ -50,6 +50,8 @@ export class Exchange implements Dispatcher.DispatchHandler {
   #hasData = false
   #isSuccessful = false
   #isComplete = false
+  /** How many bytes of the response's body have not arrived; NaN if its length is unknown. */
+  #bytesLeft = NaN
   /** The browser's connection while the response is held back; null if an earlier response still uses it. */
   #corked: Socket | null | undefined
 
@@ -126,6 +128,7 @@ export class Exchange implements Dispatcher.DispatchHandler {
       controller.abort(new AtelierError('CLIENT_GONE'))
       return
     }
+    this.#bytesLeft = Number(headers['content-length'])
     this.#begin(statusCode, headers)
   }
 
@@ -174,10 +177,13 @@ export class Exchange implements Dispatcher.DispatchHandler {
   onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
     const { response, target } = this.#parts
     this.#hasData = true
+    this.#bytesLeft -= chunk.length
     if (response.destroyed || response.writableEnded) return
     const callback = target.afterWrite?.(chunk)
     if (callback === undefined) noteSpent(chunk)
     if (callback === undefined ? response.write(chunk) : response.write(chunk, callback)) return
+    // If the other side closes its connection during a pause after the last byte, undici reports the response as failed.
+    if (this.#bytesLeft === 0) return
     controller.pause()
     response.once('drain', () => controller.resume())
   }

@@ -138,16 +138,24 @@ t.test(
   async (t) => {
     const ide = await upstream(t, createServer())
     const { port, server } = await stage(t, { sessions: [session('one', ide.path)] })
-    // Like the full buffer of a slow browser, this makes the node pause after each piece.
+    // Like a slow browser, this takes the pieces only when the response ends, and makes the node pause.
     server.prependListener('request', (_request, response) => {
-      const write = response.write.bind(response)
-      response.write = (piece: unknown) => write(piece) && false
+      const end = response.end.bind(response)
+      const pieces: Buffer[] = []
+      response.end = () => end(Buffer.concat(pieces))
+      response.write = (piece: Buffer) => {
+        pieces.push(piece)
+        return false
+      }
     })
-    const download = ask(port, '/s/one/file')
-    const [socket] = (await once(ide.server, 'connection')) as [Socket]
-    await once(socket, 'data')
-    socket.end('HTTP/1.0 200 OK\r\nContent-Length: 4\r\n\r\nfile')
-    t.equal(String((await download).body), 'file')
+    for (const head of ['HTTP/1.1 200 OK\r\nContent-Length: 4', 'HTTP/1.0 200 OK']) {
+      const download = ask(port, '/s/one/file')
+      const [socket] = (await once(ide.server, 'connection')) as [Socket]
+      await once(socket, 'data')
+      socket.end(`${head}\r\n\r\nfile`)
+      t.equal(String((await download).body), 'file', head)
+      await until('the connection to the IDE is closed', () => ide.sockets.size === 0)
+    }
   },
 )
 
