@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process'
 import t from 'tap'
 import { apiDocument } from '../../src/api/api-document.ts'
 import { apiOf } from '../../src/api/app.ts'
-import type { ControlParts } from '../../src/api/control-parts.ts'
 import { SCOPES } from '../../src/auth/api-token.ts'
 import {
   ApiContract,
@@ -10,17 +9,9 @@ import {
   operationsOf,
   type Schema,
 } from '../fixtures/clients/api-document.ts'
+import { INERT_PARTS } from './inert-parts.ts'
 
-/** Stands for nearly every dependency, as the routes use only the method of sign-in before a request. */
-const anything: unknown = new Proxy(() => undefined, { get: () => anything })
-const limits = { requests: () => 1, signIns: () => 1 }
-const live = { config: { auth: { method: 'link' } } }
-const group = new Proxy(
-  { limits, live },
-  { get: (known, name) => Reflect.get(known, name) ?? anything },
-)
-const parts = new Proxy({}, { get: () => group })
-const { operations } = apiOf(parts as unknown as ControlParts)
+const { operations } = apiOf(INERT_PARTS)
 const text = JSON.stringify(apiDocument(operations, { version: '1', cookieName: 'c' }))
 const document = JSON.parse(text) as ApiDocument & { readonly tags: readonly { name: string }[] }
 

@@ -126,50 +126,13 @@ t.test('users sign in with user name and password', async (t) => {
     )
   })
 
-  await t.test('only administrators can manage nodes and list sessions of others', async (t) => {
-    const { body } = await user.ask<{ token: string }>('POST', '/api/v1/tokens', {
-      name: 'x',
-      scopes: ['read', 'sessions', 'admin'],
-      expiresInDays: 1,
-    })
-    const headers = { authorization: `Bearer ${body.token}` }
-    for (const [method, path] of [
-      ['GET', '/nodes'],
-      ['GET', '/nodes/events'],
-      ['GET', `/nodes/${node.name}/sessions`],
-      ['POST', `/nodes/${node.name}/drain`],
-      ['DELETE', `/nodes/${node.name}`],
-      ['GET', `/sessions?user=${ann.name}`],
-      ['GET', '/sessions?user=*'],
-    ] as const) {
-      const refused = { status: 403, body: { error: { code: 'ADMINISTRATORS_ONLY' } } }
-      t.match(await user.ask(method, `/api/v1${path}`), refused, `${method} ${path}`)
-      const byToken = await fetch(`${address}/api/v1${path}`, { method, headers })
-      t.equal(byToken.status, 403, 'a token has no more rights than its owner')
-      t.match(await byToken.json(), refused.body)
-    }
-    const there = { ide: 'vscode', node: node.name }
-    t.match(
-      await user.ask('POST', '/api/v1/sessions', there),
-      { status: 403, body: { error: { code: 'ADMINISTRATORS_ONLY' } } },
-      'only administrators can choose the node of a session',
-    )
-    t.equal((await admin.ask('GET', '/api/v1/nodes')).status, 200)
-    t.equal((await user.ask('GET', `/api/v1/sessions?user=${bob.name}`)).status, 200)
-  })
-
-  await t.test('administrators can see and stop sessions of others, not open them', async (t) => {
+  await t.test('administrators can see and stop sessions of others', async (t) => {
     const session = await user.start('jupyterlab')
     const path = `/api/v1/sessions/${session.id}`
     for (const whose of [bob.name, '*']) {
       const { body } = await admin.ask<List>('GET', `/api/v1/sessions?user=${whose}`)
       t.match(body.items, strictly([{ id: session.id, user: bob.name, state: 'Active' }]))
     }
-    t.strictSame((await admin.ask<List>('GET', '/api/v1/sessions')).body.items, [])
-    t.equal((await admin.fetch(`${session.url}api/status`)).status, 404)
-    t.equal((await admin.ask('GET', path)).status, 404)
-    t.equal((await admin.ask('GET', `${path}/output`)).status, 404)
-    t.equal((await admin.ask('PATCH', path, { name: 'mine' })).status, 404)
     const printed = await user.fetch(`${session.url}api/run`, {
       method: 'POST',
       body: 'printf %s "$ATELIER_TOKEN"',
@@ -182,9 +145,6 @@ t.test('users sign in with user name and password', async (t) => {
       strictly([{ user: bob.name, actor: ann.name, details: { operation: 'stopSession' } }]),
     )
     await user.untilState(session.id, 'Stopped')
-    const own = await admin.ask<SessionAnswer>('POST', '/api/v1/sessions', { ide: 'jupyterlab' })
-    t.equal((await user.ask('DELETE', `/api/v1/sessions/${own.body.id}`)).status, 404)
-    await admin.ask('DELETE', `/api/v1/sessions/${own.body.id}?force=true`)
   })
 
   await t.test('a locked password stops new sign-ins only', async (t) => {

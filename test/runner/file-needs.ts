@@ -6,6 +6,7 @@ import type { NeedName } from '../fixtures/needs.ts'
  */
 export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'balancers/': ['balancers'],
+  'e2e/access/': ['accounts'],
   'e2e/cluster/partition': ['network'],
   'e2e/configuration/limits': ['cgroups'],
   'e2e/full-disk': ['mounts'],

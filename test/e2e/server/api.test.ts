@@ -37,14 +37,6 @@ t.test('the API of one server', async (t) => {
     },
   )
 
-  await t.test('the API requires a sign-in', async (t) => {
-    for (const path of ['me', 'ides', 'sessions', 'sessions/x', 'events']) {
-      const { status, body } = await nobody.ask<ErrorAnswer>('GET', `/api/v1/${path}`)
-      t.match({ status, body }, { status: 401, body: { error: { code: 'NOT_SIGNED_IN' } } }, path)
-    }
-    t.equal((await nobody.ask('POST', '/api/v1/sessions', { ide: 'vscode' })).status, 401)
-  })
-
   await t.test('invalid requests get a clear error and create no session', async (t) => {
     const sessions = async () => (await user.ask<object>('GET', '/api/v1/sessions')).body
     const before = await sessions()

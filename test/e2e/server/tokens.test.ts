@@ -89,28 +89,10 @@ t.test('API tokens of one server', async (t) => {
     })
   })
 
-  await t.test('a token allows only what its scopes include', async (t) => {
-    const read = (await make(['read'])).token
-    const sessions = (await make(['sessions'])).token
+  await t.test('a token creates only tokens with its own scopes', async (t) => {
     const admin = (await make(['admin', 'read'])).token
     const forbidden = { status: 403, body: { error: { code: 'FORBIDDEN_SCOPE' } } }
     const wanted = { name: 'x', scopes: ['read'], expiresInDays: null }
-    t.match(await ask(read, 'GET', '/api/v1/sessions'), { status: 200 })
-    t.match(await ask(read, 'POST', '/api/v1/sessions', { ide: 'emacs' }), forbidden)
-    t.match(await ask(read, 'DELETE', '/api/v1/sessions/none'), forbidden)
-    t.match(await ask(sessions, 'DELETE', '/api/v1/sessions/none'), { status: 404 })
-    t.match(await ask(sessions, 'GET', '/api/v1/sessions'), forbidden)
-    for (const token of [read, sessions]) {
-      t.match(await ask(token, 'GET', '/api/v1/tokens'), forbidden)
-      t.match(await ask(token, 'POST', '/api/v1/tokens', wanted), forbidden)
-      t.match(await ask(token, 'DELETE', '/api/v1/tokens/none'), forbidden)
-    }
-    const [jobs, files] = [(await make(['jobs'])).token, (await make(['files'])).token]
-    const missing = '/api/v1/files/content?path=/none'
-    t.match(await ask(jobs, 'GET', missing), forbidden)
-    t.match(await ask(jobs, 'POST', '/api/v1/files/remove', { paths: ['/none'] }), forbidden)
-    t.match(await ask(files, 'GET', missing), { status: 404 })
-    t.match(await ask(files, 'POST', '/api/v1/jobs', { kind: 'shell' }), forbidden)
     const another = await ask(admin, 'POST', '/api/v1/tokens', wanted)
     t.equal(another.status, 201)
     made.push(another.body.token)

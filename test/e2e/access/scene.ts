@@ -1,0 +1,272 @@
+import {
+  chownSync,
+  chmodSync,
+  copyFileSync,
+  mkdirSync,
+  readdirSync,
+  realpathSync,
+  writeFileSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import type { Test } from 'tap'
+import { SCOPES } from '../../../src/auth/api-token.ts'
+import { SignInLinks } from '../../../src/database/stores/sign-in-links.ts'
+import { ownPrefix } from '../../../src/gateway/ide-files/addresses.ts'
+import { packStaticFiles } from '../../../src/sessions/ides/static-files/pack.ts'
+import { type ApiUser, signIn } from '../../fixtures/api.ts'
+import { dataDirectory } from '../../fixtures/atelier.ts'
+import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
+import { PYTHON_WITH_KERNEL } from '../../fixtures/documented-atelier.ts'
+import { makeAccount, type TestAccount } from '../../fixtures/identity/accounts.ts'
+import { BY_PASSWORD, makePamService } from '../../fixtures/identity/pam-service.ts'
+import { placePlainIde, runInSession } from '../../fixtures/sessions/plain-ide.ts'
+import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
+import { ask, SECRET } from './clients.ts'
+
+const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
+
+/** A signed-in user of the scene. */
+export interface Person {
+  readonly account: TestAccount
+  readonly api: ApiUser
+  /** The cookies of Atelier and of the owner's apps. */
+  readonly cookies: string[]
+  /** Returns a token with all scopes but this one. */
+  tokenWithout(scope: string): Promise<string>
+}
+
+/** The `{values}` of the table. A function gets the user who sends the request, if there is one. */
+type Values = Readonly<Record<string, string | ((person?: Person) => string | Promise<string>)>>
+
+/** Starts an Atelier with the users of the table and the owner's work. */
+export async function startScene(t: Test) {
+  const folder = await dataDirectory(t)
+  const admins = `t-${crypto.randomUUID().slice(0, 8)}`
+  const accounts = [
+    await makeAccount(t),
+    await makeAccount(t),
+    await makeAccount(t, { groups: [admins] }),
+    await makeAccount(t, { groups: [admins] }),
+  ]
+  const cluster = await startTestCluster(t, {
+    nodes: 1,
+    settings: {
+      auth: { method: 'pam', admin_group: admins },
+      launcher: { pam_service: makePamService(t, ...BY_PASSWORD), pam_sessions: false },
+      api: { requests_per_minute: 1_000_000, sign_ins_per_minute: 1_000_000 },
+      ides: { directory: await placeIde(folder) },
+      metrics: { token: crypto.randomUUID() },
+      python: { paths: [PYTHON_WITH_KERNEL] },
+    },
+  })
+  const [{ address, name: node }] = cluster.nodes as [TestNode]
+  const linkOf = (name: string) =>
+    new SignInLinks({ database: cluster.db }).create(name, WAIT_LIMIT_MS)
+  const [owner, other, admin, locked] = (await Promise.all(
+    accounts.map(async (account) =>
+      personOf(account, await signIn(`${address}/sign-in#${await linkOf(account.name)}`)),
+    ),
+  )) as [Person, Person, Person, Person]
+  const apps = await startApps(folder, owner, [owner, other, admin, locked])
+  await call(owner, 'PUT', apps.sharing(apps.sharedPort), {
+    users: [other, locked].map(({ account }) => account.name),
+  })
+  await call(owner, 'DELETE', apps.sharing(apps.port))
+  await locked.tokenWithout('-')
+  await call(admin, 'PUT', `/users/${locked.account.name}/lock`, {})
+  const [start = ''] = (await owner.api.ask<string[]>('GET', '/ide-files/start/jupyterlab')).body
+  let count = 0
+  const inserted = (sql: string) => async () => {
+    const name = `gone-${++count}`
+    await cluster.db.query(sql, [name])
+    return name
+  }
+  const values: Values = {
+    ...apps.values,
+    ...(await fileValues(owner)),
+    ...(await workValues(folder, owner, admin)),
+    secret: SECRET,
+    owner: owner.account.name,
+    other: other.account.name,
+    ownName: (person) => person?.account.name ?? 'nobody-of-that-name',
+    ownPassword: (person) => person?.account.password ?? 'wrong',
+    ownLink: (person) => (person ? linkOf(person.account.name) : 'wrong'),
+    newUser: inserted('insert into atelier.users (user_name) values ($1)'),
+    newGoneNode: inserted(`
+      insert into atelier.nodes (name, installation, boot_id, url, version, lease_until, left_at)
+      values ($1, 'x', 'y', 'http://127.0.0.1:1', '1.0.0', now(), now())`),
+    node,
+    cluster: 'Local',
+    host: '127.0.0.1',
+    encodedAddress: encodeURIComponent(address),
+    python: PYTHON_WITH_KERNEL,
+    installedFiles: start.split('/')[2] ?? '',
+    otherFiles: 'f'.repeat(24),
+    ownerHash: ownPrefix(owner.account.name).replace('/s/~', ''),
+    asset:
+      readdirSync(pathOf('../../../dist/web/assets')).find((name) => name.endsWith('.css')) ?? '',
+  }
+  /** Changes the owner's session, and then publishes a notice. Returns the text of the notice. */
+  const causeEvents = async () => {
+    await call(owner, 'PATCH', `/sessions/${apps.values.session}`, { name: `${SECRET} ${++count}` })
+    const text = `notice number ${count}.`
+    await call(admin, 'POST', '/notices', { text })
+    return text
+  }
+  return { address, values, causeEvents, owner, other, admin, locked }
+}
+
+/** Sends a request that must succeed, and returns its body. */
+async function call<T = { readonly id: string }>(
+  person: Person,
+  method: string,
+  path: string,
+  body?: object,
+): Promise<T> {
+  const answer = await person.api.ask<T>(method, `/api/v1${path}`, body)
+  if (answer.status >= 300) throw new Error(`${method} ${path}: ${JSON.stringify(answer.body)}`)
+  return answer.body
+}
+
+function personOf(account: TestAccount, api: ApiUser): Person {
+  const tokens = new Map<string, string>()
+  const person: Person = {
+    account,
+    api,
+    cookies: [api.cookie],
+    async tokenWithout(scope) {
+      const wanted = {
+        name: 'x',
+        scopes: SCOPES.filter((each) => each !== scope),
+        expiresInDays: 1,
+      }
+      const token =
+        tokens.get(scope) ??
+        (await call<{ token: string }>(person, 'POST', '/tokens', wanted)).token
+      tokens.set(scope, token)
+      return token
+    },
+  }
+  return person
+}
+
+/** Installs the fake IDE with one static file. */
+async function placeIde(folder: string): Promise<string> {
+  const ides = await placePlainIde(folder)
+  const build = realpathSync(join(ides, 'jupyter'))
+  const files = join(build, 'venv/share/jupyter/lab/static')
+  mkdirSync(files, { recursive: true })
+  writeFileSync(join(files, 'main.0a.js'), 'start()')
+  await packStaticFiles(build, 'jupyter', new AbortController().signal)
+  return ides
+}
+
+/** Starts a session with two web apps, opens them for everybody, and signs the visitors in to both. */
+async function startApps(folder: string, owner: Person, visitors: readonly Person[]) {
+  const program = join(folder, 'web-app.py')
+  copyFileSync(pathOf('../../fixtures/sessions/web-app.py'), program)
+  const session = await owner.api.start('jupyterlab', 'Active', { name: SECRET })
+  const sharing = (port: string) => `/sessions/${session.id}/ports/${port}/sharing`
+  const start = async () => {
+    const line = `read -r port _ < <(/usr/bin/python3 '${program}' 0 ${SECRET} 2>/dev/null); printf %s "$port"`
+    const port = await runInSession(owner.api, session, line)
+    await call(owner, 'PUT', sharing(port), { everyone: true })
+    let origin = ''
+    for (const { api, cookies } of visitors) {
+      const opened = await api.fetch(`/apps/${session.id}/${port}/`)
+      const url = new URL(opened.headers.get('location') ?? '')
+      const [cookie] = (await ask({ method: 'GET', url, headers: {} })).headers['set-cookie'] ?? []
+      if (cookie === undefined) throw new Error('the app gave no cookie')
+      cookies.push(cookie.replace(/;.*/, ''))
+      origin = url.origin
+    }
+    return [port, origin] as const
+  }
+  const [[port, app], [sharedPort, sharedApp]] = [await start(), await start()]
+  return {
+    port,
+    sharedPort,
+    sharing,
+    values: { session: session.id, port, app, sharedPort, sharedApp },
+  }
+}
+
+/** Creates the owner's files, one of them in the bin. */
+async function fileValues(owner: Person): Promise<Values> {
+  const { home, uid, gid } = owner.account
+  const folder = join(home, 'folder')
+  const write = (path: string) => {
+    writeFileSync(path, SECRET)
+    chownSync(path, uid, gid)
+    return path
+  }
+  const remove = async (path: string) => {
+    const { items } = await call<{ items: { newPath: string }[] }>(owner, 'POST', '/files/remove', {
+      paths: [path],
+    })
+    return items[0]?.newPath ?? ''
+  }
+  let count = 0
+  const newFile = () => write(join(home, `file-${++count}`))
+  chmodSync(home, 0o700)
+  mkdirSync(folder)
+  chownSync(folder, uid, gid)
+  for (const each of [home, folder]) write(join(each, SECRET))
+  await remove(write(join(home, `removed-${SECRET}`)))
+  return {
+    home,
+    encodedHome: encodeURIComponent(home),
+    folder,
+    upload: 'abcdefgh',
+    newFile,
+    newRemovedFile: () => remove(newFile()),
+  }
+}
+
+/** Creates the owner's jobs, schedules and tokens, and further sessions. */
+async function workValues(folder: string, owner: Person, admin: Person): Promise<Values> {
+  const script = (name: string, text: string) => {
+    writeFileSync(join(folder, name), text, { mode: 0o755 })
+    return join(folder, name)
+  }
+  const create =
+    (path: string, body: object, person = owner) =>
+    async () =>
+      (await call(person, 'POST', path, body)).id
+  const request = { name: SECRET, script: script('ends.sh', `echo ${SECRET}`) }
+  const newJob = create('/jobs', { name: SECRET, script: script('waits.sh', 'exec sleep 1000') })
+  const newSession = create('/sessions', { ide: 'jupyterlab', name: SECRET })
+  const newSchedule = create('/schedules', {
+    name: SECRET,
+    cron: '0 3 * * *',
+    enabled: false,
+    request,
+  })
+  const newToken = create('/tokens', { name: SECRET, scopes: ['read'], expiresInDays: 1 })
+  const launcherJobOf = (job: string, status: string) =>
+    until(async () => {
+      const path = `/launcher/jobs?tag=workbench-job:${job}&status=${status}`
+      return (await call<{ items: { id: string }[] }>(admin, 'GET', path)).items[0]?.id
+    })
+  const job = await create('/jobs', request)()
+  await until(async () => (await call<{ items: object[] }>(owner, 'GET', '/history')).items.length)
+  await newToken()
+  return {
+    job,
+    launcherJob: await launcherJobOf(job, 'Finished'),
+    schedule: await newSchedule(),
+    publicScript: script('public.sh', 'true'),
+    newJob,
+    newLauncherJob: async () => launcherJobOf(await newJob(), 'Running'),
+    newSession,
+    async newEndedSession() {
+      const id = await newSession()
+      await call(owner, 'DELETE', `/sessions/${id}?force=true`)
+      return (await owner.api.untilState(id, 'Stopped')).id
+    },
+    newSchedule,
+    newToken,
+    newNotice: create('/notices', { text: 'x' }, admin),
+  }
+}
