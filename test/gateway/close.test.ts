@@ -1,12 +1,12 @@
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { connect, type Socket } from 'node:net'
-import { setTimeout as delay } from 'node:timers/promises'
 import t, { type Test } from 'tap'
 import { closeServer, listen } from '../../src/gateway/listen.ts'
 import { createHttpServer } from '../../src/gateway/http-server.ts'
 import { connectPlanes } from '../../src/gateway/request-guard.ts'
 import { until } from './proxy/stage.ts'
+import { WAIT_LIMIT_MS } from '../fixtures/until.ts'
 
 const REQUEST = 'GET / HTTP/1.1\r\nHost: x\r\n\r\n'
 
@@ -39,7 +39,7 @@ t.test('during shutdown, the server still responds to requests on open connectio
   socket.write(REQUEST)
   await until('it is answered', () => answers(got.text) === 1)
   t.match(got.text, /Connection: keep-alive/)
-  const closed = closeServer(server, 60_000)
+  const closed = closeServer(server, WAIT_LIMIT_MS)
   socket.write(REQUEST)
   await until('it is answered again', () => answers(got.text) === 2)
   t.match(got.text.slice(-200), /Connection: close/)
@@ -53,7 +53,7 @@ t.test('during shutdown, a connection closes after its current response', async 
   const { socket, got } = await open(t)
   socket.write(REQUEST)
   await until('it has arrived', () => held.length === 1)
-  const closed = closeServer(server, 60_000)
+  const closed = closeServer(server, WAIT_LIMIT_MS)
   held[0]?.end('hello')
   await closed
   await until('the connection is closed', () => got.closed)
@@ -65,7 +65,7 @@ t.test('shutdown does not wait for idle connections', async (t) => {
   const { socket, got } = await open(t)
   socket.write(REQUEST)
   await until('it is answered', () => answers(got.text) === 1)
-  await closeServer(server, 60_000)
+  await closeServer(server, WAIT_LIMIT_MS)
   await until('the connection is closed', () => got.closed)
 })
 
@@ -74,11 +74,13 @@ t.test('during shutdown, idle connections stay open while requests arrive on oth
   const all = await Promise.all(Array.from({ length: 30 }, () => open(t)))
   for (const { socket } of all) socket.write(REQUEST)
   await until('all are answered', () => all.every(({ got }) => answers(got.text) === 1))
-  const closed = closeServer(server, 60_000)
+  let now = performance.now()
+  t.capture(performance, 'now', () => now)
+  const closed = closeServer(server, WAIT_LIMIT_MS)
   for (const { socket, got } of all) {
     socket.write(REQUEST)
     await until('it is answered again', () => answers(got.text) === 2)
-    await delay(30)
+    now += 100
   }
   await closed
   t.notOk(all.some(({ got }) => got.failed))
@@ -117,7 +119,7 @@ t.test('shutdown under load interrupts no request', async (t) => {
   }
   const total = () => all.reduce((sum, { got }) => sum + answers(got.text), 0)
   await until('there is load', () => total() > 500)
-  await closeServer(server, 60_000)
+  await closeServer(server, WAIT_LIMIT_MS)
   await until('all are closed', () => all.every(({ got }) => got.closed))
   t.equal(total(), asked)
   t.notOk(all.some(({ got }) => got.failed))

@@ -41,8 +41,11 @@ t.test('idle sessions are stopped unless their owner keeps them', async (t) => {
   await t.test('an idle session becomes active when a user opens it', async () => {
     await configure(limits(2000))
     const session = await user.start('jupyterlab', 'Idle')
-    await user.fetch(`${session.url}lab`)
-    await user.untilState(session.id, 'Active')
+    // A second later it is idle again.
+    await until(async () => {
+      await user.fetch(`${session.url}lab`)
+      return (await user.session(session.id)).state === 'Active'
+    })
     await configure(limits(1))
     await remove(await user.untilState(session.id, 'Stopped'))
   })

@@ -5,6 +5,7 @@ import { IdeProbe } from '../../../src/sessions/ide-connection.ts'
 import { needs } from '../../fixtures/needs.ts'
 import { ask, echo, raw, session, stage, type Teardown } from './stage.ts'
 import { UPGRADE } from './web-sockets.ts'
+import { WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 
 /** Connects to the IDE socket at `path` by request, upgrade and probe. Returns the status of each response. */
 async function answers(t: Teardown, path: string) {
@@ -14,7 +15,7 @@ async function answers(t: Teardown, path: string) {
     text.includes('\r\n'),
   )
   const probe = new IdeProbe({ place: { kind: 'socket', path }, headers: {} })
-  const probed = await probe.probe('/', AbortSignal.timeout(10_000)).then(
+  const probed = await probe.probe('/', AbortSignal.timeout(WAIT_LIMIT_MS)).then(
     ({ status }) => status,
     () => 'refused',
   )

@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import t, { type Test } from 'tap'
 import { askAgent, connectToAgent, findAgent } from '../../../src/launcher/agent/agent-client.ts'
 import { agentPorts, isPortRange } from '../../../src/launcher/agent/agent-protocol.ts'
-import { until } from '../../fixtures/until.ts'
+import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 import { IDE, startAgent, untilReady } from './fixtures/running-agent.ts'
 
 /** Sends a GET request on this connection and returns the body. */
@@ -30,15 +30,15 @@ t.test('a node connects to an IDE and asks about its session', async (t) => {
   const place = await untilReady(agent)
   t.ok(agentPorts(agent.key).includes(place.port))
 
-  const socket = await connectToAgent(place, agent.key, 'ide', 5_000)
+  const socket = await connectToAgent(place, agent.key, 'ide', WAIT_LIMIT_MS)
   t.equal(await get(socket, '/size/5'), 'xxxxx')
 
-  const usage = await askAgent(place, agent.key, '/usage')
+  const usage = await askAgent(place, agent.key, '/usage', WAIT_LIMIT_MS)
   t.ok(usage.residentBytes > 10_000_000, 'the memory of the IDE')
   t.ok(usage.cpuSeconds > 0)
   t.equal(usage.terminalPrograms, 0)
-  t.same(await askAgent(place, agent.key, '/ports'), [])
-  t.same(await askAgent(place, agent.key, '/health'), { protocol: 1 })
+  t.same(await askAgent(place, agent.key, '/ports', WAIT_LIMIT_MS), [])
+  t.same(await askAgent(place, agent.key, '/health', WAIT_LIMIT_MS), { protocol: 1 })
 })
 
 t.test(
@@ -59,19 +59,19 @@ t.test(
 t.test('a connection fails like a direct one if the IDE does not listen', async (t) => {
   const agent = startAgent(t, ['sleep', '60'])
   const place = await agent.place()
-  await t.rejects(connectToAgent(place, agent.key, 'ide', 5_000), { code: 'ECONNREFUSED' })
+  await t.rejects(connectToAgent(place, agent.key, 'ide', WAIT_LIMIT_MS), { code: 'ECONNREFUSED' })
 })
 
 t.test('without the key, a client gets no connection', async (t) => {
   const agent = startAgent(t, IDE)
   const place = await untilReady(agent)
-  const wrong = connectToAgent(place, randomBytes(32), 'ide', 5_000)
+  const wrong = connectToAgent(place, randomBytes(32), 'ide', WAIT_LIMIT_MS)
   await t.rejects(wrong, { code: 'ECONNREFUSED' })
 })
 
 t.test('a search tells an agent that does not run from one that is unreachable', async (t) => {
   const key = randomBytes(32)
-  t.equal(await findAgent(['127.0.0.1'], key, 5_000), 'refused')
+  t.equal(await findAgent(['127.0.0.1'], key, WAIT_LIMIT_MS), 'refused')
 
   const [port = 0] = agentPorts(key)
   const silent = createServer()
@@ -83,7 +83,7 @@ t.test('a search tells an agent that does not run from one that is unreachable',
   const other = startAgent(t, IDE)
   const { port: foreign } = await other.place()
   t.equal(
-    await findAgent(['127.0.0.1'], key, 5_000, [foreign]),
+    await findAgent(['127.0.0.1'], key, WAIT_LIMIT_MS, [foreign]),
     'refused',
     'the agent of another session is not the one',
   )
@@ -92,7 +92,7 @@ t.test('a search tells an agent that does not run from one that is unreachable',
 t.test('large data passes unchanged in both directions, however slowly a node reads', async (t) => {
   const agent = startAgent(t, IDE)
   const place = await untilReady(agent)
-  const upgraded = await connectToAgent(place, agent.key, 'ide', 5_000)
+  const upgraded = await connectToAgent(place, agent.key, 'ide', WAIT_LIMIT_MS)
   const headers = { connection: 'upgrade', upgrade: 'echo' }
   const asked = request({ headers, createConnection: () => upgraded }).end()
   const [, socket, head] = (await once(asked, 'upgrade')) as [unknown, Socket, Buffer]

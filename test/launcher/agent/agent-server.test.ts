@@ -13,7 +13,7 @@ import {
 } from '../../../src/launcher/agent/agent-client.ts'
 import { type AgentDestination, agentPorts } from '../../../src/launcher/agent/agent-protocol.ts'
 import { needs } from '../../fixtures/needs.ts'
-import { until } from '../../fixtures/until.ts'
+import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 import { pidsWith } from '../service/fixtures/launcher-fixture.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 import { IDE, type RunningAgent, startAgent, untilReady } from './fixtures/running-agent.ts'
@@ -52,7 +52,7 @@ t.test('a node reaches the web apps of the session, and no other program', async
   const agent = startAgent(t, [process.execPath, '-e', APP])
   const place = await agent.place()
   const ports = await until(async () => {
-    const found = await askAgent(place, agent.key, '/ports')
+    const found = await askAgent(place, agent.key, '/ports', WAIT_LIMIT_MS)
     return found.length === 2 && found
   })
   const [first, second] = ports
@@ -71,7 +71,7 @@ t.test('a node reaches the web apps of the session, and no other program', async
 
   // A program of the same account, but not of the session.
   const foreign = { address: '127.0.0.1', port: await silentServer(t) } as const
-  await t.rejects(connectToAgent(place, agent.key, foreign, 5_000), { code: 'EACCES' })
+  await t.rejects(connectToAgent(place, agent.key, foreign, WAIT_LIMIT_MS), { code: 'EACCES' })
 })
 
 t.test('the agent uses the next port if other programs listen on the first ones', async (t) => {
@@ -107,7 +107,7 @@ t.test('a connection waits for an IDE that is about to listen', async (t) => {
   await until(() => agent.output().includes('ready'))
   const answer = get(agent, place, 'ide', '/')
   // The agent has the first connection when it answers a later one.
-  await askAgent(place, agent.key, '/health')
+  await askAgent(place, agent.key, '/health', WAIT_LIMIT_MS)
   agent.process.kill('SIGUSR1')
   t.equal(await answer, 'late')
 })
@@ -148,6 +148,10 @@ t.test(
     const answer = await asOther(speak)
     t.match(answer, 'closed')
     t.notMatch(answer, 'HTTP')
-    t.type(await findAgent(['127.0.0.1'], agent.key, 5_000), 'object', 'the agent still works')
+    t.type(
+      await findAgent(['127.0.0.1'], agent.key, WAIT_LIMIT_MS),
+      'object',
+      'the agent still works',
+    )
   },
 )

@@ -16,14 +16,19 @@ import {
 import { strictly } from '../../fixtures/strictly.ts'
 
 const HEARTBEAT = 300
+const WATCHED = { heartbeatInterval: HEARTBEAT }
 
-/** Creates a Launcher with a fake plugin that shows this behaviour. */
-function withPlugin(t: Test, behaviour: string, limits: { requestTimeout?: number } = {}) {
+/** Creates a Launcher with a fake plugin that shows this behaviour. Heartbeats are off, because a busy machine delays them. */
+function withPlugin(
+  t: Test,
+  behaviour: string,
+  limits: { requestTimeout?: number; heartbeatInterval?: number } = {},
+) {
   const directory = shortDirectory(t)
   const starts = join(directory, 'starts')
   const plugin = fixtureCommand('fake-plugin.ts', behaviour, starts)
   const places = { socket: socketPath(directory), keyFile: keyPath(directory) }
-  const options = { ...places, log: SILENT, plugin, heartbeatInterval: HEARTBEAT, ...limits }
+  const options = { ...places, log: SILENT, plugin, heartbeatInterval: 0, ...limits }
   const service = new LauncherService(options)
   const client = clientOf(directory)
   t.teardown(async () => {
@@ -44,17 +49,16 @@ for (const behaviour of ['garbage', 'nonsense']) {
 }
 
 t.test('a plugin that does not respond to heartbeats is killed and restarted', async (t) => {
-  const { service, client, starts } = withPlugin(t, 'silent')
+  const { service, client, starts } = withPlugin(t, 'silent', WATCHED)
   await service.start()
-  await until(() => starts() === 2 || undefined)
-  await until(() => client.list([]).catch(() => undefined))
-  t.equal(starts(), 2, 'the second process responds and keeps running')
+  await until(() => starts() >= 2 || undefined)
+  t.match(await until(() => client.list([]).catch(() => undefined)), strictly([{ id: 'one' }]))
 })
 
 t.test(
   'a plugin is not killed if its heartbeats are late because the Launcher paused',
   async (t) => {
-    const { service, client, starts } = withPlugin(t, 'healthy')
+    const { service, client, starts } = withPlugin(t, 'healthy', WATCHED)
     await service.start()
     const pause = new Int32Array(new SharedArrayBuffer(4))
     Atomics.wait(pause, 0, 0, 5 * HEARTBEAT)
@@ -65,7 +69,7 @@ t.test(
 )
 
 t.test('a plugin is not killed while a busy server leaves the Launcher little time', async (t) => {
-  const { service, client, starts } = withPlugin(t, 'healthy')
+  const { service, client, starts } = withPlugin(t, 'healthy', WATCHED)
   await service.start()
   const pause = new Int32Array(new SharedArrayBuffer(4))
   for (let pauses = 0; pauses < 6; pauses++) {

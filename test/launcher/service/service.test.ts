@@ -18,6 +18,7 @@ import {
   SILENT,
   socketPath,
   spawnLauncher,
+  until,
 } from './fixtures/launcher-fixture.ts'
 
 const JOB: Job = {
@@ -107,6 +108,7 @@ t.test(
       server.close()
     })
     const watching = client.watch(new AbortController().signal)[Symbol.asyncIterator]().next()
+    await until(() => streams[0])
     const unavailable = { code: 'LAUNCHER_UNAVAILABLE' }
     await Promise.all([
       t.rejects(client.list([]), unavailable),

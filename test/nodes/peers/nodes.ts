@@ -2,9 +2,10 @@ import type { Peer } from '../../../src/nodes/peers/known-peers.ts'
 import { SealedHops } from '../../../src/nodes/peers/sealed-hops.ts'
 import type { Session } from '../../../src/sessions/session.ts'
 import { HOP_KEY, stage, type Teardown } from '../../gateway/proxy/stage.ts'
+import { WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 
 /** Short pauses between retries, and a total time that is long enough for every test. */
-const WAIT_TIMES = { pauseMs: 5, longestMs: 20_000 }
+const WAIT_TIMES = { pauseMs: 5, longestMs: WAIT_LIMIT_MS }
 
 /** A group of test nodes that know each other as peers. */
 export class TestNodes {
@@ -36,7 +37,7 @@ export class TestNodes {
       ...parts,
       node,
       sessions,
-      upgradeTimes: { handshakeMs: 20_000, lingerMs: 100 },
+      upgradeTimes: { handshakeMs: WAIT_LIMIT_MS, lingerMs: 100 },
       peers: {
         get: (name) => {
           const own = this.own.get(node)
