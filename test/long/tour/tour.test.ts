@@ -119,10 +119,15 @@ t.test('a notebook computes through two nodes, and survives the end of each', as
 
   await t.test('a lock ends the access of cookie and token, and the sessions', async (t) => {
     const headers = await newToken(ada)
+    const statuses = async () => [
+      (await ada.fetch('/api/v1/sessions')).status,
+      (await ada.fetch('/api/v1/sessions', { headers })).status,
+      (await ada.fetch(`${session.url}api/status`)).status,
+    ]
+    t.strictSame(await statuses(), [200, 200, 200])
     await on(session.node, 'atelier user lock ada --stop')
     await until(async () => (await ada.fetch('/api/v1/sessions')).status === 401)
-    t.equal((await ada.fetch(`${session.url}api/status`)).status, 401)
-    t.equal((await ada.fetch('/api/v1/me', { headers })).status, 401)
+    t.strictSame(await statuses(), [401, 401, 404])
     await t.rejects(site.ada(), /sign-in: 403/)
     await until(async () => (await holder.run('pgrep -u ada -f jupyter')).code === 1)
   })
