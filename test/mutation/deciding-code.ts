@@ -19,10 +19,13 @@ export const DECIDING_CODE: Readonly<Record<string, readonly string[]>> = {
     `next-step.ts reconcile-sessions.ts idle-sessions.ts idle-watch.ts external/next-external-step.ts
      helper/next-helper-step.ts`,
   ),
-  jobs: inside(
-    'src/jobs/',
-    'next-job-step.ts job-steps.ts job-runs.ts reconcile-jobs.ts rescue-jobs.ts submit-again-within.ts',
-  ),
+  jobs: [
+    ...inside(
+      'src/jobs/',
+      'next-job-step.ts job-steps.ts job-runs.ts reconcile-jobs.ts rescue-jobs.ts submit-again-within.ts',
+    ),
+    'src/launcher/plugins/kit/batch/verdict.ts',
+  ],
   'take-back': [
     ...inside('src/jobs/', 'job-copy.ts job-orphans.ts orphan-job-step.ts take-back-jobs.ts'),
     ...inside('src/sessions/', 'orphan-step.ts session-copy.ts session-orphans.ts'),
