@@ -161,7 +161,7 @@ function changesSince(commit) {
 
 /** Returns the files of the last commits, newest first. */
 function commits() {
-  const log = git('log', `-${HISTORY}`, '--name-only', '--no-renames', '--format=/')
+  const log = git('log', `-${HISTORY}`, '--name-only', '--no-renames', '--format=tformat:/')
   return log
     .join('\n')
     .split(/^\/$/m)

@@ -8,7 +8,7 @@ import { preparationsFor } from './preparations.ts'
 export type Files = ReadonlyMap<string, string>
 
 /** Files that no test runs unless it imports or names them. */
-const NOT_PRODUCT = /^(?:(?:\.ci|bench|docs\/images|lint|test)\/|.*\.md$)/
+const NOT_PRODUCT = /^(?:(?:\.ci|bench|docs\/images|lint|test)\/|\.ox|.*\.md$)/
 
 /** A part of the long tests. */
 export interface Part {
