@@ -1,4 +1,4 @@
-import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import type { Member } from '../../cluster/index.ts'
@@ -19,14 +19,24 @@ const members = [
 const candidates = members.filter(takesSessions)
 
 /** Creates a placement program with this text. DIRECTORY in the text stands for the folder of the program. */
-function program(t: Test, text: string, { mode = 0o755, timeout = NEVER_MS } = {}) {
+function program(t: Test, text: string, { mode = 0o755 } = {}) {
   const directory = t.testdir()
   const file = join(directory, 'choose')
   writeFileSync(file, text.replaceAll('DIRECTORY', directory))
   chmodSync(file, mode)
   const choose = (user = 'ada') =>
-    new PlacementProgram({ program: file, timeout }).choose(user, candidates)
-  return { file, choose, read: (name: string) => readFileSync(join(directory, name), 'utf8') }
+    new PlacementProgram({ program: file, timeout: NEVER_MS }).choose(user, candidates)
+  const read = (name: string) => readFileSync(join(directory, name), 'utf8')
+  /** Like `choose`, but the time limit expires as soon as the program has written a line into this file. */
+  const chooseUntil = async (name: string) => {
+    const timers = t.capture(globalThis, 'setTimeout', setTimeout)
+    const choice = choose()
+    await until(() => existsSync(join(directory, name)) && read(name).endsWith('\n'))
+    timers.restore()
+    for (const { args } of timers()) if (args[1] === NEVER_MS) args[0]()
+    return choice
+  }
+  return { file, choose, chooseUntil, read }
 }
 
 const sh = (script: string) => `#!/bin/sh\n${script}\n`
@@ -144,8 +154,8 @@ t.test('reports a program that cannot run', async (t) => {
 
 t.test('kills a program that exceeds the time limit, and its child processes', async (t) => {
   const hangs = sh('trap "" TERM; sleep 1000 & echo $! $$ > DIRECTORY/pids; echo a; wait; wait')
-  const { choose, read } = program(t, hangs, { timeout: 1000 })
-  await t.rejects(choose(), /took longer than 1 s$/)
+  const { chooseUntil, read } = program(t, hangs)
+  await t.rejects(chooseUntil('pids'), /took longer than 3600 s$/)
   const pids = read('pids').trim().split(' ')
   t.equal(pids.length, 2)
   await until(() => pids.every(isGone))
@@ -158,9 +168,10 @@ t.test('kills child processes that outlive the program, without waiting for them
 })
 
 t.test('waits at most the time limit for a child process outside the process group', async (t) => {
-  const leaves = sh('setsid sleep 1000 & echo $! > DIRECTORY/pid; sleep 0.2; echo b')
-  const { choose, read } = program(t, leaves, { timeout: 1000 })
-  await t.rejects(choose(), /took longer than 1 s$/)
+  const leaves = sh(`setsid sh -c 'echo $$ > DIRECTORY/pid; exec sleep 1000' &
+    until [ -s DIRECTORY/pid ]; do sleep 0.05; done; echo b; echo > DIRECTORY/ended`)
+  const { chooseUntil, read } = program(t, leaves)
+  await t.rejects(chooseUntil('ended'), /took longer than 3600 s$/)
   process.kill(Number(read('pid')), 'SIGKILL')
 })
 
