@@ -38,7 +38,12 @@ export function someNodes(): readonly NodeView[] {
   const at = (minutes: number) => new Date(Date.now() + minutes * 60_000).toISOString()
   const silent = { load: null, roundTripMs: null }
   return [
-    clusterNode('node-1', { self: true, roundTripMs: null, version: '1.5.0', sessions: 12 }),
+    clusterNode('node-1', {
+      self: true,
+      roundTripMs: null,
+      version: '1.4.1-20260102030405.g17db7533',
+      sessions: 12,
+    }),
     clusterNode('node-2', { draining: true, load: 1.7, sessions: 1, jobs: 2 }),
     clusterNode('node-3', { listening: false, databaseMs: 412, state: 'suspect' }),
     clusterNode('node-4', { ...silent, state: 'failed', seenAt: at(-0.5), leaseUntil: at(0.3) }),

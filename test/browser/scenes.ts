@@ -126,7 +126,7 @@ export async function answerWith(page: Page, answers: Answers): Promise<void> {
           user: 'alice',
           role: answers.isUser ? 'user' : 'administrator',
           host: 'node-1',
-          version: '1.4.0',
+          version: '1.4.1-20260102030405.g17db7533',
           signIn: { method: 'link', signInUrl: null, signOutUrl: null, linkCommand: '' },
         }),
   )

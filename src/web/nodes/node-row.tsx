@@ -71,7 +71,7 @@ export function NodeRow({
           <State node={node} now={now} />
         </td>
         <Cell label="Version" className={styles['cell']}>
-          {node.version}
+          <Version version={node.version} />
         </Cell>
         <Cell label="Sessions" className={styles['cell']}>
           <span className={styles['count']}>
@@ -176,4 +176,17 @@ function LoadBar({ load }: { load: number }): ReactNode {
 /** The state of a node, as a word with an icon. */
 function NodeSign({ state }: { state: NodeState }): ReactNode {
   return <Sign look={LOOKS[state]} word={NODE_WORDS[state]} />
+}
+
+/** A version without the time of its commit, for which the table has no room. */
+function Version({ version }: { version: string }): ReactNode {
+  const [number, commit] = version.split(/-\d{14}\./)
+  return (
+    <div title={version}>
+      {number}
+      <Text size="xs" c="dimmed">
+        {commit}
+      </Text>
+    </div>
+  )
 }
