@@ -126,6 +126,8 @@ export function* readDescriptors(pid: number): Generator<string | undefined> {
 /** Returns the name of a process, with question marks for characters other than printable ASCII. Empty if it has exited. */
 function readName(pid: number): string {
   const name = readGone(() => readFileSync(`/proc/${pid}/comm`, 'latin1')) ?? ''
+  // Node 24 names its process after its first thread.
+  if (name === 'MainThread\n') return 'node'
   return name.replace(/\n$/, '').replace(/[^\x20-\x7e]/g, '?')
 }
 
