@@ -92,9 +92,14 @@ async function throughout(
       said.some(({ msg }) => /^marked .* as lost$/.test(msg)),
       `${node.name} marked nothing as lost`,
     )
+    const outage = 'the database is unavailable; open sessions continue'
+    const errors = said
+      .filter((line) => JSON.stringify(line).includes('DATABASE_'))
+      .map(({ msg }) => msg)
     t.strictSame(
-      said.filter((line) => JSON.stringify(line).includes('DATABASE_')).map(({ msg }) => msg),
-      ['the database is unavailable; open sessions continue'],
+      // A statement may time out before the node can know that the database is away.
+      errors.slice(errors.indexOf(outage)),
+      [outage],
       `${node.name} logs the outage once`,
     )
     const end = { msg: 'the database is available again', away_seconds: Number }
