@@ -1,17 +1,24 @@
 import { join } from 'node:path'
 import { TEST_CACHE } from '../fixtures/cache.ts'
+import { PACKAGES } from '../long/identity/directory/packages.ts'
 
 const IMAGES = 'test/long/chart/chart-images.sh'
 
 /**
  * The scripts that install or build what long tests need, each after the pattern of these tests' paths below test/long/. They
- * are not part of the tests, whose time limit is too short for a first build.
+ * are not part of the tests, which have no network, or too little time for a first build.
  */
 const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] = [
   [/^browser\/web-apps\./, 'test/long/browser/install-frameworks.js'],
   [/^(chaos\/|installation\/deb\.|tour\/|upgrade\/)/, 'test/fixtures/releases/build.sh'],
   [/^chart\//, IMAGES, 'atelier'],
   [/^grid-engine\//, 'test/long/grid-engine/fixtures/install.sh'],
+  [
+    /^identity\/directory\./,
+    'test/fixtures/hosts/debian-root.sh',
+    TEST_CACHE,
+    PACKAGES.toSorted().join(' '),
+  ],
   [/^identity\/keycloak\//, 'test/fixtures/identity/install-keycloak.sh'],
   [/^kubernetes-helper\/manual\./, IMAGES, 'atelier', 'sessions'],
   [/^kubernetes\/site\./, IMAGES, 'atelier', 'sessions', 'b05062c4'],

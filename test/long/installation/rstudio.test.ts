@@ -49,7 +49,7 @@ t.test('an ordinary account without conda and a suitable R installs RStudio', as
   t.match(await atelierAsAda('ide', 'list'), /^rstudio +RStudio +installed +2024\.04\.2/m)
   t.equal(await readlink(join(build, 'default-r')), 'r/bin/R')
   t.strictSame(await readdir(ada.home), before, 'no cache stays in the home directory')
-  t.strictSame(await readdir(build), ['default-r', 'env', 'installed.json', 'r'])
+  t.strictSame(await readdir(build), ['default-r', 'env', 'installed.json', 'r', 'static-files'])
   t.equal(await asAda('find', `${build}/`, '-lname', '/*', '-o', '!', '-perm', '-o=r'), '')
   for (const link of [
     'bin/quarto/bin/tools/pandoc',

@@ -10,16 +10,7 @@ import { OATH } from '../../../fixtures/identity/pam-service.ts'
 import { network } from '../../../fixtures/network/network.ts'
 import { placePlainIde } from '../../../fixtures/sessions/plain-ide.ts'
 import { until } from '../../../fixtures/until.ts'
-
-const PACKAGES = [
-  'ldap-utils',
-  'libnss-sss',
-  'libpam-oath',
-  'libpam-sss',
-  'postgresql',
-  'slapd',
-  'sssd-ldap',
-]
+import { PACKAGES } from './packages.ts'
 
 /** A server whose accounts come from people.ldif, with the units node-1, node-2, launcher-1 and launcher-2. */
 interface DirectoryHost {
