@@ -1,6 +1,7 @@
 import { access } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { Semaphore } from '../../../launcher/service/semaphore.ts'
 import type { InstallBuild } from './build.ts'
 import { CommandFailed } from './command.ts'
 
@@ -8,11 +9,15 @@ import { CommandFailed } from './command.ts'
 const LOCK_TIMEOUT_MS = 5 * 60_000
 const LOCKED = /Could not get lock|Unable to lock|was locked by another process/
 
+/** IDEs are installed side by side, and `apt-get update` for one would replace the lists that apt reads for another. */
+const apt = new Semaphore({ atOnce: 1 })
+
 /** Installs Debian packages. Only for root on a system with apt. Throws CommandFailed. */
-export async function installPackages(
-  build: InstallBuild,
-  names: readonly string[],
-): Promise<void> {
+export function installPackages(build: InstallBuild, names: readonly string[]): Promise<void> {
+  return apt.take(() => updateAndInstall(build, names))
+}
+
+async function updateAndInstall(build: InstallBuild, names: readonly string[]): Promise<void> {
   // Completes an interrupted installation, because apt refuses to work until then.
   await runAlone(build, ['dpkg', '--configure', '-a'])
   const retry = ['-o', 'Acquire::Retries=2']
