@@ -88,6 +88,27 @@ t.test('Parquet values keep all their digits, with each compression', async (t) 
   t.strictSame(rows[0]?.cells, ['2024-02-29 12:34:56.123456789'], "Spark's timestamps")
 })
 
+t.test('Parquet files show durations and periods, not the integers that store them', async (t) => {
+  const columnsOf = async (name: string) => {
+    const { columns, rows } = await readParquet(await fileOf(sample(name)))
+    return columns.map(({ name, type }, n) => [name, type, ...rows.map(({ cells }) => cells[n])])
+  }
+  t.strictSame(await columnsOf('durations.parquet'), [
+    ['ns', 'duration', '1 day 02:03:04.000000001', '-00:00:00.000000001', null],
+    ['list', 'list', '[00:00:01.500]', '[]', null],
+    ['plain', 'int64', '1', '2', '3'],
+    ['s', 'duration', '2 days 00:00:00', '00:00:00', '-1 day 01:00:00'],
+  ])
+  t.strictSame(await columnsOf('interval.parquet'), [
+    ['i', 'interval', '14 months 3 days 00:00:01.500'],
+  ])
+  // The second half of the columns has the texts that pandas gives the first half.
+  const periods = await columnsOf('periods.parquet')
+  const values = periods.map((column) => column.slice(2))
+  t.strictSame(values.slice(0, values.length / 2), values.slice(values.length / 2))
+  t.strictSame(periods[2], ['M', 'period(M)', '2024-02', '1969-12', '2024-03'])
+})
+
 t.test('only the first pages of a Parquet file are unpacked, up to a limit', async (t) => {
   const file = await fileOf(sample('long.parquet'))
   const table = await readParquet(file, MIB / 2)
@@ -129,7 +150,7 @@ t.test('a workbook has sheets with texts, numbers, dates and formulas', async (t
         { number: 1, cells: ['Köln <1>', '0.3', 'TRUE', '', '=B1*2', '#DIV/0!'] },
         {
           number: 3,
-          cells: ['2024-02-29', '2024-02-29 12:34:56', '08:15:00', '36:00:00', '7.5%', '3'],
+          cells: ['2024-02-29', '2024-02-29 12:34:56', '8:15:00', '36:00:00', '7.5%', '3 days'],
         },
       ],
       name,
@@ -138,6 +159,26 @@ t.test('a workbook has sheets with texts, numbers, dates and formulas', async (t
   }
   const { rows, rowCount } = await sheetOf(sample('openpyxl.xlsx'), 'Long')
   t.strictSame([rows.at(-1), rowCount], [{ number: 1000, cells: ['999'] }, 'more'])
+})
+
+t.test('numbers in a workbook have their format, unless it is unusable', async (t) => {
+  const { rows } = await sheetOf(sample('formats.xlsx'), 'Sheet')
+  t.strictSame(
+    rows.flatMap(({ cells }) => cells),
+    [
+      '01234',
+      '1,234.50 €',
+      '(5)',
+      '26%',
+      '1.23E+04',
+      '29.02.2024',
+      '2024-02-29',
+      '0.3',
+      '123456789012',
+      '7',
+      '8',
+    ],
+  )
 })
 
 t.test('formatted texts, computed formulas and distant cells are read', async (t) => {

@@ -1,9 +1,11 @@
-"""Writes the Parquet and xlsx files in this folder. Run it here, with pyarrow and openpyxl."""
+"""Writes the Parquet and xlsx files in this folder. Run it here, with pyarrow, pandas, duckdb and openpyxl."""
 
 import datetime as dt
 from decimal import Decimal
 
+import duckdb
 import openpyxl
+import pandas as pd
 import pyarrow as pa
 import pyarrow.parquet as pq
 from openpyxl.utils.datetime import CALENDAR_MAC_1904
@@ -48,6 +50,39 @@ pq.write_table(
     data_page_size=1,
     write_batch_size=600,
 )
+
+days = pd.to_datetime(["2024-02-29 12:34:56", "1969-12-31 23:59:59", "2024-03-04 00:00:00"])
+frequencies = ["Y", "Q-MAR", "M", "2M", "W", "W-WED", "W-SAT", "D", "h", "min", "s"]
+periods = {each: days.to_period(each) for each in frequencies}
+periods["B"] = days.to_period("B")
+texts = {f"{name} as text": values.astype(str) for name, values in periods.items()}
+pd.DataFrame(periods | texts).to_parquet("periods.parquet", write_statistics=False)
+durations = {
+    "ns": pa.array([93_784_000_000_001, -1, None], pa.duration("ns")),
+    "list": pa.array([[1500], [], None], pa.list_(pa.duration("ms"))),
+    "plain": [1, 2, 3],
+    "s": pa.array([172_800, 0, -90_000], pa.duration("s")),
+}
+pq.write_table(pa.table(durations), "durations.parquet")
+duckdb.sql("copy (select interval '14 months 3 days 1.5 seconds' as i) to 'interval.parquet'")
+
+book = openpyxl.Workbook()
+for value, code in [
+    (1234, "00000"),
+    (1234.5, '#,##0.00 "€"'),
+    (-5, "#,##0_);(#,##0)"),
+    (0.256, "0%"),
+    (12345.678, "0.00E+00"),
+    (45351, "dd.mm.yyyy"),
+    (45351, "mm-dd-yy"),
+    (0.1 + 0.2, "@"),
+    (123456789012, "General"),
+    (7, "broken["),
+    (8, '0"' + "x" * 300 + '"'),
+]:
+    book.active.append([value])
+    book.active.cell(book.active.max_row, 1).number_format = code
+book.save("formats.xlsx")
 
 for name in ["openpyxl.xlsx", "1904.xlsx"]:
     book = openpyxl.Workbook()

@@ -1,11 +1,21 @@
 import type { LogicalType, SchemaElement, SchemaTree, TimeUnit } from 'hyparquet'
 import { isListLike, isMapLike } from 'hyparquet/src/schema.js'
+import type { ArrowType, TypedElement } from './arrow-types.ts'
+import {
+  formatDay,
+  formatDuration,
+  formatInterval,
+  formatMoment,
+  formatPeriod,
+  formatTime,
+  withPoint,
+} from './time-values.ts'
 
 const DIGITS: Readonly<Record<TimeUnit, number>> = { MILLIS: 3, MICROS: 6, NANOS: 9 }
-const DAY_SECONDS = 86_400n
 /** The types that old writers state in the field `converted_type` alone. */
 const OLD_TYPES: Readonly<Record<string, LogicalType>> = {
   DATE: { type: 'DATE' },
+  INTERVAL: { type: 'INTERVAL' },
   JSON: { type: 'JSON' },
   TIME_MICROS: { type: 'TIME', unit: 'MICROS', isAdjustedToUTC: true },
   TIME_MILLIS: { type: 'TIME', unit: 'MILLIS', isAdjustedToUTC: true },
@@ -14,10 +24,10 @@ const OLD_TYPES: Readonly<Record<string, LogicalType>> = {
   UTF8: { type: 'STRING' },
 }
 
-/** Returns an element without the types that hyparquet would round to a JavaScript number or date. */
+/** Returns an element without the types that hyparquet would refuse, or round to a JavaScript number or date. */
 export function asStored(element: SchemaElement): SchemaElement {
   const kind = logicalType(element)?.type ?? ''
-  if (!['DECIMAL', 'DATE', 'JSON', 'TIME', 'TIMESTAMP'].includes(kind)) return element
+  if (!['DECIMAL', 'DATE', 'INTERVAL', 'JSON', 'TIME', 'TIMESTAMP'].includes(kind)) return element
   const { converted_type: _old, logical_type: _new, ...stored } = element
   return stored
 }
@@ -29,6 +39,7 @@ export function typeName(tree: SchemaTree): string {
   if (tree.children.length > 0) return 'struct'
   const type = logicalType(tree.element)
   if (type?.type === 'DECIMAL') return `decimal(${type.precision}, ${type.scale})`
+  if (type?.type === 'PERIOD') return `period(${type.frequency})`
   if (type?.type === 'INTEGER') return `${type.isSigned ? '' : 'u'}int${type.bitWidth}`
   if (type?.type === 'TIMESTAMP' && type.isAdjustedToUTC) return 'timestamp, UTC'
   return (type?.type ?? tree.element.type ?? '').toLowerCase().replace(/.*byte_array/, 'binary')
@@ -56,7 +67,8 @@ export function formatValue(value: unknown, tree: SchemaTree | undefined): strin
   return `{${fields.join(', ')}}`
 }
 
-function logicalType(element: SchemaElement): LogicalType | undefined {
+function logicalType(element: TypedElement): LogicalType | ArrowType | undefined {
+  if (element.arrowType !== undefined) return element.arrowType
   const { logical_type: type, converted_type: old = '', precision = 0, scale = 0 } = element
   if (type !== undefined) return type
   if (element.type === 'INT96') return { type: 'TIMESTAMP', unit: 'NANOS', isAdjustedToUTC: false }
@@ -69,11 +81,17 @@ function formatLeaf(value: unknown, element: SchemaElement | undefined): string 
     case 'DECIMAL':
       return withPoint(integerOf(value), type.scale)
     case 'DATE':
-      return formatMoment(integerOf(value) * DAY_SECONDS, 0).replace(' 00:00:00', '')
+      return formatDay(integerOf(value))
     case 'TIME':
-      return formatMoment(integerOf(value), DIGITS[type.unit]).replace('1970-01-01 ', '')
+      return formatTime(integerOf(value), DIGITS[type.unit])
     case 'TIMESTAMP':
       return formatMoment(integerOf(value), DIGITS[type.unit])
+    case 'DURATION':
+      return formatDuration(integerOf(value), type.digits)
+    case 'PERIOD':
+      return formatPeriod(integerOf(value), type.frequency)
+    case 'INTERVAL':
+      return value instanceof Uint8Array ? formatInterval(value) : String(value)
     default:
       if (value instanceof Uint8Array) return formatBytes(value)
       return typeof value === 'number' && element?.type === 'FLOAT'
@@ -86,25 +104,6 @@ function formatLeaf(value: unknown, element: SchemaElement | undefined): string 
 function integerOf(value: unknown): bigint {
   if (!(value instanceof Uint8Array)) return BigInt(String(value))
   return BigInt.asIntN(value.length * 8, BigInt(`0x0${hexOf(value)}`))
-}
-
-function withPoint(integer: bigint, scale: number): string {
-  if (scale <= 0) return String(integer)
-  const digits = String(integer < 0n ? -integer : integer).padStart(scale + 1, '0')
-  return `${integer < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
-}
-
-/** Formats a time since 1970 whose last `digits` digits are the fraction of a second. */
-function formatMoment(ticks: bigint, digits: number): string {
-  const perSecond = 10n ** BigInt(digits)
-  const fraction = ((ticks % perSecond) + perSecond) % perSecond
-  const date = new Date(Number((ticks - fraction) / perSecond) * 1000)
-  if (Number.isNaN(date.getTime())) return `${withPoint(ticks, digits)} s since 1970`
-  const whole = date.toISOString().slice(0, -5).replace('T', ' ')
-  if (fraction === 0n) return whole
-  return `${whole}.${String(fraction)
-    .padStart(digits, '0')
-    .replace(/(?:000)+$/, '')}`
 }
 
 /** Returns the shortest number that is the same 32-bit float: 0.1 instead of 0.10000000149011612. */

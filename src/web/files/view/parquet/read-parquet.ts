@@ -13,6 +13,7 @@ import {
 import { formatBytes } from '../../../format/format-usage.ts'
 import { MIB, type RangedFile, UnreadableFile } from '../ranged-file.ts'
 import { MAX_COLUMNS, MAX_ROWS, type Table } from '../table/table.ts'
+import { withArrowTypes } from './arrow-types.ts'
 import { firstPages } from './first-pages.ts'
 import { asStored, formatValue, typeName } from './parquet-values.ts'
 
@@ -33,7 +34,7 @@ export async function readParquet(file: RangedFile, limit = MAX_UNPACKED_BYTES):
     )
   }
   const metadata = await parquetMetadataAsync(bufferOf(file), { geoparquet: false })
-  const trees = parquetSchema(metadata).children
+  const trees = parquetSchema({ schema: withArrowTypes(metadata) }).children
   const rowCount = Number(metadata.num_rows)
   const rows = Math.min(rowCount, MAX_ROWS)
   const columns: { tree: SchemaTree; values: readonly (string | null)[] }[] = []

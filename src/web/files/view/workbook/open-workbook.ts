@@ -1,5 +1,5 @@
 import { type RangedFile, UnreadableFile } from '../ranged-file.ts'
-import { type DateSystem, type Meaning, meaningOf } from './cell-values.ts'
+import { type DateSystem, numberFormat } from './cell-values.ts'
 import { readXml } from './read-xml.ts'
 import { type Archive, openArchive } from './zip-archive.ts'
 
@@ -10,8 +10,8 @@ export interface Workbook {
   readonly archive: Archive
   readonly sheets: readonly Sheet[]
   readonly dateSystem: DateSystem
-  /** The meaning of numbers, by the index of a cell's style. */
-  readonly meanings: readonly Meaning[]
+  /** The number formats, by the index of a cell's style. */
+  readonly formats: readonly (string | undefined)[]
   /** The path of the texts that cells refer to by index. */
   readonly stringsPath: string | undefined
 }
@@ -50,8 +50,8 @@ export async function openWorkbook(file: RangedFile, limit?: number): Promise<Wo
     throw new UnreadableFile(`This workbook has more sheets than the limit of ${MAX_SHEETS}.`)
   }
   const styles = pathOf(relations, 'styles')
-  const meanings = styles === undefined ? [] : await readMeanings(archive, styles)
-  return { archive, sheets, dateSystem, meanings, stringsPath: pathOf(relations, 'sharedStrings') }
+  const formats = styles === undefined ? [] : await readFormats(archive, styles)
+  return { archive, sheets, dateSystem, formats, stringsPath: pathOf(relations, 'sharedStrings') }
 }
 
 /** Returns the files that a file of the archive refers to, by their ids. */
@@ -75,21 +75,21 @@ function pathOf(relations: ReadonlyMap<string, Relation>, kind: string): string 
   return [...relations.values()].find(({ type }) => type.endsWith(`/${kind}`))?.path
 }
 
-async function readMeanings(archive: Archive, path: string): Promise<readonly Meaning[]> {
+async function readFormats(archive: Archive, path: string): Promise<Workbook['formats']> {
   const codes = new Map<number, string | undefined>()
-  const meanings: Meaning[] = []
+  const formats: (string | undefined)[] = []
   let place: 'before' | 'within' | 'after' = 'before'
   await readXml(archive, path, {
     open(element, attribute) {
       const id = Number(attribute('numFmtId'))
       if (element === 'numFmt') codes.set(id, attribute('formatCode'))
       if (element === 'cellXfs') place = 'within'
-      if (element === 'xf' && place === 'within') meanings.push(meaningOf(id, codes.get(id)))
+      if (element === 'xf' && place === 'within') formats.push(numberFormat(id, codes.get(id)))
     },
     close(element) {
       if (element === 'cellXfs') place = 'after'
     },
     isDone: () => place === 'after',
   })
-  return meanings
+  return formats
 }

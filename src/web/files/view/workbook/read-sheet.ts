@@ -121,8 +121,7 @@ function textOf(
   const { type, style, value = '', formula } = cell
   if (lacksResult(cell)) return `=${formula}`
   if (type === 'b') return value === '1' || value === 'true' ? 'TRUE' : 'FALSE'
-  if (type === 'n')
-    return formatNumber(value, workbook.meanings[style] ?? 'number', workbook.dateSystem)
+  if (type === 'n') return formatNumber(value, workbook.formats[style], workbook.dateSystem)
   if (type !== 's') return unescaped(value)
   const text = strings.get(Number(value))
   if (text === undefined) throw new Error(`text ${value} is missing`)
