@@ -45,10 +45,14 @@ RUN apt-get update \
   && rm -rf /var/lib/apt/lists/* /var/cache/apt/*
 # Replaces the default of ides.vscode_extensions, for example with [].
 ARG VSCODE_EXTENSIONS=
+# Set ides.jupyter_packages and ides.jupyter_versions, for example to ["jupytext"] and newest.
+ARG JUPYTER_PACKAGES=[]
+ARG JUPYTER_VERSIONS=tested
 # In pods, sessions start Jupyter and VS Code by their names. RStudio exists only for x86-64.
 RUN --mount=type=bind,from=build,source=/program/usr/lib/atelier,target=/usr/lib/atelier \
   --mount=type=bind,from=build,source=/program/usr/bin,target=/usr/local/sbin \
   atelier ide install jupyterlab jupyter-notebook vscode ${VSCODE_EXTENSIONS:+--set "ides.vscode_extensions=$VSCODE_EXTENSIONS"} \
+    --set "ides.jupyter_packages=$JUPYTER_PACKAGES" --set "ides.jupyter_versions=$JUPYTER_VERSIONS" \
   && if [ "$(uname -m)" = x86_64 ]; then atelier ide install rstudio; fi \
   && ln -s /opt/atelier/ides/jupyter/venv/bin/jupyter-lab /opt/atelier/ides/jupyter/venv/bin/jupyter-notebook /usr/local/bin/ \
   && rm -rf /root/.npm /root/.cache /tmp/* /var/lib/apt/lists/* /var/cache/apt/*

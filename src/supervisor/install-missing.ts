@@ -63,6 +63,7 @@ function install(
       gallery: config.ides.vscode_gallery,
       vsixDirectory: config.ides.vscode_vsix_directory,
     },
+    jupyter: { packages: config.ides.jupyter_packages, versions: config.ides.jupyter_versions },
     ...(user !== undefined && { account: user }),
   })
 }

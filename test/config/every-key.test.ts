@@ -29,6 +29,7 @@ import { readPeerTls, readPeerTrust } from '../../src/nodes/peers/peer-tls.ts'
 import { logFile } from '../../src/supervisor/supervised-process.ts'
 import { installMissing } from '../../src/supervisor/install-missing.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
+import { pipCall } from '../sessions/ides/fixtures/stand-in-pip.ts'
 import { installCall } from '../sessions/ides/fixtures/stand-in-vscode.ts'
 import { run } from '../cli/fixtures/run.ts'
 import { AppSharing } from '../../src/sessions/app-sharing.ts'
@@ -375,6 +376,15 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     })
     t.strictSame(said, [])
     t.notOk(existsSync(directory))
+  },
+  'ides.jupyter_packages': async (t) => {
+    const choice = { packages: ['jupytext>=1.16'], versions: 'tested' } as const
+    const call = await pipCall(t, 'ides.jupyter_packages=["jupytext>=1.16"]', choice)
+    t.match(call, /--constraint \S+\/tested-versions\.txt .* jupytext>=1\.16$/m)
+  },
+  'ides.jupyter_versions': async (t) => {
+    const choice = { packages: [], versions: 'newest' } as const
+    t.match(await pipCall(t, 'ides.jupyter_versions=newest', choice), /=eager jupyterlab/)
   },
   'ides.vscode_extensions': async (t) => {
     t.match(

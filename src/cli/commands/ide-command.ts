@@ -1,5 +1,6 @@
 import { Argument, Command } from 'commander'
 import type { IdeStatus } from '../../sessions/ides/ide.ts'
+import { dataPaths } from '../../config.ts'
 import { createLog } from '../../log.ts'
 import type { IdeName } from '../../sessions/session.ts'
 import { IDE_NAMES } from '../../config/ide-names.ts'
@@ -22,7 +23,7 @@ export function ideCommand(context: CliContext): Command {
   const install = describe(withJson(withConfig(new Command('install'))), {
     summary: 'install IDEs',
     description:
-      'Installs IDEs, or updates installed ones to their newest versions. Running sessions keep the version they have. If an installation fails, the installed version stays. For VS Code and RStudio, it installs the versions that this release of Atelier was tested with. VS Code gets the extensions in ides.vscode_extensions. "atelier start" installs missing IDEs automatically.',
+      'Installs IDEs, or updates them to the versions that this release of Atelier was tested with. It starts each new build and uses it once. If that or the installation fails, the installed version stays. Running sessions keep the version they have. Jupyter gets the packages in ides.jupyter_packages, and VS Code the extensions in ides.vscode_extensions. "atelier start" installs missing IDEs automatically.',
     examples: [
       ['atelier ide install vscode', 'VS Code (code-server)'],
       ['atelier ide install rstudio', 'RStudio, and R if no suitable one is installed'],
@@ -33,11 +34,22 @@ export function ideCommand(context: CliContext): Command {
     .addArgument(new Argument('<ide...>', 'the IDEs to install').choices(IDE_NAMES))
     .option('--missing', 'install only missing IDEs, and do not update others')
     .action((names: IdeName[], options: InstallingOptions) => installIdes(context, names, options))
+  const rollback = describe(withJson(withConfig(new Command('rollback'))), {
+    summary: 'return to the previous build of an IDE',
+    description:
+      'Gives new sessions on this server the build that was current before the last installation. Running sessions keep the version they have. A second rollback undoes the first. JupyterLab and Jupyter Notebook have one build.',
+    examples: [['atelier ide rollback jupyterlab', 'after an update that broke an extension']],
+  })
+    .addArgument(new Argument('<ide>', 'the IDE').choices(IDE_NAMES))
+    .action((name: IdeName, options: ConfigOptions & JsonOption) =>
+      rollBackIde(context, name, options),
+    )
   return new Command('ide')
-    .summary('list and install IDEs')
+    .summary('list, install and roll back IDEs')
     .description('Commands for the IDEs that sessions run.')
     .addCommand(list)
     .addCommand(install)
+    .addCommand(rollback)
 }
 
 async function listIdes(context: CliContext, options: ConfigOptions & JsonOption): Promise<void> {
@@ -77,6 +89,19 @@ async function installIdes(
     })
   }
   if (!ok) throw new CommandFailure('INSTALL_FAILED', 'Some IDEs could not be installed.')
+}
+
+async function rollBackIde(
+  context: CliContext,
+  name: IdeName,
+  options: ConfigOptions & JsonOption,
+): Promise<void> {
+  const { rollBack } = await import('../../sessions/ides/install/roll-back.ts')
+  const outcome = await rollBack(dataPaths(readConfig(context, options)).ides, name)
+  if ('refusal' in outcome) throw new CommandFailure('INSTALL_FAILED', outcome.refusal)
+  const { from, to } = outcome
+  const text = `New sessions get the previous build of ${name}: version ${to} instead of ${from}.`
+  print(context, options, { text, json: { name, from, to } })
 }
 
 async function statuses(

@@ -2,6 +2,9 @@ import { z } from 'zod'
 import { IDE_NAMES } from '../ide-names.ts'
 import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
 
+/** A package for pip, with its extras and versions. URLs are not allowed, because they could contain a password. */
+const REQUIREMENT = /^[A-Za-z\d][\w.-]*(?:\[[\w,. -]+\])?(?: ?[<>=!~][\w<>=!~.*+, ]+)?$/
+
 const languagePlaces = (language: string, example: string) =>
   z
     .strictObject({
@@ -50,6 +53,20 @@ export const idesTable = z
     keep_notebook_output: z.boolean().default(true).register(KEY_FACTS, {
       description:
         'Whether JupyterLab and Jupyter Notebook keep the output that arrives while no tab is open, and write it into the notebook. Running sessions keep their setting.',
+    }),
+    jupyter_packages: z
+      .array(z.string().regex(REQUIREMENT))
+      .default([])
+      .register(KEY_FACTS, {
+        description:
+          'More packages that "atelier ide install jupyterlab" installs into Jupyter\'s own environment, such as extensions with a server part. Notebooks cannot import them.',
+        otherwise: 'none',
+        example: ['jupyterlab-git', 'jupytext>=1.16'],
+        right: 'a list of requirements such as "jupytext" or "python-lsp-server[all]>=1.12"',
+      }),
+    jupyter_versions: z.enum(['tested', 'newest']).default('tested').register(KEY_FACTS, {
+      description:
+        'Which versions of Jupyter and its dependencies "atelier ide install jupyterlab" installs: those that this release of Atelier was tested with, or the newest.',
     }),
     vscode_extensions: z
       .array(z.string().regex(/^\w[\w-]*\.\w[\w-]*(?:@\d[\w.-]*)?$/))

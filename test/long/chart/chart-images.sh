@@ -100,9 +100,9 @@ own inspect --type image --format '{{.OCIv1.Config.Labels}}' "$debian" 2>/dev/nu
 have "$node" || make_node
 have "$postgres" || make_postgres
 
-options=(--layers --build-arg 'VSCODE_EXTENSIONS=[]' "${registries[@]}")
+options=(--layers --build-arg 'VSCODE_EXTENSIONS=[]' --build-arg 'JUPYTER_PACKAGES=["jupytext"]' "${registries[@]}")
 # The IDEs take minutes, so their image is built again only if its stages or the installers change.
-installers=(src/sessions/ides/{jupyter/install-jupyter,vscode/install-vscode,rstudio/install-rstudio}.ts)
+installers=(src/sessions/ides/{jupyter/install-jupyter,vscode/install-vscode,rstudio/install-rstudio}.ts src/sessions/ides/jupyter/tested-versions.txt)
 recipe=$({ sed -n '/ AS base$/,/ AS sessions$/p' Dockerfile | grep -v '^#'; cat "${installers[@]}"; } | sha256sum)
 ides=localhost/atelier-test/ides:${recipe:0:12}
 

@@ -60,3 +60,13 @@ t.test('the install command updates only outdated IDEs', async (t) => {
   t.notMatch(await inside(`${PIP} show idna`), /^Version: 3\.6$/m)
   t.match(await inside('atelier ide install jupyterlab'), /: already up to date$/m)
 })
+
+t.test(
+  'a rollback returns to the build before the update, and a second one undoes that',
+  async (t) => {
+    t.match(await inside('atelier ide rollback jupyterlab'), /^New sessions get the previous build/)
+    t.match(await inside(`${PIP} show idna`), /^Version: 3\.6$/m)
+    await inside('atelier ide rollback jupyterlab')
+    t.notMatch(await inside(`${PIP} show idna`), /^Version: 3\.6$/m)
+  },
+)

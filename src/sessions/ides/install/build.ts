@@ -22,6 +22,8 @@ export interface RunOptions {
   readonly cwd?: string
   readonly environment?: Readonly<Record<string, string>>
   readonly onLine?: (line: string) => void
+  /** Stops the command before the installation ends. */
+  readonly signal?: AbortSignal
 }
 
 /** How to build a family. */
@@ -31,6 +33,8 @@ export interface InstallPlan {
   steps(build: InstallBuild): readonly InstallStep[]
   /** Returns the versions in a completed build. Throws if it does not work. */
   versions(build: InstallBuild): Promise<Installed['versions']>
+  /** Starts the IDEs of a completed build and uses them once. Throws if they do not work. */
+  tryOut(build: InstallBuild): Promise<void>
   /** Returns whether a new build would contain nothing newer than this one. Throws CommandFailed if that is unknown. */
   isNewest(build: InstallBuild): Promise<boolean>
   /** Installs what lives beside a finished build, new or old. Returns the outcome, if there is something to report. */

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { nanoid } from 'nanoid'
 import { makeFolder } from '../../../system/make-folder.ts'
-import type { FamilyPaths } from './installed.ts'
+import { type FamilyPaths, readBuild } from './installed.ts'
 import { InstallError } from './error.ts'
 import { reachableByAll } from '../system-programs.ts'
 
@@ -42,6 +42,14 @@ async function canReach(directory: string, account: string | undefined): Promise
   return !result.failed
 }
 
+/**
+ * Returns the folder of a finished build that is linked into the IDEs' folder, or undefined for our own build.
+ * Administrators who link a build also update it, for example on a server without access to a registry.
+ */
+export async function linkedFrom(directory: string, build: string): Promise<string | undefined> {
+  return dirname(build) === (await realpath(directory)) ? undefined : build
+}
+
 /** Creates the folder of a new build. */
 export async function makeBuild(paths: FamilyPaths): Promise<string> {
   const build = await mkdtemp(paths.buildPrefix)
@@ -49,27 +57,35 @@ export async function makeBuild(paths: FamilyPaths): Promise<string> {
   return build
 }
 
-/** Makes this build the current installation of the family, atomically. */
+/** Makes this build the current installation of the family, atomically. The build that it replaces becomes the previous one. */
 export async function publishBuild(paths: FamilyPaths, build: string): Promise<void> {
+  const replaced = await readBuild(paths.link)
+  if (replaced !== undefined) await link(paths, { from: paths.previous, to: replaced.build })
+  await link(paths, { from: paths.link, to: build })
+}
+
+async function link(paths: FamilyPaths, { from, to }: { from: string; to: string }): Promise<void> {
   const draft = `${paths.buildPrefix}${nanoid(8)}`
-  await symlink(basename(build), draft)
+  await symlink(basename(to), draft)
   try {
-    await rename(draft, paths.link)
+    await rename(draft, from)
   } catch (error) {
     await rm(draft, { force: true })
     throw error
   }
 }
 
-/** Removes leftovers of killed installers, and old builds that no process uses. */
+/** Removes leftovers of killed installers, and builds older than the previous one that no process uses. */
 export async function removeOldBuilds(paths: FamilyPaths): Promise<void> {
   const directory = dirname(paths.link)
-  const current = await realpath(paths.link).catch(() => undefined)
+  const kept = await Promise.all(
+    [paths.link, paths.previous].map((each) => realpath(each).then(basename, () => undefined)),
+  )
   const old = (await readdir(directory)).filter(
     (name) =>
       (name.startsWith(basename(paths.buildPrefix)) ||
         name.startsWith(`${basename(paths.state)}.`)) &&
-      name !== (current === undefined ? undefined : basename(current)),
+      !kept.includes(name),
   )
   const used = await buildsInUse(directory, old)
   const unused = old.filter((name) => !used.has(name))

@@ -1,17 +1,19 @@
-import { rm, writeFile } from 'node:fs/promises'
+import { appendFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import {
   familyOf,
   type FamilyPaths,
+  installCommand,
   type Installed,
   INSTALLED_FILE,
   readInstalled,
 } from './installed.ts'
+import type { IdeName } from '../../session.ts'
 import type { InstallBuild, InstallPlan } from './build.ts'
 import { CommandFailed, runInstallCommand } from './command.ts'
 import { makeBuild, publishBuild, removeOldBuilds } from './directory.ts'
 import { installEnvironment } from './environment.ts'
-import { asInstallError } from './error.ts'
+import { asInstallError, InstallError } from './error.ts'
 import type { InstallOptions } from './options.ts'
 import { InstallReport } from './report.ts'
 import { runInstallSteps } from './steps.ts'
@@ -21,7 +23,7 @@ import { packStaticFiles } from '../static-files/pack.ts'
 const COMMAND_TIMEOUT_MS = 10 * 60_000
 
 /**
- * Builds a family in a new folder and activates the build when it is complete. The caller must hold the family's lock.
+ * Builds a family in a new folder and activates the build if it works. The caller must hold the family's lock.
  * Throws InstallError.
  */
 export async function installFamily(
@@ -40,6 +42,8 @@ export async function installFamily(
     try {
       await runInstallSteps(plan.steps(build), (progress) => report.progress(progress))
       await completeBuild(build, { recipe: plan.recipe, versions: await plan.versions(build) })
+      report.progress({ step: 'Trying the new build', percent: 99 })
+      await tryOut(plan, build, { ide, paths })
       report.progress({ step: 'Compressing files for browsers', percent: 99 })
       await packStaticFiles(directory, familyOf(ide), signal)
       await publishBuild(paths, directory)
@@ -49,6 +53,9 @@ export async function installFamily(
       throw error
     }
     await report.end('installed')
+    await removeOldBuilds(paths).catch((error: unknown) => {
+      log.warn({ err: error, ide }, 'an old build of an IDE cannot be removed')
+    })
   } catch (error) {
     const failure = asInstallError(error, ide, signal)
     const output = error instanceof CommandFailed ? error.output : undefined
@@ -61,6 +68,23 @@ export async function installFamily(
 async function completeBuild(build: InstallBuild, installed: Installed): Promise<void> {
   await writeFile(join(build.directory, INSTALLED_FILE), `${JSON.stringify(installed)}\n`)
   await build.run(['chmod', '-R', 'a+rX,go-w', build.directory])
+}
+
+async function tryOut(
+  plan: InstallPlan,
+  build: InstallBuild,
+  { ide, paths }: { ide: IdeName; paths: FamilyPaths },
+): Promise<void> {
+  try {
+    await plan.tryOut(build)
+  } catch (cause) {
+    await appendFile(paths.log, `${String(cause)}\n`)
+    throw new InstallError(
+      'The new build failed when the installer tried it, so sessions do not get it.',
+      `Read the end of ${familyOf(ide)}.log in ides.directory, remove the cause, and run: ${installCommand(ide)}`,
+      { cause },
+    )
+  }
 }
 
 async function rescue(
@@ -91,13 +115,13 @@ export function buildIn(
     root,
     environment,
     log,
-    run: (words, { cwd = directory, environment: extra, onLine } = {}) =>
+    run: (words, { cwd = directory, environment: extra, onLine, signal: own } = {}) =>
       runInstallCommand({
         words,
         cwd,
         environment: { ...environment, ...extra },
         logFile: paths.log,
-        signal,
+        signal: own === undefined ? signal : AbortSignal.any([signal, own]),
         timeoutMs: COMMAND_TIMEOUT_MS,
         ...(onLine === undefined ? {} : { onLine }),
       }),

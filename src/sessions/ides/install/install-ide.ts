@@ -1,5 +1,5 @@
 import { type HeldLock, tryLock } from '../../../system/process-lock.ts'
-import { realpath, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import {
   familyOf,
@@ -11,7 +11,7 @@ import {
 } from './installed.ts'
 import type { IdeName } from '../../session.ts'
 import type { InstallBuild, InstallPlan } from './build.ts'
-import { prepareIdesDirectory } from './directory.ts'
+import { linkedFrom, prepareIdesDirectory } from './directory.ts'
 import { asInstallError, InstallError } from './error.ts'
 import { jupyterPlan } from '../jupyter/install-jupyter.ts'
 import { buildIn, installFamily } from './family.ts'
@@ -20,13 +20,10 @@ import type { InstallOptions } from './options.ts'
 import { rstudioPlan } from '../rstudio/install-rstudio.ts'
 import { packStaticFiles } from '../static-files/pack.ts'
 import { vscodePlan } from '../vscode/install-vscode.ts'
-import { dirname } from 'node:path'
 import { CommandFailed } from './command.ts'
 
 /** The plan for each family. */
 export type InstallPlans = Readonly<Record<IdeFamily, InstallPlan>>
-
-const PLANS: InstallPlans = { jupyter: jupyterPlan, vscode: vscodePlan, rstudio: rstudioPlan }
 
 /** How often a waiting installer checks the progress of the other one, in ms. */
 const FOLLOW_MS = 300
@@ -36,7 +33,14 @@ const FOLLOW_MS = 300
  * succeeds completely or changes nothing. If another process installs the same IDE, this one waits and shares the
  * result. Throws InstallError.
  */
-export async function installIde(options: InstallOptions, plans = PLANS): Promise<string> {
+export async function installIde(
+  options: InstallOptions,
+  plans: InstallPlans = {
+    jupyter: jupyterPlan(options.jupyter),
+    vscode: vscodePlan,
+    rstudio: rstudioPlan,
+  },
+): Promise<string> {
   try {
     const plan = plans[familyOf(options.ide)]
     const outcome = await installAlone(options, plan)
@@ -105,14 +109,6 @@ async function sharedSuccess(ide: IdeName, paths: FamilyPaths, since: string): P
     state.message ?? 'The installation failed.',
     state.mend ?? installCommand(ide),
   )
-}
-
-/**
- * Returns the folder of a finished build that is linked into the IDEs' folder, or undefined for our own build.
- * Administrators who link a build also update it, for example on a server without access to a registry.
- */
-async function linkedFrom(directory: string, build: string): Promise<string | undefined> {
-  return dirname(build) === (await realpath(directory)) ? undefined : build
 }
 
 /** Returns whether this finished build is up to date with the registry. */

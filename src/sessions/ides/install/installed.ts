@@ -22,6 +22,8 @@ export function installCommand(name: IdeName): string {
 export interface FamilyPaths {
   /** A symbolic link to the completed build, replaced atomically. */
   readonly link: string
+  /** A symbolic link to the build that was current before. */
+  readonly previous: string
   /** The prefix of build folders, followed by random characters. */
   readonly buildPrefix: string
   readonly state: string
@@ -34,6 +36,7 @@ export interface FamilyPaths {
 export function familyPaths(directory: string, family: IdeFamily): FamilyPaths {
   return {
     link: join(directory, family),
+    previous: join(directory, `${family}.previous`),
     buildPrefix: join(directory, `.${family}-`),
     state: join(directory, `${family}.state.json`),
     lock: join(directory, `${family}.lock`),
@@ -54,6 +57,12 @@ const schema = z.object({
 /** The content of the file that marks a completed build. */
 export type Installed = z.infer<typeof schema>
 
+/** A completed build: its real path and its content. */
+interface Build {
+  readonly build: string
+  readonly installed: Installed
+}
+
 /**
  * Returns the IDE that Atelier installed, or undefined. The path of its program leads to the build itself, so that a
  * session keeps its files after an update. `binDirectory` leads through the link, because users keep such paths.
@@ -68,12 +77,14 @@ export async function ownProgram(directory: string, name: IdeName): Promise<Prog
 }
 
 /** Returns a family's completed build and its content, or undefined. */
-export async function readInstalled(
-  directory: string,
-  family: IdeFamily,
-): Promise<{ build: string; installed: Installed } | undefined> {
+export function readInstalled(directory: string, family: IdeFamily): Promise<Build | undefined> {
+  return readBuild(familyPaths(directory, family).link)
+}
+
+/** Returns the completed build to which a link leads, or undefined. */
+export async function readBuild(link: string): Promise<Build | undefined> {
   try {
-    const build = await realpath(familyPaths(directory, family).link)
+    const build = await realpath(link)
     const text = await readFile(join(build, INSTALLED_FILE), 'utf8')
     return { build, installed: schema.parse(JSON.parse(text)) }
   } catch {

@@ -12,6 +12,13 @@ export interface ExtensionChoice {
   readonly vsixDirectory?: string | undefined
 }
 
+/** What Jupyter's own environment contains. */
+export interface JupyterChoice {
+  /** Requirements for pip besides Jupyter itself, such as extensions. */
+  readonly packages: readonly string[]
+  readonly versions: 'tested' | 'newest'
+}
+
 /** The options of an installation. */
 export interface InstallOptions {
   readonly ide: IdeName
@@ -30,6 +37,8 @@ export interface InstallOptions {
   readonly account?: string
   /** Without it, the extensions of VS Code stay as they are. */
   readonly extensions?: ExtensionChoice
+  /** The default is Jupyter alone, in the tested versions. */
+  readonly jupyter?: JupyterChoice
   /** Reports a problem with which the IDE still works. */
   readonly warn?: (text: string) => void
 }

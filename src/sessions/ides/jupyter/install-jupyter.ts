@@ -5,10 +5,13 @@ import type { InstallBuild, InstallPlan } from '../install/build.ts'
 import { makeTemplate, TEMPLATE_PACKAGES } from '../environments/environment-template.ts'
 import { choosePython } from '../install/python.ts'
 import { familyPaths, programIn } from '../install/installed.ts'
-import { STABLE_MODULE, stabilizePython } from './jupyter-python.ts'
+import { CommandFailed } from '../install/command.ts'
+import type { JupyterChoice } from '../install/options.ts'
+import type { InstallStep } from '../install/steps.ts'
+import { describeChoice, ownPackages, unmetChoice, versionOptions } from './jupyter-packages.ts'
+import { stabilizePython } from './jupyter-python.ts'
+import { tryJupyter } from './try-jupyter.ts'
 import { canInstallPackages, installPackages } from '../install/system-packages.ts'
-
-const PACKAGES = ['jupyterlab>=4,<5', 'notebook>=7,<8', 'ipykernel', 'uv']
 
 const STORE_EXPORT_FORMATS = programText(
   new URL('atelier_jupyter/export_formats.py', import.meta.url),
@@ -18,80 +21,84 @@ const STORE_EXPORT_FORMATS = programText(
 const EXPECTED_PACKAGES = 97
 
 /** Installs JupyterLab and Jupyter Notebook in their own Python environment, and the template of personal environments. */
-export const jupyterPlan: InstallPlan = {
-  recipe: `${[...PACKAGES, ...TEMPLATE_PACKAGES].join(' ')} (3)`,
-  steps: (build) => {
-    const venv = join(build.directory, 'venv')
-    const python = join(venv, 'bin', 'python')
-    const wheels = join(build.directory, 'wheels')
-    return [
-      {
-        title: 'Creating a Python environment',
-        seconds: 5,
-        async run() {
-          const base = await choosePython(build, 'jupyterlab')
-          // With access to the system's packages, Jupyter also finds extensions that users have installed in their homes.
-          await build.run([base, '-m', 'venv', '--system-site-packages', venv])
-        },
+export function jupyterPlan(
+  choice: JupyterChoice = { packages: [], versions: 'tested' },
+): InstallPlan {
+  return {
+    recipe: `${describeChoice(choice)} (4)`,
+    steps: (build) => steps(build, choice),
+    async versions(build) {
+      const jupyterlab = await version(build, 'jupyterlab')
+      return { jupyterlab, 'jupyter-notebook': await version(build, 'jupyter-notebook') }
+    },
+    tryOut: tryJupyter,
+    async isNewest(build) {
+      const pip = [pythonIn(build), '-m', 'pip', 'install', '--no-user', '--dry-run'] as const
+      // Includes dependencies, because most security fixes are in them.
+      const upgrade = ['--upgrade', '--upgrade-strategy=eager', ...versionOptions(choice)]
+      const output = await build.run([...pip, ...upgrade, ...ownPackages(choice)])
+      return !/^Would install /m.test(output)
+    },
+    async rescue(build, ide) {
+      if (!(await canInstallPackages(build))) return false
+      await installPackages(build, ['jupyter-notebook', 'python3-ipykernel'])
+      return ide === 'jupyter-notebook'
+    },
+  }
+}
+
+function steps(build: InstallBuild, choice: JupyterChoice): readonly InstallStep[] {
+  const venv = join(build.directory, 'venv')
+  const python = pythonIn(build)
+  const wheels = join(build.directory, 'wheels')
+  return [
+    {
+      title: 'Creating a Python environment',
+      seconds: 5,
+      async run() {
+        const base = await choosePython(build, 'jupyterlab')
+        // With access to the system's packages, Jupyter also finds extensions that users have installed in their homes.
+        await build.run([base, '-m', 'venv', '--system-site-packages', venv])
       },
-      {
-        title: 'Downloading Jupyter',
-        seconds: 10,
-        async run(tell) {
-          const pip = [python, '-m', 'pip', 'wheel', '--wheel-dir', wheels] as const
-          await build.run([...pip, ...PACKAGES, ...TEMPLATE_PACKAGES], {
-            onLine: countPackages(tell),
-          })
-        },
+    },
+    {
+      title: 'Downloading Jupyter',
+      seconds: 10,
+      async run(tell) {
+        const pip = [python, '-m', 'pip', 'wheel', '--wheel-dir', wheels] as const
+        const packages = [...versionOptions(choice), ...ownPackages(choice), ...TEMPLATE_PACKAGES]
+        try {
+          await build.run([...pip, ...packages], { onLine: countPackages(tell) })
+        } catch (error) {
+          throw (error instanceof CommandFailed && unmetChoice(error, choice)) || error
+        }
       },
-      {
-        title: 'Installing Jupyter',
-        seconds: 25,
-        async run() {
-          const pip = [
-            python,
-            '-m',
-            'pip',
-            'install',
-            '--no-index',
-            '--find-links',
-            wheels,
-          ] as const
-          await build.run([...pip, '--ignore-installed', ...PACKAGES])
-          await writeSettings(venv)
-          await build.run([python, '-c', STORE_EXPORT_FORMATS])
-          const { link } = familyPaths(dirname(build.directory), 'jupyter')
-          await stabilizePython(venv, { stable: join(link, 'venv'), root: build.root })
-        },
+    },
+    {
+      title: 'Installing Jupyter',
+      seconds: 25,
+      async run() {
+        const pip = [python, '-m', 'pip', 'install', '--no-index', '--find-links', wheels] as const
+        await build.run([...pip, '--ignore-installed', ...ownPackages(choice)])
+        await writeSettings(venv)
+        await build.run([python, '-c', STORE_EXPORT_FORMATS])
+        const { link } = familyPaths(dirname(build.directory), 'jupyter')
+        await stabilizePython(venv, { stable: join(link, 'venv'), root: build.root })
       },
-      {
-        title: 'Preparing Python environments',
-        seconds: 6,
-        async run() {
-          await makeTemplate(build, { venv, wheels })
-          await rm(wheels, { recursive: true })
-        },
+    },
+    {
+      title: 'Preparing Python environments',
+      seconds: 6,
+      async run() {
+        await makeTemplate(build, { venv, wheels })
+        await rm(wheels, { recursive: true })
       },
-    ]
-  },
-  async versions(build) {
-    const jupyterlab = await version(build, 'jupyterlab')
-    return { jupyterlab, 'jupyter-notebook': await version(build, 'jupyter-notebook') }
-  },
-  async isNewest(build) {
-    const python = join(build.directory, 'venv', 'bin', 'python')
-    // Fails in a build of an older release, which is then replaced.
-    await build.run([python, '-c', `import ${STABLE_MODULE}`])
-    const pip = [python, '-m', 'pip', 'install', '--no-user', '--dry-run'] as const
-    // Includes dependencies, because most security fixes are in them.
-    const output = await build.run([...pip, '--upgrade', '--upgrade-strategy=eager', ...PACKAGES])
-    return !/^Would install /m.test(output)
-  },
-  async rescue(build, ide) {
-    if (!(await canInstallPackages(build))) return false
-    await installPackages(build, ['jupyter-notebook', 'python3-ipykernel'])
-    return ide === 'jupyter-notebook'
-  },
+    },
+  ]
+}
+
+function pythonIn(build: InstallBuild): string {
+  return join(build.directory, 'venv', 'bin', 'python')
 }
 
 function countPackages(tell: (fraction: number) => void): (line: string) => void {

@@ -3,7 +3,7 @@ import { readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 
 /** The name of a Python module of ours. Python imports it at each start, because a .pth file says so. */
-export const STABLE_MODULE = 'atelier_build'
+const STABLE_MODULE = 'atelier_build'
 
 const MODULE = readFileSync(new URL('atelier_build.py', import.meta.url), 'utf8')
 

@@ -8,6 +8,7 @@ import { defaultRIn, OWN_R } from '../install/installed.ts'
 import { findSystemR, worksWithR } from './default-r.ts'
 import { INSTALL_SERVER, processorProblem } from './find-rstudio.ts'
 import { installOwnR, R_PACKAGES, replacesOwnR } from './own-r.ts'
+import { tryRStudio } from './try-rstudio.ts'
 
 /** Contains rsession and the front end. Its dependencies (Qt, Java, Quarto, R) cannot be solved and are not needed. */
 const RSTUDIO = 'rstudio-desktop=2024.04.2'
@@ -71,6 +72,7 @@ export const rstudioPlan: InstallPlan = {
     const version = await readFile(join(build.directory, 'env/lib/rstudio/VERSION'), 'utf8')
     return { rstudio: version.trim() }
   },
+  tryOut: tryRStudio,
   // RStudio's version is fixed, so only an R that was upgraded or removed makes a build outdated.
   isNewest: (build) => worksWithR(build, defaultRIn(build.directory)),
 }

@@ -6,6 +6,7 @@ import { InstallError } from '../install/error.ts'
 import { installExtensions } from './install-extensions.ts'
 import { newestVersion, npmPath, runNpm } from './install-npm.ts'
 import { codeServerIn, nodeIn } from '../install/installed.ts'
+import { tryVsCode } from './try-vscode.ts'
 import { bringCompiler, compileModules } from './vscode-native.ts'
 import { adjustCodeServer, dropDependencies, dropUnused } from './vscode-package.ts'
 
@@ -66,6 +67,7 @@ export const vscodePlan: InstallPlan = {
     await build.run([nodeIn(build.directory), '-e', check], { cwd: vscodeIn(build) })
     return { vscode: CODE_SERVER }
   },
+  tryOut: tryVsCode,
   addOns: installExtensions,
   // Only updates Node, because this release of Atelier was tested with exactly this code-server.
   async isNewest(build) {

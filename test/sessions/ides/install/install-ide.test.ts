@@ -133,6 +133,18 @@ t.test('a failed installation keeps the previous version', async (t) => {
   t.match(await status(directory), { state: 'installed', version: 'old' })
 })
 
+t.test('a build that fails its trial does not become current', async (t) => {
+  const directory = t.testdir()
+  await installIde(options(directory), plans('true', 'old'))
+  await t.rejects(installIde(options(directory), plans('touch broken', 'new')), {
+    message: 'The new build failed when the installer tried it, so sessions do not get it.',
+    mend: /^Read the end of vscode\.log in ides\.directory/,
+  })
+  t.match(await status(directory), { state: 'installed', version: 'old' })
+  t.equal((await builds(directory)).length, 1)
+  t.match(await readFile(join(directory, 'vscode.log'), 'utf8'), /test ended with 1\n$/)
+})
+
 t.test('an aborted installation ends its processes and removes its files', async (t) => {
   const directory = t.testdir()
   const file = join(directory, 'grandchild')

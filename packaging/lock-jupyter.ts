@@ -1,0 +1,14 @@
+// Writes the newest versions of Jupyter and its dependencies into the lock file: npm run lock-jupyter
+import { execFileSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { TEST_CACHE } from '../test/fixtures/cache.ts'
+import { TEMPLATE_PACKAGES } from '../src/sessions/ides/environments/environment-template.ts'
+import { JUPYTER_PACKAGES, TESTED_VERSIONS } from '../src/sessions/ides/jupyter/jupyter-packages.ts'
+
+const uv = `${TEST_CACHE}/ides/jupyter/venv/bin/uv`
+// The installer accepts Python from 3.9 on, and older Pythons need older packages.
+const compile =
+  'pip compile - --universal --python-version 3.9 --no-annotate --no-header --system-certs'
+const input = [...JUPYTER_PACKAGES, ...TEMPLATE_PACKAGES].join('\n')
+const versions = execFileSync(uv, [...compile.split(' '), '--quiet'], { input, encoding: 'utf8' })
+writeFileSync(TESTED_VERSIONS, `# Written by "npm run lock-jupyter".\n${versions}`)
