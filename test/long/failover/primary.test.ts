@@ -137,7 +137,8 @@ t.test('leaves a former primary that still accepts changes, and never returns', 
   t.ok(await has('newcomer'), 'a new client passes over the former primary, although it is first')
   t.match(await doctorSays(t), /^warning: .* former primary .* rebuild it as a standby/)
 
-  await until(() => roles(db) === 'outdated,primary')
+  // The roles are the same as after the first promotion, so only their order shows that `db` knows the second one.
+  await until(() => db.servers.map(({ role }) => role).join() === 'outdated,primary')
   await pair.primary.stop()
   await until(() => roles(db) === 'away,outdated')
   await t.rejects(db.query('select 1'), { code: 'DATABASE_UNAVAILABLE' })
