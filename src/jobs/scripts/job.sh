@@ -103,5 +103,6 @@ enter_job_environment() {
   if must_find_environment; then find_job_environment "$1" "$2"; fi
   if [ "$2" = kernel ]; then prepare_beside; else prepare_for_job "$1"; fi
   if [ -n "$environment" ]; then enter_environment "$state"; else add_python_command; fi
+  lend_pip_module
   activate_conda
 }

@@ -55,7 +55,7 @@ enter_session_environment() {
   case "$environment" in '' | "$home"/.virtualenvs/* | "$ATELIER_DIRECTORY"/*) ;; *) note_environment "$environment" ;; esac
   ATELIER_PATH=${PATH%"$login"}
   export PATH ATELIER_PATH
-  if [ "$1" != kernel ]; then activate_conda; fi
+  if [ "$1" != kernel ]; then activate_conda terminal; fi
   # The node reads these lines from the log, and expects them in one piece.
   used=$(print_python 'atelier: Using '; print_r 'atelier: Using ') || :
   printf '%s\n' "${used:-atelier: Using no Python and no R}" >&2

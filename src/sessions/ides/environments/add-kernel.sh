@@ -8,5 +8,6 @@ home=$HOME
 environment=$GIVEN_ENVIRONMENT
 load_chosen_modules
 if [ -n "$environment" ]; then enter_environment; fi
+lend_pip_module
 activate_conda
 exec "$GIVEN_PYTHON" -m pip install --quiet --no-input --disable-pip-version-check ipykernel

@@ -3,6 +3,6 @@
 # conda environment.
 PATH=$ATELIER_PATH$PATH
 if [ -f "$ATELIER_DIRECTORY/activate" ]; then
-  eval "$(bash "$ATELIER_DIRECTORY/activate" "$ATELIER_R_ENVIRONMENT" "$ATELIER_ENVIRONMENT" </dev/null)"
+  eval "$(bash "$ATELIER_DIRECTORY/activate" "$ATELIER_R_ENVIRONMENT" "$ATELIER_ENVIRONMENT" terminal </dev/null)"
 fi
 if [ -s "$ATELIER_DIRECTORY/notice" ]; then cat "$ATELIER_DIRECTORY/notice"; fi

@@ -10,7 +10,6 @@ import type { IdeContext } from '../ide.ts'
 import { isEnvironment, type LanguageVersion } from './language-version.ts'
 
 const LOAD_MODULE = programText(new URL('load-module.sh', import.meta.url))
-const UV = programText(new URL('uv.sh', import.meta.url))
 const JUPYTER_COMMAND = programText(new URL('jupyter-command.sh', import.meta.url))
 const LENT_PIP = programText(new URL('lent-pip.py', import.meta.url))
 const ACTIVATE_CONDA = withValues(programText(new URL('activate-conda.sh', import.meta.url)), {
@@ -35,7 +34,6 @@ export function environmentValues({
   const own = [...new Set(folders)].filter((folder) => !SYSTEM_FOLDERS.has(folder))
   return {
     GIVEN_JUPYTER_BUILD: jupyterBuild ?? '',
-    GIVEN_UV: UV,
     GIVEN_JUPYTER_COMMAND: JUPYTER_COMMAND,
     GIVEN_LENT_PIP: LENT_PIP,
     GIVEN_ACTIVATE_CONDA: ACTIVATE_CONDA,

@@ -2,6 +2,7 @@
 # The rule by which a folder gets its Python environment. Sessions, kernels, jobs and schedules share it. The caller sets
 # `home`.
 # shellcheck disable=SC2154
+. ./managed-environments.sh
 
 # Jupyter's build has a template of personal environments, and uv. Atelier's image names its own build, and
 # container-python.sh mirrors that of the host.
@@ -10,14 +11,19 @@ environment=
 
 has_python() { [ -x "$environment/bin/python" ]; }
 
+# Sets `environment` to $1, and returns whether a project can use it. In a shared folder, that of another account may be a trap.
+is_own_environment() {
+  environment=$1
+  [ -O "$environment" ] && has_python
+}
+
 # Sets `environment` to that of the project which contains the folder $1, and `at` to the folder of the project.
 find_project_environment() {
   at=$1
   while :; do
-    for environment in "$at/.venv" "$at/.pixi/envs/default"; do
-      # In a shared folder, the environment of another account may be a trap.
-      if [ -O "$environment" ] && has_python; then return 0; fi
-    done
+    if is_own_environment "$at/.venv" || is_own_environment "$at/.pixi/envs/default" || find_managed_environment "$at"; then
+      return 0
+    fi
     case "$at" in "$home") break ;; /*/*) at=${at%/*} ;; *) break ;; esac
   done
   environment=

@@ -7,7 +7,7 @@
 known_environments() {
   {
     printf '%s\n' "$home"/.venv "$home"/.virtualenvs/* "$home"/*/.venv "$home"/*/venv "$home"/*/.pixi/envs/* \
-      "$home"/.conda/envs/* "$home"/.cache/pypoetry/virtualenvs/*
+      "$home"/.conda/envs/* "$home"/.cache/pypoetry/virtualenvs/* "$home"/.local/share/virtualenvs/*
     cat -- "$home/.conda/environments.txt" "$home/.local/state/atelier/environments" 2>/dev/null || :
   } | sort -u | while IFS= read -r place; do
     if [ -f "$place/pyvenv.cfg" ] || [ -d "$place/conda-meta" ]; then printf '%s\n' "$place"; fi

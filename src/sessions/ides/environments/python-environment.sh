@@ -10,19 +10,16 @@
 # Returns whether to search for an environment, because the user has chosen no Python.
 must_find_environment() { [ -z "$GIVEN_PYTHON" ] && [ -n "$GIVEN_JUPYTER_BUILD" ]; }
 
-# Makes the programs of `environment` the first in PATH. Environments of conda also need activate_conda.
+# Makes the programs of `environment` the first in PATH. Environments of conda also need activate_conda. $1 is `incomplete`
+# for a personal environment without its packages.
+#
+# Only users set VIRTUAL_ENV. Poetry, Pipenv and PDM use that environment for any project, and remove packages from it.
 enter_environment() {
-  if [ -d "$environment/conda-meta" ]; then
-    unset VIRTUAL_ENV
-  elif [ -f "$environment/pyvenv.cfg" ]; then
-    export VIRTUAL_ENV="$environment"
-  else
-    # A Python of pyenv. uv then uses the first one in PATH.
-    unset VIRTUAL_ENV CONDA_PREFIX
-    export UV_SYSTEM_PYTHON=1
-  fi
+  if [ "${VIRTUAL_ENV:-}" != "$environment" ]; then unset VIRTUAL_ENV; fi
   unset PYTHONHOME
   PATH=${PATH:-/usr/local/bin:/usr/bin:/bin}
+  keep_personal_commands
+  lent_pip=
   if [ -n "${ATELIER_DIRECTORY:-}" ]; then
     add_uv
     add_jupyter_commands
@@ -31,15 +28,20 @@ enter_environment() {
   export PATH="$environment/bin:$PATH"
 }
 
+# Keeps the commands of the personal environment behind those of another one, because `pip install poetry` puts it there.
+keep_personal_commands() {
+  for template in "$jupyter_build"/environments/python3*; do bin=$home/.virtualenvs/${template##*/}/bin; done
+  if [ -n "${ATELIER_SITE_PYTHON:-}" ] || [ ! -d "$bin" ]; then return 0; fi
+  case ":$environment/bin:$PATH:" in *":$bin:"*) ;; *) PATH=$bin:$PATH ;; esac
+}
+
+# Lends uv to a user who has none. A mirrored build has the real program in `commands`.
 add_uv() {
   bin=$ATELIER_DIRECTORY/bin
   if [ ! -d "$bin" ]; then mkdir -p -- "$bin"; fi
-  uv=$(command -v uv) || uv=$jupyter_build/venv/bin/uv
-  if [ -x "$uv" ] && [ ! -e "$bin/uv" ]; then
-    ln -sf -- "$uv" "$ATELIER_DIRECTORY/uv"
-    printf %s "$GIVEN_UV" >"$bin/uv"
-    chmod 700 "$bin/uv"
-  fi
+  for uv in "$jupyter_build/venv/commands/uv" "$jupyter_build/venv/bin/uv"; do
+    if [ -x "$uv" ] && [ ! -e "$bin/uv" ] && ! command -v uv >/dev/null; then ln -sf -- "$uv" "$bin/uv"; fi
+  done
   case ":$PATH:" in *":$bin:"*) ;; *) PATH=$bin:$PATH ;; esac
 }
 
@@ -52,7 +54,7 @@ add_jupyter_commands() {
   fi
 }
 
-# Makes `pip` and `python -m pip` work without changing the environment. uv and pixi create environments without pip.
+# Makes the command `pip` work without changing the environment. uv and pixi create environments without pip.
 lend_pip() {
   bin=$ATELIER_DIRECTORY/pip
   if [ ! -x "$bin/pip3" ]; then
@@ -64,12 +66,18 @@ lend_pip() {
     chmod 700 "$bin/pip" "$bin/pip3"
   fi
   PATH=$bin:$PATH
-  case ":${PYTHONPATH:-}:" in *":$bin:"*) ;; *) export PYTHONPATH="$bin${PYTHONPATH:+:$PYTHONPATH}" ;; esac
+  lent_pip=$bin
 }
 
-# Activates the conda environment of the chosen R, and `environment` if it is one of conda.
+# Makes `python -m pip` work with a lent pip, which `%pip` runs. Terminals do without it, because all Pythons read PYTHONPATH.
+lend_pip_module() {
+  if [ -z "${lent_pip:-}" ]; then return 0; fi
+  case ":${PYTHONPATH:-}:" in *":$lent_pip:"*) ;; *) export PYTHONPATH="$lent_pip${PYTHONPATH:+:$PYTHONPATH}" ;; esac
+}
+
+# Activates the conda environment of the chosen R, and `environment` if it is one of conda. $1 is as $3 of activate-conda.sh.
 activate_conda() {
-  set -- "$GIVEN_R_ENVIRONMENT" "$environment"
+  set -- "$GIVEN_R_ENVIRONMENT" "$environment" "${1:-}"
   if [ ! -d "$1/conda-meta" ] && [ ! -d "$2/conda-meta" ]; then return 0; fi
   if command -v bash >/dev/null; then
     eval "$(bash -c "$GIVEN_ACTIVATE_CONDA" activate "$@" </dev/null)"

@@ -5,6 +5,7 @@
 set -eu
 . ../environments/python-environment.sh
 . ../environments/known-environments.sh
+. ../jupyter/server-variables.sh
 tell() { printf '%s\n' "$1" >&2; }
 home=$GIVEN_HOME
 
@@ -16,8 +17,9 @@ find_notebook_environment() {
   # shellcheck disable=SC3013 # dash, bash and BusyBox have it.
   case "$folder" in /*) [ "$folder" -ef . ] || folder=$PWD ;; *) folder=$PWD ;; esac
   if [ -z "$ATELIER_CHOSEN_IN" ]; then
-    VIRTUAL_ENV=$ATELIER_SHELL_VENV
+    export VIRTUAL_ENV="${VIRTUAL_ENV:-$ATELIER_SHELL_VENV}"
     find_environment "$folder"
+    if [ -z "$VIRTUAL_ENV" ]; then unset VIRTUAL_ENV; fi
   elif find_project_environment "$folder"; then
     case "$ATELIER_CHOSEN_IN/" in "$at"/*) environment=$ATELIER_ENVIRONMENT ;; esac
   else
@@ -31,8 +33,8 @@ switch_environment() {
       *":$ATELIER_ENVIRONMENT/bin:"*) PATH=${PATH%%"$ATELIER_ENVIRONMENT/bin:"*}${PATH#*"$ATELIER_ENVIRONMENT/bin:"} ;;
     esac
   fi
-  unset UV_SYSTEM_PYTHON
   enter_environment
+  lend_pip_module
 }
 
 # Takes a step of atelier_jupyter/early_kernel.py: prints the Python and the variables of the kernel, or starts it early.

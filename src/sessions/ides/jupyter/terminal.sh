@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # Starts a login shell whose PATH begins like that of the session, although startup files of the system may reset it.
+. ./server-variables.sh
 case "$SHELL" in
   */bash) exec "$SHELL" --rcfile "$ATELIER_DIRECTORY/bashrc" ;;
 esac

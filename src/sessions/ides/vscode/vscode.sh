@@ -41,6 +41,8 @@ fi
 load_chosen_modules
 find_folder
 enter_session_environment any
+# The notebooks of VS Code inherit its variables.
+lend_pip_module
 add_atelier_command
 if [ -n "$GIVEN_MACHINE_SETTINGS" ]; then
   export ATELIER_PYTHON="${environment:+$environment/bin/}python3"
