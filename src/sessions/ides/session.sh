@@ -42,7 +42,8 @@ choose_session_environment() {
 
 # Enters the environment for `folder`. If $1 is `kernel` instead of `any`, kernels and terminals activate conda
 # environments themselves, because the variables of such an environment could break Jupyter's own Python. Afterwards,
-# `environment` is its path, or empty if there is none, and ATELIER_PATH is what this function has put before PATH.
+# `environment` is its path, or empty if there is none, and ATELIER_PATH is what this function has put before PATH. `used`
+# names the Python and R of the session.
 enter_session_environment() {
   PATH=${PATH:-/usr/local/bin:/usr/bin:/bin}
   login=$PATH

@@ -147,7 +147,7 @@ t.test('the chosen Python and R come first in each IDE', async (t) => {
   t.equal(jupyter[1], `PATH=${path}/usr/bin:/bin`)
   const kernel = join(scratch, 'share/jupyter/kernels/python3/kernel.json')
   t.match(JSON.parse(readFileSync(kernel, 'utf8')), {
-    display_name: 'Python (project, else venv a b)',
+    display_name: 'Python 3.12 (venv a b)',
   })
 
   const vscode = run(vscodeScript([program], chosen), scratch)

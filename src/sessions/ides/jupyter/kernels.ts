@@ -25,16 +25,27 @@ const RUN_KERNEL = ['/bin/sh', '-c', '. "$ATELIER_DIRECTORY/kernel"', 'kernel'] 
 
 const LABEL = '$label'
 
-/** Returns the values for write-kernels.sh. The kernel for Python has two parts, because the script chooses its label. */
+/** Returns the JSON of a kernel in two parts, between which a script puts the label. */
+function aroundLabel(kernel: object): readonly [string, string] {
+  const [before = '', after = ''] = JSON.stringify({ display_name: LABEL, ...kernel }).split(LABEL)
+  return [before, after]
+}
+
+const [BEFORE_LABEL, AFTER_PYTHON_LABEL] = aroundLabel({
+  argv: [...RUN_KERNEL, 'python', '', '-f', '{connection_file}'],
+  language: 'python',
+  metadata: { debugger: true },
+})
+const [, AFTER_R_LABEL] = aroundLabel({
+  argv: [...RUN_KERNEL, 'r', '', ...R_KERNEL],
+  language: 'R',
+})
+
+/** Returns the values for write-kernels.sh. */
 export function kernelValues(context: IdeContext): ShellValues {
   const { home, jupyterBuild = '', versions: { python, r } = {} } = context
-  const [before = '', after = ''] = JSON.stringify({
-    argv: [...RUN_KERNEL, 'python', '', '-f', '{connection_file}'],
-    display_name: `Python (project, else ${LABEL})`,
-    language: 'python',
-    metadata: { debugger: true },
-  }).split(LABEL)
-  const chosen = python?.label.replace(/^Python (\S+) \((.*)\)$/, '$2') ?? ''
+  const origin = python?.label.replace(/^Python \S+/, '') ?? ''
+  const parts = { GIVEN_BEFORE_LABEL: BEFORE_LABEL, GIVEN_AFTER_PYTHON_LABEL: AFTER_PYTHON_LABEL }
   return {
     GIVEN_KERNEL: withValues(KERNEL, {
       ...environmentValues(context),
@@ -43,17 +54,13 @@ export function kernelValues(context: IdeContext): ShellValues {
       GIVEN_OFFER_KERNEL: OFFER_KERNEL,
     }),
     GIVEN_LIST_KERNELS: withValues(LIST_KERNELS, {
+      ...parts,
       GIVEN_HOME: home,
       GIVEN_JUPYTER_BUILD: jupyterBuild,
     }),
-    GIVEN_BEFORE_LABEL: before,
-    GIVEN_LABEL: JSON.stringify(chosen).slice(1, -1),
-    GIVEN_AFTER_LABEL: after,
-    GIVEN_R_KERNEL: JSON.stringify({
-      argv: [...RUN_KERNEL, 'r', '', ...R_KERNEL],
-      display_name: 'R',
-      language: 'R',
-    }),
+    ...parts,
+    GIVEN_AFTER_R_LABEL: AFTER_R_LABEL,
+    GIVEN_PYTHON_ORIGIN: JSON.stringify(origin).slice(1, -1),
     GIVEN_R_SHARE: r ? join(r.program, '../../share/jupyter') : '',
   }
 }

@@ -26,15 +26,35 @@ write_kernel() {
     mv -f -- "$2/new.$$" "$2/kernel.json" && printf '%s\n' "$label" >"$2/label"
 }
 
+# Adds the version of the environment $1 to `versions` if the default kernel runs it for the notebooks of a project.
+note_project_version() {
+  case "$1" in */.venv | */.pixi/envs/default | */virtualenvs/* | */hatch/env/*) ;; *) return 0 ;; esac
+  case "$version" in *[!0-9.]*) return 0 ;; *.*.*) version=${version%.*} ;; esac
+  case "$default $versions " in *" $version "*) ;; *) versions="${versions:+$versions or }$version" ;; esac
+}
+
+# The default kernel has one label for all folders, so that label also names the other Pythons that it may run.
+write_default_kernel() {
+  set -- "$kernels/python3"
+  printf %s "$GIVEN_BEFORE_LABEL$default${versions:+, in some projects $versions}$GIVEN_AFTER_PYTHON_LABEL" >"$1/new.$$" &&
+    mv -f -- "$1/new.$$" "$1/kernel.json" && printf '%s\n' "$versions" >"$1/versions"
+}
+
+default='' listed=''
+if [ -f "$kernels/python3/label" ]; then IFS= read -r default <"$kernels/python3/label"; fi
+if [ -f "$kernels/python3/versions" ]; then IFS= read -r listed <"$kernels/python3/versions"; fi
+
 known_environments | head -n 200 | {
-  written=
+  written='' versions=''
   while IFS= read -r place; do
     case "$place" in *[[:cntrl:]]*) continue ;; esac
     if [ ! -x "$place/bin/python3" ]; then continue; fi
     kernel_name "$place"
     write_kernel "$place" "$kernels/$kernel"
     written="$written $kernel"
+    if [ -n "$version" ]; then note_project_version "$place"; fi
   done
+  if [ -n "$default" ] && [ "$versions" != "$listed" ]; then write_default_kernel; fi
   for folder in "$kernels"/atelier-*; do
     case "$written " in *" ${folder##*/} "*) ;; *) rm -rf -- "$folder" ;; esac
   done

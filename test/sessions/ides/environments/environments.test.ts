@@ -90,7 +90,7 @@ t.test(
     t.match(installed, 'Successfully installed brief')
     kernel.close()
     const { body } = await running.ask('GET', '/s/test/api/kernelspecs')
-    t.match(JSON.parse(body).kernelspecs.python3.spec.display_name, 'else temporary')
+    t.match(JSON.parse(body).kernelspecs.python3.spec.display_name, /^Python 3\.\d+ \(temporary\)$/)
     const shown = await runInTerminal(running, 'brief')
     t.match(
       shown,
