@@ -35,6 +35,12 @@ const versionAnswer = z
       .array(z.string())
       .optional()
       .describe('The folders whose sessions use this environment, because it was chosen there.'),
+    automaticIn: z
+      .array(z.string())
+      .optional()
+      .describe(
+        'The folders in and below which this version runs if none is chosen. The nearest folder counts. `~` is the home directory.',
+      ),
   })
   .meta({ id: 'Version', description: 'A Python or R version for sessions.' })
 

@@ -10,7 +10,7 @@ import { PathField } from '../jobs/new/path-field.tsx'
 import { problemsByField } from '../jobs/new/problems-by-field.ts'
 import { RESOURCE_FIELDS } from '../resources/resource-draft.ts'
 import { ResourceFields } from '../resources/resource-fields.tsx'
-import { useResources } from '../resources/use-resources.ts'
+import { runsElsewhere, useResources } from '../resources/use-resources.ts'
 import { useSettings } from '../settings/use-settings.ts'
 import { allowedIdes } from './allowed-ides.ts'
 import { IdeChoice } from './ide-choice.tsx'
@@ -28,12 +28,13 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
   const [chosen, setChosen] = useState<IdeName | null>(null)
   const [name, setName] = useState('')
   const [folder, setFolder] = useState('')
-  const versions = useVersionChoice(
-    (language, all) => offeredVersions(chosen, language, all),
-    null,
-    folder,
-  )
   const resources = useResources(useSessionChoices().data)
+  const versions = useVersionChoice((language, all) => offeredVersions(chosen, language, all), {
+    folder,
+    isSession: true,
+    isElsewhere: runsElsewhere(resources),
+    isRstudio: chosen === 'rstudio',
+  })
   const create = useCreateSession()
   const reported = problemsByField(create.error, RESOURCE_FIELDS)
   const [tried, setTried] = useState(false)

@@ -8,6 +8,7 @@ import {
 } from '../../sessions/ides/environments/language-version.ts'
 import { useRescan, useVersions } from '../api/queries.ts'
 import { useSettings } from '../settings/use-settings.ts'
+import { automaticLabel, type VersionPlace } from './automatic-version.ts'
 import styles from './ide-option.module.css'
 import { KernelOffers } from './kernel-offers.tsx'
 import { environmentOf, type VersionOffer } from './offered-versions.ts'
@@ -20,6 +21,7 @@ const LANGUAGES = ['python', 'r'] as const
 /** The available versions of one language, and the chosen one. */
 interface LanguageChoice extends VersionOffer {
   readonly language: Language
+  readonly automatic: string
   readonly value: string
   readonly choose: (id: string) => void
 }
@@ -38,24 +40,23 @@ export interface VersionsChoice {
 
 /**
  * Manages the choice among the Python and R versions that `offered` returns. A job starts with `first` or the default.
- * A new session has a `folder`, empty for the home directory, and starts with the settings or with earlier choices.
+ * A new session starts with the settings or with earlier choices.
  */
 export function useVersionChoice(
   offered: (language: Language, versions: readonly VersionView[]) => VersionOffer,
+  place: VersionPlace & { readonly isSession?: boolean },
   first: Readonly<Record<Language, string | null>> | null = null,
-  folder?: string,
 ): VersionsChoice {
   const { data: versions, error } = useVersions()
   const isLoading = versions === undefined && error === null
   const [settings] = useSettings()
   const [chosen, setChosen] = useState<Partial<Record<Language, string>>>({})
-  const remembered = folder === undefined ? '' : environmentOf(folder, versions ?? [])
+  const remembered = place.isSession ? environmentOf(place.folder, versions ?? []) : ''
   const languages = LANGUAGES.map((language) => {
     const offer = versions === undefined ? { options: [], note: null } : offered(language, versions)
-    const usual =
-      folder === undefined
-        ? ''
-        : firstVersion(language, settings) || (language === 'python' ? remembered : '')
+    const usual = place.isSession
+      ? firstVersion(language, settings) || (language === 'python' ? remembered : '')
+      : ''
     const begin = first === null ? usual : (first[language] ?? '')
     const wish = chosen[language] ?? begin
     const isOffered = offer.options.some(({ value }) => value === wish)
@@ -63,7 +64,8 @@ export function useVersionChoice(
     const unread = isLoading ? begin : (first?.[language] ?? '')
     const value = versions === undefined ? unread : isOffered ? wish : ''
     const choose = (id: string): void => setChosen((before) => ({ ...before, [language]: id }))
-    return { language, ...offer, value, choose }
+    const automatic = automaticLabel(language, versions ?? [], place)
+    return { language, ...offer, automatic, value, choose }
   })
   const [python, r] = languages.map(({ value }) => (value === '' ? null : value))
   const isForgotten = remembered !== '' && chosen.python === ''
@@ -98,11 +100,12 @@ export function VersionChoice({ choice }: { choice: VersionsChoice }): ReactNode
   return (
     <Stack gap={6} role="group" aria-label="Versions">
       <div className={styles['versions']}>
-        {choice.languages.map(({ language, options, note, value, choose }) =>
+        {choice.languages.map(({ language, automatic, options, note, value, choose }) =>
           options.length > 0 ? (
             <VersionSelect
               key={language}
               label={TITLES[language]}
+              automatic={automatic}
               options={options}
               note={note}
               value={value}
@@ -137,7 +140,7 @@ export function VersionChoice({ choice }: { choice: VersionsChoice }): ReactNode
       </Group>
       {problem !== null && (
         <Text size="sm" c="var(--mantine-color-error)" role="alert">
-          The versions could not be loaded. {problem.message} The default versions are used.
+          The versions could not be loaded. {problem.message} Atelier chooses them automatically.
         </Text>
       )}
     </Stack>

@@ -2,7 +2,6 @@ import { NativeSelect, Select } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { VersionOption } from './offered-versions.ts'
 
-const USUAL: VersionOption = { value: '', label: 'Default' }
 // Short lists use the native select, which works best on phones.
 const MANY = 10
 // The note is below the select, so that selects side by side stay level.
@@ -11,18 +10,21 @@ const ORDER: ('label' | 'input' | 'description')[] = ['label', 'input', 'descrip
 /** A select of versions; a long list can be searched. */
 export function VersionSelect({
   label,
+  automatic,
   options,
   note = null,
   value,
   onChange,
 }: {
   label: string
+  /** The label of the option that chooses no version. */
+  automatic: string
   options: readonly VersionOption[]
   note?: string | null
   value: string
   onChange: (id: string) => void
 }): ReactNode {
-  const data = [USUAL, ...options]
+  const data = [{ value: '', label: automatic }, ...options]
   if (data.length <= MANY) {
     return (
       <NativeSelect

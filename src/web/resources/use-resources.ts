@@ -39,3 +39,8 @@ export function useResources(
     change: (changes) => setDraft((before) => ({ ...before, ...changes })),
   }
 }
+
+/** Returns whether the choice is a container image or not the default cluster, whose programs may differ from the listed ones. */
+export function runsElsewhere({ view, wanted }: ResourceChoice): boolean {
+  return view.cluster?.isDefault === false || Boolean(wanted.options?.image)
+}

@@ -4,6 +4,7 @@ import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { Language } from '../../sessions/ides/environments/language-version.ts'
 import { useVersions } from '../api/queries.ts'
 import { IDE_TITLES } from '../ides/ide-titles.ts'
+import { automaticLabel } from '../new-session/automatic-version.ts'
 import { versionOption } from '../new-session/offered-versions.ts'
 import { Section } from './section.tsx'
 import { useSettings } from './use-settings.ts'
@@ -45,7 +46,7 @@ export function NewSessionsSection(): ReactNode {
             description={found.length === 0 ? `No ${title} was found on the server.` : undefined}
             data={[
               { value: LAST, label: 'Last chosen' },
-              { value: '', label: 'Default' },
+              { value: '', label: automaticLabel(language, versions, { folder: '' }) },
               ...found.map(versionOption),
               ...gone,
             ]}

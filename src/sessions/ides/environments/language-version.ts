@@ -62,12 +62,22 @@ export interface LanguageVersion {
   readonly rstudioProblem?: string
   /** The folders whose sessions use this environment, because it was chosen there. */
   readonly folders?: readonly string[]
+  /** The folders in and below which this version runs without a choice. The nearest one counts; `~` is the home directory. */
+  readonly automaticIn?: readonly string[]
 }
 
 /** The public fields of a version. */
 export type VersionView = Pick<
   LanguageVersion,
-  'id' | 'language' | 'version' | 'label' | 'kernel' | 'managed' | 'rstudioProblem' | 'folders'
+  | 'id'
+  | 'language'
+  | 'version'
+  | 'label'
+  | 'kernel'
+  | 'managed'
+  | 'rstudioProblem'
+  | 'folders'
+  | 'automaticIn'
 > & {
   /** True for an R that is not in the PATH, so that sessions and jobs use it only if it is chosen. */
   readonly outsidePath?: true
@@ -84,12 +94,14 @@ export function versionJson({
   managed,
   rstudioProblem,
   folders,
+  automaticIn,
 }: LanguageVersion): VersionView {
   const more = {
     ...(managed && { managed }),
     ...(language === 'r' && source !== 'path' && { outsidePath: true as const }),
     ...(rstudioProblem !== undefined && { rstudioProblem }),
     ...(folders && { folders }),
+    ...(automaticIn && { automaticIn }),
   }
   return { id, language, version, label, kernel, ...more }
 }
@@ -129,6 +141,9 @@ export const VERSION_MARK = 'atelier-version'
 /** The first word of each line with a folder and the environment that it remembers. */
 export const FOLDER_MARK = 'atelier-folder'
 
+/** The first word of each line with a language, a folder and the prefix of the version that runs there without a choice. */
+const AUTOMATIC_MARK = 'atelier-automatic'
+
 /** The line of a scan that says that RStudio Server is installed where the scan ran. */
 export const RSERVER_MARK = 'atelier-rserver'
 
@@ -139,11 +154,15 @@ export function parseVersions(output: string): readonly LanguageVersion[] {
   const found = new Map<string, LanguageVersion>()
   const lines = output.split('\n')
   const folders = foldersIn(lines)
-  for (const line of lines) {
-    const parsed = parseLine(line)
-    if (parsed === undefined) continue
+  const all = lines.flatMap((line) => parseLine(line) ?? [])
+  for (const parsed of all) {
     const remembered = isEnvironment(parsed) ? folders.get(parsed.prefix) : undefined
-    const version = remembered === undefined ? parsed : { ...parsed, folders: remembered }
+    const automaticIn = automaticFolders(parsed, all, lines)
+    const version = {
+      ...parsed,
+      ...(remembered && { folders: remembered }),
+      ...(automaticIn.length > 0 && { automaticIn }),
+    }
     const { id, language, prefix, source } = version
     const where = source === 'module' ? id : `${prefix}\t${version.version}`
     const key = `${language}\t${where}`
@@ -161,6 +180,21 @@ function foldersIn(lines: readonly string[]): ReadonlyMap<string, readonly strin
     folders.set(environment, [...(folders.get(environment) ?? []), folder])
   }
   return folders
+}
+
+/** Returns the folders in which a version runs without a choice. A line without a prefix means the first version in PATH. */
+function automaticFolders(
+  { language, prefix, source }: LanguageVersion,
+  all: readonly LanguageVersion[],
+  lines: readonly string[],
+): readonly string[] {
+  if (source === 'module') return []
+  const inPath = all.find((each) => each.language === language && each.source === 'path')
+  const start = `${AUTOMATIC_MARK}\t${language}\t`
+  return lines.flatMap((line) => {
+    const [folder, place] = line.startsWith(start) ? line.slice(start.length).split('\t') : []
+    return folder && (place || inPath?.prefix) === prefix ? [folder] : []
+  })
 }
 
 function parseLine(line: string): LanguageVersion | undefined {

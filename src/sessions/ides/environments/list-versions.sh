@@ -1,11 +1,11 @@
 # shellcheck shell=sh
 # Prints a line for each Python and R that the current account can run, which language-version.ts reads.
 . ./load-module.sh
+. ./find-environment.sh
 . ./known-environments.sh
 . ./remembered-environments.sh
 home=$HOME
 # Atelier's image has its IDEs in another folder than the nodes.
-jupyter_build=${ATELIER_KIT:-$GIVEN_JUPYTER_BUILD}
 rstudio_build=${ATELIER_KIT:+${ATELIER_KIT%/*}/rstudio}
 rstudio_build=${rstudio_build:-$GIVEN_RSTUDIO_BUILD}
 
@@ -85,14 +85,46 @@ read_environment() {
   fi
 }
 
-# Finds the environments in the home directory, and the known ones elsewhere. It reads their descriptions, because
-# starting each Python would take too long. It skips the builds of RStudio, whose real paths do not survive updates.
-{
+# Prints that the folder $2 gets the version of the language $1 with the prefix $3, or the first one in PATH if $3 is empty.
+tell_automatic() {
+  case "$2$3" in *[[:cntrl:]]*) return 0 ;; esac
+  printf 'atelier-automatic\t%s\t%s\t%s\n' "$1" "$2" "$3"
+}
+
+# Finds the environments and projects in the home directory, and the known environments elsewhere. It skips the builds of
+# RStudio, whose real paths do not survive updates.
+found=$(
+  exec 2>/dev/null
   timeout "$search_seconds" find "$HOME" -maxdepth 5 \
     '(' -name node_modules -o -name site-packages -o -name pkgs -o -name .cache -o -name .git -o -name '.rstudio-??????' ')' -prune \
-    -o '(' -name pyvenv.cfg -o -name conda-meta ')' -print | sed 's,/[^/]*$,,'
-  known_environments
-} 2>/dev/null | sort -u | head -n 200 | while IFS= read -r place; do read_environment "$place"; done
+    -o '(' -name pyvenv.cfg -o -name conda-meta -o -name pyproject.toml -o -name Pipfile ')' -print
+  known_environments | sed 's,$,/pyvenv.cfg,'
+)
+places=$(printf '%s\n' "$found" | sed -nE 's,/(pyvenv[.]cfg|conda-meta)$,,p')
+projects=$(
+  printf '%s\n' "$found" "$places" | sed -nE 's,/(pyproject[.]toml|Pipfile|[.]venv|[.]pixi/envs/default)$,,p' | sort -u | head -n 200 |
+    while IFS= read -r folder; do
+      if find_project_environment "$folder" && [ "$at" = "$folder" ]; then tell_automatic python "$folder" "$environment"; fi
+    done
+)
+printf '%s\n' "$projects"
+# It reads their descriptions, because starting each Python would take too long.
+{
+  printf '%s\n' "$places"
+  printf '%s\n' "$projects" | cut -f 4
+} | sort -u | sed -n '/./p;200q' | while IFS= read -r place; do read_environment "$place"; done
+
+find_environment "$home"
+tell_automatic python '~' "$environment"
+find_environment /
+tell_automatic python / "$environment"
+tell_automatic r / ''
+# The first session or job creates the personal environment.
+find_personal_environment
+if [ -d "${template:-}" ] && ! has_python; then
+  describe_environment "$template"
+  tell python personal "${template##*/}" "$environment/bin/python3" "$(printf '%s\t%s\t1' "$version" "$environment")"
+fi
 remembered_lines | while IFS= read -r line; do printf 'atelier-folder\t%s\n' "$line"; done
 
 found_in_path python3 ask_python

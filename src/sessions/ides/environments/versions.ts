@@ -97,7 +97,7 @@ export class Versions {
     if (ide === 'rstudio' && r?.rstudioProblem !== undefined) {
       throw new AtelierError(
         'VERSION_UNUSABLE',
-        `${r.label} cannot be used, because ${r.rstudioProblem}. Choose another R, or the default.`,
+        `${r.label} cannot be used, because ${r.rstudioProblem}. Choose another R, or none.`,
       )
     }
     return { ...(python && { python }), ...(r && { r }), ...(forget && { forget }) }

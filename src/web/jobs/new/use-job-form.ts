@@ -17,7 +17,7 @@ import {
   type KnownRequest,
 } from './job-draft.ts'
 import { type ClusterView, NO_CHOICE, resourcesLike } from '../../resources/resource-draft.ts'
-import { type ResourceChoice, useResources } from '../../resources/use-resources.ts'
+import { type ResourceChoice, runsElsewhere, useResources } from '../../resources/use-resources.ts'
 import { problemsByField } from './problems-by-field.ts'
 import { withScriptDefaults } from './script-fields.ts'
 import { useDirectives } from './use-directives.ts'
@@ -55,8 +55,14 @@ export function useJobForm(
   )
   const [tried, setTried] = useState(false)
   const kind = kindOf(draft)
-  const versions = useVersionChoice((language, all) => jobVersions(kind, language, all), like)
   const resources = useResources(clusters, like === null ? NO_CHOICE : resourcesLike(like))
+  const folder = draft.workingDirectory.trim() || draft.script.replace(/[^/]*$/, '')
+  const place = { folder, isElsewhere: runsElsewhere(resources) }
+  const versions = useVersionChoice(
+    (language, all) => jobVersions(kind, language, all),
+    place,
+    like,
+  )
   const chosen = { ...versions.wanted, resources: resources.wanted }
   const directives = useDirectives(bodyOf(draft, chosen), kind)
   const fields = withScriptDefaults(resources.view.fields, directives?.directives ?? [])

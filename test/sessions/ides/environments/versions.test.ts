@@ -16,6 +16,7 @@ import { programText, withValues } from '../../../../src/system/program-text.ts'
 import { shellQuote } from '../../../../src/system/shell-quote.ts'
 import {
   type LanguagePlaces,
+  type VersionPlaces,
   versionsScript,
 } from '../../../../src/sessions/ides/environments/versions-script.ts'
 import { Versions } from '../../../../src/sessions/ides/environments/versions.ts'
@@ -62,7 +63,7 @@ function run(script: string, folder: string, environment: Record<string, string>
 
 function scan(
   folder: string,
-  places: { python?: LanguagePlaces; r?: LanguagePlaces; rstudio?: string },
+  places: Partial<VersionPlaces>,
   environment: Record<string, string> = {},
 ) {
   const script = versionsScript({ python: NOWHERE, r: NOWHERE, ...places }, join(folder, 'opt'))
@@ -148,6 +149,38 @@ t.test('finds the environments in the home directory by the names of their proje
     }),
   )
   t.match(found.get('Python 3.12.4 (venv my thesis)'), { kernel: false, folders: undefined })
+})
+
+t.test('knows which versions run without a choice, also before the first session', async (t) => {
+  const folder = t.testdir()
+  const home = join(folder, 'home')
+  const environment = (path: string, version: string) => {
+    for (const name of ['python', 'python3']) command(join(path, 'bin'), name, 'exit 1')
+    writeFileSync(join(path, 'pyvenv.cfg'), `version = ${version}\n`)
+  }
+  environment(`${folder}/jupyter/environments/python3.11`, '3.11.2')
+  environment(`${home}/thesis/.venv`, '3.12.4')
+  environment(`${folder}/scratch/big`, '3.13.1')
+  command(`${home}/maps`, 'pyproject.toml', '')
+  writeFileSync(`${home}/maps/.pdm-python`, `${folder}/scratch/big/bin/python`)
+  python(`${folder}/path`, '3.8.1')
+  r(`${folder}/path`, '4.1.0')
+  r(`${folder}/opt/R/4.4.1`, '4.4.1')
+  const automatic = (places: Partial<VersionPlaces>) =>
+    scan(folder, places).flatMap(({ label, automaticIn }) =>
+      automaticIn ? [[label, automaticIn]] : [],
+    )
+  t.strictSame(automatic({ jupyterBuild: `${folder}/jupyter` }), [
+    ['Python 3.12.4 (venv thesis)', [`${home}/thesis`]],
+    ['Python 3.13.1 (venv big)', [`${home}/maps`]],
+    ['Python 3.11.2 (your environment)', ['~', '/']],
+    [`R 4.1.0 (${folder}/path/bin)`, ['/']],
+  ])
+  t.strictSame(
+    automatic({})[2],
+    [`Python 3.8.1 (${folder}/path/bin)`, ['~', '/']],
+    'without Jupyter',
+  )
 })
 
 t.test('knows the Pythons for which pip refuses to install packages', async (t) => {

@@ -1,0 +1,37 @@
+import type { Language, VersionView } from '../../sessions/ides/environments/language-version.ts'
+
+/** Where a session or job runs. */
+export interface VersionPlace {
+  /** Empty for the home directory. */
+  readonly folder: string
+  /** True for a container image, or for another Launcher cluster than the one whose versions are listed. */
+  readonly isElsewhere?: boolean
+  readonly isRstudio?: boolean
+}
+
+/** Returns the label of the option that chooses no version. It names the version that runs then, if that is known. */
+export function automaticLabel(
+  language: Language,
+  versions: readonly VersionView[],
+  { folder, isElsewhere, isRstudio }: VersionPlace,
+): string {
+  const title = language === 'r' ? 'R' : 'Python'
+  if (isElsewhere) return `Automatic: the ${title} of the cluster or image`
+  if (!versions.some(({ automaticIn }) => automaticIn !== undefined)) return 'Automatic'
+  const version = foldersAbove(folder)
+    .map((each) =>
+      versions.find((one) => one.language === language && one.automaticIn?.includes(each)),
+    )
+    .find((one) => one !== undefined)
+  if (isRstudio && (version === undefined || version.rstudioProblem !== undefined)) {
+    return 'Automatic: the R that RStudio was installed with'
+  }
+  return `Automatic: ${version?.label ?? `no ${title} in PATH`}`
+}
+
+/** Returns a folder and those above it, the nearest first. */
+function foldersAbove(folder: string): readonly string[] {
+  if (folder.trim() === '') return ['~', '/']
+  const names = folder.trim().split('/').filter(Boolean)
+  return [...names.map((_, at) => `/${names.slice(0, names.length - at).join('/')}`), '/']
+}
