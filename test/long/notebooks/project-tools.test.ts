@@ -77,7 +77,7 @@ await t.test("a notebook job runs in Poetry's environment", async (t) => {
 await t.test('`poetry sync` from a notebook or job changes only its own project', async (t) => {
   const kernel = await openKernel(running, 'python3', 'uv')
   t.teardown(() => kernel.close())
-  t.match(await kernel.run('!cd ../poetry && poetry sync'), /2 removals/)
+  t.match(await kernel.run('!cd ../poetry && poetry sync --no-ansi'), '2 removals')
   t.match(await kernel.run('!first'), 'hello')
   const job = write(home, 'a.sh', 'cd poetry && poetry sync')
   t.notMatch(await runJob(t, 'shell', home, job), /removal|not found/)

@@ -77,6 +77,11 @@ t.test('a session in a project', async (t) => {
     )
   })
 
+  await t.test("leaves no conda environment active behind a terminal's Python", async (t) => {
+    write(home, '.profile', 'export CONDA_PREFIX=/opt/conda CONDA_SHLVL=1')
+    t.match(await runInTerminal(running, 'echo "${CONDA_PREFIX-none} $CONDA_SHLVL"'), 'none 0')
+  })
+
   await t.test('names the Python and R of its first kernels', async (t) => {
     const labelOf = async (name: string): Promise<string | undefined> => {
       const { body } = await running.ask('GET', `${PREFIX}/api/kernelspecs`)
