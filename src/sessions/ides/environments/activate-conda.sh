@@ -1,24 +1,17 @@
 # shellcheck shell=bash source=/dev/null
-# Prints the commands with which any shell activates the conda environments of R ($1) and Python ($2). $3 is `terminal` for
-# a shell that users take to other projects. The scripts of the environments run in this bash, because many need bash, use
-# unset variables, or print something.
+# Prints the commands with which any shell activates the conda environments among the arguments. The last one
+# becomes CONDA_PREFIX. Their scripts run in this bash, because many need bash, use unset variables, or print something.
 wanted=()
-for place in "$1" "$2"; do
+for place; do
   if [ -d "$place/conda-meta" ] && [ "$place" != "${wanted[0]:-}" ]; then wanted+=("$place"); fi
 done
 if [ "${wanted[*]}" = "${CONDA_PREFIX:-}" ] || [ ${#wanted[@]} = 0 ]; then exit 0; fi
-
-# Poetry, PDM and uv take CONDA_PREFIX for the Python that the user has activated. So it never names the environment of R,
-# and in a terminal not that of a pixi project, unless the user has chosen it.
-atelier_active=$2
-case "$3:${ATELIER_CHOSEN_IN:-}:$2" in terminal::*/.pixi/envs/*) atelier_active= ;; esac
 
 declare -A atelier_before
 for atelier_name in $(compgen -e); do atelier_before[$atelier_name]=${!atelier_name}; done
 
 print_changes() {
   set +eu
-  if [ "$CONDA_PREFIX" != "$atelier_active" ]; then unset CONDA_PREFIX CONDA_DEFAULT_ENV CONDA_SHLVL; fi
   local IFS=$'\n' atelier_quote="'\\''"
   for atelier_name in $(compgen -e); do
     case "$atelier_name" in _ | PWD | OLDPWD | SHLVL) continue ;; esac

@@ -3,11 +3,9 @@
 # conda environment.
 PATH=$ATELIER_PATH$PATH
 if [ -f "$ATELIER_DIRECTORY/activate" ]; then
-  eval "$(bash "$ATELIER_DIRECTORY/activate" "$ATELIER_R_ENVIRONMENT" "$ATELIER_ENVIRONMENT" terminal </dev/null)"
+  eval "$(bash "$ATELIER_DIRECTORY/activate" "$ATELIER_R_ENVIRONMENT" "$ATELIER_ENVIRONMENT" </dev/null)"
 fi
-# `conda activate` puts an environment in the place of the active one in PATH, which is now behind that of the session.
-if [ -n "$ATELIER_ENVIRONMENT" ] && [ "${CONDA_PREFIX:-$ATELIER_ENVIRONMENT}" != "$ATELIER_ENVIRONMENT" ]; then
-  unset CONDA_PREFIX CONDA_DEFAULT_ENV
-  CONDA_SHLVL=0
-fi
+. ./leave-conda.sh
+leave_other_conda "$ATELIER_ENVIRONMENT" terminal
+unset -f leave_other_conda
 if [ -s "$ATELIER_DIRECTORY/notice" ]; then cat "$ATELIER_DIRECTORY/notice"; fi

@@ -5,6 +5,7 @@
 # The caller sets `home` and defines `tell`, which shows a message. environment-values.ts describes the given values.
 # shellcheck disable=SC2154
 . ./find-environment.sh
+. ./leave-conda.sh
 . ./personal-environment.sh
 
 # Returns whether to search for an environment, because the user has chosen no Python.
@@ -75,13 +76,14 @@ lend_pip_module() {
   case ":${PYTHONPATH:-}:" in *":$lent_pip:"*) ;; *) export PYTHONPATH="$lent_pip${PYTHONPATH:+:$PYTHONPATH}" ;; esac
 }
 
-# Activates the conda environment of the chosen R, and `environment` if it is one of conda. $1 is as $3 of activate-conda.sh.
+# Activates the conda environment of the chosen R, and `environment` if it is one of conda. $1 is `terminal` or empty.
 activate_conda() {
-  set -- "$GIVEN_R_ENVIRONMENT" "$environment" "${1:-}"
-  if [ ! -d "$1/conda-meta" ] && [ ! -d "$2/conda-meta" ]; then return 0; fi
-  if command -v bash >/dev/null; then
-    eval "$(bash -c "$GIVEN_ACTIVATE_CONDA" activate "$@" </dev/null)"
-  else
-    tell "The conda environment is not activated, because this server has no bash."
+  if [ -d "$GIVEN_R_ENVIRONMENT/conda-meta" ] || [ -d "$environment/conda-meta" ]; then
+    if command -v bash >/dev/null; then
+      eval "$(bash -c "$GIVEN_ACTIVATE_CONDA" activate "$GIVEN_R_ENVIRONMENT" "$environment" </dev/null)"
+    else
+      tell "The conda environment is not activated, because this server has no bash."
+    fi
   fi
+  leave_other_conda "$environment" "${1:-}"
 }

@@ -43,6 +43,7 @@ become_early_kernel() {
   if [ -z "$environment" ] || [ -d "$environment/conda-meta" ] || [ -n "$GIVEN_R_ENVIRONMENT" ]; then exit 1; fi
   has_kernel "$environment" || exit 1
   switch_environment
+  leave_other_conda "$environment"
   if [ "$ATELIER_KERNEL_STEP" = compare ]; then
     printf '%s\0' "$environment/bin/python3"
     become cat /proc/self/environ

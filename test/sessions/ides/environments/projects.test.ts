@@ -118,6 +118,14 @@ t.test('VIRTUAL_ENV names only an environment that the user has activated', asyn
   t.equal(await run(folder, show, mine), 'none\n', 'uv would install into the wrong environment')
 })
 
+t.test('CONDA_PREFIX names only the environment that runs', async (t) => {
+  const { folder } = makeProject('conda')
+  const login = { CONDA_PREFIX: makeEnvironment(`${home}/geo`) }
+  t.equal(await run(folder, 'echo $CONDA_PREFIX', login), `${home}/geo\n`)
+  makeEnvironment(`${folder}/.venv`)
+  t.equal(await run(folder, 'echo $CONDA_PREFIX', login), '\n')
+})
+
 t.test('a project keeps the commands of the personal environment, behind its own', async (t) => {
   const { folder } = makeProject('commands')
   const own = makeEnvironment(`${folder}/.venv`)

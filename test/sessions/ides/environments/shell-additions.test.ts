@@ -60,7 +60,7 @@ t.test('a session in a project', async (t) => {
     const kernel = await openKernel(running, 'python3', 'thesis')
     await kernel.run(`open("../kernel", "w").write(open("/proc/self/environ").read())`)
     kernel.close()
-    const namesIn = (file: string) =>
+    const namesIn = (file: string): readonly string[] =>
       readFileSync(join(home, file), 'utf8').match(/(?<=^|\0)[^=\0]+/g) ?? []
     for (const file of ['terminal', 'kernel']) {
       const names = namesIn(file).filter((name) => !NOT_OURS.test(name) && !isListed(name))
@@ -117,7 +117,7 @@ t.test(
       [
         {
           r: chosen('r', `${prefix}/bin/R`),
-          python: { ...chosen('python', '/usr/bin/python3'), source: 'path' },
+          python: { ...chosen('python', '/venv/bin/python3'), source: 'venv', prefix: '/venv' },
         },
         'none',
       ],
