@@ -71,12 +71,14 @@ find_hatch_environment() {
 # Sets `project_id` as Poetry and Hatch do: to the first six bytes of the SHA-256 of the real path of $1, in base64url.
 find_project_id() {
   if [ -n "$project_id" ]; then return 0; fi
-  project_id=$(
-    cd -P -- "$1" && digest=$(printf %s "$PWD" | sha256sum) || exit
-    number=$((0x${digest%"${digest#????????????}"}))
-    # shellcheck disable=SC2046 # The words are numbers.
-    printf %b "$(printf '\\0%o' $(for bits in 40 32 24 16 8 0; do echo $((number >> bits & 255)); done))" | base64 | tr +/ -_
-  )
+  digest=$(cd -P -- "$1" && printf %s "$PWD" | sha256sum) || return 1
+  number=$((0x${digest%"${digest#????????????}"}))
+  # Without further programs, because each takes a millisecond of a kernel's start.
+  for bits in 42 36 30 24 18 12 6 0; do
+    set -- A B C D E F G H I J K L M N O P Q R S T U V W X Y Z a b c d e f g h i j k l m n o p q r s t u v w x y z 0 1 2 3 4 5 6 7 8 9 - _
+    shift $((number >> bits & 63))
+    project_id=$project_id$1
+  done
 }
 
 # Sets `line` to the first line of the file $1, or to an empty text.

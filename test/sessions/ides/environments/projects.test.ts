@@ -25,11 +25,13 @@ function makeEnvironment(path: string): string {
   return path
 }
 
-/** Creates a project, and returns its folder and the hash by which Poetry and Hatch know it. */
+/** Returns the hash by which Poetry and Hatch know a project. */
+const idOf = (folder: string) => createHash('sha256').update(folder).digest('base64url').slice(0, 8)
+
 function makeProject(name: string, file = 'pyproject.toml') {
   const folder = join(home, name)
   put(join(folder, file))
-  return { folder, id: createHash('sha256').update(folder).digest('base64url').slice(0, 8) }
+  return { folder, id: idOf(folder) }
 }
 
 function run(folder: string, script: string, environment: Record<string, string> = {}) {
@@ -43,8 +45,11 @@ async function environmentOf(folder: string, variables?: Record<string, string>)
 const personal = await environmentOf(join(home, 'plain'))
 
 t.test("a job finds Poetry's environment for its project, and for no other", async (t) => {
-  // The hash of a random folder may contain any of the 64 letters.
-  for (const name of ['a', 'b c', 'ü', '[d]*']) {
+  const numbers = Array.from({ length: 1000 }, (_, at) => String(at))
+  const rare = ['-', '_'].map((letter) =>
+    numbers.find((at) => idOf(join(home, letter + at)).includes(letter)),
+  )
+  for (const name of ['b c', 'ü', '[d]*', `-${rare[0]}`, `_${rare[1]}`]) {
     const { folder, id } = makeProject(name)
     t.equal(await environmentOf(folder), personal, 'before it exists')
     const environment = makeEnvironment(`${POETRY}/some-name-${id}-py3.11`)
