@@ -16,7 +16,7 @@ export function automaticLabel(
   { folder, isElsewhere, isRstudio }: VersionPlace,
 ): string {
   const title = language === 'r' ? 'R' : 'Python'
-  if (isElsewhere) return `Automatic: the ${title} of the cluster or image`
+  if (isElsewhere) return `The ${title} of the cluster or image`
   if (!versions.some(({ automaticIn }) => automaticIn !== undefined)) return 'Automatic'
   const version = foldersAbove(folder)
     .map((each) =>
@@ -24,9 +24,9 @@ export function automaticLabel(
     )
     .find((one) => one !== undefined)
   if (isRstudio && (version === undefined || version.rstudioProblem !== undefined)) {
-    return 'Automatic: the R that RStudio was installed with'
+    return 'The R that RStudio was installed with'
   }
-  return `Automatic: ${version?.label ?? `no ${title} in PATH`}`
+  return version === undefined ? `No ${title} in PATH` : `${version.label}, automatic`
 }
 
 /** Returns a folder and those above it, the nearest first. */

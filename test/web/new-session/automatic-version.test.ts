@@ -25,18 +25,18 @@ t.test('the automatic choice names the Python of the nearest project', async (t)
     ['/h/thesis-2', 'home'],
     ['/srv', 'personal'],
   ] as const) {
-    t.equal(automaticLabel('python', PYTHONS, { folder }), `Automatic: ${name}`, folder)
+    t.equal(automaticLabel('python', PYTHONS, { folder }), `${name}, automatic`, folder)
   }
 })
 
 t.test('the automatic choice names no version that would not run', async (t) => {
   const tooNew = [{ ...version('R 4.6', '/'), rstudioProblem: 'it needs 4.4' }]
-  t.equal(automaticLabel('r', tooNew, { folder: '' }), 'Automatic: R 4.6')
+  t.equal(automaticLabel('r', tooNew, { folder: '' }), 'R 4.6, automatic')
   t.match(
     automaticLabel('r', tooNew, { folder: '', isRstudio: true }),
     'RStudio was installed with',
   )
   t.match(automaticLabel('r', tooNew, { folder: '', isElsewhere: true }), 'cluster or image')
-  t.match(automaticLabel('r', [...PYTHONS, version('R 4.4')], { folder: '' }), 'no R in PATH')
+  t.match(automaticLabel('r', [...PYTHONS, version('R 4.4')], { folder: '' }), 'No R in PATH')
   t.equal(automaticLabel('r', [version('R 4.4')], { folder: '' }), 'Automatic', 'an older node')
 })
