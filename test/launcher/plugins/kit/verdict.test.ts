@@ -4,9 +4,10 @@ import { folderState } from '../../../../src/launcher/plugins/kit/batch/folder-s
 import {
   batchRecord,
   isSameJob,
+  LOST,
   newBatchRecord,
 } from '../../../../src/launcher/plugins/kit/batch/record.ts'
-import { verdictOf } from '../../../../src/launcher/plugins/kit/batch/verdict.ts'
+import { needsFolder, verdictOf } from '../../../../src/launcher/plugins/kit/batch/verdict.ts'
 import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 
 const ACCOUNT = { name: 'ada', uid: 1000, gid: 1000, home: '/home/ada', shell: '/bin/sh' }
@@ -14,18 +15,25 @@ const NEW = newBatchRecord({ id: 'a', folder: '/f' }, submittedJob.parse({}), AC
 const JOB = { ...NEW, batchId: '7', attempt: 'one' }
 const RUN = 'run-7.n1.example.42'
 
-/** Returns the verdict in a few words. Without `names`, the folder does not respond. */
-function verdict(
-  listed: Partial<ListedJob> | undefined,
-  names: readonly string[] | undefined,
-  { code = '', losesJobs = true, isAccountingLate = false } = {},
-): string {
-  const findings = {
-    listed: listed && { id: '7', owner: 1000, status: undefined, ...listed },
-    folder: names && folderState(names, code),
-    isAccountingLate,
-  }
-  const found = verdictOf(JOB, findings, { name: 'Grid', losesJobs })
+type Listed = Partial<ListedJob> | undefined
+type Names = readonly string[] | undefined
+
+const whole = (listed: Listed) => listed && { id: '7', owner: 1000, status: undefined, ...listed }
+
+/** Returns the verdict on a job whose folder has these names. Without `names`, the folder does not respond. */
+function decide(
+  listed: Listed,
+  names: Names,
+  { code = '', losesJobs = true, isAccountingLate = false, job = {} } = {},
+) {
+  const folder = names && folderState(names, code)
+  const findings = { listed: whole(listed), folder, isAccountingLate }
+  return verdictOf({ ...JOB, ...job }, findings, { name: 'Grid', losesJobs })
+}
+
+/** Returns the verdict in a few words. */
+function verdict(...given: Parameters<typeof decide>): string {
+  const found = decide(...given)
   const facts = 'state' in found ? [found.state.status, found.state.exitCode] : []
   const more = ['batchId' in found && found.batchId, 'after' in found && found.after > 0 && 'later']
   return [found.do, ...facts, ...more].filter((word) => word || word === 0).join(' ')
@@ -91,4 +99,75 @@ t.test('a record of release b05062c4 keeps its id', async (t) => {
 t.test('a program that exits at its time limit does not count as finished', async (t) => {
   const cleaningUp = { status: 'Running', statusCode: 'TimeLimit' } as const
   t.equal(verdict(cleaningUp, [RUN], { code: '0' }), 'change Running')
+})
+
+t.test('the folder is read only if it may know more than the batch system', async (t) => {
+  const needs = (status: 'Pending' | 'Running', listed: Listed) =>
+    needsFolder({ ...JOB, status }, whole(listed))
+  t.equal(needs('Running', undefined), true)
+  t.equal(needs('Running', { status: 'Pending' }), true, 'the controller has forgotten its start')
+  t.equal(needs('Running', { status: 'Canceled' }), true)
+  t.equal(needs('Pending', { status: 'Pending' }), false)
+  t.equal(needs('Running', { status: 'Running' }), false)
+  t.equal(needs('Running', { status: undefined }), false)
+})
+
+t.test('without its folder, a job has the state in the list, if that is known', async (t) => {
+  t.equal(verdict({ status: 'Finished', exitCode: 3 }, undefined), 'change Finished 3')
+  t.equal(verdict({ status: 'Failed', exitCode: 125 }, undefined), 'change Failed 125')
+  t.strictSame(decide({ status: undefined }, undefined), { do: 'nothing' })
+})
+
+t.test('a job has the host in the list, or else that in its folder', async (t) => {
+  const ended = { status: 'Finished', exitCode: 0, host: 'n2' } as const
+  t.match(decide(ended, [RUN]), { state: { host: 'n2' } })
+  t.match(decide(ended, [RUN], { code: '3' }), { state: { exitCode: 3, host: 'n2' } })
+  t.match(decide(undefined, [RUN]), { state: { host: 'n1.example' } })
+})
+
+t.test('a job counts as killed only if a kill was requested and has ended it', async (t) => {
+  const job = { killRequested: true }
+  t.equal(verdict(undefined, [RUN], { code: '137', job }), 'change Killed 137')
+  t.equal(verdict(undefined, [RUN], { code: '0', job }), 'change Finished 0')
+  t.equal(verdict(undefined, [RUN], { code: '137' }), 'change Finished 137')
+})
+
+t.test('the exit code in the folder counts before the batch system knows the end', async (t) => {
+  for (const listed of [{ status: 'Running' }, { status: undefined }] as const) {
+    t.equal(verdict(listed, [RUN], { code: '128' }), 'change Finished 128')
+    t.equal(verdict(listed, [RUN], { code: '129' }), 'conclude Finished 129 later')
+  }
+  const removed = { status: 'Killed', interruption: 'removal', statusCode: 'TimeLimit' } as const
+  t.equal(verdict(removed, [RUN], { code: '128' }), 'change Finished 128')
+  const same = { status: 'Finished', exitCode: 3, message: 'It says so.' } as const
+  t.match(decide(same, [RUN], { code: '3' }), { state: { message: 'It says so.' } })
+})
+
+t.test('a job that ended without its permit says why', async (t) => {
+  const withoutPermit = { status: 'Finished', exitCode: 125 } as const
+  const failed = (message: RegExp) => ({ do: 'change', state: { status: 'Failed', message } })
+  t.match(decide(withoutPermit, [RUN]), failed(/^Grid does not list the job any more/))
+  t.match(decide(withoutPermit, ['permit-one']), failed(/because its node cannot write/))
+  t.match(decide({ ...withoutPermit, host: 'n2' }, ['permit-one']), failed(/because n2 cannot/))
+})
+
+t.test('a job that was removed before it began is not submitted again', async (t) => {
+  t.equal(
+    verdict({ status: 'Canceled', interruption: 'removal' }, ['permit-one']),
+    'change Canceled',
+  )
+  t.match(decide(undefined, ['permit-one'], { losesJobs: false }), {
+    state: { message: 'The job was removed from Grid before it began.' },
+  })
+  const job = { batchId: LOST }
+  t.equal(
+    verdict(undefined, ['permit-one'], { losesJobs: false, job }),
+    'resubmit',
+    'a lost one is',
+  )
+})
+
+t.test('a record keeps its attempt if the job that it follows has begun', async (t) => {
+  t.strictSame(decide(undefined, ['run-8.n1.42']), { do: 'follow', batchId: '8', attempt: 'one' })
+  t.match(decide(undefined, ['permit-two', 'queued-two.8']), { attempt: 'two' })
 })
