@@ -1,32 +1,57 @@
 """Which runs are kept, and when."""
-from scene import NOTEBOOK, Page, Scene
-
-UNCHANGED = [("first()", ""), ("second()", "")]
+from extension import runs
+from page import Page
+from scene import NOTEBOOK, UNCHANGED, Scene
 
 
 class KeptRuns(Scene):
     def test_output_after_the_tab_has_closed_is_written(self):
         run = self.page.run("b")
         self.print(run, "early ")
-        self.page.confirm()
+        self.page.ask()
         self.page.close()
         self.finish(run, "late")
         self.wait()
         self.assertEqual(self.shown(), [("first()", ""), ("second()", "early late")])
         self.assertEqual(self.files(), [NOTEBOOK])
 
-    def test_output_that_the_page_has_confirmed_is_not_written(self):
+    def test_only_the_page_saves_as_long_as_it_asks(self):
         self.finish(self.page.run("a"), "seen")
-        self.page.confirm()
+        for _ in range(5):
+            self.assertTrue(self.page.ask()["isUnsaved"])
+            self.wait(9)
+        self.assertEqual(self.shown(), UNCHANGED)
+
+    def test_output_that_the_page_has_seen_but_not_saved_is_written_when_it_sleeps(self):
+        self.finish(self.page.run("a"), "seen")
+        self.page.ask()
+        self.wait(11)
+        self.assertEqual(self.shown()[0], ("first()", "seen"))
+
+    def test_output_that_was_cleared_before_a_save_does_not_come_back(self):
+        self.finish(self.page.run("a"), "seen")
+        self.page.ask()
+        self.page.texts.clear()
+        self.page.save_as(NOTEBOOK)
+        self.assertFalse(self.page.ask()["isUnsaved"])
         self.page.close()
         self.wait(100)
         self.keeper.write_all()
         self.assertEqual(self.shown(), UNCHANGED)
 
+    def test_a_save_does_not_contain_what_ended_after_the_last_news(self):
+        request = self.page.run("a")
+        self.page.ask()
+        self.finish(request, "late")
+        self.page.save_as(NOTEBOOK)
+        self.page.close()
+        self.assertEqual(self.shown()[0], ("first()", "late"))
+
     def test_another_page_cannot_confirm_output(self):
         self.finish(self.page.run("a"), "unseen")
-        Page(self).confirm()
-        self.wait(11)
+        self.wait(9)
+        Page(self.server).ask()
+        self.wait(2)
         self.assertEqual(self.shown()[0], ("first()", "unseen"))
 
     def test_a_connected_page_has_ten_seconds_to_confirm(self):
@@ -44,16 +69,16 @@ class KeptRuns(Scene):
 
     def test_earlier_cells_of_the_same_page_are_written_too(self):
         self.finish(self.page.run("a"), "one")
-        self.page.confirm()
+        self.page.ask()
         self.finish(self.page.run("b"), "two")
         self.page.close()
         self.wait()
         self.assertEqual(self.shown(), [("first()", "one"), ("second()", "two")])
 
-    def test_confirmed_cells_of_other_pages_are_not_written(self):
-        other = Page(self)
-        self.finish(other.run("a"), "discarded")
-        other.confirm()
+    def test_cells_of_a_page_that_is_still_open_are_not_written(self):
+        other = Page(self.server)
+        self.finish(other.run("a"), "undecided")
+        other.ask()
         self.finish(self.page.run("b"), "two")
         self.page.close()
         self.wait()
@@ -68,19 +93,27 @@ class KeptRuns(Scene):
 
     def test_a_running_cell_is_written_at_once_then_every_30_seconds_and_at_its_end(self):
         run = self.page.run("a")
+        self.print(run, "1")
         self.page.close()
-        for text, seconds, expected in [("1", 1, "1"), ("2", 29, "1"), ("3", 2, "123")]:
+        for text, seconds, expected in [("2", 29, "1"), ("3", 2, "123")]:
             self.print(run, text)
             self.wait(seconds)
-            self.assertEqual(self.shown()[0][1], expected)
+            self.assertEqual(self.shown()[0][1], expected + runs.UNFINISHED)
         self.finish(run, "4")
         self.wait()
         self.assertEqual(self.shown()[0][1], "1234")
 
-    def test_a_stopping_server_writes_unconfirmed_output_at_once(self):
+    def test_a_stopping_server_writes_at_once_and_marks_the_cell_that_it_cuts_off(self):
         self.print(self.page.run("a"), "so far")
         self.keeper.write_all()
-        self.assertEqual(self.shown()[0], ("first()", "so far"))
+        self.assertRegex(self.shown()[0][1], "^so far\nThe kernel or its session was stopped")
+
+    def test_a_cell_that_ends_by_the_interrupt_of_a_stop_is_marked(self):
+        request = self.page.run("a")
+        self.kernel.shutting_down = True
+        self.finish(request, "so far")
+        self.keeper.write_all()
+        self.assertRegex(self.shown()[0][1], "^so far\nThe kernel or its session was stopped")
 
     def test_output_does_not_come_back_after_a_restart_of_the_kernel(self):
         self.print(self.page.run("a"), "cleared")
@@ -100,16 +133,16 @@ class KeptRuns(Scene):
 
     def test_a_cell_ends_if_the_kernel_skips_it(self):
         run = self.page.run("a")
-        self.assertEqual(self.page.confirm()["running"], [run])
+        self.assertEqual(self.page.ask()["running"], [run])
         self.page.receive(run, "execute_reply", status="aborted")
-        self.assertEqual(self.page.confirm()["running"], [])
+        self.assertEqual(self.page.ask()["running"], [])
 
     def test_a_cell_can_update_the_display_of_another(self):
         first, second = self.page.run("a"), self.page.run("b")
-        self.page.close()
         for run, kind, text in [(first, "display_data", "old"), (second, "update_display_data", "new")]:
             self.publish(run, kind, data={"text/plain": text}, transient={"display_id": "d"})
-        self.wait()
+            self.publish(run, "status", execution_state="idle")
+        self.page.close()
         self.assertEqual(self.shown(), [("first()", "new"), ("second()", "")])
 
     def test_the_cell_gets_the_output_of_a_widget_only_without_its_page(self):
@@ -138,10 +171,10 @@ class Prompts(Scene):
     def test_a_password_is_written_to_no_file(self):
         self.answer("s3cret", prompt="Password:", password=True)
         self.assertEqual(self.shown()[0][1], "Password: ········\ndone")
-        self.assertEqual([path for path in self.folder.rglob("*") if path.is_file() and b"s3cret" in path.read_bytes()], [])
+        self.assertEqual([path for path in self.home.rglob("*") if path.is_file() and b"s3cret" in path.read_bytes()], [])
 
     def test_a_new_page_learns_of_an_open_prompt(self):
         self.page.receive(self.page.run("a"), "input_request", prompt="Name:")
         self.page.close()
-        [run] = Page(self).confirm()["runs"]
+        [run] = Page(self.server).ask()["runs"]
         self.assertEqual(run["prompt"]["content"], {"prompt": "Name:"})

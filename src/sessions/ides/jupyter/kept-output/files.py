@@ -9,6 +9,7 @@ import time
 from contextlib import suppress
 
 import nbformat
+from jupyter_server.services.contents.fileio import path_to_intermediate
 
 RECEIPT_DAYS = 30
 
@@ -18,10 +19,14 @@ class Files:
         self._contents = contents
         self._receipts = os.path.expanduser("~/.local/share/atelier/jupyter/kept-output")
 
+    # Paths are relative to Jupyter's top folder. Only a copy outside that folder has an absolute path.
+    def _os_path(self, path: str) -> str:
+        return path if os.path.isabs(path) else self._contents._get_os_path(path)
+
     # Returns the bytes of a file and the hash by which pages know this version, or two times None.
     def read(self, path: str) -> tuple[bytes | None, str | None]:
         try:
-            with open(self._contents._get_os_path(path), "rb") as file:
+            with open(self._os_path(path), "rb") as file:
                 data = file.read()
         except OSError:
             return None, None
@@ -33,13 +38,13 @@ class Files:
         return notebook
 
     def is_writable(self, path: str) -> bool:
-        return os.access(self._contents._get_os_path(path), os.W_OK)
+        return os.access(self._os_path(path), os.W_OK)
 
     # Saves as Jupyter does, with the user's hooks and signature. Returns the hash, or None if the file's hash is not
     # `expected` any more.
     def write(self, path: str, notebook: dict, expected: str | None) -> str | None:
         contents = self._contents
-        os_path = contents._get_os_path(path)
+        os_path = self._os_path(path)
         model = {"type": "notebook", "path": path, "content": notebook}
         contents.run_pre_save_hooks(model=model, path=path)
         signed = nbformat.from_dict(model["content"])
@@ -47,22 +52,36 @@ class Files:
         data = (nbformat.writes(signed, version=nbformat.NO_CONVERT) + "\n").encode(errors="replace")
         if self.read(path)[1] != expected:
             return None
-        with contents.atomic_writing(os_path, text=False) as file:
-            file.write(data)
-            # On a full disk, Jupyter restores the old file only if the error comes inside this block.
-            file.flush()
-            os.fsync(file.fileno())
+        try:
+            # On a full disk, Jupyter restores the old file only if the error comes inside this block, and if its own file
+            # object has nothing left to write.
+            with contents.atomic_writing(os_path, text=False) as target, open(target.fileno(), "wb", closefd=False) as file:
+                file.write(data)
+                file.flush()
+                os.fsync(file.fileno())
+        except Exception as error:
+            # Jupyter leaves the part of a new file, or of its backup, that had room.
+            with suppress(OSError):
+                if expected is None:
+                    os.remove(os_path)
+                elif self.read(path)[1] == expected:
+                    os.remove(path_to_intermediate(os_path))
+            # Jupyter also tries to restore the backup of a new file.
+            raise (error.__context__ or error) from None
         with suppress(Exception):
             contents.run_post_save_hooks(model=model, os_path=os_path)
         return hashlib.new(contents.hash_algorithm, data).hexdigest()
 
-    # Returns a free path beside a notebook, or in the top folder if its own folder is gone or closed.
-    def path_of_copy(self, path: str) -> str:
+    # Returns free paths for a copy: beside its notebook, in the top folder, and in the home directory.
+    def paths_of_copy(self, path: str) -> list[str]:
         stem = os.path.splitext(path)[0]
-        if not self.is_writable(os.path.dirname(path)):
-            stem = os.path.basename(stem)
+        name = os.path.basename(stem)
+        stems = dict.fromkeys([stem, name, os.path.join(os.path.expanduser("~"), name)])
+        return [self._free_path(each) for each in stems]
+
+    def _free_path(self, stem: str) -> str:
         paths = (f"{stem}-output{number if number > 1 else ''}.ipynb" for number in itertools.count(1))
-        return next(each for each in paths if not os.path.lexists(self._contents._get_os_path(each)))
+        return next(each for each in paths if not os.path.lexists(self._os_path(each)))
 
     # A receipt says from which versions a file was made, and by which runs. A page that slept while its session was
     # stopped needs it to tell these changes from those of other programs.

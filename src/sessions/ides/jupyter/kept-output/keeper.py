@@ -1,8 +1,9 @@
 # The extension of Jupyter Server that keeps the output of cells while no page receives it.
 #
-# page.js marks the cells that it runs, and confirms their output every second. The server records all their output. It
-# writes the file only for output that the page has not confirmed, and only if the file is still the version that a page
-# loaded or saved. Otherwise the output goes into a copy. Pages ask for what they have missed, also before they save.
+# page.js marks the cells that it runs, and the server records all their output. The page asks every second until it has
+# saved them. If it leaves or falls silent before, the server writes them: into the file if that is still the version that
+# a page loaded or saved, and else into a copy. Runs that the user discards go only into the copy, and their code is taken
+# out of the file again. Pages ask for what they have missed, also before they save.
 from __future__ import annotations
 
 import atexit
@@ -28,6 +29,9 @@ class Keeper:
         self.notebooks: dict[str, Notebook] = {}
         self._server = server
         self._watches: dict[str, KernelWatch] = {}
+        # The notebooks that pages are saving, and the pages whose work was discarded.
+        self._saves: dict[str, dict] = {}
+        self._discarded: set[str] = set()
         self._is_writing = False
         self._timer = ioloop.PeriodicCallback(self._tick, 500)
 
@@ -64,18 +68,58 @@ class Keeper:
             index=mark["index"],
             source=mark["source"],
         )
-        notebook = self.notebooks.setdefault(mark["path"], Notebook(mark["path"], self.files))
-        notebook.start(run, mark["hash"], metadata.get("deletedCells") or [])
+        notebook = self._notebook(mark["path"])
+        notebook.start(run, mark["hash"])
         watch.start(run)
+        # After a network outage, the WebSocket can be later than the page's last request.
+        if run.page in self._discarded:
+            notebook.discard(run.page, 0)
+
+    def _notebook(self, path: str) -> Notebook:
+        return self.notebooks.setdefault(path, Notebook(path, self.files))
+
+    # Answers a page. `reason` says why it asks, and `withdrawn` has its runs whose cells are deleted or cleared.
+    def answer(self, path: str, page: str, file_hash: str, since: int, reason: str, withdrawn: list[str]) -> dict:
+        notebook = self.notebooks.get(path) or Notebook(path, self.files)
+        notebook.withdraw(withdrawn, since)
+        if reason == "discard":
+            self._discarded.add(page)
+            notebook.discard(page, since)
+        elif reason == "leave":
+            notebook.leave(page)
+        if reason in ("discard", "leave"):
+            # The page may load the file next.
+            self._write(notebook, Notebook.write_if_due)
+            return {}
+        news = notebook.news(page, file_hash, since, reason == "save")
+        if news["hash"] is None and reason != "routine":
+            earlier = news_from_receipt(self.files, path, file_hash)
+            news["hash"] = earlier.get("hash")
+            listed = {run["id"] for run in earlier.get("runs", [])}
+            news["runs"] = earlier.get("runs", []) + [run for run in news["runs"] if run["id"] not in listed]
+        return news
 
     def before_save(self, model: dict, path: str, **_) -> None:
-        if not self._is_writing and path in self.notebooks and model.get("type") == "notebook":
-            self.notebooks[path].before_save(model["content"]["cells"])
+        if self._is_writing:
+            return
+        self._saves.pop(path, None)
+        if path in self.notebooks:
+            self.notebooks[path].before_save()
+        if "atelier" in model and model["atelier"]["path"] in self.notebooks:
+            self._saves[path] = model
 
     def after_save(self, model: dict, **_) -> None:
-        notebook = self.notebooks.get(model["path"])
-        if notebook and not self._is_writing:
-            notebook.after_save()
+        if self._is_writing:
+            return
+        path = model["path"]
+        saved = self._saves.pop(path, None)
+        if saved:
+            mark = saved["atelier"]
+            if mark["path"] != path:
+                self._notebook(mark["path"]).hand_over(self._notebook(path), mark["page"], mark["shown"])
+            self._notebook(path).after_save(saved["content"]["cells"], mark["shown"], mark["since"])
+        elif path in self.notebooks:
+            self.notebooks[path].after_save([], {}, 0)
 
     async def on_file_event(self, logger, schema_id: str, data: dict) -> None:
         if data["action"] == "rename":
@@ -86,8 +130,10 @@ class Keeper:
                 self.notebooks[notebook.path] = notebook
 
     def write_all(self) -> None:
+        for watch in self._watches.values():
+            watch.cut_off()
         for notebook in self.notebooks.values():
-            if notebook.unkept_runs():
+            if notebook.unkept_runs() or notebook.must_undo():
                 self._write(notebook, lambda each: each.write(each.unkept_runs()))
 
     def _tick(self) -> None:
@@ -95,7 +141,7 @@ class Keeper:
             self.check(kernel)
         for path, notebook in list(self.notebooks.items()):
             self._write(notebook, Notebook.write_if_due)
-            if not notebook.unkept_runs() and not any(run.kernel in self._watches for run in notebook.runs.values()):
+            if not notebook.is_needed(self._watches):
                 del self.notebooks[path]
         if not self._watches and not self.notebooks:
             self._timer.stop()
@@ -121,15 +167,9 @@ class NewsHandler(APIHandler):
     @web.authenticated
     @authorized
     def get(self) -> None:
-        path, file_hash = self.get_argument("path", strip=False), self.get_argument("hash")
-        reason = self.get_argument("reason")
-        notebook = self.keeper.notebooks.get(path) or Notebook(path, self.keeper.files)
-        news = notebook.news(self.get_argument("page"), file_hash, self.since(), reason == "save")
-        if news["hash"] is None and reason != "routine":
-            earlier = news_from_receipt(self.keeper.files, path, file_hash)
-            news["hash"] = earlier.get("hash")
-            listed = {run["id"] for run in earlier.get("runs", [])}
-            news["runs"] = earlier.get("runs", []) + [run for run in news["runs"] if run["id"] not in listed]
+        path, withdrawn = self.get_argument("path", strip=False), self.get_argument("withdrawn", "").split()
+        page, file_hash, reason = (self.get_argument(name) for name in ("page", "hash", "reason"))
+        news = self.keeper.answer(path, page, file_hash, self.since(), reason, withdrawn)
         self.finish(json.dumps(news))
 
     def since(self) -> int:
@@ -152,6 +192,14 @@ class OutputsHandler(NewsHandler):
         self.finish(json.dumps(pieces))
 
 
+# Tells the node whether the session has output that it cannot write.
+class StuckHandler(NewsHandler):
+    @web.authenticated
+    @authorized
+    def get(self) -> None:
+        self.finish(json.dumps(any(notebook.is_stuck() for notebook in self.keeper.notebooks.values())))
+
+
 def _load_jupyter_server_extension(server) -> None:
     settings, contents = server.web_app.settings, server.contents_manager
     base = settings["kernel_websocket_connection_class"]
@@ -167,5 +215,5 @@ def _load_jupyter_server_extension(server) -> None:
     server.event_logger.add_listener(schema_id=contents.event_schema_id, listener=keeper.on_file_event)
     atexit.register(keeper.write_all)
     api = url_path_join(server.base_url, "api/atelier")
-    handlers = [(f"{api}/runs", NewsHandler, {"keeper": keeper}), (f"{api}/outputs", OutputsHandler, {"keeper": keeper})]
-    server.web_app.add_handlers(".*$", handlers)
+    handlers = {"runs": NewsHandler, "outputs": OutputsHandler, "stuck": StuckHandler}
+    server.web_app.add_handlers(".*$", [(f"{api}/{name}", handler, {"keeper": keeper}) for name, handler in handlers.items()])

@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { programText, shellWords } from '../../../../system/program-text.ts'
+import type { Probe } from '../../ide.ts'
 
 const PACKAGE = 'atelier_output'
-const MODULES = ['connection', 'files', 'keeper', 'kernels', 'notebooks', 'outputs', 'runs']
+const MODULES = ['connection', 'copies', 'edits', 'files', 'keeper', 'kernels', 'notebooks', 'outputs', 'runs']
 const EXTENSION = 'atelier-output'
 
 const python = (name: string) => programText(new URL(`${name}.py`, import.meta.url))
@@ -35,4 +36,9 @@ const FILES: Readonly<Record<string, string>> = {
 export const KEPT_OUTPUT_ENVIRONMENT = {
   ATELIER_OUTPUT_FOLDERS: shellWords([...new Set(Object.keys(FILES).map((path) => dirname(path)))]),
   ATELIER_OUTPUT_FILES: shellWords(Object.entries(FILES).flat()),
+}
+
+/** Returns whether Jupyter holds output that no file can take. A Jupyter without the extension holds none. */
+export async function hasUnsavedOutput(probe: Probe, prefix: string, signal: AbortSignal) {
+  return (await probe(`${prefix}/api/atelier/stuck`, signal)).body === 'true'
 }

@@ -8,6 +8,7 @@ from .runs import Run
 
 OUTPUTS = ("stream", "display_data", "execute_result", "error", "clear_output")
 DIED = "\nThe kernel died while this cell was running. It may have run out of memory.\n"
+STOPPED = "\nThe kernel or its session was stopped while this cell was running.\n"
 
 
 # Returns the header and the parent's header of a signed message from ZeroMQ, and its content as JSON text.
@@ -77,9 +78,9 @@ class KernelWatch:
         if self._iopub is None or process != self._process:
             for run in self._runs.values():
                 # The user has restarted the kernel, perhaps to clear all output, which must then not come back.
-                if not self._has_died and (run.is_running or not run.is_orphan):
+                if not self._has_died and run.is_running:
                     run.end()
-                    run.seen = run.version
+                    run.seen = run.settled = run.version
             self.close()
             self._process, self._has_died = process, False
             self._iopub = self.manager.connect_iopub()
@@ -89,9 +90,12 @@ class KernelWatch:
                 for each in self.held.pop(client).values():
                     each.stream.close()
 
-    def close(self) -> None:
+    def cut_off(self) -> None:
         for run in self._runs.values():
-            run.end()
+            run.cut_off(STOPPED)
+
+    def close(self) -> None:
+        self.cut_off()
         self._captures.clear()
         if self._iopub is not None:
             self._iopub.close()
@@ -100,9 +104,7 @@ class KernelWatch:
         self._has_died = True
         self._iopub.flush()
         for run in self._runs.values():
-            if run.is_running and run.count is not None:
-                run.add("stream", {"name": "stderr", "text": DIED})
-            run.end()
+            run.cut_off(DIED)
 
     # Reads a message that the kernel has sent to one client.
     def on_reply(self, parts: list[bytes]) -> None:
@@ -143,6 +145,9 @@ class KernelWatch:
             run.count = content.get("execution_count")
             run.change()
         elif kind == "status" and content["execution_state"] == "idle":
+            # Jupyter interrupts a kernel before it stops it.
+            if self.manager.shutting_down:
+                run.cut_off(STOPPED)
             run.end()
         elif kind in OUTPUTS:
             widget = next((key for key, request in reversed(self._captures.items()) if request == run.id), None)

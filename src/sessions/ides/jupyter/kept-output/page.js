@@ -4,6 +4,8 @@
 const ASK_EVERY_MS = 1000
 /** A request that started before the laptop slept may never end, and saving waits for it. */
 const TIMEOUT_MS = { runs: 15_000, outputs: 120_000 }
+/** Keeps the URL of a question short. The next question names the rest. */
+const MOST_WITHDRAWN = 50
 const OUTPUT_MESSAGE = /^(stream|(update_)?display_data|execute_result|error|clear_output)$/
 
 /** Keeps one open notebook up to date with the runs that the server has recorded. */
@@ -40,7 +42,21 @@ class NotebookRuns {
       // The user may have chosen to load the file instead.
       if (page === this.#page) this.#saved = cells
     }
-    context.revert = () => revert().then(() => this.#onLoad())
+    // The server's hooks get these options, also those of "Save As".
+    const createSaveOptions = context._createSaveOptions.bind(context)
+    context._createSaveOptions = () => ({ ...createSaveOptions(), atelier: this.#markSave() })
+    context.revert = async () => {
+      // The server first takes the page's unsaved code out of the file.
+      await Promise.race([this.#leave('discard'), pause(TIMEOUT_MS.runs)])
+      await revert()
+      this.#onLoad()
+    }
+    const onHide = () => void this.#tell('leave').catch(() => undefined)
+    window.addEventListener('pagehide', onHide)
+    context.disposed.connect(() => {
+      window.removeEventListener('pagehide', onHide)
+      void this.#leave(context.model.dirty ? 'discard' : 'leave')
+    })
     this.#markRuns(sessionContext.session?.kernel)
     sessionContext.kernelChanged.connect((_, { newValue }) => {
       this.#markRuns(newValue)
@@ -71,12 +87,52 @@ class NotebookRuns {
   }
 
   #onLoad() {
-    this.#page = Math.random().toString(36).slice(2)
+    this.#page = newName()
     this.#saved = this.#cells()
     this.#own.clear()
     this.#followed.clear()
     this.#since = 0
     this.#ask('return')
+  }
+
+  /** Tells the server that this page will not save its runs. Retries until the server knows it. */
+  async #leave(reason) {
+    const tell = this.#tell.bind(this, reason, this.#page, this.#since)
+    this.#page = newName()
+    for (;;) {
+      try {
+        return await tell()
+      } catch {
+        await pause(4 * ASK_EVERY_MS)
+      }
+    }
+  }
+
+  #tell(reason, page = this.#page, since = this.#since) {
+    const { context, get } = this.#parts
+    return get('runs', { path: context.path, hash: '', page, since, reason }, { keepalive: true })
+  }
+
+  /** Names the runs that a save contains, and whether they have ended. */
+  #markSave() {
+    const runs = [...this.#own.values(), ...this.#followed.values()]
+    const shown = Object.fromEntries(runs.map(({ id, isRunning }) => [id, !isRunning]))
+    return { path: this.#parts.context.path, page: this.#page, since: this.#since, shown }
+  }
+
+  /** Returns the runs of this page whose cells the user has deleted or cleared. */
+  #withdrawnRuns() {
+    const cells = new Map(Array.from(this.#parts.context.model.cells, (cell) => [cell.id, cell]))
+    const withdrawn = []
+    for (const [id, own] of this.#own) {
+      const cell = cells.get(id)
+      const hasEnded = !own.isRunning && !this.#followed.get(id)?.isRunning
+      const hasResult = cell?.type === 'code' && (cell.executionCount || cell.outputs.length > 0)
+      own.hadResult ||= hasEnded && hasResult
+      const isGone = cell?.type !== 'code' || (own.hadResult && !hasResult)
+      if (isGone && !own.isWithdrawn) withdrawn.push(own)
+    }
+    return withdrawn.slice(0, MOST_WITHDRAWN)
   }
 
   /** Adds to each run of a cell what the server needs to find that cell in the file. */
@@ -125,9 +181,9 @@ class NotebookRuns {
       const reason = this.#reason
       this.#reason = undefined
       try {
-        await this.#catchUp(reason)
+        const isUnsaved = await this.#catchUp(reason)
         const runs = [...this.#own.values(), ...this.#followed.values()]
-        if (runs.some(({ isRunning }) => isRunning)) this.#reason ??= 'routine'
+        if (isUnsaved || runs.some(({ isRunning }) => isRunning)) this.#reason ??= 'routine'
       } catch {
         this.#reason = 'return'
         await pause(4 * ASK_EVERY_MS)
@@ -143,13 +199,18 @@ class NotebookRuns {
     return done
   }
 
+  /** Returns true if the server has runs of this page that no file has. It writes them if the page stops asking. */
   async #applyNews(reason) {
     const { context, get, notify } = this.#parts
     const { hash } = context.contentsModel
     const [page, since] = [this.#page, this.#since]
     const own = new Map(this.#own)
-    const news = await get('runs', { path: context.path, hash, page, since, reason })
-    if (news === undefined) return
+    const gone = this.#withdrawnRuns()
+    const withdrawn = gone.map(({ id }) => id).join(' ')
+    const news = await get('runs', { path: context.path, hash, page, since, reason, withdrawn })
+    if (news === undefined) return false
+    for (const run of gone) run.isWithdrawn = true
+    if (news.notice) notify(news.notice)
     let hasAll = true
     for (const run of news.runs) {
       // The answer may be older than the page's last start of this cell.
@@ -157,7 +218,7 @@ class NotebookRuns {
       const has = !isCurrent() || (await this.#apply(run, since === 0, isCurrent))
       if (run.isMissed && !has) hasAll = false
     }
-    if (page !== this.#page) return
+    if (page !== this.#page) return false
     this.#since = news.stamp
     for (const followed of this.#followed.values()) {
       if (!news.running.includes(followed.id)) followed.end(this.#kernel)
@@ -171,13 +232,11 @@ class NotebookRuns {
         if (saved) saved.source = source
       }
     }
-    if (news.copy) {
-      notify(`${context.path} changed while cells ran. Their output is in ${news.copy}.`)
-    }
     // JupyterLab gives up after two minutes without a network.
     if (this.#kernel?.connectionStatus === 'disconnected' && news.running.length > 0) {
       this.#kernel.reconnect().catch(() => undefined)
     }
+    return news.isUnsaved
   }
 
   /** Shows a run if the page lacks some of it. Returns false if the run fits no cell of this page. */
@@ -243,14 +302,19 @@ function nextTask() {
   return new Promise((resolve) => port1.addEventListener('message', resolve))
 }
 
+function newName() {
+  return Math.random().toString(36).slice(2)
+}
+
 function pause(ms) {
   return new Promise((resolve) => setTimeout(resolve, ms))
 }
 
 /** Asks the server. Returns undefined if it does not know the run, or does not keep output at all. */
-async function getFrom({ baseUrl, init }, what, query) {
+async function getFrom({ baseUrl, init }, what, query, options) {
   const url = `${baseUrl}api/atelier/${what}?${new URLSearchParams(query).toString()}`
-  const response = await fetch(url, { ...init, signal: AbortSignal.timeout(TIMEOUT_MS[what]) })
+  const signal = AbortSignal.timeout(TIMEOUT_MS[what])
+  const response = await fetch(url, { ...init, ...options, signal })
   if (response.status === 404) return undefined
   if (!response.ok) throw new Error(`${url} answered ${response.status}.`)
   return response.json()
@@ -258,7 +322,7 @@ async function getFrom({ baseUrl, init }, what, query) {
 
 function activate({ commands, docRegistry, serviceManager }) {
   const notebooks = new WeakMap()
-  const get = (what, query) => getFrom(serviceManager.serverSettings, what, query)
+  const get = (...request) => getFrom(serviceManager.serverSettings, ...request)
   const notify = (message) => {
     const notice = { message, type: 'warning', options: { autoClose: false } }
     void commands.execute('apputils:notify', notice)
@@ -270,7 +334,9 @@ function activate({ commands, docRegistry, serviceManager }) {
         notebooks.set(context, runs)
         void context.ready.then(() => {
           const isFileOfServer = context.path === context.localPath && context.contentsModel.hash
-          if (isFileOfServer && !context.model.collaborative) runs.start()
+          // With other internals, the server could not tell which runs were saved. It then records none.
+          const fits = context._createSaveOptions && context._updateContentsModel
+          if (isFileOfServer && fits && !context.model.collaborative) runs.start()
         })
       }
       const { panels } = notebooks.get(context)

@@ -3,7 +3,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from .outputs import Outputs, stamp
+from .outputs import Outputs, stamp, stream
+
+# A killed session writes nothing more, so each write of a running cell says that it is incomplete.
+UNFINISHED = "\nThis cell was still running when this output was saved.\n"
 
 
 @dataclass(eq=False)
@@ -27,13 +30,17 @@ class Run:
     prompt: dict | None = None
     # The WebSocket that started the run is gone, so its page may lack output.
     is_orphan: bool = False
-    # The file was saved or replaced after the start of the run, so its source is newer than `code`.
+    # The file was saved or replaced after the start of the run, so the run must not change its code.
     is_outdated: bool = False
-    # Stamps: the last change, the last news for pages, the first change that the run's page has not confirmed, and the
-    # versions that the page has confirmed, that need no more writing, and that were written into the notebook itself.
+    # A page has saved the cell after the start of the run.
+    is_saved: bool = False
+    # The run's page was closed or shows another file, so it will not save the run.
+    is_left: bool = False
+    # Stamps: the last change, the last news for pages, the last question of the run's page, and the versions that the
+    # page has confirmed, that need no more writing, and that were written into the notebook itself.
     version: int = field(default_factory=stamp)
     noted: int = field(default_factory=stamp)
-    unseen_since: int = field(default_factory=stamp)
+    heard: int = field(default_factory=stamp)
     seen: int = 0
     settled: int = 0
     written: int = 0
@@ -43,8 +50,9 @@ class Run:
 
     def change(self) -> None:
         now = stamp()
-        if self.version <= self.seen:
-            self.unseen_since = now
+        # The page had no reason to ask until now.
+        if self.version <= min(self.seen, self.settled):
+            self.heard = now
         self.version = self.noted = now
 
     def add(self, kind: str, content: dict, widget: str | None = None) -> None:
@@ -56,6 +64,15 @@ class Run:
             self.is_running, self.prompt = False, None
             self.change()
 
+    # Ends the run, and says why if it had begun.
+    def cut_off(self, text: str) -> None:
+        if self.is_running and self.count is not None:
+            self.add("stream", {"name": "stderr", "text": text})
+        self.end()
+
+    def leave(self) -> None:
+        self.is_left = self.is_orphan = True
+
     # Whether the run has output that only the server has.
     @property
     def is_away(self) -> bool:
@@ -63,6 +80,8 @@ class Run:
 
     def as_cell(self) -> dict:
         outputs = self.outputs.joined()
+        if self.is_running and self.count is not None:
+            outputs.append(stream("stderr", UNFINISHED))
         return {"cell_type": "code", "source": self.code, "metadata": {"trusted": True}, "outputs": outputs, "execution_count": self.count}
 
 
