@@ -10,7 +10,7 @@ import type {
   Probe,
 } from '../ide.ts'
 import { jupyterScript, SERVER_MODULES } from './jupyter-script.ts'
-import { KEPT_OUTPUT_ENVIRONMENT } from './kept-output/kept-output.ts'
+import { hasUnsavedOutput, KEPT_OUTPUT_ENVIRONMENT } from './kept-output/kept-output.ts'
 
 const TITLES = { jupyterlab: 'JupyterLab', 'jupyter-notebook': 'Jupyter Notebook' } as const
 
@@ -23,6 +23,7 @@ export class Jupyter implements Ide {
   readonly ready = jupyterReady
   readonly busy = jupyterBusy
   readonly running = jupyterRunning
+  readonly hasUnsavedOutput = hasUnsavedOutput
   readonly isUse = isJupyterUse
   readonly isUseFrame = isJupyterUseFrame
   readonly #parts: IdeParts

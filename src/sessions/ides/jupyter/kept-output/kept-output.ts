@@ -4,7 +4,17 @@ import { programText, shellWords } from '../../../../system/program-text.ts'
 import type { Probe } from '../../ide.ts'
 
 const PACKAGE = 'atelier_output'
-const MODULES = ['connection', 'copies', 'edits', 'files', 'keeper', 'kernels', 'notebooks', 'outputs', 'runs']
+const MODULES = [
+  'connection',
+  'copies',
+  'edits',
+  'files',
+  'keeper',
+  'kernels',
+  'notebooks',
+  'outputs',
+  'runs',
+]
 const EXTENSION = 'atelier-output'
 
 const python = (name: string) => programText(new URL(`${name}.py`, import.meta.url))
@@ -38,7 +48,8 @@ export const KEPT_OUTPUT_ENVIRONMENT = {
   ATELIER_OUTPUT_FILES: shellWords(Object.entries(FILES).flat()),
 }
 
-/** Returns whether Jupyter holds output that no file can take. A Jupyter without the extension holds none. */
+/** Returns whether Jupyter holds output that no file can take, or null if it lacks the extension. */
 export async function hasUnsavedOutput(probe: Probe, prefix: string, signal: AbortSignal) {
-  return (await probe(`${prefix}/api/atelier/stuck`, signal)).body === 'true'
+  const { status, body } = await probe(`${prefix}/api/atelier/stuck`, signal)
+  return status === 404 ? null : body === 'true'
 }
