@@ -22,6 +22,7 @@ import { ReportMissedHints } from '../nodes/missed-hints.ts'
 import { LoseNodes, RenewLease } from '../nodes/node-lease.ts'
 import type { PeerLinks } from '../nodes/peers/peer-links.ts'
 import { MarkIdle, StopIdle } from '../sessions/idle-sessions.ts'
+import { ReportUnsavedOutput } from '../sessions/unsaved-output.ts'
 import { NoteUsage } from '../sessions/usage.ts'
 import { reconcilerOf, ReconcileSessions } from '../sessions/reconcile-sessions.ts'
 import { isFinal } from '../sessions/session.ts'
@@ -115,6 +116,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
       new TakeBackJobs({ ...jobServices, node, orphans }),
       new MarkIdle(idle),
       new StopIdle(idle),
+      new ReportUnsavedOutput({ ...sessionServices, node }),
       new WriteActivity(sessionServices),
       new SyncSessionCache({
         readers: [

@@ -213,6 +213,17 @@ export class SessionJobs {
     return found?.slice(0, MOST_RUNNING).map((path) => path.slice(0, WIDTH)) ?? []
   }
 
+  /** True if the IDE holds output that it cannot write; null if it keeps none, undefined if it does not say. */
+  async hasUnsavedOutput(
+    session: Session,
+    signal: AbortSignal,
+  ): Promise<boolean | null | undefined> {
+    if (session.location === null) return undefined
+    return this.#ask(session, session.location, signal, async (ide, ...asked) =>
+      ide.hasUnsavedOutput?.(...asked),
+    )
+  }
+
   /** Returns how much of its workspace a stopping IDE has saved, in bytes; undefined if it does not report a stop. */
   async savedBytes(session: Session, signal: AbortSignal): Promise<number | undefined> {
     if (session.location === null) return undefined

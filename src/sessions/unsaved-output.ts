@@ -1,0 +1,64 @@
+import type { Task } from '../system/task.ts'
+import type { Activity } from './activity.ts'
+import type { SessionCache } from './session-cache.ts'
+import type { SessionJobs } from './session-jobs.ts'
+import type { SessionStore } from './session-store.ts'
+import type { Session } from './session.ts'
+
+const UNSAVED =
+  'The output of a notebook cannot be saved. Free some space in its folder or your home directory before you stop the session.'
+
+/** The dependencies of `ReportUnsavedOutput`. */
+interface ReportUnsavedOutputParts {
+  readonly node: string
+  readonly sessionCache: SessionCache
+  readonly activity: Activity
+  readonly jobs: Pick<SessionJobs, 'hasUnsavedOutput'>
+  readonly store: Pick<SessionStore, 'update'>
+}
+
+/** Warns owners of sessions that hold output which no file can take, and keeps these sessions from becoming idle. */
+export class ReportUnsavedOutput implements Task {
+  readonly name = 'report-unsaved-output'
+  readonly period = 15_000
+  readonly #parts: ReportUnsavedOutputParts
+  /** The epochs in which sessions keep no output. Jupyter would log each further question. */
+  readonly #withoutOutput = new Map<string, number>()
+
+  constructor(parts: ReportUnsavedOutputParts) {
+    this.#parts = parts
+  }
+
+  /** Asks the ready sessions of this node, one after the other. */
+  async activate(signal: AbortSignal): Promise<void> {
+    const { node, sessionCache } = this.#parts
+    for (const id of this.#withoutOutput.keys()) {
+      if (sessionCache.get(id) === undefined) this.#withoutOutput.delete(id)
+    }
+    for (const { id } of sessionCache.all()) {
+      const session = sessionCache.get(id)
+      if (signal.aborted) return
+      if (session?.node !== node || this.#withoutOutput.get(id) === session.epoch) continue
+      if (session.state === 'Active' || session.state === 'Idle') await this.#check(session, signal)
+    }
+  }
+
+  async #check(session: Session, signal: AbortSignal): Promise<void> {
+    const { activity, jobs, store, sessionCache } = this.#parts
+    const isReported = session.reasonCode === 'unsaved-output'
+    // The IDE's own page warns a user who is there.
+    if (!isReported && Date.now() - activity.lastUsed(session).getTime() < this.period) return
+    const answer = await jobs.hasUnsavedOutput(session, signal)
+    if (answer === null) this.#withoutOutput.set(session.id, session.epoch)
+    const isUnsaved = answer ?? isReported
+    if (isUnsaved) activity.computed(session.id)
+    // Another message stays, because the reconciler would restore it.
+    if (isUnsaved ? session.reason !== null : !isReported) return
+    const changed = await store.update(
+      session.id,
+      session.version,
+      isUnsaved ? { reason: UNSAVED, reasonCode: 'unsaved-output' } : { reason: null },
+    )
+    if (changed !== undefined) sessionCache.apply([changed])
+  }
+}
