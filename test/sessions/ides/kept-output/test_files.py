@@ -85,7 +85,7 @@ class Writing(Scene):
         with mock.patch("os.access", lambda path, _mode: not path.endswith(NOTEBOOK)):
             self.end()
         self.assertEqual((self.shown(), self.shown(COPY)), (UNCHANGED, [("first()", "result")]))
-        self.assertEqual(self.page.ask()["notice"], f"{NOTEBOOK} is read-only. The output is in {COPY}.")
+        self.assertEqual(self.page.ask()["notice"], f"The output is in {COPY}, because the notebook is read-only.")
 
     def test_output_follows_a_renamed_notebook(self):
         (self.folder / NOTEBOOK).rename(self.folder / "b.ipynb")
@@ -111,7 +111,7 @@ class Writing(Scene):
     def test_pages_learn_of_a_copy_once(self):
         self.replace(**FROM_GIT)
         self.end()
-        self.assertEqual([self.page.ask()["notice"] for _ in range(2)], [f"{NOTEBOOK} changed while cells ran. The output is in {COPY}.", None])
+        self.assertEqual([self.page.ask()["notice"] for _ in range(2)], [f"The output is in {COPY}, because the notebook changed while cells ran.", None])
 
     def test_nothing_is_written_for_20_seconds_after_a_page_has_announced_a_save(self):
         Page(self.server).ask("save")
@@ -126,7 +126,7 @@ class Writing(Scene):
             self.end()
         self.assertEqual((os.listdir(self.folder), self.shown()), ([NOTEBOOK], UNCHANGED))
         self.assertEqual(self.shown(self.home / COPY), [("first()", "result")])
-        self.assertEqual(self.page.ask()["notice"], f"{NOTEBOOK} cannot be written (No space left). The output is in {self.home / COPY}.")
+        self.assertEqual(self.page.ask()["notice"], f"The output is in {self.home / COPY}, because the notebook cannot be written (No space left).")
 
     def test_a_copy_moves_to_the_home_if_its_volume_fills_up(self):
         self.replace(**FROM_GIT)

@@ -28,20 +28,32 @@ class WhileEditedCodeRuns(Scene):
     def test_after_a_reload_the_page_learns_of_the_copy_and_can_run_the_cell_again(self):
         news = self.page.reload()
         self.assertEqual(news["runs"], [])
-        self.assertRegex(news["notice"], f"discarded.*in {COPY}")
+        self.assertRegex(news["notice"], f"in {COPY}, because its cells were discarded")
         self.finish(self.page.run("a"), "again")
         self.end()
         self.assertEqual((self.shown()[0], self.shown(COPY)), (("first()", "again"), RESULT))
 
     def test_code_that_was_written_during_a_sleep_is_taken_out_again(self):
+        self.finish(self.page.run("b"), "depends")
         self.finish(self.page.run("new", "added()"), "more")
         self.end()
-        self.assertEqual(self.shown(), [*RESULT, ("second()", ""), ("added()", "more")])
+        written = [*RESULT, ("second()", "depends"), ("added()", "more")]
+        self.assertEqual(self.shown(), written)
         self.page.ask()
         self.page.reload()
         self.assert_untouched()
         self.assertEqual(self.page.sources, {"a": "first()", "b": "second()"})
-        self.assertEqual(self.shown(COPY), [*RESULT, ("added()", "more")])
+        self.assertEqual(self.shown(COPY), written)
+
+    def test_code_stays_rejected_if_another_tab_has_replaced_it_and_is_discarded_later(self):
+        self.end()
+        other = Page(self.server)
+        self.finish(other.run("a", "theirs()"), "theirs")
+        self.wait(11)
+        self.page.close("discard")
+        self.assertEqual(self.shown()[0], ("theirs()", "theirs"))
+        other.close("discard")
+        self.assert_untouched()
 
     def test_a_request_that_arrives_after_the_discard_is_discarded_too(self):
         self.page.tell("discard")

@@ -32,7 +32,7 @@ class Ran:
 
 class Model:
     WEIGHTS = {"edit": 2, "run": 8, "finish": 5, "wait": 4, "save": 2, "save_as": 1, "discard": 2, "reload": 2}
-    WEIGHTS |= {"sleep": 3, "wake": 2, "close": 2, "outside_change": 1, "second_tab": 2, "second_session": 1}
+    WEIGHTS |= {"sleep": 5, "wake": 1, "close": 2, "outside_change": 1, "second_tab": 2, "second_session": 1}
 
     def __init__(self, scene, seed):
         self.scene, self.random, self.steps = scene, random.Random(seed), []
@@ -51,7 +51,7 @@ class Model:
             if not self.awake:
                 self.open(self.servers[0])
             [action] = self.random.choices(list(self.WEIGHTS), list(self.WEIGHTS.values()))
-            tab = self.random.choice(self.awake)
+            tab = self.random.choice(self.awake + self.awake[-1:] * 3)
             self.steps.append(f"{action} {tab.id} {tab.path}")
             getattr(self, action)(tab)
         while any(run.is_running for run in self.runs):
@@ -171,7 +171,9 @@ class Model:
         self.asleep.append(tab)
         if self.random.random() < 0.5:
             tab.socket.disconnect()
-        self.wait()
+        self.wait(seconds=11)
+        if self.random.random() < 0.6:
+            self.wake(tab)
 
     def wake(self, _tab):
         if self.asleep:

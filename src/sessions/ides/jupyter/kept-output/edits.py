@@ -1,4 +1,4 @@
-# Remembers the unsaved code that was written into a notebook file, because the user can still reject it.
+# Remembers the unsaved cells that were written into a notebook file, because the user can still reject them.
 from __future__ import annotations
 
 from dataclasses import dataclass
@@ -14,6 +14,10 @@ class Edit:
     # The cell that it replaced, or None if it is new.
     former: dict | None
     is_rejected: bool = False
+
+    @property
+    def changes_code(self) -> bool:
+        return not self.made(self.former) or self.former["cell_type"] != "code"
 
     def made(self, cell: dict | None) -> bool:
         return cell is not None and cell.get("id") == self.id and cell["source"] == self.source

@@ -145,10 +145,9 @@ class KernelWatch:
             run.count = content.get("execution_count")
             run.change()
         elif kind == "status" and content["execution_state"] == "idle":
-            # Jupyter interrupts a kernel before it stops it.
-            if self.manager.shutting_down:
-                run.cut_off(STOPPED)
-            run.end()
+            # Jupyter interrupts a kernel before it stops or restarts it. The run then ends with the kernel.
+            if not self.manager.shutting_down:
+                run.end()
         elif kind in OUTPUTS:
             widget = next((key for key, request in reversed(self._captures.items()) if request == run.id), None)
             # Only the page that started a run fills its Output widgets. Without that page, the cell gets their output.

@@ -17,9 +17,10 @@ PAUSE = 30 * SECOND
 # The time that a page gets to save, after it has announced that.
 SAVING = 20 * SECOND
 
-CHANGED = "changed while cells ran"
-READ_ONLY = "is read-only"
-REJECTED = "does not have the cells that were discarded, or that ran again in another tab"
+# Why output goes into the copy.
+CHANGED = "the notebook changed while cells ran"
+READ_ONLY = "the notebook is read-only"
+REJECTED = "its cells were discarded or ran again"
 
 
 class Notebook:
@@ -97,7 +98,7 @@ class Notebook:
             if run.page == page:
                 run.leave()
 
-    # The user has discarded what a page had not saved. Output of saved code stays if the file has a part of it.
+    # The user has discarded what a page had not saved. Runs that the file has go with their edits.
     def discard(self, page: str, since: int) -> None:
         self.leave(page)
         self._reject([run for run in self._all_runs() if run.page == page and not run.is_saved and not run.written], since)
@@ -118,10 +119,13 @@ class Notebook:
                 run.leave()
             self._strays += runs
 
+    # Output of saved code may depend on the rejected code, so it goes too. Without such code, it stays.
     def _reject_edits(self, page: str) -> None:
-        for edit in self._edits:
-            if edit.page == page:
-                edit.is_rejected, self._blocked_until = True, 0
+        edits = [edit for edit in self._edits if edit.page == page]
+        if any(edit.changes_code for edit in edits):
+            self._blocked_until = 0
+            for edit in edits:
+                edit.is_rejected = True
 
     # Answers a page that has the file with this hash. The question confirms the output of the page's own runs.
     def news(self, page: str, file_hash: str, since: int, is_saving: bool) -> dict:
@@ -165,7 +169,8 @@ class Notebook:
         return self._has_failed and bool(self.unkept_runs())
 
     def is_needed(self, kernels) -> bool:
-        return bool(self.unkept_runs() or self._edits) or any(run.kernel in kernels for run in self._all_runs())
+        can_undo = any(edit.changes_code for edit in self._edits)
+        return can_undo or bool(self.unkept_runs()) or any(run.kernel in kernels for run in self._all_runs())
 
     def must_undo(self) -> bool:
         return any(edit.is_rejected for edit in self._edits)
@@ -186,7 +191,7 @@ class Notebook:
         try:
             hindrance = self._write_notebook(due)
         except Exception as error:
-            hindrance = f"cannot be written ({text_of(error)})"
+            hindrance = f"the notebook cannot be written ({text_of(error)})"
         rest = [run for run in self.unkept_runs() if run in due or is_unattended(run)]
         if rest:
             self._write_copy(rest, REJECTED if all(run in self._strays for run in rest) else hindrance or CHANGED)
@@ -215,9 +220,9 @@ class Notebook:
             return CHANGED
         self._edits = [edit for edit in self._edits if not edit.is_rejected]
         for run, at in placed.items():
-            cell, replaced = cells[at], before.get(id(cells[at]))
-            if replaced is None or (replaced["cell_type"], replaced["source"]) != ("code", cell["source"]):
-                self._edits.append(Edit(run.page, cell.get("id"), cell["source"], at, replaced))
+            cell = cells[at]
+            if not run.written and not run.is_saved:
+                self._edits.append(Edit(run.page, cell.get("id"), cell["source"], at, before.get(id(cell))))
             run.written = run.settled = run.version
             run.index, run.source = at, cell["source"]
         if placed or undone:
@@ -245,7 +250,8 @@ class Notebook:
         for run in runs:
             run.settled = run.version
         if self._copy.path != former or self._has_failed:
-            self._notice = f"{self.path} {hindrance}. The output is in {self._copy.path}."
+            # JupyterLab shows the first 140 characters.
+            self._notice = f"The output is in {self._copy.path}, because {hindrance}."
 
 
 def is_unattended(run: Run) -> bool:

@@ -128,8 +128,8 @@ class NotebookRuns {
       const cell = cells.get(id)
       const hasEnded = !own.isRunning && !this.#followed.get(id)?.isRunning
       const hasResult = cell?.type === 'code' && (cell.executionCount || cell.outputs.length > 0)
-      own.hadResult ||= hasEnded && hasResult
-      const isGone = cell?.type !== 'code' || (own.hadResult && !hasResult)
+      own.hadResult ||= hasResult
+      const isGone = cell?.type !== 'code' || (hasEnded && own.hadResult && !hasResult)
       if (isGone && !own.isWithdrawn) withdrawn.push(own)
     }
     return withdrawn.slice(0, MOST_WITHDRAWN)
@@ -202,6 +202,7 @@ class NotebookRuns {
   /** Returns true if the server has runs of this page that no file has. It writes them if the page stops asking. */
   async #applyNews(reason) {
     const { context, get, notify } = this.#parts
+    if (context.isDisposed) return false
     const { hash } = context.contentsModel
     const [page, since] = [this.#page, this.#since]
     const own = new Map(this.#own)
