@@ -1,11 +1,13 @@
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import t from 'tap'
+import { openBrowser } from '../../fixtures/browser.ts'
 import { jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { startKernel } from '../../fixtures/sessions/kernel.ts'
 import { steadyLoad } from '../../fixtures/clients/steady-load.ts'
 import { until } from '../../fixtures/until.ts'
 import { startPodCluster } from '../../fixtures/kubernetes/pod-cluster.ts'
+import { keepsOutput } from '../notebooks/kept-output.ts'
 import { secretsIn, textsOf } from './session-secrets.ts'
 
 /** How long JupyterLab may take to start in a pod on a busy machine, in ms. */
@@ -79,6 +81,12 @@ t.test('a session in a pod', async (t) => {
     await load.stop()
     t.strictSame(load.failures, [])
     t.ok(load.answered >= OUTAGE / 1000 - 1)
+  })
+
+  await t.test('keeps the output that arrives while the tab of a notebook is closed', async (t) => {
+    const { context, signIn } = await openBrowser(t)
+    await signIn(there)
+    await keepsOutput(t, context, there, session)
   })
 
   await t.test('outlives the node that manages it', async (t) => {

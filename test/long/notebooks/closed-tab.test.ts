@@ -3,7 +3,15 @@ import { join } from 'node:path'
 import t from 'tap'
 import type { SessionAnswer } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
-import { dialogAtSave, prompts, runAll, storedCells, untilStored, waitFor } from './kept-output.ts'
+import {
+  dialogAtSave,
+  keepsOutput,
+  prompts,
+  runAll,
+  storedCells,
+  untilStored,
+  waitFor,
+} from './kept-output.ts'
 import { NotebookPage } from './notebook-page.ts'
 import { startNotebookUser } from './notebook-user.ts'
 
@@ -58,6 +66,10 @@ t.test('output that arrives while no tab is open', async (t) => {
       t.equal(await dialogAtSave(second), undefined)
       await second.page.close()
     },
+  )
+
+  await t.test('is kept for tests of sessions on other hosts', (t) =>
+    keepsOutput(t, browser.context, user, lab),
   )
 
   const classic = await user.start('jupyter-notebook')
@@ -115,7 +127,7 @@ t.test('output that arrives while no tab is open', async (t) => {
     t.equal(readFileSync(join(home, 'repo/n.ipynb'), 'utf8'), committed)
 
     const second = await open(classic, 'repo/n.ipynb')
-    await second.page.getByText('Their output is in repo/n-output.ipynb.').waitFor()
+    await second.page.getByText('The output is in repo/n-output.ipynb, because').waitFor()
     t.equal(await second.output(0).innerText(), '')
     t.equal(await dialogAtSave(second), undefined)
     await second.page.close()

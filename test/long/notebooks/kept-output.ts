@@ -1,9 +1,13 @@
+import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Page } from 'playwright-core'
+import type { BrowserContext, Page } from 'playwright-core'
+import type { Test } from 'tap'
 import { isThere } from '../../browser/vscode-terminal.ts'
+import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
-import type { NotebookPage } from './notebook-page.ts'
+import { NotebookPage } from './notebook-page.ts'
+import { notebookText } from './notebook-user.ts'
 
 /** A cell of a notebook file, with the texts of its outputs joined. */
 export interface StoredCell {
@@ -49,13 +53,14 @@ export function untilStored(home: string, path: string, text: string): Promise<S
 
 /** Runs all cells, and waits until the page shows this text. */
 export async function runAll({ page }: NotebookPage, text: string): Promise<void> {
+  const panel = page.locator('.jp-NotebookPanel:visible')
   // The page ignores the command until the kernel is ready.
   await until(async () => {
     await page.getByRole('menuitem', { name: 'Run', exact: true }).click()
     await page.locator('.lm-Menu').getByText('Run All Cells', { exact: true }).click()
-    return isThere(page.locator('.jp-InputPrompt').getByText('*').first(), 10_000)
+    return isThere(panel.locator('.jp-InputPrompt').getByText('*').first(), 10_000)
   })
-  await page.locator('.jp-OutputArea').getByText(text).first().waitFor()
+  await panel.locator('.jp-OutputArea').getByText(text).first().waitFor()
 }
 
 /** Saves the notebook, and returns the dialog that appears instead, if any. */
@@ -69,4 +74,31 @@ export async function dialogAtSave(notebook: NotebookPage): Promise<string | und
 /** Returns what the prompts of the visible notebook show, such as `[1]:`. */
 export function prompts(page: Page): Promise<string[]> {
   return page.locator('.jp-NotebookPanel:visible .jp-CodeCell .jp-InputPrompt').allInnerTexts()
+}
+
+/** Checks that a session keeps the result of a closed tab. It reaches files through Jupyter, so the home can be anywhere. */
+export async function keepsOutput(
+  t: Test,
+  context: BrowserContext,
+  user: ApiUser,
+  session: SessionAnswer,
+): Promise<void> {
+  const folder = `kept-${randomUUID()}`
+  const url = `${session.url}api/contents/${folder}`
+  const write = (name: string, content: string) =>
+    user.ask('PUT', `${url}/${name}`, { type: 'file', format: 'text', content })
+  await user.ask('PUT', url, { type: 'directory' })
+  await write('n.ipynb', notebookText([`print('begun')\n${waitFor('go')}\nprint(6 * 7)`]))
+  const notebook = new NotebookPage(await context.newPage())
+  await notebook.open(user, session, `${folder}/n.ipynb`)
+  await runAll(notebook, 'begun')
+  await notebook.page.close()
+  await write('go', '')
+  const outputs = await until(async () => {
+    const { body } = await user.ask<{ content?: { cells: FileCell[] } }>('GET', `${url}/n.ipynb`)
+    const found = body.content?.cells[0]?.outputs
+    return JSON.stringify(found ?? []).includes('42') && found
+  })
+  t.strictSame(outputs, [{ output_type: 'stream', name: 'stdout', text: 'begun\n42\n' }])
+  await user.ask('DELETE', url)
 }

@@ -58,7 +58,8 @@ export async function startNotebookUser(
   }
 }
 
-function notebookText(sources: readonly string[]): string {
+/** Returns a Python notebook with these code cells. */
+export function notebookText(sources: readonly string[]): string {
   const cells = sources.map((source, at) => ({
     id: `cell-${at}`,
     cell_type: 'code',

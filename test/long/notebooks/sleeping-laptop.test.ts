@@ -22,6 +22,7 @@ t.test('a tab on a laptop that sleeps', async (t) => {
   await notebook.open(user.at(`http://${hostname}:${network.port}`), session, 'n.ipynb')
   const type = async (text: string) => {
     await notebook.cell(2).locator('.cm-content').click()
+    await page.keyboard.press('Control+End')
     await page.keyboard.insertText(text)
   }
 
@@ -47,6 +48,17 @@ t.test('a tab on a laptop that sleeps', async (t) => {
       t.equal(stored()[2]?.source, '# unsaved')
     },
   )
+
+  await t.test('does not lose a result that it has shown but not saved', async (t) => {
+    await type('\n6 * 7')
+    t.match(await notebook.run(2), '42')
+    await page.waitForResponse(/atelier\/runs/)
+    network.cut()
+    const cells = await untilStored(home, 'n.ipynb', '42')
+    t.strictSame(cells[2], { source: '# unsaved\n6 * 7', text: '42', count: 3 })
+    network.heal()
+    t.equal(await dialogAtSave(notebook), undefined)
+  })
 
   await t.test('gets the output also if the session was stopped meanwhile', async (t) => {
     await type(`\nprint('evening')\n${waitFor('night')}\nprint('morning')`)
@@ -75,6 +87,14 @@ t.test('a tab on a laptop that sleeps', async (t) => {
     await notebook.cell(1).locator('.cm-content').click()
     await page.keyboard.press('Control+Enter')
     await page.locator('.jp-Stdin-input').waitFor()
+  })
+
+  await t.test('marks the cell that a stop cuts off', async (t) => {
+    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await user.untilState(session.id, 'Stopped')
+    t.match(stored()[1]?.text, /^second\n.*was stopped while this cell was running/s)
+    await page.getByRole('button', { name: 'Start again' }).click()
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
   })
 
   await t.test('still asks before it saves over a change by another program', async (t) => {

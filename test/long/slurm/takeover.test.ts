@@ -4,6 +4,7 @@ import { openBrowser } from '../../fixtures/browser.ts'
 import { JobScripts, jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { startKernel } from '../../fixtures/sessions/kernel.ts'
 import { until } from '../../fixtures/until.ts'
+import { keepsOutput } from '../notebooks/kept-output.ts'
 import { HPC, startSlurmNodes } from './slurm-nodes.ts'
 import { openNotebook, runCell } from './notebook.ts'
 
@@ -53,6 +54,10 @@ t.test('sessions and jobs on Slurm outlive the node that manages them', async (t
     await runCell(notebook, cell, /^cell 42 \d+$/m)
     await folders.waitFor()
   })
+
+  await t.test('a notebook keeps the output that arrives while its tab is closed', (t) =>
+    keepsOutput(t, context, there, jupyter),
+  )
 
   await t.test('nothing is interrupted if their node is killed', async (t) => {
     await one.kill()

@@ -1,0 +1,120 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import t from 'tap'
+import { tcpRelay } from '../../fixtures/network/tcp-relay.ts'
+import { until } from '../../fixtures/until.ts'
+import { dialogAtSave, runAll, storedCells, untilStored, waitFor } from './kept-output.ts'
+import { NotebookPage } from './notebook-page.ts'
+import { startNotebookUser } from './notebook-user.ts'
+
+const SAVED = `print(rate)\nprint('begun')\n${waitFor('go')}\nprint('result')`
+const RESULT = [
+  { source: 'rate = 10', text: '', count: 1 },
+  { source: SAVED, text: '10\nbegun\nresult\n', count: 2 },
+]
+
+t.test('a user edits a cell, runs all cells, and then', async (t) => {
+  const { user, browser, home, write, writeNotebook } = await startNotebookUser(t)
+  const { hostname, port } = new URL(user.address)
+  const network = await tcpRelay(t, { to: { host: hostname, port: Number(port) } })
+  const session = await user.start('jupyterlab')
+  const notebook = new NotebookPage(browser.page)
+  const { page } = notebook
+  const answer = (name: string) =>
+    page.getByRole('dialog').getByText(name, { exact: true }).last().click()
+  const choose = async (menu: string, item: string) => {
+    await page.getByRole('menuitem', { name: menu, exact: true }).click()
+    await page.locator('.lm-Menu').getByText(item, { exact: true }).click()
+  }
+  const reload = async () => {
+    await choose('File', 'Reload Notebook from Disk')
+    await answer('Reload')
+    await notebook.cell(0).getByText('10').waitFor({ state: 'detached' })
+  }
+
+  /** Begins with a notebook of this name in its own folder. Returns a check that the file is as it was. */
+  const editAndRun = async (name: string) => {
+    const path = `${name}/${name}.ipynb`
+    await writeNotebook(path, ['rate = 1', SAVED])
+    await notebook.open(user.at(`http://${hostname}:${network.port}`), session, path)
+    await notebook.cell(0).locator('.cm-content').click()
+    await notebook.save()
+    const saved = readFileSync(join(home, path), 'utf8')
+    await page.keyboard.insertText('0')
+    await runAll(notebook, 'begun')
+    return () => readFileSync(join(home, path), 'utf8') === saved
+  }
+  const resultIn = async (folder: string, name: string) => {
+    await write(`${folder}/go`, '')
+    return untilStored(home, `${folder}/${name}.ipynb`, 'result')
+  }
+
+  await t.test('closes the notebook with "Discard"', async (t) => {
+    const isUntouched = await editAndRun('discard')
+    await choose('File', 'Close Tab')
+    await answer('Discard')
+    await untilStored(home, 'discard/discard-output.ipynb', 'still running')
+    t.strictSame(await resultIn('discard', 'discard-output'), RESULT)
+    t.ok(isUntouched())
+  })
+
+  await t.test('reloads it from disk', async (t) => {
+    const isUntouched = await editAndRun('reload')
+    await reload()
+    await page.getByText('The output is in reload/reload-output.ipynb, because').waitFor()
+    await browser.screenshot(page, 'notebook-reloaded-from-disk')
+    t.strictSame(await resultIn('reload', 'reload-output'), RESULT)
+    t.ok(isUntouched())
+    t.equal(await dialogAtSave(notebook), undefined)
+    await choose('File', 'Close Tab')
+  })
+
+  await t.test('reloads it after the laptop has slept', async (t) => {
+    const isUntouched = await editAndRun('sleep')
+    network.cut()
+    t.strictSame(await resultIn('sleep', 'sleep'), RESULT)
+    network.heal()
+    await notebook.output(1).getByText('result').waitFor()
+    await reload()
+    t.ok(isUntouched())
+    t.strictSame(storedCells(home, 'sleep/sleep-output.ipynb'), RESULT)
+    await choose('File', 'Close Tab')
+  })
+
+  await t.test('saves it under another name', async (t) => {
+    const isUntouched = await editAndRun('old')
+    await choose('File', 'Save Notebook As…')
+    await page.getByRole('dialog').getByRole('textbox').fill('old/new.ipynb')
+    await answer('Save')
+    await answer('Discard')
+    const renamed = page.getByRole('tabpanel', { name: 'new.ipynb' })
+    await renamed.getByText('[*]:').waitFor()
+    t.strictSame(await resultIn('old', 'new'), RESULT)
+    await renamed.locator('.jp-OutputArea').getByText('result').waitFor()
+    await browser.screenshot(page, 'notebook-saved-as')
+    t.ok(isUntouched())
+    t.strictSame(
+      readdirSync(join(home, 'old')).filter((name) => name.endsWith('.ipynb')),
+      ['new.ipynb', 'old.ipynb'],
+    )
+    await choose('File', 'Close Tab')
+  })
+
+  await t.test('clears the output of a finished cell, and the laptop sleeps', async (t) => {
+    await editAndRun('clear')
+    await write('clear/go', '')
+    await notebook.cell(1).getByText('[2]:').waitFor()
+    const asks = (pattern: RegExp) => page.waitForResponse(pattern)
+    await asks(/atelier\/runs/)
+    await asks(/atelier\/runs/)
+    await notebook.cell(1).locator('.cm-content').click()
+    await Promise.all([asks(/withdrawn=./), choose('Edit', 'Clear Cell Output')])
+    network.cut()
+    const [first, second] = await until(() => {
+      const cells = storedCells(home, 'clear/clear.ipynb')
+      return cells[0]?.count === 1 && cells
+    })
+    t.strictSame([first, second?.text], [RESULT[0], ''])
+    network.heal()
+  })
+})
