@@ -5,8 +5,7 @@ import type { SessionJobs } from './session-jobs.ts'
 import type { SessionStore } from './session-store.ts'
 import type { Session } from './session.ts'
 
-const UNSAVED =
-  'The output of a notebook cannot be saved. Free some space in its folder or your home directory before you stop the session.'
+const UNSAVED = 'The output of a notebook cannot be saved. Free space in your home directory.'
 
 /** The dependencies of `ReportUnsavedOutput`. */
 interface ReportUnsavedOutputParts {

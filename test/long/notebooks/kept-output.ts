@@ -53,14 +53,13 @@ export function untilStored(home: string, path: string, text: string): Promise<S
 
 /** Runs all cells, and waits until the page shows this text. */
 export async function runAll({ page }: NotebookPage, text: string): Promise<void> {
-  const panel = page.locator('.jp-NotebookPanel:visible')
   // The page ignores the command until the kernel is ready.
   await until(async () => {
     await page.getByRole('menuitem', { name: 'Run', exact: true }).click()
     await page.locator('.lm-Menu').getByText('Run All Cells', { exact: true }).click()
-    return isThere(panel.locator('.jp-InputPrompt').getByText('*').first(), 10_000)
+    return isThere(page.locator('.jp-InputPrompt:visible').getByText('*').first(), 10_000)
   })
-  await panel.locator('.jp-OutputArea').getByText(text).first().waitFor()
+  await page.locator('.jp-OutputArea:visible').getByText(text).first().waitFor()
 }
 
 /** Saves the notebook, and returns the dialog that appears instead, if any. */
