@@ -5,6 +5,7 @@ import type { DoctorContext } from '../doctor-context.ts'
 import { CheckSkipped } from '../check-skipped.ts'
 import { isOpen } from './browser.ts'
 import { socketPath } from './ide-socket.ts'
+import { leftOutChanges } from './jupyter-changes.ts'
 import { isElsewhere, withSession, type ProbeSession } from './probe-session.ts'
 
 const UPGRADE =
@@ -58,7 +59,13 @@ async function open(context: DoctorContext, ide: IdeName, title: string, session
   const socket = await browser.upgrade(path)
   if (isOpen(socket)) {
     socket.destroy()
-    return well('opens with a WebSocket')
+    const leftOut = await leftOutChanges(ide, browser, url)
+    return leftOut === undefined
+      ? well('opens with a WebSocket')
+      : warning(
+          `${says}. ${leftOut}`,
+          `Sessions may start slowly or lack features, and their logs have the reasons. Install the tested version: ${ownCommand(`ide install ${ide}`)}`,
+        )
   }
   return failed(
     `${says}, but ${browser.address} does not forward WebSockets (status ${socket.status}).`,

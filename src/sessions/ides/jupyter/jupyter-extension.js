@@ -19,7 +19,7 @@ window._JUPYTERLAB.atelier = {
         '@lumino/widgets',
       ].map(sharedModule),
     )
-    checkSettingsFaster(settings)
+    checkSettingsFaster(settings.DefaultSchemaValidator?.prototype)
     const plugins = [
       routePlugin,
       menuPlugin(mainmenu, widgets),

@@ -5,8 +5,9 @@
 const REFUSES_EMPTY = /^(required|minProperties|const|enum|not|if|\$ref|(all|any|one)Of)$/
 
 /** Skips the first compilation for plugins whose settings the user has not changed. */
-function checkSettingsFaster({ DefaultSchemaValidator: { prototype } }) {
-  const { validateData } = prototype
+function checkSettingsFaster(prototype) {
+  const validateData = prototype?.validateData
+  if (validateData === undefined) return
   prototype.validateData = function (plugin, ...rest) {
     const { _validator: validator, _composer: composer } = this
     // These fields are private, so another version of JupyterLab may lack them.

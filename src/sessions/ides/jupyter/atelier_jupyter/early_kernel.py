@@ -97,39 +97,25 @@ def fixed(variables):
     return {name: value for name, value in variables.items() if name not in (*OF_NOTEBOOK, STEP, "_")}
 
 
-def start():
-    """Returns the started kernel, or None. Call it before the imports of the server, which leave a processor unused."""
+def start_first_kernel(change):
+    """Starts the kernel before the imports of the server, which leave a processor unused. Offers it for WAIT_SECONDS."""
     folder = os.environ.pop("ATELIER_FIRST_FOLDER", None)
     if folder is None or os.environ.get("ATELIER_EARLY_KERNEL") == "no":
-        return None
+        return
     try:
-        return EarlyKernel(folder)
+        kernel = EarlyKernel(folder)
     except OSError:
-        return None
-
-
-def install(kernel):
-    """Offers `kernel` to the first launch of a kernel within WAIT_SECONDS."""
-    try:
-        from jupyter_client.multikernelmanager import MultiKernelManager
-        from jupyter_client.provisioning import local_provisioner
-        from jupyter_server.serverapp import ServerApp
-
-        new_kernel_id, launch_kernel = MultiKernelManager.new_kernel_id, local_provisioner.launch_kernel
-    except (ImportError, AttributeError):
-        # The Jupyter of a container image may be too old.
-        kernel.end()
         return
     ids, waiting = [kernel.id], [kernel]
-    start_ioloop = ServerApp.start_ioloop
 
-    def launch_first(command, **options):
-        return (waiting and waiting.pop().launch(command, **options)) or launch_kernel(command, **options)
+    def launch_first(proceed, command, **options):
+        return (waiting and waiting.pop().launch(command, **options)) or proceed()
 
-    def start_with_timer(server):
+    def offer(server):
         server.io_loop.call_later(WAIT_SECONDS, lambda: waiting and waiting.pop().end())
-        start_ioloop(server)
+        from jupyter_client.provisioning import local_provisioner
 
-    MultiKernelManager.new_kernel_id = lambda self, **options: ids.pop() if ids else new_kernel_id(self, **options)
-    local_provisioner.launch_kernel = launch_first
-    ServerApp.start_ioloop = start_with_timer
+        change.replace(local_provisioner, "launch_kernel", launch_first)
+        change.replace(server.kernel_manager, "new_kernel_id", lambda proceed, **_options: ids.pop() if ids else proceed())
+
+    change.after_start(offer)

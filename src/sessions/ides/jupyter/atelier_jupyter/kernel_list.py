@@ -7,16 +7,13 @@ import os
 import subprocess
 import time
 
-from jupyter_client.kernelspec import KernelSpecManager
-
 SCRIPT = os.path.join(os.environ["ATELIER_DIRECTORY"], "list-kernels")
 
 
-def install():
-    get_all_specs = KernelSpecManager.get_all_specs
+def refresh_kernels(change, server):
     listing, ended = None, 0
 
-    def get_fresh_specs(self):
+    def get_fresh_specs(proceed):
         nonlocal listing, ended
         # A page asks several times while it loads.
         if time.monotonic() - ended > 2 and (listing is None or listing.poll() is not None):
@@ -26,7 +23,8 @@ def install():
             except (OSError, subprocess.TimeoutExpired):
                 pass
             ended = time.monotonic()
-        return get_all_specs(self)
+        return proceed()
 
+    # Not a subclass, because users and extensions choose the class of this manager.
     if os.path.exists(SCRIPT):
-        KernelSpecManager.get_all_specs = get_fresh_specs
+        change.replace(server.kernel_spec_manager, "get_all_specs", get_fresh_specs)

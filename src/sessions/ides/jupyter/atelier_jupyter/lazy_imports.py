@@ -8,15 +8,12 @@ import importlib
 import sys
 from importlib.util import find_spec
 
+# Builds 50 parsers, which takes longer than all other imports together.
+SLOWEST = "rfc3987_syntax"
 # By importer and module: the functions that the importer takes with `from`. Other names load the module at once.
 POSTPONED = {
-    # Builds 50 parsers, which takes longer than all other imports together.
-    ("jsonschema._format", "rfc3987_syntax"): ["is_valid_syntax"],
-    ("jsonschema._format", "idna"): [],
-    ("jsonschema._format", "uri_template"): [],
-    ("jsonschema._format", "webcolors"): [],
+    ("jsonschema._format", SLOWEST): ["is_valid_syntax"],
     ("isoduration.parser.parsing", "arrow"): [],
-    ("jupyter_server.gateway.managers", "websocket"): [],
     ("jupyter_server.services.contents.filemanager", "send2trash"): ["send2trash"],
     ("jupyterlab.extensions.pypi", "httpx"): [],
     ("jupyterlab.extensions.pypi", "httpx2"): [],

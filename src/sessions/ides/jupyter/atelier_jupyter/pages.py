@@ -6,28 +6,15 @@ import os
 import sys
 
 from jupyter_server.base.handlers import APIHandler
-from jupyter_server.serverapp import ServerApp
 from jupyter_server.utils import url_path_join
 from tornado import web
 
 from . import problems
 from .extensions import LINKS, Extensions, is_of_server
+from .page_hook import add_page_hook
 
 
-def install():
-    load = ServerApp.load_server_extensions
-
-    def load_server_extensions(server):
-        try:
-            link(server)
-        except Exception:
-            server.log.exception("Atelier cannot add your extensions to this Jupyter.")
-        load(server)
-
-    ServerApp.load_server_extensions = load_server_extensions
-
-
-def link(server):
+def add_user_extensions(change, server):
     apps = [app for apps in server.extension_manager.extension_apps.values() for app in apps]
     apps = [app for app in apps if app.has_trait("labextensions_path")]
     usual = list(dict.fromkeys(folder for app in apps for folder in app.labextensions_path))
@@ -41,10 +28,8 @@ def link(server):
         return list(dict.fromkeys(found + [folder for folder in usual if folder not in own]))
 
     extensions = Extensions(own, folders)
-    settings = server.web_app.settings
-    other_hook = settings.get("page_config_hook")
 
-    def page_config_hook(handler, config):
+    def page_config_hook(proceed, handler, config):
         switch = handler.get_query_argument("user-extensions", None)
         if switch is not None:
             extensions.is_off = switch == "off"
@@ -63,14 +48,14 @@ def link(server):
                 "isOff": extensions.is_off,
             }
         )
-        return other_hook(handler, config) if other_hook else config
+        return proceed()
 
     class InstalledExtensions(APIHandler):
         @web.authenticated
         def get(self):
             self.finish(json.dumps([] if extensions.is_off else sorted(extensions.find()[0])))
 
-    settings["page_config_hook"] = page_config_hook
+    add_page_hook(change, server, page_config_hook)
     server.web_app.add_handlers(".*$", [(url_path_join(server.base_url, "api/atelier/extensions"), InstalledExtensions)])
     for app in apps:
         app.labextensions_path = [*own, LINKS]

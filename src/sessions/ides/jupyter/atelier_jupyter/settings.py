@@ -95,15 +95,14 @@ def remove_missing_extensions(enabled, file):
         problems.ignore_setting(file, f"the server extension {module}", "The Jupyter server lacks this package.")
 
 
-def ignore_refused_values():
+def ignore_refused_values(change):
     """Makes Jupyter's objects skip a setting whose value they refuse, such as the class of a missing package."""
-    load = Configurable._load_config
 
-    def load_config(self, config, *args, **options):
+    def load_config(proceed, self, config, section_names=None, traits=None):
         while True:
             before = dict(self._trait_values)
             try:
-                return load(self, config, *args, **options)
+                return proceed()
             except Exception as error:
                 name = refused_name(error)
                 sections = [each for each in self.section_names() if each in config and name in config[each]]
@@ -116,7 +115,7 @@ def ignore_refused_values():
                 section = sections[-1] if sections[-1] in _origins[name] else list(_origins[name])[-1]
                 problems.ignore_setting(_origins[name][section], f"{section}.{name}", problems.sentence(error))
 
-    Configurable._load_config = load_config
+    change.replace(Configurable, "_load_config", load_config)
 
 
 def refused_name(error):

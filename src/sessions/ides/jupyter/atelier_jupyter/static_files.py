@@ -12,9 +12,10 @@ import re
 import sys
 from urllib.parse import quote
 
-from jupyter_server.serverapp import ServerApp
 from jupyter_server.utils import url_path_join
 from tornado import web
+
+from .page_hook import add_page_hook
 
 BUILD = os.path.dirname(os.path.realpath(sys.prefix))
 # Each load of a page lists the files. Larger folders keep the session's address.
@@ -30,39 +31,21 @@ COMPRESSED = ("static/atelier-files/", "lab/api/settings", "lab/api/themes/", "l
 folders = {}
 
 
-def install():
-    load = ServerApp.load_server_extensions
-
-    def load_server_extensions(server):
-        try:
-            add_addresses(server)
-        except Exception:
-            server.log.exception("Atelier cannot let browsers keep the files of this Jupyter.")
-        load(server)
-
-    ServerApp.load_server_extensions = load_server_extensions
-
-
-def add_addresses(server):
-    settings = server.web_app.settings
-    other_hook = settings.get("page_config_hook")
-
-    def page_config_hook(handler, config):
-        config = other_hook(handler, config) if other_hook else config
+def add_lasting_addresses(change, server):
+    def page_config_hook(proceed, handler, _config):
+        config = proceed()
         offer = handler.request.headers.get("Atelier-Files", "").split()
-        try:
-            if offer:
-                config = with_addresses(config, handler.extensionapp, server.base_url, offer)
-                handler.set_header("Link", ", ".join(f"<{url}>; rel=preload; as=script" for url in first_scripts(config)))
-        except Exception:
-            server.log.exception("Atelier cannot let browsers keep the files of this page.")
+        if offer:
+            config = with_addresses(config, handler.extensionapp, server.base_url, offer)
+            handler.set_header("Link", ", ".join(f"<{url}>; rel=preload; as=script" for url in first_scripts(config)))
         return config
 
     class Files(web.RequestHandler):
         def get(self, folder_id, name):
             if folder_id not in folders:
                 # The page may be older than this process.
-                register_all(server)
+                with change.attempt():
+                    register_all(server)
             path, files = folders.get(folder_id, ("", {}))
             content = read_unchanged(os.path.join(path, name), files[name]) if name in files else None
             if content is None:
@@ -77,15 +60,14 @@ def add_addresses(server):
         setattr(get, "__allow_unauthenticated", True)
         head = get
 
-    class Compression(web.GZipContentEncoding):
-        def __init__(self, request):
-            super().__init__(request)
-            self._gzipping = self._gzipping and request.path[len(server.base_url) :].startswith(COMPRESSED)
+    def compression(request):
+        is_wanted = request.path[len(server.base_url) :].startswith(COMPRESSED)
+        return (web.GZipContentEncoding if is_wanted else web.OutputTransform)(request)
 
-    settings["page_config_hook"] = page_config_hook
+    add_page_hook(change, server, page_config_hook)
     server.web_app.add_handlers(".*$", [(url_path_join(server.base_url, r"static/atelier-files/(\w+)/(.+)"), Files)])
     if web.GZipContentEncoding not in server.web_app.transforms:
-        server.web_app.add_transform(Compression)
+        server.web_app.add_transform(compression)
 
 
 def with_addresses(config, app, base_url, offer):

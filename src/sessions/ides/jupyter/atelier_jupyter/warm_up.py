@@ -1,9 +1,6 @@
 """Does the slow first steps of later requests while the browser loads the scripts of its page, and the server is idle."""
 
-import contextlib
 import importlib
-
-from jupyter_server.serverapp import ServerApp
 
 # The browser asks for the page as soon as the server answers, and that request must come first.
 AFTER_SECONDS = 0.5
@@ -25,18 +22,12 @@ def prepare_notebooks():
     nbformat.validate(nbformat.v4.new_notebook())
 
 
-def install():
-    start_ioloop = ServerApp.start_ioloop
+def prepare_requests(change, server):
+    def take(step, *later):
+        with change.attempt():
+            step()
+        if later:
+            server.io_loop.call_later(0.02, take, *later)
 
-    def start_with_steps(server):
-        def take(step, *later):
-            # The request that needs a step reports its errors.
-            with contextlib.suppress(Exception):
-                step()
-            if later:
-                server.io_loop.call_later(0.02, take, *later)
-
-        server.io_loop.call_later(AFTER_SECONDS, take, prepare_languages, prepare_threads, prepare_notebooks)
-        start_ioloop(server)
-
-    ServerApp.start_ioloop = start_with_steps
+    steps = prepare_languages, prepare_threads, prepare_notebooks
+    change.after_start(lambda _server: server.io_loop.call_later(AFTER_SECONDS, take, *steps))
