@@ -201,6 +201,11 @@ class StuckHandler(NewsHandler):
 
 
 def _load_jupyter_server_extension(server) -> None:
+    # Extensions that load later, such as jupytext, replace the manager of contents.
+    server.io_loop.add_callback(keep_output, server)
+
+
+def keep_output(server) -> None:
     settings, contents = server.web_app.settings, server.contents_manager
     base = settings["kernel_websocket_connection_class"]
     # Real-time collaboration saves notebooks itself.
