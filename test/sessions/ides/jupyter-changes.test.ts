@@ -58,6 +58,7 @@ const RENAMED: Readonly<Record<string, readonly Edit[]>> = {
   'kernel_list.refresh_kernels': [
     rename(`${CLIENT}kernelspec|jupyter_server.services.kernelspecs.handlers`, 'get_all_specs'),
   ],
+  'language_server.use_session_environment': [rename('jupyter_lsp.specs', 'py_lsp_server')],
   'static_files.add_lasting_addresses': [rename('tornado.web', 'add_transform')],
   'pages.add_user_extensions': [rename('jupyter_server.*', 'extension_apps')],
 }
@@ -92,8 +93,12 @@ const CALLED_DIFFERENTLY: Readonly<Record<string, readonly Edit[]>> = {
   'pages.add_user_extensions': [],
 }
 
-/** The changes that use nothing of Jupyter that could fail. */
-const INDEPENDENT = ['fast_start.postpone_collections', 'shortcuts.skip_npm']
+/** The changes that use only what every server extension uses. */
+const INDEPENDENT = [
+  'fast_start.postpone_collections',
+  'shortcuts.skip_npm',
+  'pages.explain_missing_puller',
+]
 
 const ALL = [...Object.keys(RENAMED), ...INDEPENDENT].toSorted()
 

@@ -64,7 +64,7 @@ async function open(context: DoctorContext, ide: IdeName, title: string, session
       ? well('opens with a WebSocket')
       : warning(
           `${says}. ${leftOut}`,
-          `Sessions may start slowly or lack features, and their logs have the reasons. Install the tested version: ${ownCommand(`ide install ${ide}`)}`,
+          `Sessions may start slowly or lack features, and their logs have the reasons. Set ides.jupyter_versions to "tested", and install that version: ${ownCommand(`ide install ${ide}`)}`,
         )
   }
   return failed(

@@ -48,7 +48,7 @@ pages=$ATELIER_DIRECTORY/pages
 modules=$ATELIER_DIRECTORY/python/atelier_jupyter
 # All at once, because each program takes a millisecond of the start.
 mkdir -p -- "$ATELIER_DIRECTORY/bin" "$share/kernels/python3" "$share/kernels/ir" \
-  "$pages/labconfig" "$pages/labextensions/atelier/static" "$modules"
+  "$pages/labconfig" "$pages/labextensions/atelier/static" "$pages/jupyter_server_config.d" "$modules"
 
 # The path of a unix socket has at most 107 bytes, and ZeroMQ appends `/kernel-<uuid>-ipc-<n>` (50 bytes) to this folder.
 export JUPYTER_RUNTIME_DIR="$ATELIER_DIRECTORY"
@@ -90,6 +90,7 @@ if [ -n "$GIVEN_START_JUPYTER" ]; then
   python=${jupyter_python:-${first#'#!'}}
   case "$python" in /*/python*) ;; *) python= ;; esac
   if [ -x "$python" ]; then
+    printf %s '{"ServerApp":{"jpserver_extensions":{"atelier_jupyter.server":true}}}' >"$pages/jupyter_server_config.d/atelier.json"
     export ATELIER_FIRST_FOLDER="$folder"
     set -- "$python" -c "$GIVEN_START_JUPYTER" "$@"
   fi

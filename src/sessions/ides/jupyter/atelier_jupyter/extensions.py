@@ -4,6 +4,7 @@ JupyterLab fixes its folders of extensions at its start. So it gets a private fo
 extension, and each load of a page updates the links.
 """
 
+import contextlib
 import glob
 import json
 import os
@@ -15,12 +16,16 @@ from importlib.util import find_spec
 from . import problems
 
 LINKS = os.path.join(os.environ["ATELIER_DIRECTORY"], "extensions")
+BELOW_PREFIX = "/share/jupyter/labextensions"
 
-# Extensions that need a module in the server and do not say so in their package.json.
+# The modules that extensions need in the server, if their package.json names none or another one.
 SERVER_MODULES = {
+    "@jupyter-lsp/jupyterlab-lsp": "jupyter_lsp",
     "@jupyter/collaboration-extension": "jupyter_server_ydoc",
     "@jupyter/docprovider-extension": "jupyter_server_ydoc",
 }
+
+HOW_TO_ADD = "An administrator can add the package to ides.jupyter_packages"
 
 Extension = namedtuple("Extension", "name version path")
 
@@ -29,7 +34,9 @@ class Extensions:
     """The extensions that the pages load besides those of the server."""
 
     def __init__(self, own, folders):
-        """`own` are the server's folders. `folders` returns the others, first that of the session's environment."""
+        """`own` are the server's folders. `folders` returns the others: that of the session's environment, those of other
+        environments, and those for all of the user's sessions.
+        """
         self.own = own
         self.folders = folders
         self.links = {}
@@ -39,9 +46,9 @@ class Extensions:
     def find(self):
         """Returns the extensions to load by name, and messages about the unusable ones."""
         own = {name for folder in self.own for name in names_in(folder)}
-        first, *others = self.folders()
+        first, others, general = self.folders()
         chosen, unusable = {}, {}
-        for folder in [*others, first]:
+        for folder in dict.fromkeys([*(each for each in others if each != first), *general, first]):
             for name in names_in(folder):
                 if name in own:
                     continue
@@ -49,8 +56,10 @@ class Extensions:
                 try:
                     found = read(name, path)
                 except Exception as error:
-                    place = problems.short(folder.replace("/share/jupyter/labextensions", ""))
-                    unusable[name] = f"Ignored the extension {name} in {place}: {problems.sentence(error)}"
+                    # The sessions of another project report its problems.
+                    if folder == first or folder in general:
+                        place = problems.short(folder.replace(BELOW_PREFIX, ""))
+                        unusable[name] = f"Ignored the extension {name} in {place}: {problems.sentence(error)}"
                     continue
                 # A page can load only one version.
                 if folder == first or name not in chosen or found.version > chosen[name].version:
@@ -94,14 +103,24 @@ def read(name, path):
         is_complete = False
     if not is_complete:
         raise ValueError("It is incomplete. Install it again")
-    module = SERVER_MODULES.get(name) or about.get("discovery", {}).get("server", {}).get("base", {}).get("name")
-    if module and not find_spec(module.replace("-", "_")):
-        raise ValueError(f"It needs {module} in the Jupyter server, where only an administrator can install it")
-    if os.path.exists(os.path.join(path, "install.json")):
-        read_json(path, "install.json")
+    installed = read_json(path, "install.json") if os.path.exists(os.path.join(path, "install.json")) else {}
+    named = SERVER_MODULES.get(name) or about.get("discovery", {}).get("server", {}).get("base", {}).get("name")
+    for module in [named] if named else enabled_modules(path, installed.get("packageName", name)):
+        if not find_spec(module.replace("-", "_").split(".")[0]):
+            raise ValueError(f"It needs {module} in the Jupyter server. {HOW_TO_ADD}")
     for schema in glob.glob(f"{glob.escape(path)}/schemas/**/*.json", recursive=True):
         read_json(path, os.path.relpath(schema, path))
     return Extension(name, version, path)
+
+
+def enabled_modules(path, package):
+    """Returns the server extensions that a package enables in the environment of its front-end extension at `path`."""
+    folder = path.rpartition(BELOW_PREFIX)[0] + "/etc/jupyter/jupyter_server_config.d"
+    for name in (package.replace("-", "_"), package.replace("_", "-")):
+        with contextlib.suppress(ValueError, LookupError):
+            enabled = read_json(folder, f"{name}.json")["ServerApp"]["jpserver_extensions"]
+            return [module for module in enabled if enabled[module]]
+    return []
 
 
 def read_json(folder, name):

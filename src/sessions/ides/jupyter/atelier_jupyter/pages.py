@@ -4,13 +4,14 @@ import glob
 import json
 import os
 import sys
+from importlib.util import find_spec
 
-from jupyter_server.base.handlers import APIHandler
+from jupyter_server.base.handlers import APIHandler, JupyterHandler
 from jupyter_server.utils import url_path_join
 from tornado import web
 
 from . import problems
-from .extensions import LINKS, Extensions, is_of_server
+from .extensions import BELOW_PREFIX, HOW_TO_ADD, LINKS, Extensions, is_of_server
 from .page_hook import add_page_hook
 
 
@@ -24,8 +25,8 @@ def add_user_extensions(change, server):
         # The templates have the extension for widgets, which personal environments do not copy.
         templates = glob.glob(glob.escape(os.path.realpath(sys.prefix + "/../environments")) + "/python3*")
         prefixes = [os.environ.get("ATELIER_PYTHON_PREFIX", "/nonexistent"), *environments_of_kernels(server), *templates]
-        found = [os.path.join(prefix, "share/jupyter/labextensions") for prefix in prefixes]
-        return list(dict.fromkeys(found + [folder for folder in usual if folder not in own]))
+        first, *others = [prefix + BELOW_PREFIX for prefix in prefixes]
+        return first, others, [folder for folder in usual if folder not in own]
 
     extensions = Extensions(own, folders)
 
@@ -59,6 +60,18 @@ def add_user_extensions(change, server):
     server.web_app.add_handlers(".*$", [(url_path_join(server.base_url, "api/atelier/extensions"), InstalledExtensions)])
     for app in apps:
         app.labextensions_path = [*own, LINKS]
+
+
+def explain_missing_puller(_change, server):
+    """Tells users why a link that clones a repository (src/web/git-link) does not work, instead of showing "Not found"."""
+
+    class Missing(JupyterHandler):
+        @web.authenticated
+        def get(self):
+            raise web.HTTPError(501, f"This link needs nbgitpuller in the Jupyter server. {HOW_TO_ADD}.")
+
+    if not find_spec("nbgitpuller"):
+        server.web_app.add_handlers(".*$", [(url_path_join(server.base_url, "git-pull"), Missing)])
 
 
 def environments_of_kernels(server):

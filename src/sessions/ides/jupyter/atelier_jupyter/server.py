@@ -1,9 +1,7 @@
 """Runs Jupyter with Atelier's changes. This module lists all of them, and is also the server extension that makes most."""
 
-import contextlib
 import importlib
 import json
-import os
 import runpy
 import traceback
 
@@ -32,18 +30,14 @@ IN_EXTENSION = [
     "export_formats.serve_stored_formats",  # 450 ms
     "warm_up.prepare_requests",  # 120 ms, which move to a time when the server is idle
     "kernel_list.refresh_kernels",
+    "language_server.use_session_environment",
     "static_files.add_lasting_addresses",
     "pages.add_user_extensions",
+    "pages.explain_missing_puller",
 ]
-
-ENABLING_FILE = os.path.join(os.environ["ATELIER_DIRECTORY"], "pages/jupyter_server_config.d/atelier.json")
 
 
 def run(program):
-    with contextlib.suppress(OSError):
-        os.makedirs(os.path.dirname(ENABLING_FILE), exist_ok=True)
-        with open(ENABLING_FILE, "w", encoding="utf-8") as file:
-            json.dump({"ServerApp": {"jpserver_extensions": {__name__: True}}}, file)
     attempts.begin()
     make(BEFORE_START)
     try:
@@ -79,9 +73,6 @@ def _load_jupyter_server_extension(server):
         def get(self):
             self.finish(json.dumps(changes.left_out))
 
-    # A Jupyter that the user starts in a terminal would look for this extension too.
-    with contextlib.suppress(OSError):
-        os.unlink(ENABLING_FILE)
     make(IN_EXTENSION, server)
     server.io_loop.add_callback(changes.finish_start, server)
     server.web_app.add_handlers(".*$", [(server.base_url + "api/atelier/left-out", LeftOut)])
