@@ -18,6 +18,10 @@ const JobPage = pageLater(async () => (await import('./jobs/detail/job-page.tsx'
 const FilesPage = pageLater(async () => (await import('./files/page/files-page.tsx')).FilesPage)
 const ViewPage = pageLater(async () => (await import('./files/view/view-page.tsx')).ViewPage)
 
+const GitLinkPage = pageLater(
+  async () => (await import('./git-link/git-link-page.tsx')).GitLinkPage,
+)
+
 // Only administrators load the charts.
 const AdminPage = pageLater(async () => (await import('./admin/admin-page.tsx')).AdminPage)
 const AdminNoticesPage = pageLater(
@@ -85,6 +89,10 @@ export function App(): ReactNode {
             </Route>
             <Route path="/settings">
               <SettingsPage />
+            </Route>
+            {/* JupyterHub's address, which the generators of such links write. */}
+            <Route path="/hub/user-redirect/git-pull">
+              <Later page={<GitLinkPage />} />
             </Route>
             <Route path="/sessions/:id">{({ id }) => <StartPage key={id} id={id} />}</Route>
             <Route path="/jobs/:id">

@@ -67,7 +67,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/monitoring/doctor/users/home',
     'test/fixtures/nfs/',
   ],
-  notebooks: ['src/sessions/ides/environments/', 'src/sessions/ides/jupyter/'],
+  notebooks: ['src/sessions/ides/environments/', 'src/sessions/ides/jupyter/', 'src/web/git-link/'],
   operations: [
     'prometheus/',
     'src/cli/watch-upstreams.ts',

@@ -23,6 +23,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^kubernetes-helper\/manual\./, IMAGES, 'atelier', 'sessions'],
   [/^kubernetes\/site\./, IMAGES, 'atelier', 'sessions', 'b05062c4'],
   [/^notebooks\//, 'test/long/notebooks/download-wheels.js'],
+  [/^notebooks\/server-extensions\./, 'test/long/notebooks/install-extensions.js'],
   [/^notebooks\/(kernels|which-python)\./, 'test/long/notebooks/install-conda.sh'],
   [/^notebooks\/project-tools\./, 'test/long/notebooks/install-project-tools.sh'],
   [/^rstudio\/everyday\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'r-4.4'), 'r-base=4.4'],

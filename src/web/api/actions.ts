@@ -21,9 +21,13 @@ interface NewSession {
   readonly options?: ResourceOptions
 }
 
-/** Creates a session and opens its start page. The caller reports a failure. */
+/**
+ * Creates a session and opens its start page. The caller reports a failure. `pathIn` returns the first page below the
+ * session's address.
+ */
 export function useCreateSession(
   onError?: (error: Error) => void,
+  pathIn?: (sessionId: string) => string,
 ): UseMutationResult<SessionView, Error, NewSession> {
   const { api, cache } = useServices()
   const [, navigate] = useLocation()
@@ -34,7 +38,7 @@ export function useCreateSession(
     onSuccess: async (session) => {
       keys.done()
       await cache.apply(session)
-      navigate(`/sessions/${session.id}`)
+      navigate(`/sessions/${session.id}`, { state: { path: pathIn?.(session.id) } })
     },
     ...(onError === undefined ? {} : { onError }),
   })

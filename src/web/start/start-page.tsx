@@ -2,6 +2,7 @@ import { Alert, Button, Group, Skeleton, Stack, Text, Title } from '@mantine/cor
 import { IconCloudOff } from '@tabler/icons-react'
 import { type ReactNode, useEffect } from 'react'
 import { Link } from 'wouter'
+import { useHistoryState } from 'wouter/use-browser-location'
 import { ApiError } from '../api/api.ts'
 import { useSession, useSessionChoices } from '../api/queries.ts'
 import type { SessionView } from '../api/session-view.ts'
@@ -26,7 +27,9 @@ import { useOutput } from './use-output.ts'
 export function StartPage({ id }: { id: string }): ReactNode {
   const { data, error, refetch } = useSession(id)
   const missing = error instanceof ApiError && error.code === 'SESSION_NOT_FOUND'
-  const session = missing ? undefined : data
+  // Not a part of the address, because a link from elsewhere must not choose the first page.
+  const { path = '' } = useHistoryState<{ path?: string } | null>() ?? {}
+  const session = missing ? undefined : data && { ...data, url: data.url + path }
   const output = useOutput(id, session?.state === 'Starting')
   usePrefetchedIde(session?.state === 'Starting' ? session.ide : undefined)
   const title = missing ? 'Session not found' : titleOf(session)

@@ -16,6 +16,7 @@ const WHEELS = join(TEST_CACHE, 'wheels')
 export interface NotebookUser {
   readonly atelier: TestAtelier
   readonly user: ApiUser
+  readonly account: { readonly name: string; readonly password: string }
   readonly browser: TestBrowser
   readonly home: string
   /** Runs a shell command as the user in the home, outside any session. Returns its output, and throws if it fails. */
@@ -50,6 +51,7 @@ export async function startNotebookUser(
   return {
     atelier,
     user,
+    account,
     browser,
     home,
     write,
