@@ -45,7 +45,8 @@ const RENAMED: Readonly<Record<string, readonly Edit[]>> = {
   'settings.ignore_refused_values': [
     rename('traitlets.config.configurable|jupyter_events.logger|jupyterlab.labapp', '_load_config'),
   ],
-  'shortcuts.skip_ipython': [rename(`${CLIENT}kernelspec`, 'kernel_dirs')],
+  'shortcuts.skip_ipython_for_extensions': [rename('notebook_shim.traits', 'nbextensions_path')],
+  'shortcuts.skip_ipython_for_kernels': [rename(`${CLIENT}kernelspec`, 'kernel_dirs')],
   'shortcuts.connect_sooner': [['zmq', '\\Z', '\ndel RECONNECT_IVL\n']],
   'export_formats.serve_stored_formats': [
     [
@@ -71,6 +72,9 @@ const CALLED_DIFFERENTLY: Readonly<Record<string, readonly Edit[]>> = {
   'shortcuts.skip_yarn': addArgument('jupyterlab.commands', '_yarn_config'),
   'shortcuts.skip_r': addArgument('jupyter_lsp.*', 'is_installed'),
   'shortcuts.trust_own_schemas': addArgument(SETTINGS, '_get_schema'),
+  'shortcuts.skip_ipython_for_extensions': [
+    rename('notebook_shim.traits', 'extra_nbextensions_path'),
+  ],
   'shortcuts.skip_migration': addArgument('jupyter_core.application', 'migrate_config'),
   'setting_files.ignore_broken_files': [rename('traitlets.config.loader', '_find_file')],
   'setting_files.ignore_broken_sections': [rename('jupyter_server.config_manager', 'file_name')],
@@ -132,17 +136,17 @@ async function expectLeftOut(t: Test, edits: readonly Edit[], names: readonly st
   t.strictSame(logged().toSorted(), names.toSorted())
 }
 
-await t.test('all changes fit the installed Jupyter', (t) => expectLeftOut(t, [], []))
+t.test('all changes fit the installed Jupyter', (t) => expectLeftOut(t, [], []))
 
-await t.test('Jupyter runs without the changes whose methods are renamed', (t) =>
+t.test('Jupyter runs without the changes whose methods are renamed', (t) =>
   expectLeftOut(t, Object.values(RENAMED).flat(), Object.keys(RENAMED)),
 )
 
-await t.test('Jupyter runs without the changes that fail when it calls them', (t) =>
+t.test('Jupyter runs without the changes that fail when it calls them', (t) =>
   expectLeftOut(t, Object.values(CALLED_DIFFERENTLY).flat(), Object.keys(CALLED_DIFFERENTLY)),
 )
 
-await t.test('Jupyter runs without a change whose result has another form', (t) => {
+t.test('Jupyter runs without a change whose result has another form', (t) => {
   const edits: Edit[] = [
     [SETTINGS, 'return schema, version', 'return version, schema'],
     [SETTINGS, 'schema, (version|_) = _get_schema', '\\1, schema = _get_schema'],
@@ -151,6 +155,6 @@ await t.test('Jupyter runs without a change whose result has another form', (t) 
 })
 
 // This also fails if a change is missing in the lists above.
-await t.test('a Jupyter that fails to start runs without all changes', (t) =>
+t.test('a Jupyter that fails to start runs without all changes', (t) =>
   expectLeftOut(t, [['jupyterlab.commands', 'yarn config', 'other key']], ALL),
 )

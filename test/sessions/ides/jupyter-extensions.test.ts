@@ -45,7 +45,7 @@ async function start(t: Test, folder: string) {
   return { running, ignored: told.ignored, loaded }
 }
 
-await t.test('a page loads only extensions whose server part is there', async (t) => {
+t.test('a page loads only extensions whose server part is there', async (t) => {
   const { ignored, loaded } = await start(t, join(home, 'project'))
   t.strictSame(loaded, ['@jupyter-lsp/jupyterlab-lsp'])
   t.strictSame(ignored, [
@@ -53,7 +53,7 @@ await t.test('a page loads only extensions whose server part is there', async (t
   ])
 })
 
-await t.test("a session in another folder is not bothered by a project's extension", async (t) => {
+t.test("a session in another folder is not bothered by a project's extension", async (t) => {
   const { running, ignored, loaded } = await start(t, home)
   t.strictSame({ ignored, loaded }, { ignored: [], loaded: ['@jupyter-lsp/jupyterlab-lsp'] })
 

@@ -16,6 +16,7 @@ BEFORE_START = [
     "shortcuts.skip_yarn",  # 600 ms if Node is installed
     "shortcuts.skip_r",  # 300 ms if R is installed
     "shortcuts.trust_own_schemas",  # 65 ms for each page
+    "shortcuts.skip_ipython_for_extensions",  # 55 ms, together with skip_ipython_for_kernels
     "shortcuts.skip_migration",
     "setting_files.ignore_broken_files",
     "setting_files.ignore_broken_sections",
@@ -25,7 +26,7 @@ BEFORE_START = [
 # Jupyter loads extensions in the order of their names, so these come before its front ends.
 IN_EXTENSION = [
     "shortcuts.skip_npm",  # 300 ms if npm is installed
-    "shortcuts.skip_ipython",  # 55 ms
+    "shortcuts.skip_ipython_for_kernels",
     "shortcuts.connect_sooner",  # 60 ms of waiting, on average
     "export_formats.serve_stored_formats",  # 450 ms
     "warm_up.prepare_requests",  # 120 ms, which move to a time when the server is idle

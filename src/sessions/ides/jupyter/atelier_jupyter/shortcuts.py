@@ -59,14 +59,27 @@ def may_have_r_server():
     return any(glob.glob(os.path.expanduser(place) + "/languageserver") for place in places)
 
 
-def skip_ipython(_change, server):
-    """Avoids the import of IPython, which Jupyter asks only for its old folder of kernels."""
+def skip_ipython_for_kernels(_change, server):
+    """Avoids the import of IPython, which Jupyter asks only for its old folders of kernels and extensions."""
     from jupyter_client.kernelspec import KernelSpecManager
+
+    if type(server.kernel_spec_manager) is KernelSpecManager:
+        server.kernel_spec_manager.set_trait("kernel_dirs", folders_of("kernels"))
+
+
+def skip_ipython_for_extensions(change):
+    from notebook_shim.traits import NotebookAppTraits
+
+    def get_path(_proceed, app):
+        return app.extra_nbextensions_path + folders_of("nbextensions")
+
+    NotebookAppTraits.nbextensions_path = property(change.guard(NotebookAppTraits.nbextensions_path.fget, get_path))
+
+
+def folders_of(kind):
     from jupyter_core.paths import jupyter_path
 
-    ipython = os.path.expanduser(os.environ.get("IPYTHONDIR", "~/.ipython"))
-    if type(server.kernel_spec_manager) is KernelSpecManager:
-        server.kernel_spec_manager.set_trait("kernel_dirs", [*jupyter_path("kernels"), os.path.join(ipython, "kernels")])
+    return [*jupyter_path(kind), os.path.join(os.path.expanduser(os.environ.get("IPYTHONDIR", "~/.ipython")), kind)]
 
 
 def trust_own_schemas(change):
