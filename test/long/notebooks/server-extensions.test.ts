@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import type { SessionAnswer } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
+import { doctor } from '../../monitoring/doctor/doctor.ts'
 import { EXTENSION_SETTINGS } from './extension-settings.ts'
 import { waitFor } from './kept-output.ts'
 import { NotebookPage } from './notebook-page.ts'
@@ -88,17 +89,13 @@ await t.test(
   },
 )
 
-await t.test('all changes of Atelier fit this Jupyter', async (t) => {
-  t.strictSame((await user.ask('GET', `${(await lab()).url}api/atelier/left-out`)).body, {})
-})
-
 await t.test('jupyterlab-git commits a new file', async (t) => {
   await write('course/answers.txt', 'mine\n')
   await page.getByRole('tab', { name: 'Git', exact: true }).click()
   const panel = page.locator('#jp-git-sessions')
   await panel.getByText('answers.txt').hover()
   await panel.locator('[title="Track this file"]:visible').click()
-  await panel.getByPlaceholder(/Summary/).fill('My answers')
+  await panel.getByPlaceholder('to commit)').fill('My answers')
   await screenshot(page, 'extension-git')
   await panel.getByRole('button', { name: 'Commit', exact: true }).click()
   const last = () => shell('git -C course show --name-only --format=%s')
@@ -151,4 +148,17 @@ await t.test("jupyterlab-lsp marks an error, and knows the user's packages", asy
   await page.keyboard.press('Tab')
   await page.getByText('only_mine').first().waitFor()
   await screenshot(page, 'extension-lsp')
+})
+
+await t.test('the doctor warns only about a Jupyter that a change does not fit', async (t) => {
+  const { directory, address } = student.atelier
+  const settings = { 'data.directory': directory, 'server.port': Number(new URL(address).port) }
+  const words = ['--user', account.name, '--only', 'ide-jupyterlab', '--set', 'auth.method="pam"']
+  const examine = async () => (await doctor(words, settings)).of('ide-jupyterlab')
+  t.match(await examine(), /^ok: /)
+
+  const python = (await shell('ls .virtualenvs')).trim()
+  const edit = 'import jupyter_lsp.specs; del jupyter_lsp.specs.py_lsp_server'
+  await write(`.local/lib/${python}/site-packages/usercustomize.py`, edit)
+  t.match(await examine(), /^warning: .* without these changes .*language_server\.use_session/)
 })
