@@ -50,7 +50,7 @@ await once(gitServer, 'listening')
 t.teardown(() => void gitServer.close())
 const repo = `http://127.0.0.1:${(gitServer.address() as AddressInfo).port}/course`
 const query = new URLSearchParams({ repo, urlpath: 'lab/tree/course/week 1.ipynb', branch: 'main' })
-const link = `${user.address}/hub/user-redirect/git-pull?${query}`
+const link = `${user.address}/hub/user-redirect/git-pull?${query.toString()}`
 const confirm = page.getByRole('button', { name: 'Clone and open' })
 const lesson = page.getByRole('tabpanel', { name: 'week 1.ipynb' })
 
