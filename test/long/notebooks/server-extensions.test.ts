@@ -102,36 +102,53 @@ await t.test('jupyterlab-git commits a new file', async (t) => {
   t.match(await until(async () => (await last()).startsWith('My') && last()), 'answers.txt')
 })
 
-/** Starts the cell of a new notebook, saves it and closes the page. The cell then prints 54. */
-async function runWithoutTab(folder: string): Promise<void> {
-  await writeNotebook(`${folder}/${folder}.ipynb`, [
-    `print('begun')\n${waitFor('go')}\nprint(6 * 9)`,
-  ])
-  await notebook.open(user, await lab(), `${folder}/${folder}.ipynb`)
+/** Starts the cell of a new notebook, saves it, takes a further step and closes the page. The cell then prints 54. */
+async function runWithoutTab(folder: string, step?: () => Promise<unknown>): Promise<void> {
+  const path = `${folder}/${folder}.ipynb`
+  await writeNotebook(path, [`print('begun')\n${waitFor('go')}\nprint(6 * 9)`, '# Later'])
+  await notebook.open(user, await lab(), path)
   await notebook.start(0)
   await notebook.output(0).getByText('begun').waitFor()
   await notebook.save()
   await screenshot(page, `extension-jupytext-${folder}`)
+  await step?.()
   await page.goto('about:blank')
   await write(`${folder}/go`, '')
 }
 
-/** Waits until a notebook in this folder has the result, and returns its name. */
-const fileWithResult = (folder: string) =>
-  until(() => shell(`cd ${folder} && grep -l '"54' *.ipynb || :`))
+/** Waits until a notebook in this folder has an output, and returns its name. */
+const fileWith = (folder: string, output: number) =>
+  until(() => shell(`cd ${folder} && grep -lF '"${output}\\n' *.ipynb || :`))
+
+const PAIRING = 'formats = "ipynb,py:percent"\n'
 
 await t.test('jupytext writes a script beside a paired notebook', async (t) => {
-  await write('paired/jupytext.toml', 'formats = "ipynb,py:percent"\n')
+  await write('paired/jupytext.toml', PAIRING)
   await runWithoutTab('paired')
   t.match(await shell('cat paired/paired.py'), "# %%\nprint('begun')")
-  t.equal(await fileWithResult('paired'), 'paired.ipynb')
+  t.equal(await fileWith('paired', 54), 'paired.ipynb')
   await notebook.open(user, await lab(), 'paired/paired.ipynb')
   await notebook.output(0).getByText('54').waitFor()
 })
 
-await t.test('with jupytext, other notebooks still get their output without a tab', async (t) => {
-  await runWithoutTab('plain')
-  t.equal(await fileWithResult('plain'), 'plain.ipynb')
+await t.test('unsaved code does not part a paired notebook from its script', async (t) => {
+  await write('edited/jupytext.toml', PAIRING)
+  await runWithoutTab('edited', async () => {
+    await notebook.cell(1).locator('.cm-content').fill('print(7 * 9)')
+    await notebook.start(1)
+  })
+  t.equal(await fileWith('edited', 63), 'edited-output.ipynb')
+  t.notMatch(await shell('cat edited/edited.ipynb'), '7 * 9')
+})
+
+await t.test('with jupytext, output without a tab still follows "Save As"', async (t) => {
+  await runWithoutTab('plain', async () => {
+    await page.keyboard.press('Control+Shift+s')
+    await page.getByRole('dialog').getByRole('textbox').fill('plain/other.ipynb')
+    await page.keyboard.press('Enter')
+    await page.getByRole('tab', { name: 'other.ipynb' }).waitFor()
+  })
+  t.equal(await fileWith('plain', 54), 'other.ipynb')
 })
 
 await t.test("jupyterlab-lsp marks an error, and knows the user's packages", async (t) => {

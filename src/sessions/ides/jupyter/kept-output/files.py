@@ -37,6 +37,10 @@ class Files:
         self._contents.mark_trusted_cells(notebook, path)
         return notebook
 
+    # jupytext refuses to open a paired notebook that has newer code than its script.
+    def is_paired(self, path: str) -> bool:
+        return path in getattr(self._contents, "paired_notebooks", {})
+
     def is_writable(self, path: str) -> bool:
         return os.access(self._os_path(path), os.W_OK)
 

@@ -31,6 +31,7 @@ class Keeper:
         self._watches: dict[str, KernelWatch] = {}
         # The notebooks that pages are saving, and the pages whose work was discarded.
         self._saves: dict[str, dict] = {}
+        self._marks: dict[str, dict | None] = {}
         self._discarded: set[str] = set()
         self._is_writing = False
         self._timer = ioloop.PeriodicCallback(self._tick, 500)
@@ -99,9 +100,20 @@ class Keeper:
             news["runs"] = earlier.get("runs", []) + [run for run in news["runs"] if run["id"] not in listed]
         return news
 
+    # jupytext gives the hooks a new model, without the mark of the page.
+    def remembering_marks(self, save):
+        def save_with_mark(model: dict, path: str = ""):
+            self._marks[path.strip("/")] = model.get("atelier")
+            return save(model, path)
+
+        return save_with_mark
+
     def before_save(self, model: dict, path: str, **_) -> None:
         if self._is_writing:
             return
+        mark = self._marks.pop(path, None)
+        if mark and model["type"] == "notebook":
+            model["atelier"] = mark
         self._saves.pop(path, None)
         if path in self.notebooks:
             self.notebooks[path].before_save()
@@ -215,6 +227,8 @@ def keep_output(server) -> None:
         return
     keeper = Keeper(server)
     settings["kernel_websocket_connection_class"] = watched_connection(base, keeper)
+    if hasattr(contents, "paired_notebooks"):
+        contents.save = keeper.remembering_marks(contents.save)
     contents.register_pre_save_hook(keeper.before_save)
     contents.register_post_save_hook(keeper.after_save)
     server.event_logger.add_listener(schema_id=contents.event_schema_id, listener=keeper.on_file_event)

@@ -19,6 +19,7 @@ SAVING = 20 * SECOND
 
 # Why output goes into the copy.
 CHANGED = "the notebook changed while cells ran"
+PAIRED = "the paired script lacks the code that ran"
 READ_ONLY = "the notebook is read-only"
 REJECTED = "its cells were discarded or ran again"
 
@@ -215,6 +216,8 @@ class Notebook:
                 self._strays.append(self.runs.pop(run.cell))
         before = {id(cell): dict(cell) for cell in cells}
         placed = place_runs(notebook, [run for run in self.runs.values() if run in due])
+        if self._files.is_paired(self.path) and [cell["source"] for cell in cells] != [cell["source"] for cell in before.values()]:
+            return PAIRED
         head = self._files.write(self.path, notebook, former) if placed or undone else former
         if head is None:
             return CHANGED
