@@ -129,11 +129,22 @@ async function expectLeftOut(t: Test, edits: readonly Edit[], names: readonly st
     ...(await running.ask('GET', path)),
     headers: {},
   })
-  const found = await leftOutChanges('jupyterlab', { ask }, `${PREFIX}/`)
+  const found = await leftOutChanges(
+    'jupyterlab',
+    { ask },
+    { url: `${PREFIX}/`, keepsOutput: false },
+  )
   t.strictSame(found?.match(/\w+\.\w+/g)?.toSorted() ?? [], names.toSorted(), running.log())
   const logged = () => running.log().match(/(?<=runs without the change )\S+(?=: \S)/g) ?? []
   await until(() => logged().length >= names.length)
   t.strictSame(logged().toSorted(), names.toSorted())
+  // This session was started without the extension that keeps output.
+  const wanting = await leftOutChanges(
+    'jupyterlab',
+    { ask },
+    { url: `${PREFIX}/`, keepsOutput: true },
+  )
+  t.match(wanting, /kept output\.$/)
 }
 
 t.test('all changes fit the installed Jupyter', (t) => expectLeftOut(t, [], []))

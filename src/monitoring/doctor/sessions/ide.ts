@@ -59,7 +59,8 @@ async function open(context: DoctorContext, ide: IdeName, title: string, session
   const socket = await browser.upgrade(path)
   if (isOpen(socket)) {
     socket.destroy()
-    const leftOut = await leftOutChanges(ide, browser, url)
+    const keepsOutput = context.config.ides.keep_notebook_output
+    const leftOut = await leftOutChanges(ide, browser, { url, keepsOutput })
     return leftOut === undefined
       ? well('opens with a WebSocket')
       : warning(
