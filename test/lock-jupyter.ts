@@ -1,7 +1,7 @@
 // Writes the newest versions of Jupyter and its dependencies into the lock file: npm run lock-jupyter
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
-import { TEST_CACHE } from '../test/fixtures/cache.ts'
+import { TEST_CACHE } from './fixtures/cache.ts'
 import { TEMPLATE_PACKAGES } from '../src/sessions/ides/environments/environment-template.ts'
 import { JUPYTER_PACKAGES, TESTED_VERSIONS } from '../src/sessions/ides/jupyter/jupyter-packages.ts'
 
