@@ -94,6 +94,7 @@ function extensionPaths(directory: string): FamilyPaths {
   const buildPrefix = join(directory, '.extensions-')
   return {
     link,
+    previous: `${link}.previous`,
     buildPrefix,
     state: `${link}.state.json`,
     lock: `${link}.lock`,
