@@ -17,6 +17,7 @@ import {
   type Leader,
   type Process,
   readStat,
+  signal,
   signalAll,
   suspend,
   sweep,
@@ -132,6 +133,7 @@ export class LocalJob {
       case 'suspend':
         this.#allow(status === 'Running', operation)
         await suspend(this.#processFinder())
+        this.#continueDrain()
         return this.#become({ status: 'Suspended' })
       case 'resume':
         this.#allow(status === 'Suspended', operation)
@@ -241,9 +243,19 @@ export class LocalJob {
     this.#parts.log.error({ job: this.#record.id, pids }, 'Cannot kill all processes of a job')
   }
 
-  async #finishOutput(): Promise<boolean> {
+  /** A starting drain is a descendant of the job for a moment. If it is stopped then, resuming the job does not find it. */
+  #continueDrain(): void {
+    const drain = this.#drain()
+    if (drain && readStat(drain.pid)?.startTime === drain.startTime) signal(drain.pid, 'SIGCONT')
+  }
+
+  #drain(): Leader | undefined {
     // After a restart of the system, the drain's id belongs to another process.
-    const drain = this.#leader() && this.#parts.directory.readDrain()
+    return this.#leader() === null ? undefined : this.#parts.directory.readDrain()
+  }
+
+  async #finishOutput(): Promise<boolean> {
+    const drain = this.#drain()
     return !drain || finishDrain(drain, { mayDiscard: this.#record.killRequested })
   }
 

@@ -11,6 +11,7 @@ import {
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
 import type { Answers } from '../../../../src/launcher/plugins/kit/answers.ts'
+import { readStat } from '../../../../src/launcher/plugins/kit/processes.ts'
 import { JobDirectory } from '../../../../src/launcher/plugins/local/job-directory.ts'
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
 import { LocalJobs } from '../../../../src/launcher/plugins/local/jobs.ts'
@@ -112,6 +113,22 @@ t.test('a job that writes to both outputs in turn keeps their order', async (t) 
   ])
   t.strictSame(await following, wanted.flat(), 'while it runs')
   t.strictSame(await output(jobs, id), wanted.flat(), 'after its end')
+})
+
+// While the drain starts, it is a descendant of the job for a moment, and gets the job's SIGSTOP.
+t.test('the drain of a suspended job runs', async (t) => {
+  const jobs = await startJobs(t, shortDirectory(t))
+  const { wait, open } = gates(t)
+  const id = await run(jobs, `${wait('go')}; echo resumed`)
+  const { pid } = await until(() => directoryOf(jobs, id).readDrain())
+  await until(() => jobs.get(id).record.status === 'Running')
+  process.kill(pid, 'SIGSTOP')
+  await until(() => readStat(pid)?.state === 'T')
+  await jobs.get(id).control('suspend')
+  if (!t.not(readStat(pid)?.state, 'T')) process.kill(pid, 'SIGCONT')
+  await jobs.get(id).control('resume')
+  open('go')
+  t.strictSame(await output(jobs, id), ['stdout: resumed\n'])
 })
 
 t.test('a line after a progress bar follows it', async (t) => {
