@@ -1,9 +1,13 @@
 import pg from 'pg'
 import { ConfigError } from '../config.ts'
 import { parseDatabaseUrl } from '../config/database-url.ts'
+import { systemCode } from '../errors.ts'
+import { systemBundle } from '../system/trusted-certificates.ts'
 import type { LocalConnection } from './embedded/server-answer.ts'
+import { parameterProblems } from './url-parameters.ts'
 
 const CONNECT_SECONDS = 3
+const MALFORMED = 'database.url: must have the form postgres://user:password@host:5432/database'
 
 /** A Postgres server that may hold the database. */
 export interface Server {
@@ -29,25 +33,43 @@ export function serversOf(
   })
   if (typeof source !== 'string')
     return [{ name: source.host, config: { ...source, ...settings() } }]
-  const { hosts = [], connectSeconds } = parseDatabaseUrl(source) ?? {}
+  const parameters = new URLSearchParams(/\?(.*)/.exec(source)?.[1])
+  const { hosts = [], connectSeconds } =
+    parseDatabaseUrl(withSystemBundle(source, parameters)) ?? {}
   const [first, ...others] = hosts.map(({ name, url }) => ({
     name,
-    config: { connectionString: url, ...settings(connectSeconds) },
+    config: {
+      connectionString: url,
+      enableChannelBinding: parameters.get('channel_binding') === 'prefer',
+      ...settings(connectSeconds),
+    },
   }))
-  if (first === undefined || ![first, ...others].every(isUnderstood)) {
-    throw new ConfigError([
-      'database.url: must have the form postgres://user:password@host:5432/database',
-    ])
-  }
+  if (first === undefined) throw new ConfigError([MALFORMED])
+  const [database = ''] = [first, ...others].map(databaseOf)
+  const problems = parameterProblems(parameters, database)
+  if (problems.length > 0) throw new ConfigError(problems)
   return [first, ...others]
 }
 
-function isUnderstood({ config }: Server): boolean {
+/** `pg` would take `sslrootcert=system` for the name of a file. As in libpq, that value implies `verify-full`. */
+function withSystemBundle(url: string, parameters: URLSearchParams): string {
+  if (parameters.get('sslrootcert') !== 'system') return url
+  if ((parameters.get('sslmode') ?? 'verify-full') !== 'verify-full') {
+    throw new ConfigError(['database.url: sslrootcert=system needs sslmode=verify-full'])
+  }
+  // Of repeated parameters, the last one counts. Without a file, Node uses its own authorities.
+  return `${url}&sslmode=verify-full&sslrootcert=${encodeURIComponent(systemBundle() ?? '')}`
+}
+
+/** Returns the name of the database. Throws ConfigError if `pg` does not understand the URL. */
+function databaseOf({ config }: Server): string {
   try {
     // Only the constructor parses the whole URL, including certificates to load.
-    new pg.Client(config)
-    return true
-  } catch {
-    return false
+    return new pg.Client(config).database ?? ''
+  } catch (error) {
+    if (!(error instanceof Error && 'path' in error)) throw new ConfigError([MALFORMED])
+    throw new ConfigError([
+      `database.url: cannot read the file ${String(error.path)} (${systemCode(error)})`,
+    ])
   }
 }

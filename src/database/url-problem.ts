@@ -26,7 +26,7 @@ export function urlProblem(error: unknown): string | undefined {
     return `database.url: the database refuses TLS with this server (${message}). Compare sslcert and sslkey in the URL with the TLS settings of Postgres`
   }
   if (message.startsWith('The server does not support SSL')) {
-    return 'database.url: the URL asks for TLS, but the database does not offer it. Set ssl = on in postgresql.conf, or remove sslmode from the URL'
+    return 'database.url: the URL asks for TLS, but the database does not offer it. Set ssl = on in postgresql.conf, or remove sslmode from the URL. Unlike psql, Atelier needs TLS also with sslmode=prefer'
   }
   if (message === 'SSL required') {
     return 'database.url: the connection pooler accepts only TLS. Add sslmode=verify-full to the URL'

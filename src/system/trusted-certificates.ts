@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { env } from 'node:process'
 import { rootCertificates } from 'node:tls'
 
@@ -17,6 +17,11 @@ export function trustedCertificates(extra = env['NODE_EXTRA_CA_CERTS']): readonl
   const ofSystem = BUNDLES.map(textOf).find((text) => text !== undefined)
   const more = extra === undefined ? undefined : textOf(extra)
   return [...rootCertificates, ...[ofSystem, more].filter((text) => text !== undefined)]
+}
+
+/** Returns the file with the authorities of this system, as OpenSSL finds it; undefined if there is none. */
+export function systemBundle(): string | undefined {
+  return env['SSL_CERT_FILE'] ?? BUNDLES.find((file) => existsSync(file))
 }
 
 /** Returns undefined if the file does not exist: each kind of system has its own. */

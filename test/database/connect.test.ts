@@ -133,6 +133,15 @@ t.test(
       open(`${elsewhere}?sslmode=verify-ca&uselibpqcompat=true&sslrootcert=${ca.file}`),
     )
 
+    const before = process.env['SSL_CERT_FILE']
+    process.env['SSL_CERT_FILE'] = ca.file
+    t.teardown(() => {
+      if (before === undefined) delete process.env['SSL_CERT_FILE']
+      else process.env['SSL_CERT_FILE'] = before
+    })
+    await t.resolves(open(`${here}?sslrootcert=system&channel_binding=prefer`))
+    await t.rejects(open(`${elsewhere}?sslrootcert=system`), mistake(/for another host/))
+
     const plain = `${server.url}&sslmode=verify-full`
     await t.rejects(
       connectDatabase({ source: plain, applicationName, log: silent }),
