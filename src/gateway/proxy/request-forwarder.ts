@@ -1,6 +1,6 @@
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify'
 import { type IncomingMessage, METHODS, type Server, type ServerResponse } from 'node:http'
-import { AtelierError } from '../../errors.ts'
+import { AtelierError, systemCode } from '../../errors.ts'
 import type { Client } from '../../nodes/peers/sealed-hops.ts'
 import { hasBody, markForwarded } from '../http-server.ts'
 import { redirectAnswer, sendAnswer } from './error-answers.ts'
@@ -125,9 +125,14 @@ export class RequestForwarder {
         return
       }
       const cookie = await destination.admission.renewal()
-      const onFailed = (error: AtelierError): void =>
-        this.#parts.failures.send(request, response, error, destination.target)
-      this.#exchange(request, response, destination, onFailed, { cookie }).start()
+      const send = (isFirst: boolean): void => {
+        const onFailed = (error: AtelierError): void => {
+          if (isFirst && isDroppedByApp(request, destination.target, error)) send(false)
+          else this.#parts.failures.send(request, response, error, destination.target)
+        }
+        this.#exchange(request, response, destination, onFailed, { cookie }).start()
+      }
+      send(true)
     } catch (error) {
       this.#parts.failures.send(request, response, error, target)
     }
@@ -222,6 +227,17 @@ export class RequestForwarder {
     reply.hijack()
     this.#parts.failures.send(raw, reply.raw, error)
   }
+}
+
+/** A web app may close a kept connection just as a request arrives. Like a browser, the node then repeats a safe request. */
+function isDroppedByApp(
+  request: IncomingMessage,
+  { port }: Target,
+  { cause }: AtelierError,
+): boolean {
+  const isSafe = (request.method === 'GET' || request.method === 'HEAD') && !hasBody(request)
+  const isClosed = ['UND_ERR_SOCKET', 'ECONNRESET'].includes(systemCode(cause) ?? '')
+  return port !== undefined && isSafe && isClosed
 }
 
 /** Returns the error of an attempt. Only requests to another node are retried. */

@@ -44,8 +44,8 @@ const PEER_CONNECT_TIMEOUT_MS = 3_000
  * timeout, so that the node does not close a connection that is about to be used.
  */
 const KEEP_ALIVE_MS = 30_000
-/** For web apps: some servers close idle connections after only five seconds. */
-const APP_KEEP_ALIVE_MS = 3_000
+/** For web apps: gunicorn closes idle connections after two seconds, and a POST that is sent just then fails. */
+const APP_KEEP_ALIVE_MS = 1_000
 /**
  * For unix sockets, whose buffers do not grow like those of TCP. With the default of 208 KiB, node and IDE wait for each
  * other after every third piece of an upload. The kernel takes the memory only while data waits.

@@ -97,6 +97,30 @@ t.test(
   },
 )
 
+t.test(
+  'if an app closes a kept connection at the next request, only a GET is repeated',
+  async (t) => {
+    const used = new Set<Socket>()
+    const seen: string[] = []
+    const closing = createServer(({ socket, method, url }, response) => {
+      seen.push(`${method} ${url}`)
+      if (used.has(socket) || url === '/crash' || method === 'POST') socket.destroy()
+      else response.end('ok')
+      used.add(socket)
+    })
+    const host = new Host()
+    const app = await listening(t, closing)
+    host.serve(app)
+    const { port } = await withApps(t, host)
+    const status = async (path: string, method = 'GET') =>
+      (await ask(port, `/s/one/p/${app}${path}`, { method })).status
+    t.strictSame([await status('/'), await status('/'), await status('/')], [200, 200, 200])
+    seen.length = 0
+    t.strictSame([await status('/order', 'POST'), await status('/crash')], [502, 502])
+    t.strictSame(seen, ['POST /order', 'GET /crash', 'GET /crash'])
+  },
+)
+
 t.test('the IDE gets all paths without a valid port', async (t) => {
   const { port, ide } = await withApps(t, new Host())
   for (const path of ['/p/1a2b3c4d/terminal/', '/p/12345678/', '/p/0/', '/p/65536/', '/p/x']) {
