@@ -220,7 +220,8 @@ export class LocalJob {
     const { killRequested } = this.#record
     const exitCode = this.#parts.directory.readExitCode()
     const trouble = this.#parts.directory.readTrouble()
-    const rebooted = leader === null
+    // A container keeps the boot id of its host, but its first process is new.
+    const rebooted = leader === null || startTime < (readStat(1)?.startTime ?? 0)
     await this.#end({ pid, ...endingOf({ exitCode, killRequested, rebooted, trouble }) })
   }
 

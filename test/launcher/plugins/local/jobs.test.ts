@@ -98,6 +98,15 @@ t.test('a process that reuses the PID of a job is neither adopted nor killed', a
   t.ok(isRunning(pid))
 })
 
+t.test('a job that is older than the first process has ended with its container', async (t) => {
+  const scratch = shortDirectory(t)
+  const { pid } = bystander(t)
+  const { path } = JobDirectory.create(scratch, record({ pid }), null)
+  writeFileSync(join(path, 'started'), `${pid} 0 ${bootId()}\n`)
+  const jobs = await startJobs(t, scratch)
+  t.match(jobs.get(ID).record, { status: 'Failed', statusMessage: /server restarted/ })
+})
+
 t.test('after a reboot, a process with the PID of a job is not adopted', async (t) => {
   const scratch = shortDirectory(t)
   const { pid, startTime } = bystander(t)
