@@ -1,4 +1,5 @@
 import { pino } from 'pino'
+import { loggedError } from './log/logged-error.ts'
 import { RepeatedErrors } from './log/repeated-errors.ts'
 import { visibleText } from './log/visible-text.ts'
 
@@ -28,6 +29,7 @@ export function createLog(
           else method.apply(this, args)
         },
       },
+      serializers: { err: loggedError },
       base: { process },
       timestamp: pino.stdTimeFunctions.isoTime,
       redact: {
