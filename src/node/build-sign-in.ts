@@ -68,10 +68,18 @@ export function buildSignIn(opened: SignInNode) {
     if (isOutdated && isInUse) await lookUpAgain(name)
     await signIns.closeRefused(name)
   }
+  const changes = new PostgresUserChanges({ database })
   const users = new KnownUsers({
     store: new PostgresUserStore({ database }),
     // If a source of accounts does not answer, the task that ends sign-ins tries again.
     onChange: (user, before) => void onChange(user, before).catch(() => undefined),
+    lockAgain: async (name, { by, reason }): Promise<User> => {
+      await signIns.signOutEverywhere(name)
+      const user = await changes.lock(name, by, reason)
+      const details = { reason, by, repeated: 'The database had lost this lock.' }
+      audit.record({ action: 'user.locked', user: name, details })
+      return user
+    },
     log,
   })
   const accounts = new UserAccess({
@@ -115,7 +123,7 @@ export function buildSignIn(opened: SignInNode) {
     claims,
     userAdministration: new UserAdministration({
       users,
-      store: new PostgresUserChanges({ database }),
+      store: changes,
       signIns,
       hasAccount: async (name) => (await findAccount(name)) !== undefined,
       audit,

@@ -1,6 +1,6 @@
 import type { Log } from '../../log.ts'
 import { HintedReader } from '../../system/hinted-reader.ts'
-import type { User } from './user.ts'
+import type { User, UserLock } from './user.ts'
 
 /** The use of a name by the account with this uid. */
 export interface NameUse {
@@ -18,13 +18,17 @@ export interface UserStore {
   noteUse(name: string, use: NameUse): Promise<User>
 }
 
+/** Stores a lock that the database has lost. Throws DATABASE_UNAVAILABLE. */
+type LockAgain = (name: string, lock: UserLock) => Promise<User>
+
 /**
  * Keeps all users in memory, so that requests need no database. If the database does not answer, a name is bound on this
- * node at once and stored later.
+ * node at once and stored later. If a failover loses a lock, the node stores it again.
  */
 export class KnownUsers extends HintedReader {
   readonly #store: UserStore
   readonly #onChange: (user: User, before: User | undefined) => void
+  readonly #lockAgain: LockAgain
   readonly #users = new Map<string, User>()
   readonly #unwritten = new Map<string, NameUse>()
 
@@ -32,11 +36,13 @@ export class KnownUsers extends HintedReader {
     readonly store: UserStore
     /** Called for each version of a user that is new on this node. */
     readonly onChange: (user: User, before: User | undefined) => void
+    readonly lockAgain: LockAgain
     readonly log: Log
   }) {
     super({ log: parts.log, what: 'users' })
     this.#store = parts.store
     this.#onChange = parts.onChange
+    this.#lockAgain = parts.lockAgain
   }
 
   get(name: string): User | undefined {
@@ -69,25 +75,38 @@ export class KnownUsers extends HintedReader {
     for (const user of users) {
       const before = this.#users.get(user.name)
       if (before !== undefined && before.version >= user.version) continue
+      if (lostLock(before, user)) {
+        this.changed(user.name)
+        continue
+      }
       this.#users.set(user.name, user)
       this.#onChange(user, before)
     }
   }
 
   async readAll(): Promise<void> {
-    // After a restore of the database, its rows have lower versions than those in memory, or are missing.
-    const before = new Map(this.#users)
-    const users = await this.#store.list()
-    const stored = new Map(users.map(({ name, version }) => [name, version]))
-    for (const [name, user] of before) {
-      const wentBack = (stored.get(name) ?? 0) < user.version
-      if (wentBack && this.#users.get(name) === user) this.#users.delete(name)
-    }
-    this.apply(users)
+    await this.#read(this.all())
   }
 
   async readSome(names: readonly string[]): Promise<void> {
-    this.apply(await this.#store.list(names))
+    await this.#read(
+      names.flatMap((name) => this.#users.get(name) ?? []),
+      names,
+    )
+  }
+
+  /** After a failover, rows may have lower versions than the `known` ones, or be missing. */
+  async #read(known: readonly User[], names?: readonly string[]): Promise<void> {
+    const stored = new Map((await this.#store.list(names)).map((user) => [user.name, user]))
+    const isCurrent = (user: User) => this.#users.get(user.name) === user
+    for (const user of known) {
+      const lock = isCurrent(user) && lostLock(user, stored.get(user.name))
+      if (lock) stored.set(user.name, await this.#lockAgain(user.name, lock))
+    }
+    for (const user of known.filter(isCurrent)) {
+      if ((stored.get(user.name)?.version ?? 0) < user.version) this.#users.delete(user.name)
+    }
+    this.apply([...stored.values()])
   }
 
   async #write(name: string): Promise<void> {
@@ -96,4 +115,12 @@ export class KnownUsers extends HintedReader {
     this.apply([await this.#store.noteUse(name, use)])
     if (this.#unwritten.get(name) === use) this.#unwritten.delete(name)
   }
+}
+
+/** Returns the lock of `known` if the database neither has it nor has seen it lifted. */
+function lostLock(known: User | undefined, stored: User | undefined): UserLock | undefined {
+  if (!known?.lock || stored?.lock) return undefined
+  return stored?.endedLock !== undefined && stored.endedLock >= known.lock.at
+    ? undefined
+    : known.lock
 }

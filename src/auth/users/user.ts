@@ -31,6 +31,8 @@ export interface User {
   /** The method of the last sign-in. */
   readonly signedInBy: string | null
   readonly lock: UserLock | null
+  /** The start of the last lock that was lifted; missing if there was none. */
+  readonly endedLock?: Date
   readonly person: ProviderPerson | null
   /** When the identity provider last confirmed the user; null if it never did. */
   readonly confirmedAt: Date | null

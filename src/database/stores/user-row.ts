@@ -4,7 +4,8 @@ import { sendHint } from '../hints.ts'
 
 /** The columns of `UserRow`. They leave out the refresh token. Numbers of the type bigint would arrive as text. */
 export const USER_COLUMNS = `users.user_name, users.uid::float8, users.is_inherited, users.signed_in_at, users.signed_in_by,
-  users.locked_at, users.locked_by, users.lock_reason, users.issuer, users.subject, users.confirmed_at, users.denied_at,
+  users.locked_at, users.locked_by, users.lock_reason, users.ended_lock,
+  users.issuer, users.subject, users.confirmed_at, users.denied_at,
   case when users.refresh_token is null then null when users.refresh_sign_in is null then 'offline' else 'session' end
     as renewal, users.version`
 
@@ -18,6 +19,7 @@ export type UserRow = {
   readonly locked_at: Date | null
   readonly locked_by: string | null
   readonly lock_reason: string | null
+  readonly ended_lock: Date | null
   readonly issuer: string | null
   readonly subject: string | null
   readonly confirmed_at: Date | null
@@ -39,6 +41,7 @@ export function toUser(row: UserRow): User {
     signedInAt: row.signed_in_at,
     signedInBy: row.signed_in_by,
     lock: at === null ? null : { at, by: by ?? '', reason: row.lock_reason },
+    ...(row.ended_lock !== null && { endedLock: row.ended_lock }),
     person: issuer === null || subject === null ? null : { issuer, subject },
     confirmedAt: row.confirmed_at,
     deniedAt: row.denied_at,

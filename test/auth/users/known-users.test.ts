@@ -13,6 +13,7 @@ async function stage(...rows: User[]) {
     onChange: ({ name, version }, before) => {
       changes.push(`${name} ${before?.version ?? 'new'} to ${version}`)
     },
+    lockAgain: async (name, lock) => store.change(name, { lock }),
     log: silent,
   })
   await users.readAll()
@@ -29,13 +30,42 @@ t.test('reports each new version of a user once, and ignores older ones', async 
   t.strictSame(changes, ['ann new to 1', 'bob new to 1', 'ann 1 to 2'])
 })
 
-t.test('after a restore of the database, its older rows count', async (t) => {
-  const { store, users } = await stage(user({ version: 5, lock: LOCK }), user({ name: 'bob' }))
+t.test('after a failover, the older rows of the database count', async (t) => {
+  const { store, users } = await stage(user({ version: 5, uid: 1001 }), user({ name: 'bob' }))
   store.rows.set('ann', user())
   store.rows.delete('bob')
   await users.readAll()
   t.strictSame(users.all(), [user()])
 })
+
+t.test(
+  'stores a lock again that the database has lost, whatever version its row has',
+  async (t) => {
+    const earlier = { endedLock: new Date(-1) }
+    for (const row of [undefined, user(), user({ version: 5 }), user({ version: 9, ...earlier })]) {
+      const { store, users } = await stage(user({ version: 5, lock: LOCK }))
+      store.rows.delete('ann')
+      if (row) store.rows.set('ann', row)
+      await users.readAll()
+      t.strictSame([store.rows.get('ann')?.lock, users.get('ann')?.lock], [LOCK, LOCK])
+    }
+  },
+)
+
+t.test(
+  'a later change of a user does not lift a lost lock, but an administrator does',
+  async (t) => {
+    const { store, users } = await stage(user({ lock: LOCK }))
+    store.rows.set('ann', user())
+    users.apply([store.change('ann', { signedInBy: 'pam' })])
+    t.equal(users.get('ann')?.lock, LOCK)
+    await settled()
+    t.equal(store.rows.get('ann')?.lock, LOCK)
+    store.change('ann', { lock: null })
+    await users.readSome(['ann'])
+    t.equal(users.get('ann')?.lock, null)
+  },
+)
 
 t.test('a lock that arrives during a read of all users stays', async (t) => {
   const { store, users } = await stage(user({ version: 2 }))

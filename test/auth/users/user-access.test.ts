@@ -4,7 +4,7 @@ import { KnownUsers } from '../../../src/auth/users/known-users.ts'
 import { UserAccess } from '../../../src/auth/users/user-access.ts'
 import { NO_ACCOUNT, OPERATOR, type User } from '../../../src/auth/users/user.ts'
 import { silent } from '../../fixtures/silent-log.ts'
-import { LOCK, user, UserRows } from '../fixtures/user-rows.ts'
+import { NO_LOST_LOCK, LOCK, user, UserRows } from '../fixtures/user-rows.ts'
 
 const HOUR = 3_600_000
 const USER = { admitted: true, role: 'user' }
@@ -21,7 +21,7 @@ async function stage(rows: readonly User[] = [], onlyUser?: string) {
     return uid === undefined ? undefined : { uid, groups: [] }
   }
   const store = new UserRows(rows)
-  const users = new KnownUsers({ store, onChange() {}, log: silent })
+  const users = new KnownUsers({ store, onChange() {}, lockAgain: NO_LOST_LOCK, log: silent })
   await users.readAll()
   const access = new UserAccess({
     accounts: new AccountCache({

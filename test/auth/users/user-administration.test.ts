@@ -4,7 +4,7 @@ import { KnownUsers } from '../../../src/auth/users/known-users.ts'
 import { UserAdministration } from '../../../src/auth/users/user-administration.ts'
 import type { User } from '../../../src/auth/users/user.ts'
 import { silent } from '../../fixtures/silent-log.ts'
-import { LOCK, PERSON, user, UserRows } from '../fixtures/user-rows.ts'
+import { NO_LOST_LOCK, LOCK, PERSON, user, UserRows } from '../fixtures/user-rows.ts'
 
 const by = { actor: 'boss', address: '192.0.2.9' }
 const UNBOUND = { uid: null, person: null }
@@ -12,7 +12,7 @@ const UNBOUND = { uid: null, person: null }
 /** Returns a node that has not read these users yet. Only newcomer has an account, and only busy has work. */
 function stage(...stored: User[]) {
   const rows = new UserRows(stored)
-  const users = new KnownUsers({ store: rows, onChange() {}, log: silent })
+  const users = new KnownUsers({ store: rows, onChange() {}, lockAgain: NO_LOST_LOCK, log: silent })
   const steps: string[] = []
   const events: AuditEvent[] = []
   const administration = new UserAdministration({

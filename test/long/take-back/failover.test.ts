@@ -31,7 +31,9 @@ t.test('a standby is promoted while it lags', async (t) => {
   await db.query(
     `update atelier.schedules set next_at = date_trunc('year', now(), 'UTC'), held_until = now() + interval '1 day'`,
   )
+  await db.query(`insert into atelier.users (user_name) values ('leaver')`)
   await replicated.lag()
+  await user.ask('PUT', '/api/v1/users/leaver/lock', { reason: 'left' })
   await drain(one.name)
   await releaseSchedule()
   await untilJob(user, moved.id, { node: two.name })
@@ -83,6 +85,16 @@ t.test('a standby is promoted while it lags', async (t) => {
     const isStopped = `select from atelier.sessions where id = $1 and state = 'Stopped' and desired = 'stopped'`
     await until(async () => (await db.query(isStopped, [stopped.id])).length > 0)
     t.strictSame(await plainIdesIn(one.directory), [])
+  })
+
+  await t.test('a lock is stored again, and can be lifted', async (t) => {
+    const locks = () =>
+      db.query('select lock_reason from atelier.users where locked_at is not null')
+    await until(async () => (await locks()).length > 0)
+    t.strictSame(await locks(), [{ lock_reason: 'left' }])
+    await user.ask('DELETE', '/api/v1/users/leaver/lock')
+    t.match((await user.ask('GET', '/api/v1/users/leaver')).body, { name: 'leaver', lock: null })
+    t.strictSame(await locks(), [])
   })
 
   await t.test('no job runs again', async (t) => {
