@@ -27,6 +27,13 @@ export interface Verdict {
   readonly checked: number
   readonly last: Anchor | null
   readonly problems: readonly Problem[]
+  /** The entries that report a restore, with the time of its backup. They explain problems, but excuse none. */
+  readonly restores: readonly Restore[]
+}
+
+interface Restore {
+  readonly number: number
+  readonly madeAt: string
 }
 
 /**
@@ -43,6 +50,7 @@ export async function verifyChain(
     if (latest?.kind === kind && latest.to === from - 1) latest.to = to
     else problems.push({ kind, from, to })
   }
+  const restores: Restore[] = []
   let unseen = anchors
   let before = { number: after, hash: '', isSound: false }
   let [checked, pruned] = [0, 0]
@@ -55,6 +63,7 @@ export async function verifyChain(
     else if (follows && before.isSound && entry.previous !== before.hash) report('unlinked', number)
     else if (entry.action === 'audit.cut' && entry.node !== null) report('cut', number)
     if (fault === undefined) pruned = Math.max(pruned, prunedThrough(entry))
+    if (fault === undefined) restores.push(...restoreOf(entry))
     unseen = unseen.filter((anchor) => anchor.number !== number || anchor.hash !== hash)
     before = { number, hash, isSound: fault === undefined }
     checked += 1
@@ -67,6 +76,7 @@ export async function verifyChain(
     checked,
     last: checked === 0 ? null : { number: before.number, hash: before.hash },
     problems: problems.flatMap((problem) => withoutPruned(problem, pruned)),
+    restores,
   }
 }
 
@@ -79,6 +89,19 @@ interface VerifyOptions {
 /** Describes a problem for administrators. */
 export function problemSentence({ kind, from, to }: Problem): string {
   return `${from === to ? `Entry ${from}` : `Entries ${from} to ${to}`}: ${SENTENCES[kind]}.`
+}
+
+/** Describes a restore for administrators. */
+export function restoreSentence({ number, madeAt }: Restore): string {
+  return `Entry ${number}: the backup of ${madeAt} was restored.`
+}
+
+function restoreOf({ number, action, details }: AuditEntry): readonly Restore[] {
+  const madeAt = new Date(String(details.madeAt))
+  const isRestore = action === 'admin.command' && details.command === 'restore'
+  return isRestore && !Number.isNaN(madeAt.getTime())
+    ? [{ number, madeAt: madeAt.toISOString() }]
+    : []
 }
 
 function faultOf(entry: AuditEntry, keys: readonly ChainKey[]): Problem['kind'] | undefined {

@@ -6,7 +6,7 @@ import { allEntries, type AuditFilter } from '../audit/audit-store.ts'
 import { detailTexts } from '../audit/audit-text.ts'
 import { type ChainKey, chainKey } from '../audit/chain.ts'
 import { Spool } from '../audit/spool.ts'
-import { problemSentence, type Verdict, verifyChain } from '../audit/verify.ts'
+import { problemSentence, restoreSentence, type Verdict, verifyChain } from '../audit/verify.ts'
 import { ClusterKey } from '../auth/cluster-key.ts'
 import { type Config, dataPaths } from '../config.ts'
 import type { Database } from '../database/connect.ts'
@@ -83,7 +83,8 @@ export async function verifyAudit(
     const keys = [clusterKey, ...keyFile].map(keyIn)
     return verifyChain(allEntries(store, {}, after), { keys, anchors, after })
   })
-  print(context, options, { text: verdictText(verdict), json: verdict })
+  const text = [...verdict.restores.map(restoreSentence), verdictText(verdict)].join('\n')
+  print(context, options, { text, json: verdict })
   if (verdict.problems.length > 0) throw new ExitWith(EXIT.error)
 }
 

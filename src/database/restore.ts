@@ -1,4 +1,5 @@
 import pg from 'pg'
+import { type CarriedOver, carryOver, REPLACED } from './carry-over.ts'
 import type { Database } from './connect.ts'
 import { databaseError } from './database-errors.ts'
 import { qualified, type TableRows } from './dump.ts'
@@ -7,15 +8,17 @@ import { qualified, type TableRows } from './dump.ts'
  * Replaces all of Atelier's data in the database with `tables`. `build` creates the empty tables as
  * of the backup, and `update` migrates them; both use the given client. Everything happens in one
  * transaction, so a failure at any point changes nothing. The role must own the database, or own
- * the schema and be allowed to create schemas.
+ * the schema and be allowed to create schemas. Returns what stays of the replaced data.
  */
 export async function restoreTables(options: {
   readonly database: Pick<Database, 'config'>
   readonly build: (client: pg.Client) => Promise<void>
   readonly tables: AsyncIterable<TableRows>
   readonly update: (client: pg.Client) => Promise<void>
-}): Promise<void> {
-  const { database, build, tables, update } = options
+  /** How long a sign-in may last. */
+  readonly signInSeconds: number
+}): Promise<CarriedOver> {
+  const { database, build, tables, update, signInSeconds } = options
   const client = new pg.Client(database.config)
   // The current statement fails too. Without a listener, the event would end the process.
   client.on('error', () => undefined)
@@ -26,12 +29,17 @@ export async function restoreTables(options: {
     await client.query(
       'set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0',
     )
-    await client.query('drop schema if exists atelier cascade')
+    await client.query(
+      `create schema if not exists atelier; alter schema atelier rename to ${REPLACED}`,
+    )
     await build(client)
     await withoutChecks(client, () => insertAll(client, tables))
     await update(client)
+    const carried = await carryOver(client, signInSeconds)
+    await client.query(`drop schema ${REPLACED} cascade`)
     await endLeases(client)
     await client.query('commit')
+    return carried
   } catch (error) {
     throw databaseError(error)
   } finally {

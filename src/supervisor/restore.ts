@@ -1,5 +1,6 @@
 import { stat } from 'node:fs/promises'
 import { resolve } from 'node:path'
+import type { CarriedOver } from '../database/carry-over.ts'
 import { connectDatabase, type Database } from '../database/connect.ts'
 import { appliedMigrations, migrateWithin } from '../database/migrate.ts'
 import { restoreTables } from '../database/restore.ts'
@@ -21,7 +22,7 @@ export async function restore(
   context: BackupContext,
   file: string,
   replace: boolean,
-): Promise<BackupReport> {
+): Promise<BackupReport & { readonly carriedOver: CarriedOver }> {
   const { config, log, root } = context
   const { about, tables } = await readBackup(file)
   let rows = 0
@@ -32,40 +33,45 @@ export async function restore(
     }
   }
   const fill = async (database: Database) => {
-    await restoreTables({
+    const carried = await restoreTables({
       database,
       build: (client) => migrateWithin(client, { log, first: about.migrations }),
       tables: counted(),
       update: (client) => migrateWithin(client, { log }),
+      signInSeconds: config.auth.lifetime_seconds,
     })
     const details = { command: 'restore', file: resolve(file), madeAt: about.madeAt }
     await recordCommand(database, { action: 'admin.command', details })
+    return carried
   }
   const { url } = config.database
-  if (url === undefined) await intoBuiltIn(context, replace, fill)
-  else {
-    const database = await connectDatabase({ source: url, log, ...NAMED })
-    await useAndClose(database, async () => {
+  const intoExternal = async (source: string) => {
+    const database = await connectDatabase({ source, log, ...NAMED })
+    return useAndClose(database, async () => {
       await checkFree(database, replace)
-      await fill(database)
+      return fill(database)
     })
   }
+  const carriedOver = await (url === undefined
+    ? intoBuiltIn(context, replace, fill)
+    : intoExternal(url))
   await replaceKey(config, about.clusterKey, root)
-  return { file: resolve(file), rows, bytes: (await stat(file)).size, madeAt: about.madeAt }
+  const { size: bytes } = await stat(file)
+  return { file: resolve(file), rows, bytes, madeAt: about.madeAt, carriedOver }
 }
 
 async function intoBuiltIn(
   context: BackupContext,
   replace: boolean,
-  fill: (database: Database) => Promise<void>,
-): Promise<void> {
+  fill: (database: Database) => Promise<CarriedOver>,
+): Promise<CarriedOver> {
   const { config } = context
   if (!replace && (await readKeyText(config)) !== undefined) throw inUse(config.data.directory)
   makeDataDirectory(config.data.directory)
   const lock = dataLock(config)
   await lock.acquire()
   try {
-    await withBuiltIn({ ...context, ...NAMED }, fill)
+    return await withBuiltIn({ ...context, ...NAMED }, fill)
   } finally {
     await lock.release()
   }

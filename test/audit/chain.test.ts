@@ -4,7 +4,7 @@ import type { AuditEntry } from '../../src/audit/audit-entry.ts'
 import type { AuditEvent } from '../../src/audit/audit-event.ts'
 import { allEntries, type AuditPage } from '../../src/audit/audit-store.ts'
 import { chained, chainKey } from '../../src/audit/chain.ts'
-import { problemSentence, verifyChain } from '../../src/audit/verify.ts'
+import { problemSentence, restoreSentence, verifyChain } from '../../src/audit/verify.ts'
 import { ClusterKey } from '../../src/auth/cluster-key.ts'
 import { FORGED_KEY, KEY, MemoryChain, NOW, OTHER_KEY, pruned, signIn } from './memory-chain.ts'
 
@@ -35,6 +35,21 @@ function testCases(title: string, cases: readonly Case[]): void {
   })
 }
 
+t.test('names each restore with the time of its backup', async (t) => {
+  const chain = chainOf(1)
+  const madeAt = '2026-03-01T10:00:00.000Z'
+  for (const details of [
+    { command: 'backup', madeAt },
+    { command: 'restore', madeAt },
+    { command: 'restore', madeAt: 'never' },
+  ]) {
+    chain.add({ action: 'admin.command', details })
+  }
+  chain.add({ action: 'admin.request', details: { command: 'restore', madeAt } })
+  const { restores } = await verdictOf(chain)
+  t.strictSame(restores.map(restoreSentence), [`Entry 3: the backup of ${madeAt} was restored.`])
+})
+
 t.test('the hash of an entry stays the same in all releases', async (t) => {
   const key = chainKey(new ClusterKey(Buffer.alloc(32, 1)))
   const entry = {
@@ -58,9 +73,14 @@ t.test('the hash of an entry stays the same in all releases', async (t) => {
 t.test('a check of a sound chain counts its entries and returns the last as anchor', async (t) => {
   const chain = chainOf()
   const last = { number: 6, hash: chain.entries[5]?.hash }
-  t.strictSame(await verdictOf(chain), { checked: 6, last, problems: [] })
-  t.strictSame(await verdictOf(chain, { after: 4 }), { checked: 2, last, problems: [] })
-  t.strictSame(await verdictOf(chainOf(0)), { checked: 0, last: null, problems: [] })
+  t.strictSame(await verdictOf(chain), { checked: 6, last, problems: [], restores: [] })
+  t.strictSame(await verdictOf(chain, { after: 4 }), {
+    checked: 2,
+    last,
+    problems: [],
+    restores: [],
+  })
+  t.strictSame(await verdictOf(chainOf(0)), { checked: 0, last: null, problems: [], restores: [] })
 })
 
 const EVE = { user: 'eve' }

@@ -7,6 +7,9 @@ import { restoreTables } from '../../src/database/restore.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
 import { silent } from '../fixtures/silent-log.ts'
 
+const restore = (options: Omit<Parameters<typeof restoreTables>[0], 'signInSeconds'>) =>
+  restoreTables({ ...options, signInSeconds: 60 })
+
 const PARENTS_AND_CHILDREN = `
   create table atelier.children (
     id bigint generated always as identity primary key,
@@ -58,7 +61,7 @@ break'), (null), (U&'\\+01F680')`)
     const copied = await all(dumpTables(db))
     await db.query('delete from atelier.children; delete from atelier.parents where id = 1')
     await db.query('insert into atelier.parents (name) values ($1)', ['later'])
-    await restoreTables({ database: db, build, update, tables: each(copied) })
+    await restore({ database: db, build, update, tables: each(copied) })
     t.strictSame(await contents(db), before)
     t.strictSame(
       await db.query('select from atelier.sign_in_links'),
@@ -86,10 +89,10 @@ break'), (null), (U&'\\+01F680')`)
       ['invalid JSON', [{ table: 'parents', rows: ['{'] }]],
     ]
     for (const [name, tables] of broken) {
-      await t.rejects(restoreTables({ database: db, build, update, tables: each(tables) }), name)
+      await t.rejects(restore({ database: db, build, update, tables: each(tables) }), name)
       t.strictSame(await contents(db), before, name)
     }
-    await t.rejects(restoreTables({ database: db, build, update: fail, tables: each([]) }))
+    await t.rejects(restore({ database: db, build, update: fail, tables: each([]) }))
     t.strictSame(await contents(db), before, 'an update that fails')
   })
 
@@ -101,7 +104,7 @@ break'), (null), (U&'\\+01F680')`)
       const { rows } = await client.query<{ pid: number }>('select pg_backend_pid() as pid')
       await db.query('select pg_terminate_backend($1)', [rows[0]?.pid])
     }
-    await t.rejects(restoreTables({ database: db, build, update: killed, tables: each(copied) }), {
+    await t.rejects(restore({ database: db, build, update: killed, tables: each(copied) }), {
       code: 'DATABASE_UNAVAILABLE',
     })
     t.strictSame(await contents(db), before)
@@ -110,10 +113,7 @@ break'), (null), (U&'\\+01F680')`)
   await t.test('rejects rows that violate a foreign key', async (t) => {
     const before = await contents(db)
     const copied = (await all(dumpTables(db))).filter(({ table }) => table !== 'parents')
-    await t.rejects(
-      restoreTables({ database: db, build, update, tables: each(copied) }),
-      /foreign key/,
-    )
+    await t.rejects(restore({ database: db, build, update, tables: each(copied) }), /foreign key/)
     t.strictSame(await contents(db), before)
   })
 })
@@ -132,11 +132,11 @@ t.test('restores a dump of an older schema, then runs the remaining migrations',
     seen.push(rows.map(({ name }) => name))
     await migrateWithin(client, { log: silent })
   }
-  await restoreTables({ database: db, build: build(known.slice(0, 1)), tables: tables(), update })
+  await restore({ database: db, build: build(known.slice(0, 1)), tables: tables(), update })
   t.strictSame(seen, [known.slice(0, 1)])
   t.strictSame(await appliedMigrations(db), known)
   await t.rejects(
-    restoreTables({ database: db, build: build(['9999_future']), tables: tables(), update }),
+    restore({ database: db, build: build(['9999_future']), tables: tables(), update }),
     /newer Atelier/,
   )
 })

@@ -7,6 +7,7 @@ import { readConfig, withConfig, type ConfigOptions } from '../config-options.ts
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { print } from '../print.ts'
+import { carriedOverLines } from '../restore-texts.ts'
 
 type Options = ConfigOptions & JsonOption
 
@@ -43,7 +44,7 @@ export function restoreCommand(context: CliContext): Command {
       ['atelier restore /var/backups/atelier.backup.gz', 'into an unused database'],
       [
         'atelier restore before-upgrade.backup.gz --replace',
-        'replaces the current data, which is lost',
+        'replaces the current data, but keeps locks, revocations, drains and the audit log',
       ],
     ],
   })
@@ -52,7 +53,10 @@ export function restoreCommand(context: CliContext): Command {
     .action(async (file: string, options: Options & { readonly replace?: boolean }) => {
       const { restore } = await import('../../supervisor/restore.ts')
       const report = await restore(backupContext(context, options), file, options.replace === true)
-      const text = `Restored ${report.rows} rows from the backup of ${formatTime(report.madeAt)}. Start Atelier again.`
+      const text = [
+        `Restored ${report.rows} rows from the backup of ${formatTime(report.madeAt)}. Start Atelier again.`,
+        ...carriedOverLines(report.carriedOver),
+      ].join('\n')
       print(context, options, { text, json: report })
     })
 }

@@ -1,0 +1,22 @@
+import type { CarriedOver } from '../database/carry-over.ts'
+import { formatCount } from '../system/format-count.ts'
+
+/** Says what a restore has kept of the replaced database, and what the administrator must do again. */
+export function carriedOverLines(carried: CarriedOver): readonly string[] {
+  const { locked, changedOwner, revokedTokens, signOuts, drained, auditEntries } = carried
+  const kept = [
+    locked?.length && `These users stay locked: ${locked.join(', ')}.`,
+    revokedTokens && `Revoked again: ${formatCount(revokedTokens, 'API token')}.`,
+    drained?.length && `These nodes stay drained: ${drained.join(', ')}.`,
+    auditEntries && `Newer entries that stay in the audit log: ${auditEntries}.`,
+    changedOwner?.length &&
+      `These names were released, rebound or renamed after the backup: ${changedOwner.join(', ')}. Do that again. Their sign-ins and tokens have ended, and their schedules are paused.`,
+  ].filter((line) => typeof line === 'string')
+  // Without `changedOwner`, the replaced database does not go back to the backup, and may lack any change.
+  if (![locked, changedOwner, revokedTokens, signOuts, drained].includes(null)) return kept
+  return [
+    ...kept,
+    'The replaced database does not tell all that changed after the backup. Repeat later locks, releases, revocations of tokens and drains.',
+    'Sign-ins that ended after the backup are valid again. To end all sign-ins, change the cluster key (docs/keys.md).',
+  ]
+}

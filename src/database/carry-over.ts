@@ -1,0 +1,208 @@
+import pg from 'pg'
+
+/** The name of the replaced schema during a restore. The statements below contain it too. */
+export const REPLACED = 'atelier_replaced'
+
+/** What a restore has taken over from the replaced database. Null: that database did not tell. */
+export interface CarriedOver {
+  /** The users who are locked now, and were not in the backup. */
+  readonly locked: readonly string[] | null
+  /** The users whose name was released, rebound or renamed after the backup. Their credentials have ended. */
+  readonly changedOwner: readonly string[] | null
+  readonly revokedTokens: number | null
+  readonly signOuts: number | null
+  readonly drained: readonly string[] | null
+  readonly auditEntries: number | null
+}
+
+interface Step {
+  readonly client: pg.Client
+  /** True if the replaced database is a later state of the backup, so that what it lacks was removed. */
+  readonly continues: boolean
+  readonly signInSeconds: number
+}
+
+/**
+ * Keeps a restore from giving access back: applies the locks, revocations, sign-outs and drains of the replaced database
+ * to the restored one, and keeps its newer audit entries. Call it within the restore's transaction.
+ */
+export async function carryOver(client: pg.Client, signInSeconds: number): Promise<CarriedOver> {
+  const continues = (await ifReadable(client, () => isLaterState(client))) === true
+  const carry = <T>(part: (step: Step) => Promise<T>) =>
+    ifReadable(client, () => part({ client, continues, signInSeconds }))
+  // First, so that the entries of the other parts follow those that are kept.
+  const auditEntries = await carry(keepAudit)
+  const revokedTokens = await carry(revokeTokens)
+  const signOuts = await carry(keepSignOuts)
+  const locked = await carry(lockUsers)
+  const changedOwner = await carry(endChangedOwners)
+  await carry(keepConfirmations)
+  const drained = await carry(drainNodes)
+  return { locked, changedOwner, revokedTokens, signOuts, drained, auditEntries }
+}
+
+/** Returns null if the replaced database is missing, damaged, or from a version without these tables. */
+async function ifReadable<T>(client: pg.Client, part: () => Promise<T>): Promise<T | null> {
+  await client.query('savepoint part')
+  try {
+    return await part()
+  } catch (error) {
+    if (!(error instanceof pg.DatabaseError)) throw error
+    await client.query('rollback to savepoint part')
+    return null
+  }
+}
+
+/** The id does not tell, because running nodes write it into an empty database. */
+async function isLaterState(client: pg.Client): Promise<boolean> {
+  const { rowCount } = await client.query(
+    'select from atelier.cluster join atelier_replaced.cluster using (id, key_fingerprint, created_at)',
+  )
+  return rowCount === 1
+}
+
+/** Entries keep their hashes if they continue the restored chain. Otherwise a node adds them to it like new ones. */
+async function keepAudit({ client, continues }: Step): Promise<number> {
+  const chained = await client.query(
+    `with last as (select number, hash from atelier.audit_log order by number desc limit 1)
+     insert into atelier.audit_log (${await sharedColumns(client, 'audit_log')})
+     select ${await sharedColumns(client, 'audit_log')} from atelier_replaced.audit_log
+     where number > coalesce((select number from last), 0) and (
+       exists (select from last join atelier_replaced.audit_log using (number, hash))
+       or $1 and (select min(number) from atelier_replaced.audit_log) > coalesce((select number from last), 0))`,
+    [continues],
+  )
+  await client.query(
+    'delete from atelier.audit_inbox where exists (select from atelier.audit_log where id = audit_inbox.id)',
+  )
+  const waiting = await client.query(
+    `insert into atelier.audit_inbox (id, at, action, user_name, actor, details)
+     select * from (
+       select id, at, action, user_name, actor,
+         jsonb_strip_nulls(jsonb_build_object('recordedBy', node, 'address', address)) || details
+       from atelier_replaced.audit_log
+       union all select id, at, action, user_name, actor, details from atelier_replaced.audit_inbox) as entry
+     where not exists (select from atelier.audit_log where id = entry.id)
+       and at >= coalesce((select min(at) from atelier.audit_log), '-infinity')
+     order by at on conflict (id) do nothing`,
+  )
+  return Number(chained.rowCount) + Number(waiting.rowCount)
+}
+
+async function revokeTokens({ client, continues }: Step): Promise<number> {
+  const isMissing = 'id not in (select id from atelier_replaced.api_tokens)'
+  const isLogged = `id in (
+    select details ->> 'id' from atelier_replaced.audit_log where action = 'token.revoked'
+    union all select details ->> 'id' from atelier_replaced.audit_inbox where action = 'token.revoked')`
+  const { rowCount } = await client.query(
+    `delete from atelier.api_tokens where ${continues ? isMissing : isLogged}`,
+  )
+  return Number(rowCount)
+}
+
+async function keepSignOuts({ client }: Step): Promise<number> {
+  const columns = await sharedColumns(client, 'sign_outs')
+  const { rowCount } = await client.query(
+    `insert into atelier.sign_outs (${columns}) select ${columns} from atelier_replaced.sign_outs on conflict do nothing`,
+  )
+  return Number(rowCount)
+}
+
+/** A lock follows the name, and the person, who may have had another name in the backup. */
+async function lockUsers(step: Step): Promise<readonly string[]> {
+  const names = await namesOf(
+    step.client,
+    `insert into atelier.users (user_name, locked_at, locked_by, lock_reason)
+     select distinct on (name) name, later.locked_at, later.locked_by, later.lock_reason
+     from atelier_replaced.users as later, lateral (
+       select later.user_name as name
+       union select user_name from atelier.users where (issuer, subject) = (later.issuer, later.subject)) as names
+     where later.locked_at is not null
+     on conflict (user_name) do update set locked_at = excluded.locked_at, locked_by = excluded.locked_by,
+       lock_reason = excluded.lock_reason, version = users.version + 1
+     where users.locked_at is null returning user_name as name`,
+  )
+  await endCredentials(step, names, 'An administrator paused this schedule by locking its owner.')
+  return names
+}
+
+/** True if the row `later` is for the same account and person as the restored row `users`. */
+const SAME_OWNER = `later.user_name = users.user_name
+  and (users.uid is null or later.uid = users.uid)
+  and (users.subject is null or (later.issuer, later.subject) = (users.issuer, users.subject))`
+
+/** The name returns to its earlier owner, so the cookies of a later one must end. */
+async function endChangedOwners(step: Step): Promise<readonly string[] | null> {
+  if (!step.continues) return null
+  const names = await namesOf(
+    step.client,
+    `select user_name as name from atelier.users
+     where not exists (select from atelier_replaced.users as later where ${SAME_OWNER})`,
+  )
+  const why = 'The owner of this name changed after the restored backup. Check the schedule first.'
+  await endCredentials(step, names, why)
+  return names
+}
+
+/** The provider may have refused a user since the backup, and has replaced the refresh tokens in it. */
+async function keepConfirmations({ client, continues }: Step): Promise<void> {
+  if (!continues) return
+  await client.query(
+    `with confirmed as (
+       update atelier.users set (confirmed_at, denied_at, refresh_token, refresh_sign_in, refresh_ends_at) =
+         (later.confirmed_at, later.denied_at, later.refresh_token, later.refresh_sign_in, later.refresh_ends_at)
+       from atelier_replaced.users as later where users.subject is not null and ${SAME_OWNER}
+       returning users.user_name)
+     update atelier.openid_users set groups = later.groups, written_at = later.written_at
+     from atelier_replaced.openid_users as later join confirmed using (user_name)
+     where openid_users.user_name = later.user_name`,
+  )
+}
+
+async function drainNodes({ client }: Step): Promise<readonly string[]> {
+  const columns = await sharedColumns(client, 'nodes')
+  return namesOf(
+    client,
+    `insert into atelier.nodes (${columns}) select ${columns} from atelier_replaced.nodes where draining
+     on conflict (name) do update set draining = true where not nodes.draining returning name`,
+  )
+}
+
+/** Revokes the tokens of these users, signs them out, pauses their schedules and closes their shared apps. */
+async function endCredentials(
+  { client, signInSeconds }: Step,
+  names: readonly string[],
+  why: string,
+): Promise<void> {
+  // The minute is the most by which the clocks of nodes may differ.
+  await client.query(
+    `with tokens as (delete from atelier.api_tokens where user_name = any ($1)),
+     schedules as (
+       update atelier.schedules set enabled = false, next_at = null, held_until = null, version = version + 1,
+         last_problem = $2, last_problem_at = now()
+       where user_name = any ($1) and enabled),
+     sessions as (
+       update atelier.sessions set shared_apps = null, version = version + 1
+       where user_name = any ($1) and shared_apps is not null)
+     insert into atelier.sign_outs (id, user_name, before, expires_at)
+     select gen_random_uuid(), name, now() + interval '1 minute', now() + make_interval(mins => 1, secs => $3)
+     from unnest($1::text[]) as name`,
+    [names, why, signInSeconds],
+  )
+}
+
+async function namesOf(client: pg.Client, statement: string): Promise<readonly string[]> {
+  const { rows } = await client.query<{ name: string }>(statement)
+  return rows.map(({ name }) => name).toSorted()
+}
+
+/** Returns the columns that a table has in both schemas, which may be from different versions. */
+async function sharedColumns(client: pg.Client, table: string): Promise<string> {
+  const { rows } = await client.query<{ name: string }>(
+    `select quote_ident(attname) as name from pg_attribute
+     where attrelid in ($1::regclass, $2::regclass) and attnum > 0 and not attisdropped
+     group by attname having count(*) = 2`,
+    [`atelier.${table}`, `${REPLACED}.${table}`],
+  )
+  return rows.map(({ name }) => name).join()
+}
