@@ -112,6 +112,20 @@ t.test('output that arrives while no tab is open', async (t) => {
     await second.page.close()
   })
 
+  await t.test('is in a new notebook that was never saved', async (t) => {
+    // The file has no cell. The page adds an empty one.
+    await user.ask('POST', `${lab.url}api/contents`, { type: 'notebook' })
+    const notebook = await open(lab, 'Untitled.ipynb')
+    const source = `print('begun'); exec(${JSON.stringify(waitFor('first'))}); print('ended')`
+    await notebook.cell(0).locator('.cm-content').fill(source)
+    await runAll(notebook, 'begun')
+    await notebook.page.close()
+    await write('first', '')
+    t.strictSame(await untilStored(home, 'Untitled.ipynb', 'ended'), [
+      { source, text: 'begun\nended\n', count: 1 },
+    ])
+  })
+
   await t.test('goes into a copy if git has changed the notebook', async (t) => {
     const git = 'git -c user.name=a -c user.email=a@example.org'
     await writeNotebook('repo/n.ipynb', [`print('begun')\n${waitFor('go')}\nprint('result')`])

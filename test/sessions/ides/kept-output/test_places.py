@@ -38,6 +38,10 @@ class Places(unittest.TestCase):
         placed = place([cell("1", "a"), cell("4", "d")], run("c", "3", index=1), run("b", "2", index=1))
         self.assertEqual(placed, ([2, 1], ["1", "2", "3", "4"]))
 
+    def test_the_first_cell_of_a_new_notebook_gets_its_place(self):
+        placed = place([], run("b", "2", index=1), run("a", "1", ""))
+        self.assertEqual(placed, ([1, 0], ["1", "2"]))
+
     def test_equal_cells_without_ids_are_told_apart_by_their_position(self):
         placed = place([cell("fit()"), cell("x"), cell("fit()")], run("c", "fit()", "fit()", index=2))
         self.assertEqual(placed, ([2], ["fit()", "x", "fit()"]))

@@ -103,7 +103,8 @@ def place_runs(notebook: dict, runs: list[Run]) -> dict[Run, int]:
     placed: dict[Run, dict] = {}
     for run in runs:
         cell = find_cell(run, cells, list(placed.values()))
-        if cell is None and run.source is None and not run.is_outdated:
+        # The empty cell that a page shows in a new notebook is not in the file either.
+        if cell is None and not run.source and not run.is_outdated:
             cell = run.as_cell()
             if notebook["nbformat_minor"] >= 5:
                 cell["id"] = run.cell
