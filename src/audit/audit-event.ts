@@ -10,6 +10,7 @@ export const AUDIT_ACTIONS = {
   'user.locked': 'User locked',
   'user.unlocked': 'User unlocked',
   'user.rebound': 'User bound to a new identity',
+  'user.renamed': 'User renamed',
   'user.released': 'Name released for another person',
   'user.access-ended': 'Access ended by the provider',
   'token.created': 'Token created',
