@@ -129,7 +129,9 @@ export class PostgresJobStore implements JobStore {
   ): Promise<WorkbenchJob | 'waits' | undefined> {
     const isOpen = "id = $1 and version = $2 and submitted_at is null and state = 'Pending'"
     const [row] = await this.#database.query<CountedRow>(
-      `with job as materialized (select id, user_name from atelier.jobs where ${isOpen}),
+      `with job as materialized (
+           select id, user_name from atelier.jobs where ${isOpen}
+             and not exists (select from atelier.users where user_name = jobs.user_name and locked_at is not null)),
          used as materialized (
            select case when $3::int is not null then atelier.count_jobs(user_name, id) end as count from job),
          changed as (
