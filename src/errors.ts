@@ -47,6 +47,10 @@ export const ERRORS = {
   SCHEDULE_NOT_FOUND: { status: 404, message: 'This schedule does not exist or is not yours.' },
   TOKEN_NOT_FOUND: { status: 404, message: 'This API token does not exist or is not yours.' },
   USER_NOT_FOUND: { status: 404, message: 'Atelier knows no user with this name.' },
+  USER_LOCKED: {
+    status: 409,
+    message: 'This user is locked. Unlock the user first, or release the name for another person.',
+  },
   USER_HAS_WORK: {
     status: 409,
     message:

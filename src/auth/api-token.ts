@@ -28,6 +28,9 @@ export interface ApiToken {
   readonly lastUsedAt: Date | null
 }
 
+/** Returns whether all tokens that a user had at this time are revoked. */
+export type IsRevoked = (user: string, issuedAt: Date) => boolean
+
 /** A new token for the database, which adds the times. */
 export interface NewApiToken {
   readonly id: string

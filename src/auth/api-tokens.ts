@@ -1,7 +1,7 @@
 import { customAlphabet } from 'nanoid'
 import { AtelierError } from '../errors.ts'
 import { formatTime } from '../system/format-time.ts'
-import type { ApiToken, ApiTokenStore, Scope, TokenHints } from './api-token.ts'
+import type { ApiToken, ApiTokenStore, IsRevoked, Scope, TokenHints } from './api-token.ts'
 import { bearerTokenHash, newBearerToken, readBearer } from './bearer.ts'
 import { TokenConnections } from './token-connections.ts'
 
@@ -31,6 +31,7 @@ interface KnownToken {
 export class ApiTokens implements TokenHints {
   readonly #store: ApiTokenStore
   readonly #now: () => number
+  readonly #isRevoked: IsRevoked
   /** Recently used tokens by their hashes, without the tokens themselves. */
   readonly #known = new Map<string, KnownToken>()
   readonly #reading = new Map<string, Promise<KnownToken>>()
@@ -38,7 +39,12 @@ export class ApiTokens implements TokenHints {
   #revocations = 0
 
   /** `now` returns the time in ms. */
-  constructor(parts: { readonly store: ApiTokenStore; readonly now?: () => number }) {
+  constructor(parts: {
+    readonly store: ApiTokenStore
+    readonly isRevoked?: IsRevoked
+    readonly now?: () => number
+  }) {
+    this.#isRevoked = parts.isRevoked ?? (() => false)
     this.#store = parts.store
     this.#now = parts.now ?? Date.now
   }
@@ -112,7 +118,9 @@ export class ApiTokens implements TokenHints {
       remembered !== undefined && remembered.freshUntil > this.#now()
         ? remembered
         : await this.#read(key, hash)
-    if (this.#hasExpired(known.token)) throw new AtelierError('TOKEN_INVALID')
+    const { user, createdAt } = known.token
+    if (this.#hasExpired(known.token) || this.#isRevoked(user, createdAt))
+      throw new AtelierError('TOKEN_INVALID')
     this.#noteUse(known)
     return known.token
   }

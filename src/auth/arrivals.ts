@@ -9,7 +9,7 @@ import type { SignIns } from './sign-ins.ts'
 import type { KnownUsers } from './users/known-users.ts'
 import type { FirstRefresh, ProviderStore } from './users/provider-store.ts'
 import type { UserAccess } from './users/user-access.ts'
-import { OPERATOR, type ProviderPerson, REFUSALS } from './users/user.ts'
+import { OPERATOR, type ProviderPerson, REFUSALS, userFor } from './users/user.ts'
 
 /** How a browser has proven who its user is. */
 export interface Arrival {
@@ -36,10 +36,10 @@ export interface ProviderProof {
 }
 
 interface ArrivalParts {
-  readonly signIns: Pick<SignIns, 'begin'>
+  readonly signIns: Pick<SignIns, 'begin' | 'signOutEverywhere'>
   readonly access: Pick<UserAccess, 'judge' | 'signedIn'>
   readonly users: Pick<KnownUsers, 'apply' | 'get'>
-  readonly provider: Pick<ProviderStore, 'confirm' | 'unbind'>
+  readonly provider: Pick<ProviderStore, 'usersOf' | 'confirm' | 'unbind'>
   readonly claims: Pick<ProviderUsers, 'save'>
   /** Throws ACCOUNT_REFUSED with what the administrator must do if a user of the provider has no account. */
   readonly requireAccount: (user: string) => Promise<void>
@@ -72,9 +72,14 @@ export class Arrivals {
 
   /** Signs in the user of an identity provider, and stores the claims. Also throws DATABASE_UNAVAILABLE. */
   async fromProvider(given: ProviderProof, arrival: Arrival): Promise<string> {
-    const proof = { ...given, identity: await withCanonicalName(given.identity) }
-    const { identity, person } = proof
-    return this.#recorded(identity.user, arrival, person, () => this.#bind(proof, arrival))
+    const { person } = given
+    const sent = await withCanonicalName(given.identity)
+    const found = userFor(sent.user, await this.#parts.provider.usersOf(person))
+    const identity = { ...sent, user: 'name' in found ? found.name : sent.user }
+    return this.#recorded(identity.user, arrival, person, async () => {
+      if ('refusal' in found) throw new AtelierError('ACCOUNT_REFUSED', found.refusal)
+      return this.#bind({ ...given, identity }, arrival)
+    })
   }
 
   /**
@@ -113,12 +118,13 @@ export class Arrivals {
   }
 
   async #bind(proof: ProviderProof, arrival: Arrival): Promise<string> {
-    const { provider, users, claims, requireAccount } = this.#parts
+    const { provider, users, claims, signIns, requireAccount } = this.#parts
     const { user } = proof.identity
     // First, so that the claims of another person never replace those of the name's owner.
     const bound = await provider.confirm(user, proof.person, proof.refresh)
     if (bound === undefined) throw new AtelierError('ACCOUNT_REFUSED', REFUSALS['other-person'])
     try {
+      if (bound.isTakenOver) await signIns.signOutEverywhere(user)
       await claims.save(proof.identity)
       users.apply([bound.user])
       await this.#parts.firstAccounts.provide(user, arrival, proof)

@@ -6,7 +6,7 @@ import type { ClusterKey } from './cluster-key.ts'
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { isFinal, type Session } from '../sessions/session.ts'
 import { readSessionBearer } from './bearer.ts'
-import type { Scope } from './api-token.ts'
+import type { IsRevoked, Scope } from './api-token.ts'
 import { TokenConnections } from './token-connections.ts'
 
 const REMEMBERED = 10_000
@@ -189,18 +189,21 @@ export const SESSION_SCOPES: readonly Scope[] = ['read', 'jobs']
 
 /**
  * The API tokens that sessions have in their environment. A token is derived from the cluster key and never stored.
- * Every node accepts it for the session's user while the session lives and keeps its epoch.
+ * Every node accepts it for the session's user while the session lives and keeps its epoch, until a lock revokes it.
  */
 export class SessionTokens {
   readonly #key: Buffer
   readonly #sessionOf: (id: string) => Session | undefined
+  readonly #isRevoked: IsRevoked
   readonly #connections = new TokenConnections()
 
   constructor(parts: {
     readonly clusterKey: ClusterKey
     /** Returns a session from memory, because every request needs it. */
     readonly sessionOf: (id: string) => Session | undefined
+    readonly isRevoked: IsRevoked
   }) {
+    this.#isRevoked = parts.isRevoked
     this.#key = parts.clusterKey.derive('session tokens')
     this.#sessionOf = parts.sessionOf
   }
@@ -222,7 +225,8 @@ export class SessionTokens {
     const { id, epoch, signature } = claims
     // Computed from the claimed values, so that the response time reveals nothing about the session.
     const right = timingSafeEqual(this.#signature({ id, epoch, user: session.user }), signature)
-    return right && epoch === session.epoch && !isFinal(session.state) ? session : undefined
+    const isCurrent = right && epoch === session.epoch && !isFinal(session.state)
+    return isCurrent && !this.#isRevoked(session.user, session.startedAt) ? session : undefined
   }
 
   /** Calls `end` once when the session's token becomes invalid. Returns a function that cancels this. */

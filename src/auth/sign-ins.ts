@@ -209,6 +209,11 @@ export class SignIns {
     this.#close(user, ({ signIn }) => signIn !== undefined && signOuts.has(signIn))
   }
 
+  /** Closes the user's connections that depend on a token. */
+  closeByToken(user: string): void {
+    this.#close(user, ({ signIn }) => signIn === undefined)
+  }
+
   /** Closes the user's connections if the user has lost access or has a new role. */
   async closeRefused(user: string): Promise<void> {
     if (!this.#connections.has(user)) return

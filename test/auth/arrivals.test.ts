@@ -30,7 +30,10 @@ function stage(t: Test, situation: Situation = {}) {
   const steps: string[] = []
   const events: AuditEvent[] = []
   const arrivals = new Arrivals({
-    signIns: { begin: async (name, secure, id) => `cookie ${name} ${secure} ${id}` },
+    signIns: {
+      begin: async (name, secure, id) => `cookie ${name} ${secure} ${id}`,
+      signOutEverywhere: async () => undefined,
+    },
     access: {
       // The cache still admits every user.
       judge: async (_name, how) =>
@@ -42,8 +45,11 @@ function stage(t: Test, situation: Situation = {}) {
       get: (name) => (['ann', 'Bob'].includes(name) ? user({ name }) : undefined),
     },
     provider: {
+      usersOf: async () => [],
       confirm: async (name) =>
-        owner === 'other' ? undefined : { user: user({ name }), isNew: owner === 'none' },
+        owner === 'other'
+          ? undefined
+          : { user: user({ name }), isNew: owner === 'none', isTakenOver: false },
       unbind: async (name) => {
         steps.push(`unbind ${name}`)
         throw new AtelierError('DATABASE_UNAVAILABLE')

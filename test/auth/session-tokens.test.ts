@@ -11,7 +11,7 @@ const clusterKey = new ClusterKey(randomBytes(32))
 /** The session tokens of a node that knows this session, or no session. */
 function tokens(known?: ReturnType<typeof session>, key = clusterKey): SessionTokens {
   const sessionOf = (id: string) => (id === known?.id ? known : undefined)
-  return new SessionTokens({ clusterKey: key, sessionOf })
+  return new SessionTokens({ clusterKey: key, sessionOf, isRevoked: () => false })
 }
 
 const bearer = (token: string) => `Bearer ${token}`

@@ -18,7 +18,7 @@ const A_NODE_THAT_ENDED = `
   values ('node-gone', 'x', 'y', 'http://127.0.0.1:1', '1.0.0', now(), now())`
 
 const A_USER_WHO_LEFT = `
-  insert into atelier.users (user_name) values ('leaver');
+  insert into atelier.users (user_name, issuer, subject) values ('leaver', 'https://sso.example.com', '1');
   insert into atelier.api_tokens (id, user_name, name, scopes, token_hash) values ('left', 'leaver', 'x', '{read}', 'x')`
 
 t.test('the API matches its OpenAPI document', async (t) => {
@@ -154,6 +154,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     const leaver = { name: 'leaver' }
     await call('listUsers')
     await call('revokeUserToken', { ...leaver, id: 'left' })
+    await call('renameUser', { ...leaver, body: { to: 'renamed', keepAccount: true } })
     for (const each of ['getUser', 'lockUser', 'unlockUser', 'rebindUser', 'releaseUser']) {
       await call(each, leaver)
     }

@@ -147,7 +147,7 @@ async function passOf(ctx: Context, authorization: string, parts: SignedInParts)
 function sessionIsOver(): AtelierError {
   return new AtelierError(
     'TOKEN_INVALID',
-    'This token is invalid, or its session has ended or was restarted.',
+    'This token is invalid, or its session has ended or was restarted. After a lock of its user, a session needs a restart to get a valid token.',
   )
 }
 

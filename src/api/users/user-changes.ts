@@ -28,7 +28,7 @@ const lockUser = {
   path: '/users/{user}/lock',
   summary: 'Lock a user',
   description:
-    'Ends the sign-ins and open connections on every node, revokes the tokens, pauses the schedules and closes the shared apps.',
+    'Ends the sign-ins and open connections on every node, revokes the tokens, pauses the schedules, cancels the waiting jobs and closes the shared apps.',
   body: z
     .strictObject({
       reason: z
@@ -59,7 +59,31 @@ const rebindUser = {
   method: 'post',
   path: '/users/{user}/rebind',
   summary: 'Let the same person continue with another uid or another identity at the provider',
-  description: 'The next use binds the name again. Sign-ins end, and tokens and data stay.',
+  description:
+    'Sign-ins end, and data stays. As soon as uid or identity changes, tokens, schedules, waiting jobs and shared apps end as with a lock.',
+  errors: ['USER_NOT_FOUND', 'USER_LOCKED'],
+} as const
+
+const renameUser = {
+  ...ofUser,
+  id: 'renameUser',
+  method: 'post',
+  path: '/users/{user}/rename',
+  summary: 'Let the same person continue under a new name',
+  description:
+    'Moves tokens, schedules, history and a lock to the new name, whose account must have the same uid. Atelier changes no accounts or files.',
+  body: z
+    .strictObject({
+      to: USER_PARAMS.user.describe('The new name.'),
+      keepAccount: z
+        .boolean()
+        .default(false)
+        .describe(
+          'Only the identity provider has the new name. The user keeps name, account and home.',
+        ),
+    })
+    .meta({ id: 'RenameUser' }),
+  errors: ['USER_NOT_FOUND', 'USER_HAS_WORK'],
 } as const
 
 const releaseUser = {
@@ -126,6 +150,19 @@ export function userChangeRoutes(api: Api, parts: UserChangeParts): void {
 
   api.add('admin', rebindUser, async (request) => {
     const user = await administration.rebindUser(request.params.user, by(request))
+    return { status: 200, body: await detailsOf(user, parts) }
+  })
+
+  api.add('admin', renameUser, async (request) => {
+    const { params, body } = request
+    const work = workOf(params.user, parts)
+    if (!body.keepAccount && work.sessions.length + work.jobs.length > 0) {
+      // The usual advice, a lock, would revoke the tokens that a rename keeps.
+      const message = 'This user has sessions or jobs that have not ended. Stop them first.'
+      throw new AtelierError('USER_HAS_WORK', message)
+    }
+    const how = body.keepAccount ? 'aliasUser' : 'renameUser'
+    const user = await administration[how](params.user, body.to, by(request))
     return { status: 200, body: await detailsOf(user, parts) }
   })
 

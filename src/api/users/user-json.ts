@@ -21,12 +21,17 @@ export const userAnswer = z
     uid: z.int().nullable().describe('The uid to which the name is bound.'),
     issuer: z.string().nullable().describe('The identity provider to which the name is bound.'),
     subject: z.string().nullable().describe('The id of the person there.'),
+    alias: z.string().nullable().describe('Another name there, with which the person signs in.'),
     signedInAt: time.nullable(),
     signedInBy: z.string().nullable().describe('The method of the last sign-in.'),
     confirmedAt: time.nullable().describe('When the identity provider last confirmed the user.'),
     accessEndsAt: time
       .nullable()
       .describe('When access ends without a new sign-in; null while Atelier renews the claims.'),
+    warning: z
+      .string()
+      .nullable()
+      .describe('Why the identity provider does not confirm a user who still has access.'),
     lock: z.object({ at: time, by: z.string(), reason: z.string().nullable() }).nullable(),
     counts: z
       .object({ sessions: z.int(), jobs: z.int(), tokens: z.int(), schedules: z.int() })
@@ -59,12 +64,14 @@ export type UserDetailsJson = DeepReadonly<z.input<typeof userDetailsAnswer>>
 interface UserFacts {
   readonly standing: UserStanding | undefined
   readonly accessEnd: Date | null
+  readonly warning: string | null
   readonly counts: UserJson['counts']
 }
 
 /** Converts a user to `userAnswer`. */
-export function userJson(user: User, { standing, accessEnd, counts }: UserFacts): UserJson {
-  const { name, uid, person, lock, signedInBy } = user
+export function userJson(user: User, facts: UserFacts): UserJson {
+  const { standing, accessEnd, warning, counts } = facts
+  const { name, uid, person, alias, lock, signedInBy } = user
   return {
     name,
     access: isFormerName(name) ? 'former' : accessOf(user, standing),
@@ -73,10 +80,12 @@ export function userJson(user: User, { standing, accessEnd, counts }: UserFacts)
     uid: uid === NO_ACCOUNT ? null : uid,
     issuer: person?.issuer ?? null,
     subject: person?.subject ?? null,
+    alias,
     signedInAt: user.signedInAt?.toISOString() ?? null,
     signedInBy,
     confirmedAt: user.confirmedAt?.toISOString() ?? null,
     accessEndsAt: accessEnd?.toISOString() ?? null,
+    warning: standing?.admitted === true ? warning : null,
     lock: lock && { ...lock, at: lock.at.toISOString() },
     counts,
   }

@@ -16,7 +16,7 @@ import { userAnswer, userDetailsAnswer, type UserDetailsJson, userJson } from '.
 /** Dependencies of the routes that show users. */
 export interface UserParts {
   readonly users: Pick<KnownUsers, 'readAll' | 'all'>
-  readonly accounts: Pick<UserAccess, 'judge' | 'accessEnd'>
+  readonly accounts: Pick<UserAccess, 'judge' | 'accessEnd' | 'warningOf'>
   readonly userAdministration: UserAdministration
   readonly claims: Pick<ProviderUsers, 'find'>
   readonly apiTokens: Pick<ApiTokens, 'listTokens' | 'revokeToken'>
@@ -118,7 +118,12 @@ export async function detailsOf(
     schedules: schedules.length,
   }
   return {
-    ...userJson(user, { standing, accessEnd: accounts.accessEnd(user.name), counts }),
+    ...userJson(user, {
+      standing,
+      accessEnd: accounts.accessEnd(user.name),
+      warning: accounts.warningOf(user),
+      counts,
+    }),
     providerGroups: user.confirmedAt === null ? [] : ((await claims.find(user.name))?.groups ?? []),
     sessions: sessions.map(({ id, name, ide, state }) => ({ id, name, ide, state })),
     jobs: jobs.map(({ id, name, state }) => ({ id, name, state })),

@@ -5,6 +5,8 @@ import type { Log } from '../../log.ts'
 import type { ProviderProof } from '../arrivals.ts'
 import type { ClusterKey } from '../cluster-key.ts'
 import { SealedText } from '../sealed-text.ts'
+import type { KnownUsers } from '../users/known-users.ts'
+import { withoutAlias } from '../users/user.ts'
 import { withCanonicalName } from './account-sources.ts'
 import { atPublicAddress, AttemptCookies, type SignInAttempt } from './attempts.ts'
 import { reasonOf } from './failures.ts'
@@ -32,6 +34,7 @@ interface OpenIdSignInParts {
   readonly clusterKey: ClusterKey
   readonly provider: Pick<OpenIdProvider, 'begin' | 'finish'>
   readonly claims: Pick<ProviderUsers, 'find'>
+  readonly users: Pick<KnownUsers, 'all'>
   readonly log: Log
 }
 
@@ -120,7 +123,9 @@ export class OpenIdSignIn {
     }
     identity = await withCanonicalName(identity)
     // Without the groups, the user would lose a role or escape the limits of a group.
-    const earlier = await this.#parts.claims.find(identity.user)
+    const earlier = await this.#parts.claims.find(
+      withoutAlias(identity.user, this.#parts.users.all()),
+    )
     if (identity.groups.length === 0 && (earlier?.groups.length ?? 0) > 0) throw userInfoFailure
     return identity
   }

@@ -7,6 +7,7 @@ import { SealedText } from '../sealed-text.ts'
 import type { SignIns } from '../sign-ins.ts'
 import type { KnownUsers } from '../users/known-users.ts'
 import type { ProviderStore } from '../users/provider-store.ts'
+import { withoutAlias } from '../users/user.ts'
 import { reasonOf } from './failures.ts'
 import { type OpenIdProvider, redirectUri, SIGNED_OUT } from './provider.ts'
 
@@ -105,7 +106,8 @@ export class OpenIdSignOut {
       }
       for (const name of names) await signIns.signOutEverywhere(name)
     } else {
-      for (const { id, user, endsAt } of await store.ofSession(sid)) {
+      for (const { id, user: sent, endsAt } of await store.ofSession(sid)) {
+        const user = withoutAlias(sent, users.all())
         await signIns.signOut({ id, user, end: endsAt.getTime() })
         names.add(user)
       }

@@ -6,10 +6,13 @@ import { isSameIgnoringCase } from '../../system/name-service.ts'
 import type { Task } from '../../system/task.ts'
 import type { SealedText } from '../sealed-text.ts'
 import type { SignIns } from '../sign-ins.ts'
+import { whyUnconfirmed } from '../users/confirmations.ts'
+import type { KnownUsers } from '../users/known-users.ts'
 import type { DueRenewal, ProviderStore } from '../users/provider-store.ts'
 import { reasonOf } from './failures.ts'
 import type { Identity } from './identity.ts'
 import type { OpenIdProvider, ProviderAnswer } from './provider.ts'
+import { isLapse } from './refusals.ts'
 import type { ProviderUsers } from './users.ts'
 
 /** How many users one node renews at the same time. */
@@ -21,6 +24,7 @@ interface RenewClaimsParts {
   /** Reads the user from an answer. Throws ACCOUNT_REFUSED, or another error if the answer is incomplete. */
   readonly identityIn: (answer: ProviderAnswer) => Promise<Identity>
   readonly store: Pick<ProviderStore, 'due' | 'renewed' | 'ended'>
+  readonly users: Pick<KnownUsers, 'all'>
   readonly claims: Pick<ProviderUsers, 'save'>
   readonly sealed: SealedText
   readonly signIns: Pick<SignIns, 'signOutEverywhere'>
@@ -38,6 +42,7 @@ export class RenewClaims implements Task {
   readonly #parts: RenewClaimsParts
   /** Results that wait for the database. Many providers accept a refresh token only once, so the next one must not be lost. */
   readonly #unwritten = new Set<() => Promise<void>>()
+  #issuer: string | undefined
 
   constructor(parts: RenewClaimsParts) {
     this.#parts = parts
@@ -52,10 +57,26 @@ export class RenewClaims implements Task {
       }
       if (signal.aborted) return
       const issuer = live.config.auth.openid_issuer ?? ''
+      if (issuer !== this.#issuer) this.#warnOfOtherIssuers()
+      this.#issuer = issuer
       const due = await store.due(issuer, live.config.auth.openid_renew_seconds, AT_ONCE)
       if (due.length === 0) return
       await Promise.all(due.map((each) => this.#renew(each)))
     }
+  }
+
+  /** The tokens of another issuer are not renewed, because they must not reach this provider. */
+  #warnOfOtherIssuers(): void {
+    const { live, users, log } = this.#parts
+    const { length } = users
+      .all()
+      .filter((user) => user.renewal !== null)
+      .filter((user) => whyUnconfirmed(user, live.config.auth, Date.now()) === 'issuer')
+    if (length === 0) return
+    log.warn(
+      { users: length },
+      'the issuer has changed, so renewals stop until users sign in again',
+    )
   }
 
   async #renew(due: DueRenewal): Promise<void> {
@@ -65,7 +86,7 @@ export class RenewClaims implements Task {
     try {
       const answer = await provider.renew(token, due.subject)
       if (!('refusal' in answer)) return await this.#answered(due, answer, token)
-      if (due.hasRunOut) this.#lapse(due, 'the token has reached its announced end')
+      if (isLapse(answer.refusal, due)) this.#lapse(due, answer.refusal)
       else this.#deny(due, answer.refusal)
     } catch (error) {
       log.warn({ user: due.name, reason: reasonOf(error) }, 'cannot renew the claims of a user')
@@ -84,7 +105,9 @@ export class RenewClaims implements Task {
       if (isRefusal) return this.#deny(due, error.message)
       log.warn({ user: due.name, reason: reasonOf(error) }, 'cannot renew the claims of a user')
     }
-    if (identity !== undefined && !isSameIgnoringCase(identity.user, due.name)) {
+    const isSent = (name: string | null) =>
+      isSameIgnoringCase(identity?.user ?? '', name ?? due.name)
+    if (identity !== undefined && ![due.name, due.alias].some(isSent)) {
       return this.#deny(due, `The user's name is now ${identity.user}.`)
     }
     this.#unwritten.add(async () => {
@@ -99,7 +122,7 @@ export class RenewClaims implements Task {
     const { store, log } = this.#parts
     this.#unwritten.add(async () => {
       if ((await store.ended(due, false)) === undefined) return
-      log.info({ user: due.name, reason }, 'the refresh token of a user has expired')
+      log.warn({ user: due.name, reason }, 'the refresh token of a user has expired')
     })
   }
 

@@ -16,10 +16,22 @@ export interface FirstRefresh extends StoredRefresh {
 /** A user whose claims this node must renew. */
 export interface DueRenewal {
   readonly name: string
+  readonly alias: string | null
   readonly subject: string
   readonly sealed: string
   /** Whether the end that the provider has announced for the token has come. */
   readonly hasRunOut: boolean
+  /** Whether an earlier attempt has no stored answer. The provider may then have replaced the token. */
+  readonly mayBeUsed: boolean
+}
+
+/** A recorded sign-in at the provider. */
+export interface Confirmation {
+  readonly user: User
+  /** Whether the name was not bound to this person before. */
+  readonly isNew: boolean
+  /** Whether the name had another or an unchecked owner, whose credentials have now ended. Its sign-ins must end too. */
+  readonly isTakenOver: boolean
 }
 
 /**
@@ -27,12 +39,14 @@ export interface DueRenewal {
  * notifies the other nodes of changes. A result of a renewal is ignored if the user has another token by then.
  */
 export interface ProviderStore {
+  /** Returns the users that are bound to this person. */
+  usersOf(person: ProviderPerson): Promise<readonly User[]>
   /** Records a sign-in at the provider. Undefined if the name belongs to another person. */
   confirm(
     name: string,
     person: ProviderPerson,
     refresh: FirstRefresh | undefined,
-  ): Promise<{ readonly user: User; readonly isNew: boolean } | undefined>
+  ): Promise<Confirmation | undefined>
   /** Takes back the binding of a name to a person who got no access. */
   unbind(name: string): Promise<User | undefined>
   /** Reserves at most `most` users of this issuer whose last renewal was tried more than `seconds` ago. */

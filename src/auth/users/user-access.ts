@@ -1,17 +1,21 @@
+import type { Config } from '../../config.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import type { Task } from '../../system/task.ts'
 import type { AccountCache, AccountStanding } from '../account-access.ts'
+import { UNCONFIRMED, whyUnconfirmed } from './confirmations.ts'
 import type { KnownUsers } from './known-users.ts'
 import {
   claimsEnd,
   isFormerName,
   isRenewed,
+  isRevoked,
   NO_ACCOUNT,
   type Obstacle,
   obstacleOf,
   OPERATOR,
   REFUSALS,
+  type User,
 } from './user.ts'
 
 /** Whether a user has access. `obstacle` is missing if the rules for accounts refuse the user. */
@@ -26,6 +30,7 @@ interface UserAccessParts {
     | undefined
   /** Returns how long a confirmation by the identity provider lasts, in ms; undefined without a provider. */
   readonly claimsLast: () => number | undefined
+  readonly auth: () => Config['auth']
   readonly log: Log
 }
 
@@ -79,8 +84,20 @@ export class UserAccess implements Task {
   /** Returns when the user's access ends without a new sign-in; null if it does not end, or while renewals work. */
   accessEnd(name: string): Date | null {
     const user = this.#parts.users.get(name)
-    if (user === undefined || isRenewed(user, Date.now())) return null
+    if (user === undefined) return null
+    if (isRenewed(user, Date.now()) && this.warningOf(user) === null) return null
     return claimsEnd(user, this.#parts.claimsLast())
+  }
+
+  /** Returns why the identity provider does not confirm a user, for administrators; null if all is as configured. */
+  warningOf(user: User): string | null {
+    const cause = whyUnconfirmed(user, this.#parts.auth(), Date.now())
+    return cause === undefined ? null : UNCONFIRMED[cause]
+  }
+
+  /** Returns whether a token that was issued at this time is revoked. It does not depend on any cache of tokens. */
+  isRevoked(name: string, issuedAt: Date): boolean {
+    return isRevoked(this.#parts.users.get(name), issuedAt)
   }
 
   /**

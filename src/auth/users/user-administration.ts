@@ -1,16 +1,28 @@
 import type { Audit } from '../../audit/audit-event.ts'
 import { AtelierError } from '../../errors.ts'
+import type { Account } from '../../system/accounts.ts'
 import type { SignIns } from '../sign-ins.ts'
 import type { KnownUsers } from './known-users.ts'
+import { renameProblem } from './rename.ts'
 import { formerName, isFormerName, type User } from './user.ts'
 
 /** Changes users with all that belongs to them. Every method throws DATABASE_UNAVAILABLE, and notifies all nodes. */
 export interface UserChanges {
-  /** Locks a user, revokes the tokens, pauses the schedules and closes the shared apps. */
+  /** Revokes the tokens, pauses the schedules, cancels the waiting jobs and closes the shared apps. */
+  revoke(name: string): Promise<User>
+  /** Like `revoke`, and locks the user. */
   lock(name: string, by: string, reason: string | null): Promise<User>
   unlock(name: string): Promise<User>
-  /** Forgets to which account and which person at the provider a name belongs. */
+  /** Like `revoke`, and forgets to which account and which person at the provider the name belongs. */
   unbind(name: string): Promise<User>
+  /** Lets the next sign-in at the provider have another identity, which then causes a `revoke`. */
+  allowNewPerson(name: string): Promise<User>
+  setAlias(name: string, alias: string | null): Promise<User>
+  /**
+   * Moves a user with tokens and data to the name `to`, and returns the freed name. Changes nothing and returns undefined if
+   * `to` has an owner, or if sessions or jobs of the user have not ended.
+   */
+  rename(name: string, to: string): Promise<User | undefined>
   /**
    * Forgets all about the owner of a name, and moves the owner's data to `dataTo`. Changes nothing and returns undefined if
    * sessions or jobs of the user have not ended.
@@ -28,7 +40,7 @@ interface UserAdministrationParts {
   readonly users: KnownUsers
   readonly store: UserChanges
   readonly signIns: Pick<SignIns, 'signOutEverywhere'>
-  readonly hasAccount: (name: string) => Promise<boolean>
+  readonly findAccount: (name: string) => Promise<Pick<Account, 'uid' | 'home'> | undefined>
   readonly audit: Audit
 }
 
@@ -49,14 +61,16 @@ export class UserAdministration {
 
   /** Ends all access of a user until `unlockUser`. The user need not have signed in before. */
   async lockUser(name: string, reason: string | null, by: Administrator): Promise<User> {
-    const { store, hasAccount, audit } = this.#parts
+    const { store, users, signIns, findAccount, audit } = this.#parts
     refuseSelf(name, by, 'lock')
-    if ((await this.#read(name)) === undefined && !(await hasAccount(name))) {
+    if ((await this.#read(name)) === undefined && (await findAccount(name)) === undefined) {
       throw new AtelierError('USER_NOT_FOUND')
     }
     const user = await store.lock(name, by.actor, reason)
     audit.record({ action: 'user.locked', user: name, ...by, details: { reason } })
-    return this.#signedOut(user)
+    users.apply([user])
+    await signIns.signOutEverywhere(name)
+    return user
   }
 
   /** Lets a user sign in again. Earlier sign-ins and tokens stay invalid. */
@@ -70,13 +84,51 @@ export class UserAdministration {
     return user
   }
 
-  /** Lets the same person continue with another uid or another identity at the provider, and with all data and tokens. */
+  /**
+   * Lets a user continue with another uid or another identity at the provider, and with all data. Atelier cannot verify
+   * that this is the same person, so the credentials end when uid or identity changes. Throws USER_LOCKED.
+   */
   async rebindUser(name: string, by: Administrator): Promise<User> {
-    const { store, audit } = this.#parts
-    const { uid, person } = await this.findUser(name)
-    const user = await store.unbind(name)
+    const { store, users, signIns, findAccount, audit } = this.#parts
+    const { uid, person, lock } = await this.findUser(name)
+    if (lock !== null) throw new AtelierError('USER_LOCKED')
+    const hasSameAccount = (await findAccount(name))?.uid === uid
+    // First, because an old cookie would otherwise bind the name to the new account.
+    await signIns.signOutEverywhere(name)
+    const user = await (hasSameAccount ? store.allowNewPerson(name) : store.unbind(name))
     audit.record({ action: 'user.rebound', user: name, ...by, details: { uid, ...person } })
-    return this.#signedOut(user)
+    users.apply([user])
+    return user
+  }
+
+  /** Moves a user with tokens and data to the renamed account `to`. Throws USER_HAS_WORK. */
+  async renameUser(name: string, to: string, by: Administrator): Promise<User> {
+    const { store, users, signIns, findAccount, audit } = this.#parts
+    refuseSelf(name, by, 'rename')
+    const user = await this.findUser(name)
+    const accounts = { before: await findAccount(name), after: await findAccount(to) }
+    const problem = renameProblem(user, to, { ...accounts, owner: await this.#read(to) })
+    if (problem !== undefined) throw new AtelierError('BAD_REQUEST', `to: ${problem}`)
+    // First, as in `releaseUser`.
+    await signIns.signOutEverywhere(name)
+    const freed = await store.rename(name, to)
+    if (freed === undefined) throw new AtelierError('USER_HAS_WORK')
+    audit.record({ action: 'user.renamed', user: name, ...by, details: { to, keepAccount: false } })
+    users.apply([freed])
+    return this.findUser(to)
+  }
+
+  /** Lets a user keep name and account, although the identity provider calls the person `to`. */
+  async aliasUser(name: string, to: string, by: Administrator): Promise<User> {
+    const { store, users, audit } = this.#parts
+    if ((await this.findUser(name)).person === null) {
+      const message = `keepAccount: The user ${name} has no identity at an identity provider.`
+      throw new AtelierError('BAD_REQUEST', message)
+    }
+    const user = await store.setAlias(name, to === name ? null : to)
+    audit.record({ action: 'user.renamed', user: name, ...by, details: { to, keepAccount: true } })
+    users.apply([user])
+    return user
   }
 
   /**
@@ -109,12 +161,6 @@ export class UserAdministration {
   async #read(name: string): Promise<User | undefined> {
     await this.#parts.users.readSome([name])
     return this.#parts.users.get(name)
-  }
-
-  async #signedOut(user: User): Promise<User> {
-    this.#parts.users.apply([user])
-    await this.#parts.signIns.signOutEverywhere(user.name)
-    return user
   }
 }
 

@@ -33,7 +33,13 @@ export interface User {
   readonly lock: UserLock | null
   /** The start of the last lock that was lifted; missing if there was none. */
   readonly endedLock?: Date
+  /** When all tokens of the user were last revoked, also those of sessions. */
+  readonly revokedAt: Date | null
   readonly person: ProviderPerson | null
+  /** Another name at the identity provider, with which `person` signs in to this user. */
+  readonly alias: string | null
+  /** Since when the user of an earlier sign-in method has to sign in at the identity provider. */
+  readonly uncheckedSince: Date | null
   /** When the identity provider last confirmed the user; null if it never did. */
   readonly confirmedAt: Date | null
   /** Since when the provider refuses to confirm the user. */
@@ -69,13 +75,19 @@ export function obstacleOf(user: User, circumstances: Circumstances): Obstacle |
 }
 
 /** Returns when the user's access ends unless the identity provider confirms the user again; null if it does not end. */
-export function claimsEnd({ confirmedAt }: User, claimsLast: number | undefined): Date | null {
-  if (confirmedAt === null || claimsLast === undefined) return null
-  return new Date(confirmedAt.getTime() + claimsLast)
+export function claimsEnd(user: User, claimsLast: number | undefined): Date | null {
+  const since = user.confirmedAt ?? user.uncheckedSince
+  if (since === null || claimsLast === undefined) return null
+  return new Date(since.getTime() + claimsLast)
+}
+
+/** Returns whether a token of this user that was issued at this time is revoked. */
+export function isRevoked(user: User | undefined, issuedAt: Date): boolean {
+  return user?.revokedAt != null && issuedAt <= user.revokedAt
 }
 
 /** After this time in ms without a confirmation, renewals count as failing. */
-const OVERDUE_MS = 3_600_000
+export const OVERDUE_MS = 3_600_000
 
 /** Returns whether Atelier can keep the user's claims valid for as long as the user is away. */
 export function isRenewed({ renewal, confirmedAt }: User, now: number): boolean {
@@ -91,6 +103,28 @@ export const REFUSALS: Readonly<Record<Obstacle | 'other-person', string>> = {
   'other-person': `This user name belongs to another identity at the identity provider. ${ASK}`,
   denied: 'The identity provider has ended the access of this user. Sign in again.',
   expired: 'The identity provider has not confirmed this user for too long. Sign in again.',
+}
+
+/**
+ * Returns the user for a person whom the provider calls `sent`, or why there is none. `owned` are the users that are bound
+ * to this person. Earlier releases may have bound several.
+ */
+export function userFor(
+  sent: string,
+  owned: readonly User[],
+): { readonly name: string } | { readonly refusal: string } {
+  const own = owned.find(({ name, alias }) => [name, alias].includes(sent))
+  if (owned.some((user) => user !== own && user.lock !== null)) return { refusal: REFUSALS.locked }
+  const [earlier] = owned
+  if (own !== undefined || earlier === undefined) return { name: own?.name ?? sent }
+  return {
+    refusal: `Your identity provider now calls you ${sent}, but your work here belongs to the user ${earlier.name}. Ask your administrator to run: atelier user rename ${earlier.name} ${sent}`,
+  }
+}
+
+/** Returns the name of the user whose alias `sent` is, or else `sent`. */
+export function withoutAlias(sent: string, users: readonly User[]): string {
+  return users.find(({ alias }) => alias === sent)?.name ?? sent
 }
 
 const FORMER = ':former-'

@@ -13,6 +13,9 @@ const userBody = z.looseObject({
   subject: z.string().nullable(),
   signedInAt: z.string().nullable(),
   accessEndsAt: z.string().nullable(),
+  // Nodes of earlier releases do not send these two.
+  alias: z.string().nullish(),
+  warning: z.string().nullish(),
   lock: z.looseObject({ at: z.string(), by: z.string(), reason: z.string().nullable() }).nullable(),
   counts: z.looseObject({
     sessions: z.number(),
@@ -75,6 +78,13 @@ export class ClusterUsers {
 
   async rebind(name: string): Promise<UserDetails> {
     return detailsBody.parse(await this.#client.request('POST', `${pathOf(name)}/rebind`))
+  }
+
+  async rename(
+    name: string,
+    wish: { readonly to: string; readonly keepAccount: boolean },
+  ): Promise<UserDetails> {
+    return detailsBody.parse(await this.#client.request('POST', `${pathOf(name)}/rename`, wish))
   }
 
   /** Frees a name, and returns the user who has its data now. */

@@ -73,9 +73,9 @@ function locking(context: CliContext): readonly Command[] {
   const lock = leaf('lock', {
     summary: 'end all access of a user',
     description:
-      'Ends the sign-ins and open connections of a user on every node, revokes the tokens, pauses the schedules and closes the shared apps. The user cannot sign in until you unlock the name.',
+      'Ends the sign-ins and open connections of a user on every node, revokes the tokens, pauses the schedules, cancels the waiting jobs and closes the shared apps. The user cannot sign in until you unlock the name.',
     examples: [
-      ['atelier user lock ada', 'sessions and jobs keep running'],
+      ['atelier user lock ada', 'running sessions and jobs continue'],
       ['atelier user lock ada --stop --reason "Has left."', 'stops them too'],
     ],
   })
@@ -108,26 +108,50 @@ function handingOver(context: CliContext): readonly Command[] {
   const rebind = leaf('rebind', {
     summary: 'let the same person continue with a new identity',
     description:
-      'Lets the same person continue with another uid, or with another identity at the provider. The next use binds the name again. Sign-ins end, and tokens, schedules and history stay.',
+      'Lets the same person continue with another uid, or with another identity at the provider. Sign-ins end, and the history stays. As soon as uid or identity changes, the tokens are revoked and the schedules are paused.',
     examples: [
       ['atelier user rebind ada', 'after the account has got a new uid'],
       ['atelier user rebind --all', 'after a move to another identity provider'],
     ],
   })
     .argument('[name]', NAME[1])
-    .option('--all', 'all users')
+    .option('--all', 'all users who have access')
     .action(async (name: string | undefined, options: Options & { all?: true }) => {
       if ((name === undefined) !== (options.all === true)) {
         throw new CommandFailure('USAGE', 'Give either the name of a user or --all.')
       }
       const users = await usersOf(context, options)
-      const isBound = ({ access }: ClusterUser) => access !== 'former'
-      const names =
-        name === undefined ? (await users.list()).filter(isBound).map((each) => each.name) : [name]
+      const all = name === undefined ? await users.list() : []
+      // The name of a user without access may have passed to another person.
+      const skipped = all.filter(({ access }) => access !== 'admitted' && access !== 'former')
+      const admitted = all.filter(({ access }) => access === 'admitted').map((each) => each.name)
       const items = []
-      for (const each of names) items.push(await users.rebind(each))
-      const text = names.map((each) => `${each}  is bound again at its next use`).join('\n')
-      print(context, options, { text, json: { items } })
+      for (const each of name === undefined ? admitted : [name])
+        items.push(await users.rebind(each))
+      const text = [
+        ...items.map((each) => `${each.name}  is bound again at the next sign-in`),
+        ...skipped.map((each) => `${each.name}  skipped: ${each.access}`),
+      ].join('\n')
+      print(context, options, { text, json: { items, skipped } })
+    })
+
+  const rename = leaf('rename', {
+    summary: 'let the same person continue under a new name',
+    description:
+      'Moves the tokens, schedules, history and lock of a user to a new name. Rename the account first, and keep its uid. Atelier changes no accounts or files.',
+    examples: [
+      ['atelier user rename ada ada.king', 'after the account was renamed'],
+      ['atelier user rename ada ada.king --keep-account', 'ada.king signs in, and works as ada'],
+    ],
+  })
+    .argument(...NAME)
+    .argument('<new-name>', 'the new name')
+    .option('--keep-account', 'only the identity provider has the new name; account and home stay')
+    .action(async (name: string, to: string, options: Options & { keepAccount?: true }) => {
+      const wish = { to, keepAccount: options.keepAccount === true }
+      const user = await (await usersOf(context, options)).rename(name, wish)
+      const text = `${name}  ${wish.keepAccount ? 'signs in as' : 'renamed to'} ${to}`
+      print(context, options, { text, json: user })
     })
 
   const release = leaf('release', {
@@ -149,22 +173,26 @@ function handingOver(context: CliContext): readonly Command[] {
       const text = `${name}  released; its data belongs to ${dataTo}`
       print(context, options, { text, json: { name, dataTo } })
     })
-  return [rebind, release]
+  return [rebind, rename, release]
 }
 
-function rowOf({ name, access, role, uid, signedInAt, counts }: ClusterUser): readonly string[] {
+function rowOf(user: ClusterUser): readonly string[] {
+  const { name, access, role, uid, signedInAt, counts } = user
+  const standing = `${role ?? access}${user.warning ? ', unconfirmed' : ''}`
   const { sessions, jobs, tokens, schedules } = counts
   const signedIn = signedInAt === null ? '-' : formatTime(signedInAt)
-  return [name, role ?? access, uid ?? '-', signedIn, sessions, jobs, tokens, schedules].map(String)
+  return [name, standing, uid ?? '-', signedIn, sessions, jobs, tokens, schedules].map(String)
 }
 
 function detailsText(user: UserDetails): string {
   const { lock, subject, signedInAt, accessEndsAt } = user
   const facts = [
     ['Access', user.role ?? `${user.access}. ${user.refusal ?? ''}`],
+    ['Warning', user.warning],
     ['Locked', lock && `${formatTime(lock.at)} by ${lock.by}. ${lock.reason ?? ''}`],
     ['Uid', user.uid?.toString()],
     ['Identity', subject && `${subject} at ${user.issuer ?? ''}`],
+    ['Signs in as', user.alias],
     ['Signed in', signedInAt && formatTime(signedInAt)],
     ['Access ends', accessEndsAt && formatTime(accessEndsAt)],
     ...user.sessions.map(({ id, name, state }) => ['Session', `${id}  ${state}  ${name ?? ''}`]),

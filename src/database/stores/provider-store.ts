@@ -1,4 +1,5 @@
 import type {
+  Confirmation,
   DueRenewal,
   FirstRefresh,
   ProviderStore,
@@ -7,7 +8,45 @@ import type {
 import type { ProviderPerson, User } from '../../auth/users/user.ts'
 import type { Database } from '../connect.ts'
 import { storableText } from '../storable-text.ts'
-import { changedUser, NO_REFRESH, USER_COLUMNS, type UserRow } from './user-row.ts'
+import {
+  endCredentials,
+  type HintedUserRow,
+  hintedUser,
+  HINTS,
+  NEW_IDENTITY,
+} from './end-credentials.ts'
+import {
+  changedUser,
+  NO_PERSON,
+  NO_REFRESH,
+  toUser,
+  USER_COLUMNS,
+  type UserRow,
+} from './user-row.ts'
+
+/**
+ * Whether a row is bound to the issuer $1 and the subject $2. A long subject, such as a UUID, identifies the person also
+ * after the issuer has got another name. A short one, such as 42, may be another person's at another provider.
+ */
+const IS_SAME = '(users.subject = $2 and (users.issuer = $1 or length($2) >= 16))'
+
+const CONFIRM = `
+  with same as (select from atelier.users where user_name = $3 and ${IS_SAME}),
+  owner as (
+    select user_name from atelier.users
+    where user_name = $3 and not exists (table same) and (is_rebound or unchecked_since is not null and subject is null)),
+  ${endCredentials(NEW_IDENTITY)}
+  insert into atelier.users
+    (user_name, issuer, subject, confirmed_at, refresh_token, refresh_sign_in, refresh_ends_at, renewal_tried_at)
+  values ($3, $1, $2, now(), $4, $5, now() + $6 * interval '1 second', now())
+  on conflict (user_name) do update set issuer = $1, subject = $2, confirmed_at = now(), denied_at = null,
+    refresh_token = $4, refresh_sign_in = $5, refresh_ends_at = excluded.refresh_ends_at, renewal_tried_at = now(),
+    is_renewing = false, is_rebound = false, unchecked_since = null, version = users.version + 1,
+    revoked_at = case when exists (table owner) then now() else users.revoked_at end,
+    alias = case when ${IS_SAME} then users.alias end,
+    uid = case when users.is_rebound and not ${IS_SAME} then null else users.uid end
+  where users.subject is null or users.is_rebound or ${IS_SAME}
+  returning ${USER_COLUMNS}, ${HINTS}, not exists (table same) as "isNew", exists (table owner) as "isTakenOver"`
 
 /** Stores who users are at the identity provider. Implements ProviderStore. */
 export class PostgresProviderStore implements ProviderStore {
@@ -17,42 +56,49 @@ export class PostgresProviderStore implements ProviderStore {
     this.#database = options.database
   }
 
+  async usersOf({ issuer, subject }: ProviderPerson): Promise<readonly User[]> {
+    const rows = await this.#database.query<UserRow>(
+      `select ${USER_COLUMNS} from atelier.users where ${IS_SAME} order by user_name`,
+      [issuer, subject].map(storableText),
+    )
+    return rows.map(toUser)
+  }
+
   async confirm(
     name: string,
     { issuer, subject }: ProviderPerson,
     refresh: FirstRefresh | undefined,
-  ): Promise<{ readonly user: User; readonly isNew: boolean } | undefined> {
+  ): Promise<Confirmation | undefined> {
     const { sealed = null, signIn = null, endsIn = null } = refresh ?? {}
-    const [row] = await this.#database.query<UserRow & { readonly is_new: boolean }>(
-      `with bound as (select from atelier.users where user_name = $1 and subject is not null)
-       insert into atelier.users
-         (user_name, issuer, subject, confirmed_at, refresh_token, refresh_sign_in, refresh_ends_at, renewal_tried_at)
-       values ($1, $2, $3, now(), $4, $5, now() + $6 * interval '1 second', now())
-       on conflict (user_name) do update set issuer = $2, subject = $3, confirmed_at = now(), denied_at = null,
-         refresh_token = $4, refresh_sign_in = $5, refresh_ends_at = excluded.refresh_ends_at,
-         renewal_tried_at = now(), version = users.version + 1
-       where users.subject is null or (users.issuer, users.subject) = ($2, $3)
-       returning ${USER_COLUMNS}, not exists (select from bound) as is_new`,
-      [storableText(name), storableText(issuer), storableText(subject), sealed, signIn, endsIn],
+    const [row] = await this.#database.query<HintedUserRow & Omit<Confirmation, 'user'>>(CONFIRM, [
+      ...[issuer, subject, name].map(storableText),
+      sealed,
+      signIn,
+      endsIn,
+    ])
+    return (
+      row && {
+        user: hintedUser(this.#database, row),
+        isNew: row.isNew,
+        isTakenOver: row.isTakenOver,
+      }
     )
-    return row && { user: changedUser(this.#database, row), isNew: row.is_new }
   }
 
   async unbind(name: string): Promise<User | undefined> {
-    const assigned = `issuer = null, subject = null, ${NO_REFRESH}`
-    return this.#update(assigned, 'user_name = $1', [storableText(name)])
+    return this.#update(NO_PERSON, 'user_name = $1', [storableText(name)])
   }
 
   async due(issuer: string, seconds: number, most: number): Promise<readonly DueRenewal[]> {
     return this.#database.query<DueRenewal>(
       // Providers round the end of a token, and their clock may differ.
       `with due as (
-         select user_name from atelier.users
+         select user_name, is_renewing from atelier.users
          where refresh_token is not null and rtrim(issuer, '/') = rtrim($1, '/')
            and renewal_tried_at <= now() - $2 * interval '1 second'
          order by renewal_tried_at limit $3 for update skip locked)
-       update atelier.users set renewal_tried_at = now() from due where users.user_name = due.user_name
-       returning users.user_name as name, subject, refresh_token as sealed,
+       update atelier.users set renewal_tried_at = now(), is_renewing = true from due where users.user_name = due.user_name
+       returning users.user_name as name, alias, subject, refresh_token as sealed, due.is_renewing as "mayBeUsed",
          coalesce(refresh_ends_at <= now() + interval '5 seconds', false) as "hasRunOut"`,
       [issuer, seconds, most],
     )
@@ -64,7 +110,7 @@ export class PostgresProviderStore implements ProviderStore {
     isConfirmed: boolean,
   ): Promise<User | undefined> {
     return this.#update(
-      `refresh_token = $3, refresh_ends_at = now() + $4 * interval '1 second',
+      `refresh_token = $3, refresh_ends_at = now() + $4 * interval '1 second', is_renewing = false,
        confirmed_at = case when $5 then now() else confirmed_at end`,
       'user_name = $1 and refresh_token = $2',
       [name, sealed, next.sealed, next.endsIn, isConfirmed],

@@ -2,60 +2,50 @@ import type { UserChanges } from '../../auth/users/user-administration.ts'
 import type { User } from '../../auth/users/user.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Database } from '../connect.ts'
-import { type Hint, sendHint } from '../hints.ts'
+import { sendHint } from '../hints.ts'
 import { storableText } from '../storable-text.ts'
-import { changedUser, NO_REFRESH, USER_COLUMNS, type UserRow } from './user-row.ts'
+import {
+  endCredentials,
+  type HintedUserRow,
+  hintedUser,
+  HINTS,
+  NEW_IDENTITY,
+  paused,
+  REVOKE,
+} from './end-credentials.ts'
+import { NO_PERSON, USER_COLUMNS } from './user-row.ts'
 
-const UNBOUND = `uid = null, is_inherited = false, issuer = null, subject = null, ${NO_REFRESH}`
+const UNBOUND = `uid = null, is_inherited = false, ${NO_PERSON}`
 const UNLOCKED = 'locked_at = null, locked_by = null, lock_reason = null'
-
-/** Revokes the tokens and links of the user in `owner`. */
-const REVOKE = `
-  tokens as (delete from atelier.api_tokens where user_name in (table owner) returning id),
-  links as (delete from atelier.sign_in_links where user_name in (table owner))`
-
-/** The hints for the rows in `tokens` and `sessions`. Nodes read due schedules from the database. */
-const HINTS = `(
-  select json_agg(hint) from (
-    select json_build_object('kind', 'token', 'id', id) as hint from tokens
-    union all select json_build_object('kind', 'session', 'id', id, 'version', version) from sessions) as hints) as hints`
-
-const paused = (
-  why: string,
-) => `enabled = false, next_at = null, held_until = null, version = version + 1,
-  last_problem = '${why}', last_problem_at = now()`
+const BY_LOCK = 'an administrator locked its owner'
 
 const LOCK = `
-  with owner as (select $1::text), ${REVOKE},
-  schedules as (
-    update atelier.schedules set ${paused('An administrator paused this schedule by locking its owner.')}
-    where user_name = $1 and enabled),
-  sessions as (
-    update atelier.sessions set shared_apps = null, version = version + 1
-    where user_name = $1 and shared_apps is not null returning id, version)
-  insert into atelier.users (user_name, locked_at, locked_by, lock_reason) values ($1, now(), $2, $3)
+  with owner as (select $1::text), ${endCredentials(BY_LOCK)}
+  insert into atelier.users (user_name, locked_at, locked_by, lock_reason, revoked_at) values ($1, now(), $2, $3, now())
   on conflict (user_name) do update set locked_at = coalesce(users.locked_at, now()),
-    locked_by = coalesce(users.locked_by, $2), lock_reason = coalesce($3, users.lock_reason), version = users.version + 1
+    locked_by = coalesce(users.locked_by, $2), lock_reason = coalesce($3, users.lock_reason), revoked_at = now(),
+    is_rebound = false, version = users.version + 1
   returning ${USER_COLUMNS}, ${HINTS}`
 
-// Schedules are paused, because they would run one person's commands as another person.
-const RELEASE = `
-  with owner as (
-    select $1::text
-    where not exists (select from atelier.sessions where user_name = $1 and state not in ('Stopped', 'Failed'))
-      and not exists (
-        select from atelier.jobs where user_name = $1 and state not in ('Finished', 'Failed', 'Killed', 'Canceled'))),
-  ${REVOKE},
+/** Returns the statement that ends the credentials of a user, and makes these assignments too. */
+const revoking = (because: string, ...assigned: readonly string[]) => `
+  with owner as (select $1::text), ${endCredentials(because)}
+  update atelier.users set ${[...assigned, 'revoked_at = now()'].join()}, version = version + 1
+  where user_name = $1 returning ${USER_COLUMNS}, ${HINTS}`
+
+const HAS_NO_WORK = `
+  not exists (select from atelier.sessions where user_name = $1 and state not in ('Stopped', 'Failed'))
+  and not exists (select from atelier.jobs where user_name = $1 and state not in ('Finished', 'Failed', 'Killed', 'Canceled'))`
+
+/** Ends a statement that frees the name in `owner`, and moves its ended work to $2. `sharedWith` is the new list `app -> 'users'`. */
+const vacate = (sharedWith: string) => `
   secrets as (delete from atelier.webhook_secrets where user_name in (table owner)),
   claims as (
     update atelier.openid_users set groups = '{}', uid = null, gid = null, home = null, written_at = now()
     where user_name in (table owner)),
-  heir as (insert into atelier.users (user_name) select $2 from owner where $2 <> $1 on conflict do nothing),
-  schedules as (
-    update atelier.schedules set user_name = $2, ${paused('This schedule is from an earlier user. Check it before you resume it.')}
-    where user_name in (table owner)),
   jobs as (
-    update atelier.jobs set user_name = $2, idempotency_key = null, version = version + 1 where user_name in (table owner)),
+    update atelier.jobs set user_name = $2, idempotency_key = null, version = version + 1 where user_name in (table owner)
+    returning id, version, state),
   deliveries as (update atelier.webhook_deliveries set user_name = $2 where user_name in (table owner)),
   history as (update atelier.session_history set user_name = $2 where user_name in (table owner)),
   own as (
@@ -63,15 +53,44 @@ const RELEASE = `
     where user_name in (table owner) returning id, version),
   shared as (
     update atelier.sessions set version = version + 1, shared_apps = (
-      select jsonb_agg(case when app -> 'users' ? $1 then jsonb_set(app, '{users}', (app -> 'users') - $1) else app end)
+      select jsonb_agg(case when app -> 'users' ? $1 then jsonb_set(app, '{users}', ${sharedWith}) else app end)
       from jsonb_array_elements(shared_apps) as app)
     where user_name <> $1 and exists (table owner)
       and shared_apps @> jsonb_build_array(jsonb_build_object('users', jsonb_build_array($1::text)))
     returning id, version),
   sessions as (table own union all table shared)
   update atelier.users set ${UNBOUND}, ${UNLOCKED}, signed_in_at = null, signed_in_by = null, confirmed_at = null,
-    denied_at = null, version = version + 1
+    denied_at = null, unchecked_since = null, revoked_at = now(), version = version + 1
   where user_name in (table owner) returning ${USER_COLUMNS}, ${HINTS}`
+
+// Schedules are paused, because they would run one person's commands as another person.
+const RELEASE = `
+  with owner as (select $1::text where ${HAS_NO_WORK}), ${REVOKE},
+  heir as (insert into atelier.users (user_name) select $2 from owner where $2 <> $1 on conflict do nothing),
+  schedules as (
+    update atelier.schedules set user_name = $2, ${paused('This schedule is from an earlier user. Check it before you resume it.')}
+    where user_name in (table owner)),
+  ${vacate(`(app -> 'users') - $1`)}`
+
+/** The columns of a user that a rename keeps. */
+const KEPT = `uid, signed_in_at, signed_in_by, locked_at, locked_by, lock_reason, revoked_at, issuer, subject, confirmed_at,
+  denied_at, unchecked_since, refresh_token, refresh_sign_in, refresh_ends_at, renewal_tried_at, is_renewing`
+
+const RENAME = `
+  with heir as (
+    insert into atelier.users (user_name, ${KEPT})
+    select $2, ${KEPT} from atelier.users where user_name = $1 and ${HAS_NO_WORK}
+    on conflict (user_name) do update set (${KEPT}) = (${KEPT.replaceAll(/\w+/g, 'excluded.$&')}), version = users.version + 1
+    where users.uid is null and users.subject is null and users.locked_at is null
+    returning user_name),
+  owner as (select $1::text from heir),
+  tokens as (update atelier.api_tokens set user_name = $2 where user_name in (table owner) returning id),
+  links as (delete from atelier.sign_in_links where user_name in (table owner)),
+  schedules as (update atelier.schedules set user_name = $2, version = version + 1 where user_name in (table owner)),
+  groups as (
+    insert into atelier.openid_users (user_name, groups) select $2, groups from atelier.openid_users where user_name in (table owner)
+    on conflict (user_name) do update set groups = excluded.groups, written_at = now()),
+  ${vacate(`((app -> 'users') - $1 - $2) || to_jsonb($2::text)`)}`
 
 /** Changes users with all that belongs to them, each time in one statement. Implements UserChanges. */
 export class PostgresUserChanges implements UserChanges {
@@ -85,33 +104,49 @@ export class PostgresUserChanges implements UserChanges {
     return found(await this.#change(LOCK, [name, by, reason]))
   }
 
+  /** Revokes again, because a node that had not heard of the lock may have issued credentials. */
   async unlock(name: string): Promise<User> {
-    return this.#update(name, UNLOCKED)
+    return found(await this.#change(revoking(BY_LOCK, UNLOCKED), [name]))
+  }
+
+  async revoke(name: string): Promise<User> {
+    return found(await this.#change(revoking('the access of its owner had ended'), [name]))
   }
 
   async unbind(name: string): Promise<User> {
-    return this.#update(name, UNBOUND)
+    return found(await this.#change(revoking(NEW_IDENTITY, UNBOUND), [name]))
+  }
+
+  async allowNewPerson(name: string): Promise<User> {
+    return this.#update(name, 'is_rebound = subject is not null and locked_at is null')
+  }
+
+  async setAlias(name: string, alias: string | null): Promise<User> {
+    return this.#update(name, 'alias = $2', alias)
+  }
+
+  async rename(name: string, to: string): Promise<User | undefined> {
+    const user = await this.#change(RENAME, [name, to])
+    if (user !== undefined) sendHint(this.#database, { kind: 'user', id: storableText(to) })
+    return user
   }
 
   async release(name: string, dataTo: string): Promise<User | undefined> {
     return this.#change(RELEASE, [name, dataTo])
   }
 
-  async #update(name: string, assigned: string): Promise<User> {
+  async #update(name: string, assigned: string, ...texts: (string | null)[]): Promise<User> {
     const statement = `update atelier.users set ${assigned}, version = version + 1 where user_name = $1
       returning ${USER_COLUMNS}`
-    return found(await this.#change(statement, [name]))
+    return found(await this.#change(statement, [name, ...texts]))
   }
 
   async #change(statement: string, texts: readonly (string | null)[]): Promise<User | undefined> {
-    const [row] = await this.#database.query<UserRow & { readonly hints?: Hint[] | null }>(
+    const [row] = await this.#database.query<HintedUserRow>(
       statement,
       texts.map((text) => text && storableText(text)),
     )
-    if (row === undefined) return undefined
-    const user = changedUser(this.#database, row)
-    for (const hint of row.hints ?? []) sendHint(this.#database, hint)
-    return user
+    return row && hintedUser(this.#database, row)
   }
 }
 

@@ -4,8 +4,8 @@ import { sendHint } from '../hints.ts'
 
 /** The columns of `UserRow`. They leave out the refresh token. Numbers of the type bigint would arrive as text. */
 export const USER_COLUMNS = `users.user_name, users.uid::float8, users.is_inherited, users.signed_in_at, users.signed_in_by,
-  users.locked_at, users.locked_by, users.lock_reason, users.ended_lock,
-  users.issuer, users.subject, users.confirmed_at, users.denied_at,
+  users.locked_at, users.locked_by, users.lock_reason, users.issuer, users.subject, users.confirmed_at, users.denied_at,
+  users.ended_lock, users.revoked_at, users.alias, users.unchecked_since,
   case when users.refresh_token is null then null when users.refresh_sign_in is null then 'offline' else 'session' end
     as renewal, users.version`
 
@@ -20,8 +20,11 @@ export type UserRow = {
   readonly locked_by: string | null
   readonly lock_reason: string | null
   readonly ended_lock: Date | null
+  readonly revoked_at: Date | null
   readonly issuer: string | null
   readonly subject: string | null
+  readonly alias: string | null
+  readonly unchecked_since: Date | null
   readonly confirmed_at: Date | null
   readonly denied_at: Date | null
   readonly renewal: User['renewal']
@@ -30,6 +33,9 @@ export type UserRow = {
 
 /** Assignments that delete the refresh token of a user. */
 export const NO_REFRESH = 'refresh_token = null, refresh_sign_in = null, refresh_ends_at = null'
+
+/** Assignments that forget who a user is at the identity provider. */
+export const NO_PERSON = `issuer = null, subject = null, alias = null, is_rebound = false, ${NO_REFRESH}`
 
 /** Converts a row to a user. */
 export function toUser(row: UserRow): User {
@@ -42,7 +48,10 @@ export function toUser(row: UserRow): User {
     signedInBy: row.signed_in_by,
     lock: at === null ? null : { at, by: by ?? '', reason: row.lock_reason },
     ...(row.ended_lock !== null && { endedLock: row.ended_lock }),
+    revokedAt: row.revoked_at,
     person: issuer === null || subject === null ? null : { issuer, subject },
+    alias: row.alias,
+    uncheckedSince: row.unchecked_since,
     confirmedAt: row.confirmed_at,
     deniedAt: row.denied_at,
     renewal: row.renewal,

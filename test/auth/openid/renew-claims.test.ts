@@ -11,7 +11,14 @@ import { strictly } from '../../fixtures/strictly.ts'
 import { PERSON, user } from '../fixtures/user-rows.ts'
 
 const { signal } = new AbortController()
-const ANN: DueRenewal = { name: 'ann', subject: 'person-1', sealed: '<old>', hasRunOut: false }
+const ANN: DueRenewal = {
+  name: 'ann',
+  alias: null,
+  subject: 'person-1',
+  sealed: '<old>',
+  hasRunOut: false,
+  mayBeUsed: false,
+}
 const ANSWER = { claims: {}, userInfoFailure: undefined, refresh: { token: 'new', endsIn: 60 } }
 const REFUSAL = { refusal: 'Account disabled' }
 
@@ -60,6 +67,7 @@ function stage({ due = [ANN], answer = ANSWER, name = 'ann', isOutdated = false 
         write(`${isConfirmed ? 'confirm' : 'keep'} ${sealed} for ${endsIn}`),
       ended: (_due, isDenied) => write(isDenied ? 'deny' : 'drop the token'),
     },
+    users: { all: () => [] },
     claims: { save: async ({ user, groups }) => void steps.push(`${user} in ${groups.join()}`) },
     sealed: {
       seal: async (text) => `<${text}>`,
@@ -89,6 +97,22 @@ t.test('only a refusal of the user ends access, and a confirmation extends it', 
     [
       'an expired token',
       { answer: REFUSAL, due: [{ ...ANN, hasRunOut: true }] },
+      ['drop the token'],
+    ],
+    ['the alias of the user', { name: 'bob', due: [{ ...ANN, alias: 'bob' }] }, confirmed],
+    [
+      'a refusal after a lost answer',
+      { answer: REFUSAL, due: [{ ...ANN, mayBeUsed: true }] },
+      ['drop the token'],
+    ],
+    [
+      'a disabled user after a lost answer',
+      { answer: { refusal: 'User disabled' }, due: [{ ...ANN, mayBeUsed: true }] },
+      denied,
+    ],
+    [
+      "Entra ID's sign-in frequency",
+      { answer: { refusal: 'AADSTS70043: The refresh token has expired.' } },
       ['drop the token'],
     ],
     ['another cluster key', { due: [{ ...ANN, sealed: 'foreign' }] }, ['drop the token']],

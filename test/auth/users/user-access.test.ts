@@ -3,6 +3,7 @@ import { AccountCache } from '../../../src/auth/account-access.ts'
 import { KnownUsers } from '../../../src/auth/users/known-users.ts'
 import { UserAccess } from '../../../src/auth/users/user-access.ts'
 import { NO_ACCOUNT, OPERATOR, type User } from '../../../src/auth/users/user.ts'
+import type { Config } from '../../../src/config.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { NO_LOST_LOCK, LOCK, user, UserRows } from '../fixtures/user-rows.ts'
 
@@ -34,6 +35,7 @@ async function stage(rows: readonly User[] = [], onlyUser?: string) {
     users,
     findAccount: onlyUser === undefined ? lookUp : undefined,
     claimsLast: () => 8 * HOUR,
+    auth: () => ({ method: 'saml' }) as Config['auth'],
     log: silent,
   })
   return { world, store, users, access }

@@ -20,6 +20,10 @@ function stage(...stored: User[]) {
     store: {
       lock: async (name, by, reason) => rows.change(name, { lock: { ...LOCK, by, reason } }),
       unlock: async (name) => rows.change(name, { lock: null }),
+      revoke: () => t.fail('not used') as never,
+      setAlias: () => t.fail('not used') as never,
+      rename: async () => undefined,
+      allowNewPerson: async (name) => rows.change(name, {}),
       unbind: async (name) => rows.change(name, UNBOUND),
       release: async (name, dataTo) => {
         if (name === 'busy') return undefined
@@ -28,7 +32,7 @@ function stage(...stored: User[]) {
       },
     },
     signIns: { signOutEverywhere: async (name) => void steps.push(`sign out ${name}`) },
-    hasAccount: async (name) => name === 'newcomer',
+    findAccount: async (name) => (name === 'newcomer' ? { uid: 1000, home: '/' } : undefined),
     audit: { record: (event) => void events.push(event) },
   })
   return { administration, users, steps, events }
@@ -94,6 +98,11 @@ t.test('refuses changes that are impossible or would lock the administrator out'
   await t.rejects(admin.unlockUser('eve', by), notFound)
   await t.rejects(admin.rebindUser('eve', by), notFound)
   await t.rejects(admin.releaseUser('eve', null, by), notFound)
+  await t.rejects(admin.renameUser('eve', 'newcomer', by), notFound)
+  await t.rejects(admin.renameUser('boss', 'newcomer', by), bad(/cannot rename yourself/))
+  await t.rejects(admin.renameUser('ann', 'eve', by), bad(/^to: There is no account eve/))
+  await t.rejects(admin.renameUser('busy', 'newcomer', by), { code: 'USER_HAS_WORK' })
+  await t.rejects(admin.aliasUser('ann', 'eve', by), bad(/^keepAccount: .* no identity/))
   await t.rejects(admin.lockUser('boss', null, by), bad(/cannot lock yourself/))
   await t.rejects(admin.releaseUser('boss', null, by), bad(/cannot release yourself/))
   await t.rejects(admin.releaseUser('ann', 'eve', by), bad(/^dataTo: .* eve must have signed in/))

@@ -93,6 +93,9 @@ export async function startScene(t: Test) {
     ownPassword: (person) => person?.account.password ?? 'wrong',
     ownLink: (person) => (person ? linkOf(person.account.name) : 'wrong'),
     newUser: inserted('insert into atelier.users (user_name) values ($1)'),
+    newProviderUser: inserted(
+      `insert into atelier.users (user_name, issuer, subject) values ($1, 'https://sso.example.com', $1)`,
+    ),
     newGoneNode: inserted(`
       insert into atelier.nodes (name, installation, boot_id, url, version, lease_until, left_at)
       values ($1, 'x', 'y', 'http://127.0.0.1:1', '1.0.0', now(), now())`),

@@ -1,0 +1,224 @@
+import { ok } from 'node:assert/strict'
+import t from 'tap'
+import { sharedDatabase } from '../fixtures/database.ts'
+import { fc, runs } from '../fixtures/properties.ts'
+import { BOSS, type Credential, type Person, Site, unlessRefused } from './fixtures/site.ts'
+
+const database = await sharedDatabase(t)
+const NAMES = ['ann', 'bob', 'cyd'] as const
+
+/** A credential with the truth about it. A paused one may work again when the provider confirms its creator. */
+interface Issued {
+  readonly kind: string
+  readonly actsFor: Credential
+  readonly creator: Person
+  user: string
+  state: 'valid' | 'paused' | 'ended'
+}
+
+/** What has really happened, beside what the site makes of it. */
+interface World {
+  readonly site: Site
+  readonly people: readonly [Person, Person]
+  /** The person whose files and password each account has. */
+  readonly holders: Map<string, Person>
+  /** The user to which each person has signed in at the provider, until an administrator frees it. */
+  readonly bound: Map<Person, string>
+  readonly locked: Set<string>
+  readonly issued: Issued[]
+  nextUid: number
+}
+
+/** A step gets a random person, the name that this person uses, and a random name. */
+type Step = (world: World, at: { person: Person; user: string; other: string }) => Promise<unknown>
+
+const STEPS = {
+  async signIn(world, { person, user: own }) {
+    const { site, holders, bound, locked, issued } = world
+    const hasProvider = site.method === 'openid'
+    if (hasProvider ? person.isDisabled === true : holders.get(own) !== person) return
+    if (hasProvider)
+      mark(world, 'valid', (each) => each.creator === person && each.state === 'paused')
+    const name = hasProvider ? person.name : own
+    const signedIn = await site.signIn({ ...person, name }).catch(unlessRefused)
+    if (signedIn === undefined) return
+    const { user, cookie } = signedIn
+    ok(!locked.has(user), `the locked user ${user} has signed in`)
+    if (hasProvider) {
+      ok((bound.get(person) ?? user) === user, `${person.subject} has got the second user ${user}`)
+      free(world, user)
+      bound.set(person, user)
+    }
+    holders.set(user, person)
+    const token = issued.findLast((each) => each.creator === person && each.kind === 'token')
+    if ((await token?.actsFor()) === user) return
+    const credentials = {
+      cookie,
+      token: await site.token(user),
+      session: await site.sessionToken(user),
+      schedule: await site.schedule(user),
+    }
+    for (const [kind, actsFor] of Object.entries(credentials)) {
+      ok((await actsFor()) === user, `the new ${kind} of ${user} does not work`)
+      issued.push({ kind, actsFor, creator: person, user, state: 'valid' })
+    }
+  },
+  async lock(world, { user }) {
+    await world.site.node.userAdministration.lockUser(user, null, BOSS)
+    world.locked.add(user)
+    mark(world, 'ended', (each) => each.user === user)
+  },
+  async unlock({ site, locked }, { user }) {
+    await site.node.userAdministration.unlockUser(user, BOSS)
+    locked.delete(user)
+  },
+  async rebind(world, { user }) {
+    const after = await world.site.node.userAdministration.rebindUser(user, BOSS)
+    ok(!world.locked.has(user), `the locked user ${user} was rebound`)
+    if (after.person === null) free(world, user)
+  },
+  async release(world, { user }) {
+    await world.site.stopWork(user)
+    await world.site.node.userAdministration.releaseUser(user, null, BOSS)
+    world.locked.delete(user)
+    free(world, user)
+    mark(world, 'ended', (each) => each.user === user)
+  },
+  /** The other person gets the user's name at the provider, and perhaps an account with another uid. */
+  async passName(world, { person, user, other }) {
+    const newcomer = world.people.find((each) => each !== person) ?? person
+    person.name = newcomer.name === user ? person.name : newcomer.name
+    newcomer.name = user
+    if (other !== user) return
+    world.site.accounts[user] = { uid: world.nextUid++ }
+    world.holders.set(user, newcomer)
+    await world.site.node.accounts.judge(user, 'lookUpNow')
+  },
+  async renameAtProvider({ people }, { person, other }) {
+    if (people.every(({ name }) => name !== other)) person.name = other
+  },
+  async keepAccount({ site }, { person, user }) {
+    await site.node.userAdministration.aliasUser(user, person.name, BOSS)
+  },
+  /** The administrator renames the account, creates another with the old name, and then renames the user. */
+  async rename(world, { user, other }) {
+    const { site, holders, bound, locked } = world
+    const [account, holder] = [site.accounts[user], holders.get(user)]
+    if (account === undefined || holder === undefined || other === user) return
+    site.accounts[other] = account
+    site.accounts[user] = { uid: world.nextUid++ }
+    holders.set(other, holder).delete(user)
+    for (const name of [user, other]) await site.node.accounts.judge(name, 'lookUpNow')
+    await site.stopWork(user)
+    await site.node.userAdministration.renameUser(user, other, BOSS)
+    if (locked.delete(user)) locked.add(other)
+    for (const [person, name] of bound) if (name === user) bound.set(person, other)
+    for (const each of world.issued) if (each.user === user) each.user = other
+  },
+  async disableOrEnable(world, { person }) {
+    person.isDisabled = person.isDisabled !== true
+    if (world.site.method !== 'openid') return
+    await world.site.renew((subject, user) => {
+      const asked = world.people.find((each) => each.subject === subject) ?? person
+      const state = asked.isDisabled === true ? 'paused' : 'valid'
+      mark(world, state, (each) => each.user === user && each.state !== 'ended')
+      return asked
+    })
+  },
+  async passMonth(world) {
+    const { site, issued } = world
+    await site.passMonth()
+    // Cookies expire in that time.
+    issued.splice(0, Infinity, ...issued.filter(({ kind }) => kind !== 'cookie'))
+    if (site.method === 'openid') mark(world, 'paused', ({ state }) => state === 'valid')
+  },
+  async changeMethod({ site }) {
+    site.method = site.method === 'pam' ? 'openid' : 'pam'
+    await site.restart()
+  },
+  async changeIssuer({ site }) {
+    site.issuer += '/new'
+    await site.restart()
+  },
+} satisfies Record<string, Step>
+
+type StepName = keyof typeof STEPS
+
+/** Faults need certain steps in a row, which single random steps would rarely form. */
+const SERIES: readonly (readonly StepName[])[] = [
+  ...Object.keys(STEPS).map((name) => [name as StepName]),
+  ['lock', 'unlock'],
+  ['passName', 'rebind'],
+  ['passName', 'release'],
+  ['renameAtProvider', 'keepAccount'],
+  ['changeMethod', 'passName'],
+  ['changeMethod', 'passMonth'],
+  ['disableOrEnable', 'changeMethod'],
+]
+
+function mark({ issued }: World, state: Issued['state'], applies: (each: Issued) => boolean): void {
+  for (const each of issued.filter(applies)) each.state = state
+}
+
+function free({ bound }: World, user: string): void {
+  for (const [person, name] of bound) if (name === user) bound.delete(person)
+}
+
+async function checkRule({ issued, holders, site }: World): Promise<void> {
+  const check = async ({ kind, actsFor, creator, state }: Issued) => {
+    const user = await actsFor()
+    if (user === undefined) return
+    const what = `a ${kind} of ${creator.subject} acts as ${user}`
+    ok(state === 'valid', `${what}, although its access is ${state}`)
+    ok(holders.get(user) === creator, `${what}, who is another person`)
+  }
+  // First with the tokens in the cache, as on a node whose hints are late.
+  await Promise.all(issued.map(check))
+  site.tokens.refresh()
+  await Promise.all(issued.filter(({ kind }) => kind === 'token').map(check))
+}
+
+t.test('a credential acts only for its creator, and only during their access', async (t) => {
+  const turn = fc.record({
+    series: fc.constantFrom(...SERIES),
+    who: fc.constantFrom(0, 1),
+    other: fc.constantFrom(...NAMES),
+    signsIn: fc.subarray([0, 1] as const as (0 | 1)[]),
+  })
+  const method = fc.constantFrom('openid', 'pam')
+  const turns = fc.array(turn, { minLength: 1, maxLength: 6, size: 'max' })
+  const site = new Site(t, database)
+  const rule = fc.asyncProperty(method, turns, async (method, turns) => {
+    await site.reset(
+      Object.fromEntries(NAMES.map((name, at) => [name, { uid: 2000 + at }])),
+      method,
+    )
+    const people = [
+      { name: 'ann', subject: 'the-first-person-0' },
+      { name: 'bob', subject: 'the-other-person-1' },
+    ] as const satisfies Person[]
+    const world: World = {
+      site,
+      people,
+      holders: new Map(people.map((person) => [person.name, person])),
+      bound: new Map(),
+      locked: new Set(),
+      issued: [],
+      nextUid: 3000,
+    }
+    const take = async (steps: readonly StepName[], person: Person, other: string) => {
+      const held = [...world.holders].find(([, holder]) => holder === person)?.[0]
+      const user = world.bound.get(person) ?? held ?? person.name
+      for (const step of steps) {
+        await STEPS[step](world, { person, user, other }).catch(unlessRefused)
+        await checkRule(world)
+      }
+    }
+    await take(['signIn'], people[0], 'ann')
+    for (const { series, who, other, signsIn } of turns) {
+      await take(series, people[who], other)
+      for (const each of signsIn) await take(['signIn'], people[each], other)
+    }
+  })
+  await fc.assert(rule, { numRuns: runs(60), includeErrorInReport: true })
+})
