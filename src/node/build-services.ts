@@ -56,6 +56,7 @@ export function buildServices(opened: OpenedNode) {
     createAccount: (user) => launcher.createAccount(user),
   })
   const requireSameAccount = (user: string) => signInServices.accounts.requireSameAccount(user)
+  const isRevoked = (user: string, at: Date) => signInServices.accounts.isRevoked(user, at)
   const launcher: LauncherClient = new LauncherClient({
     beforeSubmit: requireSameAccount,
     socket: launcherSocket,
@@ -66,6 +67,7 @@ export function buildServices(opened: OpenedNode) {
     store: new PostgresSessionStore({ database }),
     launcher,
     requireSameAccount,
+    isRevoked,
     address: () => addressOf(config.server.host, servers.port),
   })
   const { ides, userLimits, watch } = sessionServices
@@ -73,7 +75,7 @@ export function buildServices(opened: OpenedNode) {
   const jobServices = buildJobs(opened, { ...sessionServices, launcher })
   const history = buildHistory(database)
   const notices = new Notices({ store: new PostgresNotices({ database }), log })
-  const apiTokens = new ApiTokens({ store: new PostgresApiTokens({ database }) })
+  const apiTokens = new ApiTokens({ store: new PostgresApiTokens({ database }), isRevoked })
   const signInLinks = new SignInLinks({ database })
   const placementServices = buildPlacement(opened, {
     unfinished: jobServices.unfinished,

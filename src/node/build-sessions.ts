@@ -1,5 +1,6 @@
 import type { Member } from '../../cluster/index.ts'
 import { Projects } from '../api/projects/projects.ts'
+import type { IsRevoked } from '../auth/api-token.ts'
 import { agentKey, SessionTokens, sessionSecrets } from '../auth/credentials.ts'
 import { SealedText } from '../auth/sealed-text.ts'
 import { RowCopies } from '../launcher/row-copies.ts'
@@ -55,10 +56,11 @@ export function buildSessions(
     /** Returns the address of this node for the command `atelier` in sessions. */
     readonly address: () => string
     readonly requireSameAccount: (user: string) => Promise<void>
+    readonly isRevoked: IsRevoked
   },
 ) {
   const { live, node, clusterKey, program, log } = opened
-  const { store, launcher, address } = parts
+  const { store, launcher, address, isRevoked } = parts
   const { config } = live
   const ides = configuredIdes(config, log)
   const secretOf = sessionSecrets(clusterKey)
@@ -66,7 +68,11 @@ export function buildSessions(
   const agents = new SessionAgents({ keyOf: agentKeyOf })
   const sessionCache = new SessionCache()
   sessionCache.setMaxListeners(0)
-  const sessionTokens = new SessionTokens({ clusterKey, sessionOf: (id) => sessionCache.get(id) })
+  const sessionTokens = new SessionTokens({
+    clusterKey,
+    sessionOf: (id) => sessionCache.get(id),
+    isRevoked,
+  })
   const activity = new Activity()
   const usage = new Usage({ launcher })
   const externalClusters = new ExternalClusters({

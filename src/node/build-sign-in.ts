@@ -17,6 +17,7 @@ import { verifyInThread } from '../auth/saml/verify-in-thread.ts'
 import { SealedText } from '../auth/sealed-text.ts'
 import { EndSignIns, SignIns } from '../auth/sign-ins.ts'
 import { SignOuts } from '../auth/sign-outs.ts'
+import { followMethod } from '../auth/users/follow-method.ts'
 import { KnownUsers } from '../auth/users/known-users.ts'
 import { UserAccess } from '../auth/users/user-access.ts'
 import { UserAdministration } from '../auth/users/user-administration.ts'
@@ -26,6 +27,7 @@ import { PostgresOpenIdSignIns } from '../database/stores/openid-sign-ins.ts'
 import { PostgresOpenIdUsers } from '../database/stores/openid-users.ts'
 import { PostgresProviderStore } from '../database/stores/provider-store.ts'
 import { PostgresSamlRequests } from '../database/stores/saml-requests.ts'
+import { PostgresSignInMethod } from '../database/stores/sign-in-method.ts'
 import { PostgresSignOuts } from '../database/stores/sign-outs.ts'
 import { PostgresUserChanges } from '../database/stores/user-changes.ts'
 import { PostgresUserStore } from '../database/stores/user-store.ts'
@@ -61,7 +63,8 @@ export function buildSignIn(opened: SignInNode) {
     await cache.lookUpNow(name)
   }
   const onChange = async (user: User, before: User | undefined): Promise<void> => {
-    const { name, uid, signedInAt } = user
+    const { name, uid, signedInAt, revokedAt } = user
+    if (Number(revokedAt) > Number(before?.revokedAt ?? 0)) signIns.closeByToken(name)
     const isOutdated = uid !== before?.uid || Number(signedInAt) !== Number(before.signedInAt)
     // The node at which the user has signed in knows a newer account and newer groups.
     const isInUse = cache.found(name) !== undefined || (hasProvider && before !== undefined)
@@ -87,6 +90,7 @@ export function buildSignIn(opened: SignInNode) {
     users,
     findAccount: config.auth.method === 'link' ? undefined : findAccount,
     claimsLast: () => (hasProvider ? lifetimes().absolute : undefined),
+    auth: () => live.config.auth,
     log,
   })
   const signOuts = new SignOuts({
@@ -104,6 +108,7 @@ export function buildSignIn(opened: SignInNode) {
     // Pages of web apps can set cookies for the domain that they share with Atelier.
     onlySecure: (request) => config.routing.app_domain !== undefined && clients.isSecure(request),
   })
+  const changes = new PostgresUserChanges({ database })
   const renewals = new PostgresProviderStore({ database })
   const { renewClaims, ...openId } = buildOpenId(opened, { claims, users, signIns, renewals })
   return {
@@ -121,11 +126,20 @@ export function buildSignIn(opened: SignInNode) {
     accounts,
     users,
     claims,
+    readUsers: () =>
+      followMethod({
+        store: new PostgresSignInMethod({ database }),
+        changes,
+        users,
+        hasProvider,
+        claimsLast: lifetimes().absolute,
+        log,
+      }),
     userAdministration: new UserAdministration({
       users,
       store: changes,
       signIns,
-      hasAccount: async (name) => (await findAccount(name)) !== undefined,
+      findAccount,
       audit,
     }),
     arrivals: new Arrivals({

@@ -167,7 +167,7 @@ async function startServices(
   await services.sessionProxy.start()
   await services.apiForwarder.start()
   await signInServices.signOuts.readAll()
-  await signInServices.users.readAll()
+  await signInServices.readUsers()
   await sessionServices.reader.readAll()
   await jobServices.reader.readAll()
   void options.unavailable.close()
