@@ -44,7 +44,7 @@ export function HandOverDialog({
             <Radio
               value="/rebind"
               label="The same person, with a new uid or identity"
-              description="Sign-ins end. API tokens, history and schedules stay."
+              description="Sign-ins end, and the history stays. A new uid or identity revokes the API tokens and pauses the schedules."
             />
           </Stack>
         </Radio.Group>
