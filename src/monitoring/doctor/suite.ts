@@ -36,6 +36,7 @@ import { websocket } from './sessions/websocket.ts'
 import { slurmCommands } from './slurm/slurm-commands.ts'
 import { slurmJob, slurmPorts, slurmReturn } from './slurm/slurm-jobs.ts'
 import { slurmPartitions } from './slurm/slurm-partitions.ts'
+import { confirmations } from './users/confirmations.ts'
 import { home } from './users/home.ts'
 import { homeMarker } from './users/home-marker.ts'
 import { identityProvider } from './users/identity-provider.ts'
@@ -80,6 +81,7 @@ export const SUITE: readonly Check[] = [
   pamService,
   accountProgram,
   identityProvider,
+  confirmations,
   user,
   signIn,
   homeMarker,
