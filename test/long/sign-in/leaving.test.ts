@@ -1,8 +1,10 @@
-import { writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
 import type { UserDetailsJson, UserJson } from '../../../src/api/users/user-json.ts'
+import { ClusterKey } from '../../../src/auth/cluster-key.ts'
+import { SessionTokens } from '../../../src/auth/credentials.ts'
 import { ApiUser } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { BUILT_PROGRAM, startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
@@ -30,7 +32,7 @@ t.test('administrators end access, and a name stays with its account', async (t)
     await makeAccount(t),
     await makeAccount(t),
   ]
-  const { nodes, db } = await startTestCluster(t, {
+  const { nodes, db, keyFile } = await startTestCluster(t, {
     nodes: 2,
     settings: {
       ides: { directory: await placePlainIde(place) },
@@ -41,6 +43,7 @@ t.test('administrators end access, and a name stays with its account', async (t)
         admin_group: admins,
       },
       api: { sign_ins_per_minute: 1000, requests_per_minute: 100_000 },
+      limits: { '*': { jobs: 1 } },
     },
   })
   const [one, two] = nodes as [TestNode, TestNode]
@@ -56,7 +59,7 @@ t.test('administrators end access, and a name stays with its account', async (t)
     })
     return new ApiUser({ address: one.address, cookie })
   }
-  const admin = await signIn(boss)
+  let admin = await signIn(boss)
   const details = async (name: string) =>
     (await admin.ask<UserDetailsJson>('GET', `/api/v1/users/${encodeURIComponent(name)}`)).body
   const asRoot = (...args: string[]) => {
@@ -141,6 +144,39 @@ t.test('administrators end access, and a name stays with its account', async (t)
     user = await signIn(ada)
   })
 
+  await t.test('a lock cancels waiting jobs, and revokes the tokens of sessions', async (t) => {
+    const account = await makeAccount(t)
+    const cyd = await signIn(account)
+    const { id } = await cyd.start('jupyterlab')
+    const clusterKey = new ClusterKey(Buffer.from(await readFile(keyFile, 'utf8'), 'base64'))
+    const tokens = new SessionTokens({
+      clusterKey,
+      sessionOf: () => undefined,
+      isRevoked: () => false,
+    })
+    const tokenOf = (id: string) => ({
+      authorization: `Bearer ${tokens.tokenOf({ id, epoch: 1, user: account.name })}`,
+    })
+    await untilStatus(addresses, tokenOf(id), 200)
+    const runs = await submit(cyd, { script: await scripts.held('first.sh', 0) })
+    await untilJob(cyd, runs.id, { state: 'Running' })
+    const waits = await submit(cyd, { script })
+
+    const lock = `/api/v1/users/${account.name}/lock`
+    await admin.ask('PUT', lock, {})
+    await admin.ask('DELETE', lock)
+    await untilStatus(addresses, tokenOf(id), 401)
+    const again = await signIn(account)
+    t.match(await untilJob(again, waits.id, { state: 'Canceled' }), { reason: /locked its owner/ })
+    await untilStatus(addresses, tokenOf((await again.start('jupyterlab')).id), 200)
+    t.strictSame(await statusEverywhere(addresses, tokenOf(id)), [401, 401])
+    await admin.ask('PUT', lock, { stopWork: true })
+    await until(async () => {
+      const { counts } = await details(account.name)
+      return counts.sessions + counts.jobs === 0
+    })
+  })
+
   await t.test('a lock refuses mistakes, and can come before the first sign-in', async (t) => {
     t.equal((await admin.ask('PUT', `/api/v1/users/${boss.name}/lock`)).status, 400)
     t.equal((await admin.ask('PUT', '/api/v1/users/no-such-user/lock')).status, 404)
@@ -149,7 +185,8 @@ t.test('administrators end access, and a name stays with its account', async (t)
     await admin.ask('DELETE', `/api/v1/users/${bob.name}/lock`)
   })
 
-  const [token, spare] = [await newToken(user), await newToken(user)]
+  let token = await newToken(user)
+  const spare = await newToken(user)
   const others = await (await signIn(bob)).start('jupyterlab')
   await share(others.id, [ada.name, boss.name])
 
@@ -171,10 +208,13 @@ t.test('administrators end access, and a name stays with its account', async (t)
     await untilStatus(addresses, spare, 401)
   })
 
-  await t.test('the same person continues with another uid', async (t) => {
+  await t.test('the same person continues with another uid, and needs new tokens', async (t) => {
+    t.match((await asRoot('user', 'rebind', '--all')).stdout, `${ada.name}  skipped: other-account`)
+    admin = await signIn(boss)
     await admin.ask('POST', `/api/v1/users/${ada.name}/rebind`)
-    await untilStatus(addresses, token, 200)
+    await untilStatus(addresses, token, 401)
     user = await signIn(ada)
+    token = await newToken(user)
     await until(async () => (await details(ada.name)).uid === ada.uid + 100_000)
     t.equal((await details(ada.name)).counts.schedules, 1)
   })
