@@ -31,9 +31,13 @@ export function historyCsv(entry: HistoryJson): string {
   return csvLine(COLUMNS.map((column) => entry[column]))
 }
 
+const FORMULA = /^\s*[=+\-@\t\r\n|%＝＋－＠]/u
+/** A spreadsheet that splits at semicolons or tabs ignores our quotes, so a cell or row can begin inside a text. */
+const BEFORE_INNER_FORMULA = /[;\t\r\n](?=(?:"|[^\S\t\r\n])*[=+\-@|%＝＋－＠])/gu
+
 /**
  * Formats a CSV line (RFC 4180). Text that a spreadsheet would run as a formula is prefixed with an
- * apostrophe, because users choose the names of sessions.
+ * apostrophe, because users choose the names of sessions and files.
  */
 export function csvLine(cells: readonly (string | number | null)[]): string {
   return `${cells.map(csvCell).join(',')}\r\n`
@@ -42,6 +46,6 @@ export function csvLine(cells: readonly (string | number | null)[]): string {
 function csvCell(value: string | number | null): string {
   if (value === null) return ''
   if (typeof value === 'number') return String(value)
-  const plain = /^\s*[=+\-@\t\r\n|%＝＋－＠]/u.test(value) ? `'${value}` : value
+  const plain = (FORMULA.test(value) ? "'" : '') + value.replaceAll(BEFORE_INNER_FORMULA, "$&'")
   return /[",\r\n']/.test(plain) ? `"${plain.replaceAll('"', '""')}"` : plain
 }

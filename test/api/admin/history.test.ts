@@ -4,6 +4,7 @@ import { historyJson, useJson } from '../../../src/api/admin/history-json.ts'
 import { noticeBody, noticeChanges } from '../../../src/api/admin/notice-json.ts'
 import { askedUser, requireAdministrator } from '../../../src/api/others.ts'
 import type { HistoryEntry } from '../../../src/database/history/history-entry.ts'
+import { fc } from '../../fixtures/properties.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 
 const at = (minute: number) => new Date(Date.UTC(2026, 0, 1, 12, minute))
@@ -39,6 +40,18 @@ t.test('the CSV export quotes cells correctly and escapes formulas', (t) => {
   )
   t.equal(csvLine(['plain', 'a-b', 'x=y']), 'plain,a-b,x=y\r\n')
   t.end()
+})
+
+t.test('no cell is a formula in a spreadsheet that splits at semicolons or tabs', async (t) => {
+  t.equal(csvLine(['x;=1+1;.csv', 'a; b']), `"x;'=1+1;.csv",a; b\r\n`)
+  const text = fc.string({ unit: fc.constantFrom(...';\t\r\n", =+-@a'.split('')) })
+  fc.assert(
+    fc.property(fc.array(text), (cells) =>
+      csvLine(['first', ...cells])
+        .split(/[;\t\r\n]/)
+        .every((cell) => !/^[" ]*[=+\-@]/.test(cell.replace(/^"""/, 'text'))),
+    ),
+  )
 })
 
 t.test('the duration of a run starts when the session became ready', (t) => {
