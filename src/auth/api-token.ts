@@ -1,3 +1,5 @@
+import type { Origin } from '../audit/audit-event.ts'
+
 /** What a request may do. */
 export const SCOPES = ['read', 'sessions', 'jobs', 'files', 'admin'] as const
 
@@ -39,6 +41,7 @@ export interface NewApiToken {
   readonly scopes: readonly Scope[]
   readonly hash: Buffer
   readonly expiresInDays: number | null
+  readonly origin?: Origin | undefined
 }
 
 /**
@@ -59,7 +62,7 @@ export interface ApiTokenStore {
   /** Returns the token with this hash unless it has expired. */
   find(hash: Buffer): Promise<ApiToken | undefined>
   /** Deletes the user's token and notifies the other nodes. Returns false if there is no token with this id. */
-  remove(user: string, id: string): Promise<boolean>
+  remove(user: string, id: string, origin?: Origin): Promise<boolean>
   /** Records a use of the token, at most once a minute. */
   touch(id: string): Promise<void>
 }

@@ -1,4 +1,5 @@
 import { customAlphabet } from 'nanoid'
+import type { Origin } from '../audit/audit-event.ts'
 import { AtelierError } from '../errors.ts'
 import { formatTime } from '../system/format-time.ts'
 import type { ApiToken, ApiTokenStore, IsRevoked, Scope, TokenHints } from './api-token.ts'
@@ -69,6 +70,7 @@ export class ApiTokens implements TokenHints {
       readonly name: string
       readonly scopes: readonly Scope[]
       readonly expiresInDays: number | null
+      readonly origin?: Origin | undefined
     },
   ): Promise<{ readonly apiToken: ApiToken; readonly token: string }> {
     const lacking = wanted.scopes.filter((scope) => !by.scopes.includes(scope))
@@ -94,8 +96,8 @@ export class ApiTokens implements TokenHints {
   }
 
   /** Revokes a token at once on this node, and on the other nodes as soon as they are notified. Throws TOKEN_NOT_FOUND. */
-  async revokeToken(user: string, id: string): Promise<void> {
-    const removed = await this.#store.remove(user, id)
+  async revokeToken(user: string, id: string, origin?: Origin): Promise<void> {
+    const removed = await this.#store.remove(user, id, origin)
     if (!removed) throw new AtelierError('TOKEN_NOT_FOUND')
     this.changed(id)
   }

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { Stream } from 'node:stream'
 import type { Context, Middleware, Next } from 'koa'
+import type { Origin } from '../../audit/audit-event.ts'
 import type { ApiTokens } from '../../auth/api-tokens.ts'
 import { isBearer, isOurBearer, readSessionBearer } from '../../auth/bearer.ts'
 import type { SignIns } from '../../auth/sign-ins.ts'
@@ -24,6 +25,10 @@ export interface SignedIn {
    * clients.
    */
   session: string | null
+  /** The owner of a genuine token, also if the owner has no access. `id` is that of an API token. */
+  token?: { readonly user: string; readonly id: string | undefined }
+  /** The origin of this request's changes, for the audit log. */
+  origin?: Origin | undefined
   /** Notifies the audit log that the request acts as an administrator, on the work of `owner` if there is one. */
   usesPower?: ((owner: string | undefined) => void) | undefined
 }
@@ -82,6 +87,7 @@ async function byToken(
   const { signIns, accounts } = parts
   const pass = await passOf(ctx, authorization, parts)
   const { user, scopes, expiresAt, session } = pass
+  ctx.state['token'] = { user, id: pass.id } satisfies SignedIn['token']
   const standing = await accounts.of(user)
   if (!standing.admitted) throw new AtelierError('ACCOUNT_REFUSED', standing.why)
   // A session acts as a normal user, even if its owner is an administrator.
@@ -112,6 +118,8 @@ export function isByToken(
 
 /** The access that an API token or session token grants. */
 interface Pass extends Omit<SignedIn, 'role'> {
+  /** The id of an API token. */
+  readonly id?: string
   readonly follow: Follow
 }
 
@@ -141,7 +149,7 @@ async function passOf(ctx: Context, authorization: string, parts: SignedInParts)
   if (token === undefined) throw refused(ctx, wrong)
   const { user, scopes, expiresAt } = token
   const follow: Follow = (end) => apiTokens.follow(token, end)
-  return { user, scopes, expiresAt, session: null, follow }
+  return { id: token.id, user, scopes, expiresAt, session: null, follow }
 }
 
 function sessionIsOver(): AtelierError {

@@ -52,14 +52,14 @@ export function tokenRoutes(api: Api, { apiTokens }: TokenParts): void {
     return { status: 200, body: { items: items.map(tokenJson) } }
   })
 
-  api.add('admin', createToken, async ({ user, scopes, expiresAt, body }) => {
+  api.add('admin', createToken, async ({ user, scopes, expiresAt, origin, body }) => {
     const by = { user, scopes, expiresAt }
-    const { apiToken, token } = await apiTokens.createToken(by, body)
+    const { apiToken, token } = await apiTokens.createToken(by, { ...body, origin })
     return { status: 201, body: { ...tokenJson(apiToken), token } }
   })
 
-  api.add('admin', revokeToken, async ({ user, params }) => {
-    await apiTokens.revokeToken(user, params.id)
+  api.add('admin', revokeToken, async ({ user, origin, params }) => {
+    await apiTokens.revokeToken(user, params.id, origin)
     return { status: 204 }
   })
 }

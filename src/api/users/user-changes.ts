@@ -175,8 +175,8 @@ export function userChangeRoutes(api: Api, parts: UserChangeParts): void {
     return { status: 200, body: { dataTo } }
   })
 
-  api.add('admin', revokeUserToken, async ({ params }) => {
-    await apiTokens.revokeToken(params.user, params.id)
+  api.add('admin', revokeUserToken, async ({ params, origin }) => {
+    await apiTokens.revokeToken(params.user, params.id, origin)
     return { status: 204 }
   })
 }

@@ -1,6 +1,8 @@
+import type { Origin } from '../../audit/audit-event.ts'
 import type { ApiToken, ApiTokenStore, NewApiToken, Scope } from '../../auth/api-token.ts'
 import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
+import { originSetting, originValue } from './origin-setting.ts'
 import { storableText } from '../storable-text.ts'
 
 /** Stores API tokens in the database. */
@@ -12,12 +14,21 @@ export class PostgresApiTokens implements ApiTokenStore {
   }
 
   /** Stores a token, and deletes tokens that expired more than 30 days ago. */
-  async insert({ id, user, name, scopes, hash, expiresInDays }: NewApiToken): Promise<ApiToken> {
+  async insert(token: NewApiToken): Promise<ApiToken> {
+    const { id, user, name, scopes, hash, expiresInDays, origin } = token
     const [row] = await this.#database.query<ApiTokenRow>(
       `with purged as (delete from atelier.api_tokens where expires_at < now() - interval '30 days')
        insert into atelier.api_tokens (id, user_name, name, scopes, token_hash, expires_at)
-       values ($1, $2, $3, $4, $5, now() + $6 * interval '1 day') returning ${COLUMNS}`,
-      [id, storableText(user), storableText(name), scopes, hash, expiresInDays],
+       values ($1, $2, $3, $4, $5, now() + $6 * interval '1 day') returning ${COLUMNS}, ${originSetting(7)}`,
+      [
+        id,
+        storableText(user),
+        storableText(name),
+        scopes,
+        hash,
+        expiresInDays,
+        originValue(origin),
+      ],
     )
     if (row === undefined) throw new Error('the insert returned no API token')
     return toApiToken(row)
@@ -43,10 +54,10 @@ export class PostgresApiTokens implements ApiTokenStore {
   }
 
   /** Deletes the user's token and sends a hint; false if there is none with this id. */
-  async remove(user: string, id: string): Promise<boolean> {
+  async remove(user: string, id: string, origin?: Origin): Promise<boolean> {
     const [removed] = await this.#database.query<{ id: string }>(
-      'delete from atelier.api_tokens where id = $1 and user_name = $2 returning id',
-      [storableText(id), storableText(user)],
+      `delete from atelier.api_tokens where id = $1 and user_name = $2 returning id, ${originSetting(3)}`,
+      [storableText(id), storableText(user), originValue(origin)],
     )
     if (removed === undefined) return false
     sendHint(this.#database, { kind: 'token', id: removed.id })
