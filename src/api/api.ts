@@ -160,8 +160,8 @@ const administratorsOnly: Middleware<SignedIn> = async (ctx, next) => {
   await next()
 }
 
-function known({ user, role, scopes, expiresAt, session, usesPower }: SignedIn): SignedIn {
-  return { user, role, scopes, expiresAt, session, usesPower }
+function known({ user, role, scopes, expiresAt, session, origin, usesPower }: SignedIn): SignedIn {
+  return { user, role, scopes, expiresAt, session, origin, usesPower }
 }
 
 function requestOf<O extends RequestShape>(operation: O, ctx: Context): RequestOf<O> {

@@ -75,6 +75,19 @@ export interface AuditEvent {
   readonly details?: Readonly<Record<string, Detail | undefined>>
 }
 
+/** Who caused a change, from where and by which means. Entries have the last three fields in their details. */
+export interface Origin {
+  readonly actor: string
+  /** The IP address of the client; missing for a schedule. */
+  readonly address?: string
+  /** `browser` is a sign-in cookie, `token` an API token, and `session` the token in a session's environment. */
+  readonly means: 'browser' | 'token' | 'session' | 'schedule'
+  /** The id of the API token. */
+  readonly byToken?: string
+  /** The id of the session whose token was used. */
+  readonly bySession?: string
+}
+
 /** Takes events for the audit log. */
 export interface Audit {
   /** Records an event. Never throws, and never waits for the database. */

@@ -1,3 +1,4 @@
+import type { Origin } from '../audit/audit-event.ts'
 import type { Idempotency, TakenShare } from '../sessions/session-store.ts'
 import type { JobCopy } from './job-copy.ts'
 import type { JobState, WorkbenchJob } from './workbench-job.ts'
@@ -33,7 +34,7 @@ export type JobChanges = Partial<
 export type NewJob = Omit<
   WorkbenchJob,
   keyof JobChanges | 'epoch' | 'version' | 'createdAt' | 'stateAt' | 'once'
->
+> & { readonly origin?: Origin | undefined }
 
 /** The submission of a job, as a Launcher reports it. */
 export interface FoundSubmission {

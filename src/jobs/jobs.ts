@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { customAlphabet } from 'nanoid'
+import type { Origin } from '../audit/audit-event.ts'
 import { AtelierError } from '../errors.ts'
 import type { Grants } from '../sessions/grants.ts'
 import type { Placement } from '../sessions/placement.ts'
@@ -21,11 +22,12 @@ const ATTEMPTS = 30
 /** How long a request with a key waits after a failover until the job of an earlier request is taken back, in ms. */
 const TAKE_BACK_MS = 5000
 
-/** The origin of a job that was not submitted manually. */
-interface JobOrigin {
+/** What submitted a job. */
+interface JobSource {
   readonly session?: string | null
   readonly schedule?: string | null
   readonly tick?: Date | null
+  readonly origin?: Origin | undefined
 }
 
 /** A job submitted by this request or by an earlier one with the same key. */
@@ -74,7 +76,7 @@ export class Jobs {
     user: string,
     wish: JobWish,
     once?: Idempotency,
-    from: JobOrigin = {},
+    from: JobSource = {},
   ): Promise<SubmittedJob> {
     const replayed = await this.#replay(user, once)
     if (replayed !== undefined) return { job: replayed, replayed: true }
@@ -102,12 +104,12 @@ export class Jobs {
   async prepare(
     user: string,
     wish: JobWish,
-    { session = null, schedule = null, tick = null }: JobOrigin = {},
+    { session = null, schedule = null, tick = null, origin }: JobSource = {},
   ): Promise<{ readonly job: Omit<NewJob, 'node'>; readonly maxUnfinished: number | null }> {
     const { request, granted, maxUnfinished } = await this.#grant(user, wish)
     const ofScript = await this.#parts.batchScripts.changesOnSlurm(request)
     const job = { ...request, ...granted, ...ofScript, id: newId(), session, schedule, tick }
-    return { job, maxUnfinished }
+    return { job: { ...job, origin }, maxUnfinished }
   }
 
   /** Returns what the `#SBATCH` lines of a request's script would do; undefined if it has none. Throws like `prepare`. */
@@ -164,7 +166,7 @@ export class Jobs {
     user: string,
     id: string,
     once?: Idempotency,
-    from?: JobOrigin,
+    from?: JobSource,
   ): Promise<SubmittedJob> {
     const job = await this.getJob(user, id)
     return this.submitJob(user, requestOf(job), once, from)

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import type { Origin } from '../audit/audit-event.ts'
 import { AtelierError } from '../errors.ts'
 import { readSome, type SessionCache } from './session-cache.ts'
 import type { Idempotency, NewSession, SessionChanges, SessionStore } from './session-store.ts'
@@ -42,12 +43,13 @@ export class SessionRows {
   async change(
     get: () => Session,
     changes: (session: Session) => SessionChanges | undefined,
+    origin?: Origin,
   ): Promise<Session> {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const session = get()
       const wanted = changes(session)
       const changed =
-        wanted && this.known(await this.#store.update(session.id, session.version, wanted))
+        wanted && this.known(await this.#store.update(session.id, session.version, wanted, origin))
       if (changed !== undefined) return changed
       await this.readAgain(session.id)
       // Only the table can confirm that nothing needs to change, because the cache may have missed a restart.

@@ -1,3 +1,4 @@
+import type { Origin } from '../audit/audit-event.ts'
 import type { Session } from './session.ts'
 
 /** The columns that change during a session's life. A code changes only with its sentence, and is null if it is missing. */
@@ -33,6 +34,7 @@ export type NewSession = Pick<
      * True if an administrator named the node, so that it accepts the session even while draining.
      */
     readonly evenIfDrained?: boolean
+    readonly origin?: Origin | undefined
   }
 
 /** What a session may use after a restart, and how many sessions its user may have. */
@@ -94,7 +96,12 @@ export interface SessionStore {
    * Changes the row if it still has this version (compare-and-set); undefined if it was changed or
    * removed.
    */
-  update(id: string, version: number, changes: SessionChanges): Promise<Session | undefined>
+  update(
+    id: string,
+    version: number,
+    changes: SessionChanges,
+    origin?: Origin,
+  ): Promise<Session | undefined>
   /**
    * Gives up to `most` unfinished sessions on external clusters to another node, if their node is
    * lost or removed. Everything else stays the same. Several nodes can do it at once, with different
@@ -112,7 +119,13 @@ export interface SessionStore {
    * NO_NODE if the node accepts no new sessions, and LIMIT_REACHED if the user already has
    * `grant.most` sessions that have not ended. Without a grant, the session keeps what it had.
    */
-  restart(id: string, version: number, node: string, grant?: NewGrant): Promise<Session | undefined>
+  restart(
+    id: string,
+    version: number,
+    node: string,
+    grant?: NewGrant,
+    origin?: Origin,
+  ): Promise<Session | undefined>
   /** Deletes the row if it still has this version. */
   remove(id: string, version: number): Promise<boolean>
   /** Returns the last epoch of each of these sessions that was removed after its end, within the last year. */

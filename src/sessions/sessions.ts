@@ -1,4 +1,5 @@
 import { customAlphabet } from 'nanoid'
+import type { Origin } from '../audit/audit-event.ts'
 import { AtelierError } from '../errors.ts'
 import type { ClusterOptions } from '../launcher/cluster-options.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
@@ -116,6 +117,7 @@ export class Sessions {
       cluster?: string | null
       options?: ClusterOptions | null
       node?: string | null
+      origin?: Origin | undefined
     } & WantedVersions,
     once?: Idempotency,
   ): Promise<StartedSession> {
@@ -208,11 +210,13 @@ export class Sessions {
     id: string,
     port: number,
     users?: readonly string[] | null,
+    origin?: Origin,
   ): Promise<Session> {
-    return this.#change(user, id, (session) => {
+    const changes = (session: Session) => {
       if (users !== undefined && isFinal(session.state)) throw new AtelierError('SESSION_ENDED')
       return { sharedApps: withShared(session, port, users) }
-    })
+    }
+    return this.#change(user, id, changes, origin)
   }
 
   /** Returns the latest time until which a session can be kept. */
@@ -267,7 +271,12 @@ export class Sessions {
    * has not ended, NO_NODE if no node accepts it, and the errors of `startSession` if its owner may
    * not start such a session any more.
    */
-  async restartSession(user: string, id: string, precondition?: Precondition): Promise<Session> {
+  async restartSession(
+    user: string,
+    id: string,
+    precondition?: Precondition,
+    origin?: Origin,
+  ): Promise<Session> {
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       // This node may not know yet that the session has just ended or was marked as lost.
       if (!canRestart(await this.findSession(user, id))) await this.#rows.readAgain(id)
@@ -279,7 +288,7 @@ export class Sessions {
       const grant = isLost ? undefined : await this.#grantAgain(session)
       const wish = { user, seed: id, ...(isLost && { last: session.node }) }
       const restarted = await this.#parts.placement.place(wish, async (node) =>
-        this.#rows.known(await this.#parts.store.restart(id, session.version, node, grant)),
+        this.#rows.known(await this.#parts.store.restart(id, session.version, node, grant, origin)),
       )
       if (restarted !== undefined) {
         this.#parts.reconcile(id)
@@ -313,9 +322,10 @@ export class Sessions {
     user: string,
     id: string,
     changes: (session: Session) => SessionChanges | undefined,
+    origin?: Origin,
   ): Promise<Session> {
     await this.findSession(user, id)
-    return this.#rows.change(() => this.getSession(user, id), changes)
+    return this.#rows.change(() => this.getSession(user, id), changes, origin)
   }
 }
 

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import type { Context, Middleware } from 'koa'
-import type { Audit, AuditEvent, Detail } from '../../audit/audit-event.ts'
+import type { Audit, AuditEvent, Detail, Origin } from '../../audit/audit-event.ts'
 import { asAtelierError } from '../../errors.ts'
 import type { RequestShape } from '../operation.ts'
 import type { SignedIn } from '../sign-in/signed-in.ts'
@@ -17,19 +17,24 @@ export interface AuditedParts {
   readonly clientOf: (request: IncomingMessage) => { readonly address: string }
 }
 
-/** Records an event with the user who sent the request as its actor, and the client's address. */
-export function recordRequest(
-  { audit, clientOf }: AuditedParts,
-  ctx: Context,
-  event: AuditEvent,
-): void {
-  const { user: actor } = ctx.state as SignedIn
-  audit.record({ actor, address: clientOf(ctx.req).address, ...event })
+/** Records an event with the origin of the request. */
+export function recordRequest(parts: AuditedParts, ctx: Context, event: AuditEvent): void {
+  const { actor, address, ...means } = originOf(parts, ctx)
+  parts.audit.record({ actor, address, ...event, details: { ...event.details, ...means } })
+}
+
+function originOf({ clientOf }: AuditedParts, ctx: Context): Origin {
+  const { user, session, token } = ctx.state as SignedIn
+  const client = { actor: user, address: clientOf(ctx.req).address }
+  if (session !== null) return { ...client, means: 'session', bySession: session }
+  if (token?.id !== undefined) return { ...client, means: 'token', byToken: token.id }
+  return { ...client, means: 'browser' }
 }
 
 /**
  * Returns the middleware that records what administrators do, for every operation: changes by
  * operations for administrators, and each use of their power over other users' work (`others.ts`).
+ * It also gives each request its `origin`.
  */
 export function auditedRequests(
   parts: AuditedParts,
@@ -39,6 +44,7 @@ export function auditedRequests(
     const isRead = operation.method === 'get'
     const isListed = operation.administrators && (!isRead || operation.audited)
     let power: { readonly owner: string | undefined } | undefined
+    ctx.state.origin = originOf(parts, ctx)
     ctx.state.usesPower = (owner) => (power = { owner })
     const record = (action: AuditEvent['action'], result: string | number) => {
       const user = power?.owner ?? ctx['params']?.user

@@ -178,12 +178,12 @@ export function jobRoutes(api: Api, parts: JobParts): void {
     }
   })
 
-  api.add('jobs', submitJob, async ({ user, session, body, headers, ctx }) => {
+  api.add('jobs', submitJob, async ({ user, session, origin, body, headers, ctx }) => {
     const once = onceOf(headers['idempotency-key'], ctx.request.body)
     if (body.cluster !== null || body.options !== null) {
       await checkChoice(user, 'jobs', body, parts)
     }
-    return reported(await jobs.submitJob(user, body, once, { session }))
+    return reported(await jobs.submitJob(user, body, once, { session, origin }))
   })
 
   api.add('read', getJob, async (request) => {
@@ -199,9 +199,9 @@ export function jobRoutes(api: Api, parts: JobParts): void {
     return { status: 202, body: shownTo(request.user, stopped) }
   })
 
-  api.add('jobs', runJobAgain, async ({ user, session, params, headers }) => {
+  api.add('jobs', runJobAgain, async ({ user, session, origin, params, headers }) => {
     const once = onceOf(headers['idempotency-key'], { runAgain: params.id })
-    return reported(await jobs.runAgain(user, params.id, once, { session }))
+    return reported(await jobs.runAgain(user, params.id, once, { session, origin }))
   })
 }
 

@@ -173,11 +173,11 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts): void {
     return { status: 204 }
   })
 
-  api.add('jobs', runSchedule, async ({ user, params, headers }) => {
+  api.add('jobs', runSchedule, async ({ user, origin, params, headers }) => {
     const key = headers['idempotency-key']
     const once =
       key === undefined ? undefined : { key, fingerprint: fingerprintOf({ run: params.id }) }
-    const { job } = await schedules.runSchedule(user, params.id, once)
+    const { job } = await schedules.runSchedule(user, params.id, once, origin)
     const location = { Location: `/api/v1/jobs/${job.id}` }
     return { status: 201, headers: location, body: jobJson(job, jobExtras) }
   })

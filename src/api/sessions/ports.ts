@@ -156,7 +156,7 @@ export function portRoutes(api: Api, parts: PortParts): void {
     return { status: 200, body: { items, shared, sharing: sharing.allowed } }
   })
 
-  api.add('sessions', sharePort, async ({ user, params, body, ctx }) => {
+  api.add('sessions', sharePort, async ({ user, origin, params, body, ctx }) => {
     const { id, port } = params
     const users = body.everyone ? null : body.users
     sharing.requireAllowed(users)
@@ -170,12 +170,12 @@ export function portRoutes(api: Api, parts: PortParts): void {
       await sessions.findSession(user, id)
       throw new AtelierError('APP_ADDRESS_MISSING')
     }
-    await sessions.shareApp(user, id, port, users)
+    await sessions.shareApp(user, id, port, users, origin)
     return { status: 200, body: sharedJson({ port, users }) }
   })
 
-  api.add('sessions', unsharePort, async ({ user, params }) => {
-    await sessions.shareApp(user, params.id, params.port)
+  api.add('sessions', unsharePort, async ({ user, origin, params }) => {
+    await sessions.shareApp(user, params.id, params.port, undefined, origin)
     return { status: 204 }
   })
 

@@ -59,13 +59,13 @@ const restartSession = {
 /** `POST /sessions/:id/restart`: starts a session again that has ended or is lost. */
 export function restartRoutes(api: Api, parts: RestartParts): void {
   const { sessions, extras } = parts
-  api.add('sessions', restartSession, async ({ user, params, headers }) => {
+  api.add('sessions', restartSession, async ({ user, origin, params, headers }) => {
     const only = preconditionOf(headers['if-match'])
     const { state, cluster, options } = await sessions.findSession(user, params.id)
     if (isFinal(state) && (cluster !== null || options !== null)) {
       await checkChoice(user, 'sessions', { cluster, options }, parts)
     }
-    const session = await sessions.restartSession(user, params.id, only)
+    const session = await sessions.restartSession(user, params.id, only, origin)
     const body = sessionJson(session, extras)
     return { status: 202, headers: { ETag: etagOf(session) }, body }
   })

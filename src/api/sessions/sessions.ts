@@ -176,7 +176,7 @@ export function sessionRoutes(api: Api, parts: SessionParts): void {
   })
 
   api.add('sessions', startSession, async (request) => {
-    const { user, body, headers, ctx } = request
+    const { user, origin, body, headers, ctx } = request
     if (body.node !== null) requireAdministrator(request)
     const key = headers['idempotency-key']
     const once =
@@ -185,7 +185,7 @@ export function sessionRoutes(api: Api, parts: SessionParts): void {
     if (body.cluster !== null || body.options !== null) {
       await checkChoice(user, 'sessions', body, parts)
     }
-    const { session, replayed } = await sessions.startSession(user, body, once)
+    const { session, replayed } = await sessions.startSession(user, { ...body, origin }, once)
     const { headers: etag, body: started } = shown(session)
     const location = { Location: `/api/v1/sessions/${session.id}` }
     const reported = replayed ? { 'Idempotency-Replayed': 'true' } : {}

@@ -51,7 +51,7 @@ export class PostgresAuditStore implements AuditStore {
     )
     return {
       last: row?.last ?? undefined,
-      inbox: (row?.inbox ?? []).map((entry) => ({ ...entry, details: keptDetails(entry.details) })),
+      inbox: (row?.inbox ?? []).map(fromInbox),
       found: row?.found ?? [],
       pruned: row?.pruned ?? undefined,
     }
@@ -116,6 +116,14 @@ export class PostgresAuditStore implements AuditStore {
     )
     if (deleted.length === DELETED_AT_ONCE) await this.prune(through)
   }
+}
+
+/** Triggers write the address of an origin into the details. */
+function fromInbox(entry: WaitingEntry): WaitingEntry {
+  const details = keptDetails(entry.details)
+  const { address, ...others } = details
+  const isOfOrigin = typeof address === 'string' && 'means' in details
+  return isOfOrigin ? { ...entry, address, details: others } : { ...entry, details }
 }
 
 /**

@@ -15,6 +15,7 @@ import { sendHint } from '../hints.ts'
 import { jobListStatement } from './job-list.ts'
 import { jobAssignments, type JobRow, newJobColumns, toJob } from './job-row.ts'
 import { takeBackJob } from './job-take-back.ts'
+import { originSetting, originValue } from './origin-setting.ts'
 import { storableText } from '../storable-text.ts'
 
 const KEY_LIFE = "interval '24 hours'"
@@ -208,7 +209,7 @@ export class PostgresJobStore implements JobStore {
   ): Promise<WorkbenchJob | undefined> {
     const [key = null, fingerprint = null] = marks
     const columns = newJobColumns(job, { key, fingerprint })
-    const places = columns.map(({ type }, place) => `$${place + 4}::${type}`)
+    const places = columns.map(({ type }, place) => `$${place + 5}::${type}`)
     const [row] = await this.#database.query<CountedRow>(
       `${nodeOf('$1')},
          used as materialized (select case when $3::int is not null then atelier.count_jobs($2) end as count),
@@ -216,13 +217,14 @@ export class PostgresJobStore implements JobStore {
            insert into atelier.jobs (${columns.map(({ name }) => name).join(', ')})
            select ${places.join(', ')} from used
            where not coalesce((select closed from node), false) and coalesce(count < $3::int, true)
-           ${conflict} returning *)
+           ${conflict} returning *, ${originSetting(4)})
        select inserted.*, used.count as used, coalesce((select closed from node), false) as closed
        from used left join inserted on true`,
       [
         storableText(job.node),
         storableText(job.user),
         maxUnfinished,
+        originValue(job.origin),
         ...columns.map(({ value }) => value),
       ],
     )

@@ -7,6 +7,7 @@ import type {
   SessionStore,
   TakenShare,
 } from '../../sessions/session-store.ts'
+import type { Origin } from '../../audit/audit-event.ts'
 import { limitSentence } from '../../sessions/limit-sentence.ts'
 import { lostSentence, stoppedWhileLost } from '../../sessions/lost-sentences.ts'
 import { AtelierError } from '../../errors.ts'
@@ -15,6 +16,7 @@ import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 import { assignments, type SessionRow, toSession } from './session-row.ts'
 import { takeBackSession } from './session-take-back.ts'
+import { originSetting, originValue } from './origin-setting.ts'
 import { storableText } from '../storable-text.ts'
 
 const KEY_LIFE = "interval '24 hours'"
@@ -89,11 +91,16 @@ export class PostgresSessionStore implements SessionStore {
   }
 
   /** Compares the version and updates in one statement. */
-  async update(id: string, version: number, changes: SessionChanges): Promise<Session | undefined> {
-    const { sql, values } = assignments(changes, 3)
+  async update(
+    id: string,
+    version: number,
+    changes: SessionChanges,
+    origin?: Origin,
+  ): Promise<Session | undefined> {
+    const { sql, values } = assignments(changes, 4)
     const rows = await this.#database.query<SessionRow>(
-      `update atelier.sessions set ${sql} where id = $1 and version = $2 returning *`,
-      [storableText(id), version, ...values],
+      `update atelier.sessions set ${sql} where id = $1 and version = $2 returning *, ${originSetting(3)}`,
+      [storableText(id), version, originValue(origin), ...values],
     )
     return this.#hint(rows)[0]
   }
@@ -138,6 +145,7 @@ export class PostgresSessionStore implements SessionStore {
     version: number,
     node: string,
     grant?: NewGrant,
+    origin?: Origin,
   ): Promise<Session | undefined> {
     const { user = null, most = null, profile = null, cluster = null } = grant ?? {}
     const [limits, options] = [grant?.limits, grant?.options].map((value) =>
@@ -160,7 +168,7 @@ export class PostgresSessionStore implements SessionStore {
            from used
            where id = $1 and version = $2 and not coalesce((select closed from node), false)
              and coalesce(count < $4::int, true)
-           returning sessions.*)
+           returning sessions.*, ${originSetting(11)})
        select restarted.*, used.count as used, coalesce((select closed from node), false) as closed
        from used left join restarted on true`,
       [
@@ -171,6 +179,7 @@ export class PostgresSessionStore implements SessionStore {
         user === null ? null : storableText(user),
         grant !== undefined,
         ...granted.map((value) => (value === null ? null : storableText(value))),
+        originValue(origin),
       ],
     )
     if (row?.id) return this.#hint([row])[0]
@@ -257,7 +266,7 @@ export class PostgresSessionStore implements SessionStore {
               cluster, options)
            select $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11::jsonb, $12, $15, $16::jsonb from used
            where not coalesce((select closed from node), false) and coalesce(count < $13::int, true)
-           ${conflict} returning *)
+           ${conflict} returning *, ${originSetting(17)})
        select inserted.*, used.count as used, coalesce((select closed from node), false) as closed
        from used left join inserted on true`,
       [
@@ -265,6 +274,7 @@ export class PostgresSessionStore implements SessionStore {
         most,
         session.evenIfDrained ?? false,
         ...[cluster, chosen].map((value) => (value === null ? null : storableText(value))),
+        originValue(session.origin),
       ],
     )
     if (row?.id) return this.#hint([row])[0]

@@ -5,6 +5,7 @@ import type { TickOutcome } from '../../jobs/schedules/schedule-store.ts'
 import type { Schedule } from '../../jobs/schedules/schedule.ts'
 import type { Database } from '../connect.ts'
 import { newJobColumns, toJob, type JobRow } from './job-row.ts'
+import { originSetting, originValue } from './origin-setting.ts'
 import { storableText } from '../storable-text.ts'
 
 /** The conditions that the statement found, and its result. */
@@ -31,7 +32,7 @@ export async function runTick(
 ): Promise<TickOutcome> {
   const { schedule, next, job, maxUnfinished } = parts
   const columns = newJobColumns(job, { key: null, fingerprint: null })
-  const places = columns.map(({ type }, place) => `$${place + 9}::${type}`)
+  const places = columns.map(({ type }, place) => `$${place + 10}::${type}`)
   const [row] = await database.query<TickRow>(
     `with due as materialized (
        select id, overlap from atelier.schedules
@@ -48,7 +49,7 @@ export async function runTick(
        insert into atelier.jobs (${columns.map(({ name }) => name).join(', ')})
        select ${places.join(', ')} from seen
        where due and not closed and not busy and coalesce(used < $5::int, true)
-       on conflict (schedule, tick) do nothing returning *),
+       on conflict (schedule, tick) do nothing returning *, ${originSetting(9)}),
      moved as (
        update atelier.schedules set next_at = $7, last_at = $8, last_job = inserted.id, attempts = 0,
          held_until = null, last_problem = null, last_problem_at = null, version = schedules.version + 1
@@ -63,6 +64,7 @@ export async function runTick(
       storableText(job.user),
       next,
       job.tick,
+      originValue({ actor: job.user, means: 'schedule' }),
       ...columns.map(({ value }) => value),
     ],
   )

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { customAlphabet } from 'nanoid'
+import type { Origin } from '../../audit/audit-event.ts'
 import { AtelierError } from '../../errors.ts'
 import { jobRequest, type JobWish } from '../job-request.ts'
 import type { Jobs, SubmittedJob } from '../jobs.ts'
@@ -127,9 +128,17 @@ export class Schedules {
    * Submits the job of a schedule now, even if the schedule is paused or a run is in progress.
    * Throws the errors of submitting a job.
    */
-  async runSchedule(user: string, id: string, once?: Idempotency): Promise<SubmittedJob> {
+  async runSchedule(
+    user: string,
+    id: string,
+    once?: Idempotency,
+    origin?: Origin,
+  ): Promise<SubmittedJob> {
     const { request } = await this.getSchedule(user, id)
-    const submitted = await this.#parts.jobs.submitJob(user, request, once, { schedule: id })
+    const submitted = await this.#parts.jobs.submitJob(user, request, once, {
+      schedule: id,
+      origin,
+    })
     if (!submitted.replayed) await this.#parts.store.ran(id, submitted.job.id)
     return submitted
   }

@@ -83,7 +83,7 @@ t.test('what administrators do is recorded without any code in the route', async
       address: '192.0.2.1',
       action: 'admin.request',
       user: undefined,
-      details: { title: 'Poems', id: '7', operation: 'changeShelf', result: 204 },
+      details: { title: 'Poems', id: '7', operation: 'changeShelf', result: 204, means: 'browser' },
     },
   ])
   for (const [line, ...wanted] of [
