@@ -1,3 +1,4 @@
+import type { GroupWatch } from '../audit/lost-groups.ts'
 import type { LiveConfig } from '../config/live-config.ts'
 import { requiredGroups } from '../config/tables/auth-table.ts'
 import { AtelierError } from '../errors.ts'
@@ -229,6 +230,7 @@ export class AccountCache {
 export function accountCache(
   live: Pick<LiveConfig, 'config' | 'onChange'>,
   log: Log,
+  watch?: GroupWatch,
 ): AccountCache {
   const accounts = new AccountCache({
     async lookUp(user) {
@@ -236,7 +238,12 @@ export function accountCache(
       if (account === undefined) return undefined
       const { auth } = live.config
       const named = [requiredGroups(auth.required_group), auth.admin_group ?? []].flat()
-      return { uid: account.uid, groups: named.length > 0 ? await groupsOf(user, named) : [] }
+      const found = {
+        uid: account.uid,
+        groups: named.length > 0 ? await groupsOf(user, named) : [],
+      }
+      watch?.({ user, ...found }, named)
+      return found
     },
     grace: () => live.config.auth.outage_grace_seconds * 1000,
     log,

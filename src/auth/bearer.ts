@@ -21,6 +21,11 @@ export function bearerTokenHash(token: string): Buffer {
   return createHash('sha256').update(token).digest()
 }
 
+/** Returns the beginning of the hash of a token, by which the audit log names it. */
+export function tokenFingerprint(token: string): string {
+  return bearerTokenHash(token).toString('hex').slice(0, 12)
+}
+
 /** Returns the API token in an Authorization header (RFC 6750, 2.1), or undefined if there is none. */
 export function readBearer(authorization: string): string | undefined {
   const token = BEARER.exec(authorization.trim())?.[1]

@@ -1,3 +1,4 @@
+import type { Audit } from '../audit/audit-event.ts'
 import type { LiveConfig } from '../config/live-config.ts'
 import { requiredGroups } from '../config/tables/auth-table.ts'
 import { AtelierError } from '../errors.ts'
@@ -11,6 +12,7 @@ interface FirstAccountsParts {
   readonly live: Pick<LiveConfig, 'config'>
   readonly users: Pick<KnownUsers, 'get' | 'uidOf'>
   readonly createAccount: Launcher['createAccount']
+  readonly audit: Audit
 }
 
 /** What an identity provider has said about a user. */
@@ -32,10 +34,10 @@ export class FirstAccounts {
   /** Creates the account of a new user if `launcher.account_program` is set. Throws ACCOUNT_REFUSED. */
   async provide(
     user: string,
-    { method }: { readonly method: string },
+    { method, address }: { readonly method: string; readonly address?: string },
     said?: ProviderClaims,
   ): Promise<void> {
-    const { live, users, createAccount } = this.#parts
+    const { live, users, createAccount, audit } = this.#parts
     const { config } = live
     if (config.launcher.account_program === undefined) return
     // Otherwise a sign-in would undo the deletion of an account.
@@ -54,5 +56,12 @@ export class FirstAccounts {
       throw new AtelierError('ACCOUNT_REFUSED', message)
     }
     await createAccount({ user, method, groups, claims: said?.claims ?? {} })
+    audit.record({
+      action: 'user.account-created',
+      user,
+      actor: user,
+      address,
+      details: { method },
+    })
   }
 }

@@ -4,7 +4,9 @@ import { isHostOf, type WebApp } from '../sessions/app-address.ts'
 import type { Session } from '../sessions/session.ts'
 import type { Role } from './account-access.ts'
 import type { AppCookie } from './app-passes.ts'
+import type { AuditedAccess } from './audited-access.ts'
 import { comesFromUs } from './clients.ts'
+import type { SignIn } from './credentials.ts'
 import type { EpochFence } from './epoch-fence.ts'
 import type { SignIns, Visitor } from './sign-ins.ts'
 
@@ -41,6 +43,7 @@ interface SessionAccessParts {
   readonly appCookie: Pick<AppCookie, 'open' | 'seal'>
   readonly audience: AppAudience
   readonly fence?: EpochFence
+  readonly audited?: Pick<AuditedAccess, 'opened' | 'refused'>
 }
 
 /** Checks access to sessions, for requests and upgrades. */
@@ -61,11 +64,15 @@ export class SessionAccess {
     kind: 'request' | 'upgrade',
   ): Promise<Admission> {
     if (!comesFromUs(request, kind)) throw new AtelierError('SESSION_NOT_FOUND')
-    const { signIns, isSecure, sessions, fence } = this.#parts
+    const { signIns, isSecure, sessions, fence, audited } = this.#parts
     const visitor = await signIns.visitor(request)
     if (visitor === undefined) throw new AtelierError('NOT_SIGNED_IN')
     const known = await sessions.get(id)
-    if (known?.user !== visitor.user) throw new AtelierError('SESSION_NOT_FOUND')
+    if (known?.user !== visitor.user) {
+      if (known !== undefined) audited?.refused(request, visitor.signIn, known)
+      throw new AtelierError('SESSION_NOT_FOUND')
+    }
+    audited?.opened(request, visitor.signIn, known)
     const session = fence?.isBehind(known, request.headers) ? await fence.catchUp(known) : known
     return {
       session,
@@ -90,13 +97,14 @@ export class SessionAccess {
     // Without this check, cookies from elsewhere could make an app part of Atelier's own address.
     if (!isHostOf(app, request.headers.host)) throw new AtelierError('NOT_FOUND')
     if (!comesFromUs(request, kind)) throw new AtelierError('SESSION_NOT_FOUND')
-    const { signIns, isSecure, appCookie } = this.#parts
+    const { signIns, isSecure, appCookie, audited } = this.#parts
     const secure = isSecure(request)
     const pass = appCookie.open(request.headers, app, secure)
     const visitor = pass && (await signIns.visitorWith(pass.signIn, request))
     if (pass === undefined || visitor === undefined) throw new AtelierError('NOT_SIGNED_IN')
-    const { user, signIn } = visitor
-    const { session, owner } = await this.#opened(app, user)
+    const { signIn } = visitor
+    const { session, owner } = await this.#opened(request, app, signIn)
+    audited?.opened(request, signIn, session, app.port)
     return {
       session,
       used: () => signIns.used(signIn),
@@ -108,19 +116,24 @@ export class SessionAccess {
     }
   }
 
-  /** Returns the session of a web app that this user may open. Throws SESSION_NOT_FOUND. */
-  async sessionOfApp(app: WebApp, user: string): Promise<Session> {
-    return (await this.#opened(app, user)).session
+  /** Returns the session of a web app that the user of this sign-in may open. Throws SESSION_NOT_FOUND. */
+  async sessionOfApp(request: IncomingMessage, app: WebApp, signIn: SignIn): Promise<Session> {
+    return (await this.#opened(request, app, signIn)).session
   }
 
   /** An app is open only while its owner has access. `owner` is the owner's role. */
-  async #opened({ id, port }: WebApp, user: string): Promise<{ session: Session; owner: Role }> {
-    const { sessions, audience, signIns } = this.#parts
+  async #opened(
+    request: IncomingMessage,
+    { id, port }: WebApp,
+    signIn: SignIn,
+  ): Promise<{ session: Session; owner: Role }> {
+    const { sessions, audience, signIns, audited } = this.#parts
     const session = await sessions.get(id)
-    if (session !== undefined && isOpenTo(session, port, user, audience)) {
+    if (session !== undefined && isOpenTo(session, port, signIn.user, audience)) {
       const owner = await signIns.roleOf(session.user)
       if (owner !== undefined) return { session, owner }
     }
+    if (session !== undefined) audited?.refused(request, signIn, session, port)
     throw new AtelierError('SESSION_NOT_FOUND')
   }
 

@@ -1,5 +1,6 @@
 import type { SignInWays } from '../api/sign-in/sign-in-ways.ts'
 import type { Audit } from '../audit/audit-event.ts'
+import { recordLostGroups } from '../audit/lost-groups.ts'
 import { accountCache } from '../auth/account-access.ts'
 import { AppCookie } from '../auth/app-passes.ts'
 import { Arrivals } from '../auth/arrivals.ts'
@@ -55,7 +56,7 @@ export function buildSignIn(opened: SignInNode) {
   const claims = new ProviderUsers({ store: new PostgresOpenIdUsers({ database }) })
   const hasProvider = usesProvider(config.auth.method)
   if (hasProvider) provideAccounts(live, claims)
-  const cache = accountCache(live, log)
+  const cache = accountCache(live, log, recordLostGroups(audit))
   const lookUpAgain = async (name: string): Promise<void> => {
     await refreshAccounts()
     // Twice, because the first call may join a lookup that has read the earlier claims.
