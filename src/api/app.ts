@@ -15,7 +15,7 @@ import {
   unreadableBody,
 } from './middleware.ts'
 import { auditRoutes } from './admin/audit.ts'
-import { auditedRequests } from './admin/audited-requests.ts'
+import { auditedRequests, auditedTokens } from './admin/audited-requests.ts'
 import { dashboardRoutes } from './admin/dashboard.ts'
 import { documentRoutes } from './document.ts'
 import { eventRoutes } from './events.ts'
@@ -99,7 +99,7 @@ export function controlApp(parts: ControlParts): Koa {
 /** Builds the API with all its operations. */
 export function apiOf(parts: ControlParts): Api {
   const { signIn, cluster, admin } = parts
-  const { signIns, isFromPeer, accounts, clientOf } = signIn
+  const { signIns, isFromPeer, accounts, clientOf, audit } = signIn
   const { launcher, userLimits, profiles, externalClusters } = parts.sessions
   const choices = { launcher, userLimits, profiles, externalClusters }
   const outlook = new ClusterOutlook({ launcher: cluster.launcher, externalClusters })
@@ -108,7 +108,7 @@ export function apiOf(parts: ControlParts): Api {
   const requests = new RateLimit({ perMinute: signIn.limits.requests })
   const { failures, tokenFailures, accountFailures } = failureLimits(signIn)
   const api = new Api({
-    signedIn: signedIn({ ...signIn, failures: tokenFailures }),
+    signedIn: auditedTokens(signIn, signedIn({ ...signIn, failures: tokenFailures })),
     limited: requests.ofUser(),
     atFallbackNode: atFallbackNode({ ...cluster, signIns, isFromPeer }),
     readBody: bodyParser({ enableTypes: ['json'], jsonLimit: '100kb', onError: unreadableBody }),
@@ -139,9 +139,9 @@ export function apiOf(parts: ControlParts): Api {
   jobProgramRoutes(api, jobs)
   jobChoiceRoutes(api, jobs)
   jobDirectiveRoutes(api, jobs)
-  fileRoutes(api, sessions)
-  transferRoutes(api, { ...sessions, clientOf, audit: signIn.audit })
-  scheduleRoutes(api, jobs)
+  fileRoutes(api, { ...sessions, clientOf, audit })
+  transferRoutes(api, { ...sessions, clientOf, audit })
+  scheduleRoutes(api, { ...jobs, clientOf, audit })
   webhookRoutes(api, jobs)
   keepRoutes(api, sessions)
   restartRoutes(api, sessions)

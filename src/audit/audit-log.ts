@@ -4,7 +4,7 @@ import { type AuditEntry, type WaitingEntry, waitingEntry } from './audit-entry.
 import type { Audit, AuditEvent } from './audit-event.ts'
 import { type AuditStore, type ChainEnd, prunedThrough } from './audit-store.ts'
 import { chained, type ChainKey, isGenuine } from './chain.ts'
-import { RefusalLimit } from './refusal-limit.ts'
+import { entryLimits } from './entry-limit.ts'
 import type { Spool } from './spool.ts'
 
 /** Maximum size of the entries that wait for the database on one node. */
@@ -32,7 +32,7 @@ export class AuditLog implements Audit, Task {
   readonly period = 2000
 
   readonly #parts: Required<AuditLogParts>
-  readonly #refusals = new RefusalLimit()
+  readonly #limits = entryLimits()
   #isDropping = false
 
   constructor(parts: AuditLogParts) {
@@ -42,8 +42,8 @@ export class AuditLog implements Audit, Task {
   record(event: AuditEvent): void {
     const { spool, log, now, waitingBytes, hint } = this.#parts
     const entry = this.#entryOf(event)
-    const isRefusal = event.action === 'sign-in.refused'
-    if (isRefusal && !this.#refusals.admits(entry.user, now().getTime())) return
+    const limit = this.#limits.get(event.action)
+    if (limit?.admits(entry.actor ?? entry.user, now().getTime()) === false) return
     const isFull = spool.bytes >= waitingBytes
     if (isFull && !this.#isDropping) {
       log.error('too many audit entries wait for the database; further ones are only logged')
@@ -57,19 +57,24 @@ export class AuditLog implements Audit, Task {
 
   /** Stores all waiting entries. After `signal` is aborted, it stops with the current batch. */
   async activate(signal?: AbortSignal): Promise<void> {
-    const summary = this.#refusals.summary(this.#parts.now().getTime())
-    if (summary !== undefined) this.record(summary)
+    this.#recordOmitted(this.#parts.now().getTime())
     let isDone = false
     while (!isDone && !signal?.aborted) isDone = await this.#storeBatch()
   }
 
   /** Stores what a stopping node has left. If the database is away, its next start does that. */
   async stop(): Promise<void> {
-    const summary = this.#refusals.summary(Infinity)
-    if (summary !== undefined) this.record(summary)
+    this.#recordOmitted(Infinity)
     let isDone = false
     while (!isDone && this.#parts.spool.bytes > 0) {
       isDone = await this.#storeBatch().catch(() => true)
+    }
+  }
+
+  #recordOmitted(now: number): void {
+    for (const limit of this.#limits.values()) {
+      const summary = limit.summary(now)
+      if (summary !== undefined) this.record(summary)
     }
   }
 

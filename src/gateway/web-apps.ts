@@ -137,7 +137,7 @@ export class WebApps implements AppRequests {
     if (!comesFromUs(request, 'request')) throw new AtelierError('SESSION_NOT_FOUND')
     const visitor = await signIns.visitor(request)
     if (visitor === undefined) throw new AtelierError('NOT_SIGNED_IN')
-    const session = await access.sessionOfApp(app, visitor.user)
+    const session = await access.sessionOfApp(request, app, visitor.signIn)
     const { host } = request.headers
     const { scheme } = clientOf(request)
     const address = appAddress(app, { scheme, host }, domain())

@@ -8,6 +8,7 @@ import type { PeerExamination } from '../api/nodes/peer-examination.ts'
 import type { Notices } from '../notices/notices.ts'
 import type { ApiTokens } from '../auth/api-tokens.ts'
 import { AppCodes } from '../auth/app-passes.ts'
+import { AuditedAccess } from '../auth/audited-access.ts'
 import { AtelierError } from '../errors.ts'
 import { EpochFence } from '../auth/epoch-fence.ts'
 import { SessionAccess } from '../auth/session-access.ts'
@@ -75,7 +76,8 @@ export function buildWebApps(
     sessions,
     sessionServices,
     signInServices,
-  }: Pick<PlaneParts, 'sessions' | 'sessionServices' | 'signInServices'>,
+    auditServices,
+  }: Pick<PlaneParts, 'sessions' | 'sessionServices' | 'signInServices' | 'auditServices'>,
 ): { readonly access: SessionAccess; readonly fence: EpochFence; readonly webApps: WebApps } {
   const { signIns, isSecure, clientOf, appCookie } = signInServices
   const fence = new EpochFence(async (id) => {
@@ -89,6 +91,7 @@ export function buildWebApps(
     isSecure,
     appCookie,
     fence,
+    audited: new AuditedAccess({ ...signInServices, audit: auditServices.audit }),
     audience: sessionServices.sharing,
     sessions: { get: (id) => sessions.lookUp(id) },
   })

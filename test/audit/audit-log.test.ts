@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { type AuditEntry, waitingEntry } from '../../src/audit/audit-entry.ts'
 import { AuditLog } from '../../src/audit/audit-log.ts'
-import { REFUSALS_AN_HOUR } from '../../src/audit/refusal-limit.ts'
+import { REFUSALS_AN_HOUR, USES_AN_HOUR } from '../../src/audit/entry-limit.ts'
 import { Spool } from '../../src/audit/spool.ts'
 import { logFields } from '../fixtures/log-fields.ts'
 import { strictly } from '../fixtures/strictly.ts'
@@ -263,4 +263,28 @@ t.test('a stopping node stores the count of the refusals that it has omitted', a
   refuse(audit, REFUSALS_AN_HOUR.ofUser + 2, () => 'ann')
   await audit.stop()
   t.strictSame(store.entries.at(-1)?.details, { count: 2, users: ['ann'] })
+})
+
+t.test('each action that clients can repeat has its own limit for each actor', async (t) => {
+  const { store, start } = nodeOf(t)
+  const audit = start()
+  for (const [action, { ofUser }] of [
+    ['session.refused', REFUSALS_AN_HOUR],
+    ['token.refused', REFUSALS_AN_HOUR],
+    ['file.deleted', USES_AN_HOUR],
+  ] as const) {
+    const before = store.entries.length
+    for (let index = 0; index < ofUser + 2; index++)
+      audit.record({ action, user: 'ann', actor: 'eve' })
+    audit.record({ action, user: 'ann', actor: 'bob' })
+    await audit.stop()
+    t.equal(store.entries.length - before, ofUser + 2, action)
+    t.match(
+      store.entries.slice(-2),
+      strictly([
+        { actor: 'bob' },
+        { action: 'audit.omitted', details: { of: action, count: 2, users: ['eve'] } },
+      ]),
+    )
+  }
 })

@@ -1,6 +1,7 @@
 import t from 'tap'
+import { PostgresSessionStore } from '../../src/database/stores/session-store.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
-import { auditNode, entriesOf } from './fixtures.ts'
+import { auditNode, entriesOf, problemsOf } from './fixtures.ts'
 
 const db = await sharedDatabase(t)
 const { audit } = await auditNode(t, db)
@@ -122,3 +123,37 @@ t.test(
     ])
   },
 )
+
+t.test('an entry has the origin of its own statement, and of no earlier one', async (t) => {
+  const store = new PostgresSessionStore({ database: db })
+  const origin = { actor: 'boss', address: '192.0.2.1', means: 'token', byToken: 't1' } as const
+  const wanted = { ide: 'vscode', name: null, python: null, r: null, profile: null } as const
+  await store.insert({ ...wanted, id: 'origins', user: 'ann', node: 'n1', origin })
+  await db.query(change('sessions', 'origins', state('Failed')))
+  await store.restart('origins', 1, 'n1', undefined, { ...origin, address: '192.0.2.2' })
+  await store.update('origins', 2, { sharedApps: [{ port: 80, epoch: 2, users: null }] }, origin)
+  const [waiting] = await db.query(
+    `select details ->> 'address' as address from atelier.audit_inbox order by place`,
+  )
+  t.strictSame(
+    waiting,
+    { address: '192.0.2.1' },
+    'a node of the previous release finds the address in the details',
+  )
+  await audit.activate()
+  const entries = await entriesOf(db, { search: 'origins' })
+  t.strictSame(
+    entries.map(({ action, actor, address, details }) =>
+      [action, actor, address, details['means'], details['byToken'], details['address']]
+        .join(' ')
+        .trim(),
+    ),
+    [
+      'session.started boss 192.0.2.1 token t1',
+      'session.ended',
+      'session.started boss 192.0.2.2 token t1',
+      'app.shared boss 192.0.2.1 token t1',
+    ],
+  )
+  t.strictSame(await problemsOf(db), [])
+})

@@ -6,6 +6,7 @@ import {
   type RoleRules,
   standingOf,
 } from '../../src/auth/account-access.ts'
+import { recordLostGroups } from '../../src/audit/lost-groups.ts'
 import type { Config } from '../../src/config.ts'
 import { silent } from '../fixtures/silent-log.ts'
 import { skipTimers, useClock } from './fixtures/clock.ts'
@@ -278,7 +279,13 @@ function configured(auth: Partial<Config['auth']>) {
   const launcher = { user: 'ann', minimum_uid: 1000 }
   const config = { auth: { method: 'pam', outage_grace_seconds: 300, ...auth }, launcher } as Config
   const listeners: ((config: Config) => void)[] = []
-  const cache = accountCache({ config, onChange: (each) => void listeners.push(each) }, silent)
+  const events: object[] = []
+  const watch = recordLostGroups({ record: (event) => void events.push(event) })
+  const cache = accountCache(
+    { config, onChange: (each) => void listeners.push(each) },
+    silent,
+    watch,
+  )
   const reload = (changes: Partial<Config['auth']>) => {
     Object.assign(config.auth, changes)
     for (const listener of listeners) listener(config)
@@ -287,7 +294,7 @@ function configured(auth: Partial<Config['auth']>) {
     const standing = await cache.of(user)
     return standing.admitted ? standing.role : 'refused'
   }
-  return { roleOf, reload }
+  return { roleOf, reload, events }
 }
 
 const directory: Directory = {
@@ -334,4 +341,15 @@ t.test('auth.outage_grace_seconds limits access during an outage', async (t) => 
   t.equal(await roleOf('ann'), 'user')
   now += 1
   await t.rejects(roleOf('ann'), { code: 'NAME_SERVICE_UNAVAILABLE' })
+})
+
+t.test('the audit log learns of a lost group at the next lookup', async (t) => {
+  const ann = { uid: 1000, groups: ['lab'] }
+  useDirectory(t, { ann })
+  const { roleOf, reload, events } = configured({ required_group: 'lab' })
+  await roleOf('ann')
+  ann.groups.pop()
+  reload({})
+  t.equal(await roleOf('ann'), 'refused')
+  t.strictSame(events, [{ action: 'user.group-lost', user: 'ann', details: { groups: ['lab'] } }])
 })

@@ -6,7 +6,7 @@ import { AtelierError } from '../../src/errors.ts'
 import { useDirectory } from './fixtures/directory.ts'
 import { LOCK, user } from './fixtures/user-rows.ts'
 
-const arrival = { method: 'openid' }
+const arrival = { method: 'openid', address: '192.0.2.1' }
 const inGroups = (...groups: string[]) => ({ identity: { groups } })
 
 /** Returns a node with a program that creates accounts. Only bob has an account. */
@@ -14,12 +14,14 @@ function stage(t: Test, tables: object = {}, known?: User) {
   useDirectory(t, { bob: { uid: 1001 } })
   const config = { launcher: { account_program: '/new' }, auth: {}, limits: {}, ...tables }
   const created: object[] = []
+  const events: object[] = []
   const accounts = new FirstAccounts({
     live: { config: config as Config },
     users: { get: () => known, uidOf: () => known?.uid ?? null },
     createAccount: async (wanted) => void created.push(wanted),
+    audit: { record: (event) => void events.push(event) },
   })
-  return { accounts, created }
+  return { accounts, created, events }
 }
 
 t.test('the program for accounts gets the new user with groups and claims', async (t) => {
@@ -29,6 +31,20 @@ t.test('the program for accounts gets the new user with groups and claims', asyn
   t.strictSame(created, [
     { user: 'ann', method: 'openid', groups: ['lab'], claims: { name: 'Ann' } },
     { user: 'cy', method: 'proxied', groups: [], claims: {} },
+  ])
+})
+
+t.test('the audit log has each created account', async (t) => {
+  const { accounts, events } = stage(t)
+  for (const name of ['ann', 'bob']) await accounts.provide(name, arrival)
+  t.strictSame(events, [
+    {
+      action: 'user.account-created',
+      user: 'ann',
+      actor: 'ann',
+      address: '192.0.2.1',
+      details: { method: 'openid' },
+    },
   ])
 })
 

@@ -1,7 +1,10 @@
 import { randomBytes } from 'node:crypto'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import t from 'tap'
+import type { AuditEvent } from '../../src/audit/audit-event.ts'
+import { Repeats } from '../../src/audit/repeats.ts'
 import { AppCookie } from '../../src/auth/app-passes.ts'
+import { AuditedAccess } from '../../src/auth/audited-access.ts'
 import { ClusterKey } from '../../src/auth/cluster-key.ts'
 import { SignInCookie } from '../../src/auth/credentials.ts'
 import { EpochFence } from '../../src/auth/epoch-fence.ts'
@@ -31,6 +34,7 @@ class World {
     user: 'ann',
     sharedApps: [{ port: 8050, epoch: 1, users: ['bob'] }],
   })
+  readonly events: AuditEvent[] = []
   readonly refused = new Set<string>()
   readonly sharing = new AppSharing({ allowed: () => 'users' })
   readonly signIns: SignIns = new SignIns({
@@ -51,6 +55,12 @@ class World {
     appCookie,
     audience: this.sharing,
     fence: new EpochFence(async () => ({ ...this.session, epoch: 2 })),
+    audited: new AuditedAccess({
+      audit: { record: (event) => void this.events.push(event) },
+      clientOf: ({ headers }) => ({ address: headers.from ?? '192.0.2.1', scheme: 'https' }),
+      isFromPeer: ({ headers }) => headers.via !== undefined,
+      repeats: new Repeats(() => this.now),
+    }),
   })
 
   signIn(user: string) {
@@ -68,6 +78,25 @@ class World {
   async openIde(moreCookies = '') {
     const own = pairOf(await cookie.seal(this.signIn('ann'), true))
     return this.access.admit(request({ cookie: `${own}; ${moreCookies}` }), 'abc', 'request')
+  }
+
+  /** Asks for a session as any user. */
+  async ask(user: string, headers: IncomingHttpHeaders = {}, id = 'abc') {
+    const own = pairOf(await cookie.seal(this.signIn(user), true))
+    return this.access.admit(request({ cookie: own, ...headers }), id, 'request')
+  }
+
+  sessionOfApp(wanted: typeof app, user: string) {
+    return this.access.sessionOfApp(request({}), wanted, this.signIn(user))
+  }
+
+  /** Returns the events since the previous call. */
+  recorded(): readonly string[] {
+    return this.events
+      .splice(0)
+      .map(({ action, actor, user, address, details }) =>
+        [action, actor, user, address, details?.['port'] ?? '-'].join(' '),
+      )
   }
 
   async refuse(user: string): Promise<void> {
@@ -91,11 +120,11 @@ t.test('a web app is open for its owner and for the users that the owner names',
   const world = new World()
   for (const user of ['ann', 'bob']) {
     t.equal((await world.openApp(user)).session, world.session)
-    t.equal(await world.access.sessionOfApp(app, user), world.session)
+    t.equal(await world.sessionOfApp(app, user), world.session)
   }
   await t.rejects(world.openApp('eve'), NOT_FOUND)
-  await t.rejects(world.access.sessionOfApp({ ...app, port: 8051 }, 'bob'), NOT_FOUND)
-  await t.rejects(world.access.sessionOfApp({ ...app, id: 'none' }, 'ann'), NOT_FOUND)
+  await t.rejects(world.sessionOfApp({ ...app, port: 8051 }, 'bob'), NOT_FOUND)
+  await t.rejects(world.sessionOfApp({ ...app, id: 'none' }, 'ann'), NOT_FOUND)
   await world.refuse('ann')
   await t.rejects(world.openApp('bob'), NOT_FOUND, 'the owner has lost access')
 })
@@ -154,3 +183,45 @@ t.test('a browser that has seen a restart reaches the restarted session', async 
   world.session = { ...world.session, epoch: 2 }
   t.match(await (await world.openIde()).renewal(), /^atelier-epoch=2;.*; Secure/)
 })
+
+t.test('the audit log learns who opens a session or app, and who is refused', async (t) => {
+  const world = new World()
+  for (let again = 0; again < 3; again++) {
+    await world.ask('ann')
+    await world.openApp('ann')
+    await world.openApp('bob')
+    await t.rejects(world.ask('bob'), NOT_FOUND)
+    await t.rejects(world.ask('bob', {}, 'none'), NOT_FOUND)
+    await t.rejects(world.openApp('eve'), NOT_FOUND)
+    await t.rejects(world.sessionOfApp(app, 'fay'), NOT_FOUND)
+  }
+  t.strictSame(world.recorded(), [
+    'session.opened ann ann 192.0.2.1 -',
+    'app.opened bob ann 192.0.2.1 8050',
+    'session.refused bob ann 192.0.2.1 -',
+    'app.refused eve ann 192.0.2.1 8050',
+    'app.refused fay ann 192.0.2.1 8050',
+  ])
+})
+
+t.test(
+  'a session is opened again from a new address, in a new run, or after some time',
+  async (t) => {
+    const world = new World()
+    const page = { 'sec-fetch-dest': 'document' }
+    const count = async (headers: IncomingHttpHeaders = {}) => {
+      await world.ask('ann', headers)
+      return world.recorded().length
+    }
+    t.equal(await count({ via: 'node' }), 0, 'the first node records a forwarded request')
+    t.strictSame([await count(), await count(page), await count({ from: '192.0.2.2' })], [1, 0, 1])
+    world.now += HOUR
+    t.strictSame([await count(), await count(page)], [0, 1], 'after an hour, only a page counts')
+    world.now += 24 * HOUR
+    t.equal(await count(), 1, 'after a day, every request counts')
+    world.session = { ...world.session, epoch: 2, state: 'Stopped' }
+    t.equal(await count(), 0, 'the session has ended')
+    world.session = { ...world.session, state: 'Active' }
+    t.equal(await count(), 1)
+  },
+)

@@ -1,13 +1,12 @@
 import type { IncomingMessage } from 'node:http'
 import type { Context, Middleware } from 'koa'
 import type { Audit, AuditEvent, Detail, Origin } from '../../audit/audit-event.ts'
+import { Repeats } from '../../audit/repeats.ts'
+import { readBearer, readSessionBearer, tokenFingerprint } from '../../auth/bearer.ts'
 import { asAtelierError } from '../../errors.ts'
 import type { RequestShape } from '../operation.ts'
-import type { SignedIn } from '../sign-in/signed-in.ts'
+import { isByToken, type SignedIn } from '../sign-in/signed-in.ts'
 
-/** Pages read the same job again and again. That gets one entry in this time. */
-const READ_AGAIN_MS = 3_600_000
-const READS_MOST = 10_000
 /** The names of fields whose values stay out of the audit log. */
 const SECRET = /token|secret|password|key|code|webhook/i
 
@@ -39,7 +38,8 @@ function originOf({ clientOf }: AuditedParts, ctx: Context): Origin {
 export function auditedRequests(
   parts: AuditedParts,
 ): (operation: RequestShape) => Middleware<SignedIn> {
-  const isNewRead = newReads()
+  // Pages read the same job again and again.
+  const reads = new Repeats()
   return (operation) => async (ctx, next) => {
     const isRead = operation.method === 'get'
     const isListed = operation.administrators && (!isRead || operation.audited)
@@ -61,23 +61,44 @@ export function auditedRequests(
     // The node to which the request was forwarded records it.
     if (ctx.respond === false) return
     const isOnOthers = isRead
-      ? power?.owner !== undefined && isNewRead([ctx.state.user, operation.id, ctx['params']])
+      ? power?.owner !== undefined &&
+        reads.isNew(JSON.stringify([ctx.state.user, operation.id, ctx['params']]))
       : power !== undefined
     if (isListed || isOnOthers) record('admin.request', ctx.status)
   }
 }
 
-/** Returns a function that is true for a read that it has not seen recently. */
-function newReads(): (read: readonly unknown[]) => boolean {
-  const seen = new Set<string>()
-  let since = performance.now()
-  return (read) => {
-    if (performance.now() - since > READ_AGAIN_MS || seen.size >= READS_MOST) {
-      seen.clear()
-      since = performance.now()
+/** Wraps the middleware that authenticates, and records the tokens that it refuses. */
+export function auditedTokens(
+  { audit, clientOf }: AuditedParts,
+  signedIn: Middleware<SignedIn>,
+): Middleware<SignedIn> {
+  const refusals = new Repeats()
+  return async (ctx, next) => {
+    try {
+      await signedIn(ctx, next)
+    } catch (error) {
+      const { code, message: reason } = asAtelierError(error)
+      const isRefusal = code === 'TOKEN_INVALID' || code === 'ACCOUNT_REFUSED'
+      // Once the request has a user, the error comes from its route.
+      if (!isRefusal || 'user' in (ctx.state as object) || !isByToken(ctx.req)) throw error
+      const { authorization } = ctx.req.headers
+      // Any other text may be a password, which even a short hash would help to guess.
+      const token = readBearer(authorization)
+      const fingerprint = token && tokenFingerprint(token)
+      const claimedSession = readSessionBearer(authorization)?.id
+      const { address } = clientOf(ctx.req)
+      if (refusals.isNew(`${address} ${fingerprint} ${claimedSession}`)) {
+        const { user, id } = ctx.state.token ?? {}
+        audit.record({
+          action: 'token.refused',
+          user,
+          address,
+          details: { reason, id, fingerprint, claimedSession },
+        })
+      }
+      throw error
     }
-    const key = JSON.stringify(read)
-    return !seen.has(key) && Boolean(seen.add(key))
   }
 }
 

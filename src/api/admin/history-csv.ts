@@ -20,6 +20,10 @@ const COLUMNS = [
   'reason',
 ] as const satisfies readonly (keyof HistoryJson)[]
 
+const FORMULA = /^\s*[=+\-@\t\r\n|%＝＋－＠]/u
+/** A spreadsheet that splits at semicolons or tabs ignores our quotes, so a cell or row can begin inside a text. */
+const BEFORE_INNER_FORMULA = /[;\t\r\n](?=(?:"|[^\S\t\r\n])*[=+\-@|%＝＋－＠])/gu
+
 /**
  * The header line of the CSV file (RFC 4180). It begins with a byte-order mark, without which
  * spreadsheets misread all characters but those of ASCII.
@@ -30,10 +34,6 @@ export const HISTORY_CSV_HEAD = `\ufeff${csvLine(COLUMNS)}`
 export function historyCsv(entry: HistoryJson): string {
   return csvLine(COLUMNS.map((column) => entry[column]))
 }
-
-const FORMULA = /^\s*[=+\-@\t\r\n|%＝＋－＠]/u
-/** A spreadsheet that splits at semicolons or tabs ignores our quotes, so a cell or row can begin inside a text. */
-const BEFORE_INNER_FORMULA = /[;\t\r\n](?=(?:"|[^\S\t\r\n])*[=+\-@|%＝＋－＠])/gu
 
 /**
  * Formats a CSV line (RFC 4180). Text that a spreadsheet would run as a formula is prefixed with an

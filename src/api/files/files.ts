@@ -1,4 +1,8 @@
+import type { Context } from 'koa'
 import { z } from 'zod'
+import type { AuditAction } from '../../audit/audit-event.ts'
+import { asAtelierError } from '../../errors.ts'
+import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
 import { queryInteger } from '../request-fields.ts'
 import {
@@ -155,8 +159,15 @@ const eraseFiles = {
   answers: { 200: { description: 'The results.', body: movedAnswer } },
 } as const
 
+interface PathsRequest {
+  readonly user: string
+  readonly body: { readonly paths: readonly string[]; readonly folder?: string }
+  readonly ctx: Context
+}
+
 /** Lists and changes files with the permissions of the user's account. */
-export function fileRoutes(api: Api, { fileServers }: FileParts): void {
+export function fileRoutes(api: Api, parts: FileParts & AuditedParts): void {
+  const { fileServers } = parts
   api.add('read', listFiles, async ({ user, query }) => {
     const ask = {
       ...query,
@@ -170,22 +181,47 @@ export function fileRoutes(api: Api, { fileServers }: FileParts): void {
     const request = { operation: 'create-folder', ask }
     return { status: 201, body: await fileServers.ask(user, placeAnswer, request) }
   })
-  api.add('files', renameFile, async ({ user, body: ask }) => {
-    const request = { operation: 'rename', ask }
-    return { status: 200, body: await fileServers.ask(user, placeAnswer, request) }
+  api.add('files', renameFile, async ({ user, body: ask, ctx }) => {
+    const body = await fileServers.ask(user, placeAnswer, { operation: 'rename', ask })
+    const details = { paths: [ask.path], count: 1, to: body.path }
+    recordRequest(parts, ctx, { action: 'file.moved', user, details })
+    return { status: 200, body }
   })
   api.add('read', listBin, async ({ user, query: ask }) => {
     const items = await fileServers.ask(user, binAnswer.shape.items, { operation: 'bin', ask })
     return { status: 200, body: { items } }
   })
-  const move = async (operation: string, user: string, ask: object) => {
+  /** Runs an operation on several paths. With an `action`, it records the paths for which that worked. */
+  const move = async (
+    operation: string,
+    { user, body: ask, ctx }: PathsRequest,
+    action?: AuditAction,
+  ) => {
     const request = { operation, ask, isLong: true }
-    const items = await fileServers.ask(user, movedAnswer.shape.items, request)
+    const record = (paths: readonly string[], more: object = {}) => {
+      if (action === undefined || paths.length === 0) return
+      recordRequest(parts, ctx, {
+        action,
+        user,
+        details: { paths, count: paths.length, to: ask.folder, ...more },
+      })
+    }
+    const items = await fileServers
+      .ask(user, movedAnswer.shape.items, request)
+      .catch((error: unknown) => {
+        // The file server may have handled some paths before it failed.
+        const { status, code } = asAtelierError(error)
+        if (status >= 500) record(ask.paths, { result: code })
+        throw error
+      })
+    record(items.filter(({ problem }) => problem === null).map(({ path }) => path))
     return { status: 200, body: { items } } as const
   }
-  api.add('files', moveFiles, ({ user, body }) => move('move', user, body))
-  api.add('files', copyFiles, ({ user, body }) => move('copy', user, body))
-  api.add('files', removeFiles, ({ user, body }) => move('remove', user, body))
-  api.add('files', restoreFiles, ({ user, body }) => move('restore', user, body))
-  api.add('files', eraseFiles, ({ user, body }) => move('erase', user, body))
+  api.add('files', moveFiles, (request) => move('move', request, 'file.moved'))
+  api.add('files', copyFiles, (request) => move('copy', request, 'file.copied'))
+  api.add('files', removeFiles, (request) =>
+    move('remove', request, request.body.forGood ? 'file.deleted' : undefined),
+  )
+  api.add('files', restoreFiles, (request) => move('restore', request))
+  api.add('files', eraseFiles, (request) => move('erase', request, 'file.deleted'))
 }

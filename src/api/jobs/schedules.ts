@@ -1,5 +1,7 @@
 import { z } from 'zod'
+import type { Schedule } from '../../jobs/schedules/schedule.ts'
 import type { Schedules } from '../../jobs/schedules/schedules.ts'
+import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
 import { fingerprintOf, idempotencyKey } from '../request-fields.ts'
 import { jobAnswer, jobJson, type JobExtras } from './job-json.ts'
@@ -113,7 +115,7 @@ const runSchedule = {
 } as const
 
 /** Routes to create, list, read, change, run and remove schedules. */
-export function scheduleRoutes(api: Api, parts: ScheduleParts): void {
+export function scheduleRoutes(api: Api, parts: ScheduleParts & AuditedParts): void {
   const { schedules, jobExtras } = parts
 
   api.add('read', listSchedules, async (request) => {
@@ -130,13 +132,14 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts): void {
     }
   })
 
-  api.add('jobs', createSchedule, async ({ user, body, headers }) => {
+  api.add('jobs', createSchedule, async ({ user, body, headers, ctx }) => {
     const key = headers['idempotency-key']
     const once = key === undefined ? undefined : { key, fingerprint: fingerprintOf(body) }
     if (body.request.cluster !== null || body.request.options !== null) {
       await checkChoice(user, 'jobs', body.request, parts)
     }
     const schedule = await schedules.createSchedule(user, body, once)
+    recordRequest(parts, ctx, { action: 'schedule.created', user, details: detailsOf(schedule) })
     return {
       status: 201,
       headers: { Location: `/api/v1/schedules/${schedule.id}` },
@@ -164,12 +167,16 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts): void {
       await checkChoice(user, 'jobs', wanted, parts)
     }
     const changed = await schedules.changeSchedule(owner, request.params.id, body)
+    const details = { ...detailsOf(changed), fields: Object.keys(body) }
+    recordRequest(parts, request.ctx, { action: 'schedule.changed', user: owner, details })
     return { status: 200, body: scheduleJson(changed, user) }
   })
 
   api.add('jobs', removeSchedule, async (request) => {
     const owner = await ownerOf(schedules, request, request.params.id)
     await schedules.removeSchedule(owner, request.params.id)
+    const details = { schedule: request.params.id }
+    recordRequest(parts, request.ctx, { action: 'schedule.removed', user: owner, details })
     return { status: 204 }
   })
 
@@ -181,6 +188,12 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts): void {
     const location = { Location: `/api/v1/jobs/${job.id}` }
     return { status: 201, headers: location, body: jobJson(job, jobExtras) }
   })
+}
+
+/** Leaves out arguments, environment and webhook, which may contain secrets. */
+function detailsOf({ id, name, cron, timeZone, enabled, request }: Schedule) {
+  const { kind, script, command } = request
+  return { schedule: id, cron, timeZone, enabled, name, kind, script, command }
 }
 
 /**

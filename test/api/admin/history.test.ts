@@ -49,7 +49,7 @@ t.test('no cell is a formula in a spreadsheet that splits at semicolons or tabs'
     fc.property(fc.array(text), (cells) =>
       csvLine(['first', ...cells])
         .split(/[;\t\r\n]/)
-        .every((cell) => !/^[" ]*[=+\-@]/.test(cell.replace(/^"""/, 'text'))),
+        .every((cell) => !/^[" ]*[=+\-@]/.test(cell)),
     ),
   )
 })

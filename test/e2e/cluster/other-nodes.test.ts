@@ -1,4 +1,6 @@
 import t from 'tap'
+import { Agent, request } from 'undici'
+import { auditEntries } from '../../fixtures/audit.ts'
 import { echoSocket } from '../../fixtures/network/echo-socket.ts'
 import { told } from '../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../fixtures/shared-cluster.ts'
@@ -43,4 +45,20 @@ t.test('a node without its database forwards API requests to another node', asyn
     return said.some(({ msg }) => msg === 'forwarding API requests to a fallback node')
   })
   t.match(await there.untilState(session.id, 'Active'), { id: session.id })
+
+  const elsewhere = new Agent({ localAddress: '127.0.0.9' })
+  t.teardown(() => elsewhere.close())
+  const created = await request(`${nodes[2].address}/api/v1/tokens`, {
+    dispatcher: elsewhere,
+    method: 'POST',
+    headers: { cookie: user.cookie, 'content-type': 'application/json' },
+    body: JSON.stringify({ name: 'forwarded', scopes: ['read'] }),
+  })
+  await created.body.dump()
+  const [entry] = await auditEntries(user, { action: 'token.created', search: 'forwarded' })
+  t.equal(
+    entry?.address,
+    '127.0.0.9',
+    'the audit log has the address of the client, not of the node',
+  )
 })

@@ -1,10 +1,10 @@
-import { chmod, readFile } from 'node:fs/promises'
+import { chmod, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import type { AuditEntry } from '../../../src/audit/audit-entry.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { auditEntries } from '../../fixtures/audit.ts'
-import { sharedAtelier } from '../../fixtures/shared-atelier.ts'
+import { endSession, sharedAtelier } from '../../fixtures/shared-atelier.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 import { until } from '../../fixtures/until.ts'
 
@@ -81,5 +81,113 @@ t.test('sign-in links and actions of administrators are in the audit log', async
   t.match(
     await auditEntries(user, { action: 'admin', search: 'audited' }),
     strictly([{ details: { operation: 'deleteNotice', result: 'NOTICE_NOT_FOUND' } }]),
+  )
+})
+
+/** Describes each entry by its action and origin. */
+function origins(entries: readonly AuditEntry[]): readonly string[] {
+  return entries.map(({ action, user, actor, address, details: { means, byToken } }) =>
+    [action, actor === user ? 'owner' : actor, address, means, byToken]
+      .flatMap((each) => each ?? [])
+      .join(' '),
+  )
+}
+
+t.test('sessions, jobs and tokens have an actor, an address and the means', async (t) => {
+  const { user, atelier } = await sharedAtelier()
+  const name = 'audited-origin'
+  const {
+    body: { id, token },
+  } = await user.ask<{ id: string; token: string }>('POST', '/api/v1/tokens', {
+    name,
+    scopes: ['jobs'],
+  })
+  const byToken = async (body: object) => {
+    const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' }
+    const answer = await fetch(`${atelier.address}/api/v1/jobs`, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(body),
+    })
+    await answer.text()
+    return answer.status
+  }
+  const script = join(await dataDirectory(t), 'fit.sh')
+  await writeFile(script, 'true', { mode: 0o755 })
+  t.equal(await byToken({ name, script }), 201)
+  t.strictSame(origins(await auditEntries(user, { action: 'job.submitted', search: name })), [
+    `job.submitted owner 127.0.0.1 token ${id}`,
+  ])
+
+  await user.ask('DELETE', `/api/v1/tokens/${id}`)
+  t.strictSame([await byToken({}), await byToken({})], [401, 401])
+
+  const session = await user.start('jupyterlab')
+  t.teardown(() => endSession(user, session))
+  for (const path of ['api/status', 'api/me']) await (await user.fetch(session.url + path)).text()
+  t.strictSame(origins(await auditEntries(user, { action: 'session', search: session.id }, 2)), [
+    'session.started owner 127.0.0.1 browser',
+    'session.opened owner 127.0.0.1 browser',
+  ])
+
+  const [created] = await auditEntries(user, { action: 'token.created', search: id })
+  const search = String(created?.details['fingerprint'])
+  t.strictSame(
+    origins(await auditEntries(user, { action: 'token', search }, 3)),
+    [
+      'token.created owner 127.0.0.1 browser',
+      'token.revoked owner 127.0.0.1 browser',
+      'token.refused owner 127.0.0.1',
+    ],
+    'the fingerprint connects a refused token with its owner',
+  )
+})
+
+t.test('changes of schedules and their runs are in the audit log', async (t) => {
+  const { user } = await sharedAtelier()
+  const script = join(await dataDirectory(t), 'nightly.sh')
+  await writeFile(script, 'true', { mode: 0o755 })
+  const request = { script, environment: { KEY: 'hidden' } }
+  const {
+    body: { id },
+  } = await user.ask<{ id: string }>('POST', '/api/v1/schedules', {
+    name: 'audited',
+    cron: '0 3 1 1 *',
+    timeZone: 'UTC',
+    request,
+  })
+  await user.ask('POST', `/api/v1/schedules/${id}/run`)
+  await user.ask('PATCH', `/api/v1/schedules/${id}`, { enabled: false })
+  await user.ask('DELETE', `/api/v1/schedules/${id}`)
+  await auditEntries(user, { action: 'schedule.removed', search: id })
+  const entries = await auditEntries(user, { search: id }, 4)
+  t.strictSame(
+    origins(entries),
+    ['schedule.created', 'job.submitted', 'schedule.changed', 'schedule.removed'].map(
+      (action) => `${action} owner 127.0.0.1 browser`,
+    ),
+  )
+  t.match(entries[2]?.details, strictly({ script, enabled: false, fields: ['enabled'] }))
+  t.notMatch(JSON.stringify(entries), 'hidden')
+})
+
+t.test('copies, moves and final deletions are in the audit log, if they worked', async (t) => {
+  const { user } = await sharedAtelier()
+  const top = await dataDirectory(t)
+  await chmod(top, 0o777)
+  const files = (operation: string, body: object) =>
+    user.ask('POST', `/api/v1/files/${operation}`, body)
+  for (const name of ['a', 'b']) await files('folders', { folder: top, name })
+  await files('copy', { paths: [`${top}/a`, `${top}/missing`], folder: `${top}/b` })
+  await files('rename', { path: `${top}/a`, name: 'c' })
+  await files('move', { paths: [`${top}/missing`], folder: `${top}/b` })
+  await files('move', { paths: [`${top}/c`], folder: `${top}/b` })
+  await files('remove', { paths: [`${top}/b`], forGood: true })
+  const entries = await auditEntries(user, { search: top }, 4)
+  t.strictSame(
+    entries.map(({ action, details: { paths, to } }) =>
+      [action, paths, to].join(' ').replaceAll(`${top}/`, '').trim(),
+    ),
+    ['file.copied a b', 'file.moved a c', 'file.moved c b', 'file.deleted b'],
   )
 })
