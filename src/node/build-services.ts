@@ -64,7 +64,13 @@ export function buildServices(opened: OpenedNode) {
     outages: new OutageLog({ log, service: 'the Launcher' }),
   })
   const sessionServices = buildSessions(opened, {
-    store: new PostgresSessionStore({ database }),
+    store: new PostgresSessionStore({
+      database,
+      capacity: () => {
+        const { site_limit: site = null, node_limit: node = null } = live.config.sessions
+        return { site, node }
+      },
+    }),
     launcher,
     requireSameAccount,
     isRevoked,

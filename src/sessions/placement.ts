@@ -3,6 +3,7 @@ import type { Member } from '../../cluster/index.ts'
 import { AtelierError } from '../errors.ts'
 import type { Log } from '../log.ts'
 import { ownCommand } from '../system/own-command.ts'
+import { allNodesFull, NodeFull } from './capacity.ts'
 import type { PlacementProgram } from './placement-program.ts'
 import { isFinal, type Session } from './session.ts'
 
@@ -41,19 +42,23 @@ export class Placement {
 
   /**
    * Chooses a node and calls `put` to write the session there. If the node does not respond, or
-   * `put` throws NO_NODE because the node is now draining, another node is chosen. Throws NO_NODE
-   * when none is left. The session counts towards its node until `put` returns, so that
-   * simultaneous starts spread out; `put` must make the row known before.
+   * `put` throws NO_NODE because the node is now draining, or `NodeFull`, another node is chosen.
+   * When none is left, it throws NO_NODE, or LIMIT_REACHED if one was full. The session counts
+   * towards its node until `put` returns, so that simultaneous starts spread out; `put` must make
+   * the row known before.
    */
   async place<T>(wish: PlacementWish, put: (node: string) => Promise<T>): Promise<T> {
     const refused = new Set<string>()
+    let hasFull = false
     for (;;) {
       const placing = await this.#choose(wish, refused)
+      if (placing === undefined) throw hasFull ? allNodesFull() : new AtelierError('NO_NODE')
       try {
         if (await this.#isThere(placing.node)) return await put(placing.node)
         refused.add(placing.node)
       } catch (error) {
-        if (!(error instanceof AtelierError) || error.code !== 'NO_NODE') throw error
+        if (error instanceof NodeFull) hasFull = true
+        else if (!(error instanceof AtelierError) || error.code !== 'NO_NODE') throw error
         refused.add(placing.node)
       } finally {
         this.#placing.delete(placing)
@@ -82,13 +87,16 @@ export class Placement {
   }
 
   // Count the choice immediately, before another request can choose.
-  async #choose(wish: PlacementWish, refused: ReadonlySet<string>): Promise<{ node: string }> {
+  async #choose(
+    wish: PlacementWish,
+    refused: ReadonlySet<string>,
+  ): Promise<{ node: string } | undefined> {
     const named = await this.#ask(wish, refused)
     // The nodes may have changed while the program was running.
     const candidates = this.#candidates(wish, refused)
     const isThere = candidates.some(({ name }) => name === named)
     const node = isThere ? named : this.#byStrategy(wish, candidates)
-    if (node === undefined) throw new AtelierError('NO_NODE')
+    if (node === undefined) return undefined
     const placing = { node }
     this.#placing.add(placing)
     return placing

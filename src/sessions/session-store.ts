@@ -77,8 +77,9 @@ export interface SessionStore {
   some(ids: readonly string[]): Promise<readonly Session[]>
   /**
    * Inserts a session in state Starting. Throws NO_NODE if its node accepts no new sessions, and
-   * LIMIT_REACHED if the user already has `most` sessions that have not ended. The limit also holds
-   * for simultaneous starts on different nodes.
+   * LIMIT_REACHED if the user already has `most` sessions that have not ended, or if the site or the
+   * node (`NodeFull`) has reached its capacity. The limits also hold for simultaneous starts on
+   * different nodes.
    */
   insert(session: NewSession, most?: number | null): Promise<Session>
   /**

@@ -456,6 +456,8 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     file: 'idle.test.ts',
     sets: /keep_at_most_seconds = 3700/,
   },
+  'sessions.site_limit': { file: 'limits.test.ts', sets: /site_limit = 1/ },
+  'sessions.node_limit': { file: 'limits.test.ts', sets: /node_limit = 1/ },
   'sessions.share_apps': (t) => {
     const allowed = () => configOf('sessions.share_apps=users').sessions.share_apps
     const sharing = new AppSharing({ allowed })

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { CLUSTER_NAME, KEY_FACTS, seconds, secondsOrNever } from '../key-facts.ts'
 
-/** `[sessions]`: timeouts and time limits. */
+/** `[sessions]`: timeouts, and limits for all sessions. */
 export const sessionsTable = z
   .strictObject({
     start_timeout_seconds: seconds(
@@ -40,6 +40,20 @@ export const sessionsTable = z
       600,
       'For how long the owner of a session may exempt it from these limits. 0 means not at all.',
     ),
+    site_limit: z.int().min(1).max(1_000_000).optional().register(KEY_FACTS, {
+      description:
+        'How many sessions all users together may have at a time. Lost and stopping sessions count.',
+      otherwise: 'no limit',
+      example: 200,
+      reloadable: true,
+    }),
+    node_limit: z.int().min(1).max(1_000_000).optional().register(KEY_FACTS, {
+      description:
+        'How many sessions each node may run at a time. A new session goes to a node that has room. Sessions in external clusters, such as Slurm or Kubernetes, do not count.',
+      otherwise: 'no limit',
+      example: 50,
+      reloadable: true,
+    }),
   })
   .prefault({})
 

@@ -20,3 +20,21 @@ begin
   return null;
 end
 $$;
+
+-- Returns 'site' or 'node' if the sessions other than this one have reached that limit; a null limit is none. Like
+-- count_sessions it holds a lock until its transaction ends, so that of several starts each counts those before it.
+create function atelier.reached_capacity(of_session text, of_node text, site_most integer, node_most integer) returns text
+language plpgsql volatile as $$
+begin
+  if site_most is null and node_most is null then
+    return null;
+  end if;
+  perform pg_advisory_xact_lock(hashtext('atelier.capacity'), 0);
+  return (
+    select case
+      when count(*) >= site_most then 'site'
+      when count(*) filter (where node = of_node and cluster is null) >= node_most then 'node'
+    end
+    from atelier.sessions where id <> of_session and state not in ('Stopped', 'Failed'));
+end
+$$;

@@ -8,6 +8,7 @@ import type {
   TakenShare,
 } from '../../sessions/session-store.ts'
 import type { Origin } from '../../audit/audit-event.ts'
+import { type Capacity, NodeFull, siteFull } from '../../sessions/capacity.ts'
 import { limitSentence } from '../../sessions/limit-sentence.ts'
 import { lostSentence, stoppedWhileLost } from '../../sessions/lost-sentences.ts'
 import { AtelierError } from '../../errors.ts'
@@ -29,14 +30,23 @@ const nodeOf = (name: string, evenIfDrained = 'false'): string => `with node as 
 const ONCE = 'on conflict (user_name, idempotency_key) where idempotency_key is not null do nothing'
 
 /** The result of an insert: the new row, or the reason why there is none. */
-type InsertedRow = SessionRow & { readonly used: number | null; readonly closed: boolean }
+type InsertedRow = SessionRow & {
+  readonly used: number | null
+  readonly closed: boolean
+  readonly reached: keyof Capacity | null
+}
 
 /** Stores sessions. Implements SessionStore. */
 export class PostgresSessionStore implements SessionStore {
   readonly #database: Pick<Database, 'query'>
+  readonly #capacity: () => Capacity
 
-  constructor(options: { readonly database: Pick<Database, 'query'> }) {
+  constructor(options: {
+    readonly database: Pick<Database, 'query'>
+    readonly capacity?: () => Capacity
+  }) {
     this.#database = options.database
+    this.#capacity = options.capacity ?? (() => ({ site: null, node: null }))
   }
 
   async all(): Promise<readonly Session[]> {
@@ -139,7 +149,7 @@ export class PostgresSessionStore implements SessionStore {
     return this.#hint(rows)
   }
 
-  /** Compares the version, and checks the node and the limit, in one statement. */
+  /** Compares the version, and checks the node and the limits, in one statement. */
   async restart(
     id: string,
     version: number,
@@ -152,9 +162,11 @@ export class PostgresSessionStore implements SessionStore {
       value == null ? null : JSON.stringify(value),
     )
     const granted = [profile, limits ?? null, cluster, options ?? null]
+    const capacity = this.#capacityIn(cluster)
     const [row] = await this.#database.query<InsertedRow>(
       `${nodeOf('$3')},
-         used as materialized (select case when $4::int is not null then atelier.count_sessions($5) end as count),
+         used as materialized (select case when $4::int is not null then atelier.count_sessions($5) end as count,
+           atelier.reached_capacity($1, $3, $12, $13) as reached),
          restarted as (
            update atelier.sessions set
              node = $3, epoch = epoch + 1, version = version + 1, desired = 'running',
@@ -167,9 +179,9 @@ export class PostgresSessionStore implements SessionStore {
              location = null, stop_reason = null
            from used
            where id = $1 and version = $2 and not coalesce((select closed from node), false)
-             and coalesce(count < $4::int, true)
+             and coalesce(count < $4::int, true) and reached is null
            returning sessions.*, ${originSetting(11)})
-       select restarted.*, used.count as used, coalesce((select closed from node), false) as closed
+       select restarted.*, used.count as used, reached, coalesce((select closed from node), false) as closed
        from used left join restarted on true`,
       [
         storableText(id),
@@ -180,15 +192,19 @@ export class PostgresSessionStore implements SessionStore {
         grant !== undefined,
         ...granted.map((value) => (value === null ? null : storableText(value))),
         originValue(origin),
+        // A lost session already has its place at the site.
+        grant === undefined ? null : capacity.site,
+        capacity.node,
       ],
     )
     if (row?.id) return this.#hint([row])[0]
     if (row?.closed) throw new AtelierError('NO_NODE')
-    if (row?.used == null || most === null || row.used < most) return undefined
+    const refusal = row && refusalOf(row, { most, capacity, node })
+    if (refusal === undefined) return undefined
     // Another request may have restarted the session that reached the limit.
     const [now] = await this.some([id])
     if (now?.version !== version) return undefined
-    throw new AtelierError('LIMIT_REACHED', limitSentence(row.used, most))
+    throw refusal
   }
 
   async remove(id: string, version: number): Promise<boolean> {
@@ -257,17 +273,19 @@ export class PostgresSessionStore implements SessionStore {
     const granted = limits === null ? null : JSON.stringify(limits)
     const chosen = options === null ? null : JSON.stringify(options)
     const texts = [id, user, name, ide, python, r, profile, node, key, fingerprint, granted, folder]
+    const capacity = this.#capacityIn(cluster)
     const [row] = await this.#database.query<InsertedRow>(
       `${nodeOf('$8', '$14::boolean')},
-         used as materialized (select case when $13::int is not null then atelier.count_sessions($2) end as count),
+         used as materialized (select case when $13::int is not null then atelier.count_sessions($2) end as count,
+           atelier.reached_capacity($1, $8, $18, $19) as reached),
          inserted as (
            insert into atelier.sessions
              (id, user_name, name, ide, python, r, profile, node, idempotency_key, idempotency_fingerprint, limits, folder,
               cluster, options)
            select $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11::jsonb, $12, $15, $16::jsonb from used
-           where not coalesce((select closed from node), false) and coalesce(count < $13::int, true)
+           where not coalesce((select closed from node), false) and coalesce(count < $13::int, true) and reached is null
            ${conflict} returning *, ${originSetting(17)})
-       select inserted.*, used.count as used, coalesce((select closed from node), false) as closed
+       select inserted.*, used.count as used, reached, coalesce((select closed from node), false) as closed
        from used left join inserted on true`,
       [
         ...texts.map((value) => (value === null ? null : storableText(value))),
@@ -275,14 +293,23 @@ export class PostgresSessionStore implements SessionStore {
         session.evenIfDrained ?? false,
         ...[cluster, chosen].map((value) => (value === null ? null : storableText(value))),
         originValue(session.origin),
+        capacity.site,
+        capacity.node,
       ],
     )
     if (row?.id) return this.#hint([row])[0]
     if (row?.closed) throw new AtelierError('NO_NODE')
-    if (row?.used == null || most === null || row.used < most) return undefined
+    const refusal = row && refusalOf(row, { most, capacity, node })
+    if (refusal === undefined) return undefined
     // This request itself may already have started the session that reached the limit.
     if (key !== null && (await this.startedWith(user, key)) !== undefined) return undefined
-    throw new AtelierError('LIMIT_REACHED', limitSentence(row.used, most))
+    throw refusal
+  }
+
+  /** A session in an external cluster needs no room on its node. */
+  #capacityIn(cluster: string | null): Capacity {
+    const { site, node } = this.#capacity()
+    return { site, node: cluster === null ? node : null }
   }
 
   #hint(rows: readonly SessionRow[]): readonly Session[] {
@@ -291,4 +318,16 @@ export class PostgresSessionStore implements SessionStore {
     }
     return rows.map(toSession)
   }
+}
+
+/** Returns the error of the limit that has prevented a start, if any. The user's own comes first. */
+function refusalOf(
+  { used, reached }: InsertedRow,
+  { most, capacity, node }: { most: number | null; capacity: Capacity; node: string },
+): AtelierError | undefined {
+  if (used !== null && most !== null && used >= most) {
+    return new AtelierError('LIMIT_REACHED', limitSentence(used, most))
+  }
+  if (reached === 'site') return siteFull(capacity.site ?? 0)
+  return reached === 'node' ? new NodeFull(node) : undefined
 }

@@ -2,8 +2,10 @@ import pg from 'pg'
 import t from 'tap'
 import { Database } from '../../../src/database/connect.ts'
 import { PostgresSessionStore } from '../../../src/database/stores/session-store.ts'
+import type { Capacity } from '../../../src/sessions/capacity.ts'
 import type { NewSession } from '../../../src/sessions/session-store.ts'
 import { SESSION_STATES } from '../../../src/sessions/session.ts'
+import { memberOf } from '../../cluster/cluster-of.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
 import { sessionsOn } from '../../fixtures/sessions/sessions-on.ts'
 import { silent } from '../../fixtures/silent-log.ts'
@@ -135,4 +137,88 @@ t.test('stores the limits of a session', async (t) => {
   t.same((await store.insert({ ...newSession, id: 'granted', limits })).limits, limits)
   t.same((await store.update('granted', 1, { state: 'Active' }))?.limits, limits)
   t.equal((await store.insert({ ...newSession, id: 'as before' })).limits, null)
+})
+
+/** Removes all sessions, and returns two nodes with this capacity. */
+async function emptySite(capacity: Partial<Capacity>) {
+  await db.query('delete from atelier.sessions')
+  const limited = [db, otherDb].map(
+    (database) =>
+      new PostgresSessionStore({
+        database,
+        capacity: () => ({ site: null, node: null, ...capacity }),
+      }),
+  )
+  const members = [memberOf('a'), memberOf('b')]
+  return {
+    limited: oneOf(limited, 0),
+    nodes: limited.map((each) => sessionsOn(each, { members }).sessions),
+  }
+}
+
+t.test(
+  'concurrent starts of many users cannot exceed the capacity of the site or a node',
+  async (t) => {
+    for (const [capacity, onNodes, message] of [
+      [{ site: 3 }, /^[ab]{3}$/, /^All users together have reached the limit of 3 sessions\./],
+      [{ node: 2, site: 9 }, /^aabb$/, /^All available servers have reached their limit/],
+    ] as const) {
+      const { nodes } = await emptySite(capacity)
+      const starts = Array.from({ length: 16 }, (_, at) =>
+        oneOf(nodes, at).startSession(`user-${at}`, wanted),
+      )
+      for (const each of await Promise.allSettled(starts)) {
+        if (each.status === 'rejected') t.match(each.reason, { code: 'LIMIT_REACHED', message })
+      }
+      t.match(
+        (await store.all())
+          .map(({ node }) => node)
+          .toSorted()
+          .join(''),
+        onNodes,
+      )
+    }
+  },
+)
+
+t.test('a session in an external cluster counts for the site, but not for its node', async (t) => {
+  const { limited } = await emptySite({ site: 3, node: 1 })
+  const insert = (id: string, cluster: string | null) =>
+    limited.insert({ ...newSession, id, cluster })
+  await insert('pod-1', 'Kubernetes')
+  await insert('local-1', null)
+  await t.rejects(insert('local-2', null), { message: /^The server n1 has reached its limit/ })
+  await insert('pod-2', 'Kubernetes')
+  await t.rejects(insert('pod-3', 'Kubernetes'), { message: /^All users together/ })
+})
+
+t.test('a restart needs room, but a lost session keeps its place at the site', async (t) => {
+  const { limited } = await emptySite({ site: 1, node: 1 })
+  for (const [id, node, state] of [
+    ['ended', 'n1', 'Stopped'],
+    ['lost', 'n2', 'Lost'],
+    ['active', 'n3', 'Active'],
+  ] as const) {
+    await store.insert({ ...newSession, id, node })
+    await store.update(id, 1, { state })
+  }
+  const grant = {
+    user: 'ann',
+    most: null,
+    profile: null,
+    limits: null,
+    cluster: null,
+    options: null,
+  }
+  await t.rejects(limited.restart('ended', 2, 'n1', grant), { message: /^All users together/ })
+  await t.rejects(limited.restart('lost', 2, 'n3'), { message: /^The server n3/ })
+  t.match(await limited.restart('lost', 2, 'n2'), { state: 'Starting' })
+})
+
+t.test('a repeated start returns its session even if the site is full', async (t) => {
+  const { nodes } = await emptySite({ site: 1 })
+  const starts = Array.from({ length: 6 }, (_, at) =>
+    oneOf(nodes, at).startSession('rep', wanted, { key: 'k', fingerprint: 'f' }),
+  )
+  t.equal(new Set((await Promise.all(starts)).map((each) => each.session.id)).size, 1)
 })

@@ -154,3 +154,20 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
     await user.ask('DELETE', `/api/v1/sessions/${last.id}`)
   })
 })
+
+t.test('the limits of the site and of its nodes refuse a session, and say why', async (t) => {
+  const { user, configure } = await configurableAtelier()
+  const session = await user.start('jupyterlab')
+  t.teardown(() => endSession(user, session))
+  for (const [limit, message] of [
+    ['site_limit = 1', /^All users together have reached the limit of 1 session\./],
+    ['node_limit = 1', /^All available servers have reached their limit/],
+  ] as const) {
+    await configure(`[sessions]\n${limit}`)
+    t.match(await user.ask('POST', '/api/v1/sessions', { ide: 'jupyterlab' }), {
+      status: 409,
+      body: { error: { code: 'LIMIT_REACHED', message } },
+    })
+  }
+  await configure('')
+})
