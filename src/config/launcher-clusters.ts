@@ -106,7 +106,8 @@ function scratchPathOf(config: Config, name: string, { scratch_path }: ClusterKe
 /** The types that run jobs on other hosts. */
 const ELSEWHERE: readonly string[] = ['slurm', 'kubernetes', 'grid-engine']
 
-function namedClusters(config: Config): readonly [string, ClusterKeys][] {
+/** Returns the Launcher clusters with their keys, including Local if it is implied. */
+export function namedClusters(config: Config): readonly [string, ClusterKeys][] {
   const { clusters, default_cluster: standard } = config.launcher
   const named = Object.entries(clusters)
   // Sessions run on this server, unless the configuration says otherwise.

@@ -15,6 +15,7 @@ import { SessionAccess } from '../auth/session-access.ts'
 import { PostgresUsedCodes } from '../database/stores/used-app-codes.ts'
 import { dataPaths } from '../config.ts'
 import { fingerprints } from '../config/fingerprints.ts'
+import { namedClusters } from '../config/launcher-clusters.ts'
 import { IdeFiles } from '../gateway/ide-files/ide-files.ts'
 import type { ApiForwarder } from '../gateway/proxy/api-forwarder.ts'
 import type { PeerTargets } from '../gateway/proxy/targets.ts'
@@ -190,6 +191,11 @@ export function buildControlPlane(
       ...parts.signInServices,
       ...parts.scheduleServices,
       runningJobs: parts.jobServices.unfinished,
+      homes: {
+        clusters: Object.fromEntries(namedClusters(opened.live.config)),
+        homeOf: async (user) => (await findAccount(user))?.home,
+        offersOf: async (user, cluster) => (await launcher.as(user).clusterInfo(cluster))['offers'],
+      },
     },
     admin: { ...parts.history, notices: parts.notices, auditStore: parts.auditServices.store },
   })

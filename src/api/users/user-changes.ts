@@ -5,11 +5,13 @@ import type { Administrator } from '../../auth/users/user-administration.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Jobs } from '../../jobs/jobs.ts'
 import type { Api } from '../api.ts'
+import { leftHomes, type LeftHomesParts } from './left-homes.ts'
 import { userDetailsAnswer } from './user-json.ts'
 import { detailsOf, USER_PARAMS, type UserParts, workOf } from './users.ts'
 
 /** Dependencies of the routes that change users. */
 export interface UserChangeParts extends UserParts {
+  readonly homes: LeftHomesParts
   readonly workbenchJobs: Pick<Jobs, 'stopJob'>
   readonly clientOf: (request: IncomingMessage) => { readonly address: string }
 }
@@ -107,7 +109,14 @@ const releaseUser = {
   answers: {
     200: {
       description: 'The name is free.',
-      body: z.object({ dataTo: z.string().describe('The user who has the data now.') }),
+      body: z.object({
+        dataTo: z.string().describe('The user who has the data now.'),
+        warnings: z
+          .array(z.string())
+          .describe(
+            'One for each home directory or volume that stays for the next person with this name.',
+          ),
+      }),
     },
   },
 } as const
@@ -171,8 +180,10 @@ export function userChangeRoutes(api: Api, parts: UserChangeParts): void {
     // The database checks this again, but the user is signed out by then.
     const work = workOf(params.user, parts)
     if (work.sessions.length + work.jobs.length > 0) throw new AtelierError('USER_HAS_WORK')
+    // First, because a release forgets the home and the groups that a provider has named.
+    const warnings = await leftHomes(params.user, parts.homes)
     const dataTo = await administration.releaseUser(params.user, body?.dataTo ?? null, by(request))
-    return { status: 200, body: { dataTo } }
+    return { status: 200, body: { dataTo, warnings } }
   })
 
   api.add('admin', revokeUserToken, async ({ params, origin }) => {

@@ -87,10 +87,14 @@ export class ClusterUsers {
     return detailsBody.parse(await this.#client.request('POST', `${pathOf(name)}/rename`, wish))
   }
 
-  /** Frees a name, and returns the user who has its data now. */
-  async release(name: string, dataTo: string | null): Promise<string> {
+  /** Frees a name, and returns the user who has its data now, and warnings about files that stay. */
+  async release(
+    name: string,
+    dataTo: string | null,
+  ): Promise<{ readonly dataTo: string; readonly warnings: readonly string[] }> {
     const answer = await this.#client.request('POST', `${pathOf(name)}/release`, { dataTo })
-    return z.object({ dataTo: z.string() }).parse(answer).dataTo
+    // Nodes of earlier releases send no warnings.
+    return z.object({ dataTo: z.string(), warnings: z.array(z.string()).default([]) }).parse(answer)
   }
 
   async revokeToken(name: string, id: string): Promise<void> {

@@ -157,9 +157,9 @@ function handingOver(context: CliContext): readonly Command[] {
   const release = leaf('release', {
     summary: 'free a name for another person',
     description:
-      'Frees a name for another person. Sign-ins, tokens and a lock end. Ended sessions, jobs, history and schedules move to a former user, such as ada:former-1, and the schedules are paused. Atelier does not change the home directory.',
+      'Frees a name for another person. Sign-ins, tokens and a lock end. Ended sessions, jobs, history and schedules move to a former user, such as ada:former-1, and the schedules are paused. Home directories and volumes stay, and a warning names each of them.',
     examples: [
-      ['atelier user release ada', 'the next ada begins with nothing'],
+      ['atelier user release ada', 'the next ada begins without history and schedules'],
       ['atelier user release ada --data-to bob', 'bob gets the history and the schedules'],
     ],
   })
@@ -169,9 +169,11 @@ function handingOver(context: CliContext): readonly Command[] {
       'the user who gets the data; the same name keeps it for the next person',
     )
     .action(async (name: string, options: Options & { dataTo?: string }) => {
-      const dataTo = await (await usersOf(context, options)).release(name, options.dataTo ?? null)
+      const users = await usersOf(context, options)
+      const { dataTo, warnings } = await users.release(name, options.dataTo ?? null)
       const text = `${name}  released; its data belongs to ${dataTo}`
-      print(context, options, { text, json: { name, dataTo } })
+      print(context, options, { text, json: { name, dataTo, warnings } })
+      for (const warning of warnings) context.stderr.write(`Warning: ${warning}\n`)
     })
   return [rebind, rename, release]
 }

@@ -229,7 +229,9 @@ t.test('administrators end access, and a name stays with its account', async (t)
     }
     t.equal(await counts(user), '1,1,1,1,2')
     const former = `${ada.name}:former-1`
-    t.match((await asRoot('user', 'release', ada.name)).stdout, `belongs to ${former}`)
+    const released = await asRoot('user', 'release', ada.name)
+    t.match(released.stdout, `belongs to ${former}`)
+    t.match(released.stderr, `Warning: The home directory ${ada.home} stays.`)
     await untilStatus(addresses, token, 401)
     await untilStatus(addresses, { cookie: user.cookie }, 401)
     const newcomer = await signIn(ada)

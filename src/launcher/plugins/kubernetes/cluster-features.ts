@@ -15,7 +15,7 @@ const ALL_NODES = 'default'
 export function clusterAnswer(
   settings: PodSettings,
   config: Pick<KubernetesConfig, 'queues' | 'gpu_types'>,
-  warning?: string,
+  ofUser: Pick<ClusterOffers, 'warning' | 'storage'> = {},
 ): Answer {
   const images = namedImages(settings)
   const names = Object.keys(config.queues)
@@ -37,7 +37,7 @@ export function clusterAnswer(
     queues,
     accounts: [],
     qos: [],
-    ...(warning !== undefined && { warning }),
+    ...ofUser,
   }
   return {
     messageType: RESPONSE.clusterInfo,

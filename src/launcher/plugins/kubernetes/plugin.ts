@@ -11,7 +11,7 @@ import { OutputStream } from './output-stream.ts'
 import { readKubernetesConfig, settingsFor } from './plugin-config.ts'
 import { UsageStream } from './usage-stream.ts'
 import { userGroups } from './user-groups.ts'
-import { homeWarning } from './user-mounts.ts'
+import { homeWarning, storageOf } from './user-mounts.ts'
 
 const HOUR = 3_600_000
 const WATCH_SECONDS = 40
@@ -78,7 +78,10 @@ export async function runKubernetesPlugin(options: ClusterPluginOptions): Promis
           const names = groups.map(({ name }) => name)
           const settings = settingsFor(config, username, names)
           const account = await accounts.find(username).catch(() => undefined)
-          return clusterAnswer(settings, config, account && homeWarning(settings, account))
+          return clusterAnswer(settings, config, {
+            warning: account && homeWarning(settings, account),
+            storage: storageOf(settings, username, account?.home),
+          })
         },
         reload: () => {
           config = readKubernetesConfig(configFile)

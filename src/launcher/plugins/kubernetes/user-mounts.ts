@@ -1,3 +1,4 @@
+import { posix } from 'node:path'
 import type { Account } from '../../../system/accounts.ts'
 import { claimName } from './home-volume.ts'
 import type { Mount, PodSettings } from './plugin-config.ts'
@@ -18,6 +19,35 @@ export function homeWarning(settings: PodSettings, user: User): string | undefin
     return `Your home directory ${user.home} is read-only on this cluster. You cannot save files there.`
   }
   return undefined
+}
+
+/** Names the places that keep files under a user's name. `home` is undefined if the account is gone. */
+export function storageOf(
+  settings: PodSettings,
+  name: string,
+  home: string | undefined,
+): readonly string[] {
+  const user = { name, home: home ?? `/home/${name}` }
+  const mounts = mountsOf(settings, user)
+  const places = (settings.mounts ?? [])
+    .filter(({ claim, nfs, host_path, sub_path }) =>
+      [claim, nfs, host_path, sub_path].join().includes('{user}'),
+    )
+    .map((mount) => placeOf(forUser(mount, user)))
+  const around = homeMount(mounts, user.home)
+  const own = around && placeOf(around, posix.relative(around.path, user.home))
+  return [...new Set([own, ...places])].filter((place) => place !== undefined)
+}
+
+function placeOf(
+  { claim, nfs, host_path, sub_path = '' }: PodMount,
+  below = '',
+): string | undefined {
+  const folder = posix.join(sub_path, below)
+  const directory = nfs ?? host_path
+  if (directory !== undefined) return `the directory ${posix.join(directory, folder)}`
+  if (claim === undefined) return undefined
+  return `${folder === '.' ? '' : `the folder ${folder} in `}the volume claim ${claim}`
 }
 
 /** Returns the mounts of a user. Without one for it, the home directory is new and empty. */

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { claimName } from '../../../../src/launcher/plugins/kubernetes/home-volume.ts'
 import { parseKubernetesConfig } from '../../../../src/launcher/plugins/kubernetes/plugin-config.ts'
-import { homeWarning } from '../../../../src/launcher/plugins/kubernetes/user-mounts.ts'
+import { homeWarning, storageOf } from '../../../../src/launcher/plugins/kubernetes/user-mounts.ts'
 import { strictly } from '../../../fixtures/strictly.ts'
 import { ADA, partsOf, templateOf } from './fixtures/pod-templates.ts'
 
@@ -83,6 +83,25 @@ t.test('a home that keeps no files has a warning', async (t) => {
   t.match(warningOf('mounts = [{ path = "/home", claim = "c", read_only = true }]'), /is read-only/)
   t.equal(warningOf(`mounts = [{ path = "/home", empty = true }, ${HOMES}]`), undefined)
   t.equal(warningOf(VOLUME), undefined)
+})
+
+t.test('the plugin names each place that keeps files under the name of a user', async (t) => {
+  for (const [keys, ...places] of [
+    [''],
+    ['mounts = [{ path = "/data", claim = "data" }, { path = "/home", empty = true }]'],
+    [VOLUME, 'the volume claim home-ada'],
+    [`mounts = [${HOMES}]`, 'the folder ada in the volume claim homes'],
+    ['mounts = [{ path = "/home", nfs = "nas:/homes" }]', 'the directory nas:/homes/ada'],
+    [
+      `${VOLUME}mounts = [{ path = "/scratch", claim = "scratch-{user}" }]`,
+      'the volume claim home-ada',
+      'the volume claim scratch-ada',
+    ],
+  ] as const) {
+    const { settings } = partsOf(PODS + keys)
+    for (const home of [ADA.home, undefined])
+      t.strictSame(storageOf(settings, 'ada', home), places, keys)
+  }
 })
 
 t.test('each user has another claim, with a name that Kubernetes accepts', async (t) => {
