@@ -1,6 +1,7 @@
 // Runs the data plane of a node in a separate process, built as in node.ts, with existing sessions.
 import { randomBytes } from 'node:crypto'
 import { AppCookie } from '../../src/auth/app-passes.ts'
+import { AuditedAccess } from '../../src/auth/audited-access.ts'
 import { ClusterKey } from '../../src/auth/cluster-key.ts'
 import { AppSharing } from '../../src/sessions/app-sharing.ts'
 import { agentKey, sessionSecrets } from '../../src/auth/credentials.ts'
@@ -45,6 +46,11 @@ const sessionProxy = new SessionProxy({
     sessions: sessionCache,
     appCookie: new AppCookie({ clusterKey }),
     audience: new AppSharing({ allowed: () => 'nobody' }),
+    audited: new AuditedAccess({
+      audit: { record: () => undefined },
+      clientOf: (request) => clientOf(request, hops.open(request)),
+      isFromPeer: (request) => hops.open(request) !== undefined,
+    }),
   }),
   facts: { node, ides, secretOf: sessionSecrets(clusterKey), agentKeyOf: agentKey(clusterKey) },
   hops,

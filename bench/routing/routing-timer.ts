@@ -2,6 +2,8 @@ import { randomBytes } from 'node:crypto'
 import { IncomingMessage } from 'node:http'
 import { Socket } from 'node:net'
 import { AppCookie } from '../../src/auth/app-passes.ts'
+import { AuditedAccess } from '../../src/auth/audited-access.ts'
+import { clientOf } from '../../src/auth/clients.ts'
 import { ClusterKey } from '../../src/auth/cluster-key.ts'
 import { AppSharing } from '../../src/sessions/app-sharing.ts'
 import { agentKey, sessionSecrets } from '../../src/auth/credentials.ts'
@@ -49,14 +51,19 @@ export class RoutingTimer {
     const [pair = ''] = (await signIns.begin(OWNER.user, false)).split(';')
     const asked = rows.filter((_row, index) => index % (sessions / 10) === 0)
     const requests = asked.map(({ id }) => requestFor(`/s/${id}/api/contents?type=file`, pair))
+    const hops = new SealedHops({ key: clusterKey.derive('peer hops'), node: OWNER.node })
     const access = new SessionAccess({
       signIns,
       isSecure: () => false,
       sessions: sessionCache,
       appCookie: new AppCookie({ clusterKey }),
       audience: new AppSharing({ allowed: () => 'nobody' }),
+      audited: new AuditedAccess({
+        audit: { record: () => undefined },
+        clientOf: (request) => clientOf(request, hops.open(request)),
+        isFromPeer: (request) => hops.open(request) !== undefined,
+      }),
     })
-    const hops = new SealedHops({ key: clusterKey.derive('peer hops'), node: OWNER.node })
     const targets = new SessionTargets({ facts, apps: NO_APPS })
     const peerTargets = new PeerTargets({ hops })
     const activity = { used: () => undefined }

@@ -7,36 +7,51 @@ import type { SignIn } from './credentials.ts'
 
 /** A forgotten tab sends requests day and night, which get one entry in this time. */
 const BACKGROUND_MS = 24 * HOUR_MS
+/** For this time, further requests of an owner skip `Repeats`, whose key would slow down the proxy. */
+const SKIP_MS = 10_000
 
 interface AuditedAccessParts extends Pick<Clients, 'clientOf' | 'isFromPeer'> {
   readonly audit: Audit
-  readonly repeats?: Repeats
+  /** Returns the time in ms, by a monotonic clock. */
+  readonly now?: () => number
 }
 
 /** Records which users open sessions and web apps, and which are refused. Every request to a session passes here. */
 export class AuditedAccess {
   readonly #parts: Required<AuditedAccessParts>
+  readonly #repeats: Repeats
+  readonly #lastUse = new WeakMap<Session, { signIn: string; address: string; at: number }>()
 
-  constructor({ audit, clientOf, isFromPeer, repeats = new Repeats() }: AuditedAccessParts) {
-    this.#parts = { audit, clientOf, isFromPeer, repeats }
+  constructor({ audit, clientOf, isFromPeer, now = () => performance.now() }: AuditedAccessParts) {
+    this.#parts = { audit, clientOf, isFromPeer, now }
+    this.#repeats = new Repeats(now)
   }
 
   /** Records an admitted request. `port` is that of a web app. */
   opened(request: IncomingMessage, signIn: SignIn, session: Session, port?: number): void {
     if (isFinal(session.state)) return
-    if (signIn.user === session.user) this.#record('session.opened', request, signIn, session)
-    else this.#record('app.opened', request, signIn, session, port)
+    if (signIn.user !== session.user) this.#record('app.opened', request, signIn, session, port)
+    else if (!this.#continues(request, signIn, session))
+      this.#record('session.opened', request, signIn, session)
   }
 
   /** Records a refused request. `port` is that of a web app. */
   refused(request: IncomingMessage, signIn: SignIn, session: Session, port?: number): void {
-    this.#record(
-      port === undefined ? 'session.refused' : 'app.refused',
-      request,
-      signIn,
-      session,
-      port,
-    )
+    const action = port === undefined ? 'session.refused' : 'app.refused'
+    this.#record(action, request, signIn, session, port)
+  }
+
+  /** True for a request that needs no entry, because its browser has just used the session. */
+  #continues(request: IncomingMessage, { id }: SignIn, session: Session): boolean {
+    const { clientOf, isFromPeer, now } = this.#parts
+    if (isFromPeer(request)) return true
+    const { address } = clientOf(request)
+    const last = this.#lastUse.get(session)
+    const at = now()
+    if (last?.signIn === id && last.address === address && at - last.at < SKIP_MS)
+      return !isPage(request)
+    this.#lastUse.set(session, { signIn: id, address, at })
+    return false
   }
 
   #record(
@@ -46,14 +61,17 @@ export class AuditedAccess {
     { id, epoch, user }: Session,
     port?: number,
   ): void {
-    const { audit, clientOf, isFromPeer, repeats } = this.#parts
+    const { audit, clientOf, isFromPeer } = this.#parts
     // The first node has recorded it.
     if (isFromPeer(request)) return
     const { address } = clientOf(request)
-    const isPage = request.headers['sec-fetch-dest'] === 'document'
     const key = `${action} ${signIn.id} ${id} ${epoch} ${port} ${address}`
-    if (!repeats.isNew(key, isPage ? HOUR_MS : BACKGROUND_MS)) return
+    if (!this.#repeats.isNew(key, isPage(request) ? HOUR_MS : BACKGROUND_MS)) return
     const details = { session: id, run: epoch, port, means: 'browser' }
     audit.record({ action, user, actor: signIn.user, address, details })
   }
+}
+
+function isPage({ headers }: IncomingMessage): boolean {
+  return headers['sec-fetch-dest'] === 'document'
 }

@@ -2,7 +2,6 @@ import { randomBytes } from 'node:crypto'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import t from 'tap'
 import type { AuditEvent } from '../../src/audit/audit-event.ts'
-import { Repeats } from '../../src/audit/repeats.ts'
 import { AppCookie } from '../../src/auth/app-passes.ts'
 import { AuditedAccess } from '../../src/auth/audited-access.ts'
 import { ClusterKey } from '../../src/auth/cluster-key.ts'
@@ -59,7 +58,7 @@ class World {
       audit: { record: (event) => void this.events.push(event) },
       clientOf: ({ headers }) => ({ address: headers.from ?? '192.0.2.1', scheme: 'https' }),
       isFromPeer: ({ headers }) => headers.via !== undefined,
-      repeats: new Repeats(() => this.now),
+      now: () => this.now,
     }),
   })
 
