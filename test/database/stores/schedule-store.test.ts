@@ -275,3 +275,11 @@ t.test('every method fails with DATABASE_UNAVAILABLE if the database is down', a
     )
   }
 })
+
+t.test('the audit entry of a scheduled job names the owner and the schedule', async (t) => {
+  await run(await store.insert(newSchedule({ id: 'audited' }), null))
+  const entries = await db.query(
+    `select action, actor, details ->> 'means' as means from atelier.audit_inbox where details ->> 'schedule' = 'audited'`,
+  )
+  t.strictSame(entries, [{ action: 'job.submitted', actor: 'ann', means: 'schedule' }])
+})

@@ -52,7 +52,7 @@ t.test('a node without its database forwards API requests to another node', asyn
     dispatcher: elsewhere,
     method: 'POST',
     headers: { cookie: user.cookie, 'content-type': 'application/json' },
-    body: JSON.stringify({ name: 'forwarded', scopes: ['read'] }),
+    body: JSON.stringify({ name: 'forwarded', scopes: ['read'], expiresInDays: 1 }),
   })
   await created.body.dump()
   const [entry] = await auditEntries(user, { action: 'token.created', search: 'forwarded' })

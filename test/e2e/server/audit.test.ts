@@ -101,6 +101,7 @@ t.test('sessions, jobs and tokens have an actor, an address and the means', asyn
   } = await user.ask<{ id: string; token: string }>('POST', '/api/v1/tokens', {
     name,
     scopes: ['jobs'],
+    expiresInDays: 1,
   })
   const byToken = async (body: object) => {
     const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' }
