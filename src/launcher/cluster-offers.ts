@@ -35,7 +35,7 @@ export const clusterOffers = z.object({
   /** What the user must know before working there, for example that the home directory is temporary. */
   warning: z.string().max(1000).optional(),
   /** The places that keep files under the user's name, such as `the volume claim home-ada`. */
-  storage: z.array(z.string()).optional(),
+  storage: z.array(z.string()).readonly().optional(),
 })
 
 /** `clusterOffers` as a type. */

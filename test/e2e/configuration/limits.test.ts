@@ -157,6 +157,7 @@ t.test('limits apply to users and their sessions and change with SIGHUP', async 
 
 t.test('the limits of the site and of its nodes refuse a session, and say why', async (t) => {
   const { user, configure } = await configurableAtelier()
+  await configure('')
   const session = await user.start('jupyterlab')
   t.teardown(() => endSession(user, session))
   for (const [limit, message] of [
