@@ -127,6 +127,25 @@ t.test('owners open web apps for others, through every node', async (t) => {
     }
   })
 
+  await t.test('the audit log has the owner, the guest and the refused users', async (t) => {
+    const entries = await until(async () => {
+      const rows = await cluster.db.query<{ entry: string }>(
+        `select distinct concat_ws(' ', action, actor, address) as entry from atelier.audit_log
+         where action like 'app.%' and user_name = $1`,
+        [owner.name],
+      )
+      return rows.length >= 5 && rows.map(({ entry }) => entry)
+    })
+    const wanted = [
+      `shared ${owner.name}`,
+      `unshared ${owner.name}`,
+      `opened ${guest.name}`,
+      `refused ${guest.name}`,
+      `refused ${other.name}`,
+    ]
+    t.strictSame(entries.toSorted(), wanted.map((each) => `app.${each} 127.0.0.1`).toSorted())
+  })
+
   await t.test('the owner opens it for everybody who is signed in', async (t) => {
     t.equal((await alice.ask('PUT', sharing, { everyone: true })).status, 200)
     t.equal((await open(carol, first)).status, 302)
