@@ -17,6 +17,8 @@ export interface Finding {
   readonly says: string
   /** How to fix it, if there is something to fix. */
   readonly mend?: string
+  /** Replaces `dependsOn` of the check for this finding. */
+  readonly dependsOn?: readonly string[]
 }
 
 /** A check of the system. It changes nothing and cleans up after itself. */
@@ -26,6 +28,8 @@ export interface Check {
   readonly area: Area
   /** What the check examines, in a few words. */
   readonly looksAt: string
+  /** The names of the checks whose failure explains a failure of this one. The doctor then reports only the cause. */
+  readonly dependsOn?: readonly string[]
   /** Returns whether the check makes sense with this configuration. Without this function, it always does. */
   isFor?(config: Config): boolean
   /** Returns the result. An error that it throws counts as a failure, and a CheckSkipped as a reason to skip the check. */

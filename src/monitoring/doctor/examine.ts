@@ -19,11 +19,12 @@ export async function examine(
   const begin = performance.now()
   const finding = await check.run(context).catch((error: unknown) => findingOf(error))
   signal.throwIfAborted()
-  const { name, area, looksAt } = check
+  const { name, area, looksAt, dependsOn = [] } = check
   return {
     name,
     area,
     looksAt,
+    dependsOn,
     ...finding,
     milliseconds: Math.round(performance.now() - begin),
   }

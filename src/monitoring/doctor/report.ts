@@ -12,15 +12,27 @@ const TITLES: Readonly<Record<Area, string>> = {
   slurm: 'Slurm',
 }
 
-/** Formats the results by area, with a summary. */
+/** Formats the failures and warnings, then the other results by area, then a summary. */
 export function reportText(examined: readonly Examined[]): string {
   const width = Math.max(0, ...examined.map(({ name }) => name.length))
-  const areas = AREAS.flatMap((area) => {
-    const here = examined.filter((each) => each.area === area)
-    if (here.length === 0) return []
-    return [[TITLES[area], ...here.map((each) => findingText(each, width))].join('\n')]
-  })
-  return [...areas, summaryText(examined)].join('\n\n')
+  const section = (title: string, here: readonly Examined[]) =>
+    here.length === 0 ? [] : [[title, ...here.map((each) => findingText(each, width))].join('\n')]
+  const problems = [...withResult('failed', examined), ...withResult('warning', examined)]
+  const others = examined.filter((each) => !problems.includes(each))
+  const areas = AREAS.flatMap((area) =>
+    section(
+      TITLES[area],
+      others.filter((each) => each.area === area),
+    ),
+  )
+  return [...section('Needs attention', problems), ...areas, summaryText(examined)].join('\n\n')
+}
+
+/** A missing node comes first, because its users are waiting. */
+function withResult(wanted: Finding['result'], examined: readonly Examined[]): readonly Examined[] {
+  return examined
+    .filter(({ result }) => result === wanted)
+    .toSorted((a, b) => Number(b.name === 'nodes') - Number(a.name === 'nodes'))
 }
 
 function findingText({ name, result, says, mend }: Examined, width: number): string {

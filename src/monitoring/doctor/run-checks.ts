@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { Listr } from 'listr2'
+import { withoutConsequences } from './causes.ts'
 import { AREAS, type Check } from './check.ts'
 import { examine, type Examined } from './examine.ts'
 import type { DoctorContext } from './doctor-context.ts'
@@ -47,9 +48,8 @@ export async function runChecks(
     renderer: shown ? 'default' : 'silent',
     rendererOptions: { clearOutput: true },
   }).run()
-  return AREAS.flatMap((area) => suite.filter((check) => check.area === area)).flatMap(
-    (check) => found.get(check) ?? [],
-  )
+  const ordered = AREAS.flatMap((area) => suite.filter((check) => check.area === area))
+  return withoutConsequences(ordered.flatMap((check) => found.get(check) ?? []))
 }
 
 async function countSeconds(

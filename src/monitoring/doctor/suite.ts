@@ -16,6 +16,7 @@ import { clocks } from './peers/clocks.ts'
 import { gossip } from './peers/gossip.ts'
 import { http } from './peers/http.ts'
 import { membership } from './peers/membership.ts'
+import { nodes } from './peers/nodes.ts'
 import { sharedHome } from './peers/shared-home.ts'
 import { account } from './server/account.ts'
 import { configuration } from './server/configuration.ts'
@@ -69,6 +70,7 @@ export const SUITE: readonly Check[] = [
   hints,
   settings,
   clock,
+  nodes,
   membership,
   address,
   http,

@@ -72,3 +72,25 @@ t.test('the doctor finds problems between the nodes of a cluster', async (t) => 
   )
   t.equal(await stranger.stop(), 0)
 })
+
+t.test('the doctor reports a node without power once, until it is removed', async (t) => {
+  const { cluster, nodes, user } = await sharedCluster()
+  const [one, two, three] = nodes
+  const examine = () => doctorOn(one, '--only', 'cluster')
+
+  await two.die()
+  for (const lease of ['valid', 'expired']) {
+    const found = await examine()
+    t.equal(found.code, 1)
+    t.equal(found.failed.length, 1, `one finding while its lease is ${lease}`, { found })
+    t.match(found.of('nodes'), /^failed: node-2 does not respond, and was not shut down\./)
+    t.match(found.of('gossip'), 'ok: Gossip works between this node and node-3,')
+    await cluster.db.query(`update atelier.nodes set lease_until = now() where name = 'node-2'`)
+  }
+
+  await user.ask('DELETE', '/api/v1/nodes/node-2')
+  await three.stop()
+  const calm = await examine()
+  t.strictSame(calm.failed, [])
+  t.equal(calm.of('nodes'), 'ok: Other nodes online: none. Shut down: node-3.')
+})

@@ -50,6 +50,13 @@ t.test(
     const { body } = await user.ask<{ items: unknown[] }>('GET', '/api/v1/sessions')
     t.strictSame(body.items, [], 'no session is left behind')
 
+    await t.test('a public name that does not resolve gives one finding', async (t) => {
+      const others = ['--skip', 'ide-jupyter-notebook', 'ide-vscode', 'ide-rstudio']
+      const { failed } = await doctor(['--url', 'https://atelier.invalid', ...others], set)
+      t.equal(failed.length, 1, failed.join('\n'))
+      t.match(failed[0], /^public-url failed: .* Add the name to DNS/)
+    })
+
     await t.test(
       'the checks find mistakes in the configuration of a load balancer',
       needs('nginx', 'ss'),
@@ -73,8 +80,9 @@ async function balancerFaults(t: Test, atelier: TestAtelier, set: Keys): Promise
     /^failed: http.* does not forward WebSockets, so IDEs open and then lose/,
   )
   t.match(plain.of('websocket'), 'headers Upgrade and Connection')
+  t.equal(plain.of('ide-vscode'), 'skipped: Fix the check "websocket" first.')
   t.match(
-    plain.of('ide-vscode'),
+    (await through(['ide-vscode'], HOST)).of('ide-vscode'),
     /^failed: VS Code was ready .* but http\S+ does not forward WebSockets/,
   )
 

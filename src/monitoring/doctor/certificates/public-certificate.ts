@@ -30,7 +30,8 @@ export const publicCertificate: Check = {
     const name = hostname.replace(/^\[(.*)\]$/, '$1')
     const shown = await shownAt(name, Number(port || 443))
     if (typeof shown === 'string') {
-      return failed(`${host} does not show a certificate: ${shown}.`, 'See the check "public-url".')
+      const says = `${host} does not show a certificate: ${shown}.`
+      return { ...failed(says, 'See the check "public-url".'), dependsOn: ['public-url'] }
     }
     const what = `The certificate of ${host}`
     const renew = 'Renew it (for example with certbot renew), and reload the server that uses it.'

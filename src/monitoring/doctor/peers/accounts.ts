@@ -28,7 +28,7 @@ export const accounts: Check = {
         'Give accounts the same uid on all nodes, ideally with a shared name service (LDAP, SSSD).',
       )
     }
-    return ok(`${names.join(' and ')}: the same uid on all nodes.`)
+    return ok(`${names.join(' and ')}: the same uid on all ${asked.covered}.`)
   },
 }
 

@@ -15,7 +15,7 @@ export const address: Check = {
     if (asked.own !== undefined) return ok(`The other nodes reach this node at ${asked.own.url}.`)
     const host = hostname()
     const reported =
-      asked.others.length === 0
+      asked.others.length === asked.unreached.length
         ? []
         : await asked.askAll(`/addresses/${encodeURIComponent(host)}`, (answer) =>
             addressesBody.parse(answer),

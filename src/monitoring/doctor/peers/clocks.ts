@@ -9,15 +9,15 @@ export const clocks: Check = {
   name: 'peers-clock',
   area: 'cluster',
   looksAt: 'the clocks of the other nodes',
+  dependsOn: ['clock'],
   async run({ peers }) {
-    const reported = await (
-      await peers()
-    ).askAll('/facts', (answer) => ({
+    const asked = await peers()
+    const reported = await asked.askAll('/facts', (answer) => ({
       // Compared at the time of arrival; the network delay is only a few ms.
       ahead: factsBody.parse(answer).now - Date.now(),
     }))
     const wrong = reported.find(({ answer }) => Math.abs(answer?.ahead ?? 0) > MOST_MS)
-    if (wrong?.answer === undefined) return ok('The clocks of all nodes agree.')
+    if (wrong?.answer === undefined) return ok(`The clocks of all ${asked.covered} agree.`)
     const { ahead } = wrong.answer
     const seconds = Math.round(Math.abs(ahead) / 1000)
     return failed(

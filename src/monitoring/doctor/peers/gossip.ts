@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { failed, ok, skipped, type Check, type Finding } from '../check.ts'
-import type { AskedPeers } from './asked-peers.ts'
+import { listed, type AskedPeers } from './asked-peers.ts'
 
 const POLL_MS = 1000
 /** Members that cannot hear each other try again within two gossip rounds of 5 s. */
@@ -21,10 +21,11 @@ export const gossip: Check = {
   name: 'gossip',
   area: 'cluster',
   looksAt: 'gossip between nodes (UDP), in both directions',
+  dependsOn: ['cluster-key', 'clock'],
   async run({ peers, config, signal }) {
     const asked = await peers()
-    const { own, others } = asked
-    if (others.length === 0) return skipped('No other node is online.')
+    const { own } = asked
+    const others = asked.reached()
     if (own === undefined) return skipped('This node is offline.')
     const begin = performance.now()
     const patience = PATIENCE_MS + others.length * 500
@@ -45,7 +46,7 @@ export const gossip: Check = {
 }
 
 async function waysOf(asked: AskedPeers, own: string, since: number): Promise<readonly Ways[]> {
-  const all = [...asked.others, ...(asked.own === undefined ? [] : [asked.own])]
+  const all = [...asked.reached(), ...(asked.own === undefined ? [] : [asked.own])]
   const heard = await Promise.all(
     all.map(async (node) => ({
       to: node.name,
@@ -58,7 +59,7 @@ async function waysOf(asked: AskedPeers, own: string, since: number): Promise<re
   return heard.flatMap(({ to, by }) => {
     // The check of HTTP reports nodes that do not answer.
     if (by === undefined) return []
-    const senders = to === own ? asked.others.map(({ name }) => name) : [own]
+    const senders = to === own ? asked.reached().map(({ name }) => name) : [own]
     return senders.map((from) => {
       const ago = by[from]
       return { from, to, heard: typeof ago === 'number' && ago <= since }
@@ -71,8 +72,10 @@ function judgedWays(ways: readonly Ways[], own: string, port: string): Finding {
   const silent = ways.filter(({ heard }) => !heard)
   const [first] = silent
   if (ways.length === 0) return skipped('No node reports which gossip it receives.')
-  if (first === undefined)
-    return ok('Gossip works between this node and all others, in both directions.')
+  if (first === undefined) {
+    const others = new Set(ways.map(({ from, to }) => (from === own ? to : from)))
+    return ok(`Gossip works between this node and ${listed([...others])}, in both directions.`)
+  }
   const peer = first.from === own ? first.to : first.from
   const isBothWays = silent.some(({ from, to }) => from === first.to && to === first.from)
   return failed(

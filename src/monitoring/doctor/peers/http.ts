@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { reach, type Reach } from '../../../nodes/peers/peer-client.ts'
+import type { Reach } from '../../../nodes/peers/peer-client.ts'
 import { failed, ok, skipped, type Check } from '../check.ts'
 import { listed } from './asked-peers.ts'
 
@@ -10,14 +10,12 @@ export const http: Check = {
   name: 'peers-http',
   area: 'cluster',
   looksAt: 'HTTP between nodes, in both directions',
+  dependsOn: ['cluster-key', 'clock'],
   async run({ peers }) {
     const asked = await peers()
-    const { own, others, client } = asked
+    const { own, others, unreached } = asked
     if (others.length === 0) return skipped('No other node is online.')
-    const ways = await Promise.all(
-      others.map(async (peer) => ({ peer, way: await reach(client, peer.name, peer.url) })),
-    )
-    const lost = ways.find(({ way }) => !way.reached)
+    const [lost] = unreached
     if (lost !== undefined) {
       const { name, url } = lost.peer
       return failed(

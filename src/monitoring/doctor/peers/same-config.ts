@@ -10,8 +10,10 @@ export const sameConfig: Check = {
   name: 'peers-alike',
   area: 'cluster',
   looksAt: 'whether all nodes have the same version and configuration',
+  dependsOn: ['cluster-key'],
   async run({ peers, config, clusterKey, version }) {
-    const reported = await (await peers()).askAll('/facts', (answer) => factsBody.parse(answer))
+    const asked = await peers()
+    const reported = await asked.askAll('/facts', (answer) => factsBody.parse(answer))
     const own = fingerprints(config, (await clusterKey()).derive('configuration fingerprints'))
     for (const { peer, answer } of reported) {
       if (answer === undefined) continue
@@ -25,7 +27,7 @@ export const sameConfig: Check = {
     }
     const other = reported.find(({ answer }) => answer !== undefined && answer.version !== version)
     if (other === undefined)
-      return ok(`All nodes run version ${version} with the same configuration.`)
+      return ok(`All ${asked.covered} run version ${version} with the same configuration.`)
     return warning(
       `${other.peer.name} runs version ${other.answer?.version}, but this server has ${version}.`,
       'This is normal during an upgrade. Upgrade the remaining nodes soon.',

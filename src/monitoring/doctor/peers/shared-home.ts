@@ -17,6 +17,7 @@ export const sharedHome: Check = {
   name: 'shared-home',
   area: 'cluster',
   looksAt: 'whether all nodes share the home directory, with locks and renames',
+  dependsOn: ['user', 'home', 'home-marker', 'peers-accounts', 'cluster-key'],
   async run(context) {
     requireLocalHomes(context.config)
     const asked = await context.peers()
@@ -27,7 +28,7 @@ export const sharedHome: Check = {
       const path = `/homes/${encodeURIComponent(account.name)}/${args[1]}`
       const reported = await asked.askAll(path, (answer) => homeBody.parse(answer).seen)
       const renamed = await runScript(account, LOOK, args, context.account)
-      return judgedViews(account.home, reported, renamed.split(/\s+/))
+      return judgedViews(account.home, reported, renamed.split(/\s+/), asked.covered)
     } finally {
       await runScript(account, REMOVE, args, context.account)
     }
@@ -39,6 +40,7 @@ function judgedViews(
   home: string,
   reported: readonly PeerAnswer<string>[],
   renamed: readonly string[],
+  covered: string,
 ): Finding {
   const those = (isMeant: (each: PeerAnswer<string>) => boolean) =>
     reported.filter(isMeant).map(({ peer }) => peer.name)
@@ -72,5 +74,5 @@ function judgedViews(
       'Check that the home directories are mounted there, and run atelier doctor on that server.',
     )
   }
-  return ok(`All nodes share ${home}, with working locks and renames.`)
+  return ok(`All ${covered} share ${home}, with working locks and renames.`)
 }

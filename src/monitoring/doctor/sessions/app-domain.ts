@@ -12,6 +12,7 @@ export const appDomain: Check = {
   area: 'sessions',
   looksAt: 'whether the names below routing.app_domain lead to Atelier',
   isFor: ({ routing }) => routing.app_domain !== undefined,
+  dependsOn: ['public-url'],
   async run(context) {
     const { publicUrl, config } = context
     const { app_domain: domain = '' } = config.routing

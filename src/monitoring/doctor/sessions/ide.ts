@@ -1,12 +1,18 @@
 import type { IdeName } from '../../../sessions/session.ts'
 import { ownCommand } from '../../../system/own-command.ts'
-import { failed, ok, warning, type Check } from '../check.ts'
+import { failed, ok, warning, type Check, type Finding } from '../check.ts'
 import type { DoctorContext } from '../doctor-context.ts'
 import { CheckSkipped } from '../check-skipped.ts'
 import { isOpen } from './browser.ts'
 import { socketPath } from './ide-socket.ts'
 import { leftOutChanges } from './jupyter-changes.ts'
-import { isElsewhere, withSession, type ProbeSession } from './probe-session.ts'
+import {
+  isElsewhere,
+  OPENING_NEEDS,
+  START_NEEDS,
+  withSession,
+  type ProbeSession,
+} from './probe-session.ts'
 
 const UPGRADE =
   'Configure the load balancer to forward WebSockets: HTTP/1.1 and the headers Upgrade and Connection. There are examples in nginx/.'
@@ -17,16 +23,19 @@ export function startsIde(ide: IdeName, title: string): Check {
     name: `ide-${ide}`,
     area: 'sessions',
     looksAt: `whether ${title} starts and works`,
+    dependsOn: START_NEEDS,
     async run(context) {
-      try {
-        return await withSession(context, ide, (session) => open(context, ide, title, session))
-      } catch (error) {
+      const broken = (error: unknown): Finding => {
         if (error instanceof CheckSkipped || !(error instanceof Error)) throw error
         return failed(
           `${title} does not work: ${error.message}`,
           `Start it yourself with "${ownCommand(`session start ${ide}${onNode(context)} --wait`)}", and check its log on the sessions page.`,
         )
       }
+      return withSession(context, ide, async (session): Promise<Finding> => {
+        const finding = await open(context, ide, title, session).catch(broken)
+        return { ...finding, dependsOn: OPENING_NEEDS }
+      }).catch(broken)
     },
   }
 }

@@ -7,14 +7,16 @@ export const launcher: Check = {
   name: 'launcher',
   area: 'sessions',
   looksAt: 'the Launcher and its plugins',
-  async run({ config, launcher: client, life }) {
+  async run({ config, launcher: client, life, bringsAll }) {
     const status = await client.status().catch(() => undefined)
     if (status === undefined) {
-      if ((await life()) === 'new') return skipped('Atelier has never run here.')
-      return failed(
+      const state = await life()
+      if (state === 'new') return skipped('Atelier has never run here.')
+      const finding = failed(
         `The Launcher does not answer at ${dataPaths(config).launcherSocket}.`,
         `Start it with "systemctl start atelier-launcher" (or "${ownCommand('start')}"). To see its log, run: journalctl -u atelier-launcher -n 50`,
       )
+      return { ...finding, dependsOn: bringsAll && state === 'stopped' ? ['node-answers'] : [] }
     }
     const sick = status.clusters.filter(({ state }) => state !== 'Available')
     const names = status.clusters.map(({ name }) => name).join(', ')

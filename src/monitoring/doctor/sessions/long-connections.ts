@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { failed, ok, skipped, type Check } from '../check.ts'
 import { type Browser, isOpen } from './browser.ts'
 import { socketPath } from './ide-socket.ts'
-import { withSession } from './probe-session.ts'
+import { OPENING_NEEDS, START_NEEDS, withSession } from './probe-session.ts'
 
 /** Jupyter sends a heartbeat every 30 s, so a proxy with a shorter timeout disconnects users. */
 const HELD_MS = 35_000
@@ -16,6 +16,7 @@ export const longConnections: Check = {
   name: 'long-connections',
   area: 'sessions',
   looksAt: 'whether an idle WebSocket stays open',
+  dependsOn: [...START_NEEDS, ...OPENING_NEEDS, 'ide-jupyterlab', 'ide-jupyter-notebook'],
   async run(context) {
     const { publicUrl, signal } = context
     if (publicUrl === undefined) return skipped('The public address is unknown.')
@@ -35,10 +36,11 @@ export const longConnections: Check = {
       const seconds = Math.round((performance.now() - begin) / 1000)
       socket.destroy()
       if (!isCut) return ok(`An idle WebSocket is still open after ${seconds} s.`)
-      return failed(
+      const finding = failed(
         `${publicUrl} closes an idle WebSocket after ${seconds} s.`,
         'Increase the timeout of the load balancer to one hour (nginx: proxy_read_timeout 1h; HAProxy: timeout tunnel 1h).',
       )
+      return { ...finding, dependsOn: [] }
     })
   },
 }

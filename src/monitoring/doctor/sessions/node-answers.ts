@@ -11,14 +11,17 @@ export const nodeAnswers: Check = {
   name: 'node-answers',
   area: 'sessions',
   looksAt: 'whether the node of this server answers',
+  dependsOn: ['database', 'launcher'],
   async run({ address, life }) {
     const state = await life()
     if (state === 'new') return skipped('Atelier has never run here.')
     if (state === 'stopped') {
-      return failed(
+      const finding = failed(
         `The node does not answer at ${address}.`,
         `Start it with "systemctl start atelier" (or "${ownCommand('start')}"). To see why it stopped, run: journalctl -u atelier -n 50`,
       )
+      // A node keeps running without its database and its Launcher.
+      return { ...finding, dependsOn: [] }
     }
     const signal = AbortSignal.timeout(ANSWER_MS)
     const answer = await fetch(new URL('/ready', address), { signal }).catch(() => undefined)

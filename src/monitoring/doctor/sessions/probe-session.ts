@@ -14,6 +14,20 @@ const STOP_MS = 30_000
 const NOT_FOR_THEM = ['LIMIT_REACHED', 'IDE_NOT_ALLOWED', 'IDE_INSTALLING']
 const ENDED = ['Stopped', 'Failed', 'Lost']
 
+/** The checks whose failure explains why a session does not start. */
+export const START_NEEDS = [
+  'database',
+  'disk',
+  'user',
+  'home-marker',
+  'home',
+  'node-answers',
+  'launcher',
+]
+
+/** The checks whose failure explains why a running session does not open. */
+export const OPENING_NEEDS = ['public-url', 'websocket']
+
 const sessionBody = z.object({
   id: z.string(),
   url: z.string(),

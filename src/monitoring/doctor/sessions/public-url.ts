@@ -6,10 +6,11 @@ import { Browser } from './browser.ts'
 
 const TOKEN_MS = 60_000
 
+const CERTIFICATE = /CERT|SELF_SIGNED|ALTNAME|ISSUER|SIGNATURE/
 const MENDS: readonly (readonly [codes: RegExp, mend: string])[] = [
   [/^ENOTFOUND|^EAI_/, 'Add the name to DNS, or correct routing.public_url.'],
   [/^ECONNREFUSED/, 'Start the load balancer, and make it listen at this address.'],
-  [/CERT|SELF_SIGNED|ALTNAME|ISSUER|SIGNATURE/, 'See the check "certificate-public".'],
+  [CERTIFICATE, 'See the check "certificate-public".'],
 ]
 
 /** Connects to Atelier like a browser, and signs in. */
@@ -17,6 +18,7 @@ export const publicUrl: Check = {
   name: 'public-url',
   area: 'sessions',
   looksAt: 'whether Atelier works at its public address',
+  dependsOn: ['database'],
   async run(context) {
     const { publicUrl: url } = context
     if (url === undefined) {
@@ -26,12 +28,14 @@ export const publicUrl: Check = {
     const browser = new Browser({ address: url })
     const health = await browser.ask('GET', '/health').catch((error: unknown) => error)
     if (health instanceof Error) {
-      const mend = MENDS.find(([codes]) => codes.test(systemCode(health) ?? ''))?.[1]
-      return failed(
+      const code = systemCode(health) ?? ''
+      const mend = MENDS.find(([codes]) => codes.test(code))?.[1]
+      const finding = failed(
         `This server cannot reach ${url}: ${health.message}`,
         mend ??
           'Check the network between this server and that address, and the log of the load balancer.',
       )
+      return { ...finding, dependsOn: CERTIFICATE.test(code) ? ['certificate-public'] : [] }
     }
     const { status, body } = health as Awaited<ReturnType<Browser['ask']>>
     if (status === 200 && body.includes('"ok"')) return signsIn(context, browser)

@@ -6,6 +6,7 @@ export const websocket: Check = {
   name: 'websocket',
   area: 'sessions',
   looksAt: 'whether the public address forwards WebSockets',
+  dependsOn: ['public-url'],
   async run({ publicUrl, life }) {
     if (publicUrl === undefined) return skipped('The public address is unknown.')
     if ((await life()) !== 'runs') return skipped('No node is running here.')

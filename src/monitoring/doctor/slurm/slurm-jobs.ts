@@ -73,26 +73,30 @@ export const slurmPorts = slurmCheck(
 )
 
 /** Reads how that job reached the nodes of Atelier. */
-export const slurmReturn = slurmCheck(
-  'slurm-return',
-  'connections from a compute node to the nodes of Atelier',
-  ({ job, ways }) => {
-    if (ways === undefined) return NOT_RUN
-    if (ways.length === 0) {
-      return warning(
-        'Compute nodes know no address of Atelier, so the command atelier does not work in sessions there.',
-        'Set routing.public_url.',
+export const slurmReturn: Check = {
+  dependsOn: ['public-url'],
+  ...slurmCheck(
+    'slurm-return',
+    'connections from a compute node to the nodes of Atelier',
+    ({ job, ways }) => {
+      if (ways === undefined) return NOT_RUN
+      if (ways.length === 0) {
+        return warning(
+          'Compute nodes know no address of Atelier, so the command atelier does not work in sessions there.',
+          'Set routing.public_url.',
+        )
+      }
+      const broken = ways.filter(({ error }) => error !== null)
+      if (broken.length === 0)
+        return ok(`${job.host} reaches ${listed(ways.map(({ url }) => url))}.`)
+      const reasons = broken.map(({ url, error }) => `${url} (${error})`)
+      return failed(
+        `${job.host} cannot connect to ${listed(reasons)}.`,
+        'Allow these connections from all compute nodes, and use names or addresses that they know: routing.public_url and node.url.',
       )
-    }
-    const broken = ways.filter(({ error }) => error !== null)
-    if (broken.length === 0) return ok(`${job.host} reaches ${listed(ways.map(({ url }) => url))}.`)
-    const reasons = broken.map(({ url, error }) => `${url} (${error})`)
-    return failed(
-      `${job.host} cannot connect to ${listed(reasons)}.`,
-      'Allow these connections from all compute nodes, and use names or addresses that they know: routing.public_url and node.url.',
-    )
-  },
-)
+    },
+  ),
+}
 
 function probe(context: DoctorContext, cluster: string): Promise<SlurmProbe> {
   const known = probes.get(context) ?? new Map<string, Promise<SlurmProbe>>()

@@ -57,6 +57,7 @@ export const home: Check = {
   name: 'home',
   area: 'users',
   looksAt: 'the owner, locks and speed of the home directory',
+  dependsOn: ['home-marker'],
   async run(context) {
     requireLocalHomes(context.config)
     const account = await accountLookedAt(context)
