@@ -5,8 +5,9 @@ import { IDE_NAMES } from '../../config/ide-names.ts'
 import { IDE_TITLES } from '../ides/ide-titles.ts'
 import styles from '../list/list-tools.module.css'
 import { SearchField } from '../list/search-field.tsx'
+import { sortWord } from '../list/sort.ts'
 import { STATE_FILTERS, type SessionFilter } from './session-filter.ts'
-import { parseSort, sortWord } from './session-sort.ts'
+import { parseSort } from './session-sort.ts'
 
 const STATES = [
   { value: '', label: 'Any state' },

@@ -2,7 +2,8 @@ import { type IdeName, isFinal, SESSION_STATES, type SessionState } from '../../
 import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { IDE_TITLES } from '../ides/ide-titles.ts'
-import { NEWEST_FIRST, parseSort, type SessionSort, sortWord } from './session-sort.ts'
+import { sortWord } from '../list/sort.ts'
+import { NEWEST_FIRST, parseSort, type SessionSort } from './session-sort.ts'
 
 /** The values of the state filter: all that have not ended, all that have, or one state. */
 export const STATE_FILTERS = ['running', 'ended', ...SESSION_STATES] as const

@@ -2,6 +2,7 @@ import { isFinal, SESSION_STATES } from '../../sessions/session.ts'
 import { newestFirst } from '../api/session-list.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { IDE_TITLES } from '../ides/ide-titles.ts'
+import { readSort, sortedBy, sortWord, type Sort } from '../list/sort.ts'
 
 /** The keys to sort sessions by. */
 export const SORT_KEYS = ['name', 'state', 'started', 'used', 'cpu', 'memory'] as const
@@ -10,29 +11,14 @@ export const SORT_KEYS = ['name', 'state', 'started', 'used', 'cpu', 'memory'] a
 export type SortKey = (typeof SORT_KEYS)[number]
 
 /** An order of sessions. */
-export interface SessionSort {
-  readonly by: SortKey
-  readonly descending: boolean
-}
+export type SessionSort = Sort<SortKey>
 
 /** The default order. */
 export const NEWEST_FIRST: SessionSort = { by: 'started', descending: true }
 
-/** Returns the first order of a column: names and states ascending, numbers and times descending. */
-export function firstSort(by: SortKey): SessionSort {
-  return { by, descending: by !== 'name' && by !== 'state' }
-}
-
-/** Writes an order as a word: `name`, or `-cpu` for descending. */
-export function sortWord({ by, descending }: SessionSort): string {
-  return `${descending ? '-' : ''}${by}`
-}
-
 /** Parses a word into an order; returns the default order for unknown words. */
 export function parseSort(word: string | null): SessionSort {
-  const descending = word?.startsWith('-') ?? false
-  const by = SORT_KEYS.find((key) => key === (descending ? word?.slice(1) : word))
-  return by === undefined ? NEWEST_FIRST : { by, descending }
+  return readSort(word, SORT_KEYS) ?? NEWEST_FIRST
 }
 
 /** Sorts sessions; unknown values come last in both directions, and equal ones are sorted newest first. */
@@ -40,14 +26,7 @@ export function sorted(
   sessions: readonly SessionView[],
   { by, descending }: SessionSort,
 ): readonly SessionView[] {
-  const sign = descending ? -1 : 1
-  return newestFirst(sessions)
-    .map((session) => ({ session, value: valueOf(session, by) }))
-    .toSorted(({ value: a }, { value: b }) => {
-      if (a === null || b === null) return Number(a === null) - Number(b === null)
-      return sign * compared(a, b)
-    })
-    .map(({ session }) => session)
+  return sortedBy(newestFirst(sessions), (session) => valueOf(session, by), descending)
 }
 
 /** Sorts sessions; in the default order, ended sessions come last. */
@@ -85,11 +64,3 @@ function valueOf(session: SessionView, by: SortKey): string | number | null {
       return session.memoryBytes
   }
 }
-
-function compared(a: string | number, b: string | number): number {
-  if (typeof a === 'number' && typeof b === 'number') return a - b
-  return NAMES.compare(String(a), String(b))
-}
-
-// Sorts `run 9` before `run 10` and ignores case.
-const NAMES = new Intl.Collator(undefined, { numeric: true, sensitivity: 'base' })

@@ -1,6 +1,7 @@
 import { useMemo, useState } from 'react'
 import type { SessionView } from '../api/session-view.ts'
-import { heldOrder, ordered, sortWord, type SessionSort } from './session-sort.ts'
+import { sortWord } from '../list/sort.ts'
+import { heldOrder, ordered, type SessionSort } from './session-sort.ts'
 
 /** Props of an element that freeze the order while the pointer is over it. */
 export interface HoldProps {

@@ -2,14 +2,13 @@ import { deepStrictEqual, equal } from 'node:assert/strict'
 import { fc } from '../../fixtures/properties.ts'
 import t from 'tap'
 import {
-  firstSort,
   heldOrder,
   NEWEST_FIRST,
   parseSort,
   SORT_KEYS,
   sorted,
-  sortWord,
 } from '../../../src/web/home/session-sort.ts'
+import { firstSort, sortWord } from '../../../src/web/list/sort.ts'
 import { manySessions, sessionView } from '../../browser/scenes.ts'
 
 const at = (hour: number) => `2026-01-01T0${hour}:00:00Z`

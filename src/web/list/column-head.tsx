@@ -1,19 +1,19 @@
 import { IconArrowDown, IconArrowUp, IconArrowsSort } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
-import { firstSort, type SessionSort, type SortKey } from './session-sort.ts'
-import styles from '../list/rows.module.css'
+import styles from './rows.module.css'
+import { firstSort, type Sort } from './sort.ts'
 
 /** The header of a column. If the table can be sorted, a button that sorts by this column or reverses the order. */
-export function ColumnHead({
+export function ColumnHead<K extends string>({
   title,
   by,
   sort,
   onSort,
 }: {
   title: string
-  by: SortKey
-  sort: SessionSort | undefined
-  onSort: ((sort: SessionSort) => void) | undefined
+  by: K
+  sort: Sort<K> | undefined
+  onSort: ((sort: Sort<K>) => void) | undefined
 }): ReactNode {
   if (sort === undefined || onSort === undefined) {
     return (

@@ -1,0 +1,43 @@
+import { Button, Group, Text } from '@mantine/core'
+import { useState, type ReactNode } from 'react'
+
+/** How many rows the button adds. */
+const MORE = 100
+
+/** Shows the `first` items of a long list, and a button for more. The button stays, so that it keeps the focus. */
+export function FirstRows<T>({
+  items,
+  first,
+  noun,
+  children,
+}: {
+  items: readonly T[]
+  first: number
+  /** What the items are, in the plural. */
+  noun: string
+  children: (shown: readonly T[]) => ReactNode
+}): ReactNode {
+  const [most, setMost] = useState(first)
+  const shown = items.slice(0, most)
+  const isAll = shown.length === items.length
+  return (
+    <>
+      {children(shown)}
+      {items.length > first && (
+        <Group mt="sm" gap="sm">
+          <Button
+            variant="default"
+            size="compact-md"
+            fz="sm"
+            onClick={() => setMost(isAll ? first : most + MORE)}
+          >
+            {isAll ? 'Show fewer' : 'Show more'}
+          </Button>
+          <Text c="dimmed" size="sm" role="status">
+            {shown.length} of {items.length} {noun}
+          </Text>
+        </Group>
+      )}
+    </>
+  )
+}

@@ -1,0 +1,35 @@
+import { NativeSelect } from '@mantine/core'
+import type { ReactNode } from 'react'
+import styles from './list-tools.module.css'
+import { readSort, sortWord, type Sort } from './sort.ts'
+
+/** Chooses the order of a table on a narrow screen, where it has no column headers. */
+export function SortSelect<K extends string>({
+  label,
+  columns,
+  sort,
+  onSort,
+}: {
+  /** The visible label, if the fields beside it have one. */
+  label?: string
+  columns: readonly { readonly by: K; readonly title: string }[]
+  sort: Sort<K>
+  onSort: (sort: Sort<K>) => void
+}): ReactNode {
+  const keys = columns.map(({ by }) => by)
+  return (
+    <NativeSelect
+      className={styles['sort']}
+      label={label}
+      aria-label="Order"
+      data={columns.flatMap(({ by, title }) =>
+        [false, true].map((descending) => ({
+          value: sortWord({ by, descending }),
+          label: `${title}, ${descending ? 'descending' : 'ascending'}`,
+        })),
+      )}
+      value={sortWord(sort)}
+      onChange={({ currentTarget: { value } }) => onSort(readSort(value, keys) ?? sort)}
+    />
+  )
+}
