@@ -16,7 +16,11 @@ const TAGS = [
   ['Files', 'The files of your account.', 'files'],
   ['Account', 'Signing in, and the API tokens.', 'sign-in sign-out me tokens'],
   ['Activity', 'Events, history, notices and the audit log.', 'events history notices audit'],
-  ['Administration', 'Users, nodes, Launcher and dashboard.', 'users nodes launcher dashboard'],
+  [
+    'Administration',
+    'Users, nodes, Launcher, dashboard and usage.',
+    'users nodes launcher dashboard usage',
+  ],
   ['Document', 'This document.', 'openapi.json'],
 ] as const
 

@@ -22,6 +22,7 @@ import { eventRoutes } from './events.ts'
 import { FailureLimit, RateLimit } from './rate-limit.ts'
 import { healthRoutes } from './health.ts'
 import { historyRoutes } from './admin/history.ts'
+import { usageRoutes } from './admin/usage.ts'
 import { ideRoutes } from './sessions/ides.ts'
 import { fileRoutes } from './files/files.ts'
 import { transferRoutes } from './files/transfers.ts'
@@ -162,6 +163,7 @@ export function apiOf(parts: ControlParts): Api {
   nodeEventRoutes(api, cluster)
   dashboardRoutes(api, { ...admin, nodes: cluster.nodes })
   historyRoutes(api, admin)
+  usageRoutes(api, admin)
   noticeRoutes(api, admin)
   auditRoutes(api, admin)
   userRoutes(api, parts.users)

@@ -11,6 +11,7 @@ import type { DocumentParts } from './document.ts'
 import type { EventParts } from './events.ts'
 import type { HealthParts } from './health.ts'
 import type { HistoryParts } from './admin/history.ts'
+import type { UsageParts } from './admin/usage.ts'
 import type { IdeParts } from './sessions/ides.ts'
 import type { FileParts } from './files/files.ts'
 import type { JobChoiceParts } from './jobs/job-choices.ts'
@@ -107,5 +108,9 @@ export interface ControlParts {
     Pick<AssetParts, 'peerAssets'> &
     PageParts & { readonly log: Log }
   readonly users: UserChangeParts
-  readonly admin: Omit<DashboardParts, 'nodes'> & HistoryParts & NoticeParts & AuditParts
+  readonly admin: Omit<DashboardParts, 'nodes'> &
+    HistoryParts &
+    UsageParts &
+    NoticeParts &
+    AuditParts
 }

@@ -21,6 +21,7 @@ import { sessionCommand } from './commands/session-command.ts'
 import { signInCommand } from './commands/sign-in-command.ts'
 import { startCommand } from './commands/start-command.ts'
 import { tokenCommand } from './commands/token-command.ts'
+import { usageCommand } from './commands/usage-command.ts'
 import { userCommand } from './commands/user-command.ts'
 import { versionsCommand } from './commands/versions-command.ts'
 
@@ -70,6 +71,7 @@ export function atelierProgram(context: CliContext): Command {
     clusterCommand(context),
     nodeCommand(context),
     userCommand(context),
+    usageCommand(context),
     noticeCommand(context),
     auditCommand(context),
     metricsCommand(context),

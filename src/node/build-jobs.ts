@@ -10,6 +10,7 @@ import { PostgresHistoryStore } from '../database/stores/history-store.ts'
 import { PostgresJobStore } from '../database/stores/job-store.ts'
 import { PostgresRunningWorkStore } from '../database/stores/running-work-store.ts'
 import { PostgresSampleStore } from '../database/stores/sample-store.ts'
+import { PostgresUsageStore } from '../database/stores/usage-store.ts'
 import { PostgresScheduleStore } from '../database/stores/schedule-store.ts'
 import { PostgresWebhookSecrets } from '../database/stores/webhook-secrets.ts'
 import { AtelierError } from '../errors.ts'
@@ -180,6 +181,7 @@ export function buildHistory(database: Database) {
   return {
     history: new PostgresHistoryStore({ database }),
     unfinished: new PostgresRunningWorkStore({ database }),
+    pastUse: new PostgresUsageStore({ database }),
     samples: new PostgresSampleStore({ database }),
   }
 }

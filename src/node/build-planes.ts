@@ -196,8 +196,14 @@ export function buildControlPlane(
         homeOf: async (user) => (await findAccount(user))?.home,
         offersOf: async (user, cluster) => (await launcher.as(user).clusterInfo(cluster))['offers'],
       },
+      pastUse: parts.history.pastUse,
     },
-    admin: { ...parts.history, notices: parts.notices, auditStore: parts.auditServices.store },
+    admin: {
+      ...parts.history,
+      externalClusters: parts.sessionServices.externalClusters,
+      notices: parts.notices,
+      auditStore: parts.auditServices.store,
+    },
   })
 }
 

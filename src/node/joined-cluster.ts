@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events'
-import { hostname } from 'node:os'
+import { availableParallelism, hostname, totalmem } from 'node:os'
 import { nanoid } from 'nanoid'
 import {
   gossipKey,
@@ -121,6 +121,7 @@ export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
       installation,
       gossipAddress: place === undefined ? null : '',
       lease: config.cluster.lease_seconds * 1000,
+      capacity: { processors: availableParallelism(), memoryBytes: totalmem() },
     },
   })
   const meta: MemberMeta = { version, sessions: 0, load: 0, draining: false, servesIdeFiles: true }

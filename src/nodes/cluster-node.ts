@@ -4,6 +4,12 @@
  */
 export const PROTOCOL = 1
 
+/**
+ * Above this difference in ms, a running node warns about its clock, because it could soon not
+ * start again.
+ */
+export const NOTABLE_CLOCK_DIFFERENCE_MS = 5000
+
 /** A row of the nodes table. Its times are from the database's clock. */
 export interface NodeRow {
   /** Unique in the cluster, and stable across restarts. */
@@ -97,6 +103,8 @@ export type NewNode = Pick<
 > & {
   /** Duration of its lease without renewal, in ms. */
   readonly lease: number
+  /** What its server has. */
+  readonly capacity?: { readonly processors: number; readonly memoryBytes: number }
 }
 
 /** The data that a node sends with each lease renewal. Its addresses may have changed. */

@@ -11,12 +11,6 @@ const READY_MS = 2000
  */
 export const MAX_CLOCK_DIFFERENCE_MS = 30_000
 
-/**
- * Above this difference in ms, a running node warns about its clock, because it could soon not
- * start again.
- */
-export const NOTABLE_CLOCK_DIFFERENCE_MS = 5000
-
 /** The facts about a starting node that are compared with the cluster. */
 export interface OwnFacts {
   readonly name: string

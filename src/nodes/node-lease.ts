@@ -6,15 +6,13 @@ import type { Task } from '../system/task.ts'
 import type { SessionCache } from '../sessions/session-cache.ts'
 import type { SessionStore } from '../sessions/session-store.ts'
 import { isFinal } from '../sessions/session.ts'
+import { type AskedClock, clockAhead, clockSentence, JoinError, nameTaken } from './node-checks.ts'
 import {
-  type AskedClock,
-  clockAhead,
-  clockSentence,
-  JoinError,
-  nameTaken,
+  type NewNode,
+  type NodeRow,
+  type NodeStore,
   NOTABLE_CLOCK_DIFFERENCE_MS,
-} from './node-checks.ts'
-import type { NewNode, NodeRow, NodeStore } from './cluster-node.ts'
+} from './cluster-node.ts'
 import type { KnownNodes } from './known-nodes.ts'
 
 /** The SQLSTATEs for a missing schema, table and column. */

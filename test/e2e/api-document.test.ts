@@ -149,6 +149,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await call('listAudit', { query: '?action=session&limit=2' })
     for (const format of ['jsonl', 'csv']) await call('exportAudit', { query: `?format=${format}` })
     await call('getUse')
+    for (const query of ['?by=group', '?format=csv']) await call('getUsage', { query })
     await call('listProjects')
     await withBuiltInDatabase(atelier.directory, (client) => client.query(A_USER_WHO_LEFT))
     const leaver = { name: 'leaver' }

@@ -26,7 +26,23 @@ export const dashboardAnswer = z
     users: z
       .array(z.object({ user: z.string(), ...totals }))
       .describe('At most 500 users, highest processor use first.'),
+    memoryHolders: z
+      .array(z.object({ user: z.string(), ...totals }))
+      .describe('The five users with the most memory, highest first.'),
     nodes: z.array(nodeAnswer),
+    capacity: z
+      .array(
+        z.object({
+          node: z.string(),
+          processors: z.int(),
+          memoryBytes: z.number(),
+          usedCpuPercent: z.number(),
+          usedMemoryBytes: z.number(),
+        }),
+      )
+      .describe(
+        'What the server of each online node has, and what sessions and jobs use there. Empty if the default Launcher cluster is external, and no work runs on the nodes.',
+      ),
   })
   .meta({ id: 'Dashboard', description: 'Current sessions, jobs and nodes of the cluster.' })
 

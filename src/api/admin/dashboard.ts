@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { SAMPLE_SECONDS, type SampleStore } from '../../database/history/cluster-sample.ts'
 import type { RunningWorkStore } from '../../database/history/running-work.ts'
+import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import type { Nodes } from '../../nodes/nodes.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
@@ -17,12 +18,14 @@ import { queryInteger } from '../request-fields.ts'
 
 /** Dependencies of the dashboard. */
 export interface DashboardParts {
-  readonly unfinished: Pick<RunningWorkStore, 'list' | 'users' | 'totals'>
+  readonly unfinished: Pick<RunningWorkStore, 'list' | 'users' | 'totals' | 'capacity'>
+  readonly externalClusters: Pick<ExternalClusters, 'names' | 'standard'>
   readonly samples: Pick<SampleStore, 'between'>
   readonly nodes: Pick<Nodes, 'listNodes'>
 }
 
 const MOST_USERS = 500
+const MEMORY_HOLDERS = 5
 const MOST_POINTS = 1500
 const moment = z.iso.datetime({ offset: true }).transform((text) => new Date(text))
 
@@ -70,20 +73,28 @@ const getSeries = {
 } as const
 
 /** Routes for current and past cluster usage, for administrators. */
-export function dashboardRoutes(api: Api, { unfinished, samples, nodes }: DashboardParts): void {
+export function dashboardRoutes(api: Api, parts: DashboardParts): void {
+  const { unfinished, samples, nodes, externalClusters } = parts
+
   api.add('admin', getDashboard, async () => {
-    const [totals, users, known] = await Promise.all([
+    const [totals, users, holders, known, capacity] = await Promise.all([
       unfinished.totals(),
       unfinished.users(MOST_USERS),
+      unfinished.users(MEMORY_HOLDERS, 'memoryBytes'),
       nodes.listNodes(),
+      unfinished.capacity(externalClusters.names),
     ])
+    const runsWork =
+      externalClusters.standard === null || capacity.some((node) => node.usedMemoryBytes > 0)
     return {
       status: 200,
       body: {
         at: new Date().toISOString(),
         totals: totalsJson(totals),
         users: users.map(totalsJson),
+        memoryHolders: holders.map(totalsJson),
         nodes: known.map(nodeJson),
+        capacity: runsWork ? [...capacity] : [],
       },
     }
   })

@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { NOTABLE_CLOCK_DIFFERENCE_MS } from '../../nodes/node-checks.ts'
+import { NOTABLE_CLOCK_DIFFERENCE_MS } from '../../nodes/cluster-node.ts'
 import { formatTime } from '../../system/format-time.ts'
 import { formatAgo } from '../times.ts'
 import { ClusterNodes, type ClusterNode } from '../client/cluster-nodes.ts'

@@ -10,8 +10,8 @@ export interface HistoryStore {
   /** Returns the user's resource use since then, including active runs. */
   use(user: string, since: Date): Promise<UserUse>
   /**
-   * Deletes sessions that ended more than `days` days ago, and measurements of runs that ended more
-   * than a day ago. Returns the number of deleted sessions.
+   * Deletes the sessions and measurements of runs that ended more than `days` days ago.
+   * Returns the number of deleted sessions.
    */
   prune(days: number): Promise<number>
 }

@@ -34,6 +34,15 @@ export interface RunningUser extends RunningTotals {
   readonly user: string
 }
 
+/** What the server of a node has, and what the sessions and jobs on that server use. */
+export interface NodeCapacity {
+  readonly node: string
+  readonly processors: number
+  readonly memoryBytes: number
+  readonly usedCpuPercent: number
+  readonly usedMemoryBytes: number
+}
+
 /**
  * Stores the current work of the whole cluster. Every method throws DATABASE_UNAVAILABLE if the
  * database does not respond.
@@ -49,7 +58,9 @@ export interface RunningWorkStore {
     readonly user?: string | undefined
     readonly limit: number
   }): Promise<readonly RunningWork[]>
-  /** Returns users with current work, highest processor use first. */
-  users(limit: number): Promise<readonly RunningUser[]>
+  /** Returns users with current work, highest processor use or highest `first` first. */
+  users(limit: number, first?: 'cpuPercent' | 'memoryBytes'): Promise<readonly RunningUser[]>
+  /** Returns the online nodes, by name. Work in the `external` Launcher clusters does not count. */
+  capacity(external: readonly string[]): Promise<readonly NodeCapacity[]>
   totals(): Promise<RunningTotals & { readonly users: number }>
 }

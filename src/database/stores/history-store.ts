@@ -105,7 +105,10 @@ export class PostgresHistoryStore implements HistoryStore {
       `delete from atelier.session_history where ended_at < now() - make_interval(days => $1) returning id`,
       [days],
     )
-    await this.#database.query(`delete from atelier.usage where at < now() - interval '1 day'`)
+    await this.#database.query(
+      'delete from atelier.usage where at < now() - make_interval(days => $1)',
+      [days],
+    )
     return gone.length
   }
 }

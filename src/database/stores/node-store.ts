@@ -100,22 +100,37 @@ export class PostgresNodeStore implements NodeStore {
     return rows.map(toNode)
   }
 
-  async register({ name, installation, bootId, url, gossipAddress, version, lease }: NewNode) {
+  async register({
+    name,
+    installation,
+    bootId,
+    url,
+    gossipAddress,
+    version,
+    lease,
+    capacity,
+  }: NewNode) {
     const values = [name, installation, bootId, url, gossipAddress, version]
     return this.#change(
       `insert into atelier.nodes
-         (name, installation, boot_id, url, gossip_address, version, lease_until)
-       values ($1, $2, $3, $4, $5, $6, ${LEASE('$7')})
+         (name, installation, boot_id, url, gossip_address, version, lease_until, processors, memory_bytes)
+       values ($1, $2, $3, $4, $5, $6, ${LEASE('$7')}, $8, $9)
        on conflict (name) do update set
          installation = excluded.installation, boot_id = excluded.boot_id, url = excluded.url,
          gossip_address = excluded.gossip_address, version = excluded.version,
+         processors = excluded.processors, memory_bytes = excluded.memory_bytes,
          epoch = nodes.epoch + 1, started_at = now(), renewed_at = now(),
          lease_until = excluded.lease_until, left_at = null, lost_at = null,
          database_ms = null, listening = null, clock_ahead_ms = null
        where nodes.lease_until <= now() or nodes.left_at is not null
          or nodes.installation = excluded.installation
        returning ${NODE_COLUMNS}`,
-      [...values.map((value) => (value === null ? null : storableText(value))), lease],
+      [
+        ...values.map((value) => (value === null ? null : storableText(value))),
+        lease,
+        capacity?.processors ?? null,
+        capacity?.memoryBytes ?? null,
+      ],
     )
   }
 

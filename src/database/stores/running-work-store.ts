@@ -1,4 +1,5 @@
 import type {
+  NodeCapacity,
   RunningWorkStore,
   RunningTotals,
   RunningUser,
@@ -22,7 +23,10 @@ export class PostgresRunningWorkStore implements RunningWorkStore {
     this.#database = database
   }
 
-  /** Writes in the order of the keys, so that two nodes cannot deadlock. */
+  /**
+   * Writes in the order of the keys, so that two nodes cannot deadlock. A measurement of memory counts for the time since
+   * the previous one, but for at most five minutes: the run may have been unreachable.
+   */
   async note(uses: readonly MeasuredUse[]): Promise<void> {
     if (uses.length === 0) return
     const of = <K extends keyof MeasuredUse>(key: K) => uses.map((use) => use[key])
@@ -36,6 +40,8 @@ export class PostgresRunningWorkStore implements RunningWorkStore {
          select kind, id, epoch, cpu_percent, memory_bytes, cpu_seconds, memory_bytes from reported
          on conflict (kind, id, epoch) do update set at = now(), cpu_percent = excluded.cpu_percent,
            memory_bytes = excluded.memory_bytes, cpu_seconds = greatest(known.cpu_seconds, excluded.cpu_seconds),
+           memory_byte_seconds = known.memory_byte_seconds
+             + excluded.memory_bytes * least(greatest(extract(epoch from now() - known.at), 0), 300),
            peak_memory_bytes = greatest(known.peak_memory_bytes, excluded.peak_memory_bytes)
          returning kind, id, epoch, cpu_seconds, peak_memory_bytes)
        update atelier.session_history as ended set cpu_seconds = noted.cpu_seconds, peak_memory_bytes = noted.peak_memory_bytes
@@ -67,11 +73,26 @@ export class PostgresRunningWorkStore implements RunningWorkStore {
     )
   }
 
-  async users(limit: number): Promise<readonly RunningUser[]> {
+  async users(
+    limit: number,
+    first: 'cpuPercent' | 'memoryBytes' = 'cpuPercent',
+  ): Promise<readonly RunningUser[]> {
     return this.#database.query<RunningUser>(
       `select user_name as user, ${TOTALS} from (${UNFINISHED_WORK}) as unfinished
-       group by user_name order by "cpuPercent" desc, "memoryBytes" desc, user_name limit $1`,
+       group by user_name order by "${first}" desc, "memoryBytes" desc, user_name limit $1`,
       [limit],
+    )
+  }
+
+  async capacity(external: readonly string[]): Promise<readonly NodeCapacity[]> {
+    return this.#database.query<NodeCapacity>(
+      `select nodes.name as node, processors, nodes.memory_bytes::float8 as "memoryBytes",
+         coalesce(sum(cpu_percent), 0) as "usedCpuPercent", coalesce(sum(work.memory_bytes), 0) as "usedMemoryBytes"
+       from atelier.nodes left join (${UNFINISHED_WORK}) as work
+         on work.node = nodes.name and (cluster is null or cluster <> all ($1))
+       where lease_until > now() and left_at is null and processors is not null
+       group by nodes.name order by nodes.name`,
+      [external],
     )
   }
 

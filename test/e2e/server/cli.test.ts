@@ -2,6 +2,7 @@ import t from 'tap'
 import { signIn, type SessionAnswer } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { TestCli } from '../../fixtures/cli.ts'
+import { withBuiltInDatabase } from '../../fixtures/postgres/built-in-database.ts'
 import { runInSession } from '../../fixtures/sessions/plain-ide.ts'
 import { sharedAtelier } from '../../fixtures/shared-atelier.ts'
 
@@ -72,4 +73,25 @@ t.test('ide list works while Atelier is not running', async (t) => {
   const { code, stdout } = await cli.run('ide', 'list')
   t.equal(code, 0)
   t.match(stdout, /^IDE .*STATE.*\njupyterlab .*\njupyter-notebook .*\nvscode .*\nrstudio /)
+})
+
+t.test('usage from the command line', async (t) => {
+  const { atelier, user } = await sharedAtelier()
+  const cli = new TestCli(atelier)
+  await withBuiltInDatabase(atelier.directory, (client) =>
+    client.query(`insert into atelier.session_history
+        (id, session, epoch, user_name, ide, node, created_at, active_at, ended_at, state, cpu_seconds, gpus)
+      select 'u' || name, 'u' || name, 1, name, 'vscode', 'n', now(), '2024-05-01T00:00Z', '2024-05-01T02:00Z', 'Stopped', 1800, 3
+      from unnest(array['=gone', 'nobody']) as name`),
+  )
+  const usage = (...args: string[]) => cli.run('usage', '--to', '2024-05', ...args)
+  t.match((await usage()).stdout, /\nnobody +1 +2\.0 +0\.0 +0\.5 +0\.0 +6\.0\n\(total\) +2 +4\.0/)
+  t.match((await usage('--by', 'group')).stdout, /\nnogroup +1 .*\n\(no group\) +1 /)
+  t.match((await usage('--by', 'month', '--of-group', 'nogroup')).stdout, /\n2024-05 +1 /)
+  const { stdout: csv } = await usage('--of-user', '=gone', '--csv')
+  t.equal(csv.split('\r\n')[1], `"'=gone",1,2,0,0.5,0,6`)
+  const file = await user.fetch('/api/v1/usage?to=2024-05&user==gone&format=csv')
+  t.equal(Buffer.from(await file.arrayBuffer()).toString(), csv)
+  t.match(await usage('--from', '2024-06'), { code: 1, stderr: /must not be later than 2024-05/ })
+  t.match(await usage('--from', 'May'), { code: 2, stderr: /a month such as 2026-11/ })
 })

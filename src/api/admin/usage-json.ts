@@ -1,0 +1,48 @@
+import { z } from 'zod'
+import { USAGE_FIGURES, USAGE_KEYS } from '../../database/history/usage-report.ts'
+import { visibleText } from '../../log/visible-text.ts'
+import type { DeepReadonly } from '../deep-readonly.ts'
+import { csvLine } from './history-csv.ts'
+
+const figures = {
+  users: z.int().describe('Number of users with sessions or jobs.'),
+  sessionHours: z.number().describe('How long sessions ran after they were ready.'),
+  jobHours: z.number().describe('How long jobs ran after their start.'),
+  cpuHours: z.number().describe('Measured processor time.'),
+  memoryGibHours: z.number().describe('Measured memory in GiB, times hours.'),
+  gpuHours: z.number().describe('Requested GPUs, times hours.'),
+}
+
+/** The usage in some months. */
+export const usageAnswer = z
+  .object({
+    by: z.enum(USAGE_KEYS),
+    from: z.string().describe('The first month.'),
+    to: z.string().describe('The last month.'),
+    items: z
+      .array(
+        z.object({
+          name: z
+            .string()
+            .nullable()
+            .describe('The user, group or month; null for the users without a group.'),
+          ...figures,
+        }),
+      )
+      .describe('Sorted by name. A user counts fully in each of the groups that the user has now.'),
+    total: z.object(figures).describe('Counts each user once.'),
+  })
+  .meta({ id: 'UsageReport', description: 'The usage in some months, by user, group or month.' })
+
+/** `usageAnswer` as a type. */
+export type UsageJson = DeepReadonly<z.input<typeof usageAnswer>>
+
+/** Formats the rows of a report as a CSV file. */
+export function usageCsv({ by, items }: Pick<UsageJson, 'by' | 'items'>): string {
+  const columns = ['users', ...USAGE_FIGURES] as const
+  const rows = items.map((row) => [
+    row.name && visibleText(row.name),
+    ...columns.map((column) => row[column]),
+  ])
+  return `\ufeff${[[by, ...columns], ...rows].map((cells) => csvLine(cells)).join('')}`
+}
