@@ -23,6 +23,9 @@ export const userAnswer = z
     subject: z.string().nullable().describe('The id of the person there.'),
     alias: z.string().nullable().describe('Another name there, with which the person signs in.'),
     signedInAt: time.nullable(),
+    lastActiveAt: time
+      .nullable()
+      .describe('The last sign-in, use of a session or token, or submission of a job.'),
     signedInBy: z.string().nullable().describe('The method of the last sign-in.'),
     confirmedAt: time.nullable().describe('When the identity provider last confirmed the user.'),
     accessEndsAt: time
@@ -65,12 +68,13 @@ interface UserFacts {
   readonly standing: UserStanding | undefined
   readonly accessEnd: Date | null
   readonly warning: string | null
+  readonly lastActive: Date | null
   readonly counts: UserJson['counts']
 }
 
 /** Converts a user to `userAnswer`. */
 export function userJson(user: User, facts: UserFacts): UserJson {
-  const { standing, accessEnd, warning, counts } = facts
+  const { standing, accessEnd, warning, lastActive, counts } = facts
   const { name, uid, person, alias, lock, signedInBy } = user
   return {
     name,
@@ -82,6 +86,7 @@ export function userJson(user: User, facts: UserFacts): UserJson {
     subject: person?.subject ?? null,
     alias,
     signedInAt: user.signedInAt?.toISOString() ?? null,
+    lastActiveAt: lastActive?.toISOString() ?? null,
     signedInBy,
     confirmedAt: user.confirmedAt?.toISOString() ?? null,
     accessEndsAt: accessEnd?.toISOString() ?? null,

@@ -5,6 +5,7 @@ import type { KnownUsers } from '../../auth/users/known-users.ts'
 import type { UserAccess } from '../../auth/users/user-access.ts'
 import type { UserAdministration } from '../../auth/users/user-administration.ts'
 import type { User } from '../../auth/users/user.ts'
+import type { UsageStore } from '../../database/history/usage-report.ts'
 import type { RunningJobs } from '../../jobs/running-jobs.ts'
 import type { Schedules } from '../../jobs/schedules/schedules.ts'
 import { isFinal } from '../../sessions/session.ts'
@@ -23,6 +24,7 @@ export interface UserParts {
   readonly sessions: Pick<Sessions, 'listSessions' | 'stopSession'>
   readonly runningJobs: Pick<RunningJobs, 'all'>
   readonly schedules: Pick<Schedules, 'listSchedules'>
+  readonly pastUse: Pick<UsageStore, 'lastActive'>
 }
 
 /** The path parameter with the name of a user. */
@@ -111,6 +113,7 @@ export async function detailsOf(
   const standing = await accounts.judge(user.name, how).catch(() => undefined)
   const tokens = await apiTokens.listTokens(user.name)
   const schedules = await parts.schedules.listSchedules(user.name)
+  const lastActive = await parts.pastUse.lastActive(user.name)
   const counts = {
     sessions: sessions.length,
     jobs: jobs.length,
@@ -122,6 +125,7 @@ export async function detailsOf(
       standing,
       accessEnd: accounts.accessEnd(user.name),
       warning: accounts.warningOf(user),
+      lastActive,
       counts,
     }),
     providerGroups: user.confirmedAt === null ? [] : ((await claims.find(user.name))?.groups ?? []),
