@@ -27,6 +27,7 @@ const AdminPage = pageLater(async () => (await import('./admin/admin-page.tsx'))
 const AdminNoticesPage = pageLater(
   async () => (await import('./admin/notices-page.tsx')).AdminNoticesPage,
 )
+const UsagePage = pageLater(async () => (await import('./usage/usage-page.tsx')).UsagePage)
 const UsersPage = pageLater(async () => (await import('./users/users-page.tsx')).UsersPage)
 const UserPage = pageLater(async () => (await import('./users/user-page.tsx')).UserPage)
 const AuditPage = pageLater(async () => (await import('./audit/audit-page.tsx')).AuditPage)
@@ -68,6 +69,9 @@ export function App(): ReactNode {
             </Route>
             <Route path="/admin/history">
               <Later page={<AdminHistoryPage />} />
+            </Route>
+            <Route path="/admin/usage">
+              <Later page={<UsagePage />} />
             </Route>
             <Route path="/admin/notices">
               <Later page={<AdminNoticesPage />} />

@@ -8,6 +8,7 @@ import {
 } from './dashboard-scenes.ts'
 import type { Scene } from './scene-check.ts'
 import { sessionView } from './scenes.ts'
+import { answerUsers } from './user-scenes.ts'
 
 /** Returns the API responses for administrators. */
 export const has = (scene: DashboardScene) => ({
@@ -64,6 +65,19 @@ export const ADMIN_SCENES: readonly Scene[] = [
     answers: has({ unavailable: true }),
     show: (page) => page.getByText('The dashboard could not be loaded').waitFor(),
   },
+  {
+    name: 'dashboard-lost-node',
+    ...admin,
+    answers: has({ series: 'none', lost: true }),
+    show: (page) => page.getByRole('alert').getByText('node-3 does not respond').waitFor(),
+  },
+  ...['Users', 'Usage'].map((heading): Scene => ({
+    name: `admin-${heading.toLowerCase()}`,
+    path: `/admin/${heading.toLowerCase()}`,
+    heading,
+    answers: { more: answerUsers },
+    show: (page) => page.getByText('50 of 300 users').waitFor(),
+  })),
   {
     name: 'admin-history',
     path: '/admin/history',

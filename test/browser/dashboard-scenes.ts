@@ -16,7 +16,7 @@ const USERS = ['alice', 'bob', 'a-long-user-name@example.com', 'cyd']
 const ago = (minutes: number): string => new Date(Date.now() - minutes * 60_000).toISOString()
 
 /** Returns the dashboard data of a busy cluster, or of an idle cluster if `many` is false. */
-function dashboard(many: boolean): DashboardJson {
+function dashboard(many: boolean, lost: boolean): DashboardJson {
   const users = many
     ? USERS.map((user, n) => ({
         user,
@@ -40,9 +40,18 @@ function dashboard(many: boolean): DashboardJson {
       memoryBytes: sum('memoryBytes'),
     },
     users,
+    memoryHolders: users,
+    capacity: ['node-1', 'node-2'].slice(0, many ? 2 : 1).map((node) => ({
+      node,
+      processors: 16,
+      memoryBytes: 64 * GIB,
+      usedCpuPercent: sum('cpuPercent') / 2,
+      usedMemoryBytes: sum('memoryBytes') / 2,
+    })),
     nodes: [
       clusterNode('node-1', { self: true, roundTripMs: null }),
       ...(many ? [clusterNode('node-2', { draining: true, sessions: 1 })] : []),
+      ...(lost ? [clusterNode('node-3', { state: 'lost' })] : []),
     ],
   }
 }
@@ -176,6 +185,7 @@ export function someProjects(): readonly ProjectJson[] {
 /** The API responses for administrators. */
 export interface DashboardScene {
   readonly many?: boolean
+  readonly lost?: boolean
   readonly series?: 'some' | 'none' | 'one'
   readonly history?: readonly HistoryJson[]
   readonly notices?: readonly NoticeJson[]
@@ -186,11 +196,11 @@ export interface DashboardScene {
 /** Responds to the requests of the administrator pages with the data of this scene. */
 export async function answerDashboard(page: Page, scene: DashboardScene): Promise<void> {
   const { many = true, series = 'some', history = someHistory(14), notices = [] } = scene
-  const { projects = [], unavailable = false } = scene
+  const { projects = [], unavailable = false, lost = false } = scene
   await page.route(/\/api\/v1\/dashboard/, (route) => {
     if (unavailable) return refuse(route, 'DATABASE_UNAVAILABLE')
     const { pathname, searchParams } = new URL(route.request().url())
-    if (pathname.endsWith('/dashboard')) return json(route, 200, dashboard(many))
+    if (pathname.endsWith('/dashboard')) return json(route, 200, dashboard(many, lost))
     if (pathname.endsWith('/work')) {
       const user = searchParams.get('user')
       const items = many ? someWork().filter((work) => user === null || work.user === user) : []

@@ -6,6 +6,7 @@ import head from '../home/home-head.module.css'
 const PAGES = [
   { to: '/admin', title: 'Dashboard' },
   { to: '/admin/users', title: 'Users' },
+  { to: '/admin/usage', title: 'Usage' },
   { to: '/admin/history', title: 'History' },
   { to: '/admin/notices', title: 'Notices' },
   { to: '/admin/audit', title: 'Audit log' },

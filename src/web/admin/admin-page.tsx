@@ -1,14 +1,15 @@
 import { Skeleton, Title } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
-import { formatBytes } from '../format/format-usage.ts'
 import { NodeTable } from '../nodes/node-table.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
 import { AdminHead } from './admin-head.tsx'
 import styles from './admin.module.css'
 import { AdministratorsOnly } from './administrators-only.tsx'
+import { CapacitySection } from './capacity-section.tsx'
 import { ClusterCharts } from './cluster-charts.tsx'
+import { NeedsAttention } from './needs-attention.tsx'
 import { RunningSection } from './running-section.tsx'
 import { useDashboard } from './use-dashboard.ts'
 import { UsersTable } from './users-table.tsx'
@@ -38,7 +39,13 @@ function Dashboard(): ReactNode {
         />
       )}
       {data === undefined && error === null && <Skeleton height={96} radius="md" aria-hidden />}
-      {data !== undefined && <Tiles dashboard={data} />}
+      {data !== undefined && (
+        <>
+          <NeedsAttention dashboard={data} />
+          <Tiles dashboard={data} />
+          <CapacitySection dashboard={data} />
+        </>
+      )}
       <ClusterCharts />
       {data !== undefined && (
         <section aria-labelledby="users" className={styles['section']}>
@@ -64,18 +71,11 @@ function Dashboard(): ReactNode {
 /** The current totals of the cluster. */
 function Tiles({ dashboard: { totals, nodes } }: { dashboard: DashboardJson }): ReactNode {
   const alive = nodes.filter(({ state }) => state === 'alive' || state === 'suspect').length
-  const processors = Number((totals.cpuPercent / 100).toFixed(1))
   const tiles = [
     { title: 'Users', value: totals.users, more: 'with sessions or jobs' },
     { title: 'Sessions', value: totals.sessions, more: 'not ended' },
     { title: 'Jobs', value: totals.jobs, more: `plus ${totals.waiting} waiting` },
     { title: 'Nodes', value: alive, more: `alive, of ${nodes.length}` },
-    { title: 'Processors', value: processors, more: 'in use by sessions and jobs' },
-    {
-      title: 'Memory',
-      value: formatBytes(totals.memoryBytes),
-      more: 'in use by sessions and jobs',
-    },
   ]
   return (
     <dl className={styles['tiles']}>
@@ -83,9 +83,7 @@ function Tiles({ dashboard: { totals, nodes } }: { dashboard: DashboardJson }): 
         <div key={title} className={styles['tile']}>
           <dt>{title}</dt>
           <dd>
-            <span className={styles['figureValue']}>
-              {typeof value === 'number' ? value.toLocaleString() : value}
-            </span>
+            <span className={styles['figureValue']}>{value.toLocaleString()}</span>
             <span className={styles['more']}>{more}</span>
           </dd>
         </div>

@@ -27,8 +27,8 @@ export interface ChartShape {
   readonly title: string
   readonly lines: readonly Line[]
   readonly format: (value: number) => string
-  /** True if only whole numbers make sense on its axis. */
-  readonly isWhole?: boolean
+  /** Decides on the steps of its axis. */
+  readonly unit: 'count' | 'processors' | 'bytes'
 }
 
 /** The values of all lines at one time; null means unknown. */

@@ -2,7 +2,7 @@ import { formatBytes } from '../format/format-usage.ts'
 import type { ChartShape } from './chart-points.ts'
 
 /** Formats a count; an average may have one decimal. */
-function count(value: number): string {
+export function formatAmount(value: number): string {
   return Number(value.toFixed(1)).toLocaleString()
 }
 
@@ -10,8 +10,8 @@ function count(value: number): string {
 export const CHARTS: readonly ChartShape[] = [
   {
     title: 'Sessions',
-    isWhole: true,
-    format: count,
+    unit: 'count',
+    format: formatAmount,
     lines: [
       { label: 'Active', color: 'var(--atelier-good)', of: (sample) => sample.sessionsActive },
       { label: 'Idle', color: 'var(--atelier-quiet)', of: (sample) => sample.sessionsIdle },
@@ -25,8 +25,8 @@ export const CHARTS: readonly ChartShape[] = [
   },
   {
     title: 'Jobs',
-    isWhole: true,
-    format: count,
+    unit: 'count',
+    format: formatAmount,
     lines: [
       { label: 'Running', color: 'var(--atelier-good)', of: (sample) => sample.jobsRunning },
       { label: 'Waiting', color: 'var(--atelier-busy)', of: (sample) => sample.jobsPending },
@@ -36,19 +36,20 @@ export const CHARTS: readonly ChartShape[] = [
   },
   {
     title: 'Active users',
-    isWhole: true,
-    format: count,
+    unit: 'count',
+    format: formatAmount,
     lines: [{ label: 'Users', color: 'var(--atelier-busy)', of: (sample) => sample.users }],
   },
   {
     title: 'Nodes alive',
-    isWhole: true,
-    format: count,
+    unit: 'count',
+    format: formatAmount,
     lines: [{ label: 'Nodes', color: 'var(--atelier-good)', of: (sample) => sample.nodes }],
   },
   {
     title: 'Processors in use',
-    format: count,
+    unit: 'processors',
+    format: formatAmount,
     lines: [
       {
         label: 'By sessions',
@@ -64,6 +65,7 @@ export const CHARTS: readonly ChartShape[] = [
   },
   {
     title: 'Memory in use',
+    unit: 'bytes',
     format: formatBytes,
     lines: [
       {

@@ -13,6 +13,7 @@ import {
   type ChartShape,
   type Line,
 } from './chart-points.ts'
+import { timeTicks, valueTicks } from './chart-ticks.ts'
 
 const HEIGHT_PX = 150
 const DAY_MS = 86_400_000
@@ -30,7 +31,7 @@ export function ClusterChart({
   const id = useId()
   const points = chartPoints(series, shape.lines)
   const [from, to] = [Date.parse(series.from), Date.parse(series.to)]
-  const most = highest(points)
+  const ticks = valueTicks(highest(points), shape.unit)
   const drawn = drawnLines(points, shape.lines)
   const isStack = drawn.length > 1
   const words = chartWords(points, shape, (ms) => formatMoment(ms, now))
@@ -66,15 +67,18 @@ export function ClusterChart({
           areaChartProps={{ margin: { top: 8 } }}
           yAxisProps={{
             width: 64,
-            domain: [0, most === 0 ? 1 : 'auto'],
-            allowDecimals: shape.isWhole !== true && most < 3 && shape.format(0.5) === '0.5',
+            domain: [0, ticks.at(-1) ?? 1],
+            ticks: [...ticks],
+            // A label with a plain space would wrap into its neighbour.
+            tickFormatter: (value: number) => shape.format(value).replace(' ', '\u00a0'),
             interval: 0,
           }}
           xAxisProps={{
             type: 'number',
             scale: 'time',
             domain: [from, to],
-            minTickGap: 40,
+            ticks: [...timeTicks(from, to)],
+            minTickGap: 16,
             tickFormatter: (ms: number) => tick(ms, to - from),
           }}
           tooltipProps={{ labelFormatter: (ms) => formatMoment(Number(ms), now) }}

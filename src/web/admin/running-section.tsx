@@ -4,6 +4,7 @@ import { useEffect, useRef, useState, type ReactNode } from 'react'
 import { Link, useSearch } from 'wouter'
 import type { RunningJson } from '../../api/admin/dashboard-json.ts'
 import { WORK_KINDS, type WorkKind } from '../../database/history/history-entry.ts'
+import { FirstRows } from '../list/first-rows.tsx'
 import { useNow } from '../live/use-now.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import styles from './admin.module.css'
@@ -92,7 +93,9 @@ function Items({
   }
   return (
     <>
-      <WorkTable items={items} now={now} />
+      <FirstRows items={items} first={20} noun="sessions and jobs">
+        {(shown) => <WorkTable items={shown} now={now} />}
+      </FirstRows>
       {more && (
         <Text c="dimmed" size="sm" mt="xs">
           Only the latest are shown. Choose a user to see all of theirs.

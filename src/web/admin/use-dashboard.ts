@@ -7,9 +7,11 @@ import {
   type UseQueryResult,
 } from '@tanstack/react-query'
 import type { DashboardJson, RunningJson, SeriesJson } from '../../api/admin/dashboard-json.ts'
+import { ApiError } from '../api/api.ts'
 import { useServices } from '../api/services.tsx'
 import type { SpanName } from './chart-points.ts'
 import { SPANS } from './chart-points.ts'
+import type { LauncherState } from './cluster-problems.ts'
 
 const NOW_MS = 10_000
 const SERIES_MS = 60_000
@@ -25,7 +27,29 @@ export function useDashboard(): UseQueryResult<DashboardJson> {
   const { api } = useServices()
   return useQuery({
     queryKey: ['dashboard', 'now'],
-    queryFn: ({ signal }) => api.request<DashboardJson>('GET', '/dashboard', { signal }),
+    queryFn: async ({ signal }) => {
+      const found = await api.request<DashboardJson>('GET', '/dashboard', { signal })
+      // During an upgrade, a node of an earlier release may answer without these fields.
+      return Object.assign({ capacity: [], memoryHolders: [] }, found)
+    },
+    refetchInterval: NOW_MS,
+  })
+}
+
+/** Reads the state of the Launcher of the node that responds. */
+export function useLauncher(): UseQueryResult<LauncherState> {
+  const { api } = useServices()
+  return useQuery({
+    queryKey: ['dashboard', 'launcher'],
+    queryFn: ({ signal }) =>
+      api.request<{ clusters: LauncherState }>('GET', '/launcher', { signal }).then(
+        ({ clusters }) => clusters,
+        (error: unknown) => {
+          if (error instanceof ApiError && error.code === 'LAUNCHER_UNAVAILABLE')
+            return 'silent' as const
+          throw error
+        },
+      ),
     refetchInterval: NOW_MS,
   })
 }

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
 import { formatBytes, formatPercent } from '../format/format-usage.ts'
+import { FirstRows } from '../list/first-rows.tsx'
 import { Cell } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import styles from './admin.module.css'
@@ -18,6 +19,14 @@ export function UsersTable({ users }: { users: DashboardJson['users'] }): ReactN
       </Text>
     )
   }
+  return (
+    <FirstRows items={users} first={10} noun="users">
+      {(shown) => <Rows users={shown} />}
+    </FirstRows>
+  )
+}
+
+function Rows({ users }: { users: DashboardJson['users'] }): ReactNode {
   return (
     <table role="table" className={card['table']} aria-label="Users">
       <thead role="rowgroup" className={card['head']}>

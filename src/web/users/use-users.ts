@@ -9,6 +9,7 @@ import {
   type UseMutationResult,
   type UseQueryResult,
 } from '@tanstack/react-query'
+import { useEffect } from 'react'
 import type { UserDetailsJson, UserJson } from '../../api/users/user-json.ts'
 import { useServices } from '../api/services.tsx'
 import type { Page } from '../api/session-view.ts'
@@ -29,19 +30,26 @@ export function userAddress(name: string): string {
   return `/admin/user?${new URLSearchParams({ name }).toString()}`
 }
 
-/** Reads the users whose name or subject contains `text`, page by page. */
+/** Reads the users whose name or subject contains `text`. It reads all pages, because the browser sorts them. */
 export function useUsers(text: string): UseInfiniteQueryResult<InfiniteData<Page<UserJson>>> {
   const { api } = useServices()
-  return useInfiniteQuery({
+  const users = useInfiniteQuery({
     queryKey: [KEY, 'list', text],
     initialPageParam: '',
     queryFn: ({ pageParam: after, signal }) => {
-      const query = new URLSearchParams({ text, after }).toString()
+      const query = new URLSearchParams({ text, after, limit: '200' }).toString()
       return api.request<Page<UserJson>>('GET', `/users?${query}`, { signal })
     },
     getNextPageParam: ({ next }: Page<UserJson>) => next,
     placeholderData: keepPreviousData,
+    // Each user costs a lookup in the name service.
+    refetchOnWindowFocus: false,
   })
+  const { hasNextPage, isFetching, isError, fetchNextPage, data } = users
+  useEffect(() => {
+    if (data !== undefined && hasNextPage && !isFetching && !isError) void fetchNextPage()
+  }, [data, hasNextPage, isFetching, isError, fetchNextPage])
+  return users
 }
 
 /** Reads a user with sessions, jobs, tokens and schedules. */

@@ -1,14 +1,19 @@
-import { Anchor, Button, Group, Text } from '@mantine/core'
+import { Anchor, NativeSelect, Text } from '@mantine/core'
 import { useDebouncedValue } from '@mantine/hooks'
-import { useRef, useState, type ReactNode } from 'react'
+import { useRef, type ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { UserJson } from '../../api/users/user-json.ts'
 import { AdminHead } from '../admin/admin-head.tsx'
 import admin from '../admin/admin.module.css'
 import { AdministratorsOnly } from '../admin/administrators-only.tsx'
 import { useShortcuts } from '../keyboard/use-shortcuts.ts'
+import { ColumnHead } from '../list/column-head.tsx'
+import { FirstRows } from '../list/first-rows.tsx'
 import { ListLoading } from '../list/list-loading.tsx'
+import tools from '../list/list-tools.module.css'
 import { SearchField } from '../list/search-field.tsx'
+import { SortSelect } from '../list/sort-select.tsx'
+import { useAddressFilter } from '../list/use-address-filter.ts'
 import { useNow } from '../live/use-now.ts'
 import { Ago } from '../shell/ago.tsx'
 import { Cell, Unknown } from '../shell/card-cell.tsx'
@@ -17,9 +22,34 @@ import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
 import { AccessSign } from './access-sign.tsx'
 import { userAddress, useUsers } from './use-users.ts'
+import {
+  ACCESS_CHOICES,
+  ACTIVITY_CHOICES,
+  parseUserFilter,
+  shownUsers,
+  type UserFilter,
+  userQuery,
+} from './user-filter.ts'
 
-const COUNTS = { sessions: 'Sessions', jobs: 'Jobs', tokens: 'Tokens', schedules: 'Schedules' }
-const COLUMNS = ['User', 'Access', 'Uid', 'Signed in', ...Object.values(COUNTS)]
+const ADDRESS = { path: '/admin/users', parse: parseUserFilter, write: userQuery }
+const COUNTS = [
+  { by: 'sessions', title: 'Sessions' },
+  { by: 'jobs', title: 'Jobs' },
+  { by: 'tokens', title: 'Tokens' },
+  { by: 'schedules', title: 'Schedules' },
+] as const
+const COLUMNS = [
+  { by: 'name', title: 'User' },
+  { by: 'state', title: 'Access' },
+  { by: 'uid', title: 'Uid' },
+  { by: 'signedIn', title: 'Signed in' },
+  { by: 'active', title: 'Last activity' },
+  ...COUNTS,
+] as const
+const SELECTS = [
+  { key: 'access', label: 'Access', choices: ACCESS_CHOICES },
+  { key: 'activity', label: 'Activity', choices: ACTIVITY_CHOICES },
+] as const
 
 /** The page where administrators see all users. */
 export function UsersPage(): ReactNode {
@@ -33,57 +63,82 @@ export function UsersPage(): ReactNode {
 function AllUsers(): ReactNode {
   const heading = usePageHeading('Users')
   const search = useRef<HTMLInputElement>(null)
-  const [text, setText] = useState('')
-  const [wanted] = useDebouncedValue(text.trim(), 200)
-  const { data, error, refetch, hasNextPage, fetchNextPage, isFetchingNextPage } = useUsers(wanted)
-  const users = data?.pages.flatMap(({ items }) => items)
+  const [filter, change] = useAddressFilter(ADDRESS)
+  const [wanted] = useDebouncedValue(filter.text.trim(), 200)
+  const { data, error, refetch, hasNextPage } = useUsers(wanted)
+  const now = useNow(30_000)
+  const users =
+    data &&
+    shownUsers(
+      data.pages.flatMap(({ items }) => items),
+      filter,
+      now,
+    )
+  const order = { sort: filter.sort, onSort: (sort: UserFilter['sort']) => change({ sort }) }
   useShortcuts({ '/': () => search.current?.focus() })
   return (
     <>
       <AdminHead title="Users" heading={heading} />
-      <Group mb="md">
+      <search className={tools['filters']} data-fields="many" aria-label="Filter the users">
         <SearchField
           label="Search the users"
           placeholder="Name or subject"
-          value={text}
-          onChange={setText}
+          value={filter.text}
+          onChange={(text) => change({ text })}
           search={search}
         />
-      </Group>
+        {SELECTS.map(({ key, label, choices }) => (
+          <NativeSelect
+            key={key}
+            aria-label={label}
+            data={choices.map((choice) => ({ value: choice.value, label: choice.label }))}
+            value={filter[key]}
+            onChange={({ currentTarget: { value } }) => change({ [key]: value })}
+          />
+        ))}
+        <SortSelect columns={COLUMNS} {...order} />
+      </search>
+      {hasNextPage && error === null && (
+        <Text c="dimmed" size="sm" mb="xs" role="status">
+          More users are loading, so the list is not complete yet.
+        </Text>
+      )}
       {error !== null && (
         <LoadProblem title="The users could not be loaded" error={error} onRetry={refetch} />
       )}
       {users === undefined && error === null && <ListLoading what="users" />}
-      {users?.length === 0 && (
+      {users?.length === 0 && !hasNextPage && (
         <Text c="dimmed" className={admin['empty'] ?? ''}>
           No user matches.
         </Text>
       )}
-      {users !== undefined && users.length > 0 && <UserTable users={users} />}
-      {hasNextPage && (
-        <Button
-          mt="md"
-          variant="default"
-          loading={isFetchingNextPage}
-          onClick={() => void fetchNextPage()}
-        >
-          Show more
-        </Button>
+      {users !== undefined && users.length > 0 && (
+        <FirstRows items={users} first={50} noun="users">
+          {(shown) => <UserTable users={shown} now={now} {...order} />}
+        </FirstRows>
       )}
     </>
   )
 }
 
-function UserTable({ users }: { users: readonly UserJson[] }): ReactNode {
-  const now = useNow(30_000)
+function UserTable({
+  users,
+  now,
+  sort,
+  onSort,
+}: {
+  users: readonly UserJson[]
+  now: number
+  sort: UserFilter['sort']
+  onSort: (sort: UserFilter['sort']) => void
+}): ReactNode {
+  const ago = (time: string | null) => (time ? <Ago time={time} now={now} /> : <Unknown />)
   return (
     <table role="table" className={card['table']} aria-label="Users">
       <thead role="rowgroup" className={card['head']}>
         <tr role="row">
           {COLUMNS.map((column) => (
-            <th role="columnheader" scope="col" key={column}>
-              {column}
-            </th>
+            <ColumnHead key={column.by} {...column} sort={sort} onSort={onSort} />
           ))}
         </tr>
       </thead>
@@ -101,12 +156,11 @@ function UserTable({ users }: { users: readonly UserJson[] }): ReactNode {
             <Cell label="Uid" className={admin['number']}>
               {user.uid ?? <Unknown />}
             </Cell>
-            <Cell label="Signed in">
-              {user.signedInAt === null ? <Unknown /> : <Ago time={user.signedInAt} now={now} />}
-            </Cell>
-            {Object.entries(COUNTS).map(([key, label]) => (
-              <Cell key={key} label={label} className={admin['number']}>
-                {user.counts[key as keyof typeof COUNTS]}
+            <Cell label="Signed in">{ago(user.signedInAt)}</Cell>
+            <Cell label="Last activity">{ago(user.lastActiveAt)}</Cell>
+            {COUNTS.map(({ by, title }) => (
+              <Cell key={by} label={title} className={admin['number']}>
+                {user.counts[by]}
               </Cell>
             ))}
           </tr>

@@ -18,6 +18,10 @@ t.test('the dashboard in the browser', async (t) => {
     await page.getByText('No data yet').or(page.getByRole('figure').first()).waitFor()
     await page.reload()
     await page.getByRole('figure', { name: 'Nodes alive' }).getByText('Nodes: 1 now').waitFor()
+    await page
+      .getByRole('region', { name: 'Memory', exact: true })
+      .getByText(/ of \d.* [GT]iB$/)
+      .waitFor()
     await screenshot(page, 'dashboard-real')
   })
 

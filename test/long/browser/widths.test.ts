@@ -5,6 +5,7 @@ import { someNotices } from '../../browser/dashboard-scenes.ts'
 import { nodeSessions, someNodes } from '../../browser/node-scenes.ts'
 import { answerWith } from '../../browser/scenes.ts'
 import { sharedBrowser } from '../../browser/shared-browser.ts'
+import { answerUsers } from '../../browser/user-scenes.ts'
 
 t.test('no page scrolls horizontally at any width', async (t) => {
   const { context, address, screenshot } = await sharedBrowser(t)
@@ -12,7 +13,15 @@ t.test('no page scrolls horizontally at any width', async (t) => {
   await t.test('the administrator pages', async (t) => {
     const page = await context.newPage()
     await answerWith(page, has({ notices: someNotices() }))
-    for (const path of ['/admin', '/admin/history', '/admin/notices', '/admin/users', '/history']) {
+    await answerUsers(page)
+    for (const path of [
+      '/admin',
+      '/admin/history',
+      '/admin/notices',
+      '/admin/users',
+      '/admin/usage',
+      '/history',
+    ]) {
       await page.goto(address + path)
       await page.getByRole('table').first().waitFor()
       // 640 px corresponds to a typical screen at 200 % zoom.

@@ -1,0 +1,98 @@
+import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
+import { NOTABLE_CLOCK_DIFFERENCE_MS } from '../../nodes/cluster-node.ts'
+import { formatMoment } from '../format/format-moment.ts'
+import { formatBytesOf } from '../format/format-usage.ts'
+import { counted } from '../list/bulk.ts'
+import type { NodeView } from '../nodes/node-view.ts'
+import { isHere } from '../nodes/node-words.ts'
+
+/** From this share of a server's memory, the next session may cause the kernel to kill programs. */
+const FULL = 0.9
+
+/** Something that needs an administrator. */
+export interface ClusterProblem {
+  readonly says: string
+  readonly mend: string
+}
+
+/** The Launcher clusters of the node that responds, or `silent` if its Launcher does not answer. */
+export type LauncherState =
+  | readonly { readonly name: string; readonly state: string; readonly problem: string | null }[]
+  | 'silent'
+
+/** Returns what needs an administrator, missing nodes first. A node that was shut down without sessions needs none. */
+export function clusterProblems(
+  { nodes, capacity }: Pick<DashboardJson, 'nodes' | 'capacity'>,
+  launcher: LauncherState,
+  now: number,
+): readonly ClusterProblem[] {
+  const here = nodes.filter(isHere)
+  const away = nodes.filter((node) => !isHere(node))
+  const isDrained = here.length > 0 && here.every(({ draining }) => draining)
+  return [
+    ...away.filter(({ state }) => state !== 'offline').map((node) => absence(node, now)),
+    ...away
+      .filter(({ state, sessions }) => state === 'offline' && sessions > 0)
+      .map((node) => absence(node, now)),
+    ...launcherProblems(launcher, nodes.find(({ self }) => self)?.name ?? 'this node'),
+    ...(isDrained
+      ? [
+          {
+            says: 'All running nodes are drained, so no session can start.',
+            mend: 'End the drain of a node.',
+          },
+        ]
+      : []),
+    ...here.flatMap((node) => nodeProblems(node, now)),
+    ...capacity
+      .filter(({ usedMemoryBytes, memoryBytes }) => usedMemoryBytes >= FULL * memoryBytes)
+      .map(({ node, usedMemoryBytes, memoryBytes }) => ({
+        says: `Sessions and jobs use ${formatBytesOf(usedMemoryBytes, memoryBytes)} of the memory of ${node}.`,
+        mend: 'Ask the users with the most memory to stop some, or drain the node.',
+      })),
+  ]
+}
+
+function absence({ name, state, sessions, seenAt }: NodeView, now: number): ClusterProblem {
+  const what =
+    state === 'offline'
+      ? 'was shut down.'
+      : `does not respond, and was not shut down. Last seen ${formatMoment(Date.parse(seenAt), now)}.`
+  const held = sessions === 0 ? '' : ` Users cannot reach its ${counted('session', sessions)}.`
+  return {
+    says: `${name} ${what}${held}`,
+    mend: 'Start it again. If it is gone for good, remove it on the page Cluster.',
+  }
+}
+
+function launcherProblems(launcher: LauncherState, node: string): readonly ClusterProblem[] {
+  const mend = `On ${node}, run: atelier doctor --only launcher`
+  if (launcher === 'silent') return [{ says: `The Launcher of ${node} does not answer.`, mend }]
+  return launcher
+    .filter(({ state }) => state !== 'Available')
+    .map(({ name, problem }) => ({
+      says: `The Launcher cluster ${name} is unavailable${problem === null ? '.' : `: ${problem}`}`,
+      mend,
+    }))
+}
+
+function nodeProblems(node: NodeView, now: number): readonly ClusterProblem[] {
+  const { name, unreachable, listening, clockAheadMs, leaseUntil } = node
+  const clockOff = Math.abs(clockAheadMs ?? 0)
+  const ofDatabase =
+    Date.parse(leaseUntil) < now
+      ? `${name} runs, but does not reach the database.`
+      : listening === false &&
+        `${name} gets no notifications from the database, so it shows changes late.`
+  return [
+    ofDatabase,
+    // Both nodes of a pair list each other.
+    ...unreachable
+      .filter((other) => other > name)
+      .map((other) => `${name} and ${other} cannot connect to each other.`),
+    clockOff > NOTABLE_CLOCK_DIFFERENCE_MS &&
+      `The clock of ${name} differs from the database's by ${Math.round(clockOff / 1000)} s.`,
+  ]
+    .filter((says) => says !== false)
+    .map((says) => ({ says, mend: `On ${name}, run: atelier doctor --only database cluster` }))
+}

@@ -1,0 +1,157 @@
+import { Button, NativeSelect, Text } from '@mantine/core'
+import { IconDownload, IconX } from '@tabler/icons-react'
+import { keepPreviousData, useQuery } from '@tanstack/react-query'
+import type { ReactNode } from 'react'
+import type { UsageJson } from '../../api/admin/usage-json.ts'
+import { USAGE_KEYS, usagePeriod } from '../../database/history/usage-report.ts'
+import { AdminHead } from '../admin/admin-head.tsx'
+import admin from '../admin/admin.module.css'
+import { AdministratorsOnly } from '../admin/administrators-only.tsx'
+import { useServices } from '../api/services.tsx'
+import history from '../history/history.module.css'
+import { ListLoading } from '../list/list-loading.tsx'
+import { SortSelect } from '../list/sort-select.tsx'
+import { useAddressFilter } from '../list/use-address-filter.ts'
+import { useNow } from '../live/use-now.ts'
+import { LoadProblem } from '../shell/load-problem.tsx'
+import { usePageHeading } from '../shell/page.tsx'
+import {
+  formatMonth,
+  offeredMonths,
+  parseUsageFilter,
+  USAGE_SORTS,
+  usageQuery,
+  type UsageFilter,
+} from './usage-filter.ts'
+import { USAGE_TITLES, usageSort, UsageTable } from './usage-table.tsx'
+
+const ADDRESS = { path: '/admin/usage', parse: parseUsageFilter, write: usageQuery }
+
+/** The usage by user, group or month, for administrators. */
+export function UsagePage(): ReactNode {
+  return (
+    <AdministratorsOnly>
+      <Usage />
+    </AdministratorsOnly>
+  )
+}
+
+function Usage(): ReactNode {
+  const heading = usePageHeading('Usage')
+  const { api } = useServices()
+  const [filter, change] = useAddressFilter(ADDRESS)
+  const path = `/usage?${usageQuery({ ...filter, sort: null })}`
+  const { data, error, refetch } = useQuery({
+    queryKey: ['usage', path],
+    queryFn: ({ signal }) => api.request<UsageJson>('GET', path, { signal }),
+    placeholderData: keepPreviousData,
+  })
+  return (
+    <>
+      <AdminHead title="Usage" heading={heading} />
+      <Filters filter={filter} onChange={change} />
+      <div className={history['tools']}>
+        {(['user', 'group'] as const)
+          .filter((key) => filter[key] !== null)
+          .map((key) => (
+            <Button
+              key={key}
+              variant="default"
+              size="compact-md"
+              fz="sm"
+              maw="100%"
+              aria-label={`Remove the filter: only the ${key} ${filter[key]}`}
+              rightSection={<IconX size={14} aria-hidden />}
+              onClick={() => {
+                change({ [key]: null })
+                heading.current?.focus()
+              }}
+            >
+              Only the {key} {filter[key]}
+            </Button>
+          ))}
+        <Button
+          component="a"
+          href={`/api/v1${path}&format=csv`}
+          download
+          variant="default"
+          size="compact-md"
+          fz="sm"
+          leftSection={<IconDownload size={16} aria-hidden />}
+        >
+          Download as CSV
+        </Button>
+      </div>
+      {error !== null && (
+        <LoadProblem title="The usage could not be loaded" error={error} onRetry={refetch} />
+      )}
+      {data === undefined && error === null && <ListLoading what="usage" />}
+      {data?.items.length === 0 && (
+        <Text c="dimmed" className={admin['empty'] ?? ''}>
+          No session or job ran in this period.
+        </Text>
+      )}
+      {data !== undefined && data.items.length > 0 && (
+        <UsageTable report={data} filter={filter} onSort={(sort) => change({ sort })} />
+      )}
+      <Text c="dimmed" size="sm" mt="md">
+        Processor and memory hours are measured, and GPU hours are requested. Months begin and end
+        in UTC.
+        {filter.by === 'group' &&
+          ' Users count fully in each of the groups that they have now, and once in the total.'}
+      </Text>
+    </>
+  )
+}
+
+function Filters({
+  filter,
+  onChange,
+}: {
+  filter: UsageFilter
+  onChange: (changes: Partial<UsageFilter>) => void
+}): ReactNode {
+  const now = new Date(useNow(60_000))
+  const { from, to } = usagePeriod(filter, now)
+  const months = offeredMonths(now, [from, to]).map((value) => ({
+    value,
+    label: formatMonth(value),
+  }))
+  return (
+    <search className={history['filters']} aria-label="Choose the usage">
+      <NativeSelect
+        label="By"
+        data={USAGE_KEYS.map((value) => ({ value, label: USAGE_TITLES[value] }))}
+        value={filter.by}
+        onChange={({ currentTarget: { value } }) =>
+          onChange({ by: USAGE_KEYS.find((key) => key === value) ?? 'user', sort: null })
+        }
+      />
+      <NativeSelect
+        label="First month"
+        data={months}
+        value={from}
+        onChange={({ currentTarget: { value } }) =>
+          onChange({ from: value, to: value > to ? value : to })
+        }
+      />
+      <NativeSelect
+        label="Last month"
+        data={months}
+        value={to}
+        onChange={({ currentTarget: { value } }) =>
+          onChange({ from: value < from ? value : from, to: value })
+        }
+      />
+      <SortSelect
+        label="Order"
+        columns={USAGE_SORTS.map((by) => ({
+          by,
+          title: USAGE_TITLES[by === 'name' ? filter.by : by],
+        }))}
+        sort={usageSort(filter)}
+        onSort={(sort) => onChange({ sort })}
+      />
+    </search>
+  )
+}
