@@ -2,6 +2,7 @@ import { Title } from '@mantine/core'
 import type { ReactNode, RefObject } from 'react'
 import { Link } from 'wouter'
 import head from '../home/home-head.module.css'
+import styles from './admin.module.css'
 
 const PAGES = [
   { to: '/admin', title: 'Dashboard' },
@@ -31,7 +32,7 @@ export function AdminHead({
       <Title order={1} ref={heading} tabIndex={-1} className={head['title']}>
         {title}
       </Title>
-      <nav aria-label="Administration" className={head['tabs']}>
+      <nav aria-label="Administration" className={`${head['tabs']} ${styles['tabs']}`}>
         {PAGES.map((page) => (
           <Link
             key={page.to}

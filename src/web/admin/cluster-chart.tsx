@@ -66,7 +66,7 @@ export function ClusterChart({
           gridColor="var(--atelier-line)"
           areaChartProps={{ margin: { top: 8 } }}
           yAxisProps={{
-            width: 64,
+            width: 72,
             domain: [0, ticks.at(-1) ?? 1],
             ticks: [...ticks],
             // A label with a plain space would wrap into its neighbour.
@@ -78,14 +78,14 @@ export function ClusterChart({
             scale: 'time',
             domain: [from, to],
             ticks: [...timeTicks(from, to)],
-            minTickGap: 16,
+            minTickGap: 8,
             tickFormatter: (ms: number) => tick(ms, to - from),
           }}
           tooltipProps={{ labelFormatter: (ms) => formatMoment(Number(ms), now) }}
           areaProps={{ isAnimationActive: false }}
         />
       </div>
-      <Text component="figcaption" size="xs" c="dimmed">
+      <Text component="figcaption" size="xs" c="dimmed" mt={6}>
         {words}
       </Text>
     </figure>
@@ -110,5 +110,5 @@ function tick(ms: number, spanMs: number): string {
   const date = new Date(ms)
   return spanMs > DAY_MS
     ? date.toLocaleDateString([], { day: 'numeric', month: 'short' })
-    : date.toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
+    : date.toLocaleTimeString([], { hour: 'numeric', minute: '2-digit' })
 }

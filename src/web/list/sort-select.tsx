@@ -25,7 +25,7 @@ export function SortSelect<K extends string>({
       data={columns.flatMap(({ by, title }) =>
         [false, true].map((descending) => ({
           value: sortWord({ by, descending }),
-          label: `${title}, ${descending ? 'descending' : 'ascending'}`,
+          label: `${descending ? '↓' : '↑'} ${title}`,
         })),
       )}
       value={sortWord(sort)}

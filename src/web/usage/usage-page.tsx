@@ -1,6 +1,6 @@
 import { Button, NativeSelect, Text } from '@mantine/core'
 import { IconDownload, IconX } from '@tabler/icons-react'
-import { keepPreviousData, useQuery } from '@tanstack/react-query'
+import { useQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import type { UsageJson } from '../../api/admin/usage-json.ts'
 import { USAGE_KEYS, usagePeriod } from '../../database/history/usage-report.ts'
@@ -44,7 +44,6 @@ function Usage(): ReactNode {
   const { data, error, refetch } = useQuery({
     queryKey: ['usage', path],
     queryFn: ({ signal }) => api.request<UsageJson>('GET', path, { signal }),
-    placeholderData: keepPreviousData,
   })
   return (
     <>
@@ -92,7 +91,12 @@ function Usage(): ReactNode {
         </Text>
       )}
       {data !== undefined && data.items.length > 0 && (
-        <UsageTable report={data} filter={filter} onSort={(sort) => change({ sort })} />
+        <UsageTable
+          report={data}
+          filter={filter}
+          onSort={(sort) => change({ sort })}
+          onOpen={() => heading.current?.focus()}
+        />
       )}
       <Text c="dimmed" size="sm" mt="md">
         Processor and memory hours are measured, and GPU hours are requested. Months begin and end

@@ -36,10 +36,13 @@ export function UsageTable({
   report: { by, items, total },
   filter,
   onSort,
+  onOpen,
 }: {
   report: UsageJson
   filter: UsageFilter
   onSort: (sort: Sort) => void
+  /** Called when a link is followed, which then disappears with the focus. */
+  onOpen: () => void
 }): ReactNode {
   const sort = usageSort({ ...filter, by })
   const columns = by === 'user' ? USAGE_FIGURES : (['users', ...USAGE_FIGURES] as const)
@@ -90,6 +93,7 @@ export function UsageTable({
                     <Anchor
                       component={Link}
                       href={`/admin/usage?${usageQuery(detailsFilter({ ...filter, by }, row.name))}`}
+                      onClick={onOpen}
                       fw={600}
                       inherit
                     >

@@ -91,6 +91,7 @@ function AllUsers(): ReactNode {
           <NativeSelect
             key={key}
             aria-label={label}
+            miw={160}
             data={choices.map((choice) => ({ value: choice.value, label: choice.label }))}
             value={filter[key]}
             onChange={({ currentTarget: { value } }) => change({ [key]: value })}

@@ -53,7 +53,7 @@ t.test(
       ('lost', 'bob', 'j', 'r', 'n1', 'Lost', '2024-05-02T00:00Z', null, '2024-05-02T01:00Z', null, null),
       ('instant', 'bob', 'j', 'r', 'n1', 'Finished', '2024-06-02T00:00Z', '2024-06-02T00:00Z', now(), 36, null),
       ('waits', 'bob', 'j', 'r', 'n1', 'Pending', null, null, now(), null, '{"gpus": 4}')`)
-    t.strictSame(await monthsOf('bob', '2024-01', '2099-12'), [
+    t.strictSame(await monthsOf('bob', '2024-01', monthOf(new Date())), [
       ['2024-03', 0, 2, 1, 0, 8],
       ['2024-05', 0, 1, 0, 0, 0],
       ['2024-06', 0, 0, 0.01, 0, 0],
