@@ -22,8 +22,16 @@ const LOOKS: Readonly<Record<UserJson['access'], SignLook & { readonly word: str
   unknown: { word: 'Unknown', icon: IconHelpCircle, tone: 'warn' },
 }
 
+const UNCONFIRMED = { icon: IconAlertTriangle, tone: 'warn' } as const
+
 /** Whether a user has access, and with which role. */
-export function AccessSign({ user }: { user: Pick<UserJson, 'access' | 'role'> }): ReactNode {
+export function AccessSign({
+  user,
+}: {
+  user: Pick<UserJson, 'access' | 'role' | 'warning'>
+}): ReactNode {
   const look = LOOKS[user.access]
-  return <Sign look={look} word={user.role === 'administrator' ? 'Administrator' : look.word} />
+  const word = user.role === 'administrator' ? 'Administrator' : look.word
+  if (user.warning) return <Sign look={UNCONFIRMED} word={`${word}, unconfirmed`} />
+  return <Sign look={look} word={word} />
 }

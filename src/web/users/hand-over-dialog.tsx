@@ -1,4 +1,5 @@
 import { Radio, Stack, Text, TextInput } from '@mantine/core'
+import { notifications } from '@mantine/notifications'
 import { useState, type ReactNode } from 'react'
 import type { UserJson } from '../../api/users/user-json.ts'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
@@ -20,6 +21,18 @@ export function HandOverDialog({
   const [path, setPath] = useState('/release')
   const [dataTo, setDataTo] = useState('')
   const body = path === '/release' ? { body: { dataTo: dataTo.trim() || null } } : {}
+  const onSuccess = (answer: unknown) => {
+    const { warnings = [] } = answer as { readonly warnings?: readonly string[] }
+    for (const message of warnings) {
+      notifications.show({
+        color: 'yellow.9',
+        title: `Files of ${name}`,
+        message,
+        autoClose: false,
+      })
+    }
+    onClose()
+  }
   return (
     <QuestionDialog
       title={`Hand over ${name}?`}
@@ -29,7 +42,7 @@ export function HandOverDialog({
       pending={change.isPending}
       error={change.error}
       opened={opened}
-      onConfirm={() => change.mutate({ method: 'POST', path, ...body }, { onSuccess: onClose })}
+      onConfirm={() => change.mutate({ method: 'POST', path, ...body }, { onSuccess })}
       onClose={onClose}
       onGone={change.reset}
     >

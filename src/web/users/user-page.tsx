@@ -95,12 +95,14 @@ function Facts({ user }: { user: UserDetailsJson }): ReactNode {
   const { lock, signedInAt, confirmedAt, accessEndsAt } = user
   const facts = {
     'The user reads': user.access === 'former' ? null : user.refusal,
+    Warning: user.warning,
     Locked: lock && `${formatExactly(lock.at)} by ${lock.by}`,
     Reason: lock?.reason,
     Uid: user.uid?.toString(),
     'Last sign-in': signedInAt && `${formatExactly(signedInAt)} (${user.signedInBy ?? ''})`,
     'Identity provider': user.issuer,
     Subject: user.subject,
+    'Signs in as': user.alias,
     'Groups from the provider': user.providerGroups.join(', '),
     'Last confirmed': confirmedAt && formatExactly(confirmedAt),
     'Access ends': user.access === 'admitted' && accessEndsAt && formatExactly(accessEndsAt),

@@ -200,6 +200,8 @@ t.test('with offline_access, Atelier follows Keycloak while users are away', asy
       await boss.page.getByRole('button', { name: 'Hand over…' }).click()
       await look(t, 'user-hand-over')
       await boss.page.getByRole('dialog').getByRole('button', { name: 'Hand over' }).click()
+      const warning = boss.page.getByRole('alert').filter({ hasText: /home directory \/\S+ stays/ })
+      await warning.getByRole('button').click()
       await boss.page.getByRole('region', { name: 'Schedules' }).getByText('None.').waitFor()
       await newcomer.context().close()
       const successor = await site.enter(name)
