@@ -1,4 +1,5 @@
 import pg from 'pg'
+import { endCredentials } from './stores/end-credentials.ts'
 
 /** The name of the replaced schema during a restore. The statements below contain it too. */
 export const REPLACED = 'atelier_replaced'
@@ -33,10 +34,10 @@ export async function carryOver(client: pg.Client, signInSeconds: number): Promi
   // First, so that the entries of the other parts follow those that are kept.
   const auditEntries = await carry(keepAudit)
   const revokedTokens = await carry(revokeTokens)
-  const signOuts = await carry(keepSignOuts)
+  const signOuts = await carry(() => copyRows(client, 'sign_outs', 'id'))
   const locked = await carry(lockUsers)
   const changedOwner = await carry(endChangedOwners)
-  await carry(keepConfirmations)
+  await carry(keepUsers)
   const drained = await carry(drainNodes)
   return { locked, changedOwner, revokedTokens, signOuts, drained, auditEntries }
 }
@@ -100,14 +101,6 @@ async function revokeTokens({ client, continues }: Step): Promise<number> {
   return Number(rowCount)
 }
 
-async function keepSignOuts({ client }: Step): Promise<number> {
-  const columns = await sharedColumns(client, 'sign_outs')
-  const { rowCount } = await client.query(
-    `insert into atelier.sign_outs (${columns}) select ${columns} from atelier_replaced.sign_outs on conflict do nothing`,
-  )
-  return Number(rowCount)
-}
-
 /** A lock follows the name, and the person, who may have had another name in the backup. */
 async function lockUsers(step: Step): Promise<readonly string[]> {
   const names = await namesOf(
@@ -122,16 +115,16 @@ async function lockUsers(step: Step): Promise<readonly string[]> {
        lock_reason = excluded.lock_reason, version = users.version + 1
      where users.locked_at is null returning user_name as name`,
   )
-  await endCredentials(step, names, 'An administrator paused this schedule by locking its owner.')
+  await endAccess(step, names)
   return names
 }
 
 /** True if the row `later` is for the same account and person as the restored row `users`. */
 const SAME_OWNER = `later.user_name = users.user_name
   and (users.uid is null or later.uid = users.uid)
-  and (users.subject is null or (later.issuer, later.subject) = (users.issuer, users.subject))`
+  and (users.subject is null or later.subject = users.subject)`
 
-/** The name returns to its earlier owner, so the cookies of a later one must end. */
+/** The name returns to its earlier owner together with the data, so the cookies of a later owner must end. */
 async function endChangedOwners(step: Step): Promise<readonly string[] | null> {
   if (!step.continues) return null
   const names = await namesOf(
@@ -139,24 +132,26 @@ async function endChangedOwners(step: Step): Promise<readonly string[] | null> {
     `select user_name as name from atelier.users
      where not exists (select from atelier_replaced.users as later where ${SAME_OWNER})`,
   )
-  const why = 'The owner of this name changed after the restored backup. Check the schedule first.'
-  await endCredentials(step, names, why)
+  await endAccess(step, names)
   return names
 }
 
-/** The provider may have refused a user since the backup, and has replaced the refresh tokens in it. */
-async function keepConfirmations({ client, continues }: Step): Promise<void> {
+/** All other users keep their later rows, with bindings, refusals by the provider and the refresh tokens that still work. */
+async function keepUsers(step: Step): Promise<void> {
+  const { client, continues } = step
   if (!continues) return
-  await client.query(
-    `with confirmed as (
-       update atelier.users set (confirmed_at, denied_at, refresh_token, refresh_sign_in, refresh_ends_at) =
-         (later.confirmed_at, later.denied_at, later.refresh_token, later.refresh_sign_in, later.refresh_ends_at)
-       from atelier_replaced.users as later where users.subject is not null and ${SAME_OWNER}
-       returning users.user_name)
-     update atelier.openid_users set groups = later.groups, written_at = later.written_at
-     from atelier_replaced.openid_users as later join confirmed using (user_name)
-     where openid_users.user_name = later.user_name`,
+  const revoked = await namesOf(
+    client,
+    `select users.user_name as name from atelier.users join atelier_replaced.users as later on ${SAME_OWNER}
+     where (to_jsonb(later) ->> 'revoked_at')::timestamptz > coalesce(users.revoked_at, '-infinity')`,
   )
+  await endAccess(step, revoked)
+  const isKept = `user_name in (
+    select later.user_name from atelier_replaced.users as later left join atelier.users using (user_name)
+    where users.user_name is null or ${SAME_OWNER})`
+  await copyRows(client, 'openid_users', 'user_name', isKept)
+  await copyRows(client, 'users', 'user_name', isKept)
+  await ifReadable(client, () => copyRows(client, 'sign_in_method', 'is_only_row'))
 }
 
 async function drainNodes({ client }: Step): Promise<readonly string[]> {
@@ -168,27 +163,32 @@ async function drainNodes({ client }: Step): Promise<readonly string[]> {
   )
 }
 
-/** Revokes the tokens of these users, signs them out, pauses their schedules and closes their shared apps. */
-async function endCredentials(
-  { client, signInSeconds }: Step,
-  names: readonly string[],
-  why: string,
-): Promise<void> {
+/** Ends the credentials of these users as a lock does, and signs them out. */
+async function endAccess({ client, signInSeconds }: Step, names: readonly string[]): Promise<void> {
   // The minute is the most by which the clocks of nodes may differ.
   await client.query(
-    `with tokens as (delete from atelier.api_tokens where user_name = any ($1)),
-     schedules as (
-       update atelier.schedules set enabled = false, next_at = null, held_until = null, version = version + 1,
-         last_problem = $2, last_problem_at = now()
-       where user_name = any ($1) and enabled),
-     sessions as (
-       update atelier.sessions set shared_apps = null, version = version + 1
-       where user_name = any ($1) and shared_apps is not null)
+    `with owner as (select unnest($1::text[]) as name),
+     ${endCredentials('the access of its owner ended after the restored backup')},
+     users as (update atelier.users set revoked_at = now(), is_rebound = false where user_name in (table owner))
      insert into atelier.sign_outs (id, user_name, before, expires_at)
-     select gen_random_uuid(), name, now() + interval '1 minute', now() + make_interval(mins => 1, secs => $3)
-     from unnest($1::text[]) as name`,
-    [names, why, signInSeconds],
+     select gen_random_uuid(), name, now() + interval '1 minute', now() + make_interval(mins => 1, secs => $2) from owner`,
+    [names, signInSeconds],
   )
+}
+
+/** Inserts or overwrites the replaced rows that meet a condition, and returns their number. */
+async function copyRows(
+  client: pg.Client,
+  table: string,
+  key: string,
+  condition = 'true',
+): Promise<number> {
+  const columns = await sharedColumns(client, table)
+  const { rowCount } = await client.query(
+    `insert into atelier.${table} (${columns}) select ${columns} from ${REPLACED}.${table} where ${condition}
+     on conflict (${key}) do update set (${columns}) = row(${columns.replaceAll(/^|,/g, '$&excluded.')})`,
+  )
+  return Number(rowCount)
 }
 
 async function namesOf(client: pg.Client, statement: string): Promise<readonly string[]> {

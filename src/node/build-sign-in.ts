@@ -109,7 +109,6 @@ export function buildSignIn(opened: SignInNode) {
     // Pages of web apps can set cookies for the domain that they share with Atelier.
     onlySecure: (request) => config.routing.app_domain !== undefined && clients.isSecure(request),
   })
-  const changes = new PostgresUserChanges({ database })
   const renewals = new PostgresProviderStore({ database })
   const { renewClaims, ...openId } = buildOpenId(opened, { claims, users, signIns, renewals })
   return {

@@ -140,6 +140,12 @@ const STEPS = {
     site.issuer += '/new'
     await site.restart()
   },
+  backUp: ({ site }) => site.backUp(),
+  async restore({ site, bound }) {
+    await site.restore()
+    // A name may return to its earlier owner.
+    bound.clear()
+  },
 } satisfies Record<string, Step>
 
 type StepName = keyof typeof STEPS
@@ -154,6 +160,8 @@ const SERIES: readonly (readonly StepName[])[] = [
   ['changeMethod', 'passName'],
   ['changeMethod', 'passMonth'],
   ['disableOrEnable', 'changeMethod'],
+  ['lock', 'unlock', 'restore'],
+  ['release', 'passName', 'restore'],
 ]
 
 function mark({ issued }: World, state: Issued['state'], applies: (each: Issued) => boolean): void {
@@ -214,7 +222,7 @@ t.test('a credential acts only for its creator, and only during their access', a
         await checkRule(world)
       }
     }
-    await take(['signIn'], people[0], 'ann')
+    await take(['signIn', 'backUp'], people[0], 'ann')
     for (const { series, who, other, signsIn } of turns) {
       await take(series, people[who], other)
       for (const each of signsIn) await take(['signIn'], people[each], other)

@@ -75,7 +75,7 @@ t.test('a restore gives no access back, and keeps drains and the audit log', asy
     'Revoked again: 3 API tokens.',
     'These nodes stay drained: n1.',
     `Newer entries that stay in the audit log: ${carried.auditEntries}.`,
-    'These names were released, rebound or renamed after the backup: cyd, dan. Do that again. Their sign-ins and tokens have ended, and their schedules are paused.',
+    'These names were released, rebound or renamed after the backup: cyd, dan. Release or rebind them again. Their sign-ins and tokens have ended, and their schedules are paused.',
   ])
 })
 
