@@ -150,6 +150,14 @@ const STEPS = {
 
 type StepName = keyof typeof STEPS
 
+/** Steps that concern one of the two people, and who then tries to sign in. */
+interface Turn {
+  readonly series: readonly StepName[]
+  readonly who: 0 | 1
+  readonly other: string
+  readonly signsIn: readonly (0 | 1)[]
+}
+
 /** Faults need certain steps in a row, which single random steps would rarely form. */
 const SERIES: readonly (readonly StepName[])[] = [
   ...Object.keys(STEPS).map((name) => [name as StepName]),
@@ -163,6 +171,12 @@ const SERIES: readonly (readonly StepName[])[] = [
   ['lock', 'unlock', 'restore'],
   ['release', 'passName', 'restore'],
 ]
+
+/** Sequences that run with every seed: a rebind after a newcomer has got a new uid, or only the name. */
+const KNOWN = (['ann', 'cyd'] as const).map((other): [Site['method'], Turn[]] => [
+  'openid',
+  [{ series: ['passName', 'rebind'], who: 0, other, signsIn: [1] }],
+])
 
 function mark({ issued }: World, state: Issued['state'], applies: (each: Issued) => boolean): void {
   for (const each of issued.filter(applies)) each.state = state
@@ -187,11 +201,11 @@ async function checkRule({ issued, holders, site }: World): Promise<void> {
 }
 
 t.test('a credential acts only for its creator, and only during their access', async (t) => {
-  const turn = fc.record({
+  const turn = fc.record<Turn>({
     series: fc.constantFrom(...SERIES),
     who: fc.constantFrom(0, 1),
     other: fc.constantFrom(...NAMES),
-    signsIn: fc.subarray([0, 1] as const as (0 | 1)[]),
+    signsIn: fc.subarray([0, 1]),
   })
   const method = fc.constantFrom('openid', 'pam')
   const turns = fc.array(turn, { minLength: 1, maxLength: 6, size: 'max' })
@@ -228,5 +242,5 @@ t.test('a credential acts only for its creator, and only during their access', a
       for (const each of signsIn) await take(['signIn'], people[each], other)
     }
   })
-  await fc.assert(rule, { numRuns: runs(60), includeErrorInReport: true })
+  await fc.assert(rule, { numRuns: runs(40), examples: KNOWN, includeErrorInReport: true })
 })
