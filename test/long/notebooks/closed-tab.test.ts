@@ -114,7 +114,7 @@ t.test('output that arrives while no tab is open', async (t) => {
 
   await t.test('is in a new notebook that was never saved', async (t) => {
     // The file has no cell. The page adds an empty one.
-    await user.ask('POST', `${lab.url}api/contents`, { type: 'notebook' })
+    await writeNotebook('Untitled.ipynb', [])
     const notebook = await open(lab, 'Untitled.ipynb')
     const source = `print('begun'); exec(${JSON.stringify(waitFor('first'))}); print('ended')`
     await notebook.cell(0).locator('.cm-content').fill(source)
