@@ -9,7 +9,9 @@ const clusterKey = new ClusterKey(Buffer.alloc(32, 1))
 t.test('every release derives the same token and secrets for a session', async (t) => {
   const session = { id: 'abc', epoch: 1, user: 'ann' }
   t.equal(
-    new SessionTokens({ clusterKey, sessionOf: () => undefined }).tokenOf(session),
+    new SessionTokens({ clusterKey, sessionOf: () => undefined, isRevoked: () => false }).tokenOf(
+      session,
+    ),
     'atl_session.abc.1.9OjZEnwCbnYjECHYQUBUyYH_3TL_L9xHgImkIwQ--Hc',
   )
   t.equal(sessionSecrets(clusterKey)(session), '4RvzcMW3hONdAUuT-1if5mzBfk4331GDw7Vf2vKvdK8')

@@ -16,6 +16,8 @@ export function manyUsers(): readonly UserJson[] {
       uid: 2000 + n,
       issuer: null,
       subject: null,
+      alias: null,
+      warning: null,
       signedInAt: at,
       lastActiveAt: at,
       signedInBy: 'pam',

@@ -46,6 +46,7 @@ async function startSignIn(t: Test, ...settings: readonly string[]) {
     clusterKey: new ClusterKey(randomBytes(32)),
     provider: client,
     claims,
+    users: { all: () => [] },
     log: silent,
   })
   const browser = { headers: {}, secure: false }
