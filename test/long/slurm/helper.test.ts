@@ -21,12 +21,14 @@ for (const [title, clusters, expected] of [
     const [node] = cluster.nodes
     if (node === undefined) throw new Error('the node is missing')
     const user = await cluster.signIn(node)
+    // A node answers before its Launcher does.
+    await until(async () => (await user.ask('GET', '/api/v1/launcher/jobs')).status === 200)
     for (const path of ['/versions', '/projects', '/files']) {
-      const { status } = await until(async () => {
+      const { status, body } = await until(async () => {
         const answer = await user.ask<{ error?: { pending?: true } }>('GET', `/api/v1${path}`)
         return !answer.body.error?.pending && answer
       })
-      t.equal(status, 200, path)
+      t.equal(status, 200, path, { body })
     }
     const { stdout = '' } = await slurm.run('squeue', '--noheader', '--states=all', '--format=%j')
     t.strictSame(stdout.split('\n').filter(Boolean), expected)
