@@ -17,7 +17,11 @@ const script = await scripts.write('tick.sh', 'true')
 async function create(changes: object): Promise<ScheduleJson> {
   const request = { script, name: 'tick' }
   const body = { cron: CRON, overlap: 'allow', request, ...changes }
-  const answer = await user.ask<ScheduleJson>('POST', '/api/v1/schedules', body)
+  // An earlier test may have just restarted the Launcher.
+  const answer = await until(async () => {
+    const each = await user.ask<ScheduleJson>('POST', '/api/v1/schedules', body)
+    return each.status !== 503 && each
+  })
   if (answer.status !== 201) throw new Error(`${answer.status} ${JSON.stringify(answer.body)}`)
   return answer.body
 }
