@@ -66,10 +66,10 @@ export function buildServices(opened: OpenedNode) {
   const sessionServices = buildSessions(opened, {
     store: new PostgresSessionStore({
       database,
-      capacity: () => {
-        const { site_limit: site = null, node_limit: node = null } = live.config.sessions
-        return { site, node }
-      },
+      capacity: () => ({
+        site: live.config.sessions.site_limit ?? null,
+        node: live.config.sessions.node_limit ?? null,
+      }),
     }),
     launcher,
     requireSameAccount,

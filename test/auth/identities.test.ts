@@ -67,7 +67,7 @@ t.test('a lock refuses a rebind, and takes back an earlier one', async (t) => {
 
 t.test('a renamed person is refused, and continues with the renamed account', async (t) => {
   const own = await begin()
-  await t.rejects(site.signIn(RENAMED), refused(/atelier user rename ann anna$/))
+  await t.rejects(site.signIn(RENAMED), refused(/ user rename ann anna$/))
   await t.rejects(admin().renameUser('ann', 'anna', BOSS), { message: /another uid/ })
   Object.assign(site.accounts, { ann: undefined, anna: { uid: 2000 } })
   const job = await new PostgresJobStore(site).insert(newJob({ user: 'ann' }), null)

@@ -1,3 +1,5 @@
+import { ownCommand } from '../../system/own-command.ts'
+
 /**
  * The name under which commands on the server itself manage users. No account can have it, and only a sign-in link
  * leads to it, which needs write access to the database.
@@ -117,8 +119,9 @@ export function userFor(
   if (owned.some((user) => user !== own && user.lock !== null)) return { refusal: REFUSALS.locked }
   const [earlier] = owned
   if (own !== undefined || earlier === undefined) return { name: own?.name ?? sent }
+  const command = ownCommand(`user rename ${earlier.name} ${sent}`)
   return {
-    refusal: `Your identity provider now calls you ${sent}, but your work here belongs to the user ${earlier.name}. Ask your administrator to run: atelier user rename ${earlier.name} ${sent}`,
+    refusal: `Your identity provider now calls you ${sent}, but your work here belongs to the user ${earlier.name}. Ask your administrator to run: ${command}`,
   }
 }
 

@@ -66,7 +66,7 @@ function absence({ name, state, sessions, seenAt }: NodeView, now: number): Clus
 }
 
 function launcherProblems(launcher: LauncherState, node: string): readonly ClusterProblem[] {
-  const mend = `On ${node}, run: atelier doctor --only launcher`
+  const mend = `The doctor on ${node} names the cause.`
   if (launcher === 'silent') return [{ says: `The Launcher of ${node} does not answer.`, mend }]
   return launcher
     .filter(({ state }) => state !== 'Available')
@@ -94,5 +94,5 @@ function nodeProblems(node: NodeView, now: number): readonly ClusterProblem[] {
       `The clock of ${name} differs from the database's by ${Math.round(clockOff / 1000)} s.`,
   ]
     .filter((says) => says !== false)
-    .map((says) => ({ says, mend: `On ${name}, run: atelier doctor --only database cluster` }))
+    .map((says) => ({ says, mend: `The doctor on ${name} names the cause.` }))
 }
