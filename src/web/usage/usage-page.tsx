@@ -95,7 +95,11 @@ function Usage(): ReactNode {
           report={data}
           filter={filter}
           onSort={(sort) => change({ sort })}
-          onOpen={() => heading.current?.focus()}
+          onOpen={(details) => {
+            // An earlier change that has not reached the address yet would undo the link.
+            change(details)
+            heading.current?.focus()
+          }}
         />
       )}
       <Text c="dimmed" size="sm" mt="md">

@@ -42,7 +42,7 @@ export function UsageTable({
   filter: UsageFilter
   onSort: (sort: Sort) => void
   /** Called when a link is followed, which then disappears with the focus. */
-  onOpen: () => void
+  onOpen: (details: UsageFilter) => void
 }): ReactNode {
   const sort = usageSort({ ...filter, by })
   const columns = by === 'user' ? USAGE_FIGURES : (['users', ...USAGE_FIGURES] as const)
@@ -93,7 +93,7 @@ export function UsageTable({
                     <Anchor
                       component={Link}
                       href={`/admin/usage?${usageQuery(detailsFilter({ ...filter, by }, row.name))}`}
-                      onClick={onOpen}
+                      onClick={() => onOpen(detailsFilter({ ...filter, by }, row.name ?? ''))}
                       fw={600}
                       inherit
                     >
