@@ -90,7 +90,7 @@ export interface AuditEvent {
   readonly details?: Readonly<Record<string, Detail | undefined>>
 }
 
-/** Who caused a change, from where and by which means. Entries have the last three fields in their details. */
+/** The actor of a change, with address and means. Entries have the last three fields in their details. */
 export interface Origin {
   readonly actor: string
   /** The IP address of the client; missing for a schedule. */

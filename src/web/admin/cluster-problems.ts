@@ -12,7 +12,7 @@ const FULL = 0.9
 /** Something that needs an administrator. */
 export interface ClusterProblem {
   readonly says: string
-  readonly mend: string
+  readonly fix: string
 }
 
 /** The Launcher clusters of the node that responds, or `silent` if its Launcher does not answer. */
@@ -39,7 +39,7 @@ export function clusterProblems(
       ? [
           {
             says: 'All running nodes are drained, so no session can start.',
-            mend: 'End the drain of a node.',
+            fix: 'End the drain of a node.',
           },
         ]
       : []),
@@ -48,7 +48,7 @@ export function clusterProblems(
       .filter(({ usedMemoryBytes, memoryBytes }) => usedMemoryBytes >= FULL * memoryBytes)
       .map(({ node, usedMemoryBytes, memoryBytes }) => ({
         says: `Sessions and jobs use ${formatBytesOf(usedMemoryBytes, memoryBytes)} of the memory of ${node}.`,
-        mend: 'Ask the users with the most memory to stop some, or drain the node.',
+        fix: 'Ask the users with the most memory to stop some, or drain the node.',
       })),
   ]
 }
@@ -61,18 +61,18 @@ function absence({ name, state, sessions, seenAt }: NodeView, now: number): Clus
   const held = sessions === 0 ? '' : ` Users cannot reach its ${counted('session', sessions)}.`
   return {
     says: `${name} ${what}${held}`,
-    mend: 'Start it again. If it is gone for good, remove it on the page Cluster.',
+    fix: 'Start it again. If it is gone for good, remove it on the page Cluster.',
   }
 }
 
 function launcherProblems(launcher: LauncherState, node: string): readonly ClusterProblem[] {
-  const mend = `The doctor on ${node} names the cause.`
-  if (launcher === 'silent') return [{ says: `The Launcher of ${node} does not answer.`, mend }]
+  const fix = `The doctor on ${node} names the cause.`
+  if (launcher === 'silent') return [{ says: `The Launcher of ${node} does not answer.`, fix }]
   return launcher
     .filter(({ state }) => state !== 'Available')
     .map(({ name, problem }) => ({
       says: `The Launcher cluster ${name} is unavailable${problem === null ? '.' : `: ${problem}`}`,
-      mend,
+      fix,
     }))
 }
 
@@ -94,5 +94,5 @@ function nodeProblems(node: NodeView, now: number): readonly ClusterProblem[] {
       `The clock of ${name} differs from the database's by ${Math.round(clockOff / 1000)} s.`,
   ]
     .filter((says) => says !== false)
-    .map((says) => ({ says, mend: `The doctor on ${name} names the cause.` }))
+    .map((says) => ({ says, fix: `The doctor on ${name} names the cause.` }))
 }

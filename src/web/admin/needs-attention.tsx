@@ -21,12 +21,12 @@ export function NeedsAttention({ dashboard }: { dashboard: DashboardJson }): Rea
       icon={<IconAlertTriangle />}
     >
       <ul className={styles['problems']}>
-        {problems.map(({ says, mend }) => (
+        {problems.map(({ says, fix }) => (
           <li key={says}>
             <Text span inherit fw={600}>
               {says}
             </Text>{' '}
-            {mend}
+            {fix}
           </li>
         ))}
       </ul>

@@ -37,14 +37,14 @@ export const nodes: Check = {
 export function judgedNodes(online: readonly string[], absent: readonly AbsentNode[]): Finding {
   const missing = absent.filter(({ leftAt }) => leftAt === null)
   if (missing.length > 0) {
-    const mends = missing.map((node) =>
-      node.answers ? `On ${node.name}, run: ${ownCommand('doctor --only database')}` : mendOf(node),
+    const fixes = missing.map((node) =>
+      node.answers ? `On ${node.name}, run: ${ownCommand('doctor --only database')}` : fixOf(node),
     )
-    return failed(missing.map(describe).join(' '), mends.join('. '))
+    return failed(missing.map(describe).join(' '), fixes.join('. '))
   }
   const holding = absent.filter(({ sessions }) => sessions > 0)
   if (holding.length > 0)
-    return warning(holding.map(describe).join(' '), holding.map(mendOf).join('. '))
+    return warning(holding.map(describe).join(' '), holding.map(fixOf).join('. '))
   const down = absent.length === 0 ? '' : ` Shut down: ${listed(namesOf(absent))}.`
   return ok(`Other nodes online: ${listed(online) || 'none'}.${down}`)
 }
@@ -58,7 +58,7 @@ function describe({ name, leftAt, renewedAt, answers, sessions }: AbsentNode): s
     : `${name} was shut down at ${formatTime(leftAt)}.${held}`
 }
 
-function mendOf({ name }: AbsentNode): string {
+function fixOf({ name }: AbsentNode): string {
   return `Start ${name} again, and check its network. If it is gone for good, run: ${ownCommand(`node remove ${name}`)}`
 }
 
