@@ -56,7 +56,9 @@ async def main(action, channel, cache, prefix, *specs):
     else:
         records = await added_alone(gateway, channel, specs, Path(prefix))
     await install(records, prefix, cache_dir=Path(cache, "pkgs"), execute_link_scripts=True, show_progress=False)
-    print(f"{prefix} has {len(records)} packages")
+    print(f"{prefix} has {len(records)} packages", flush=True)
 
 
 asyncio.run(main(*sys.argv[1:]))
+# With py-rattler loaded, Python sometimes crashes while it shuts down. A complete installation would then count as failed.
+os._exit(0)
