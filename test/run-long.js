@@ -1,4 +1,4 @@
-// Runs the long tests, one part after the other. See `npm run test:long -- --help`.
+// Runs the long tests. See `npm run test:long -- --help`.
 import { execFileSync } from 'node:child_process'
 import { createHash, randomInt } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -20,7 +20,7 @@ import {
 const { TEST_CACHE } = await importSource('test/fixtures/cache.ts')
 const { byLastChange, partsIn } = await importSource('test/runner/choose-parts.ts')
 const { preparationsFor } = await importSource('test/runner/preparations.ts')
-const { runPart, verdictOf } = await importSource('test/runner/run-part.ts')
+const { runParts, verdictOf } = await importSource('test/runner/run-parts.ts')
 
 /** What the longest part takes, with a second run of a failed test. */
 const MINUTES_OF_A_PART = 12
@@ -53,14 +53,15 @@ say(`Properties use the seed ${seed}. To repeat this run, set ATELIER_TEST_SEED=
 setUp()
 mkdirSync(PASSED, { recursive: true })
 
-const ended = []
+/** Whether each preparation of this run has succeeded, by its command. */
+const prepared = new Map()
+const ended = await run([...chosen])
 const left = []
-for (const [part, tests] of chosen) ended.push(await run(part, tests))
 if (options.fill !== undefined) {
   const others = parts.filter((part) => !chosen.has(part))
   for (const part of byLastChange(others, commits())) {
     const hasTime = performance.now() / 60_000 + MINUTES_OF_A_PART <= options.fill
-    if (hasTime) ended.push(await run(part, testsIn(`test/long/${part.name}`)))
+    if (hasTime) ended.push(...(await run([[part, testsIn(`test/long/${part.name}`)]])))
     else left.push(part.name)
   }
 }
@@ -85,18 +86,27 @@ function chosenTests() {
   return byPart
 }
 
-async function run(part, tests) {
-  say(`\n${part.name}`)
-  const began = performance.now()
-  const { runnable, skipped } = sortOut(tests)
-  const processes = testProcesses(runnable)
-  const code = `${process.version} ${part.fingerprint()}`
+/** Runs the tests of these parts side by side, so that no processor waits for the last test of a part. */
+async function run(testsOfParts) {
+  say(`\n${testsOfParts.map(([{ name }]) => name).join(', ')}`)
+  const plans = testsOfParts.map(([part, tests]) => {
+    const { runnable, skipped } = sortOut(tests)
+    const code = `${process.version} ${part.fingerprint()}`
+    return { name: part.name, runnable, skipped, code }
+  })
+  const processes = plans.flatMap(({ runnable }) => testProcesses(runnable))
+  const planOf = (name) => plans.find((plan) => plan.name === name.split('/')[2])
   const record = (name) =>
-    join(PASSED, createHash('sha256').update(`${code} ${name}`).digest('hex'))
-  const results = await runPart(
+    join(
+      PASSED,
+      createHash('sha256')
+        .update(`${planOf(name).code} ${name}`)
+        .digest('hex'),
+    )
+  const all = await runParts(
     processes.map(({ name }) => name),
     {
-      prepare: () => preparationsFor(runnable).every(runScript),
+      prepare: (name) => preparationsFor(planOf(name).runnable).every(prepareOnce),
       run: (names, onEnd) =>
         runTests(
           processes.filter(({ name }) => names.includes(name)),
@@ -117,9 +127,17 @@ async function run(part, tests) {
           : writeFileSync(record(name), JSON.stringify(result)),
     },
   )
-  const seconds = (performance.now() - began) / 1000
-  say(`${part.name}: ${verdictOf(results)}, ${seconds.toFixed(0)} s`)
-  return { name: part.name, results, skipped, seconds }
+  return plans.map((plan) => {
+    const results = all.filter(({ name }) => planOf(name) === plan)
+    const seconds = results.reduce((sum, result) => sum + result.seconds, 0)
+    return { ...plan, results, seconds }
+  })
+}
+
+function prepareOnce(command) {
+  const key = command.join(' ')
+  if (!prepared.has(key)) prepared.set(key, runScript(command))
+  return prepared.get(key)
 }
 
 function report() {
@@ -127,7 +145,7 @@ function report() {
     say(`${seconds.toFixed(0).padStart(5)} s  ${verdict.padEnd(13)}  ${name}`)
   say('\n   time  result         part')
   for (const { name, results, seconds } of ended) row(seconds, verdictOf(results), name)
-  row(performance.now() / 1000, '', 'in total')
+  row(performance.now() / 1000, '', 'in total, with tests side by side')
   if (left.length > 0) say(`\nNo time was left for: ${left.join(', ')}`)
   const results = ended.flatMap((part) => part.results)
   const flaky = results.filter(({ isFlaky }) => isFlaky).map(({ name }) => name)

@@ -1,47 +1,38 @@
 import { spawn } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { importSource } from './compile.js'
+
+const { nextToStart, usesMachineNetwork } = await importSource('test/runner/side-by-side.ts')
 
 /** The time limit of a process, because a test may hang. It is several times what the slowest one needs. */
 const SECONDS_AT_MOST = 1800
 
-/** Tests that run one after the other. They share one Kubernetes, and some of them kill its API server or fill its node. */
-const SHARES_KUBERNETES =
-  /^test\/long\/((chart|kubernetes(-helper|-load|-site)?)\/|kubernetes-jobs\/(?!jobs\.))/
-
 /** Runs the processes, `atOnce` of them at the same time. Calls `onEnd` with the result of each. */
 export async function runProcesses(processes, { project, atOnce, environment, onEnd }) {
-  const waiting = [...processes]
-  let isKubernetesBusy = false
-  const take = () => {
-    const place = waiting.findIndex(
-      ({ name }) => !(isKubernetesBusy && SHARES_KUBERNETES.test(name)),
-    )
-    return place < 0 ? undefined : waiting.splice(place, 1)[0]
-  }
-  const work = async () => {
-    for (let next = take(); next !== undefined; next = take()) {
-      const isAlone = SHARES_KUBERNETES.test(next.name)
-      isKubernetesBusy ||= isAlone
-      const result = await run(next, { project, environment })
-      if (isAlone) isKubernetesBusy = false
+  const waiting = new Map(processes.map((each) => [each.name, each]))
+  const running = new Map()
+  while (waiting.size + running.size > 0) {
+    const name = running.size < atOnce && nextToStart([...waiting.keys()], [...running.keys()])
+    if (name) {
+      running.set(name, run(waiting.get(name), { project, environment }))
+      waiting.delete(name)
+    } else {
+      const result = await Promise.race(running.values())
+      running.delete(result.name)
       onEnd(result)
     }
   }
-  await Promise.all(Array.from({ length: atOnce }, work))
 }
 
 /**
  * As root, each process gets its own loopback interface and no other network, because tests that create networks would disturb
- * the browsers of others. Exceptions are installations, which need registries, and the real Kubernetes, which has its own networks.
+ * the browsers of others. `usesMachineNetwork` names the exceptions.
  * Without a network, the machine's extra certificates would only add 0.1 s to each start of Node.
  */
 const ALONE = `ip link set lo up && unset NODE_EXTRA_CA_CERTS && exec "$@"`
 const isolated = (name, command) =>
-  process.getuid() !== 0 ||
-  /^test\/long\/(installation|tour)\//.test(name) ||
-  SHARES_KUBERNETES.test(name) ||
-  !name.startsWith('test/')
+  process.getuid() !== 0 || usesMachineNetwork(name) || !name.startsWith('test/')
     ? command
     : ['unshare', '--net', 'sh', '-c', ALONE, 'sh', ...command]
 

@@ -1,16 +1,16 @@
 import t from 'tap'
-import { type Result, runPart, verdictOf } from './run-part.ts'
+import { type Result, runParts, verdictOf } from './run-parts.ts'
 
 type End = 'passes' | 'fails' | 'skips'
 
 /** Returns a part whose processes end in these ways, one for each of their runs. */
-function part(ends: Record<string, End[]>, canPrepare = true) {
+function part(ends: Record<string, End[]>, unprepared = '') {
   const kept = new Map<string, Result | undefined>()
   const calls: string[] = []
   const run = async () =>
     verdictOf(
-      await runPart(Object.keys(ends), {
-        prepare: () => calls.push('prepare') > 0 && canPrepare,
+      await runParts(Object.keys(ends), {
+        prepare: (name) => calls.push(`prepare ${name}`) > 0 && name !== unprepared,
         async run(names, onEnd) {
           calls.push(names.join(' '))
           for (const name of names) {
@@ -31,7 +31,7 @@ function part(ends: Record<string, End[]>, canPrepare = true) {
 t.test('a part that has passed is neither prepared nor run again', async (t) => {
   const { run, calls } = part({ a: ['passes'], b: ['passes'] })
   t.strictSame([await run(), await run()], ['passed', 'passed before'])
-  t.strictSame(calls, ['prepare', 'a b'])
+  t.strictSame(calls, ['prepare a', 'prepare b', 'a b'])
 })
 
 t.test('an interrupted part continues where it stopped', async (t) => {
@@ -40,30 +40,30 @@ t.test('an interrupted part continues where it stopped', async (t) => {
   await t.rejects(run(), /interrupted/)
   b.push('passes')
   t.equal(await run(), 'passed')
-  t.strictSame(calls, ['prepare', 'a b', 'prepare', 'b'])
+  t.strictSame(calls, ['prepare a', 'prepare b', 'a b', 'prepare b', 'b'])
 })
 
 t.test('tests that fail and then pass alone make their part flaky, and it stays so', async (t) => {
   const { run, calls } = part({ a: ['fails', 'passes'], b: ['passes'], c: ['fails', 'passes'] })
   t.strictSame([await run(), await run()], ['flaky', 'flaky'])
-  t.strictSame(calls, ['prepare', 'a b c', 'a', 'c'])
+  t.strictSame(calls, ['prepare a', 'prepare b', 'prepare c', 'a b c', 'a', 'c'])
 })
 
 t.test('a test that fails twice fails its part, and runs again the next time', async (t) => {
   const { run, calls } = part({ a: ['fails', 'fails', 'passes'], b: ['fails', 'passes'] })
   t.equal(await run(), 'FAILED')
   await run()
-  t.strictSame(calls, ['prepare', 'a b', 'a', 'b', 'prepare', 'a'])
+  t.strictSame(calls, ['prepare a', 'prepare b', 'a b', 'a', 'b', 'prepare a', 'a'])
 })
 
 t.test('a run that skipped a test does not count as passed the next time', async (t) => {
   const { run, calls } = part({ a: ['skips', 'passes'] })
   t.strictSame([await run(), await run()], ['passed', 'passed'])
-  t.strictSame(calls, ['prepare', 'a', 'prepare', 'a'])
+  t.strictSame(calls, ['prepare a', 'a', 'prepare a', 'a'])
 })
 
-t.test('a part fails if what it needs cannot be installed', async (t) => {
-  const { run, calls } = part({ a: ['passes'] }, false)
+t.test('a test fails if what it needs cannot be installed, and the others run', async (t) => {
+  const { run, calls } = part({ a: ['passes'], b: ['passes'] }, 'a')
   t.equal(await run(), 'FAILED')
-  t.strictSame(calls, ['prepare'])
+  t.strictSame(calls, ['prepare a', 'prepare b', 'b'])
 })

@@ -13,10 +13,10 @@ export interface Result {
   readonly isKept?: boolean
 }
 
-/** How a part runs its processes, and where it keeps the results of those that passed. */
+/** How parts run their processes, and where they keep the results of those that passed. */
 export interface PartRunner {
-  /** Installs what the tests need, and returns whether that has succeeded. */
-  prepare(): boolean
+  /** Installs what a process needs, and returns whether that has succeeded. */
+  prepare(name: string): boolean
   /** Runs the processes with these names, and calls `onEnd` as each ends. */
   run(names: readonly string[], onEnd: (result: Result) => void): Promise<unknown>
   kept(name: string): Result | undefined
@@ -24,8 +24,8 @@ export interface PartRunner {
   keep(name: string, result: Result | undefined): void
 }
 
-/** Runs the processes of a part that have not passed yet, and each failed one once more alone. Returns the last result of each. */
-export async function runPart(
+/** Runs the processes that have not passed yet, and each failed one once more alone. Returns the last result of each. */
+export async function runParts(
   names: readonly string[],
   runner: PartRunner,
 ): Promise<readonly Result[]> {
@@ -40,15 +40,14 @@ export async function runPart(
     if (kept !== undefined) results.set(name, { ...kept, isKept: true })
   }
   const open = names.filter((name) => !results.has(name))
-  if (open.length === 0) return [...results.values()]
-  if (runner.prepare()) {
-    await runner.run(open, note)
-    for (const name of open.filter((each) => results.get(each)?.passed === false)) {
-      await runner.run([name], (result) => note({ ...result, isFlaky: result.passed }))
-    }
-  } else {
+  const ready = open.filter((name) => runner.prepare(name))
+  for (const name of open.filter((each) => !ready.includes(each))) {
     const outcome = { passed: 0, failed: 1, skipped: [] }
-    for (const name of open) note({ name, passed: false, seconds: 0, processorSeconds: 0, outcome })
+    note({ name, passed: false, seconds: 0, processorSeconds: 0, outcome })
+  }
+  if (ready.length > 0) await runner.run(ready, note)
+  for (const name of ready.filter((each) => results.get(each)?.passed === false)) {
+    await runner.run([name], (result) => note({ ...result, isFlaky: result.passed }))
   }
   return [...results.values()]
 }

@@ -1,0 +1,21 @@
+import t from 'tap'
+import { nextToStart } from './side-by-side.ts'
+
+const CHART = 'test/long/chart/chart.test.ts'
+const PODS = 'test/long/kubernetes-jobs/pods.test.ts'
+const DEB = 'test/long/installation/deb.test.ts'
+const TOUR = 'test/long/tour/tour.test.ts'
+const FILES = 'test/long/files/views.test.ts'
+const SLURM = 'test/long/slurm/helper.test.ts'
+
+t.test('tests with Kubernetes start first, then installations, then the others', async (t) => {
+  t.equal(nextToStart([FILES, DEB, PODS], []), PODS)
+  t.equal(nextToStart([FILES, DEB], [TOUR]), DEB)
+  t.equal(nextToStart([FILES, SLURM], []), FILES)
+})
+
+t.test('only tests with their own network run beside a test with Kubernetes', async (t) => {
+  t.equal(nextToStart([PODS, DEB, FILES], [CHART]), FILES)
+  t.equal(nextToStart([PODS, DEB], [FILES, CHART]), undefined)
+  t.equal(nextToStart([PODS], [TOUR]), undefined)
+})

@@ -1,0 +1,24 @@
+/** Tests that share one Kubernetes. Some of them kill its API server or fill its node. */
+const SHARES_KUBERNETES =
+  /^test\/long\/((chart|kubernetes(-helper|-load|-site)?)\/|kubernetes-jobs\/(?!jobs\.))/
+
+/** Returns whether a test needs the machine's network: installations for the registries, and Kubernetes for its pods. */
+export function usesMachineNetwork(name: string): boolean {
+  return /^test\/long\/(installation|tour)\//.test(name) || SHARES_KUBERNETES.test(name)
+}
+
+/**
+ * Returns the test process to start next, if any may run beside the running ones. A test with Kubernetes has the machine's
+ * network to itself, because a new interface cancels the requests of its browser. Such tests come first, because they form
+ * the longest chain.
+ */
+export function nextToStart(
+  waiting: readonly string[],
+  running: readonly string[],
+): string | undefined {
+  const excludes = (a: string, b: string) => SHARES_KUBERNETES.test(a) && usesMachineNetwork(b)
+  const free = waiting.filter((a) => !running.some((b) => excludes(a, b) || excludes(b, a)))
+  return (
+    free.find((name) => SHARES_KUBERNETES.test(name)) ?? free.find(usesMachineNetwork) ?? free[0]
+  )
+}
