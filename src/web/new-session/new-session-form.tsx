@@ -12,6 +12,7 @@ import { RESOURCE_FIELDS } from '../resources/resource-draft.ts'
 import { ResourceFields } from '../resources/resource-fields.tsx'
 import { runsElsewhere, useResources } from '../resources/use-resources.ts'
 import { useSettings } from '../settings/use-settings.ts'
+import { usePrefetchedIde } from '../start/prefetch-ide.ts'
 import { allowedIdes } from './allowed-ides.ts'
 import { IdeChoice } from './ide-choice.tsx'
 import { offeredVersions, usesLanguage } from './offered-versions.ts'
@@ -60,6 +61,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
     if (first !== null) setChosen(first)
   }
   const usable = offered?.some((ide) => ide.name === chosen && ide.state === 'installed') === true
+  usePrefetchedIde(chosen ?? undefined)
 
   const submit = (event: FormEvent): void => {
     event.preventDefault()

@@ -3,14 +3,17 @@ import { useEffect } from 'react'
 /** Browsers open six connections to a host. The page needs the others for its events. */
 const AT_ONCE = 4
 
-/** Loads the static files of an IDE into the browser's cache while `ide` is defined. */
+/** The latest prefetch. It outlasts the dialog for a new session, so that the session's page does not begin again. */
+let latest: { readonly ide: string; readonly stop: AbortController } | undefined
+
+/** Loads the static files of an IDE into the browser's cache. Choosing another IDE cancels the downloads. */
 export function usePrefetchedIde(ide: string | undefined): void {
   useEffect(() => {
-    if (ide === undefined) return undefined
-    const stop = new AbortController()
+    if (ide === undefined || ide === latest?.ide) return
+    latest?.stop.abort()
+    latest = { ide, stop: new AbortController() }
     // The IDE's page loads whatever is missing.
-    prefetch(ide, stop.signal).catch(() => undefined)
-    return () => stop.abort()
+    prefetch(ide, latest.stop.signal).catch(() => undefined)
   }, [ide])
 }
 
@@ -23,11 +26,10 @@ async function prefetch(ide: string, signal: AbortSignal): Promise<void> {
   const left = (JSON.parse(list) as string[]).values()
   const load = async (): Promise<void> => {
     for (const address of left) {
-      if (signal.aborted) return
-      const file = await fetch(address, { priority: 'low', redirect: 'manual' })
+      const file = await fetch(address, { priority: 'low', redirect: 'manual', signal })
       await file.blob()
     }
   }
   await Promise.all(Array.from({ length: AT_ONCE }, load))
-  if (!signal.aborted) window.localStorage.setItem(key, list)
+  window.localStorage.setItem(key, list)
 }

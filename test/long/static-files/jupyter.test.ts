@@ -61,6 +61,20 @@ await t.test('the first JupyterLab is loaded while its session starts', async (t
   await screenshot(page, 'static-first-lab')
 })
 
+await t.test('the dialog for a new session loads the IDE that is chosen', async (t) => {
+  const { body: list } = await started.user.ask<string[]>(
+    'GET',
+    '/ide-files/start/jupyter-notebook',
+  )
+  const left = new Set(list.map((path) => line.address + path))
+  t.ok(left.size > 0)
+  page.on('requestfinished', (request) => left.delete(request.url()))
+  await page.goto(line.address)
+  await page.getByRole('button', { name: 'New session' }).first().click()
+  await page.getByRole('radio', { name: 'Jupyter Notebook', exact: true }).press('Space')
+  await t.resolves(until(() => left.size === 0))
+})
+
 await t.test('a further JupyterLab loads none of these files', async (t) => {
   const session = await user.start('jupyterlab')
   await page.goto('about:blank')
