@@ -103,6 +103,8 @@ t.test('the session runs in a pod, and the page Files shows what it writes', asy
     'import socket; open("note.txt", "w").close(); print(socket.gethostname())',
   )
   t.match(await kubectl(['get', 'pod', pod.trim()]), /Running/)
+  const page = await ada.fetch(`${body.items[0]?.url}lab`)
+  t.match(await page.text(), 'jupyterlab-jupytext', 'the image has its JUPYTER_PACKAGES')
   const folder = await until(async () => {
     const answer = await ada.ask<FolderPage>('GET', '/api/v1/files?hidden=false')
     return answer.status !== 503 && answer.body
