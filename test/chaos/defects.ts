@@ -26,8 +26,8 @@ export const DEFECTS: Readonly<Record<RuleName, Defect>> = {
   },
   answers: {
     text: 'a node does not check who owns a session',
-    correct: /\?\.user !== visitor\d*\.user\) throw/,
-    wrong: ' === undefined) throw',
+    correct: /\?\.user !== visitor\d*\.user\)/,
+    wrong: ' === undefined)',
     storm: onAllServers('drain'),
     finding: /got an answer from an IDE of/,
   },
