@@ -7,13 +7,13 @@ export const DECIDING_CODE: Readonly<Record<string, readonly string[]>> = {
       'src/auth/',
       `account-access.ts api-token.ts api-tokens.ts app-passes.ts arrivals.ts bearer.ts clients.ts credentials.ts
        epoch-fence.ts first-accounts.ts session-access.ts sign-ins.ts sign-outs.ts token-connections.ts users/
-       openid/identity.ts openid/logout-token.ts openid/renew-claims.ts saml/assertion.ts saml/response.ts`,
+       openid/identity.ts openid/logout-token.ts openid/refusals.ts openid/renew-claims.ts saml/assertion.ts saml/response.ts`,
     ),
     'src/gateway/proxy/route.ts',
     'src/sessions/app-sharing.ts',
     'src/sessions/run-as.ts',
   ],
-  audit: ['src/audit/'],
+  audit: ['src/audit/', 'src/auth/audited-access.ts'],
   sessions: inside(
     'src/sessions/',
     `next-step.ts reconcile-sessions.ts idle-sessions.ts idle-watch.ts external/next-external-step.ts

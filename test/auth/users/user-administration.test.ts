@@ -21,8 +21,13 @@ function stage(...stored: User[]) {
       lock: async (name, by, reason) => rows.change(name, { lock: { ...LOCK, by, reason } }),
       unlock: async (name) => rows.change(name, { lock: null }),
       revoke: () => t.fail('not used') as never,
-      setAlias: () => t.fail('not used') as never,
-      rename: async () => undefined,
+      setAlias: async (name, alias) => rows.change(name, { alias }),
+      rename: async (name, to) => {
+        if (name === 'busy') return undefined
+        steps.push(`rename to ${to}`)
+        rows.change(to, { uid: 1000 })
+        return rows.change(name, UNBOUND)
+      },
       allowNewPerson: async (name) => rows.change(name, {}),
       unbind: async (name) => rows.change(name, UNBOUND),
       release: async (name, dataTo) => {
@@ -70,6 +75,30 @@ t.test('a rebind ends all sign-ins, and records the earlier identity', async (t)
   t.strictSame(events, [
     { action: 'user.rebound', user: 'ann', ...by, details: { uid: 1000, ...PERSON } },
   ])
+})
+
+t.test('a rebind keeps an unchanged account, and refuses a locked user', async (t) => {
+  const { administration } = stage(user({ name: 'newcomer' }), user({ lock: LOCK }))
+  t.equal((await administration.rebindUser('newcomer', by)).uid, 1000)
+  await t.rejects(administration.rebindUser('ann', by), { code: 'USER_LOCKED' })
+})
+
+t.test('a rename ends all sign-ins first, and frees the old name', async (t) => {
+  const { administration, users, steps, events } = stage(user())
+  t.match(await administration.renameUser('ann', 'newcomer', by), { name: 'newcomer', uid: 1000 })
+  t.equal(users.uidOf('ann'), null)
+  t.strictSame(steps, ['sign out ann', 'rename to newcomer'])
+  const details = { to: 'newcomer', keepAccount: false }
+  t.strictSame(events, [{ action: 'user.renamed', user: 'ann', ...by, details }])
+})
+
+t.test("an alias applies on this node at once, and the user's own name removes it", async (t) => {
+  const { administration, users, events } = stage(user({ person: PERSON }))
+  await administration.aliasUser('ann', 'anne', by)
+  t.equal(users.get('ann')?.alias, 'anne')
+  const details = { to: 'anne', keepAccount: true }
+  t.strictSame(events, [{ action: 'user.renamed', user: 'ann', ...by, details }])
+  t.equal((await administration.aliasUser('ann', 'ann', by)).alias, null)
 })
 
 t.test('a release ends all sign-ins first, and gives the data to a new former user', async (t) => {

@@ -4,10 +4,13 @@ import {
   formerName,
   isFormerName,
   isRenewed,
+  isRevoked,
   NO_ACCOUNT,
   type Obstacle,
   obstacleOf,
   type User,
+  userFor,
+  withoutAlias,
 } from '../../../src/auth/users/user.ts'
 import { LOCK, user } from '../fixtures/user-rows.ts'
 
@@ -61,4 +64,28 @@ t.test('the data of each former owner of a name gets a name of its own', async (
   }
   t.strictSame(taken, ['ann:former-1', 'ann:former-2', 'ann:former-3'])
   t.strictSame([...taken, 'ann', 'ann-former-1'].filter(isFormerName), taken)
+})
+
+t.test('a revocation ends the tokens that were issued until then', async (t) => {
+  const revoked = user({ revokedAt: ago(1) })
+  t.strictSame(
+    [2, 1, 0].map((ms) => isRevoked(revoked, ago(ms))),
+    [true, true, false],
+  )
+  t.notOk(isRevoked(user(), new Date(0)))
+  t.notOk(isRevoked(undefined, new Date(0)))
+})
+
+t.test('a person keeps their user, and a new name defeats no lock', async (t) => {
+  const [ann, locked] = [user({ alias: 'anne' }), user({ name: 'old', lock: LOCK })]
+  t.strictSame(userFor('eve', []), { name: 'eve' })
+  t.strictSame(userFor('ann', [user({ name: 'old' }), ann]), { name: 'ann' })
+  t.strictSame(userFor('anne', [ann]), { name: 'ann' })
+  t.strictSame(userFor('old', [locked]), { name: 'old' }, 'its own lock refuses it later')
+  t.match(userFor('ann', [ann, locked]), { refusal: /has locked this user/ })
+  t.match(userFor('eve', [ann]), { refusal: /user rename ann eve$/ })
+  t.strictSame(
+    ['anne', 'eve'].map((sent) => withoutAlias(sent, [locked, ann])),
+    ['ann', 'eve'],
+  )
 })
