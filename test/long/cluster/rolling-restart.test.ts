@@ -92,7 +92,9 @@ t.test('no request fails during a rolling restart behind nginx under load', asyn
   t.comment(
     `${load.answered} requests, ${rate.toFixed(0)} in a second, ${load.failures.length} failed`,
   )
-  t.comment(`nodes that were away for longer than requests wait: ${slow.join(', ') || 'none'}`)
+  t.comment(
+    `nodes that were away for longer than requests wait: ${[...slow.keys()].join(', ') || 'none'}`,
+  )
   t.comment(`nginx has tried the next node for ${hidden.length} requests`)
   t.comment(`the slowest request took ${load.slowest.toFixed(0)} ms`)
   const away = Math.max(...sockets.map(({ socket }) => socket.longestAway))
