@@ -19,3 +19,10 @@ t.test('only tests with their own network run beside a test with Kubernetes', as
   t.equal(nextToStart([PODS, DEB], [FILES, CHART]), undefined)
   t.equal(nextToStart([PODS], [TOUR]), undefined)
 })
+
+t.test('the test with many pods has the machine to itself', async (t) => {
+  const load = 'test/long/kubernetes-load/many-pods.test.ts'
+  t.equal(nextToStart([load], [FILES]), undefined)
+  t.equal(nextToStart([FILES], [load]), undefined)
+  t.equal(nextToStart([load], []), load)
+})

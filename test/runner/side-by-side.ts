@@ -2,6 +2,9 @@
 const SHARES_KUBERNETES =
   /^test\/long\/((chart|kubernetes(-helper|-load|-site)?)\/|kubernetes-jobs\/(?!jobs\.))/
 
+/** Tests that overload the machine on purpose. */
+const RUNS_ALONE = /^test\/long\/kubernetes-load\//
+
 /** Returns whether a test needs the machine's network: installations for the registries, and Kubernetes for its pods. */
 export function usesMachineNetwork(name: string): boolean {
   return /^test\/long\/(installation|tour)\//.test(name) || SHARES_KUBERNETES.test(name)
@@ -16,7 +19,8 @@ export function nextToStart(
   waiting: readonly string[],
   running: readonly string[],
 ): string | undefined {
-  const excludes = (a: string, b: string) => SHARES_KUBERNETES.test(a) && usesMachineNetwork(b)
+  const excludes = (a: string, b: string) =>
+    RUNS_ALONE.test(a) || (SHARES_KUBERNETES.test(a) && usesMachineNetwork(b))
   const free = waiting.filter((a) => !running.some((b) => excludes(a, b) || excludes(b, a)))
   return (
     free.find((name) => SHARES_KUBERNETES.test(name)) ?? free.find(usesMachineNetwork) ?? free[0]
