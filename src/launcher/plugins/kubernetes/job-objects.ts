@@ -1,14 +1,25 @@
-import type { KubernetesApi } from './api.ts'
+import { setTimeout as delay } from 'node:timers/promises'
+import { isFinalStatus } from '../../service/job.ts'
+import { ApiRefusal, type KubernetesApi } from './api.ts'
 import type { JobState } from './job-state.ts'
 import type { JobTable } from './job-table.ts'
 import { MARKS } from './labels.ts'
-import { type ApiJob, apiJob, apiPod, pageOf } from './objects.ts'
+import { type ApiJob, apiJob, type ApiPod, apiPod, pageOf } from './objects.ts'
 
-/** Reads and changes the objects of jobs, and enters each answer in the table. All methods throw the errors of the API. */
+const RETRY_AFTER = 5_000
+
+interface JobObjectsParts {
+  readonly api: Pick<KubernetesApi, 'path' | 'get' | 'patch'>
+  readonly table: JobTable
+  /** Aborted when the plugin stops. */
+  readonly signal: AbortSignal
+}
+
+/** Reads and changes the objects of jobs, and enters each answer in the table. Methods throw the errors of the API. */
 export class JobObjects {
-  readonly #parts: { readonly api: KubernetesApi; readonly table: JobTable }
+  readonly #parts: JobObjectsParts
 
-  constructor(parts: { readonly api: KubernetesApi; readonly table: JobTable }) {
+  constructor(parts: JobObjectsParts) {
     this.#parts = parts
   }
 
@@ -23,7 +34,23 @@ export class JobObjects {
     const { api, table } = this.#parts
     const query = { labelSelector: `${MARKS.id}=${id}` }
     const { items } = await api.get(api.path('api/v1', 'pods'), pageOf(apiPod), { query })
+    if (items.some((pod) => this.#mayHideResult(pod))) await this.readJob(id)
     for (const pod of items) table.seePod(pod)
+  }
+
+  /** Enters a pod that a watch has reported. Never throws. */
+  async enterPod(pod: ApiPod, isGone?: true): Promise<void> {
+    const { table, signal } = this.#parts
+    while (!signal.aborted && this.#mayHideResult(pod, isGone)) {
+      try {
+        await this.readJob(pod.metadata.labels[MARKS.id] ?? '')
+        break
+      } catch (error) {
+        if (error instanceof ApiRefusal) break
+        await delay(RETRY_AFTER, undefined, { signal }).catch(() => {})
+      }
+    }
+    table.seePod(pod, isGone)
   }
 
   async changeJob(id: string, change: object): Promise<void> {
@@ -35,5 +62,15 @@ export class JobObjects {
   async endJob(id: string, result: JobState): Promise<void> {
     const annotations = { [MARKS.result]: JSON.stringify(result) }
     await this.changeJob(id, { metadata: { annotations }, spec: { parallelism: 0 } })
+  }
+
+  /**
+   * Returns whether a pod is deleted while its job has not ended here. Another Launcher may have stored the result and then
+   * removed the pod. So the Job must be read first, or the job would count as killed.
+   */
+  #mayHideResult({ metadata }: ApiPod, isGone = false): boolean {
+    const known = this.#parts.table.get(metadata.labels[MARKS.id] ?? '')
+    const isDeleted = isGone || Boolean(metadata.deletionTimestamp)
+    return isDeleted && known !== undefined && !isFinalStatus(known.state.status)
   }
 }

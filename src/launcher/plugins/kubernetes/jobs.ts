@@ -1,17 +1,15 @@
 import { setMaxListeners } from 'node:events'
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Log } from '../../../log.ts'
 import { isFinalStatus, type JobOperation } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import { maySee } from '../kit/job-record.ts'
-import { ApiRefusal } from './api.ts'
 import { Chores } from './chores.ts'
 import { JobObjects } from './job-objects.ts'
 import { startedPod } from './job-state.ts'
 import { JobTable, type KnownJob, type KubernetesRecord } from './job-table.ts'
 import { isHelper, MARKS, selectorOf } from './labels.ts'
-import { apiEvent, apiJob, type ApiPod, apiPod, apiService, pageOf } from './objects.ts'
+import { apiEvent, apiJob, apiPod, apiService, pageOf } from './objects.ts'
 import {
   asPluginError,
   isConflict,
@@ -33,7 +31,6 @@ interface KubernetesJobsParts extends Omit<SubmissionParts, 'volumeHolder'> {
   readonly watchSeconds: number
 }
 
-const RETRY_AFTER = 5_000
 const EXPIRE_EVERY = 60_000
 /** How long a submission that broke off can still be completed, in ms. */
 const INCOMPLETE = 3_600_000
@@ -64,7 +61,7 @@ export class KubernetesJobs {
       ...parts,
       volumeHolder: (user) => table.volumeHolder(user),
     })
-    const objects = new JobObjects({ api, table })
+    const objects = new JobObjects({ api, table, signal })
     this.#submission = submission
     this.#objects = objects
     this.#chores = new Chores({ api, table, objects, submission, signal, log })
@@ -76,8 +73,8 @@ export class KubernetesJobs {
         ...ours,
         path: api.path('api/v1', 'pods'),
         schema: apiPod,
-        onSeen: (pod) => table.seePod(pod),
-        onGone: (pod) => void this.#losePod(pod),
+        onSeen: (pod) => void objects.enterPod(pod),
+        onGone: (pod) => void objects.enterPod(pod, true),
       }),
       new Watched({
         ...ours,
@@ -245,25 +242,6 @@ export class KubernetesJobs {
     for (const { record } of this.#table.list()) {
       if (record.user === user && isHelper(record)) void this.#chores.tidy(record.id)
     }
-  }
-
-  /**
-   * Enters that a pod is gone. If we have missed its end, another Launcher may have removed the pod after it stored the
-   * result. So the Job comes first, or the job would count as killed.
-   */
-  async #losePod(pod: ApiPod): Promise<void> {
-    const { signal } = this.#stopping
-    const id = pod.metadata.labels[MARKS.id] ?? ''
-    while (!signal.aborted && !isFinalStatus(this.#table.get(id)?.state.status ?? 'Killed')) {
-      try {
-        await this.#objects.readJob(id)
-        break
-      } catch (error) {
-        if (error instanceof ApiRefusal) break
-        await delay(RETRY_AFTER, undefined, { signal }).catch(() => {})
-      }
-    }
-    this.#table.seePod(pod, true)
   }
 
   /** Reads why waiting jobs have no pod, because Kubernetes repeats that only after minutes. Never throws. */
