@@ -104,9 +104,6 @@ function problemOf(directive: Directive): string | undefined {
     return 'Its value must have at most 200 characters, and must not begin with -.'
   }
   if (name === 'open-mode' && !/^[at]/i.test(value)) return 'Use append or truncate.'
-  if (name === 'signal' && /^[a-z]*b[a-z]*:/i.test(value)) {
-    return "With B:, the signal would reach Atelier's start script instead of yours. Leave B: out, and start your program with srun."
-  }
   if (name !== 'export') return undefined
   const { values, names } = exported(value)
   const isValid = (each: string) => /^(?!ATELIER_)[A-Za-z_]\w*$/.test(each)

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
-# Runs the command in the arguments with the files of `#SBATCH --input`, `--output` and `--error`. The command writes to the
+# Becomes the command in the arguments with the files of `#SBATCH --input`, `--output` and `--error`. The command writes to the
 # files itself, as with sbatch, and tail(1) copies them to the job's own output. Variables have a prefix, or stay in a
 # subshell, because the user may have exported the same names.
+. ../../launcher/plugins/kit/start/signals.sh
 
 # Prints the file name for the pattern $1 of sbatch.
 file_name() (
@@ -34,14 +35,15 @@ file_name() (
 
 give_up() { printf 'atelier: %s\n' "$1" >&2; exit 126; }
 
-# Creates or empties the file $1, and copies what is added to it to standard output until ATELIER_ALIVE ends.
+# Creates or empties the file $1, and copies what is added to it to standard output until the command has ended. tail is no
+# child of the command, which may wait for all its children.
 follow() {
   case "$1" in /dev/std* | /dev/fd/* | /proc/*) return ;; esac
   { mkdir -p -- "$(dirname -- "$1")" && true >>"$1"; } 2>/dev/null || return
   [ -f "$1" ] || return 0
   [ -n "$GIVEN_APPEND" ] || true >"$1"
   ATELIER_FROM=$(($(wc -c <"$1") + 1))
-  (trap '' TERM; exec tail -f -s 0.2 --pid="$ATELIER_ALIVE" -c "+$ATELIER_FROM" -- "$1" 2>/dev/null) &
+  (atelier_trap ''; tail -f -s 0.2 --pid=$$ -c "+$ATELIER_FROM" -- "$1" 2>/dev/null &)
 }
 
 ATELIER_INPUT=$(file_name "$GIVEN_INPUT")
@@ -49,10 +51,6 @@ ATELIER_OUTPUT=$(file_name "$GIVEN_OUTPUT")
 ATELIER_ERROR=$(file_name "${GIVEN_ERROR:-$GIVEN_OUTPUT}")
 [ -z "$ATELIER_INPUT" ] || [ -r "$ATELIER_INPUT" ] || give_up "Cannot read $ATELIER_INPUT, the file of #SBATCH --input."
 
-# Slurm sends SIGTERM to all processes. The copies must go on until the command has ended.
-trap : TERM
-(trap '' TERM; exec tail -f --pid=$$ /dev/null) >/dev/null 2>&1 &
-ATELIER_ALIVE=$!
 if [ -n "$ATELIER_OUTPUT" ]; then
   follow "$ATELIER_OUTPUT" || give_up "Cannot write $ATELIER_OUTPUT, the file of #SBATCH --output."
 fi
@@ -60,17 +58,7 @@ if [ "$ATELIER_ERROR" != "$ATELIER_OUTPUT" ]; then
   follow "$ATELIER_ERROR" >&2 || give_up "Cannot write $ATELIER_ERROR, the file of #SBATCH --error."
 fi
 
-# The shell would report a signal with the whole command, so only the command gets standard error.
-exec 3>&2 2>/dev/null
-(
-  exec 2>&3 3>&-
-  [ -z "$ATELIER_INPUT" ] || exec <"$ATELIER_INPUT"
-  [ -z "$ATELIER_OUTPUT" ] || exec >>"$ATELIER_OUTPUT"
-  [ -z "$ATELIER_ERROR" ] || exec 2>>"$ATELIER_ERROR"
-  exec "$@"
-)
-ATELIER_CODE=$?
-trap '' TERM
-kill -KILL "$ATELIER_ALIVE"
-wait
-exit "$ATELIER_CODE"
+[ -z "$ATELIER_INPUT" ] || exec <"$ATELIER_INPUT"
+[ -z "$ATELIER_OUTPUT" ] || exec >>"$ATELIER_OUTPUT"
+[ -z "$ATELIER_ERROR" ] || exec 2>>"$ATELIER_ERROR"
+exec "$@"

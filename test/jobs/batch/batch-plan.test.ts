@@ -100,7 +100,6 @@ t.test('what cannot run is refused with its reason', async (t) => {
     '--mem=1.5G': /size such as/,
     '-w ./hosts': /names such as/,
     '-t soon': /HH:MM:SS/,
-    '--signal=B:USR1@60': /start script/,
     '--export=ATELIER_TOKEN=x': /NAME=VALUE/,
     [`-${'H'.repeat(100_000)}`]: /at most 100 options/,
   }

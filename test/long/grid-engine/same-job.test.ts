@@ -17,7 +17,7 @@ const casesOn = (grid: GridEngine): Cases => ({
       t.match(details, wanted)
     }
     t.notMatch(details, 'hidden-word')
-    t.match(details, /^script_file: +\/bin\/sh$/m, 'the spool has no script')
+    t.match(details, /^script_file: +\/bin\/bash$/m, 'the spool has no script')
     const folders = join(bench.account.home, '.local/share/atelier/grid-engine')
     const files = readdirSync(folders, { recursive: true, encoding: 'utf8' })
     t.strictSame(

@@ -1,9 +1,9 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Test } from 'tap'
 import type { DirectivesJson } from '../../../src/api/jobs/job-directives.ts'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
-import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
+import { jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { until } from '../../fixtures/until.ts'
 import type { BatchUser } from './batch-user.ts'
 
@@ -12,6 +12,7 @@ export async function batchCases(t: Test, owner: BatchUser): Promise<void> {
   await t.test('a script gets what it asks for, and shows its id', (t) => asked(t, owner))
   await t.test('a script runs tasks on several nodes', (t) => severalNodes(t, owner))
   await t.test('its files are those that sbatch writes', (t) => files(t, owner))
+  await t.test('it gets signals as with sbatch', (t) => signals(t, owner))
   await t.test('Slurm gives no more than Atelier has counted', (t) => counted(t, owner))
   await t.test('a changed script gets around no limit', (t) => changed(t, owner))
   await t.test("the site's rules decide, in their own words", (t) => siteRules(t, owner))
@@ -57,7 +58,7 @@ async function severalNodes(t: Test, owner: BatchUser): Promise<void> {
 }
 
 async function files(t: Test, owner: BatchUser): Promise<void> {
-  const { script, write, shell, run, logs, home, slurm, user, ended } = owner
+  const { script, write, shell, run, logs, home, user, ended } = owner
   const lines = [
     '#SBATCH -J fit -D work -i in -o %x-%u-%4j-%A-%a-%N-%n-%t-%s-%%.out',
     'cat; echo "${PWD##*/} ${SLURM_SUBMIT_DIR/#$HOME\\/*/home}" >&2; srun echo step; exit 3',
@@ -67,8 +68,7 @@ async function files(t: Test, owner: BatchUser): Promise<void> {
     await write(`${folder}/work/in`, 'input\n')
   }
   const job = await run({ script: join(home, 'ours/fit.sh') })
-  const sbatch = `SLURM_CONF=${slurm.conf} PATH=${slurm.binPath ?? '/usr/bin'}:$PATH sbatch`
-  const theirId = await shell(`cd theirs; ${sbatch} --parsable --wait fit.sh || true`)
+  const theirId = await shell(`cd theirs; ${sbatchOf(owner)} --parsable --wait fit.sh || true`)
   const written = (folder: string, id = '') =>
     readdirSync(join(home, folder, 'work')).map((name) => [
       name.replace(`${id.padStart(4, '0')}-${id}-`, 'ID-'),
@@ -92,6 +92,46 @@ async function files(t: Test, owner: BatchUser): Promise<void> {
   t.equal(stdout, 'out\n')
   t.match(stderr, /^last$/m, 'what it writes after SIGTERM')
   t.match(readFileSync(join(home, 'logs/both.err'), 'utf8'), /^last$/m)
+}
+
+function sbatchOf({ slurm }: BatchUser): string {
+  return `SLURM_CONF=${slurm.conf} PATH=${slurm.binPath ?? '/usr/bin'}:$PATH sbatch`
+}
+
+async function signals(t: Test, owner: BatchUser): Promise<void> {
+  const { script, shell, home, slurm, user, ended } = owner
+  const handles = "trap 'echo checkpoint; got=yes' USR1"
+  const cases = [
+    { first: handles, flag: '--batch', exitCode: 0 },
+    { first: handles, flag: '--full', exitCode: 0 },
+    { first: '', flag: '--batch', exitCode: 138 },
+    { first: '', flag: '--full', exitCode: 138 },
+    { first: `#SBATCH -t 2 --signal=B:USR1@60\n${handles}`, exitCode: 0 },
+  ]
+  const outcome = async (id: string, flag: string | undefined) => {
+    const file = join(home, `signal-${id}.out`)
+    await until(() => existsSync(file) && readFileSync(file, 'utf8') !== '')
+    if (flag !== undefined) await slurm.run('scancel', flag, '--signal=USR1', id)
+    const state = await until(async () => {
+      const { stdout } = await slurm.run('squeue', '-h', '-tall', `-j${id}`, '-o%T')
+      return String(stdout).endsWith('ING') ? undefined : stdout
+    })
+    return [state, readFileSync(file, 'utf8')]
+  }
+  const comparisons = cases.map(async ({ first, flag, exitCode }, at) => {
+    const path = await script(
+      `signal-${at}.sh`,
+      '#SBATCH -o signal-%j.out -e /dev/null --mem 100',
+      first,
+      'echo ready; until [ "$got" ]; do sleep 1 & wait; done; sleep 1; echo done',
+    )
+    const theirs = outcome(await shell(`${sbatchOf(owner)} --parsable ${path}`), flag)
+    const { id } = await submit(user, { script: path, cluster: 'Slurm' })
+    const slurmId = await until(async () => (await jobNow(user, id)).clusterJobId)
+    t.strictSame(await outcome(slurmId, flag), await theirs, `case ${at}`)
+    t.match(await ended(id), { state: 'Finished', exitCode })
+  })
+  await Promise.all(comparisons)
 }
 
 async function counted(t: Test, { script, run, user, slurm }: BatchUser): Promise<void> {

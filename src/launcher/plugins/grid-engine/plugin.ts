@@ -6,11 +6,8 @@ import { Offers } from './offers.ts'
 import { errorReason, listedJob, parseQueue } from './qstat.ts'
 import { qsubOptions } from './qsub.ts'
 
-/**
- * Runs the script in $0. Grid Engine would run a job again after exit code 99, and keep it in the queue after 100. The
- * kit reports the program's own exit code.
- */
-const RUN = 'trap : TERM; /bin/bash "$0"; code=$?; exit $((code == 99 || code == 100 ? 1 : code))'
+/** Grid Engine would run a job again after exit code 99, and keep it in the queue after 100. */
+const RESERVED_EXIT_CODES = [99, 100]
 
 /** Grid Engine has no command that sends SIGTERM, so jobs notice `stop` themselves. */
 const CONTROLS: Readonly<Record<Exclude<Operation, 'stop'>, readonly string[]>> = {
@@ -42,8 +39,11 @@ export function gridEngine(context: PluginContext): BatchSystem {
     async submit(job) {
       const options = qsubOptions(job, context.settings)
       // A submitted script would be readable for all users in the spool, and start in a login shell.
-      const script = await job.scriptFile({ pollsForStop: true })
-      const words = ['qsub', ...options, '-b', 'y', '-shell', 'no', '/bin/sh', '-c', RUN, script]
+      const script = await job.scriptFile({
+        pollsForStop: true,
+        reservedExitCodes: RESERVED_EXIT_CODES,
+      })
+      const words = ['qsub', ...options, '-b', 'y', '-shell', 'no', '/bin/bash', script]
       // A site's submission verifier may print lines before the id.
       return /^\d+$/m.exec(await commands.change(words, job.account))?.[0] ?? ''
     },

@@ -99,6 +99,8 @@ export interface ScriptOptions {
   readonly companion?: string | undefined
   /** Whether the job looks for `stop` in its folder once a second, because the batch system cannot send SIGTERM. */
   readonly pollsForStop?: boolean | undefined
+  /** Exit codes to which the batch system would react. It gets 1 instead, and users see the program's own code. */
+  readonly reservedExitCodes?: readonly number[] | undefined
 }
 
 /** A job that the batch system has confirmed. */

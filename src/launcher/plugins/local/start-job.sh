@@ -8,7 +8,10 @@ start_time() { shift 19; echo "$1"; }
 # The braces make the shell read the whole script first, because an upgrade may replace this file.
 {
   # Catches signals, which are for the job, because this shell must record how the job ended.
-  trap : HUP INT QUIT TERM
+  # shellcheck disable=SC2172 # dash has no name for 16.
+  trap : HUP INT QUIT ILL TRAP ABRT BUS FPE USR1 SEGV USR2 PIPE ALRM TERM 16 XCPU XFSZ VTALRM PROF IO PWR SYS
+  realtime=33
+  while [ $((realtime += 1)) -le 64 ]; do trap : "$realtime"; done
   umask 077
   cd "$1" || exit 1
 

@@ -1,12 +1,13 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, existsSync, openSync, readFileSync } from 'node:fs'
+import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import {
   batchScript,
   quoteForBatch,
 } from '../../../../src/launcher/plugins/kit/start/batch-script.ts'
+import { ENDING_SIGNALS } from '../../../fixtures/jobs/signals.ts'
 import { until } from '../../../fixtures/until.ts'
 
 /** Starts a job's script as a batch system does: in its own process group, with files for its output. */
@@ -31,7 +32,7 @@ function start(
   const read = (name: string) =>
     existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8') : ''
   const ended = once(job, 'exit').then(() => ['stdout', 'stderr', 'exit-code'].map(read))
-  return { signal: (name: string) => process.kill(-(job.pid ?? NaN), name), read, ended }
+  return { pid: job.pid ?? NaN, read, ended }
 }
 
 t.test(
@@ -58,10 +59,57 @@ t.test('a job keeps all output if it opens /dev/stderr, and after SIGTERM', asyn
   const code = `trap 'echo last > /dev/stdout; exit 5' TERM
     echo one > /dev/stderr; echo two > /dev/stderr
     (echo up; exec sleep 1000) & wait`
-  const { signal, read, ended } = start(t, code)
+  const { pid, read, ended } = start(t, code)
   await until(() => read('stdout') !== '')
-  signal('SIGTERM')
+  process.kill(-pid, 'SIGTERM')
   t.strictSame(await ended, ['up\nlast\n', 'one\ntwo\n', '5\n'])
+})
+
+for (const receiver of ['wrapper', 'group', 'program'] as const) {
+  /** Starts a job that first prints its pid, and returns it with the receiver's id. */
+  const startReceiver = async (t: Test, code: string) => {
+    const job = start(t, code)
+    await until(() => job.read('stdout') !== '')
+    const ids = { wrapper: job.pid, group: -job.pid, program: Number(job.read('stdout')) }
+    return { ...job, id: ids[receiver] }
+  }
+
+  t.test(`the program gets each signal for the ${receiver} once`, async (t) => {
+    const code = `exec perl -e '$| = 1; use Config; @names = split " ", $Config{sig_name};
+      for my $n (${ENDING_SIGNALS.join()}) { $SIG{$names[$n]} = sub { print "$n\\n" } }
+      $SIG{URG} = sub { exit 7 }; print "$$\\n"; sleep 1 while 1'`
+    const { id, pid, read, ended } = await startReceiver(t, code)
+    const got = () => read('stdout').split('\n').slice(1, -1).map(Number)
+    for (const signal of ENDING_SIGNALS) {
+      process.kill(id, signal)
+      await until(() => got().includes(signal))
+    }
+    // The wrapper forwards signals in their order, so a repeated one would arrive before this one.
+    process.kill(pid, 'SIGURG')
+    t.equal((await ended)[2], '7\n')
+    t.strictSame(got(), ENDING_SIGNALS)
+  })
+
+  t.test(`a job has the exit code of a signal for the ${receiver} that ends it`, async (t) => {
+    t.jobs = 4
+    // The first real-time signal stands for all of them.
+    for (const signal of ENDING_SIGNALS.filter((number) => number <= 34)) {
+      t.test(`signal ${signal}`, async (t) => {
+        const { id, ended } = await startReceiver(t, 'ulimit -c 0; echo $$; exec sleep 1000')
+        process.kill(id, signal)
+        t.strictSame((await ended).slice(1), ['', `${128 + signal}\n`])
+      })
+    }
+  })
+}
+
+t.test('a signal during the login ends a job without success', async (t) => {
+  const profile = 'echo up; until [ -e ~/go ]; do sleep 0.05; done'
+  const { pid, read, ended } = start(t, 'echo ran', { profile })
+  await until(() => read('stderr') !== '')
+  process.kill(pid, 'SIGUSR1')
+  writeFileSync(join(t.testdirName, 'go'), '')
+  t.strictSame(await ended, ['', 'up\n', '138\n'])
 })
 
 t.test('a job continues on a full disk', async (t) => {

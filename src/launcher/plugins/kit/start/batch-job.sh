@@ -9,6 +9,7 @@ mv -T -- "$GIVEN_FOLDER/$GIVEN_PERMIT" "$ATELIER_RUN" 2>/dev/null || [ -d "$ATEL
 rm -f -- "$GIVEN_FOLDER"/submission*
 
 . ./drain-output.sh
+. ./relay-signals.sh
 . ./start.sh
 
 atelier_variables() { export ATELIER_DIRECTORY="$GIVEN_FOLDER" "${GIVEN_VARIABLES[@]}"; }
@@ -17,32 +18,46 @@ atelier_variables() { export ATELIER_DIRECTORY="$GIVEN_FOLDER" "${GIVEN_VARIABLE
 # because the client of a file server remembers that a name was missing.
 atelier_poll_for_stop() {
   PATH=/usr/local/bin:/usr/bin:/bin
+  atelier_trap ''
   while kill -0 $$; do
-    for file in "$GIVEN_FOLDER"/sto[p]; do [ ! -e "$file" ] || kill -TERM 0; done
+    for file in "$GIVEN_FOLDER"/sto[p]; do [ ! -e "$file" ] || { kill -TERM 0; return; }; done
     sleep 1
   done
 }
 
 # Ends the job with the exit code $1.
 atelier_end() {
-  trap '' TERM
+  atelier_trap ''
   if [ -n "$ATELIER_COMPANION" ]; then kill "$ATELIER_COMPANION" 2>/dev/null; fi
-  if [ -n "$ATELIER_POLLER" ]; then kill "$ATELIER_POLLER" 2>/dev/null; fi
+  if [ -n "$ATELIER_POLLER" ]; then kill -KILL "$ATELIER_POLLER" 2>/dev/null; fi
   exec 3>&-
   atelier_finish_output
   # This file outlives the batch system's memory of the job.
   echo "$1" >"$GIVEN_FOLDER/exit-code"
+  case " $GIVEN_RESERVED_CODES " in *" $1 "*) exit 1 ;; esac
   exit "$1"
+}
+
+atelier_exit_by_signal() { exit $((128 + $1)); }
+
+atelier_become_program() {
+  exec </dev/null 2>&3 3>&-
+  [ ! -e "$GIVEN_FOLDER/stop" ] || exit 143
+  if [ -n "$GIVEN_INPUT" ]; then exec < <(printf %s "$GIVEN_INPUT"); fi
+  exec "${GIVEN_COMMAND[@]}"
 }
 
 ATELIER_COMPANION='' ATELIER_POLLER=''
 exec 3>&-
 atelier_drain_output
+# After a signal without a trap, the trap of EXIT would get the status of the last command, often 0.
+atelier_trap atelier_exit_by_signal numbered
 trap 'atelier_end "$?"' EXIT
-trap 'exit 143' TERM
 if [ -n "$GIVEN_POLLS_FOR_STOP" ]; then
   atelier_poll_for_stop </dev/null >/dev/null 2>&1 &
   ATELIER_POLLER=$!
+  # The shell would report its end.
+  disown
 fi
 
 # Batch systems set few variables of a login, or take them from the submission or the queue.
@@ -55,14 +70,8 @@ atelier_start "$GIVEN_DIRECTORY"
 # The shell would report a signal with the whole command, so only the program gets standard error.
 exec 3>&2 2>/dev/null
 if [ -n "$GIVEN_COMPANION" ]; then
-  eval "$GIVEN_COMPANION" </dev/null >&3 3>&- &
+  { atelier_trap ''; trap - TERM; eval "$GIVEN_COMPANION"; } </dev/null >&3 3>&- &
   ATELIER_COMPANION=$!
 fi
 
-# Keeps the shell alive when all processes get SIGTERM. The program itself gets the default action.
-trap : TERM
-(
-  [ ! -e "$GIVEN_FOLDER/stop" ] || exit 143
-  if [ -n "$GIVEN_INPUT" ]; then exec < <(printf %s "$GIVEN_INPUT"); fi
-  exec "${GIVEN_COMMAND[@]}"
-) </dev/null 2>&3 3>&-
+atelier_run_with_signals atelier_become_program

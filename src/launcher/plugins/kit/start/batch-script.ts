@@ -2,6 +2,7 @@ import { programText, withValues } from '../../../../system/program-text.ts'
 import { shellQuote } from '../../../../system/shell-quote.ts'
 import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../../service/plugin-requests.ts'
+import type { ScriptOptions } from '../batch-system.ts'
 import { type StartOptions, startValues, variableEntry } from './start-script.ts'
 
 const BATCH_JOB = programText(new URL('batch-job.sh', import.meta.url))
@@ -13,7 +14,7 @@ export const NO_PERMIT = 125
 const LOGIN_SECONDS = 300
 
 /** What the script of a job needs in addition to the submission. */
-export interface BatchScriptOptions extends Pick<StartOptions, 'umask' | 'setup'> {
+export interface BatchScriptOptions extends ScriptOptions, Pick<StartOptions, 'umask'> {
   /** The job's folder in the home directory, and the name of the permit in it. */
   readonly folder: string
   readonly permit: string
@@ -23,12 +24,6 @@ export interface BatchScriptOptions extends Pick<StartOptions, 'umask' | 'setup'
   readonly home: string
   /** The words to run, with a wrapper such as a container before the submitted program. */
   readonly program: readonly string[]
-  /** Lines of bash that run before the login, for example to correct the variables of the batch system. */
-  readonly prelude?: string | undefined
-  /** Lines of bash that run beside the program, and get SIGTERM when it ends. They print to the job's standard error. */
-  readonly companion?: string | undefined
-  /** Whether the job sends SIGTERM to its own processes when its folder has the file `stop`. */
-  readonly pollsForStop?: boolean | undefined
 }
 
 /**
@@ -55,6 +50,7 @@ export function batchScript(
     GIVEN_PRELUDE: options.prelude ?? '',
     GIVEN_COMPANION: options.companion ?? '',
     GIVEN_POLLS_FOR_STOP: options.pollsForStop ? 'yes' : '',
+    GIVEN_RESERVED_CODES: (options.reservedExitCodes ?? []).join(' '),
     ...startValues({ umask, setup, loginSeconds: LOGIN_SECONDS }),
   }
   return withValues(BATCH_JOB, values, quoteForBatch)

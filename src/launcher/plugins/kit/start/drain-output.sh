@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Puts pipes between a job and the files of its output. A program that opens /dev/stderr would otherwise empty the file.
+. ./signals.sh
 
 # Copies its input to its output. While the disk is full, it discards the input, because the job must neither wait nor get SIGPIPE.
 atelier_drain() {
@@ -13,7 +14,7 @@ atelier_drain() {
 
 # Redirects both outputs of this shell. The drains ignore signals, so that they store the last words of a stopped job.
 atelier_drain_output() {
-  trap '' HUP INT QUIT TERM USR1 USR2 XCPU XFSZ
+  atelier_trap ''
   if [ /dev/stdout -ef /dev/stderr ]; then
     exec > >(exec 2>/dev/null 3>&-; atelier_drain) 2>&1
   else
@@ -22,7 +23,7 @@ atelier_drain_output() {
     exec > >(exec 2>/dev/null 3>&-; atelier_drain)
   fi
   ATELIER_DRAINS+=("$!")
-  trap - HUP INT QUIT TERM USR1 USR2 XCPU XFSZ
+  atelier_trap -
 }
 
 # Closes both outputs and waits until they are stored. It gives up after 5 seconds, because a program in the background may
