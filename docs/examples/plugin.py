@@ -118,7 +118,9 @@ class Plugin:
         job.update(id=uuid.uuid4().hex, host=socket.gethostname(), status="Pending", statusMessage="")
         job["submissionTime"] = datetime.datetime.now(datetime.timezone.utc).isoformat()
         (directory := self.scratch / job["id"]).mkdir(mode=0o700)
-        program = [wanted["exe"], *wanted.get("args", [])] if "exe" in wanted else ["/bin/sh", "-c", wanted["command"]]
+        args = wanted.get("args", [])
+        script = wanted.get("command", "").rstrip() + (' "$@"' if args else "")
+        program = [wanted["exe"], *args] if "exe" in wanted else ["/bin/sh", "-c", script, "sh", *args]
         environment = {**os.environ, **{each["name"]: each["value"] for each in wanted.get("environment", [])}}
         (directory / "stdin").write_text(wanted.get("stdin", ""))
         (directory / "stdout").touch()

@@ -91,7 +91,8 @@ function submit(request: Request): void {
   fs.mkdirSync(place, { mode: 0o700 })
   for (const name of ['stdin', 'stdout', 'stderr']) fs.writeFileSync(`${place}/${name}`, '')
   fs.appendFileSync(`${place}/stdin`, text(stdin))
-  const program = text(exe) ? [exe, ...list(args)] : ['/bin/sh', '-c', command]
+  const script = text(command).trimEnd() + (list(args).length > 0 ? ' "$@"' : '')
+  const program = [...(text(exe) ? [exe] : ['/bin/sh', '-c', script, 'sh']), ...list(args)]
   const work = more['workingDirectory'] || own.homedir
   const leader = ['-c', LEADER, 'leader', place, work, ...program].map(String)
   const variables = list(environment).map((each) => [Object(each).name, Object(each).value])

@@ -176,7 +176,7 @@ function clusterOptions(
           ...args,
         ],
       },
-      plugin: { command: exe ?? '', args: [...flags, ...args], checkUser, places },
+      plugin: { command: exe ?? '', args: [...flags, ...args], checkUser, places, isForeign: true },
     }[type],
     environment: withoutOurs(host.environment),
     heartbeatInterval: heartbeat_interval_seconds * 1000,

@@ -34,7 +34,9 @@ export interface ClusterChoice extends MostResources {
   readonly images: readonly string[]
   /** True if other images are possible too. */
   readonly anyImage: boolean
-  /** True if sessions and jobs can have a time limit there, which Atelier's own servers lack. */
+  /** True if it runs sessions and jobs on other hosts than Atelier's own servers, which have no accounts, QOS and features. */
+  readonly isElsewhere: boolean
+  /** True if its plugin says that sessions and jobs can have a time limit there. */
   readonly timeLimits: boolean
   /** True if the user may choose processors, memory and GPUs instead of a resource profile. */
   readonly custom: boolean
@@ -49,6 +51,7 @@ export interface DescribedCluster {
   readonly queues: readonly string[]
   readonly defaultQueue: string
   readonly resourceLimits: readonly { readonly type: string; readonly maxValue: string }[]
+  readonly config: readonly { readonly name: string }[]
   readonly supportsContainers: boolean
   readonly images: readonly string[]
   readonly allowUnknownImages: boolean
@@ -83,7 +86,13 @@ export function clusterChoice(
   const custom = mayChooseFreely(name, limits, profiles)
   if (info === undefined) {
     const lists = { queues: [], queueDetails: [], accounts: [], qos: [], images: [] }
-    const flags = { available: false, anyImage: false, timeLimits: false, custom }
+    const flags = {
+      available: false,
+      anyImage: false,
+      isElsewhere: false,
+      timeLimits: false,
+      custom,
+    }
     return { name, isDefault, ...NOTHING, ...lists, ...flags }
   }
   const { offers } = info
@@ -108,7 +117,8 @@ export function clusterChoice(
     ...(offers.warning !== undefined && { warning: offers.warning }),
     images: info.images.filter((image) => mayUseImage(image, limits)),
     anyImage: info.supportsContainers && info.allowUnknownImages,
-    timeLimits: isExternal || queueDetails.length > 0,
+    isElsewhere: isExternal || queueDetails.length > 0,
+    timeLimits: info.config.some((setting) => setting.name === 'timeLimitSeconds'),
     ...(offers.decides === true && { decides: true }),
     // On Atelier's own servers users choose only if an administrator has configured it.
     custom: isExternal ? custom : custom && limits.customResources === true,
@@ -202,7 +212,7 @@ export function optionProblems(
     add(field, `${where} allows at most ${words(limit)}.`)
   }
   for (const field of ELSEWHERE) {
-    if (options[field] != null && !cluster.timeLimits) {
+    if (options[field] != null && !cluster.isElsewhere) {
       add(field, `${cluster.name} does not support this option.`)
     }
   }

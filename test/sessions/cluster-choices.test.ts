@@ -17,6 +17,7 @@ const described: DescribedCluster = {
     { type: 'cpuCount', maxValue: '64' },
     { type: 'memory', maxValue: '' },
   ],
+  config: [{ name: 'timeLimitSeconds' }],
   supportsContainers: true,
   images: ['lab/r:4', 'lab/python:3'],
   allowUnknownImages: false,
@@ -65,6 +66,11 @@ t.test('a plugin without details offers the limits that it reports for all queue
     }),
   )
   t.end()
+})
+
+t.test('offers a time limit only if the plugin names that setting', async (t) => {
+  t.equal(choice().timeLimits, true)
+  t.equal(choice({}, { ...described, config: [{ name: 'account' }] }).timeLimits, false)
 })
 
 t.test('the default cluster offers free choice only if an administrator allows it', (t) => {

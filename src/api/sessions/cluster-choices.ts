@@ -41,6 +41,9 @@ export const clusterAnswer = z
     qos: names('The QOS that you can choose; the default one first.'),
     images: names('The container images that you can choose.'),
     anyImage: z.boolean().describe('True if other container images are possible too.'),
+    isElsewhere: z
+      .boolean()
+      .describe('True if sessions and jobs run on other hosts than the nodes.'),
     timeLimits: z.boolean().describe('True if `timeLimitSeconds` has an effect there.'),
     custom: z
       .boolean()

@@ -2,6 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { AtelierPlaces } from '../service/job.ts'
+import { type OutputForm, startWithOutputForm } from '../service/output-form.ts'
 import { API_VERSION, REQUEST, RESPONSE } from '../service/protocol.ts'
 import { Conversation } from './conversation.ts'
 import { expect } from './verdict.ts'
@@ -36,6 +37,7 @@ export class Bench {
   readonly #root: string
   readonly #conversations: Conversation[] = []
   #shared: Conversation | undefined
+  #outputForm: OutputForm = 'numbers'
   #directories = 0
 
   constructor(options: BenchOptions) {
@@ -53,9 +55,8 @@ export class Bench {
 
   /** Returns the plugin that most checks share, and restarts it if it has exited. Throws CheckFailure if that fails. */
   async plugin(): Promise<Conversation> {
-    if (this.#shared === undefined || this.#shared.ending !== undefined) {
-      this.#shared = await this.bootstrapped('shared')
-    }
+    this.#shared ??= await this.#startAndFindForm()
+    if (this.#shared.ending !== undefined) this.#shared = await this.bootstrapped('shared')
     return this.#shared
   }
 
@@ -95,6 +96,7 @@ export class Bench {
       plugin: this.#options.start(flags),
       timeout: this.timeout,
     })
+    conversation.outputForm = this.#outputForm
     conversation.begin()
     this.#conversations.push(conversation)
     return conversation
@@ -110,6 +112,20 @@ export class Bench {
     await this.killAll()
     // Retries, because jobs survive their plugin and may still write there.
     rmSync(this.#root, { recursive: true, force: true, maxRetries: 10 })
+  }
+
+  async #startAndFindForm(): Promise<Conversation> {
+    const { plugin, form } = await startWithOutputForm({
+      start: () => this.bootstrapped('shared'),
+      responds: (each, request) => each.ask(request, 'a trial').then(Boolean, () => false),
+      kill: async (each) => {
+        await each.kill()
+        // Its missing response is no fault.
+        this.#conversations.splice(this.#conversations.indexOf(each), 1)
+      },
+    })
+    this.#outputForm = plugin.outputForm = form
+    return plugin
   }
 }
 

@@ -1,6 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { encodeFrame, FrameDecoder } from '../service/frames.ts'
+import { type OutputForm, outputTypeIn } from '../service/output-form.ts'
+import { OUTPUT_TYPES } from '../service/protocol.ts'
 import { message, type Message, type Question } from './message.ts'
 import type { RunningPlugin } from './running-plugin.ts'
 import { CheckFailure } from './verdict.ts'
@@ -14,6 +16,8 @@ export class Conversation {
   readonly said: Message[] = []
   /** All requests by id. */
   readonly asked = new Map<number, Question>()
+  /** How the plugin reads `outputType`. The checks use numbers. */
+  outputForm: OutputForm = 'numbers'
   readonly #plugin: RunningPlugin
   readonly #timeout: number
   readonly #answers = new Map<number, Message[]>()
@@ -55,12 +59,12 @@ export class Conversation {
   prepare(question: Question): { readonly requestId: number; readonly frame: Buffer } {
     const requestId = this.#nextId++
     this.asked.set(requestId, question)
-    return { requestId, frame: encodeFrame({ ...question, requestId }) }
+    return { requestId, frame: this.#encode(requestId, question) }
   }
 
   /** Sends a request with an existing id, for example to close a stream. */
   sendAs(requestId: number, question: Question): void {
-    this.sendBytes(encodeFrame({ ...question, requestId }))
+    this.sendBytes(this.#encode(requestId, question))
   }
 
   /** Sends raw bytes. */
@@ -131,6 +135,12 @@ export class Conversation {
   async kill(): Promise<void> {
     this.#plugin.signal('SIGKILL')
     await this.#plugin.ended
+  }
+
+  #encode(requestId: number, question: Question): Buffer {
+    const type = OUTPUT_TYPES[Number(question['outputType'])]
+    const output = type && { outputType: outputTypeIn(this.outputForm, type) }
+    return encodeFrame({ ...question, ...output, requestId })
   }
 
   async #listen(): Promise<void> {

@@ -1,6 +1,5 @@
 import type { ClusterJobs } from './cluster-jobs.ts'
 import type { ClusterLog } from './cluster-log.ts'
-import { fromWholeCharacter } from './frames.ts'
 import type { ClusterInfo } from './job-schemas.ts'
 import {
   isFinalStatus,
@@ -15,14 +14,13 @@ import {
 } from './job.ts'
 import { EVENTS, type LiveStream, mapStream, StreamQueue } from './live-stream.ts'
 import { PLUGIN_ERROR, PluginError } from './plugin-error.ts'
+import { PluginOutput } from './plugin-output.ts'
 import type { PluginProcess } from './plugin-process.ts'
 import {
   clusterInfoRequest,
   controlRequest,
   networkRequest,
-  outputRequest,
   portsRequest,
-  type RequestedJob,
   usageRequest,
 } from './plugin-requests.ts'
 import { type OutputType, RESPONSES } from './protocol.ts'
@@ -31,6 +29,7 @@ import { type OutputType, RESPONSES } from './protocol.ts'
 export class ClusterVerbs {
   readonly #plugin: PluginProcess
   readonly #jobs: ClusterJobs
+  readonly #output: PluginOutput
   readonly #log: ClusterLog
 
   constructor({
@@ -44,6 +43,7 @@ export class ClusterVerbs {
   }) {
     this.#plugin = plugin
     this.#jobs = jobs
+    this.#output = new PluginOutput({ plugin, log })
     this.#log = log
   }
 
@@ -87,18 +87,13 @@ export class ClusterVerbs {
 
   /** Returns the last `bytes` of the job's output. */
   async tail(user: User, id: string, bytes: number): Promise<string> {
-    return outputTail(this.#plugin, await this.#jobs.own(user, id), bytes)
+    return this.#output.tail(await this.#jobs.own(user, id), bytes)
   }
 
   /** Streams the job's output from the beginning until the job ends. */
   async output(user: User, id: string, type: OutputType): Promise<LiveStream<JobOutput>> {
     await this.#jobs.get(user, id)
-    const request = outputRequest(await this.#jobs.own(user, id), { type })
-    return mapStream(
-      this.#plugin.connection.stream(request, RESPONSES.output),
-      ({ output, outputType }): JobOutput | undefined =>
-        output === '' ? undefined : { type: outputType, output },
-    )
+    return this.#output.stream(await this.#jobs.own(user, id), type)
   }
 
   /**
@@ -203,46 +198,6 @@ export class ClusterVerbs {
       throw error
     }
   }
-}
-
-/** If a plugin sends the whole output, a pause of this many ms means that it has sent everything so far. */
-const QUIET_AFTER = 500
-/** The maximum time to read from a plugin that does not pause, in ms. */
-const READ_MOST = 5_000
-
-/**
- * Returns the last `bytes` of a job's output so far. Our own plugin supports this directly. For others, this reads the
- * whole output until it pauses, for at most five seconds.
- */
-async function outputTail(
-  plugin: PluginProcess,
-  job: RequestedJob,
-  bytes: number,
-): Promise<string> {
-  const answers = plugin.connection.stream(
-    outputRequest(job, { tailBytes: bytes }),
-    RESPONSES.output,
-  )
-  let tail = ''
-  const quiet = setTimeout(() => answers.destroy(), QUIET_AFTER)
-  const late = setTimeout(() => answers.destroy(), READ_MOST)
-  try {
-    for await (const { output } of answers) {
-      quiet.refresh()
-      const written = Buffer.from(tail + output)
-      tail = fromWholeCharacter(written.subarray(-bytes)).toString('utf8')
-    }
-  } catch (error) {
-    if (!isPremature(error)) throw error
-  } finally {
-    clearTimeout(quiet)
-    clearTimeout(late)
-  }
-  return tail
-}
-
-function isPremature(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ERR_STREAM_PREMATURE_CLOSE'
 }
 
 type UsageAnswer = (typeof RESPONSES.usage)['_output']

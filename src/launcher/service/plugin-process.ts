@@ -5,6 +5,7 @@ import type { z } from 'zod'
 import { afterRunning } from '../../system/running-time.ts'
 import type { ClusterLog } from './cluster-log.ts'
 import { NO_METRICS, type PluginMetrics, type PluginState, withReport } from './launcher-status.ts'
+import { type OutputForm, startWithOutputForm } from './output-form.ts'
 import { PluginConnection, type PluginRequest } from './plugin-connection.ts'
 import { PLUGIN_ERROR, PluginError } from './plugin-error.ts'
 import { API_VERSION, type PluginReport, type PluginVersion, RESPONSES } from './protocol.ts'
@@ -16,6 +17,8 @@ export interface PluginProcessOptions {
   /** The complete environment of the plugin. The default is our own. */
   readonly environment?: NodeJS.ProcessEnv | undefined
   readonly log: ClusterLog
+  /** True if the plugin is not part of Atelier. */
+  readonly isForeign?: boolean
   /** A plugin that is silent or does not read for three intervals is killed and restarted. 0 means never. Default 5 000. */
   readonly heartbeatInterval?: number | undefined
   /** Default 30 000. */
@@ -30,23 +33,33 @@ export interface PluginProcessOptions {
 const STABLE_AFTER = 10_000
 /** How many ms a plugin has to exit after its input has ended. */
 const STOP_LIMIT = 3_000
+/** How many ms a new plugin has to say that it does not know a job. */
+const TRIAL_LIMIT = 10_000
 
 /** Keeps a plugin running: starts it, monitors it with heartbeats, and restarts it with increasing delays. */
 export class PluginProcess {
+  readonly isForeign: boolean
   readonly #options: PluginProcessOptions
   readonly #stopping = new AbortController()
-  readonly #events = new EventEmitter<{ ready: [] }>().setMaxListeners(0)
+  readonly #events = new EventEmitter<{ ready: []; exit: [] }>().setMaxListeners(0)
   #spawned: RunningPlugin | undefined
   #running: RunningPlugin | undefined
   #supervision: Promise<void> | undefined
   #starts = 0
   #failures = 0
   #version: PluginVersion | null = null
+  #outputForm: OutputForm | undefined
   #problem: string | null = null
   #metrics: PluginMetrics = NO_METRICS
 
   constructor(options: PluginProcessOptions) {
     this.#options = options
+    this.isForeign = options.isForeign ?? false
+  }
+
+  /** How the plugin reads the type of output in requests. */
+  get outputForm(): OutputForm {
+    return this.#outputForm ?? 'numbers'
   }
 
   /** The current state of the plugin. */
@@ -90,6 +103,11 @@ export class PluginProcess {
     this.#events.on('ready', listener)
   }
 
+  /** Calls `listener` each time that a plugin which was ready exits without our request. */
+  onExit(listener: () => void): void {
+    this.#events.on('exit', listener)
+  }
+
   /** Waits until the plugin is ready. Throws if `signal` is aborted. */
   async ready(signal: AbortSignal): Promise<void> {
     signal.throwIfAborted()
@@ -122,6 +140,7 @@ export class PluginProcess {
         if (signal.aborted) return
         if (performance.now() - startedAt > STABLE_AFTER) this.#failures = 0
         this.#options.log.warn({ reason }, 'The plugin exited; restarting it')
+        this.#events.emit('exit')
       }
       await delay(restartDelay(this.#failures++), undefined, { signal }).catch(() => {})
       if (signal.aborted) return
@@ -140,7 +159,37 @@ export class PluginProcess {
 
   async #launch(): Promise<RunningPlugin> {
     this.#starts++
-    const { log, bootstrapTimeout = 120_000, heartbeatInterval = 5_000 } = this.#options
+    const { log, heartbeatInterval = 5_000 } = this.#options
+    const isFormUnknown = this.isForeign && this.#outputForm === undefined
+    const running = await (isFormUnknown ? this.#spawnAndFindForm() : this.#spawn())
+    this.#running = running
+    this.#problem = null
+    const onSilence = () =>
+      log.warn({ heartbeatInterval }, 'The plugin does not respond; killing it')
+    if (heartbeatInterval > 0) watchHeart(running, { interval: heartbeatInterval, onSilence })
+    this.#events.emit('ready')
+    return running
+  }
+
+  async #spawnAndFindForm(): Promise<RunningPlugin> {
+    const unanswered: readonly number[] = [PLUGIN_ERROR.pluginRestarted, PLUGIN_ERROR.timeout]
+    const { plugin, form } = await startWithOutputForm({
+      start: () => this.#spawn(),
+      responds: ({ connection }, request) =>
+        connection.request(request, RESPONSES.output, TRIAL_LIMIT).then(
+          () => true,
+          (error: unknown) => error instanceof PluginError && !unanswered.includes(error.errorCode),
+        ),
+      kill: killPlugin,
+    })
+    this.#outputForm = form
+    return plugin
+  }
+
+  /** Returns a new process that has responded to the bootstrap request. */
+  async #spawn(): Promise<RunningPlugin> {
+    this.#stopping.signal.throwIfAborted()
+    const { bootstrapTimeout = 120_000 } = this.#options
     const onReport = (report: Parameters<typeof withReport>[1]) =>
       void (this.#metrics = withReport(this.#metrics, report))
     const running = spawnPlugin({ ...this.#options, onReport })
@@ -153,19 +202,17 @@ export class PluginProcess {
       this.#version = await bootstrap(running, bootstrapTimeout)
       this.#stopping.signal.throwIfAborted()
     } catch (error) {
-      running.kill()
-      await running.gone
+      await killPlugin(running)
       this.#problem = error instanceof Error ? error.message : String(error)
       throw error
     }
-    this.#running = running
-    this.#problem = null
-    const onSilence = () =>
-      log.warn({ heartbeatInterval }, 'The plugin does not respond; killing it')
-    if (heartbeatInterval > 0) watchHeart(running, { interval: heartbeatInterval, onSilence })
-    this.#events.emit('ready')
     return running
   }
+}
+
+async function killPlugin(running: RunningPlugin): Promise<void> {
+  running.kill()
+  await running.gone
 }
 
 /**

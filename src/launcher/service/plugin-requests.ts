@@ -17,6 +17,7 @@ import {
   milliseconds,
   type User,
 } from './job.ts'
+import { type OutputForm, outputTypeIn } from './output-form.ts'
 import type { PluginRequest } from './plugin-connection.ts'
 import { apiVersion, OUTPUT_TYPES, type OutputType, REQUEST } from './protocol.ts'
 
@@ -93,9 +94,10 @@ export function controlRequest(job: RequestedJob, operation: JobOperation): Plug
 /** Requests a job's output. With `tailBytes`, plugins that support it send only the end of the output so far. */
 export function outputRequest(
   job: RequestedJob,
-  { type = 'both', tailBytes }: { type?: OutputType; tailBytes?: number } = {},
+  wanted: { type?: OutputType; tailBytes?: number; form?: OutputForm } = {},
 ): PluginRequest {
-  const outputType = OUTPUT_TYPES.indexOf(type)
+  const { type = 'both', tailBytes, form = 'numbers' } = wanted
+  const outputType = outputTypeIn(form, type)
   const fields = { messageType: REQUEST.output, ...ofJob(job), cancel: false, outputType }
   return tailBytes === undefined ? { ...fields, acknowledged: 0 } : { ...fields, tailBytes }
 }

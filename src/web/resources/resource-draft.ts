@@ -134,6 +134,7 @@ const NONE: Omit<ClusterChoice, 'name' | 'isDefault' | 'available'> = {
   qos: [],
   images: [],
   anyImage: false,
+  isElsewhere: false,
   timeLimits: false,
   custom: false,
 }
@@ -202,7 +203,7 @@ function fieldsOf(
   }
   add('account', 'Account', withDefault(cluster.accounts, cluster.accounts[0]))
   add('qos', 'Quality of service', withDefault(cluster.qos, cluster.qos[0]))
-  if (cluster.timeLimits) add('constraint', 'Host', anyOf('Any', most.features))
+  add('constraint', 'Host', anyOf('Any', most.features))
   add('image', 'Container image', cluster.anyImage ? null : anyOf('Default', cluster.images))
   return fields
 }

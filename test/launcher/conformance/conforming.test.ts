@@ -1,6 +1,6 @@
 import t from 'tap'
 import { isRoot, makeAccount } from '../../fixtures/identity/accounts.ts'
-import { conformance, LOCAL, LOCAL_LACKS, passes } from './fixtures/conformance.ts'
+import { conformance, LOCAL, LOCAL_LACKS, passes, PROJECT } from './fixtures/conformance.ts'
 
 t.test('the local plugin passes the conformance suite', async (t) => {
   const options = isRoot ? ['--user', (await makeAccount(t)).name] : []
@@ -9,4 +9,15 @@ t.test('the local plugin passes the conformance suite', async (t) => {
   const report = await conformance([], plugin, ...options)
   passes(t, report, LOCAL_LACKS)
   t.strictSame(report.sessions, { supported: true, message: 'The plugin can run sessions.' })
+})
+
+t.test("the check asks a plugin as strict as Posit's Go SDK for output in its form", async (t) => {
+  const plugin = [
+    process.execPath,
+    '--',
+    `${PROJECT}test/launcher/service/fixtures/sdk-plugin.mjs`,
+    'go',
+  ]
+  const { checks } = await conformance([], plugin, '--only', 'output-unknown')
+  t.equal(checks.find(({ name }) => name === 'output-unknown')?.result, 'pass')
 })

@@ -169,3 +169,17 @@ t.test(
     t.equal(notes().filter((line) => line === 'start').length, 1)
   },
 )
+
+t.test('a plugin that crashes at each request for output still reports its jobs', async (t) => {
+  const { client } = await twoClusters(t, 'crashes at output', { isForeign: true })
+  const ask = () => firstOf(client.output('Odd:one', NEVER)).catch((error: Error) => error.message)
+  await until(async () => /crashes when it is asked/.test(String(await ask())) || undefined)
+  t.match(await odd(client, 'Available'), { restarts: 3 })
+  t.match(await client.get('Odd:two'), { status: 'Finished', exitCode: 3 })
+})
+
+t.test('the end of an output is complete although its first byte comes late', async (t) => {
+  const { client } = await twoClusters(t, 'slow output')
+  await odd(client, 'Available')
+  t.equal(await client.tail('Odd:one', 100), 'stdout\nstderr\n')
+})

@@ -75,12 +75,18 @@ export const submitChecks: readonly Check[] = [
   {
     name: 'submit-command',
     behaviour: 'runs a command with a shell',
-    says: 'A job has either an `exe` with arguments or a `command`, which a shell runs.',
+    says: 'A job has either an `exe` or a `command`, which a shell runs. Both get the `args`.',
     async run({ plugin, jobs }) {
       const command = 'for word in one two; do echo "$word"; done'
       const { id } = await jobs.submit('', { exe: '', args: [], command })
       const output = await wholeOutput({ plugin, jobs }, id, 0)
       expect(output === 'one\ntwo\n', `The output of the command is ${JSON.stringify(output)}.`)
+      const echo = await jobs.submit('', { exe: '', command: 'echo', args: ['a  $b'] })
+      const echoed = await wholeOutput({ plugin, jobs }, echo.id, 0)
+      expect(
+        echoed === 'a  $b\n',
+        `The command echo with \`args\` prints ${JSON.stringify(echoed)}.`,
+      )
     },
   },
   {

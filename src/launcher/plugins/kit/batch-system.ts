@@ -10,8 +10,8 @@
 export interface BatchSystem<Request extends JobRequest = JobRequest> {
   /** The name in messages, such as `Grid Engine`. In lower case and with hyphens, it also names the folder of jobs in homes. */
   readonly name: string
-  /** The environment variable in which a running job finds its id, such as `JOB_ID`. */
-  readonly idVariable: string
+  /** The environment variable in which a running job finds its id, such as `JOB_ID`, if the batch system sets one. */
+  readonly idVariable?: string
   /**
    * Whether the batch system may lose a job that it has confirmed. The kit then submits a job again that vanishes before it
    * begins. Leave it out if jobs that users delete vanish too.
@@ -25,7 +25,8 @@ export interface BatchSystem<Request extends JobRequest = JobRequest> {
   submit(job: NewJob<Request>): Promise<string>
   /**
    * Returns those of these jobs that the batch system still has, if possible with one request. The list is never empty, and the
-   * kit ignores other jobs in the result. The result of a job that has vanished comes from `results`, or from its folder.
+   * kit ignores other jobs in the result. You may omit jobs that have ended. Their result comes from `results`, or from their
+   * folder.
    */
   list(jobs: readonly BatchJob[]): Promise<readonly ListedJob[]>
   /** Controls a job as its account. The kit has checked that the status of the job allows the operation. */
@@ -42,7 +43,7 @@ export interface BatchSystem<Request extends JobRequest = JobRequest> {
   describe?(user: string): Promise<ClusterDescription>
   /** Returns the addresses of a compute node. By default, the kit resolves its name. */
   addresses?(host: string): Promise<readonly string[]>
-  /** Returns the words that run a program inside a running job. The kit needs them to measure the job's resource usage. */
+  /** Returns the words that run a program inside a running job. The kit needs them and `idVariable` to measure the job's resource usage. */
   inside?(job: BatchJob, program: readonly string[]): Command
 }
 

@@ -11,7 +11,7 @@ interface Program {
 const WITH_COPIES = programText(new URL('copy-output.sh', import.meta.url))
 
 /**
- * Returns what a job runs: its exe with arguments, or a shell with its command. Throws a PluginError unless it has
+ * Returns what a job runs: its exe or a shell with its command, each with the arguments. Throws a PluginError unless it has
  * exactly one of them.
  */
 export function submittedProgram(
@@ -22,8 +22,9 @@ export function submittedProgram(
     const what = exe === '' ? 'neither an exe nor a command' : 'both an exe and a command'
     throw new PluginError(PLUGIN_ERROR.invalidRequest, `The job has ${what}.`)
   }
+  const script = args.length > 0 ? `${command.trimEnd()} "$@"` : command
   const program =
-    exe === '' ? { exe: '/bin/sh', args: ['-c', command, 'sh', ...args] } : { exe, args }
+    exe === '' ? { exe: '/bin/sh', args: ['-c', script, 'sh', ...args] } : { exe, args }
   if (stdoutFile === '' && stderrFile === '') return program
   const copies = ['-c', WITH_COPIES, 'copy', stdoutFile, stderrFile]
   return { exe: '/bin/sh', args: [...copies, program.exe, ...program.args] }

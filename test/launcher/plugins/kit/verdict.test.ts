@@ -87,6 +87,8 @@ t.test("the program's exit code does not hide why the batch system has ended it"
 })
 
 t.test('names in a folder that are not ids never reach a command', async (t) => {
+  const withoutId = folderState(['run-permit-b.n1.example.9', 'queued-a.7', 'queued-b.8'])
+  t.match(withoutId, { attempt: undefined, batchId: '8', host: 'n1.example', hasBegun: true })
   t.match(folderState([RUN]), { batchId: '7', host: 'n1.example', hasBegun: true })
   t.equal(folderState(['run---user=root.n1.1', 'permit-one', 'queued-one.1,2']).batchId, undefined)
 })

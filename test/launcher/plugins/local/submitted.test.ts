@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
@@ -29,6 +30,12 @@ t.test('a job has either an exe or a command', async (t) => {
   t.match(program({ command: 'ls' }), strictly({ exe: '/bin/sh', args: ['-c', 'ls', 'sh'] }))
   t.throws(() => program({}), { errorCode: 2, message: /neither/ })
   t.throws(() => program({ exe: '/bin/ls', command: 'ls' }), { errorCode: 2, message: /both/ })
+})
+
+t.test('a command gets the arguments of its job unchanged', async (t) => {
+  const job = submittedJob.parse({ command: "printf '<%s>' first\n", args: ['a  $b', ''] })
+  const { exe, args } = submittedProgram(job)
+  t.equal(execFileSync(exe, args, { encoding: 'utf8' }), '<first><a  $b><>')
 })
 
 t.test(

@@ -4,7 +4,8 @@
  *   permit-ATTEMPT        An empty directory that allows this attempt to begin. The process that renames it decides: the
  *                         job's script begins, another attempt takes over, or the job is canceled.
  *   queued-ATTEMPT.ID     The batch system has this attempt under this id.
- *   run-ID.HOST.PID       The permit, after the job with this id has begun.
+ *   run-ID.HOST.PID       The permit, after the job with this id has begun. A job that cannot know its id writes
+ *                         permit-ATTEMPT instead.
  *   stop, kill            A user has asked for this. Signals to a job that is just starting get lost.
  *   exit-code             The program has ended.
  *   job.json              The description of the job, for other Launchers.
@@ -42,13 +43,16 @@ export function folderState(names: readonly string[], code = '', description = '
   const find = (pattern: string) =>
     names.map((name) => new RegExp(pattern).exec(name)).find((found) => found !== null) ?? []
   // An id becomes an argument of the batch system's commands, and users can create any name.
-  const [, begunId, host = ''] = find(String.raw`^run-(\w+)\.(?:([\w.-]*)\.\d+$)?`)
-  const [, attempt] = begunId === undefined ? find('^permit-([0-9a-z]+)$') : []
-  const [, queuedId] = attempt === undefined ? [] : find(String.raw`^queued-${attempt}\.(\w+)$`)
+  const [run, begunAttempt, begunId, host = ''] = find(
+    String.raw`^run-(?:permit-([0-9a-z]+)|(\w+))\.(?:([\w.-]*)\.\d+$)?`,
+  )
+  const [, attempt] = run === undefined ? find('^permit-([0-9a-z]+)$') : []
+  const queued = attempt ?? begunAttempt
+  const [, queuedId] = queued === undefined ? [] : find(String.raw`^queued-${queued}\.(\w+)$`)
   return {
     attempt,
     batchId: begunId ?? queuedId,
-    hasBegun: begunId !== undefined,
+    hasBegun: run !== undefined,
     host,
     isStopped: names.includes('stop'),
     isKilled: names.includes('kill'),

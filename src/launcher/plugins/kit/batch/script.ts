@@ -10,7 +10,7 @@ import type { BatchRecord } from './record.ts'
 export function scriptOf(
   { folder, home, attempt }: BatchRecord,
   request: SubmittedJob,
-  options: ScriptOptions & { readonly umask: string; readonly idVariable: string },
+  options: ScriptOptions & { readonly umask: string; readonly idVariable: string | undefined },
 ): string {
   const program = options.program ?? plainProgram(request)
   return batchScript(request, { ...options, folder, home, permit: permitOf(attempt), program })

@@ -68,6 +68,9 @@ export class JobSubmission {
     const folder = await folders.inspect(job)
     if (folder?.batchId !== undefined) {
       jobs.change(job.id, { batchId: folder.batchId, attempt: folder.attempt ?? job.attempt })
+    } else if (folder?.exitCode !== undefined) {
+      // The job has run without knowing its id.
+      jobs.change(job.id, { batchId: LOST })
     } else if (folder?.attempt !== undefined && folder.attempt !== job.attempt) {
       jobs.forget(job.id)
     } else if (await folders.withdraw(job)) {

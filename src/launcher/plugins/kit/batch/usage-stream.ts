@@ -44,7 +44,8 @@ export class UsageStream {
       return
     }
     const job = this.#parts.jobs.findRunning(request)
-    if (this.#parts.system.inside === undefined) {
+    const { system } = this.#parts
+    if (system.inside === undefined || system.idVariable === undefined) {
       throw new PluginError(PLUGIN_ERROR.notSupported, 'This plugin cannot measure resource usage.')
     }
     this.#open.set(requestId, job.id)
@@ -78,7 +79,7 @@ export class UsageStream {
     const job = await this.#parts.jobs.whenBegun(id, signal)
     if (job === undefined || signal.aborted) return
     const { system, commands } = this.#parts
-    const { idVariable: name } = system
+    const { idVariable: name = '' } = system
     const script = ['env', '-u', name, '/bin/sh', '-c', MEASURE, 'sh', `${name}=${job.batchId}`]
     const step = system.inside?.(batchJobOf(job), script)
     if (step === undefined) return

@@ -3,7 +3,8 @@
 # gives the values.
 
 # The name is unique, because a controller that was killed may start the same job a second time.
-ATELIER_RUN=$GIVEN_FOLDER/run-${!GIVEN_ID_VARIABLE}.$HOSTNAME.$$
+ATELIER_RUN=${GIVEN_ID_VARIABLE:+${!GIVEN_ID_VARIABLE}}
+ATELIER_RUN=$GIVEN_FOLDER/run-${ATELIER_RUN:-$GIVEN_PERMIT}.$HOSTNAME.$$
 # A file server may repeat a request that it has answered, so the result counts.
 mv -T -- "$GIVEN_FOLDER/$GIVEN_PERMIT" "$ATELIER_RUN" 2>/dev/null || [ -d "$ATELIER_RUN" ] || exit "$GIVEN_NO_PERMIT"
 rm -f -- "$GIVEN_FOLDER"/submission*

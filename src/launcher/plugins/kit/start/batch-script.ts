@@ -19,7 +19,7 @@ export interface BatchScriptOptions extends ScriptOptions, Pick<StartOptions, 'u
   readonly folder: string
   readonly permit: string
   /** The variable in which the job finds its id in the batch system, such as `JOB_ID`. */
-  readonly idVariable: string
+  readonly idVariable: string | undefined
   /** The home directory, which is also the default working directory. */
   readonly home: string
   /** The words to run, with a wrapper such as a container before the submitted program. */
@@ -39,7 +39,7 @@ export function batchScript(
     GIVEN_FOLDER: folder,
     GIVEN_PERMIT: permit,
     GIVEN_NO_PERMIT: String(NO_PERMIT),
-    GIVEN_ID_VARIABLE: idVariable,
+    GIVEN_ID_VARIABLE: idVariable ?? '',
     GIVEN_HOME: home,
     GIVEN_DIRECTORY: job.workingDirectory || home,
     GIVEN_COMMAND: program,

@@ -1,0 +1,91 @@
+import { runningTime } from '../../system/running-time.ts'
+import type { ClusterLog } from './cluster-log.ts'
+import { fromWholeCharacter } from './frames.ts'
+import type { JobOutput } from './job.ts'
+import { type LiveStream, mapStream } from './live-stream.ts'
+import { PLUGIN_ERROR, PluginError } from './plugin-error.ts'
+import type { PluginProcess } from './plugin-process.ts'
+import { outputRequest, type RequestedJob } from './plugin-requests.ts'
+import { type OutputType, RESPONSES } from './protocol.ts'
+
+/** If a plugin sends the whole output, a pause of this many ms means that it has sent everything so far. */
+const QUIET_AFTER = 500
+/** The maximum time to read from a plugin that does not pause, in ms. */
+const READ_MOST = 5_000
+/** A plugin that exits `times` in a row `within` these ms of a request for output gets no such request for `pause` ms. */
+const CRASHES = { times: 3, within: 5_000, pause: 300_000 }
+
+interface PluginOutputParts {
+  readonly plugin: Pick<PluginProcess, 'connection' | 'isForeign' | 'outputForm' | 'onExit'>
+  readonly log: ClusterLog
+}
+
+/**
+ * Reads the output of jobs from a plugin. Nodes repeat a request for output until it succeeds. A plugin that crashes at each
+ * one could then never report how its jobs end, so these requests pause.
+ */
+export class PluginOutput {
+  readonly #parts: PluginOutputParts
+  #askedAt = -Infinity
+  #crashes = 0
+  #pausedUntil = -Infinity
+
+  constructor(parts: PluginOutputParts) {
+    this.#parts = parts
+    if (parts.plugin.isForeign) parts.plugin.onExit(() => this.#noteExit())
+  }
+
+  /** Streams a job's output from the beginning until the job ends. Throws a PluginError. */
+  stream(job: RequestedJob, type: OutputType): LiveStream<JobOutput> {
+    return mapStream(this.#open(job, { type }), ({ output, outputType }): JobOutput | undefined =>
+      output === '' ? undefined : { type: outputType, output },
+    )
+  }
+
+  /**
+   * Returns the last `bytes` of a job's output so far. Our own plugins support this directly. For others, this reads the
+   * whole output until it pauses, for at most five seconds. Throws a PluginError.
+   */
+  async tail(job: RequestedJob, bytes: number): Promise<string> {
+    const answers = this.#open(job, { tailBytes: bytes })
+    let tail = ''
+    let quiet: NodeJS.Timeout | undefined
+    const late = setTimeout(() => answers.destroy(), READ_MOST)
+    try {
+      for await (const { output } of answers) {
+        // The first answer may take longer, for example from the log of a pod.
+        quiet = quiet?.refresh() ?? setTimeout(() => answers.destroy(), QUIET_AFTER)
+        const written = Buffer.from(tail + output)
+        tail = fromWholeCharacter(written.subarray(-bytes)).toString('utf8')
+      }
+    } catch (error) {
+      if (!isPremature(error)) throw error
+    } finally {
+      clearTimeout(quiet)
+      clearTimeout(late)
+    }
+    return tail
+  }
+
+  #open(job: RequestedJob, wanted: { type: OutputType } | { tailBytes: number }) {
+    const { connection, outputForm: form } = this.#parts.plugin
+    if (runningTime() < this.#pausedUntil) {
+      throw new PluginError(PLUGIN_ERROR.unknown, 'The plugin crashes when it is asked for output.')
+    }
+    this.#askedAt = runningTime()
+    return connection.stream(outputRequest(job, { ...wanted, form }), RESPONSES.output)
+  }
+
+  #noteExit(): void {
+    this.#crashes = runningTime() - this.#askedAt < CRASHES.within ? this.#crashes + 1 : 0
+    this.#askedAt = -Infinity
+    if (this.#crashes < CRASHES.times) return
+    this.#pausedUntil = runningTime() + CRASHES.pause
+    const text = 'The plugin crashes when it is asked for output; jobs continue without output'
+    this.#parts.log.error({ retryInSeconds: CRASHES.pause / 1000 }, text)
+  }
+}
+
+function isPremature(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && error.code === 'ERR_STREAM_PREMATURE_CLOSE'
+}
