@@ -3,6 +3,8 @@ import { importsOf } from '../runner/imports.ts'
 
 /** Tests that run the built program, which has no mutants. */
 const BUILT = /^test\/(browser|e2e|long)\//
+/** Takes half a minute, which each surviving mutant would cost. The tests of the deciding functions must notice mutants alone. */
+const TOO_SLOW = 'test/auth/credential-rule.test.ts'
 
 /**
  * Returns the test files that must notice the mutants of `sources`: the quick tests that import one of them, directly or
@@ -21,7 +23,7 @@ export function nearTests(
         (dirname(source) === dirname(file) || file.startsWith(`${dirname(test)}/fixtures`)),
     )
   return [...texts.keys()]
-    .filter((file) => basename(file).endsWith('.test.ts') && !BUILT.test(file))
+    .filter((file) => basename(file).endsWith('.test.ts') && !BUILT.test(file) && file !== TOO_SLOW)
     .filter((test) => importedBy(test).some((file) => reaches(test, file)))
     .toSorted()
 }
