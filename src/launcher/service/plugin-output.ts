@@ -70,7 +70,10 @@ export class PluginOutput {
   #open(job: RequestedJob, wanted: { type: OutputType } | { tailBytes: number }) {
     const { connection, outputForm: form } = this.#parts.plugin
     if (runningTime() < this.#pausedUntil) {
-      throw new PluginError(PLUGIN_ERROR.unknown, 'The plugin crashes when it is asked for output.')
+      throw new PluginError(
+        PLUGIN_ERROR.pluginRestarted,
+        'the plugin crashes at requests for output',
+      )
     }
     this.#askedAt = runningTime()
     return connection.stream(outputRequest(job, { ...wanted, form }), RESPONSES.output)

@@ -172,9 +172,10 @@ t.test(
 
 t.test('a plugin that crashes at each request for output still reports its jobs', async (t) => {
   const { client } = await twoClusters(t, 'crashes at output', { isForeign: true })
-  const ask = () => firstOf(client.output('Odd:one', NEVER)).catch((error: Error) => error.message)
-  await until(async () => /crashes when it is asked/.test(String(await ask())) || undefined)
-  t.match(await odd(client, 'Available'), { restarts: 3 })
+  for (const restarts of [0, 1, 2, 3, 3]) {
+    t.match(await odd(client, 'Available'), { restarts })
+    await t.rejects(firstOf(client.output('Odd:one', NEVER)), { code: 'LAUNCHER_UNAVAILABLE' })
+  }
   t.match(await client.get('Odd:two'), { status: 'Finished', exitCode: 3 })
 })
 
