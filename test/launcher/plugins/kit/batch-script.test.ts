@@ -5,23 +5,29 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import {
   batchScript,
+  type BatchScriptOptions,
   quoteForBatch,
 } from '../../../../src/launcher/plugins/kit/start/batch-script.ts'
 import { ENDING_SIGNALS } from '../../../fixtures/jobs/signals.ts'
+import { needs } from '../../../fixtures/needs.ts'
 import { until } from '../../../fixtures/until.ts'
 
 /** Starts a job's script as a batch system does: in its own process group, with files for its output. */
 function start(
   t: Test,
   code: string,
-  more: { profile?: string; setup?: string; to?: string } = {},
+  more: { profile?: string; files?: object; to?: string } & Partial<BatchScriptOptions> = {},
 ) {
-  const home = t.testdir({ '.bash_profile': more.profile ?? '', job: { permit: {} } })
+  const home = t.testdir({
+    '.bash_profile': more.profile ?? '',
+    ...more.files,
+    job: { permit: {} },
+  })
   const folder = join(home, 'job')
   const program = ['/bin/bash', '-c', code]
   const script = batchScript(
     { environment: [{ name: 'SUBMITTED', value: 'job' }], stdin: '', workingDirectory: '' },
-    { folder, permit: 'permit', idVariable: 'JOB_ID', home, program, setup: more.setup },
+    { folder, permit: 'permit', idVariable: 'JOB_ID', home, program, ...more },
   )
   const files = [more.to ?? join(folder, 'stdout'), join(folder, 'stderr')]
   const outputs = files.map((file) => openSync(file, 'a'))
@@ -44,6 +50,32 @@ t.test(
     t.strictSame(await start(t, code, { profile, setup }).ended, ['1 2 job 99\n', 'hello\n', '3\n'])
   },
 )
+
+for (const [shell, files] of Object.entries({
+  tcsh: {
+    '.tcshrc': 'setenv LAB "$EARLY b"\nset path = (/lab $path)\n',
+    '.login': 'limit descriptors 99\nsleep 1000 >& /dev/null &\n',
+    '.logout': 'echo ran > ~/job/stderr\n',
+  },
+  zsh: { '.zshenv': 'export LAB="$EARLY b"', '.zprofile': 'path=(/lab $path); ulimit -Sn 99' },
+})) {
+  t.test(`a user of ${shell} also gets the settings of that shell`, needs('shells'), async (t) => {
+    const code = 'pkill -s 0 -x sleep; echo "$LAB ${PATH%%:*} $(ulimit -n) $LATE"'
+    const login = { profile: 'export EARLY=a', setup: 'export LATE=$LAB', files }
+    const { ended } = start(t, code, { ...login, prelude: `export SHELL=/usr/bin/${shell}` })
+    t.strictSame(await ended, ['a b /lab 99 a b\n', '', '0\n'])
+  })
+}
+
+t.test('a job finds the programs of modules that the batch system has loaded', async (t) => {
+  const prelude = 'export LOADEDMODULES=lab PATH=/lab:/usr/bin'
+  t.match((await start(t, 'echo "$PATH"', { prelude }).ended)[0], /(^|:)\/lab:/)
+})
+
+t.test('a job without an id in its variables notes its attempt', async (t) => {
+  const { ended } = start(t, 'cd job; echo run-*', { idVariable: undefined })
+  t.match((await ended)[0], /^run-permit\..+\.\d+\n$/)
+})
 
 t.test('a job has the functions that its profile exports', async (t) => {
   const profile = `spack() { echo "it's $1"; }; export -f spack`
