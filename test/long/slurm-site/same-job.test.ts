@@ -5,8 +5,11 @@ import { runsTheSameJobs } from '../../fixtures/jobs/same-job.ts'
 import { slurmTarget } from '../slurm/slurm-target.ts'
 import { SITE_SETTINGS, startSite } from './slurm-site.ts'
 
-/** The image has its own PATH and no R, and a user namespace hides groups. The last case drains the nodes. */
-const NOT_IN_IMAGES = /has the account|^R reads|that wait can be stopped/
+/**
+ * The image has its own PATH and no R, and a user namespace hides groups. Apptainer repeats the signals for a process group, and
+ * dies of signal 34. The last case drains the nodes.
+ */
+const NOT_IN_IMAGES = /has the account|^R reads|handles the signals|that wait can be stopped/
 
 const IMAGE_CASES: Cases = {
   ...Object.fromEntries(Object.entries(CASES).filter(([title]) => !NOT_IN_IMAGES.test(title))),
@@ -20,6 +23,12 @@ const IMAGE_CASES: Cases = {
     const { name, home } = bench.account
     t.equal(output, `<${name}><${home}><two\nlines><${odd}><${odd}><>13\n`)
     t.equal(job.exitCode, 7)
+  },
+
+  async 'a script that handles SIGUSR1 continues'(t, bench) {
+    const script = 'trap "got=yes" USR1; kill -USR1 0; sleep 1; echo "$got"; exit 7'
+    const { job, output } = await bench.run('warned.sh', script)
+    t.strictSame([job.exitCode, output], [7, 'yes\n'])
   },
 }
 

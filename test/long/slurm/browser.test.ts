@@ -4,7 +4,7 @@ import t from 'tap'
 import { signIn } from '../../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
-import { placePlainIde } from '../../fixtures/sessions/plain-ide.ts'
+import { placePlainIde, runInSession } from '../../fixtures/sessions/plain-ide.ts'
 import { stopsWaitingSessions } from '../../fixtures/sessions/stop-waiting.ts'
 import { startSlurm } from '../../launcher/plugins/slurm/fixtures/slurm-cluster.ts'
 
@@ -38,6 +38,7 @@ t.test('a user chooses where a session runs, and with which resources', async (t
     await start.click()
     await dialog.getByText('Slurm allows at most 16 processors.').waitFor()
     await dialog.getByLabel('Processors').fill('2')
+    await dialog.getByLabel('Memory in GiB').fill('1')
     await dialog.getByLabel('Name').fill('on Slurm')
     await start.click()
   })
@@ -65,6 +66,14 @@ t.test('a user chooses where a session runs, and with which resources', async (t
       limits: { cpus: 2 },
       waitsFor: null,
     })
+  })
+
+  await t.test('a job that is submitted in the session has its own memory request', async (t) => {
+    const { items } = (await user.ask<{ items: { url: string }[] }>('GET', '/api/v1/sessions')).body
+    const sbatch = `SLURM_CONF=${slurm.conf} sbatch -W -n 2 --mem-per-cpu=100M -o out --wrap 'srun echo task'`
+    const line = `cd "$ATELIER_DIRECTORY" && ${sbatch} >/dev/null; cat out`
+    const output = await runInSession(user, items[0] ?? { url: '' }, line)
+    t.equal(output, 'task\ntask\n')
   })
 
   await t.test('a job gets the processors that the user chooses in the dialog', async (t) => {

@@ -14,12 +14,16 @@ export function slurmScriptOptions(
   job: SubmittedJob,
   { home, site, choices }: { home: string; site: Site; choices: Pick<Choices, 'gpus'> },
 ): ScriptOptions {
+  const isSession = job.tags.includes(AGENT_TAG)
   return {
     program: programOf(job, site, { home, needsGpus: choices.gpus > 0 }),
-    prelude: withValues(PRELUDE, { GIVEN_SUBMIT_DIRECTORY: job.workingDirectory || home }),
+    prelude: withValues(PRELUDE, {
+      GIVEN_SUBMIT_DIRECTORY: job.workingDirectory || home,
+      GIVEN_IS_SESSION: isSession ? 'yes' : '',
+    }),
     setup: siteSetup(site),
     // The page of a session shows how much time is left.
-    companion: job.tags.includes(AGENT_TAG) ? undefined : TIME_NOTICE,
+    companion: isSession ? undefined : TIME_NOTICE,
   }
 }
 

@@ -3,3 +3,5 @@
 # the plugin's own options and variables on, and srun and sbatch in the job would obey them.
 unset SLURM_EXPORT_ENV SLURM_PROPAGATE SLURM_TIME_FORMAT
 export SLURM_SUBMIT_DIR="$GIVEN_SUBMIT_DIRECTORY"
+# A job that the user submits from a session would inherit these beside its own. srun refuses two kinds of memory request.
+[ -z "$GIVEN_IS_SESSION" ] || unset SLURM_MEM_PER_NODE SLURM_MEM_PER_CPU SLURM_MEM_PER_GPU
