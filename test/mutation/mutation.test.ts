@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import t from 'tap'
+import { changedLines } from './changed-lines.ts'
 import { DECIDING_CODE } from './deciding-code.ts'
 import { nearTests } from './near-tests.ts'
 import { isEnough, scoresOf } from './scores.ts'
@@ -40,4 +41,12 @@ t.test('mutants that no test runs count against their folder', async (t) => {
     { folder: 'src/b', noticed: 1, tried: 3 },
   ])
   t.strictSame(scores.map(isEnough), [true, false])
+})
+
+t.test('added and changed lines get mutants, and removed ones do not', async (t) => {
+  const diff = ['@@ -1,0 +2,3 @@ a', '+@@ -1 +99 @@', '@@ -5 +8 @@', '@@ -9,2 +11,0 @@'].join('\n')
+  t.strictSame(changedLines(diff), [
+    [2, 4],
+    [8, 8],
+  ])
 })

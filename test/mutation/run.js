@@ -1,13 +1,17 @@
 // Plants small defects with StrykerJS, and lists those that the quick tests miss. `npm run mutate -- PATH…` takes files, folders
 // or the areas of deciding-code.ts, and all areas by default. A second run repeats only what a change may have affected.
+// With `--changed COMMIT`, only the lines that differ from this commit get defects.
+import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join, relative, resolve } from 'node:path'
+import { parseArgs } from 'node:util'
 import { Stryker } from '@stryker-mutator/core'
 import { importSource } from '../runner/compile.js'
 
 const { DECIDING_CODE } = await importSource('test/mutation/deciding-code.ts')
+const { changedLines } = await importSource('test/mutation/changed-lines.ts')
 const { nearTests } = await importSource('test/mutation/near-tests.ts')
 const { hasSurvived, isEnough, LEAST_PERCENT, scoresOf } =
   await importSource('test/mutation/scores.ts')
@@ -18,16 +22,28 @@ const texts = new Map(
     .filter((file) => file.endsWith('.ts'))
     .map((file) => [file, readFileSync(file, 'utf8')]),
 )
-const asked = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(DECIDING_CODE)
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { changed: { type: 'string' } },
+})
+const asked = positionals.length > 0 ? positionals : Object.keys(DECIDING_CODE)
 const sources = asked.flatMap((name) => DECIDING_CODE[name] ?? name).flatMap(sourcesIn)
-const tests = nearTests(sources, texts)
+const places = values.changed === undefined ? sources : sources.flatMap(changedPlaces)
+if (places.length === 0) {
+  say(`No line of ${asked.join(' or ')} differs from ${values.changed}.`)
+  process.exit()
+}
+const tests = nearTests(
+  places.map((place) => place.split(':')[0]),
+  texts,
+)
 if (tests.length === 0) refuse(`No quick test imports ${asked.join(' or ')}.`)
-const key = createHash('sha256').update(sources.join()).digest('hex').slice(0, 12)
+const key = createHash('sha256').update(places.join()).digest('hex').slice(0, 12)
 
 // Node reads these certificates at each start, which takes longer than most tests.
 delete process.env.NODE_EXTRA_CA_CERTS
 const results = await new Stryker({
-  mutate: sources,
+  mutate: places,
   testRunner: 'tap',
   plugins: [join(import.meta.dirname, 'own-test-first.js')],
   tap: { testFiles: tests, nodeArgs: ['test/mutation/run-test.js'] },
@@ -66,6 +82,12 @@ function sourcesIn(path) {
   const areas = Object.keys(DECIDING_CODE).join(', ')
   if (found.length === 0) refuse(`${path} has no TypeScript. Name a file, a folder, or: ${areas}.`)
   return found
+}
+
+/** Returns the changed lines of a file in Stryker's form, `FILE:FIRST-LAST`. */
+function changedPlaces(file) {
+  const diff = execFileSync('git', ['diff', '--unified=0', values.changed, '--', file])
+  return changedLines(String(diff)).map((lines) => `${file}:${lines.join('-')}`)
 }
 
 function byPlace(a, b) {
