@@ -18,6 +18,7 @@ t.test("the check asks a plugin as strict as Posit's Go SDK for output in its fo
     `${PROJECT}test/launcher/service/fixtures/sdk-plugin.mjs`,
     'go',
   ]
-  const { checks } = await conformance([], plugin, '--only', 'output-unknown')
+  const options = ['--only', 'output-unknown', ...(isRoot ? ['--user', 'nobody'] : [])]
+  const { checks } = await conformance([], plugin, ...options)
   t.equal(checks.find(({ name }) => name === 'output-unknown')?.result, 'pass')
 })
