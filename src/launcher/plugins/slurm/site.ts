@@ -2,6 +2,7 @@ import { programText } from '../../../system/program-text.ts'
 import { AGENT_TAG, INSTALLATION, NODE_PROGRAM } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
+import { exeOrCommand } from '../kit/submitted-program.ts'
 import { imagePath } from './images.ts'
 
 const ENTER_CONTAINER = programText(new URL('scripts/enter-container.sh', import.meta.url))
@@ -40,7 +41,8 @@ export function programOf(
   const image = container?.image
   const hasProgram = exe !== '' || command !== ''
   if (!hasProgram && !image) throw refused('The job has neither an exe nor a command.')
-  const plain = exe === '' ? ['/bin/sh', '-c', command, 'sh', ...args] : [exe, ...args]
+  const program = exeOrCommand(job)
+  const plain = [program.exe, ...program.args]
   const isAgent = tags.includes(AGENT_TAG)
   const words = isAgent ? plain.map((word) => placed(word, site)) : plain
   if (!image) return words
