@@ -98,7 +98,14 @@ export interface JobExtras {
 
 /** Converts a job to `jobAnswer`. */
 export function jobJson(job: WorkbenchJob, extras: JobExtras): JobJson {
-  const { epoch: _epoch, submittedAt: _handed, jobId: _jobId, batch, ...reported } = job
+  const {
+    epoch: _epoch,
+    submittedAt: _handed,
+    jobId: _jobId,
+    once: _once,
+    batch,
+    ...reported
+  } = job
   const { environment, keptEnvironment: _kept, limits, createdAt, stateAt, ...rest } = reported
   const known = isFinalJob(job.state) ? undefined : extras.outlook?.of(job)
   return {

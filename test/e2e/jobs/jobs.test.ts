@@ -61,7 +61,9 @@ t.test('a repeated request with the same idempotency key creates one job', async
   t.same([first.status, second.status], [201, 201])
   t.equal(second.headers.get('idempotency-replayed'), 'true')
   const { id } = (await first.json()) as JobJson
-  t.equal(((await second.json()) as JobJson).id, id)
+  const replayed = (await second.json()) as JobJson
+  t.equal(replayed.id, id)
+  t.notMatch(JSON.stringify(replayed), '"k1"', 'the response does not show the key')
   t.equal((await send(user, { script, args: ['more'] })).status, 422)
   await untilJob(user, id, { state: 'Finished', exitCode: 0 })
   t.equal(await scripts.runs(script), 1)
