@@ -64,7 +64,10 @@ t.test('the upgrade from the last release does not interrupt users', async (t) =
   const enough = load.answered + 2 * PER_SECOND
   await until(() => load.answered > enough || load.failures.length > 0)
   await load.stop()
-  const missing = (await opening.stop()).flatMap(({ failures }) => failures)
+  const pages = await opening.stop()
+  // A page may still be loading when the last node of its version stops. Browsers then offer to reload it.
+  const lastOld = pages.findLast(({ paths }) => paths[1] === pages[0]?.paths[1])
+  const missing = pages.filter((page) => page !== lastOld).flatMap(({ failures }) => failures)
 
   t.strictSame(load.failures.slice(0, 10), [], 'no request failed')
   t.strictSame(missing.slice(0, 10), [], 'each page loaded with all its assets')
