@@ -2,7 +2,7 @@ import t, { type Test } from 'tap'
 import type { AuditEvent } from '../../src/audit/audit-event.ts'
 import { Arrivals, type ProviderProof } from '../../src/auth/arrivals.ts'
 import type { UserStanding } from '../../src/auth/users/user-access.ts'
-import { OPERATOR } from '../../src/auth/users/user.ts'
+import { OPERATOR, type User } from '../../src/auth/users/user.ts'
 import { AtelierError } from '../../src/errors.ts'
 import { useDirectory } from './fixtures/directory.ts'
 import { PERSON, user } from './fixtures/user-rows.ts'
@@ -18,9 +18,11 @@ const NO_GROUP = { admitted: false, why: 'Not in the group.' } as const
 
 interface Situation {
   readonly standing?: UserStanding
-  /** The person to whom the name belongs before the sign-in. */
-  readonly owner?: 'none' | 'same' | 'other'
+  /** The person to whom the name belongs before the sign-in. An `earlier` one has been unbound. */
+  readonly owner?: 'none' | 'same' | 'other' | 'earlier'
   readonly hasAccount?: boolean
+  /** The users that are bound to the person who signs in. */
+  readonly owned?: readonly User[]
 }
 
 /** Returns a node that knows the user ann. `steps` lists what the sign-ins have changed. */
@@ -32,7 +34,7 @@ function stage(t: Test, situation: Situation = {}) {
   const arrivals = new Arrivals({
     signIns: {
       begin: async (name, secure, id) => `cookie ${name} ${secure} ${id}`,
-      signOutEverywhere: async () => undefined,
+      signOutEverywhere: async (name) => void steps.push(`sign out ${name}`),
     },
     access: {
       // The cache still admits every user.
@@ -45,11 +47,11 @@ function stage(t: Test, situation: Situation = {}) {
       get: (name) => (['ann', 'Bob'].includes(name) ? user({ name }) : undefined),
     },
     provider: {
-      usersOf: async () => [],
+      usersOf: async () => situation.owned ?? [],
       confirm: async (name) =>
         owner === 'other'
           ? undefined
-          : { user: user({ name }), isNew: owner === 'none', isTakenOver: false },
+          : { user: user({ name }), isNew: owner === 'none', isTakenOver: owner === 'earlier' },
       unbind: async (name) => {
         steps.push(`unbind ${name}`)
         throw new AtelierError('DATABASE_UNAVAILABLE')
@@ -152,4 +154,15 @@ t.test('an outage or a defect is no refused sign-in', async (t) => {
   const errors = [new AtelierError('DATABASE_UNAVAILABLE'), new AtelierError('INTERNAL'), Error()]
   for (const error of errors) arrivals.refused(error, by('pam'), 'ann')
   t.strictSame(events, [])
+})
+
+t.test('a person who takes over a name ends the sign-ins of its earlier owner', async (t) => {
+  const { arrivals, steps } = stage(t, { owner: 'earlier' })
+  await arrivals.fromProvider(proof, by('openid'))
+  t.equal(steps[0], 'sign out ann')
+})
+
+t.test('a person with an alias signs in to the user who has it', async (t) => {
+  const { arrivals } = stage(t, { owner: 'same', owned: [user({ name: 'old', alias: 'ann' })] })
+  t.match(await arrivals.fromProvider(proof, by('openid')), /^cookie old /)
 })

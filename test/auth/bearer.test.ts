@@ -7,6 +7,7 @@ import {
   isOurBearer,
   newBearerToken,
   readBearer,
+  tokenFingerprint,
 } from '../../src/auth/bearer.ts'
 
 const characters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'
@@ -103,4 +104,8 @@ t.test('ignores white space around a header', async (t) => {
   const token = newBearerToken()
   t.equal(readBearer(` Bearer ${token} `), token)
   t.ok(isOurBearer(` Bearer ${token} `))
+})
+
+t.test('the fingerprint of a token is the beginning of its SHA-256', async (t) => {
+  t.equal(tokenFingerprint('abc'), 'ba7816bf8f01')
 })

@@ -373,3 +373,15 @@ t.test('the task looks up only users with connections, 50 at a time', async (t) 
   await signIns.closeRefused('left')
   t.equal(checked.length, 60)
 })
+
+t.test('revoked tokens close their connections, and not those of browsers', async (t) => {
+  const world = new World()
+  const { signIns } = world
+  const visitor = await signIns.visitor(await world.begin('ann'))
+  if (visitor === undefined) throw new Error('not signed in')
+  const ended: string[] = []
+  signIns.follow(visitor, () => void ended.push('browser'))
+  signIns.follow({ user: 'ann', role: 'administrator' }, () => void ended.push('token'))
+  signIns.closeByToken('ann')
+  t.strictSame(ended, ['token'])
+})

@@ -4,6 +4,7 @@ import type { ProviderAnswer } from '../../../src/auth/openid/provider.ts'
 import { RenewClaims } from '../../../src/auth/openid/renew-claims.ts'
 import type { SealedText } from '../../../src/auth/sealed-text.ts'
 import type { DueRenewal } from '../../../src/auth/users/provider-store.ts'
+import type { User } from '../../../src/auth/users/user.ts'
 import type { Config } from '../../../src/config.ts'
 import { AtelierError } from '../../../src/errors.ts'
 import { silent } from '../../fixtures/silent-log.ts'
@@ -29,10 +30,17 @@ interface Situation {
   readonly name?: string | Error
   /** True if the user has got another token in the meantime. */
   readonly isOutdated?: boolean
+  readonly users?: readonly User[]
 }
 
 /** Returns a task with due renewals. `steps` lists what it has changed. */
-function stage({ due = [ANN], answer = ANSWER, name = 'ann', isOutdated = false }: Situation) {
+function stage({
+  due = [ANN],
+  answer = ANSWER,
+  name = 'ann',
+  isOutdated = false,
+  users = [],
+}: Situation) {
   const waiting = [...due]
   const steps: string[] = []
   const events: AuditEvent[] = []
@@ -46,9 +54,14 @@ function stage({ due = [ANN], answer = ANSWER, name = 'ann', isOutdated = false 
     return user()
   }
   const note = (fields: unknown) => void logged.push(fields)
-  const auth = { openid_issuer: PERSON.issuer, openid_renew_seconds: 300 }
+  const auth = {
+    method: 'openid',
+    openid_scopes: ['offline_access'],
+    openid_issuer: PERSON.issuer,
+    openid_renew_seconds: 300,
+  }
   const task = new RenewClaims({
-    live: { config: { auth } as Config },
+    live: { config: { auth } as unknown as Config },
     provider: {
       renew: async (token, subject) => {
         asked.push(`${token} of ${subject}`)
@@ -67,7 +80,7 @@ function stage({ due = [ANN], answer = ANSWER, name = 'ann', isOutdated = false 
         write(`${isConfirmed ? 'confirm' : 'keep'} ${sealed} for ${endsIn}`),
       ended: (_due, isDenied) => write(isDenied ? 'deny' : 'drop the token'),
     },
-    users: { all: () => [] },
+    users: { all: () => users },
     claims: { save: async ({ user, groups }) => void steps.push(`${user} in ${groups.join()}`) },
     sealed: {
       seal: async (text) => `<${text}>`,
@@ -173,4 +186,18 @@ t.test('one run renews all due users, unless the node shuts down', async (t) => 
   t.equal(asked.length, 0)
   await task.activate(signal)
   t.equal(asked.length, 25)
+})
+
+t.test('warns once of the refresh tokens of another issuer', async (t) => {
+  const confirmed = { confirmedAt: new Date(), renewal: 'offline', person: PERSON } as const
+  const moved = { ...confirmed, person: { ...PERSON, issuer: 'https://old.example.com' } }
+  const users = [moved, moved, confirmed, { ...moved, renewal: null }].map(user)
+  const { task, logged } = stage({ due: [], users })
+  await task.activate(signal)
+  await task.activate(signal)
+  t.strictSame(logged, [{ users: 2 }])
+
+  const unchanged = stage({ due: [], users: [user(confirmed)] })
+  await unchanged.task.activate(signal)
+  t.strictSame(unchanged.logged, [])
 })
