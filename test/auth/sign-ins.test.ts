@@ -381,7 +381,10 @@ t.test('revoked tokens close their connections, and not those of browsers', asyn
   if (visitor === undefined) throw new Error('not signed in')
   const ended: string[] = []
   signIns.follow(visitor, () => void ended.push('browser'))
-  signIns.follow({ user: 'ann', role: 'administrator' }, () => void ended.push('token'))
+  signIns.follow(
+    { user: 'ann', role: 'administrator', signIn: undefined },
+    () => void ended.push('token'),
+  )
   signIns.closeByToken('ann')
   t.strictSame(ended, ['token'])
 })
