@@ -131,7 +131,7 @@ export function buildServices(opened: OpenedNode) {
     signInServices,
     history,
     notices,
-    links: new PeerLinks({ membership, log }),
+    links: new PeerLinks({ membership, lease: joined.lease, log }),
   }
   const tasks: TaskDriver = buildTasks(opened, {
     ...shared,

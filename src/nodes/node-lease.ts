@@ -87,6 +87,11 @@ export class NodeLease {
     return now - this.#heldSince
   }
 
+  /** Returns the time since the last renewal, in ms. */
+  age(): number {
+    return performance.now() - this.#renewedAt
+  }
+
   /**
    * Registers the node's name. Throws JoinError if another installation uses the name, and
    * DATABASE_UNAVAILABLE.

@@ -38,7 +38,7 @@ interface KnownPeersParts {
   readonly membership: Pick<Membership, 'get'>
   readonly nodes: Pick<KnownNodes, 'get' | 'all' | 'age'>
   readonly sessions: Pick<SessionCacheSync, 'readOne'>
-  readonly links: Pick<PeerLinks, 'cutSince' | 'relayTo'>
+  readonly links: Pick<PeerLinks, 'cutSince' | 'relayTo' | 'wasIsolated'>
 }
 
 /** Combines the state of other nodes from gossip and from the nodes table. */
@@ -54,19 +54,21 @@ export class KnownPeers {
    * requests go through another node. Without such a node, it counts as failed.
    */
   get(name: string): Peer | undefined {
-    const { links } = this.#parts
-    const peer = this.#direct(name)
+    const { links, nodes } = this.#parts
+    // The silence of others says nothing about them while the fault is this node's own.
+    if (links.wasIsolated()) return this.#direct(name, 0)
+    const peer = this.#direct(name, nodes.age())
     const since = links.cutSince(name)
     if (peer === undefined || peer.failed || since === undefined) return peer
     const relay = links.relayTo(name)
     return relay ? { ...peer, url: relay.url, via: relay.name } : { ...peer, failed: true, since }
   }
 
-  #direct(name: string): Peer | undefined {
+  #direct(name: string, age: number): Peer | undefined {
     const { membership, nodes } = this.#parts
     const member = membership.get(name)
     if (member === undefined || member.state === 'failed') {
-      return peerByLease(name, member, nodes.get(name), nodes.age())
+      return peerByLease(name, member, nodes.get(name), age)
     }
     return { name, url: member.url, failed: false, leaving: member.state === 'leaving' }
   }

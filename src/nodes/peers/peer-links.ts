@@ -4,11 +4,16 @@ import { type Member, type Membership, MetaTooLargeError } from '../../../cluste
 import { systemCode } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import type { Task } from '../../system/task.ts'
+import type { NodeLease } from '../node-lease.ts'
 
 /** Long enough for a second SYN, which the system sends after 1 s. */
 const CONNECT_MS = 1200
 /** The host itself or a router reports that there is no way. All other errors come from the peer. */
 const NO_WAY = new Set(['ETIMEDOUT', 'EHOSTUNREACH', 'ENETUNREACH', 'EHOSTDOWN'])
+/** A lease that is older than this, in ms, has missed a renewal. */
+const MISSED_RENEWAL_MS = 3000
+/** How long a node that was isolated may need to hear from all others again, in ms. */
+const CATCH_UP_MS = 10_000
 
 /** A node that forwards requests to another one. */
 export type Relay = Pick<Member, 'name' | 'url'>
@@ -22,18 +27,22 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
   readonly name = 'check-links'
   readonly period = 1000
   readonly #membership: Pick<Membership, 'members' | 'local' | 'updateMeta'>
+  readonly #lease: Pick<NodeLease, 'age'>
   readonly #connects: (url: string) => Promise<boolean>
   readonly #log: Log
   readonly #cutSince = new Map<string, Date>()
+  #isolatedAt = -Infinity
 
   constructor(parts: {
     membership: Pick<Membership, 'members' | 'local' | 'updateMeta'>
+    lease: Pick<NodeLease, 'age'>
     log: Log
     /** Tests whether the host of this URL is reachable. */
     connects?: (url: string) => Promise<boolean>
   }) {
     super()
     this.#membership = parts.membership
+    this.#lease = parts.lease
     this.#log = parts.log
     this.#connects = parts.connects ?? connects
   }
@@ -41,6 +50,11 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
   /** Returns since when this node cannot connect to a node; undefined if it can. */
   cutSince(name: string): Date | undefined {
     return this.#cutSince.get(name)
+  }
+
+  /** Returns whether this node reaches neither the database nor any other node, or has only just reached them again. */
+  wasIsolated(now = performance.now()): boolean {
+    return now - this.#isolatedAt < CATCH_UP_MS
   }
 
   /** The names of the running nodes to which this node cannot connect. */
@@ -74,6 +88,8 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
     const names = new Set(others.map(({ name }) => name))
     for (const name of this.#cutSince.keys()) if (!names.has(name)) this.#cutSince.delete(name)
     await Promise.all(others.map((member) => this.#check(member)))
+    const isAlone = others.length > 0 && others.every(({ name }) => this.#cutSince.has(name))
+    if (isAlone && this.#lease.age() > MISSED_RENEWAL_MS) this.#isolatedAt = performance.now()
     this.#publish()
   }
 

@@ -24,7 +24,7 @@ function believed(
     membership: { get: () => state && member(state) },
     nodes: { get: () => read, all: () => [], age: () => age },
     sessions: { readOne: () => Promise.resolve() },
-    links: { cutSince: () => undefined, relayTo: () => undefined },
+    links: { cutSince: () => undefined, relayTo: () => undefined, wasIsolated: () => false },
   }).get('n')
   return peer === undefined ? 'unknown' : `${peer.failed ? 'failed' : 'there'} ${peer.url}`
 }
@@ -57,11 +57,30 @@ t.test(
         membership: { get: () => member('alive') },
         nodes: { get: () => undefined, all: () => [nodeView({ name: 'n' })], age: () => 0 },
         sessions: { readOne: () => Promise.resolve() },
-        links: { cutSince: () => since, relayTo: () => relay },
+        links: { cutSince: () => since, relayTo: () => relay, wasIsolated: () => false },
       })
     const through = peers({ name: 'relay', url: 'http://relay' })
     t.match(through.get('n'), { name: 'n', url: 'http://relay', via: 'relay', failed: false })
     t.strictSame(through.others('own'), [], 'this node cannot ask it itself')
     t.match(peers().get('n'), strictly({ failed: true, since }))
+  },
+)
+
+t.test(
+  'a node that was isolated tries the others, unless the table says that they failed',
+  async (t) => {
+    const peerAfter = (renewed: number) =>
+      new KnownPeers({
+        membership: { get: () => member('failed') },
+        nodes: {
+          get: () => nodeView({ now, renewedAt: ago(renewed) }),
+          all: () => [],
+          age: () => 60_000,
+        },
+        sessions: { readOne: () => Promise.resolve() },
+        links: { cutSince: () => ago(50_000), relayTo: () => undefined, wasIsolated: () => true },
+      }).get('n')
+    t.equal(peerAfter(2000)?.failed, false)
+    t.equal(peerAfter(30_000)?.failed, true)
   },
 )

@@ -14,6 +14,7 @@ function links(members: readonly Member[], publishable = Infinity) {
   const write = (_fields: unknown, text: string) => void logged.push(text)
   const local = memberOf('a')
   const all = [local, ...members]
+  const lease = { age: () => 0 }
   const built = new PeerLinks({
     membership: {
       local,
@@ -23,13 +24,29 @@ function links(members: readonly Member[], publishable = Infinity) {
         published.push(unreachable)
       },
     },
+    lease,
     log: { info: write, warn: write } as unknown as Log,
     connects: (url) => Promise.resolve(reached.get(new URL(url).hostname.slice(0, 1)) ?? true),
   })
   const cut: string[] = []
   built.on('cut', (name) => void cut.push(name))
-  return { links: built, reached, published, logged, cut, all }
+  return { links: built, reached, published, logged, cut, all, lease }
 }
+
+t.test('a node is isolated if it reaches neither the database nor another node', async (t) => {
+  const { links: own, reached, lease } = links([memberOf('b'), memberOf('c')])
+  const isolatedWith = async (b: boolean, c: boolean, leaseAge: number) => {
+    reached.set('b', b).set('c', c)
+    lease.age = () => leaseAge
+    await own.activate()
+    return own.wasIsolated()
+  }
+  t.equal(await isolatedWith(false, false, 2500), false, 'it reaches the database')
+  t.equal(await isolatedWith(false, true, 9000), false, 'it reaches a node')
+  t.equal(await isolatedWith(false, false, 9000), true)
+  t.equal(await isolatedWith(true, true, 0), true, 'its view of the others is still old')
+  t.equal(own.wasIsolated(performance.now() + 10_000), false)
+})
 
 t.test('a node that cannot be connected to is announced once, until it is back', async (t) => {
   const { links: own, reached, published, logged, cut } = links([memberOf('b'), memberOf('c')])
