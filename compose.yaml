@@ -10,7 +10,8 @@ x-node: &node
   # Sessions are processes of their own, which outlive their parents.
   init: true
   read_only: true
-  tmpfs: [/tmp]
+  # R and pip run programs there while they build packages.
+  tmpfs: ['/tmp:exec']
   restart: unless-stopped
   stop_grace_period: 30s
   depends_on:

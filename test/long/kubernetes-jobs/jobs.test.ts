@@ -178,7 +178,8 @@ async function ends(t: Test, { kubeconfig, user, node }: Cluster): Promise<void>
   const jobs = await jobsOn(t, kubeconfig)
   const limits = { resourceLimits: [{ type: 'memory', value: '512' }] }
   const cases = [
-    [137, { reason: 'OOMKilled' }, {}, 'Finished', /reached its memory limit of 512 MiB/],
+    [137, { reason: 'OOMKilled' }, {}, 'Finished', /limit of 512 MiB.* all processes of the pod/],
+    [0, { reason: 'OOMKilled' }, { reason: 'Evicted' }, 'Killed', /removed the job/],
     [0, { reason: 'OOMKilled' }, {}, 'Finished', /reached its memory limit of 512 MiB/],
     [143, {}, { reason: 'DeadlineExceeded' }, 'Killed', /reached its time limit/],
     [

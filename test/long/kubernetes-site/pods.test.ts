@@ -51,6 +51,7 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
   await namespace.apply(
     ...claimOn(name, 'open', folder('open', 0o1777)),
     ...claimOn(name, 'closed', folder('closed', 0o755)),
+    ...claimOn(name, 'team', folder('team', 0o777)),
     diskOn(name, 'disk', folder('disk', 0o755)),
   )
 
@@ -124,6 +125,27 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
     const { id } = await jobs.submit(job(user, 'true', SESSION))
     await says(t, jobs, id, { status: 'Failed', statusMessage: /^You cannot write to your home/ })
   })
+
+  const withTeam = {
+    home_volume: { size: '1Gi', storage_class: name },
+    mounts: [{ path: '/team', claim: 'team' }],
+  }
+
+  await t.test(
+    "a session names the setting that a user's volume needs beside a team's claim",
+    async (t) => {
+      const without = await launcher(t, withTeam, { node: '/bin/true' })
+      const refused = await without.submit(job(user, 'true', SESSION))
+      await says(t, without, refused.id, {
+        status: 'Failed',
+        statusMessage: /securityContext.fsGroup in the patch/,
+      })
+      const patch = { spec: { securityContext: { fsGroup: 100 } } }
+      const jobs = await launcher(t, { ...withTeam, patch }, { node: '/bin/true' })
+      const { id } = await jobs.submit(job(user, 'touch ~/own /team/common', SESSION))
+      await says(t, jobs, id, FINISHED)
+    },
+  )
 
   await t.test("a user's volume is made on demand, and outlives the jobs", async (t) => {
     const jobs = await launcher(t, { home_volume: { size: '1Gi', storage_class: name } })

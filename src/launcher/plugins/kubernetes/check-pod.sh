@@ -15,7 +15,8 @@ atelier_check_node() {
   esac
 }
 
-# Checks that the user can write to the home directory $1. A full disk passes, because the user needs a session to clean it.
+# Checks that the user can write to the home directory $1, and otherwise gives the advice $2. A full disk passes, because
+# the user needs a session to clean it.
 atelier_check_home() {
   [ -d "$1" ] || atelier_refuse "Your home directory $1 does not exist on this cluster. Ask an administrator to create it."
   # Only the file server knows who may write, so the mode of the directory proves nothing.
@@ -26,7 +27,7 @@ atelier_check_home() {
   fi
   case "$ATELIER_SAID" in
     *'Permission denied'* | *'Read-only'* | *'not permitted'*)
-      atelier_refuse "You cannot write to your home directory $1, so you could not save your work. Ask an administrator to make you its owner. On a file server with root squash, Atelier cannot do that."
+      atelier_refuse "You cannot write to your home directory $1, so you could not save your work. $2"
       ;;
   esac
 }

@@ -1,8 +1,7 @@
-import { createHash } from 'node:crypto'
 import type { Account } from '../../../system/accounts.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import { ApiRefusal, type KubernetesApi } from './api.ts'
-import { isHelper, MARKS, userLabels } from './labels.ts'
+import { isHelper, MARKS, simplifiedName, userLabels } from './labels.ts'
 import { apiObject } from './objects.ts'
 import type { HomeVolume, PodSettings } from './plugin-config.ts'
 
@@ -14,15 +13,10 @@ interface VolumeParts {
 }
 
 const NOT_FOUND = 404
-/** The most characters of a user's name in that of a claim, which is also a label and so has at most 63. */
-const LONGEST = 32
 
-/** Returns the name of a user's claim. A user name that Kubernetes would refuse is simplified, and gets `--` and a hash. */
+/** Returns the name of a user's claim. */
 export function claimName({ claim }: Pick<HomeVolume, 'claim'>, user: string): string {
-  const words = user.toLowerCase().match(/[a-z0-9]+/g) ?? ['user']
-  const plain = words.join('-').slice(0, LONGEST).replace(/-$/, '')
-  const hash = createHash('sha256').update(user).digest('hex').slice(0, 12)
-  return claim.replace('{user}', plain === user ? user : `${plain}--${hash}`)
+  return claim.replace('{user}', simplifiedName(user))
 }
 
 /**

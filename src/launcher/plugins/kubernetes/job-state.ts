@@ -139,22 +139,29 @@ function podEnd({ pod, isGone }: SeenPod, memoryMib: number | null): JobState | 
     const message = 'Kubernetes stopped the job, because it reached its time limit.'
     return { ...end('Killed', message), statusCode: TIME_LIMIT_CODE }
   }
-  if (terminated?.reason === 'OOMKilled') {
-    const message =
-      memoryMib === null
-        ? 'The node ran out of memory, and the system killed a process of the job.'
-        : memoryMessage(memoryMib * 1024 * 1024)
-    return end('Finished', message, terminated.exitCode)
-  }
+  // These come before OOMKilled, which a container also reports if it has outlived a killed process.
   if (status.reason === 'Evicted') {
     return end('Killed', `The node ${spec.nodeName} removed the job: ${short(status.message)}`)
   }
   if (isGone || metadata.deletionTimestamp) return end('Killed', removalSentence(pod))
+  if (terminated?.reason === 'OOMKilled') {
+    return end('Finished', memorySentence(memoryMib, terminated.exitCode), terminated.exitCode)
+  }
   if (terminated) return end('Finished', signalSentence(terminated.exitCode), terminated.exitCode)
   const failed = failedInitContainer(pod)
   if (failed !== undefined) return end('Failed', initSentence(failed))
   const reason = short(status.message || status.reason || 'it gives no reason.')
   return end('Failed', `The node ${spec.nodeName} did not start the job: ${reason}`)
+}
+
+function memorySentence(memoryMib: number | null, exitCode: number): string {
+  const cause =
+    memoryMib === null
+      ? 'The node ran out of memory, and the system killed a process of the job.'
+      : memoryMessage(memoryMib * 1024 * 1024)
+  return exitCode === KILLED
+    ? `${cause} On most clusters, that ends all processes of the pod.`
+    : cause
 }
 
 function initSentence({ name, state }: ContainerStatus): string {

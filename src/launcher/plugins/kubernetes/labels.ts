@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { HELPER_TAG } from '../../service/job.ts'
 import type { JobRecord } from '../kit/job-record.ts'
 
@@ -54,6 +55,17 @@ export function userLabels(user: string, cluster: string) {
   return {
     'app.kubernetes.io/managed-by': OWNER,
     [MARKS.cluster]: cluster,
-    ...(isLabel && { [MARKS.user]: user }),
+    [MARKS.user]: isLabel ? user : simplifiedName(user),
   }
+}
+
+/** The most characters of a user's name in that of a claim, which is also a label and so has at most 63. */
+const LONGEST = 32
+
+/** Returns a user's name for the names of objects. A name that Kubernetes would refuse is simplified, and gets `--` and a hash. */
+export function simplifiedName(user: string): string {
+  const words = user.toLowerCase().match(/[a-z0-9]+/g) ?? ['user']
+  const plain = words.join('-').slice(0, LONGEST).replace(/-$/, '')
+  const hash = createHash('sha256').update(user).digest('hex').slice(0, 12)
+  return plain === user ? user : `${plain}--${hash}`
 }

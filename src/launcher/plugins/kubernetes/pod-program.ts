@@ -83,6 +83,12 @@ function commandOf(parts: ProgramParts): readonly string[] {
   return ['/bin/sh', '-c', startScript(parts), 'job', ...inserted].map(dollars)
 }
 
+/** What to do about a home that its user cannot write, on a shared volume and on the user's own one. */
+const SHARED_ADVICE =
+  'Ask an administrator to make you its owner. On a file server with root squash, Atelier cannot do that.'
+const VOLUME_ADVICE =
+  'Beside another writable claim, Atelier needs root to give you your volume. Ask an administrator to set spec.securityContext.fsGroup in the patch of the pods.'
+
 /** Returns the script that starts the program in its arguments. It has the names of variables, but not their values. */
 function startScript(parts: ProgramParts): string {
   const { submitted, account, settings, choices } = parts
@@ -95,6 +101,7 @@ function startScript(parts: ProgramParts): string {
     GIVEN_IMAGE: choices.image,
     GIVEN_NODE: isSession(submitted) ? placesOf(parts)(NODE_PROGRAM) : '',
     GIVEN_WRITABLE: mustWrite ? account.home : '',
+    GIVEN_ADVICE: settings.home_volume ? VOLUME_ADVICE : SHARED_ADVICE,
     GIVEN_INPUT: submitted.stdin === '' ? '' : `${INPUT}/stdin`,
     GIVEN_VARIABLES: names.filter(isVariableName).join(' '),
     ...startValues({ keepsPath: true }),

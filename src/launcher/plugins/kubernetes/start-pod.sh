@@ -8,7 +8,7 @@ exec 2>&1
 # Kubernetes shows this file in the status of the pod, so it takes the reason of a refusal.
 if [ -w /dev/termination-log ]; then exec 3>/dev/termination-log; fi
 if [ -n "$GIVEN_NODE" ]; then atelier_check_node "$GIVEN_NODE"; fi
-if [ -n "$GIVEN_WRITABLE" ]; then atelier_check_home "$GIVEN_WRITABLE"; fi
+if [ -n "$GIVEN_WRITABLE" ]; then atelier_check_home "$GIVEN_WRITABLE" "$GIVEN_ADVICE"; fi
 if [ -n "$GIVEN_INPUT" ]; then exec <"$GIVEN_INPUT"; fi
 
 # The submitted variables come from the job's Secret, which may lack some of them.

@@ -1,5 +1,6 @@
 import t from 'tap'
 import { claimName } from '../../../../src/launcher/plugins/kubernetes/home-volume.ts'
+import { userLabels } from '../../../../src/launcher/plugins/kubernetes/labels.ts'
 import { parseKubernetesConfig } from '../../../../src/launcher/plugins/kubernetes/plugin-config.ts'
 import { homeWarning, storageOf } from '../../../../src/launcher/plugins/kubernetes/user-mounts.ts'
 import { strictly } from '../../../fixtures/strictly.ts'
@@ -71,7 +72,7 @@ t.test(
     t.match(JSON.stringify(alone), '"claimName":"home-ada"')
     t.notMatch(JSON.stringify(alone), '"claimName":"homes"')
     const shared = templateOf(PODS + VOLUME + data(''))
-    t.notMatch(JSON.stringify(shared), 'fsGroup')
+    t.notMatch(JSON.stringify(shared), '"fsGroup"')
     t.match(shared['initContainers'], strictly([{ name: 'home' }]))
   },
 )
@@ -143,4 +144,11 @@ t.test('a helper cannot write to a temporary home', async (t) => {
   t.equal(isReadOnly('', ['agent', 'helper']), true)
   t.equal(isReadOnly('', ['agent']), false)
   t.equal(isReadOnly(VOLUME, ['agent', 'helper']), false)
+})
+
+t.test('users with any name get a label, which is the name if Kubernetes accepts it', async (t) => {
+  const labelOf = (user: string) => userLabels(user, 'Kubernetes')['atelier/user']
+  t.equal(labelOf('Ada.L'), 'Ada.L')
+  t.match(labelOf('ada@example.org'), /^ada-example-org--[0-9a-f]{12}$/)
+  t.not(labelOf('ada@example.org'), labelOf('ada+example.org'))
 })
