@@ -1,4 +1,5 @@
 import { AtelierError } from '../errors.ts'
+import { durationWords } from '../system/duration-words.ts'
 import type { ResourceOptions } from './resource-options.ts'
 import type { UserLimits } from './limits.ts'
 import type { SessionLimits } from './session.ts'
@@ -204,20 +205,6 @@ function withinLimits(
   const timeLimitSeconds = time ?? (isElsewhere ? most : null)
   return { ...options, gpus, queue, timeLimitSeconds }
 }
-
-/** Formats a duration in its largest exact unit: `90 minutes`, `8 hours`, `2 days`. */
-export function durationWords(seconds: number): string {
-  const unit = UNITS.find(([length]) => seconds >= length && seconds % length === 0)
-  const [length, name] = unit ?? [1, 'second']
-  const count = seconds / length
-  return `${count} ${name}${count === 1 ? '' : 's'}`
-}
-
-const UNITS = [
-  [86_400, 'day'],
-  [3600, 'hour'],
-  [60, 'minute'],
-] as const
 
 function requireAtMost(
   field: string,

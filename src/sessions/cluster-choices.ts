@@ -1,6 +1,7 @@
 import type { ClusterOffers } from '../launcher/cluster-offers.ts'
 import type { ResourceOptions } from './resource-options.ts'
-import { durationWords, mayChooseFreely, mayUseImage, type Profile } from './chosen-resources.ts'
+import { mayChooseFreely, mayUseImage, type Profile } from './chosen-resources.ts'
+import { durationWords } from '../system/duration-words.ts'
 import type { UserLimits } from './limits.ts'
 
 /** The most that one session or job can have; null means unlimited or unknown. */

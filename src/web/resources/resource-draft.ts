@@ -1,5 +1,6 @@
 import type { ResourceOptions } from '../../sessions/resource-options.ts'
-import { durationWords, type Profile } from '../../sessions/chosen-resources.ts'
+import { type Profile } from '../../sessions/chosen-resources.ts'
+import { durationWords } from '../../system/duration-words.ts'
 import {
   type ClusterChoice,
   type MostResources,

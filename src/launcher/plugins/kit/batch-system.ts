@@ -20,9 +20,9 @@ export interface BatchSystem<Request extends JobRequest = JobRequest> {
 
   /**
    * Submits a job as its account, and returns its id in the batch system: letters and digits, as in `idVariable` up to the first
-   * dot. Refuse limits and settings that you do not apply.
+   * dot. Refuse limits and settings that you do not apply. A `notice` is what the batch system has said about the job.
    */
-  submit(job: NewJob<Request>): Promise<string>
+  submit(job: NewJob<Request>): Promise<string | { readonly id: string; readonly notice: string }>
   /**
    * Returns those of these jobs that the batch system still has, if possible with one request. The list is never empty, and the
    * kit ignores other jobs in the result. You may omit jobs that have ended. Their result comes from `results`, or from their
@@ -143,6 +143,8 @@ export interface ListedJob {
   readonly startsAt?: number | undefined
   /** When the job ended or reaches its time limit, in ms since 1970. */
   readonly endsAt?: number | undefined
+  /** The time limit that it has got. Users are told if it is less than they asked for. */
+  readonly timeLimitSeconds?: number | undefined
   /** The mark of its submission, if the batch system has kept it. */
   readonly mark?: string | undefined
   /**

@@ -53,6 +53,11 @@ export function outcomeOf({ exitCode, timedOut, code, stdout, stderr }: Ended): 
 
 const MESSAGE_MOST = 1000
 
+/** Returns what a successful sbatch printed about its job. Its errors are about slurm.conf, which users cannot change. */
+export function noticeOf(stderr: string): string {
+  return errorsOf(stderr.replaceAll(/^sbatch: error: .*$/gm, ''))
+}
+
 /** Returns the errors that a command printed as one text, without the name of the command. */
 function errorsOf(stderr: string): string {
   const lines = stderr

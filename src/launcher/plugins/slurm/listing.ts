@@ -1,4 +1,5 @@
 import { markIn } from './comment.ts'
+import { parseDuration } from './offers.ts'
 
 /** A job as Slurm reports it. */
 export interface SeenJob {
@@ -23,6 +24,7 @@ export interface SeenJob {
 export interface OwnedJob extends SeenJob {
   readonly slurmId: string
   readonly uid: number
+  readonly timeLimitSeconds?: number | undefined
   /** The mark of our submission, if the job's comment has one. */
   readonly mark?: string | undefined
 }
@@ -60,6 +62,7 @@ export function parseQueue(text: string, mark: string): QueuedJob[] {
       uid: Number(uid),
       submittedAt: milliseconds(submit),
       queue,
+      timeLimitSeconds: parseDuration(limit) ?? undefined,
       mark: markIn(parts[at + 1] ?? ''),
     })
   }

@@ -33,6 +33,7 @@ export function readSlurmConfig(file: string | undefined): SlurmConfig {
     nodeAddress: addressPattern(text('node-address')),
     site: {
       defaultQueue: text('default-queue'),
+      isMemoryPerCpu: memoryOption(text('memory-option')) === 'mem-per-cpu',
       modules: words('modules'),
       condaEnvironment: text('conda-environment'),
       imageDirectory: path('image-directory'),
@@ -54,6 +55,11 @@ function addressPattern(value: string | undefined): string | undefined {
   throw invalid(
     `node-address must be a host name with %n for the node's name, such as %n-eth.example.com, not “${value}”.`,
   )
+}
+
+function memoryOption(value = 'mem'): string {
+  if (value === 'mem' || value === 'mem-per-cpu') return value
+  throw invalid(`memory-option must be mem or mem-per-cpu, not “${value}”.`)
 }
 
 function invalid(message: string): PluginConfigError {

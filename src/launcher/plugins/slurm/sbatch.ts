@@ -8,7 +8,7 @@ import type { Site } from './site.ts'
 export function sbatchArguments(
   { request, mark, stdout, stderr }: Omit<NewJob, 'account' | 'script'>,
   choices: Choices,
-  { defaultQueue }: Pick<Site, 'defaultQueue'>,
+  { defaultQueue, isMemoryPerCpu }: Pick<Site, 'defaultQueue' | 'isMemoryPerCpu'>,
 ): string[] {
   const { timeLimitSeconds: seconds } = choices
   const standard = defaultQueue === undefined ? [] : [defaultQueue]
@@ -23,7 +23,7 @@ export function sbatchArguments(
   }
   return [
     // These come first, so that our own options win.
-    ...(choices.sbatch ?? oneTask(choices)),
+    ...(choices.sbatch ?? oneTask(choices, isMemoryPerCpu)),
     '--parsable',
     // A second copy could start while the first one is still running on a lost node.
     '--no-requeue',
@@ -41,12 +41,13 @@ export function sbatchArguments(
   ]
 }
 
-function oneTask({ cpus, memoryMib, gpus, gpuType }: Choices): string[] {
+function oneTask({ cpus, memoryMib, gpus, gpuType }: Choices, isMemoryPerCpu: boolean): string[] {
+  const [option, shares] = isMemoryPerCpu ? ['mem-per-cpu', cpus ?? 1] : ['mem', 1]
   return asArguments({
     nodes: 1,
     ntasks: 1,
     'cpus-per-task': cpus,
-    mem: memoryMib && `${memoryMib}M`,
+    [option]: memoryMib && `${Math.ceil(memoryMib / shares)}M`,
     gres: gpus && ['gpu', gpuType, gpus].filter((each) => each !== undefined).join(':'),
   })
 }

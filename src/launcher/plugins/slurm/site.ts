@@ -11,6 +11,8 @@ const ENTER_CONTAINER = programText(new URL('scripts/enter-container.sh', import
 export interface Site {
   /** The queue of jobs that name none; undefined for Slurm's default. */
   readonly defaultQueue: string | undefined
+  /** Whether the site wants memory as `--mem-per-cpu`. */
+  readonly isMemoryPerCpu: boolean
   /** The modules that every job loads. */
   readonly modules: readonly string[]
   /** The name or the path of the conda environment that every job activates. */

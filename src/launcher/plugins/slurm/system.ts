@@ -14,7 +14,7 @@ import {
 } from '../kit/batch-system.ts'
 import { choicesOf } from './choices.ts'
 import type { ClusterFeatures } from './cluster-features.ts'
-import type { Outcome, SlurmCommands } from './commands.ts'
+import { noticeOf, type Outcome, type SlurmCommands } from './commands.ts'
 import { slurmScriptOptions } from './job-script.ts'
 import { jobState } from './job-state.ts'
 import {
@@ -67,7 +67,7 @@ export class Slurm implements BatchSystem<SubmittedJob> {
     this.#parts = parts
   }
 
-  async submit(job: NewJob<SubmittedJob>): Promise<string> {
+  async submit(job: NewJob<SubmittedJob>): Promise<{ id: string; notice: string }> {
     const { commands, features, site } = this.#parts
     const { request, account } = job
     const wanted = choicesOf(request)
@@ -77,7 +77,8 @@ export class Slurm implements BatchSystem<SubmittedJob> {
     const sent = await commands.run('sbatch', args, { account, input, seconds: SUBMIT_SECONDS })
     if (sent.kind === 'refused') throw new Refusal(`Slurm refused the job: ${sent.message}`)
     // With several clusters, the name of the cluster follows the id.
-    return /^\d+(?=;|$)/m.exec(outputOf(sent))?.[0] ?? ''
+    const id = /^\d+(?=;|$)/m.exec(outputOf(sent))?.[0] ?? ''
+    return { id, notice: sent.kind === 'done' ? noticeOf(sent.stderr) : '' }
   }
 
   /** Slurm also lists jobs that have ended in the last minutes. */
@@ -144,9 +145,16 @@ const INTERRUPTIONS: Readonly<Record<string, ListedJob['interruption']>> = {
 
 /** Converts a job for the kit. */
 export function listedJob(job: OwnedJob): ListedJob {
-  const { slurmId: id, uid: owner, host, startsAt, endsAt, mark } = job
+  const { slurmId: id, uid: owner, host, startsAt, endsAt, timeLimitSeconds, mark } = job
   const { status, statusMessage: message, statusCode, exitCode } = jobState(job)
-  const facts = { host, startsAt, endsAt, mark, interruption: INTERRUPTIONS[job.state] }
+  const facts = {
+    host,
+    startsAt,
+    endsAt,
+    timeLimitSeconds,
+    mark,
+    interruption: INTERRUPTIONS[job.state],
+  }
   return { id, owner, status, message, statusCode, exitCode: exitCode ?? undefined, ...facts }
 }
 

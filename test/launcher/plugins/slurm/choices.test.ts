@@ -1,3 +1,5 @@
+import { appendFileSync, copyFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
 import type { BatchJobs } from '../../../../src/launcher/plugins/kit/batch/jobs.ts'
 import { isFinalStatus } from '../../../../src/launcher/service/job.ts'
@@ -11,6 +13,9 @@ t.test('what people choose for jobs on Slurm', async (t) => {
   await t.test('partition, time, features and GPUs reach Slurm', (t) => resources(t, slurm, owner))
   await t.test('a user who has only one partition need not choose it', (t) =>
     onlyPartition(t, slurm, owner),
+  )
+  await t.test('a site gets memory for each processor, and its user learns what it granted', (t) =>
+    strictSite(t, slurm, owner),
   )
 })
 
@@ -47,6 +52,33 @@ async function onlyPartition(t: Test, slurm: SlurmCluster, owner: Owner): Promis
   const { id } = await jobs.submit(job(owner, 'echo "$SLURM_JOB_PARTITION"'))
   await until(() => isFinalStatus(find(jobs, id).status))
   t.equal(await outputOf(slurm, jobs, find(jobs, id)), 'long\n')
+}
+
+async function strictSite(t: Test, slurm: SlurmCluster, owner: Owner): Promise<void> {
+  await slurm.stopController()
+  const rules = new URL('fixtures/strict-site.lua', import.meta.url)
+  copyFileSync(rules, join(dirname(slurm.conf), 'job_submit.lua'))
+  appendFileSync(slurm.conf, 'JobSubmitPlugins=lua\n')
+  await slurm.startController()
+  const submission = job(owner, 'exec sleep 100', {
+    config: [{ name: 'timeLimitSeconds', value: '28800' }],
+    resourceLimits: [
+      { type: 'cpuCount', value: '3' },
+      { type: 'memory', value: '100' },
+    ],
+  })
+  await t.rejects((await jobsOn(t, slurm)).submit(submission), /Use --mem-per-cpu/)
+  const jobs = await jobsOn(t, slurm, {}, { site: { ...SITE, isMemoryPerCpu: true } })
+  const { id, batchId } = await jobs.submit(submission)
+  await until(() => find(jobs, id).status === 'Running')
+  t.equal(
+    find(jobs, id).statusMessage,
+    'Slurm has granted 30 minutes instead of 8 hours. Slurm says: Long jobs need a project.',
+  )
+  t.match((await slurm.run('scontrol', 'show', 'job', batchId ?? '')).stdout, /MinMemoryCPU=34M /)
+  await jobs.control({ jobId: id, username: '*' }, 'kill')
+  await until(() => isFinalStatus(find(jobs, id).status))
+  t.notMatch(find(jobs, id).statusMessage, /granted/)
 }
 
 function find(jobs: BatchJobs, jobId: string) {

@@ -163,7 +163,10 @@ t.test(
       const line = `7|${state}|0|n1|None|1000|2000|${limit}|0|1|long|x|atelier:${ID}:one|x|`
       const [job] = parseQueue(line, 'x')
       const listed = job && listedJob(job)
-      return listed?.status && changeOf({ host: '' }, { ...listed, status: listed.status })
+      return (
+        listed?.status &&
+        changeOf({ host: '', grantedSeconds: null }, { ...listed, status: listed.status })
+      )
     }
     t.match(outlook('PENDING', '1:00'), { expectedStart: '1970-01-01T00:16:40.000Z', endsAt: null })
     t.match(outlook('RUNNING', '1:00'), { expectedStart: null, endsAt: '1970-01-01T00:33:20.000Z' })
@@ -237,6 +240,8 @@ t.test('the configuration file names the commands, the cluster and the queue', a
     }),
   )
   t.throws(() => configOf('slurm-conf=s.conf'), /slurm-conf must be an absolute path/)
+  t.equal(configOf('memory-option=mem-per-cpu').site.isMemoryPerCpu, true)
+  t.throws(() => configOf('memory-option=per-cpu'), /must be mem or mem-per-cpu/)
   const interval = (value: string) => pollInterval(new Map([['poll-interval-seconds', value]]))
   t.equal(interval('5'), 5000)
   t.throws(() => interval('0'), /must be a number from 0.1 to 3600/)

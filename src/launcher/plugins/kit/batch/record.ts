@@ -26,6 +26,10 @@ export const recordFields = jobRecord.extend({
   waitsFor: z.string().nullable().default(null),
   expectedStart: moment,
   endsAt: moment,
+  /** What the batch system said when it accepted the job. */
+  notice: z.string().default(''),
+  /** The time limit with which the batch system first listed the job. */
+  grantedSeconds: z.number().nullable().default(null),
   gid: z.int(),
   home: z.string(),
   /** The job's folder in the home directory. */
@@ -69,6 +73,8 @@ export function newBatchRecord(
     waitsFor: null,
     expectedStart: null,
     endsAt: null,
+    notice: '',
+    grantedSeconds: null,
     gid: account.gid,
     home: account.home,
     folder,
@@ -104,7 +110,14 @@ export function isSameJob(listed: ListedJob, job: BatchRecord): boolean {
 /** Returns the part of a record that the Launcher gets. */
 export function reportedRecord(record: BatchRecord): JobRecord {
   const { batchId, attempt: _2, isOwn: _3, gid: _4, home: _5, folder: _6, ...more } = record
-  const { stdout: _7, stderr: _8, resubmissions: _9, ...shown } = more
+  const {
+    stdout: _7,
+    stderr: _8,
+    resubmissions: _9,
+    notice: _10,
+    grantedSeconds: _11,
+    ...shown
+  } = more
   const { statusCode, waitsFor, expectedStart, endsAt, ...job } = shown
   const clusterJobId = batchId === LOST ? null : batchId
   // The protocol has no null values.

@@ -159,16 +159,17 @@ export class JobSubmission {
     const script = (options?: ScriptOptions) => scriptOf(job, request, options)
     const scriptFile = (options?: ScriptOptions) => folders.storeScript(job, script(options))
     const facts = { request, account: accountOf(job), mark: markOf(job), stdout, stderr }
-    const id = await system.submit({ ...facts, script, scriptFile })
+    const answer = await system.submit({ ...facts, script, scriptFile })
+    const { id, notice } = typeof answer === 'string' ? { id: answer, notice: '' } : answer
     if (!/^\w+$/.test(id)) throw new Error(`“${id}” is not the id of a job.`)
-    await this.#note(job, id)
+    await this.#note(job, id, notice)
   }
 
-  async #note(job: BatchRecord, batchId: string): Promise<void> {
+  async #note(job: BatchRecord, batchId: string, notice = ''): Promise<void> {
     const { jobs, folders, poller, doubt } = this.#parts
     const hasPermit = await folders.noteId(job, batchId)
     this.#unanswered.delete(job.id)
-    jobs.change(job.id, { batchId, attempt: job.attempt })
+    jobs.change(job.id, { batchId, attempt: job.attempt, notice })
     if (!hasPermit) doubt(job.id)
     poller.expectChange(job.id)
   }

@@ -1,6 +1,7 @@
 import { isFinalStatus } from '../../../service/job.ts'
 import type { ListedJob } from '../batch-system.ts'
 import { CANCELED } from './folder-state.ts'
+import { withNotices } from './notices.ts'
 import type { BatchParts } from './parts.ts'
 import { batchJobOf, type BatchRecord, isSameJob, LOST } from './record.ts'
 import type { JobSubmission } from './submission.ts'
@@ -68,7 +69,7 @@ export class JobUpdates {
     const wasPending = job.status === 'Pending'
     if (state.status === 'Pending' && !wasPending) return
     const hasEnded = isFinalStatus(state.status)
-    const change = changeOf(job, state)
+    const change = withNotices(job, changeOf(job, state), this.#parts.system.name)
     // A short job may have ended since the last look, but the Launcher expects each state.
     if (wasPending && hasEnded && state.host && state.status !== 'Canceled') {
       jobs.change(id, {
@@ -170,7 +171,10 @@ async function lookup(
 }
 
 /** Returns the fields of a record for a state. */
-export function changeOf({ host }: Pick<BatchRecord, 'host'>, state: JobState) {
+export function changeOf(
+  { host, grantedSeconds }: Pick<BatchRecord, 'host' | 'grantedSeconds'>,
+  state: JobState,
+) {
   const { status, message = '', statusCode = null, exitCode = null, startsAt, endsAt } = state
   const isPending = status === 'Pending'
   return {
@@ -179,6 +183,7 @@ export function changeOf({ host }: Pick<BatchRecord, 'host'>, state: JobState) {
     statusCode,
     exitCode,
     host: state.host || host,
+    grantedSeconds: grantedSeconds ?? state.timeLimitSeconds ?? null,
     waitsFor: isPending && message !== '' ? message : null,
     expectedStart: isPending ? isoTime(startsAt) : null,
     endsAt: isPending || isFinalStatus(status) ? null : isoTime(endsAt),

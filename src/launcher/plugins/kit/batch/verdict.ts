@@ -8,7 +8,7 @@ import { type BatchRecord, LOST } from './record.ts'
 /** A new state of a job. */
 export interface JobState extends Pick<
   ListedJob,
-  'message' | 'statusCode' | 'exitCode' | 'host' | 'startsAt' | 'endsAt'
+  'message' | 'statusCode' | 'exitCode' | 'host' | 'startsAt' | 'endsAt' | 'timeLimitSeconds'
 > {
   readonly status: Status
 }
@@ -133,9 +133,10 @@ function ownEnd(exitCode: number, isLate: boolean): Verdict {
 }
 
 function asListed({ status, ...listed }: ListedJob): Verdict {
-  const { message, statusCode, exitCode, host, startsAt, endsAt } = listed
+  const { message, statusCode, exitCode, host, startsAt, endsAt, timeLimitSeconds } = listed
   if (status === undefined) return NOTHING
-  return { do: 'change', state: { status, message, statusCode, exitCode, host, startsAt, endsAt } }
+  const times = { startsAt, endsAt, timeLimitSeconds }
+  return { do: 'change', state: { status, message, statusCode, exitCode, host, ...times } }
 }
 
 function isStillWanted({ killRequested }: Job, folder: FolderState): boolean {
