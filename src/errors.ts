@@ -146,6 +146,11 @@ export const ERRORS = {
   IDE_UNREACHABLE: { status: 502, message: 'The session does not answer.' },
   APP_UNREACHABLE: { status: 502, message: 'The web app of the session does not answer.' },
   SESSION_NOT_READY: { status: 503, message: 'The session is still starting.' },
+  SESSION_SUSPENDED: {
+    status: 503,
+    message:
+      'The cluster has suspended this session. It keeps its work, and continues when the cluster resumes it.',
+  },
   NODE_UNREACHABLE: {
     status: 503,
     message:

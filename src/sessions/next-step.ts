@@ -82,8 +82,9 @@ function stepToReclaim({ location }: Session, job: Job | undefined): Step {
 /**
  * Passes on a message about a running job, such as running out of memory, to the session's owner.
  */
-function stepWithMessage({ state, reason }: Session, { statusMessage }: Job): Step {
+function stepWithMessage({ state, reason, reasonCode }: Session, { statusMessage }: Job): Step {
   if (statusMessage === '' || statusMessage === reason) return NOTHING
+  if (reasonCode === 'unsaved-output') return NOTHING
   return { do: 'set', state, reason: statusMessage }
 }
 

@@ -59,7 +59,12 @@ export interface SharedApp {
 }
 
 /** The kinds of reasons on which decisions depend. The codes are stored, so never change one. */
-export type ReasonCode = 'start-timeout' | 'ended-early' | 'host-silent' | 'unsaved-output'
+export type ReasonCode =
+  | 'start-timeout'
+  | 'ended-early'
+  | 'host-silent'
+  | 'suspended'
+  | 'unsaved-output'
 
 /** What stops a session, if its owner does not. The codes are stored, so never change one. */
 export type StopCode = 'limit' | 'administrator'

@@ -51,8 +51,8 @@ export class ReportUnsavedOutput implements Task {
     if (answer === null) this.#withoutOutput.set(session.id, session.epoch)
     const isUnsaved = answer ?? isReported
     if (isUnsaved) activity.computed(session.id)
-    // Another message stays, because the reconciler would restore it.
-    if (isUnsaved ? session.reason !== null : !isReported) return
+    // The warning replaces a message of the cluster, which the reconciler restores afterwards.
+    if (isUnsaved ? session.reasonCode !== null : !isReported) return
     const changed = await store.update(
       session.id,
       session.version,

@@ -5,7 +5,7 @@ import {
   nextExternalStep,
   PATIENCE_MS,
 } from '../../src/sessions/external/next-external-step.ts'
-import type { Step } from '../../src/sessions/next-step.ts'
+import { nextStep, type Step } from '../../src/sessions/next-step.ts'
 import type { Session } from '../../src/sessions/session.ts'
 import { job, session } from '../fixtures/sessions/session.ts'
 import { strictly } from '../fixtures/strictly.ts'
@@ -172,4 +172,31 @@ t.test('a session says why its job waits, until it runs', async (t) => {
   t.same(next({}, pending, USUAL), USUAL, 'other steps come first')
   t.same(next({ desired: 'stopped' }, pending, nothing), nothing)
   t.same(nextExternalStep(session(), undefined, undefined, nothing), nothing)
+})
+
+t.test('a session is suspended while both its cluster and its silent agent say so', async (t) => {
+  const paused = job({ status: 'Suspended' })
+  const suspended = { reason: 'Suspended.', reasonCode: 'suspended' } as const
+  const next = (changes: Partial<Session>, found: Job, answer: AgentAnswer['answer']) =>
+    nextExternalStep(
+      session({ ...open, ...changes }),
+      found,
+      { answer, ...forLong },
+      { do: 'nothing' },
+    )
+  const resumed = { do: 'set', state: 'Active', reason: null }
+  t.match(next({}, paused, 'silent'), { reason: /has suspended/, reasonCode: 'suspended' })
+  t.match(next(silent, paused, 'silent'), { reasonCode: 'suspended' })
+  t.strictSame(next(suspended, paused, 'silent'), NOTHING)
+  t.strictSame(next({}, paused, 'answers'), NOTHING)
+  t.strictSame(next(suspended, paused, 'answers'), resumed)
+  t.strictSame(next(suspended, running, 'silent'), resumed)
+})
+
+t.test('no message of the cluster removes the warning about unsaved output', async (t) => {
+  const warned = session({ ...open, reason: 'Unsaved.', reasonCode: 'unsaved-output' })
+  for (const found of [running, job({ statusMessage: 'Long jobs need a project.' })]) {
+    const usual = nextStep(warned, found, 0, undefined, { startTimeout: 1, stopTimeout: 1 })
+    t.strictSame(nextExternalStep(warned, found, { answer: 'answers', ...forLong }, usual), NOTHING)
+  }
 })

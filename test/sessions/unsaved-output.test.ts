@@ -39,11 +39,18 @@ t.test('a session warns and is busy until its IDE has saved the output', async (
   t.match(await after(false), { reason: null, isBusy: false })
 })
 
-t.test('another message of the session stays', async (t) => {
-  const after = nodeWith(t, { reason: 'Out of memory.' })
-  t.match(await after(true), { reason: 'Out of memory.', isBusy: true })
-  t.match(await after(false), { reason: 'Out of memory.' })
-})
+t.test(
+  'the warning replaces a message of the cluster, but not that the session is suspended',
+  async (t) => {
+    const after = nodeWith(t, { reason: 'Out of memory.' })
+    t.match(await after(false), { reason: 'Out of memory.' })
+    t.match(await after(true), { reason: /cannot be saved/, isBusy: true })
+    await t.test('suspended', async (t) => {
+      const suspended = nodeWith(t, { reason: 'Suspended.', reasonCode: 'suspended' })
+      t.match(await suspended(true), { reason: 'Suspended.' })
+    })
+  },
+)
 
 t.test('a session that keeps no output is asked only once', async (t) => {
   const after = nodeWith(t)

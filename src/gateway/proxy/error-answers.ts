@@ -26,6 +26,7 @@ const TEMPORARY: readonly ErrorCode[] = [
   'NODE_STOPPING',
   'SESSION_LOST',
   'SESSION_MOVED',
+  'SESSION_SUSPENDED',
 ]
 
 /**

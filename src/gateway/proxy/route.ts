@@ -132,17 +132,19 @@ function isPlainPath(path: string): boolean {
 
 /**
  * Returns the next hop of a request to `session`. Throws SESSION_NOT_READY while it starts,
- * SESSION_ENDED after its end, SESSION_LOST while its server is lost, IDE_UNREACHABLE if it has no
- * address, and the errors of `holderOf`.
+ * SESSION_ENDED after its end, SESSION_LOST while its server is lost, SESSION_SUSPENDED,
+ * IDE_UNREACHABLE if it has no address, and the errors of `holderOf`.
  */
 export function nextHop(
-  session: Pick<Session, 'state' | 'stateAt' | 'node' | 'location'>,
+  session: Pick<Session, 'state' | 'stateAt' | 'reasonCode' | 'node' | 'location'>,
   facts: RoutingFacts,
 ): Hop {
   const { location, state } = session
   if (isFinal(state)) throw new AtelierError('SESSION_ENDED')
   if (state === 'Starting') throw new AtelierError('SESSION_NOT_READY')
   if (state === 'Lost') throw sessionLost(session)
+  // Waiting requests would take up all connections that the browser has for this server.
+  if (session.reasonCode === 'suspended') throw new AtelierError('SESSION_SUSPENDED')
   if (location === null) throw new AtelierError('IDE_UNREACHABLE')
   // Every node can reach the agent of a session on another host directly.
   const peer = location.kind === 'address' ? undefined : holderOf(session, facts)

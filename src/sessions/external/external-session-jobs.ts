@@ -117,9 +117,6 @@ export class ExternalSessionJobs {
       return { do: 'nothing' }
     }
     const answer = this.#answerOf(session, job, now)
-    // The plugin rarely asks about a job that has run for a while, and the cluster knows why it has ended.
-    const mayHaveEnded = answer?.answer === 'refused' && job?.status === 'Running'
-    if (mayHaveEnded) void this.#parts.launcher.get(job.id).catch(() => undefined)
     return nextExternalStep(session, job, answer, nextStep(session, job, now, askedSince, limits))
   }
 
@@ -161,8 +158,10 @@ export class ExternalSessionJobs {
     const answer = beat && { answer: beat.answer, forMs: now - beat.since }
     const key = `${session.id}.${session.epoch}`
     const hasEnded = job === undefined || isFinalStatus(job.status)
-    if (isOpen(session) && !hasEnded && beat?.answer === 'refused') {
-      // A plugin that rarely asks its cluster does so soon for a single job, and then knows why the job has ended.
+    const isUnexplained =
+      beat?.answer === 'refused' || (beat?.answer === 'silent' && session.reasonCode === null)
+    if (isOpen(session) && !hasEnded && isUnexplained) {
+      // A plugin that rarely asks its cluster does so soon for a single job, and then knows whether it has ended or is suspended.
       this.#parts.launcher.get(job.id).catch(() => undefined)
     }
     if (!isOpen(session) || !hasEnded) {

@@ -1,3 +1,4 @@
+import { ERRORS } from '../../errors.ts'
 import { isFinalStatus, type Job, TIME_LIMIT_CODE } from '../../launcher/service/job.ts'
 import { type Step, stepAtTimeLimit } from '../next-step.ts'
 import type { Session } from '../session.ts'
@@ -39,14 +40,21 @@ export function nextExternalStep(
     if (job.statusCode === TIME_LIMIT_CODE) return stepAtTimeLimit(job)
     return { do: 'set', state: 'Failed', reason: goneSentence(host), withLog: job }
   }
-  const isReported = reasonCode === 'host-silent'
+  // The cluster's answer may be older than that of the agent.
+  if (job.status === 'Suspended' && agent?.answer === 'silent') {
+    if (reasonCode === 'suspended') return NOTHING
+    return { do: 'set', state, reason: ERRORS.SESSION_SUSPENDED.message, reasonCode: 'suspended' }
+  }
+  if (reasonCode === 'suspended' && job.status !== 'Suspended')
+    return { do: 'set', state, reason: null }
+  const isReported = reasonCode === 'host-silent' || reasonCode === 'suspended'
   if (agent?.answer === 'silent' && isOverdue) {
     if (isReported) return NOTHING
     return { do: 'set', state, reason: silentSentence(host), reasonCode: 'host-silent' }
   }
   if (isReported) return agent?.answer === 'answers' ? { do: 'set', state, reason: null } : NOTHING
   // The cluster's message ends, for example, when a node responds to it again.
-  const isOver = reason !== null && job.statusMessage === ''
+  const isOver = reason !== null && reasonCode === null && job.statusMessage === ''
   if (isOver && usual.do === 'nothing') return { do: 'set', state, reason: null }
   return usual
 }

@@ -225,6 +225,7 @@ t.test('a session that cannot respond has no next hop', async (t) => {
     [{ state: 'Failed', location: null }, 'SESSION_ENDED'],
     [{ state: 'Lost' }, 'SESSION_LOST'],
     [{ state: 'Lost', node: 'there' }, 'SESSION_LOST', { ...alone, peers: holder(peer) }],
+    [{ reasonCode: 'suspended' }, 'SESSION_SUSPENDED'],
     [{ location: null }, 'IDE_UNREACHABLE'],
     [{ node: 'there' }, 'NODE_UNREACHABLE'],
     [{ node: 'there' }, 'NODE_UNREACHABLE', failed],

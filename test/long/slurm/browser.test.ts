@@ -76,6 +76,24 @@ t.test('a user chooses where a session runs, and with which resources', async (t
     t.equal(output, 'task\ntask\n')
   })
 
+  await t.test('a suspended session says so, refuses requests, and continues', async (t) => {
+    const { items } = (
+      await user.ask<{ items: { url: string; clusterJobId: string }[] }>('GET', '/api/v1/sessions')
+    ).body
+    const [session = { url: '', clusterJobId: '' }] = items
+    const message = page.getByText('The cluster has suspended this session.')
+    await slurm.run('scontrol', 'suspend', session.clusterJobId)
+    await message.waitFor()
+    await screenshot(page, 'slurm-suspended')
+    t.match(await user.ask('GET', `${session.url}api/status`), {
+      status: 503,
+      body: { error: { code: 'SESSION_SUSPENDED' } },
+    })
+    await slurm.run('scontrol', 'resume', session.clusterJobId)
+    await message.waitFor({ state: 'hidden' })
+    t.equal(await runInSession(user, session, 'echo back'), 'back\n')
+  })
+
   await t.test('a job gets the processors that the user chooses in the dialog', async (t) => {
     const script = join(folder, 'count.sh')
     await writeFile(script, 'echo "has $SLURM_CPUS_PER_TASK"', { mode: 0o755 })
