@@ -21,6 +21,7 @@ export function notifyJobNews(id: string, news: JobNews, notify: boolean): void 
       </>
     ),
     color: isGood ? 'green.9' : 'red.9',
-    autoClose: isGood ? 10_000 : false,
+    className: 'job-news',
+    autoClose: isGood ? 10_000 : 30_000,
   })
 }

@@ -76,10 +76,16 @@ t.test('a user runs scripts as jobs', async (t) => {
     await screenshot(page, 'jobs-pending')
   })
 
-  await t.test('stops a job so that the next one runs, and is notified of its end', async () => {
+  await t.test('stops a job so that the next one runs, and is notified of its end', async (t) => {
     await goTo(page, '/jobs')
     await page.getByRole('button', { name: 'Stop wait.sh' }).click()
-    await page.getByText('hello.sh has finished').waitFor()
+    const news = page.getByText('hello.sh has finished')
+    // The notification stays while the pointer is on it.
+    await news.hover()
+    await page.getByRole('button', { name: 'New job' }).press('Enter')
+    await dialog.getByRole('button', { name: 'Cancel' }).waitFor()
+    t.equal(await news.isVisible(), false, 'it does not cover a dialog')
+    await page.keyboard.press('Escape')
     await row('wait.sh')
       .getByText(/^(Killed|Stopped)$/)
       .first()
