@@ -20,7 +20,8 @@ export class OutputAnswer {
   readonly #closing = new AbortController()
   #seqId = 0
   #acknowledged = 0
-  #resume = (): void => {}
+  /** The two outputs of a job may wait at the same time. */
+  readonly #waiting: (() => void)[] = []
 
   /** With `isPaced`, it waits for a slow Launcher. */
   constructor(parts: { answers: Answers; requestId: number; isPaced: boolean }) {
@@ -55,10 +56,14 @@ export class OutputAnswer {
     await this.#sendPiece('mixed', '', true)
   }
 
+  #resume(): void {
+    for (const resume of this.#waiting.splice(0)) resume()
+  }
+
   async #sendPiece(outputType: string, output: string, complete: boolean): Promise<void> {
     while (this.#isPaced && this.#seqId - this.#acknowledged >= UNACKNOWLEDGED_MOST) {
       if (this.signal.aborted) return
-      await new Promise<void>((resolve) => (this.#resume = resolve))
+      await new Promise<void>((resolve) => this.#waiting.push(resolve))
     }
     const fields = {
       messageType: RESPONSE.output,
