@@ -135,6 +135,17 @@ for (const receiver of ['wrapper', 'group', 'program'] as const) {
   })
 }
 
+t.test('a burst of signals for the group reaches the program once', async (t) => {
+  const code = `for n in ${ENDING_SIGNALS.join(' ')}; do trap "echo $n" $n; kill -n $n 0; done; sleep 1`
+  t.jobs = 8
+  // Whether the wrapper gets several of them at the same moment is a matter of chance.
+  for (let round = 1; round <= 16; round++) {
+    t.test(`round ${round}`, async (t) => {
+      t.strictSame(await start(t, code).ended, [`${ENDING_SIGNALS.join('\n')}\n`, '', '0\n'])
+    })
+  }
+})
+
 t.test('a signal during the login ends a job without success', async (t) => {
   const profile = 'echo up; until [ -e ~/go ]; do sleep 0.05; done'
   const { pid, read, ended } = start(t, 'echo ran', { profile })

@@ -11,20 +11,22 @@ atelier_on_signals() {
   for signal in 18 23 28; do trap "$1 $signal" "$signal"; done
 }
 
-atelier_note_shared() { ATELIER_SHARED[$1]=yes; }
+# The note expires, because `wait` can lose one of several signals that arrive together.
+atelier_note_shared() { ATELIER_SHARED[$1]=$((SECONDS + 10)); }
+atelier_is_shared() { ((ATELIER_SHARED[$1] > SECONDS)); }
 atelier_ask_relay() { echo "$1" >&5; }
 
 # Sends the signals in its input to the program. If this process gets a signal too, the program already has it.
 atelier_relay() {
-  local program signal PATH=/usr/local/bin:/usr/bin:/bin
+  local program signal
   atelier_on_signals atelier_note_shared
   echo ready >&4
   read -r program <&6
   while read -r signal; do
-    # A batch system may signal one process after the other.
-    sleep 0.2
-    [ -n "${ATELIER_SHARED[signal]}" ] || kill -n "$signal" "$program"
-    ATELIER_SHARED[signal]=
+    # A batch system may signal one process after the other. No sleep(1), because bash drops traps if SIGINT ends a command.
+    atelier_is_shared "$signal" || read -r -t 0.2 _ <&6
+    atelier_is_shared "$signal" || kill -n "$signal" "$program"
+    ATELIER_SHARED[signal]=0
   done
 }
 
