@@ -182,8 +182,10 @@ export function endingOf(facts: {
   readonly rebooted: boolean
   /** Why the command could not start; empty if it did. */
   readonly trouble: string
+  /** Whether the disk with the job's own files is full, so that its output may lack the reason. */
+  readonly isDiskFull?: boolean
 }): Ending {
-  const { exitCode, killRequested, rebooted, trouble } = facts
+  const { exitCode, killRequested, rebooted, trouble, isDiskFull } = facts
   if (killRequested && (exitCode === undefined || exitCode === KILLED)) {
     return { status: 'Killed', statusMessage: '', exitCode: KILLED }
   }
@@ -191,7 +193,8 @@ export function endingOf(facts: {
     return { status: 'Failed', statusMessage: trouble, exitCode: null }
   }
   if (exitCode !== undefined) {
-    return { status: 'Finished', statusMessage: signalSentence(exitCode), exitCode }
+    const hint = isDiskFull && exitCode !== 0 ? "The server's disk was full." : ''
+    return { status: 'Finished', statusMessage: signalSentence(exitCode) || hint, exitCode }
   }
   const statusMessage = rebooted
     ? 'The server restarted while the job was running.'

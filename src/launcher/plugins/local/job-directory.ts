@@ -10,11 +10,13 @@ import {
   readSync,
   renameSync,
   rmSync,
+  statfsSync,
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { systemCode } from '../../../errors.ts'
 import type { Account } from '../../../system/accounts.ts'
+import { discardDraft, replaceFile } from '../../../system/replace-file.ts'
 import type { Leader } from '../kit/processes.ts'
 import { jobRecord, type JobRecord, type Limits, processLimits } from '../kit/job-record.ts'
 
@@ -93,14 +95,19 @@ export class JobDirectory {
 
   /** Replaces the record atomically. */
   save(record: JobRecord): void {
-    const file = join(this.path, RECORD)
-    writeFileSync(`${file}.new`, JSON.stringify(record), { mode: 0o600 })
-    renameSync(`${file}.new`, file)
+    replaceFile(join(this.path, RECORD), JSON.stringify(record))
   }
 
   /** Reads the record. Throws if it is invalid too. */
   load(): JobRecord {
-    return jobRecord.parse(JSON.parse(readFileSync(join(this.path, RECORD), 'utf8')))
+    const file = join(this.path, RECORD)
+    discardDraft(file)
+    return jobRecord.parse(JSON.parse(readFileSync(file, 'utf8')))
+  }
+
+  /** Returns whether the file system of this directory has no space left for users. */
+  isDiskFull(): boolean {
+    return statfsSync(dirname(this.path)).bavail === 0
   }
 
   /** Saves the limits that the leader applies to the job. */

@@ -53,6 +53,8 @@ export class LocalJob {
   #record: JobRecord
   #beginning: Beginning | undefined
   #leaderGone = false
+  /** The end of a job waits for room for its output, so a later check cannot see this. */
+  #endedOnFullDisk = false
   #checking: Promise<void> | undefined
 
   /** `cleanUp` removes what only a running job needs. `onChange` is called after each change of the status. */
@@ -222,7 +224,11 @@ export class LocalJob {
     const trouble = this.#parts.directory.readTrouble()
     // A container keeps the boot id of its host, but its first process is new.
     const rebooted = leader === null || startTime < (readStat(1)?.startTime ?? 0)
-    await this.#end({ pid, ...endingOf({ exitCode, killRequested, rebooted, trouble }) })
+    const isDiskFull = (this.#endedOnFullDisk ||= this.#parts.directory.isDiskFull())
+    await this.#end({
+      pid,
+      ...endingOf({ exitCode, killRequested, rebooted, trouble, isDiskFull }),
+    })
   }
 
   async #end(ending: Ending & { pid?: number }): Promise<void> {

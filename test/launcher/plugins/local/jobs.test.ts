@@ -297,7 +297,9 @@ t.test(
     t.same(readdirSync(scratch).sort(), [...before, 'ballast'].sort(), 'nothing is left behind')
     writeFileSync(go, '')
     await until(() => ending.hasEnded || undefined)
-    t.match(ending.record, { status: 'Finished', exitCode: 6 })
+    const statusMessage = "The server's disk was full."
+    t.match(ending.record, { status: 'Finished', exitCode: 6, statusMessage })
+    t.notOk(existsSync(join(scratch, ending.record.id, 'job.json.new')), 'no draft stays')
   },
 )
 

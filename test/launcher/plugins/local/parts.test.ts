@@ -176,6 +176,9 @@ t.test('derives the final status of a job from its exit code and other records',
     ['Finished', 3, ''],
     'the exit code shows that the job started',
   )
+  const full = { killRequested: false, rebooted: false, trouble: '', isDiskFull: true }
+  t.equal(endingOf({ ...full, exitCode: 1 }).statusMessage, "The server's disk was full.")
+  t.equal(endingOf({ ...full, exitCode: 0 }).statusMessage, '')
   t.match(end(), strictly(['Failed', null, /exit code is unknown/]))
   t.match(end(undefined, false, true), strictly(['Failed', null, /server restarted/]))
 })

@@ -1,6 +1,7 @@
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Log } from '../../../../log.ts'
+import { discardDraft, replaceFile } from '../../../../system/replace-file.ts'
 import { type BatchRecord, batchRecord } from './record.ts'
 
 const ENDING = '.json'
@@ -22,6 +23,7 @@ export class JobTable {
     mkdirSync(this.#path, { recursive: true, mode: 0o700 })
     for (const file of readdirSync(this.#path).filter((name) => name.endsWith(ENDING))) {
       try {
+        discardDraft(join(this.#path, file))
         const text = readFileSync(join(this.#path, file), 'utf8')
         const record = batchRecord.parse(JSON.parse(text))
         this.#jobs.set(record.id, record)
@@ -74,9 +76,7 @@ export class JobTable {
 
   /** Replaces a record atomically. */
   #save(record: BatchRecord): void {
-    const file = this.#file(record.id)
-    writeFileSync(`${file}.new`, JSON.stringify(record), { mode: 0o600 })
-    renameSync(`${file}.new`, file)
+    replaceFile(this.#file(record.id), JSON.stringify(record))
   }
 
   #file(id: string): string {
