@@ -13,6 +13,8 @@ import { waitFor } from './kept-output.ts'
 import { NotebookPage } from './notebook-page.ts'
 import { startNotebookUser } from './notebook-user.ts'
 
+const ASK_AGAIN_MS = 15_000
+
 const student = await startNotebookUser(t, EXTENSION_SETTINGS)
 const { user, account, browser, home, shell, write, writeNotebook } = student
 const { page, screenshot } = browser
@@ -160,10 +162,17 @@ await t.test("jupyterlab-lsp marks an error, and knows the user's packages", asy
   const marks = editor.locator('.cm-lintRange-error')
   await marks.first().waitFor()
   t.match((await marks.allInnerTexts()).join(''), 'undefined_name')
-  await editor.getByText('only').click()
-  await page.keyboard.press('End')
-  await page.keyboard.press('Tab')
-  await page.getByText('only_mine').first().waitFor()
+  // The editor gives up on a language server that still reads the packages. Users then press the key again.
+  await until(async () => {
+    await editor.locator('.cm-line').last().click()
+    await page.keyboard.press('End')
+    await page.keyboard.press('Tab')
+    const offer = page.getByText('only_mine').first().waitFor({ timeout: ASK_AGAIN_MS })
+    return offer.then(
+      () => true,
+      () => false,
+    )
+  })
   await screenshot(page, 'extension-lsp')
 })
 

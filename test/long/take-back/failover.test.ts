@@ -11,10 +11,10 @@ t.test('a standby is promoted while it lags', async (t) => {
   const replicated = await replicatedDatabase(t)
   const settings = { limits: { '*': { jobs: 1 } } }
   const { one, two, user, scripts } = await startTwoNodes(t, { replicated, settings })
-  const { db } = replicated
+  // Each statement has its own connection, because a pool fails for a moment after the failover.
+  const query = (text: string) => sql(replicated.primary, text)
   const drain = (node: string, verb = 'drain') => user.ask('POST', `/api/v1/nodes/${node}/${verb}`)
-  const releaseSchedule = () =>
-    sql(replicated.primary, 'update atelier.schedules set held_until = null')
+  const releaseSchedule = () => query('update atelier.schedules set held_until = null')
   const [stopped, restarted] = await Promise.all([usedSession(user, one), usedSession(user, two)])
 
   // The standby has a job that waits on node-1, and a schedule that is due. Both run on node-2.
@@ -28,10 +28,10 @@ t.test('a standby is promoted while it lags', async (t) => {
   const scheduled = await scripts.write('scheduled.sh', '')
   const request = { script: scheduled }
   await user.ask('POST', '/api/v1/schedules', { cron: '0 0 1 1 *', missed: 'once', request })
-  await db.query(
+  await query(
     `update atelier.schedules set next_at = date_trunc('year', now(), 'UTC'), held_until = now() + interval '1 day'`,
   )
-  await db.query(`insert into atelier.users (user_name) values ('leaver')`)
+  await query(`insert into atelier.users (user_name) values ('leaver')`)
   await replicated.lag()
   await user.ask('PUT', '/api/v1/users/leaver/lock', { reason: 'left' })
   await drain(one.name)
@@ -82,14 +82,13 @@ t.test('a standby is promoted while it lags', async (t) => {
   })
 
   await t.test('a stopped session stays stopped', async (t) => {
-    const isStopped = `select from atelier.sessions where id = $1 and state = 'Stopped' and desired = 'stopped'`
-    await until(async () => (await db.query(isStopped, [stopped.id])).length > 0)
+    const isStopped = `select from atelier.sessions where id = '${stopped.id}' and state = 'Stopped' and desired = 'stopped'`
+    await until(async () => (await query(isStopped)).length > 0)
     t.strictSame(await plainIdesIn(one.directory), [])
   })
 
   await t.test('a lock is stored again, and can be lifted', async (t) => {
-    const locks = () =>
-      db.query('select lock_reason from atelier.users where locked_at is not null')
+    const locks = () => query('select lock_reason from atelier.users where locked_at is not null')
     await until(async () => (await locks()).length > 0)
     t.strictSame(await locks(), [{ lock_reason: 'left' }])
     await user.ask('DELETE', '/api/v1/users/leaver/lock')
@@ -103,7 +102,7 @@ t.test('a standby is promoted while it lags', async (t) => {
     t.match(await untilJob(user, moved.id, { state: 'Finished' }), { node: two.name })
     const isBusy = `select from atelier.schedules where next_at < now()
       union all select from atelier.jobs where state <> 'Finished'`
-    await until(async () => (await db.query(isBusy)).length === 0)
+    await until(async () => (await query(isBusy)).length === 0)
     for (const script of [blocking, moving, scheduled, keyed]) {
       t.equal(await scripts.runs(script), 1, script)
     }
