@@ -78,6 +78,7 @@ export class NotebookPage {
     const indicator = '.jp-Notebook-ExecutionIndicator'
     await this.#panel
       .locator(`${indicator}:is([data-status="idle"], [data-status="busy"])`)
+      .first()
       .waitFor({ state: 'attached' })
   }
 }
