@@ -15,6 +15,7 @@ import type { UsageParts } from './admin/usage.ts'
 import type { IdeParts } from './sessions/ides.ts'
 import type { FileParts } from './files/files.ts'
 import type { JobChoiceParts } from './jobs/job-choices.ts'
+import type { JobTaskParts } from './jobs/job-tasks.ts'
 import type { JobParts } from './jobs/jobs.ts'
 import type { JobOutputAccess } from './jobs/job-access.ts'
 import type { JobOutputParts } from './jobs/job-output.ts'
@@ -94,6 +95,7 @@ export interface ControlParts {
   readonly jobs: Omit<JobParts & JobChoiceParts & ScheduleParts, keyof ClusterChoiceParts> &
     JobOutputAccess &
     JobProgramsParts &
+    JobTaskParts &
     JobHolderParts &
     WebhookParts &
     Pick<EventParts, 'runningJobs'>

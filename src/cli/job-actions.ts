@@ -34,6 +34,7 @@ export interface ListOptions {
 /** The options of `atelier job stop`. */
 export interface StopOptions {
   readonly force?: boolean
+  readonly task?: string
 }
 
 /** The options of `atelier job run-again`. */
@@ -113,8 +114,18 @@ export async function listJobs(context: CliContext, options: Options & ListOptio
 
 /** Prints the details of a job. */
 export async function showJob(context: CliContext, id: string, options: Options): Promise<void> {
-  const job = await (await connectJobs(context, options)).jobs.get(id)
-  print(context, options, { text: jobText(job), json: job })
+  const { jobs } = await connectJobs(context, options)
+  const job = await jobs.get(id)
+  if (job.taskCount === undefined) return print(context, options, { text: jobText(job), json: job })
+  const tasks = await jobs.tasks(id)
+  const rows = tasks.map(({ index, state, exitCode, reason }) => [
+    String(index),
+    state,
+    String(exitCode ?? ''),
+    reason ?? '',
+  ])
+  const text = `${jobText(job)}\n\n${textTable(['TASK', 'STATE', 'EXIT', 'REASON'], rows)}`
+  print(context, options, { text, json: { ...job, tasks } })
 }
 
 /** Stops a job. */
@@ -124,7 +135,9 @@ export async function stopJob(
   options: Options & StopOptions,
 ): Promise<void> {
   const { jobs } = await connectJobs(context, options)
-  const job = await jobs.stop({ id }, options.force === true)
+  const { task, force = false } = options
+  if (task !== undefined) await jobs.stopTask(id, task)
+  const job = task === undefined ? await jobs.stop({ id }, force) : await jobs.get(id)
   print(context, options, { text: `${job.id}  ${job.state}`, json: job })
 }
 

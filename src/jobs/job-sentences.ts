@@ -7,8 +7,11 @@ export function lostJobSentence(node: string): string {
 }
 
 /** Explains why a user with this many running and waiting jobs cannot submit another. */
-export function jobsLimitSentence(most: number): string {
+export function jobsLimitSentence(most: number, tasks = 1): string {
   if (most === 0) return 'Your administrator does not allow you any jobs.'
+  if (tasks > 1) {
+    return `You may have ${formatCount(most, 'job')} running or waiting, and each of these ${tasks} tasks counts as one. Use a smaller array, or wait until other jobs have ended.`
+  }
   const have = `You have ${formatCount(most, 'job')} running or waiting`
   return `${have}, which is your limit. Wait until a job has ended, or stop one.`
 }

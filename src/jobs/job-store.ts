@@ -13,6 +13,7 @@ export type JobChanges = Partial<
     | 'submittedAt'
     | 'jobId'
     | 'clusterJobId'
+    | 'tasks'
     | 'host'
     | 'exitCode'
     | 'startedAt'

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { isFinalStatus, type Job, newClusterJobId } from '../launcher/service/job.ts'
 import { noAnswerSentence } from '../sessions/lost-sentences.ts'
 import { endSentence, FORGOTTEN, NOT_KNOWN } from './job-sentences.ts'
@@ -107,6 +108,7 @@ function newsOf(job: WorkbenchJob, seen: Job, now: number): JobChanges {
   return {
     ...(job.jobId !== seen.id && { jobId: seen.id }),
     ...newClusterJobId(job, seen),
+    ...newTasks(job, seen),
     ...(job.host !== host && { host }),
     ...(job.state !== seen.status && { state: seen.status }),
     ...(job.desired === 'running' && job.reason !== reason && { reason }),
@@ -121,12 +123,17 @@ function endChanges(job: WorkbenchJob, seen: Job, now: number): JobChanges {
     state: seen.status,
     jobId: seen.id,
     ...newClusterJobId(job, seen),
+    ...newTasks(job, seen),
     host: seen.host === '' ? null : seen.host,
     exitCode: seen.exitCode,
     reason: job.desired === 'running' ? endSentence(seen) : job.reason,
     ...(hasRun && job.startedAt === null && { startedAt: timeOf(seen.submissionTime, now) }),
     endedAt,
   }
+}
+
+function newTasks(job: WorkbenchJob, { tasks }: Job): JobChanges {
+  return tasks === undefined || isDeepStrictEqual(job.tasks, tasks) ? {} : { tasks }
 }
 
 /** Parses a time from a plugin; falls back to `now` if it is invalid. */

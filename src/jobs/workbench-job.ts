@@ -1,4 +1,4 @@
-import { isFinalStatus, JOB_STATUSES } from '../launcher/service/job.ts'
+import { isFinalStatus, JOB_STATUSES, type JobTask } from '../launcher/service/job.ts'
 import type { ClusterOptions } from '../launcher/cluster-options.ts'
 import type { SessionLimits } from '../sessions/session.ts'
 import type { Idempotency } from '../sessions/session-store.ts'
@@ -99,6 +99,8 @@ export interface WorkbenchJob extends JobRequest {
   readonly jobId: string | null
   /** The id that its external cluster has given to it, such as Slurm's job id; missing if there is none. */
   readonly clusterJobId?: string
+  /** The tasks of an array; missing until its cluster lists them. */
+  readonly tasks?: readonly JobTask[]
   /** The host where it runs, according to the Launcher. */
   readonly host: string | null
   readonly exitCode: number | null

@@ -269,6 +269,7 @@ function jobsGroup(
     ...scheduleServices,
     workbenchJobs,
     jobFor: (asking, id) => jobFor(workbenchJobs, asking, id),
+    stopTask: (id, task) => common.launcher.stopTask(id, task),
     jobsShared: live.config.jobs.shared,
     jobFiles: jobServices.filesOf,
     homeOf,

@@ -44,6 +44,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
       path: `/api/v1${located.path
         .replace('{id}', id)
         .replace(/\{(name|user)\}/, name)
+        .replace('{index}', '1')
         .replace('{port}', '8050')}${query}`,
       headers: { ...signedIn, 'content-type': 'application/json', ...headers },
       body: body === undefined ? undefined : JSON.stringify(body),
@@ -85,6 +86,8 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await call('searchJobOutput', { ...ofJob, query: '?text=runs' })
     await call('readJobUsage', ofJob)
     await call('listJobPrograms', ofJob)
+    await call('listJobTasks', ofJob)
+    t.equal((await call('stopJobTask', ofJob)).status, 404)
     t.equal((await call('getJob', { id: 'none' })).status, 404)
     await call('getJobChoices')
     await call('previewDirectives', { body: { script: '/nowhere.sh' } })

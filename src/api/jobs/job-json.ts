@@ -42,6 +42,7 @@ export const jobAnswer = z
       .array(directiveAnswer)
       .optional()
       .describe('The #SBATCH lines of its script at the submission; missing if it had none.'),
+    taskCount: z.int().optional().describe('The number of its tasks; missing if it is no array.'),
     chosen: z
       .object({
         name: z.string(),
@@ -103,6 +104,7 @@ export function jobJson(job: WorkbenchJob, extras: JobExtras): JobJson {
     submittedAt: _handed,
     jobId: _jobId,
     once: _once,
+    tasks: _tasks,
     batch,
     ...reported
   } = job
@@ -114,6 +116,7 @@ export function jobJson(job: WorkbenchJob, extras: JobExtras): JobJson {
     host: job.host ?? known?.host ?? null,
     ...(batch !== undefined && batch.isUnread !== true && { directives: batch.directives }),
     ...(batch?.applied && { chosen: batch.applied.chosen }),
+    ...(batch?.applied?.array && { taskCount: batch.applied.array.tasks }),
     environmentNames: Object.keys(environment),
     limits: { cpus: limits?.cpus ?? null, memoryBytes: limits?.memoryBytes ?? null },
     tick: iso(job.tick),

@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
+import { jobTask } from '../../launcher/job-array.ts'
+import type { JobTask } from '../../launcher/service/job.ts'
 import type { ApiClient } from './api-client.ts'
 import { CommandFailure } from '../failure.ts'
 import type { Outage } from './outage.ts'
@@ -33,6 +35,7 @@ const jobBody = z.looseObject({
   expectedStart: text.optional(),
   endsAt: text.optional(),
   clusterJobId: z.string().optional(),
+  taskCount: z.int().optional(),
   directives: z
     .array(z.looseObject({ line: z.int(), text: z.string(), effect: z.string(), reason: text }))
     .optional(),
@@ -50,6 +53,8 @@ const jobBody = z.looseObject({
 })
 
 const pageBody = z.object({ items: z.array(jobBody), next: text })
+
+const tasksBody = z.object({ items: z.array(jobTask) })
 
 /** A job as the API returns it. */
 export type OwnJob = z.infer<typeof jobBody>
@@ -105,6 +110,17 @@ export class OwnJobs {
   async stop({ id }: Pick<OwnJob, 'id'>, force: boolean): Promise<OwnJob> {
     const path = `/api/v1/jobs/${encodeURIComponent(id)}/stop`
     return jobBody.parse(await this.#client.request('POST', path, { force }))
+  }
+
+  async tasks(id: string): Promise<readonly JobTask[]> {
+    const path = `/api/v1/jobs/${encodeURIComponent(id)}/tasks`
+    return tasksBody.parse(await this.#client.request('GET', path)).items
+  }
+
+  /** Stops one task of an array, which may take a moment to end. */
+  async stopTask(id: string, index: string): Promise<void> {
+    const task = `${encodeURIComponent(id)}/tasks/${encodeURIComponent(index)}`
+    await this.#client.request('POST', `/api/v1/jobs/${task}/stop`)
   }
 
   /** Waits until a job has ended or is lost, and returns it. It also waits for a server that does not answer. */

@@ -140,6 +140,7 @@ export function jobCommand(context: CliContext): Command {
   })
     .addArgument(job)
     .option('--force', 'kill the job at once')
+    .addOption(new Option('--task <index>', 'stop only this task of an array').conflicts('force'))
     .action((id: string, options: Options & StopOptions) => stopJob(context, id, options))
 
   const again = leaf('run-again', {

@@ -37,6 +37,7 @@ export type JobRow = {
   readonly stands_aside: boolean
   readonly job_id: string | null
   readonly cluster_job_id: string | null
+  readonly tasks: WorkbenchJob['tasks'] | null
   readonly host: string | null
   readonly exit_code: number | null
   readonly created_at: Date
@@ -88,6 +89,7 @@ export function toJob(row: JobRow): WorkbenchJob {
     submittedAt: row.submitted_at,
     jobId: row.job_id,
     ...(row.cluster_job_id != null && { clusterJobId: row.cluster_job_id }),
+    ...(row.tasks != null && { tasks: row.tasks }),
     exitCode: row.exit_code,
     createdAt: row.created_at,
     stateAt: row.state_at,
@@ -112,6 +114,7 @@ const COLUMNS = {
   standsAside: 'stands_aside',
   jobId: 'job_id',
   clusterJobId: 'cluster_job_id',
+  tasks: 'tasks',
   host: 'host',
   exitCode: 'exit_code',
   startedAt: 'started_at',
@@ -133,7 +136,8 @@ export function jobAssignments(
   const parts = ['version = version + 1']
   const values: unknown[] = []
   for (const key of Object.keys(COLUMNS) as (keyof typeof COLUMNS)[]) {
-    const value = changes[key]
+    // pg would send a list as an array of Postgres.
+    const value = key === 'tasks' ? changes.tasks && JSON.stringify(changes.tasks) : changes[key]
     if (value === undefined) continue
     const place = `$${first + values.length}`
     values.push(typeof value === 'string' ? storableText(value) : value)
@@ -195,4 +199,9 @@ function toJson(value: unknown): string | null {
   return JSON.stringify(value, (_key, part: unknown) =>
     typeof part === 'string' ? storableText(part) : part,
   )
+}
+
+/** Returns how many more jobs than one a new job counts for. */
+export function furtherTasks({ batch }: Pick<NewJob, 'batch'>): number {
+  return (batch?.applied?.array?.tasks ?? 1) - 1
 }

@@ -13,7 +13,7 @@ import type { Idempotency, TakenShare } from '../../sessions/session-store.ts'
 import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 import { jobListStatement } from './job-list.ts'
-import { jobAssignments, type JobRow, newJobColumns, toJob } from './job-row.ts'
+import { jobAssignments, furtherTasks, type JobRow, newJobColumns, toJob } from './job-row.ts'
 import { takeBackJob } from './job-take-back.ts'
 import { originSetting, originValue } from './origin-setting.ts'
 import { storableText } from '../storable-text.ts'
@@ -121,7 +121,7 @@ export class PostgresJobStore implements JobStore {
 
   /**
    * Compares the version and updates in one statement. Counting requires a lock per user, so it is
-   * skipped for users without a limit.
+   * skipped for users without a limit. The further tasks of an array count like other jobs.
    */
   async handOver(
     id: string,
@@ -131,10 +131,10 @@ export class PostgresJobStore implements JobStore {
     const isOpen = "id = $1 and version = $2 and submitted_at is null and state = 'Pending'"
     const [row] = await this.#database.query<CountedRow>(
       `with job as materialized (
-           select id, user_name from atelier.jobs where ${isOpen}
+           select id, user_name, least(atelier.job_weight(jobs, true), $3::int) as weight from atelier.jobs where ${isOpen}
              and not exists (select from atelier.users where user_name = jobs.user_name and locked_at is not null)),
          used as materialized (
-           select case when $3::int is not null then atelier.count_jobs(user_name, id) end as count from job),
+           select case when $3::int is not null then atelier.count_jobs(user_name, id) + greatest(weight - 1, 0) end as count from job),
          changed as (
            update atelier.jobs set submitted_at = now(), reason = null, stands_aside = false, version = version + 1
            from used where ${isOpen} and coalesce(count < $3::int, true) returning jobs.*)
@@ -212,7 +212,7 @@ export class PostgresJobStore implements JobStore {
     const places = columns.map(({ type }, place) => `$${place + 5}::${type}`)
     const [row] = await this.#database.query<CountedRow>(
       `${nodeOf('$1')},
-         used as materialized (select case when $3::int is not null then atelier.count_jobs($2) end as count),
+         used as materialized (select case when $3::int is not null then atelier.count_jobs($2) + ${furtherTasks(job)} end as count),
          inserted as (
            insert into atelier.jobs (${columns.map(({ name }) => name).join(', ')})
            select ${places.join(', ')} from used
@@ -233,7 +233,7 @@ export class PostgresJobStore implements JobStore {
     if (row?.used == null || maxUnfinished === null || row.used < maxUnfinished) return undefined
     // This request itself may already have submitted the job that reached the limit.
     if (key !== null && (await this.submittedWith(job.user, key)) !== undefined) return undefined
-    throw new AtelierError('LIMIT_REACHED', jobsLimitSentence(maxUnfinished))
+    throw new AtelierError('LIMIT_REACHED', jobsLimitSentence(maxUnfinished, furtherTasks(job) + 1))
   }
 
   async #requireNode(node: string): Promise<void> {

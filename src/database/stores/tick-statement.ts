@@ -4,7 +4,7 @@ import type { NewJob } from '../../jobs/job-store.ts'
 import type { TickOutcome } from '../../jobs/schedules/schedule-store.ts'
 import type { Schedule } from '../../jobs/schedules/schedule.ts'
 import type { Database } from '../connect.ts'
-import { newJobColumns, toJob, type JobRow } from './job-row.ts'
+import { furtherTasks, newJobColumns, toJob, type JobRow } from './job-row.ts'
 import { originSetting, originValue } from './origin-setting.ts'
 import { storableText } from '../storable-text.ts'
 
@@ -44,7 +44,7 @@ export async function runTick(
        select exists (select from due) as due, coalesce((select closed from node), false) as closed,
          exists (select from due join atelier.jobs on jobs.schedule = due.id and due.overlap = 'skip'
                  where state in ('Pending', 'Running', 'Suspended') and tick is distinct from $8) as busy,
-         case when $5::int is not null and exists (select from due) then atelier.count_jobs($6) end as used),
+         case when $5::int is not null and exists (select from due) then atelier.count_jobs($6) + ${furtherTasks(job)} end as used),
      inserted as (
        insert into atelier.jobs (${columns.map(({ name }) => name).join(', ')})
        select ${places.join(', ')} from seen
@@ -69,16 +69,16 @@ export async function runTick(
     ],
   )
   if (row === undefined) throw new Error('the statement of a tick returned no row')
-  return outcome(row, maxUnfinished)
+  return outcome(row, job, maxUnfinished)
 }
 
-function outcome(row: TickRow, maxUnfinished: number | null): TickOutcome {
+function outcome(row: TickRow, job: NewJob, maxUnfinished: number | null): TickOutcome {
   if (isJob(row)) return { did: 'run', job: toJob(row) }
   if (!row.due) return { did: 'nothing' }
   if (row.busy) return { did: 'overlap' }
   if (row.closed) throw new AtelierError('NO_NODE')
   if (row.used !== null && maxUnfinished !== null && row.used >= maxUnfinished) {
-    throw new AtelierError('LIMIT_REACHED', jobsLimitSentence(maxUnfinished))
+    throw new AtelierError('LIMIT_REACHED', jobsLimitSentence(maxUnfinished, furtherTasks(job) + 1))
   }
   return { did: 'exists' }
 }

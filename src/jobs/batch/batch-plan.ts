@@ -1,5 +1,7 @@
 import { dirname, resolve } from 'node:path'
+import { parseArray } from '../../launcher/job-array.ts'
 import type { SessionLimits } from '../../sessions/session.ts'
+import { formatCount } from '../../system/format-count.ts'
 import { nameOf } from '../job-request.ts'
 import type { JobRequest } from '../workbench-job.ts'
 import { type Allowance, batchResources } from './batch-resources.ts'
@@ -51,11 +53,12 @@ export function planOnSlurm(
   if (judged.length === 0) return undefined
   const applied = judged.filter(({ effect }) => effect === 'applied')
   const { refusals, sbatch, nodes, ...resources } = batchResources(applied, request, allowance)
-  const directives = judged.map((each) =>
-    reported(
-      refusals.has(each) ? { ...each, effect: 'refused', reason: refusals.get(each) } : each,
-    ),
-  )
+  const array = arrayOf(applied, allowance.limits.jobs)
+  const directives = judged.map((each) => {
+    if (refusals.has(each))
+      return reported({ ...each, effect: 'refused', reason: refusals.get(each) })
+    return reported(each === array?.directive ? { ...each, reason: array.reason } : each)
+  })
   const valueOf = (option: string) => applied.find((each) => each.name === option)?.value ?? ''
   const submitDirectory = workingDirectory ?? dirname(script)
   return {
@@ -70,7 +73,12 @@ export function planOnSlurm(
         directives,
         applied: {
           chosen: { name, workingDirectory, profile, options },
-          sbatch: [...applied.filter(isPassedOn).map(({ text }) => text), ...sbatch],
+          sbatch: [
+            ...applied.filter(isPassedOn).map(({ text }) => text),
+            ...sbatch,
+            ...(array ? [array.option] : []),
+          ],
+          ...(array && { array: array.size }),
           files: {
             input: valueOf('input'),
             output: valueOf('output'),
@@ -82,6 +90,24 @@ export function planOnSlurm(
         },
       },
     },
+  }
+}
+
+/** Returns the array that a script asks for. It runs at most as many tasks at once as its user may run jobs. */
+function arrayOf(applied: readonly Judged[], jobsMost: number | null) {
+  const directive = applied.find(({ name }) => name === 'array')
+  const { value = '' } = directive ?? {}
+  const spec = parseArray(value)
+  if (spec === undefined) return undefined
+  const atOnce = Math.min(spec.atOnce, jobsMost || Infinity)
+  const isCut = atOnce < spec.atOnce
+  return {
+    directive,
+    size: { tasks: spec.indices.length, atOnce },
+    option: `--array=${isCut ? `${value.replace(/%.*/, '')}%${atOnce}` : value}`,
+    reason: isCut
+      ? `Your administrator allows ${formatCount(atOnce, 'running job')}, so the other tasks wait.`
+      : undefined,
   }
 }
 

@@ -35,6 +35,8 @@ export interface AppliedDirectives {
   readonly chosen: OwnChoices
   /** More arguments of sbatch. They alone decide on nodes, tasks, processors, memory and GPUs. */
   readonly sbatch: readonly string[]
+  /** How many tasks the job has, and how many of them may run at the same time; missing if it is no array. */
+  readonly array?: { readonly tasks: number; readonly atOnce: number }
   readonly files: BatchFiles
   /** May contain secrets, like the job's own environment. */
   readonly environment: Readonly<Record<string, string>>

@@ -18,8 +18,6 @@ export interface SbatchOption {
   readonly reason: string | undefined
 }
 
-const USE_SBATCH = 'Submit this script with sbatch in a terminal.'
-
 /** The options of Slurm 22.05 to 24.11. `x/name` has a letter, `name=` needs a value, and `name?` may have one. */
 const GROUPS: readonly (readonly [Treatment, string, string?])[] = [
   ['choice', 'A/account= C/constraint= p/partition= q/qos= t/time='],
@@ -32,25 +30,23 @@ const GROUPS: readonly (readonly [Treatment, string, string?])[] = [
   ],
   [
     'own',
-    'J/job-name= D/chdir= o/output= e/error= i/input= open-mode= export= get-user-env? no-requeue ignore-pbs',
+    'J/job-name= D/chdir= o/output= e/error= i/input= open-mode= export= get-user-env? ignore-pbs a/array=',
   ],
   [
     'free',
     `acctg-freq= batch= b/begin= contiguous deadline= d/dependency= m/distribution= x/exclude= gpu-bind= gres-flags=
      hint= H/hold kill-on-invalid-dep= L/licenses= mail-type= mail-user= mem-bind= nice? k/no-kill? oom-kill-step?
      O/overcommit s/oversubscribe profile= signal= spread-job switches= threads-per-core= time-min= tmp= tres-bind=
-     use-min-nodes wait-all-nodes= wckey=`,
+     use-min-nodes requeue no-requeue wait-all-nodes= wckey=`,
   ],
   [
     'restricted',
     `bb= bbf= container= container-id= cpu-freq= delay-boot= extra= gpu-freq= mcs-label= network= power= prefer=
      priority= reboot reservation= resv-ports? segment= stepmgr`,
   ],
-  ['ignored', 'requeue', 'Atelier never starts a job a second time.'],
   ['ignored', 'comment=', 'Atelier uses the comment to find its jobs.'],
   ['ignored', 'propagate?', 'The job gets the ulimits of its compute node.'],
   ['ignored', 'parsable Q/quiet v/verbose W/wait', 'It only changes how sbatch itself behaves.'],
-  ['refused', 'a/array=', `Atelier does not run job arrays. ${USE_SBATCH}`],
   ['refused', 'M/clusters= cluster= cluster-constraint=', 'Choose the cluster in Atelier instead.'],
   ['refused', 'F/nodefile=', 'Name the nodes with --nodelist instead.'],
   ['refused', 'export-file=', 'Use --export, or the environment of the job.'],
@@ -59,7 +55,8 @@ const GROUPS: readonly (readonly [Treatment, string, string?])[] = [
 ]
 
 /** The reason for `#SBATCH hetjob`. */
-export const NO_HETJOBS = `Atelier does not run heterogeneous jobs. ${USE_SBATCH}`
+export const NO_HETJOBS =
+  'Atelier does not run heterogeneous jobs. Submit this script with sbatch in a terminal.'
 
 const OPTIONS: readonly SbatchOption[] = GROUPS.flatMap(([treatment, names, reason]) =>
   names.split(/\s+/).map((entry) => {

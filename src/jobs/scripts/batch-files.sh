@@ -18,9 +18,10 @@ file_name() (
     digits=${width:-1}
     [ "$digits" -le 10 ] || digits=10
     case "$letter" in
-      j | J | A) printf "%0${digits}d" "$SLURM_JOB_ID" ;;
-      # Slurm's number for a job that is no array.
-      a) printf 4294967294 ;;
+      j | J) printf "%0${digits}d" "$SLURM_JOB_ID" ;;
+      A) printf "%0${digits}d" "${SLURM_ARRAY_JOB_ID:-$SLURM_JOB_ID}" ;;
+      # The default is Slurm's number for a job that is no array.
+      a) printf "%0${digits}d" "${SLURM_ARRAY_TASK_ID:-4294967294}" ;;
       n | t) printf "%0${digits}d" 0 ;;
       s) printf batch ;;
       N) printf %s "$(uname -n | cut -d. -f1)" ;;

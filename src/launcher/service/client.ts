@@ -132,6 +132,11 @@ export class LauncherClient implements Launcher, LauncherClusters {
     await this.#http.text(jobPath(id, 'control'), ask)
   }
 
+  async stopTask(id: string, task: number): Promise<void> {
+    const ask = { user: this.#user, method: 'POST', body: { task } } as const
+    await this.#http.text(jobPath(id, 'stop-task'), ask)
+  }
+
   async network(id: string): Promise<JobNetwork> {
     return this.#read(jobPath(id, 'network'), jobNetwork)
   }

@@ -55,8 +55,8 @@ export class ClusterVerbs {
   }
 
   /** Controls a job. Resolves when the operation has completed or started. */
-  async control(user: User, id: string, operation: JobOperation): Promise<void> {
-    const request = controlRequest(await this.#jobs.own(user, id), operation)
+  async control(user: User, id: string, operation: JobOperation, task?: number): Promise<void> {
+    const request = controlRequest(await this.#jobs.own(user, id), operation, task)
     const answer = await this.#plugin.request(request, RESPONSES.control)
     if (!answer.operationComplete) {
       throw new PluginError(PLUGIN_ERROR.controlFailure, answer.statusMessage)

@@ -59,6 +59,8 @@ const idempotencyKey = z.string().regex(/^[\x21-\x7e]{1,200}$/)
 /** The body of a control request. */
 const controlBody = z.object({ operation: z.enum(JOB_OPERATIONS) })
 
+const taskBody = z.object({ task: z.int().min(0) })
+
 /** The query for the end of a job's output. */
 const tailQuery = z.object({ bytes: z.coerce.number().int().min(1).max(1_048_576) })
 
@@ -102,6 +104,12 @@ export function jobRoutes({ router, jobs }: RouteParts): void {
     const { verbs, id } = jobs.at(ctx.params['id'] ?? '')
     const { operation } = parse(controlBody, ctx.request.body)
     await verbs.control(userOf(ctx), id, operation)
+    ctx.status = 204
+  })
+  // A route of its own, because an older Launcher would ignore the task and stop the whole job.
+  router.post('/jobs/:id/stop-task', async (ctx) => {
+    const { verbs, id } = jobs.at(ctx.params['id'] ?? '')
+    await verbs.control(userOf(ctx), id, 'stop', parse(taskBody, ctx.request.body).task)
     ctx.status = 204
   })
   router.get('/jobs/:id/network', async (ctx) => {

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { jobTask, TASKS_MOST } from '../job-array.ts'
 import { type Job, JOB_STATUSES, type JobPort, milliseconds } from './job.ts'
 
 /** Text that may be missing or null, which means empty. Go omits empty strings. */
@@ -165,6 +166,7 @@ export const reportedJob = z
     expectedStart: text,
     endsAt: text,
     clusterJobId: text,
+    tasks: z.array(jobTask).max(TASKS_MOST).catch([]),
   })
   .transform((reported): Job => {
     const { id, cluster, name, user, status, statusMessage, exitCode, pid, host, tags } = reported

@@ -100,6 +100,15 @@ export interface JobSpec extends JobChoices {
 /** The `statusCode` of a job that its cluster ends or has ended at its time limit. */
 export const TIME_LIMIT_CODE = 'TimeLimit'
 
+/** One task of a job array. */
+export interface JobTask {
+  readonly index: number
+  readonly state: JobStatus
+  readonly exitCode: number | null
+  /** Why it is in this state, as a sentence. */
+  readonly reason: string | null
+}
+
 /** Optional fields that a plugin may report: those of the submission, and the code of the status. */
 interface JobDetails {
   readonly statusCode?: string
@@ -129,6 +138,8 @@ interface JobDetails {
   readonly endsAt?: string
   /** Atelier's extension: the id that the cluster's own commands know, such as Slurm's job id. */
   readonly clusterJobId?: string
+  /** Atelier's extension: the tasks of a job array. */
+  readonly tasks?: readonly JobTask[]
 }
 
 /** A job as the Launcher reports it, always without environment and standard input. */

@@ -85,10 +85,19 @@ export function statusRequest(): PluginRequest {
   return { messageType: REQUEST.status, ...ofAll('*'), cancel: false }
 }
 
-/** Controls a job. */
-export function controlRequest(job: RequestedJob, operation: JobOperation): PluginRequest {
+/** Controls a job, or one task of an array. */
+export function controlRequest(
+  job: RequestedJob,
+  operation: JobOperation,
+  task?: number,
+): PluginRequest {
   const index = JOB_OPERATIONS.indexOf(operation)
-  return { messageType: REQUEST.control, ...ofJob(job), operation: index }
+  return {
+    messageType: REQUEST.control,
+    ...ofJob(job),
+    operation: index,
+    ...(task !== undefined && { task }),
+  }
 }
 
 /** Requests a job's output. With `tailBytes`, plugins that support it send only the end of the output so far. */
@@ -186,6 +195,8 @@ export const request = z.discriminatedUnion('messageType', [
       .int()
       .min(0)
       .max(JOB_OPERATIONS.length - 1),
+    /** Atelier's extension: the index of the only task to stop. */
+    task: z.int().min(0).optional(),
   }),
   z.object({
     messageType: z.literal(REQUEST.output),

@@ -24,6 +24,15 @@ export function useStopJob(): UseMutationResult<
   })
 }
 
+/** Stops one task of an array. */
+export function useStopTask(job: JobView, index: number): UseMutationResult<unknown, Error, void> {
+  const { api } = useServices()
+  return useMutation({
+    mutationFn: () => api.request('POST', `/jobs/${job.id}/tasks/${index}/stop`),
+    onError: (error) => showProblem(`Task ${index} could not be stopped`, error),
+  })
+}
+
 /** Runs a job again as a new job, and opens the page of the new one. */
 export function useRunAgain(): UseMutationResult<JobView, Error, JobView> {
   const { api, jobs } = useServices()

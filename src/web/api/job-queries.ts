@@ -9,6 +9,7 @@ import {
 import { JOB_KEYS } from './job-cache.ts'
 import { newerJob } from './job-list.ts'
 import { isEnded } from './job-state.ts'
+import type { JobTask } from '../../launcher/service/job.ts'
 import type { UsedProgram } from '../../sessions/ides/environments/used-programs.ts'
 import type { JobView, UsageSample } from './job-view.ts'
 import { useServices } from './services.tsx'
@@ -56,6 +57,20 @@ export function useJobPrograms({
     placeholderData: (before, query) => (query?.queryKey[1] === id ? before : undefined),
     refetchInterval: ({ state: { data, dataUpdateCount } }) =>
       state === 'Running' && data?.length === 0 && dataUpdateCount < 30 ? 2000 : false,
+  })
+}
+
+/** Reads the tasks of an array, again after each change of its job. */
+export function useJobTasks({ id, version }: JobView): UseQueryResult<readonly JobTask[]> {
+  const { api } = useServices()
+  const path = `/jobs/${encodeURIComponent(id)}/tasks`
+  return useQuery({
+    queryKey: ['job-tasks', id, version],
+    queryFn: async ({ signal }) =>
+      (await api.request<{ items: readonly JobTask[] }>('GET', path, { signal })).items,
+    staleTime: Infinity,
+    gcTime: 0,
+    placeholderData: (before, query) => (query?.queryKey[1] === id ? before : undefined),
   })
 }
 

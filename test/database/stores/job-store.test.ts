@@ -81,6 +81,7 @@ t.test('stores every kind and state, and updates every changeable column', async
     t.equal(job.state, state)
   }
   const changes: Required<Omit<JobChanges, 'standsAside'>> = {
+    tasks: [{ index: 1, state: 'Finished', exitCode: 0, reason: null }],
     desired: 'killed',
     clusterJobId: '4711',
     state: 'Killed',
@@ -150,6 +151,25 @@ t.test('hands a job over once, and only if its version has not changed', async (
   await store.insert(newJob({ id: 'stopped', user: 'hal' }))
   await store.update('stopped', 1, { desired: 'stopped', state: 'Canceled' })
   t.equal(await store.handOver('stopped', 2, null), undefined)
+})
+
+t.test("the limits count an array's tasks that have not ended", async (t) => {
+  const files = { input: '', output: '', error: '', append: false }
+  const chosen = { name: 'a', workingDirectory: null, profile: null, options: null }
+  const applied = { chosen, files, sbatch: [], environment: {}, digest: '' }
+  const batch = { directives: [], applied: { ...applied, array: { tasks: 4, atOnce: 2 } } }
+  const insert = (id: string, more = {}) => store.insert(newJob({ id, user: 'ari', ...more }), 6)
+  await insert('before')
+  await insert('array', { batch })
+  await t.rejects(insert('second', { batch }), { message: /each of these 4 tasks counts/ })
+  await insert('after')
+  await t.rejects(insert('seventh'), { code: 'LIMIT_REACHED' })
+  t.equal(await store.handOver('array', 1, 2), 'waits', 'its tasks need two places')
+  t.match(await store.handOver('array', 1, 3), { version: 2 })
+  t.equal(await store.handOver('after', 1, 3), 'waits')
+  const ended = { state: 'Finished', exitCode: 0, reason: null } as const
+  await store.update('array', 2, { tasks: [1, 2, 3].map((index) => ({ index, ...ended })) })
+  t.match(await store.handOver('after', 1, 3), { version: 2 })
 })
 
 t.test('concurrent hand-overs cannot exceed the limit of running jobs', async (t) => {

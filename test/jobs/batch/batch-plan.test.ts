@@ -58,7 +58,7 @@ t.test('every spelling of an option means the same', async (t) => {
 
 t.test('no line is dropped in silence', async (t) => {
   const lines = [
-    '#SBATCH -t 1 --requeue',
+    '#SBATCH -t 1 --wait',
     ' #SBATCH -c 2',
     '#PBS -l x',
     '#SBATCH -t 2',
@@ -67,7 +67,7 @@ t.test('no line is dropped in silence', async (t) => {
   ]
   t.strictSame(effects(planOf(lines.join('\n'))), [
     '--time=1 replaced',
-    '--requeue ignored',
+    '--wait ignored',
     '#SBATCH -c 2 ignored',
     '#PBS -l x ignored',
     '--time=2 applied',
@@ -81,10 +81,17 @@ t.test('no line is dropped in silence', async (t) => {
   ])
 })
 
+t.test('an array runs no more tasks at once than its user may run jobs', async (t) => {
+  const limits = { jobs: 3 }
+  t.match(sbatchOf('-a 1-9%5', { limits }), /--array=1-9%3$/)
+  t.match(sbatchOf('-a 1-9%2', { limits }), /--array=1-9%2$/)
+  t.strictSame(plan('-a 0-8:4,4,9')?.batch.applied?.array, { tasks: 4, atOnce: 4 })
+})
+
 t.test('what cannot run is refused with its reason', async (t) => {
   const reasons = {
-    '-a 1-3': /job arrays/,
-    '--arr=1-3': /job arrays/,
+    '-a 3-1': /at most 1000 tasks/,
+    '--arr=0-1000': /at most 1000 tasks/,
     '-n 1\n#SBATCH hetjob\n#SBATCH -n 1': /heterogeneous/,
     '-n 1 : -n 1': /heterogeneous/,
     '--cpus=4': /--cpus-per-task or --cpus-per-gpu/,
@@ -111,7 +118,7 @@ t.test('what cannot run is refused with its reason', async (t) => {
     sbatchOf('--reserv course --site-image r4', { limits }),
     '--reservation=course --site-image=r4 --nodes=1',
   )
-  t.match(refusal('--array=1-3', { limits }), /job arrays/)
+  t.match(refusal('--uid=0', { limits }), /runs as its owner/)
 })
 
 t.test('limits hold for the whole job, on all its nodes', async (t) => {

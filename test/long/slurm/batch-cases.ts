@@ -36,10 +36,10 @@ async function asked(t: Test, owner: BatchUser): Promise<void> {
   t.match((await cli.run('job', 'list')).stdout, `Slurm job ${id}`)
   t.match((await cli.run('job', 'show', job.id)).stdout, /#SBATCH +--partition=long --cpus-per/)
 
-  const array = await script('array.sh', '#SBATCH -a 1-3', '#SBATCH -n 9')
+  const array = await script('array.sh', '#SBATCH -a 3-1', '#SBATCH -n 9')
   const { code, stderr } = await cli.run('job', 'submit', array, '--cluster=Slurm')
   t.not(code, 0)
-  t.match(stderr, /Line 2, --array=1-3: Atelier does not run job arrays.*Line 3.*at most 8 proc/s)
+  t.match(stderr, /Line 2, --array=3-1: Name at most 1000 tasks.*Line 3.*at most 8 proc/s)
 }
 
 async function severalNodes(t: Test, owner: BatchUser): Promise<void> {
@@ -94,7 +94,7 @@ async function files(t: Test, owner: BatchUser): Promise<void> {
   t.match(readFileSync(join(home, 'logs/both.err'), 'utf8'), /^last$/m)
 }
 
-function sbatchOf({ slurm }: BatchUser): string {
+export function sbatchOf({ slurm }: BatchUser): string {
   return `SLURM_CONF=${slurm.conf} PATH=${slurm.binPath ?? '/usr/bin'}:$PATH sbatch`
 }
 

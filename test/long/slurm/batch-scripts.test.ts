@@ -42,7 +42,7 @@ t.test('batch scripts on a Slurm with accounting', async (t) => {
 
   await t.test('the dialog shows what the script asks for', async (t) => {
     const { page, screenshot } = browser
-    const lines = ['#SBATCH -p long -N 2 -c 5 --mem=1G', '#SBATCH -t 1:00:00 --requeue']
+    const lines = ['#SBATCH -p long -N 2 -c 5 --mem=1G', '#SBATCH -t 1:00:00 --wait']
     const path = await script('shown.sh', ...lines, 'echo "has $SLURM_CPUS_PER_TASK"')
     await page.goto(`${atelier.address}/jobs`)
     await page.getByRole('button', { name: 'New job' }).first().click()

@@ -32,6 +32,8 @@ export interface BatchSystem<Request extends JobRequest = JobRequest> {
   /** Controls a job as its account. The kit has checked that the status of the job allows the operation. */
   control(job: BatchJob, operation: Operation): Promise<void>
 
+  /** Returns how often the script of a job may begin, if not just once. */
+  runs?(request: Request): Runs | undefined
   /** Returns what the accounting knows about jobs that have vanished, for example that they reached a limit. */
   results?(jobs: readonly BatchJob[]): Promise<readonly ListedJob[]>
   /**
@@ -67,6 +69,17 @@ export interface JobRequest {
   readonly tags: readonly string[]
 }
 
+/** The runs of a job whose script may begin several times. Each task begins once in each round. */
+export interface Runs {
+  /**
+   * The indices of an array's tasks, in ascending order. `list` returns each task with the id of the array. A task writes to
+   * the job's files with a hyphen and its index added, as in `stdout-7`.
+   */
+  readonly tasks: readonly number[]
+  /** Whether the batch system may put the job back into its queue. Each round appends to the job's files. */
+  readonly mayRequeue: boolean
+}
+
 /** A job to submit. */
 export interface NewJob<Request extends JobRequest = JobRequest> {
   readonly request: Request
@@ -92,6 +105,8 @@ export interface NewJob<Request extends JobRequest = JobRequest> {
 export interface ScriptOptions {
   /** The words to run instead of the submitted program, for example the same program in a container. */
   readonly program?: readonly string[]
+  /** For a job with `runs`: the variables that have its id, the index of its task, and the number of earlier rounds. */
+  readonly runVariables?: Readonly<Record<'id' | 'task' | 'round', string>> | undefined
   /** Lines of bash that run before the user's startup files, for example to correct the variables of the batch system. */
   readonly prelude?: string | undefined
   /** Lines of bash that run after the startup files, for example to load modules. The job gets the variables that they export. */
@@ -109,6 +124,8 @@ export interface BatchJob {
   /** Its id in the batch system. */
   readonly id: string
   readonly account: Account
+  /** If this is set, `stop` ends only this task of an array, whether it waits or runs. */
+  readonly task?: number | undefined
 }
 
 /** `stop` asks a job to end (SIGTERM), `kill` ends it (SIGKILL), and `cancel` removes a job that waits. */
@@ -145,6 +162,10 @@ export interface ListedJob {
   readonly endsAt?: number | undefined
   /** The time limit that it has got. Users are told if it is less than they asked for. */
   readonly timeLimitSeconds?: number | undefined
+  /** The index, if this is a task of an array. */
+  readonly task?: number | undefined
+  /** How often the batch system has put it back into its queue. */
+  readonly requeues?: number | undefined
   /** The mark of its submission, if the batch system has kept it. */
   readonly mark?: string | undefined
   /**

@@ -61,7 +61,10 @@ interface PluginJobs {
   recall?(request: JobRequest): Promise<void>
   /** Returns these jobs. Throws a PluginError if a single one does not exist. */
   requested(request: JobRequest): readonly JobRecord[]
-  control(request: JobRequest, operation: JobOperation): Promise<void>
+  control(
+    request: JobRequest & { readonly task?: number | undefined },
+    operation: JobOperation,
+  ): Promise<void>
   /** Streams the output of a job, or changes or closes the stream. */
   output(request: RequestOf<6>): Promise<void>
   /** Opens or closes a stream of the resource usage of a job. */

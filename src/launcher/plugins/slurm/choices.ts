@@ -1,7 +1,9 @@
 import { z } from 'zod'
 import { SBATCH_OPTIONS } from '../../cluster-options.ts'
+import { parseArray, TASKS_MOST } from '../../job-array.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
+import type { Runs } from '../kit/batch-system.ts'
 import { readLimits } from '../kit/job-record.ts'
 
 /** The settings of a job that Posit's protocol has no fields for, by their names in its `config`. */
@@ -51,6 +53,17 @@ export function choicesOf(job: SubmittedJob): Choices {
     image: job.container?.image || undefined,
     sbatch: sbatchOptions(settings.get(SBATCH_OPTIONS)),
   }
+}
+
+/** Returns the tasks and rounds that the options of a batch script ask for. Throws a PluginError for an invalid array. */
+export function runsOf({ sbatch = [] }: Pick<Choices, 'sbatch'>): Runs | undefined {
+  const array = sbatch.findLast((option) => option.startsWith('--array='))?.slice('--array='.length)
+  const mayRequeue = sbatch.findLast((option) => /^--(no-)?requeue$/.test(option)) === '--requeue'
+  if (array === undefined) return mayRequeue ? { tasks: [], mayRequeue } : undefined
+  const spec = parseArray(array)
+  if (spec !== undefined) return { tasks: spec.indices, mayRequeue }
+  const message = `--array must name at most ${TASKS_MOST} tasks, as in 1-9%2, not “${array}”.`
+  throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
 }
 
 function refuseUnsupported(job: SubmittedJob): void {

@@ -2,7 +2,7 @@ import { programText, withValues } from '../../../system/program-text.ts'
 import { AGENT_TAG } from '../../service/job.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import type { ScriptOptions } from '../kit/batch-system.ts'
-import type { Choices } from './choices.ts'
+import { type Choices, runsOf } from './choices.ts'
 import { programOf, type Site } from './site.ts'
 
 const PRELUDE = programText(new URL('scripts/prelude.sh', import.meta.url))
@@ -12,10 +12,16 @@ const TIME_NOTICE = programText(new URL('scripts/time-notice.sh', import.meta.ur
 /** Returns what Slurm and the site add to the kit's script. Throws a PluginError if the job has no program or image. */
 export function slurmScriptOptions(
   job: SubmittedJob,
-  { home, site, choices }: { home: string; site: Site; choices: Pick<Choices, 'gpus'> },
+  { home, site, choices }: { home: string; site: Site; choices: Pick<Choices, 'gpus' | 'sbatch'> },
 ): ScriptOptions {
   const isSession = job.tags.includes(AGENT_TAG)
+  const runs = runsOf(choices)
   return {
+    runVariables: runs && {
+      id: runs.tasks.length > 0 ? 'SLURM_ARRAY_JOB_ID' : 'SLURM_JOB_ID',
+      task: 'SLURM_ARRAY_TASK_ID',
+      round: 'SLURM_RESTART_COUNT',
+    },
     program: programOf(job, site, { home, needsGpus: choices.gpus > 0 }),
     prelude: withValues(PRELUDE, {
       GIVEN_SUBMIT_DIRECTORY: job.workingDirectory || home,

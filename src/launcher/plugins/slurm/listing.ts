@@ -25,6 +25,9 @@ export interface OwnedJob extends SeenJob {
   readonly slurmId: string
   readonly uid: number
   readonly timeLimitSeconds?: number | undefined
+  /** The index of a task. `slurmId` is then the id of its array. */
+  readonly task?: number | undefined
+  readonly requeues?: number | undefined
   /** The mark of our submission, if the job's comment has one. */
   readonly mark?: string | undefined
 }
@@ -36,7 +39,7 @@ export interface QueuedJob extends OwnedJob {
 }
 
 const FIELDS =
-  'jobid,state,exit_code,batchhost,reason,starttime,endtime,timelimit,submittime,userid,partition'
+  'jobid,state,exit_code,batchhost,reason,starttime,endtime,timelimit,submittime,userid,partition,arrayjobid,arraytaskid,restartcnt'
 
 /**
  * Returns the format of squeue, for the variable SQUEUE_FORMAT2. The comment of a job is text of its user, who could
@@ -53,12 +56,16 @@ export function parseQueue(text: string, mark: string): QueuedJob[] {
   for (let at = 0; at + 1 < parts.length; at += 2) {
     const line = parts[at]?.split('\n').at(-1) ?? ''
     const [id = '', state = '', exit = '', host = '', reason = '', ...more] = line.split('|')
-    const [start = '', end = '', limit = '', submit = '', uid = '', queue = ''] = more
+    const [start = '', end = '', limit = '', submit = '', uid = '', queue = '', ...runs] = more
+    const [array = '', task = '', requeues = ''] = runs
+    const isTask = /^\d+$/.test(task)
     if (!/^\d+$/.test(id)) continue
     const ends = isEndless(limit) && state === 'RUNNING' ? '' : end
     jobs.push({
       ...seenJob({ state, exit, host, reason, start, end: ends }),
-      slurmId: id,
+      slurmId: isTask ? array : id,
+      ...(isTask && { task: Number(task) }),
+      ...(Number(requeues) > 0 && { requeues: Number(requeues) }),
       uid: Number(uid),
       submittedAt: milliseconds(submit),
       queue,

@@ -1,6 +1,6 @@
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { NewJob } from '../kit/batch-system.ts'
-import type { Choices } from './choices.ts'
+import { type Choices, runsOf } from './choices.ts'
 import { commentOf } from './comment.ts'
 import type { Site } from './site.ts'
 
@@ -11,6 +11,8 @@ export function sbatchArguments(
   { defaultQueue, isMemoryPerCpu }: Pick<Site, 'defaultQueue' | 'isMemoryPerCpu'>,
 ): string[] {
   const { timeLimitSeconds: seconds } = choices
+  const runs = runsOf(choices)
+  const ofTask = runs?.tasks.length ? '-%a' : ''
   const standard = defaultQueue === undefined ? [] : [defaultQueue]
   const queues = choices.queues.length > 0 ? choices.queues : standard
   const optional = {
@@ -25,8 +27,8 @@ export function sbatchArguments(
     // These come first, so that our own options win.
     ...(choices.sbatch ?? oneTask(choices, isMemoryPerCpu)),
     '--parsable',
-    // A second copy could start while the first one is still running on a lost node.
-    '--no-requeue',
+    // Only on request, because a second copy could start while the first one is still running on a lost node.
+    runs?.mayRequeue ? '--open-mode=append' : '--no-requeue',
     // Otherwise sbatch takes options from lines that begin with #PBS or #BSUB, even in the arguments of the job.
     '--ignore-pbs',
     '--export=NIL',
@@ -35,8 +37,8 @@ export function sbatchArguments(
     '--chdir=/',
     `--job-name=${request.name.replaceAll(/\p{Cc}/gu, ' ') || 'atelier'}`,
     `--comment=${commentOf(mark, request.tags)}`,
-    `--output=${plainPath(stdout)}`,
-    `--error=${plainPath(stderr)}`,
+    `--output=${plainPath(stdout)}${ofTask}`,
+    `--error=${plainPath(stderr)}${ofTask}`,
     ...asArguments(optional),
   ]
 }

@@ -10,9 +10,10 @@ import {
   type NewJob,
   type Operation,
   Refusal,
+  type Runs,
   Unreachable,
 } from '../kit/batch-system.ts'
-import { choicesOf } from './choices.ts'
+import { choicesOf, runsOf } from './choices.ts'
 import type { ClusterFeatures } from './cluster-features.ts'
 import { noticeOf, type Outcome, type SlurmCommands } from './commands.ts'
 import { slurmScriptOptions } from './job-script.ts'
@@ -81,6 +82,10 @@ export class Slurm implements BatchSystem<SubmittedJob> {
     return { id, notice: sent.kind === 'done' ? noticeOf(sent.stderr) : '' }
   }
 
+  runs(request: SubmittedJob): Runs | undefined {
+    return runsOf(choicesOf(request))
+  }
+
   /** Slurm also lists jobs that have ended in the last minutes. */
   async list(jobs: readonly BatchJob[]): Promise<ListedJob[]> {
     const listed = await this.#squeue(`--jobs=${idsOf(jobs)}`)
@@ -104,8 +109,9 @@ export class Slurm implements BatchSystem<SubmittedJob> {
     return shown.kind === 'refused' ? [] : parseAccounting(outputOf(shown)).map(listedJob)
   }
 
-  async control({ id, account }: BatchJob, operation: Operation): Promise<void> {
-    const sent = await this.#parts.commands.run('scancel', [...SCANCEL[operation], id], { account })
+  async control({ id, account, task }: BatchJob, operation: Operation): Promise<void> {
+    const args = task === undefined ? [...SCANCEL[operation], id] : [`${id}_${task}`]
+    const sent = await this.#parts.commands.run('scancel', args, { account })
     // Slurm refuses if the job has just ended, which the next look shows.
     if (sent.kind !== 'refused') outputOf(sent)
   }
@@ -129,7 +135,7 @@ export class Slurm implements BatchSystem<SubmittedJob> {
     const mark = randomBytes(12).toString('hex')
     // Other users can see arguments, but not the environment.
     const options = { environment: { SQUEUE_FORMAT2: queueFormat(mark) }, seconds: LIST_SECONDS }
-    const args = ['--noheader', '--all', '--states=all', filter]
+    const args = ['--noheader', '--all', '--array', '--states=all', filter]
     const shown = await this.#parts.commands.run('squeue', args, options)
     // A single unknown id is an error, although several are not.
     if (shown.kind === 'refused' && shown.message.includes('Invalid job id specified')) return []
@@ -145,7 +151,17 @@ const INTERRUPTIONS: Readonly<Record<string, ListedJob['interruption']>> = {
 
 /** Converts a job for the kit. */
 export function listedJob(job: OwnedJob): ListedJob {
-  const { slurmId: id, uid: owner, host, startsAt, endsAt, timeLimitSeconds, mark } = job
+  const {
+    slurmId: id,
+    uid: owner,
+    host,
+    startsAt,
+    endsAt,
+    timeLimitSeconds,
+    mark,
+    task,
+    requeues,
+  } = job
   const { status, statusMessage: message, statusCode, exitCode } = jobState(job)
   const facts = {
     host,
@@ -153,6 +169,8 @@ export function listedJob(job: OwnedJob): ListedJob {
     endsAt,
     timeLimitSeconds,
     mark,
+    task,
+    requeues,
     interruption: INTERRUPTIONS[job.state],
   }
   return { id, owner, status, message, statusCode, exitCode: exitCode ?? undefined, ...facts }

@@ -21,7 +21,10 @@ export async function applyVerdicts<Job extends JudgedJob>(
 ): Promise<Job[]> {
   const hopeless = jobs.filter((job) => job.state === 'PENDING' && isHopeless(job, now))
   if (hopeless.length > 0) {
-    await commands.run('scancel', ['--state=PENDING', ...hopeless.map(({ slurmId }) => slurmId)])
+    await commands.run('scancel', [
+      '--state=PENDING',
+      ...new Set(hopeless.map(({ slurmId }) => slurmId)),
+    ])
   }
   // A cancelled job keeps its reason, so every Launcher comes to the same result.
   return jobs.map((job) =>

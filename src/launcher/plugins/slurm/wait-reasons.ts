@@ -3,6 +3,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^Priority$/, 'The job waits behind jobs with a higher priority.'],
   [/^JobHeldUser$/, 'The job is on hold. To start it, run scontrol release.'],
   [/^JobHeldAdmin$/, 'An administrator has put the job on hold.'],
+  [/^JobArrayTaskLimit/, 'The array already runs as many tasks as it may.'],
   [/^(JobHoldMaxRequeue|SpecialExit)/, 'Slurm has put the job on hold after it failed to start.'],
   [/^BeginTime$/, 'The job waits for its start time.'],
   [/^Dependency/, 'The job waits for another job.'],

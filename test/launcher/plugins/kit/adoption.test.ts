@@ -16,6 +16,7 @@ t.test('a job does not get the description of another submission', async (t) => 
       isStopped: false,
       isKilled: false,
       exitCode: undefined,
+      tasks: new Map(),
       description: JSON.stringify({ tags }),
     }).tags
   t.strictSame(adopted(own), own)

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -6,6 +6,7 @@ import t, { type Test } from 'tap'
 import {
   batchScript,
   type BatchScriptOptions,
+  NO_PERMIT,
   quoteForBatch,
 } from '../../../../src/launcher/plugins/kit/start/batch-script.ts'
 import { ENDING_SIGNALS } from '../../../fixtures/jobs/signals.ts'
@@ -75,6 +76,25 @@ t.test('a job finds the programs of modules that the batch system has loaded', a
 t.test('a job without an id in its variables notes its attempt', async (t) => {
   const { ended } = start(t, 'cd job; echo run-*', { idVariable: undefined })
   t.match((await ended)[0], /^run-permit\..+\.\d+\n$/)
+})
+
+t.test('each task of the job that has the permit begins once in each round', async (t) => {
+  const folder = t.testdir({ permit: {} })
+  const script = batchScript(
+    { environment: [], stdin: '', workingDirectory: '' },
+    {
+      folder,
+      home: folder,
+      permit: 'permit',
+      idVariable: undefined,
+      program: ['true'],
+      runVariables: { id: 'ID', task: 'TASK', round: 'ROUND' },
+    },
+  )
+  const run = (ID: string, TASK: string, ROUND = '') =>
+    spawnSync('/bin/bash', { input: script, env: { ID, TASK, ROUND } }).status
+  const codes = [run('7', '1'), run('7', '2'), run('7', '2'), run('7', '2', '1'), run('8', '3')]
+  t.strictSame(codes, [0, 0, NO_PERMIT, 0, NO_PERMIT])
 })
 
 t.test('a job has the functions that its profile exports', async (t) => {

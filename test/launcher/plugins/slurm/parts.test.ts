@@ -59,7 +59,11 @@ t.test(
 )
 
 function jobScript(job: SubmittedJob, { folder, home }: { folder: string; home: string }): string {
-  const options = slurmScriptOptions(job, { home, site: SITE, choices: { gpus: 0 } })
+  const options = slurmScriptOptions(job, {
+    home,
+    site: SITE,
+    choices: { gpus: 0, sbatch: undefined },
+  })
   const place = { folder, home, permit: 'permit-one', idVariable: 'SLURM_JOB_ID' }
   return batchScript(job, { ...place, program: [], ...options })
 }

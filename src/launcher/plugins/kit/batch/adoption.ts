@@ -53,6 +53,7 @@ const description = recordFields
     resourceProfile: true,
     resourceLimits: true,
     details: true,
+    runs: true,
     submissionTime: true,
     stdout: true,
     stderr: true,

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { isFinalStatus } from '../../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
 import type { Operation, Status } from '../batch-system.ts'
 import { CANCELED } from './folder-state.ts'
@@ -36,11 +37,23 @@ export class JobControl {
     if (operation === 'suspend') return this.#suspend(job)
     if (operation === 'kill') jobs.change(id, { killRequested: true })
     if (operation !== 'resume') await folders.mark(job, operation)
+    // Further tasks and rounds may still wait.
+    if (operation !== 'resume' && job.runs) await this.#send(job, 'cancel')
     await this.#send(job, operation)
     // A stopped process handles SIGTERM only after it continues.
     if (operation === 'stop' && job.status === 'Suspended') await this.#send(job, 'resume')
     if (operation === 'resume') await poller.refresh()
     poller.expectChange(id)
+  }
+
+  /** Stops one task of an array, unless it has ended. Throws like `control`. */
+  async stopTask(id: string, task: number): Promise<void> {
+    const job = await this.#current(id)
+    const { state } = job.tasks?.find(({ index }) => index === task) ?? {}
+    if (state === undefined)
+      throw new PluginError(PLUGIN_ERROR.invalidRequest, `The job has no task ${task}.`)
+    if (!isFinalStatus(state)) await this.#send(job, 'stop', task)
+    this.#parts.poller.expectChange(id)
   }
 
   /** Takes the permit first, so that the job cannot begin meanwhile and no Launcher submits it again. */
@@ -55,7 +68,12 @@ export class JobControl {
     await this.#send(job, 'cancel')
     if (isTaken) {
       jobs.change(job.id, { attempt: CANCELED })
-      return updates.apply(job.id, { status: 'Canceled' })
+      const tasks = job.tasks?.map((task) => ({
+        ...task,
+        state: 'Canceled' as const,
+        reason: null,
+      }))
+      return updates.apply(job.id, { status: 'Canceled', ...(tasks && { tasks }) })
     }
     // The home does not respond, so only the batch system knows what has happened.
     const { status } = await this.#current(job.id)
@@ -81,14 +99,16 @@ export class JobControl {
     throw new PluginError(PLUGIN_ERROR.jobNotFound, 'This job does not exist.')
   }
 
-  async #send(job: BatchRecord, operation: Operation): Promise<void> {
+  async #send(job: BatchRecord, operation: Operation, task?: number): Promise<void> {
     const { system, updates, log } = this.#parts
     // The id of a job that is not listed may belong to another job by now.
     if (job.batchId === LOST || updates.hasVanished(job.id)) return
-    await system.control(batchJobOf(job), operation).catch((error: unknown) => {
-      log.warn({ err: error, job: job.id, operation }, 'Cannot control a job')
-      throw refusalOf(error) ?? noAnswer(system)
-    })
+    await system
+      .control({ ...batchJobOf(job), ...(task !== undefined && { task }) }, operation)
+      .catch((error: unknown) => {
+        log.warn({ err: error, job: job.id, operation }, 'Cannot control a job')
+        throw refusalOf(error) ?? noAnswer(system)
+      })
   }
 }
 

@@ -6,6 +6,8 @@
  *   queued-ATTEMPT.ID     The batch system has this attempt under this id.
  *   run-ID.HOST.PID       The permit, after the job with this id has begun. A job that cannot know its id writes
  *                         permit-ATTEMPT instead.
+ *   part-TASK.ROUND       This round of this task has begun, in a job with several runs. Without an array, TASK is empty.
+ *   exit-TASK.CODE        The program of this task has ended.
  *   stop, kill            A user has asked for this. Signals to a job that is just starting get lost.
  *   exit-code             The program has ended.
  *   job.json              The description of the job, for other Launchers.
@@ -29,6 +31,8 @@ export interface FolderState {
   readonly isKilled: boolean
   /** The exit code of the program, once it has ended. */
   readonly exitCode: number | undefined
+  /** The tasks of an array that have begun, with the exit codes of those that have ended. */
+  readonly tasks: ReadonlyMap<number, number | undefined>
   /** JSON that the user may have changed. */
   readonly description: string
 }
@@ -40,8 +44,7 @@ export function permitOf(attempt: string): string {
 
 /** Returns the state of a folder with these names, and these texts of `exit-code` and `job.json`. */
 export function folderState(names: readonly string[], code = '', description = ''): FolderState {
-  const find = (pattern: string) =>
-    names.map((name) => new RegExp(pattern).exec(name)).find((found) => found !== null) ?? []
+  const find = (pattern: string) => matches(names, new RegExp(pattern))[0] ?? []
   // An id becomes an argument of the batch system's commands, and users can create any name.
   const [run, begunAttempt, begunId, host = ''] = find(
     String.raw`^run-(?:permit-([0-9a-z]+)|(\w+))\.(?:([\w.-]*)\.\d+$)?`,
@@ -57,6 +60,18 @@ export function folderState(names: readonly string[], code = '', description = '
     isStopped: names.includes('stop'),
     isKilled: names.includes('kill'),
     exitCode: /^\d{1,3}$/.test(code) ? Number(code) : undefined,
+    tasks: new Map([
+      ...matches(names, /^part-(\d{1,7})\.\d+$/).map(
+        ([, task]) => [Number(task), undefined] as const,
+      ),
+      ...matches(names, /^exit-(\d{1,7})\.(\d{1,3})$/).map(
+        ([, task, exit]) => [Number(task), Number(exit)] as const,
+      ),
+    ]),
     description,
   }
+}
+
+function matches(names: readonly string[], pattern: RegExp): RegExpExecArray[] {
+  return names.map((name) => pattern.exec(name)).filter((found) => found !== null)
 }

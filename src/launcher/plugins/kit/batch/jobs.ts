@@ -181,8 +181,13 @@ export class BatchJobs {
   }
 
   /** Controls a job. Throws a PluginError if its state does not allow the operation, or if the batch system does not answer. */
-  async control(request: JobRequest, operation: JobOperation): Promise<void> {
-    await this.#control.control(this.find(request).id, operation)
+  async control(
+    request: JobRequest & { readonly task?: number | undefined },
+    operation: JobOperation,
+  ): Promise<void> {
+    const { id } = this.find(request)
+    if (request.task === undefined) await this.#control.control(id, operation)
+    else await this.#control.stopTask(id, request.task)
   }
 
   /** Updates all jobs now. Resolves with false if the batch system did not answer, which changes nothing. */

@@ -1,14 +1,15 @@
+import { once } from 'node:events'
 import { join } from 'node:path'
 import { pid } from 'node:process'
 import { setTimeout as delay } from 'node:timers/promises'
-import { isFinalStatus } from '../../../service/job.ts'
+import { isFinalStatus, type JobStatus } from '../../../service/job.ts'
 import type { RequestOf } from '../../../service/plugin-requests.ts'
 import type { Answers } from '../answers.ts'
 import { OutputAnswer } from '../output-answer.ts'
 import { OutputDecoder } from '../output-decoder.ts'
 import type { BatchSystem } from '../batch-system.ts'
 import type { AccountCommands } from './commands.ts'
-import { accountOf, batchJobOf, type BatchRecord } from './record.ts'
+import { accountOf, batchJobOf, type BatchRecord, isArray } from './record.ts'
 import type { BatchJobs } from './jobs.ts'
 
 type OutputRequest = RequestOf<6>
@@ -49,19 +50,15 @@ export class OutputStream {
     this.#open.set(requestId, answer)
     try {
       const types = outputTypes(request, job)
-      if (tailBytes === undefined) void this.#awaitExit(job, answer.signal)
-      await Promise.all(
-        types.map(async (type) => {
-          const texts =
-            tailBytes === undefined
-              ? this.#follow(job, type, answer.signal)
-              : this.#read(job, type, `--bytes=${Math.ceil(tailBytes / types.length)}`, answer)
-          for await (const text of texts) {
-            if (answer.signal.aborted) return
-            await answer.send(type, text)
-          }
-        }),
-      )
+      if (tailBytes !== undefined) {
+        const which = `--bytes=${Math.ceil(tailBytes / types.length)}`
+        await send(answer, types, (type) => this.#read(job, type, which, answer))
+      } else if (isArray(job)) {
+        await this.#sendTasks(job, types, answer)
+      } else {
+        void this.#awaitExit(job, answer.signal)
+        await send(answer, types, (type) => this.#follow(job, type, answer.signal))
+      }
       if (!answer.signal.aborted) await answer.complete()
     } finally {
       this.#open.delete(requestId)
@@ -73,17 +70,42 @@ export class OutputStream {
     for (const answer of this.#open.values()) answer.close()
   }
 
+  /** Sends one task after the other, because a node that reconnects skips as many bytes as it has stored. */
+  async #sendTasks(
+    job: BatchRecord,
+    types: readonly OutputType[],
+    answer: OutputAnswer,
+  ): Promise<void> {
+    let isLineOpen = false
+    for (const index of job.runs?.tasks ?? []) {
+      const begun = this.#when(job, answer.signal, (now) => stateOf(now, index) !== 'Pending')
+      if (!begun.signal.aborted) await once(begun.signal, 'abort')
+      begun.stop()
+      if (answer.signal.aborted) return
+      if (stateOf(this.#current(job), index) === 'Canceled') continue
+      if (types.includes('stdout'))
+        await answer.send('stdout', `${isLineOpen ? '\n' : ''}[… Task ${index} …]\n`)
+      const last = await send(answer, types, (type) =>
+        this.#follow(job, type, answer.signal, index),
+      )
+      isLineOpen = last.get('stdout')?.endsWith('\n') === false
+    }
+  }
+
   /**
-   * Yields the whole output of a job until its end. After the end it opens the file again, because only then does a file
+   * Yields the whole output of a job or task until its end. After the end it opens the file again, because only then does a file
    * server show everything that another node has written. tail(1) also ends if this plugin is killed.
    */
   async *#follow(
     found: BatchRecord,
     type: OutputType,
     closed: AbortSignal,
+    task?: number,
   ): AsyncGenerator<string> {
     const decoder = new OutputDecoder()
-    const end = this.#endOf(found, closed)
+    const end = this.#when(found, closed, (now) => isFinalStatus(stateOf(now, task)))
+    const file = task === undefined ? found[type] : `${found[type]}-${task}`
+    const mayBeAway = task === undefined && 'inside' in this.#parts.system
     let position = 0
     let tries = 0
     let pause = RETRY_AFTER
@@ -92,13 +114,13 @@ export class OutputStream {
       for (let isLast = false; !isLast && !closed.aborted; tries++) {
         isLast = end.signal.aborted
         const from = `--bytes=+${position + 1}`
-        const isAway = position === 0 && tries > TRIES_HERE && 'inside' in this.#parts.system
+        const isAway = position === 0 && tries > TRIES_HERE && mayBeAway
         const wait = isAway ? ['--follow'] : ['--follow', `--pid=${pid}`]
         const args = isLast ? [from] : [...wait, from]
         const where = isAway && !isLast ? 'there' : 'here'
         for await (const bytes of this.#tail(
           job,
-          job[type],
+          file,
           args,
           isLast ? closed : end.signal,
           where,
@@ -118,7 +140,7 @@ export class OutputStream {
   /** Reports when the job writes its exit code, so that a stream ends soon even if the batch system is rarely asked. */
   async #awaitExit(job: BatchRecord, closed: AbortSignal): Promise<void> {
     const { jobs } = this.#parts
-    const end = this.#endOf(job, closed)
+    const end = this.#when(job, closed, ({ status }) => isFinalStatus(status))
     try {
       if ((await jobs.whenBegun(job.id, end.signal)) === undefined) return
       const args = ['--follow=name', '--retry', `--pid=${pid}`]
@@ -179,16 +201,24 @@ export class OutputStream {
     }
   }
 
-  /** Returns a signal that is aborted when the job ends or `closed` is aborted. */
-  #endOf(job: BatchRecord, closed: AbortSignal): { signal: AbortSignal; stop(): void } {
+  #current(job: BatchRecord): BatchRecord {
+    return this.#parts.jobs.find({ jobId: job.id, username: '*' })
+  }
+
+  /** Returns a signal that is aborted when the job meets the condition or `closed` is aborted. */
+  #when(
+    job: BatchRecord,
+    closed: AbortSignal,
+    isMet: (now: BatchRecord) => boolean,
+  ): { signal: AbortSignal; stop(): void } {
     const end = new AbortController()
     const abort = () => end.abort()
     closed.addEventListener('abort', abort, { once: true })
-    const check = ({ id, status }: BatchRecord) => {
-      if (id === job.id && isFinalStatus(status)) abort()
+    const check = (now: BatchRecord) => {
+      if (closed.aborted || (now.id === job.id && isMet(now))) abort()
     }
+    check(this.#current(job))
     const unlisten = this.#parts.jobs.listen(check)
-    check(job)
     return {
       signal: end.signal,
       stop: () => {
@@ -197,6 +227,32 @@ export class OutputStream {
       },
     }
   }
+}
+
+/** Sends the texts of these outputs side by side. Returns the last text of each. */
+async function send(
+  answer: OutputAnswer,
+  types: readonly OutputType[],
+  textsOf: (type: OutputType) => AsyncIterable<string>,
+): Promise<ReadonlyMap<OutputType, string>> {
+  const last = new Map<OutputType, string>()
+  await Promise.all(
+    types.map(async (type) => {
+      for await (const text of textsOf(type)) {
+        if (answer.signal.aborted) return
+        last.set(type, text)
+        await answer.send(type, text)
+      }
+    }),
+  )
+  return last
+}
+
+/** Returns the state of a job, or of one of its tasks. */
+function stateOf({ status, tasks }: BatchRecord, task: number | undefined): JobStatus {
+  if (task === undefined) return status
+  const state = tasks?.find(({ index }) => index === task)?.state ?? 'Pending'
+  return isFinalStatus(status) && !isFinalStatus(state) ? 'Canceled' : state
 }
 
 /** Returns the requested outputs. A job may write both to the same file, which is read only once. */

@@ -1,5 +1,6 @@
 import { join, resolve } from 'node:path'
 import { z } from 'zod'
+import { jobTask, TASKS_MOST } from '../../../job-array.ts'
 import type { SubmittedJob } from '../../../service/plugin-requests.ts'
 import type { Account, BatchJob, ListedJob } from '../batch-system.ts'
 import { type JobRecord, jobRecord, newRecord } from '../job-record.ts'
@@ -30,6 +31,12 @@ export const recordFields = jobRecord.extend({
   notice: z.string().default(''),
   /** The time limit with which the batch system first listed the job. */
   grantedSeconds: z.number().nullable().default(null),
+  /** Missing if the job's script begins just once. */
+  runs: z
+    .object({ tasks: z.array(z.int().min(0)).max(TASKS_MOST).readonly(), mayRequeue: z.boolean() })
+    .optional(),
+  /** The last known states of an array's tasks. */
+  tasks: z.array(jobTask).readonly().optional(),
   gid: z.int(),
   home: z.string(),
   /** The job's folder in the home directory. */
@@ -49,7 +56,7 @@ export type BatchRecord = z.infer<typeof recordFields>
 
 /** Returns the record of a new job. Throws a PluginError if its details are too large. */
 export function newBatchRecord(
-  { id, folder }: Pick<BatchRecord, 'id' | 'folder'>,
+  { id, folder, runs }: Pick<BatchRecord, 'id' | 'folder' | 'runs'>,
   job: SubmittedJob,
   account: Account,
 ): BatchRecord {
@@ -75,12 +82,18 @@ export function newBatchRecord(
     endsAt: null,
     notice: '',
     grantedSeconds: null,
+    ...(runs && { runs }),
     gid: account.gid,
     home: account.home,
     folder,
     stdout: job.stdoutFile === '' ? join(folder, 'stdout') : resolve(directory, job.stdoutFile),
     stderr: job.stderrFile === '' ? join(folder, 'stderr') : resolve(directory, job.stderrFile),
   }
+}
+
+/** Returns whether a job is an array. */
+export function isArray({ runs }: Pick<BatchRecord, 'runs'>): boolean {
+  return runs !== undefined && runs.tasks.length > 0
 }
 
 /** Returns the account of a job. */
@@ -116,6 +129,7 @@ export function reportedRecord(record: BatchRecord): JobRecord {
     resubmissions: _9,
     notice: _10,
     grantedSeconds: _11,
+    runs: _12,
     ...shown
   } = more
   const { statusCode, waitsFor, expectedStart, endsAt, ...job } = shown

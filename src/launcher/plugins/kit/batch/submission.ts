@@ -42,10 +42,11 @@ export class JobSubmission {
    * the job or does not answer. The Launcher repeats a submission without an answer, which returns the first job if it exists.
    */
   async submit(request: SubmittedJob): Promise<string> {
-    const { accounts, folders } = this.#parts
+    const { system, accounts, folders } = this.#parts
     const account = await accounts.find(request.user)
     const id = newJobId(account.uid, request)
-    const record = newBatchRecord({ id, folder: folders.pathOf(account, id) }, request, account)
+    const place = { id, folder: folders.pathOf(account, id), runs: system.runs?.(request) }
+    const record = newBatchRecord(place, request, account)
     const running = this.#submitting.get(id) ?? this.#submitOnce(record, request)
     this.#submitting.set(id, running)
     await running.finally(() => this.#submitting.delete(id))

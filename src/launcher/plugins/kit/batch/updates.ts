@@ -1,16 +1,19 @@
+import { isDeepStrictEqual } from 'node:util'
 import { isFinalStatus } from '../../../service/job.ts'
 import type { ListedJob } from '../batch-system.ts'
 import { CANCELED } from './folder-state.ts'
 import { withNotices } from './notices.ts'
 import type { BatchParts } from './parts.ts'
-import { batchJobOf, type BatchRecord, isSameJob, LOST } from './record.ts'
+import { batchJobOf, type BatchRecord, isArray, isSameJob, LOST } from './record.ts'
+import { verdictOfRuns } from './runs.ts'
 import type { JobSubmission } from './submission.ts'
 import { type Findings, type JobState, needsFolder, type Verdict, verdictOf } from './verdict.ts'
 
 /** A scheduler estimates the start of a job anew all the time. Smaller differences are not reported, in ms. */
 const NOTABLE = 60_000
 
-type Lookup = (job: BatchRecord) => ListedJob | undefined
+/** Returns the entries of a job in a list: at most one, or one for each task of an array. */
+type Lookup = (job: BatchRecord) => readonly ListedJob[]
 
 /** Applies what the batch system says to the records. A request that fails proves nothing, so it changes no job. */
 export class JobUpdates {
@@ -51,7 +54,7 @@ export class JobUpdates {
     }
     const answerMs = performance.now() - begin
     this.#noteAnswer()
-    const vanished = confirmed.filter((job) => queue(job) === undefined)
+    const vanished = confirmed.filter((job) => queue(job).length === 0)
     this.#vanished = new Set(vanished.map(({ id }) => id))
     const accounting = await lookup(vanished, async (jobs) => (await system.results?.(jobs)) ?? [])
       // The folders of the jobs may be enough.
@@ -81,6 +84,8 @@ export class JobUpdates {
       })
     }
     if (isNews(job, change)) jobs.change(id, change, hasEnded ? state.endsAt : undefined)
+    // The next task is likely to begin.
+    if (!hasEnded && hasNewTasks(job, change)) this.#parts.poller.expectChange(id)
     if (!hasEnded) return
     this.#doubted.delete(id)
     this.#suspected.delete(id)
@@ -93,11 +98,14 @@ export class JobUpdates {
 
   async #update(job: BatchRecord, queue: Lookup, accounting: Lookup | undefined): Promise<void> {
     const { system, jobs, folders, submission } = this.#parts
-    const result = accounting?.(job)
+    // The id of an array is also that of its last task, whose result is not the array's.
+    const [result] = (isArray(job) ? undefined : accounting?.(job)) ?? []
     const hasResult = result?.status !== undefined && isFinalStatus(result.status)
-    const listed = queue(job) ?? (hasResult ? result : undefined)
+    const all = hasResult ? [result] : queue(job)
+    const [listed] = all
     const isDoubted = this.#doubted.has(job.id) || this.#suspected.has(job.id)
-    const folder = isDoubted || needsFolder(job, listed) ? await folders.inspect(job) : undefined
+    const folder =
+      isDoubted || job.runs || needsFolder(job, listed) ? await folders.inspect(job) : undefined
     if (folder !== undefined) this.#doubted.delete(job.id)
     const now = jobs.get(job.id)
     // These findings say nothing about a job that was submitted again meanwhile.
@@ -107,7 +115,11 @@ export class JobUpdates {
     if (folder?.attempt === CANCELED) jobs.change(job.id, { attempt: CANCELED })
     const isAccountingLate = accounting === undefined || result !== undefined
     const findings = { listed, folder, isAccountingLate }
-    await this.#act(now, verdictOf(now, findings, system), findings)
+    const { runs } = now
+    const verdict = runs
+      ? verdictOfRuns({ ...now, runs }, { ...findings, listed: all }, system)
+      : verdictOf(now, findings, system)
+    await this.#act(now, verdict, findings)
   }
 
   async #act(job: BatchRecord, verdict: Verdict, { listed }: Findings): Promise<void> {
@@ -163,10 +175,11 @@ async function lookup(
 ): Promise<Lookup> {
   const known = jobs.filter(({ batchId }) => batchId !== LOST).map(batchJobOf)
   const listed = known.length === 0 ? [] : await ask(known)
-  const byId = new Map(listed.map((each) => [each.id, each]))
+  const byId = new Map(listed.map(({ id }) => [id, [] as ListedJob[]]))
+  for (const each of listed) byId.get(each.id)?.push(each)
   return (job) => {
-    const found = byId.get(job.batchId ?? LOST)
-    return found !== undefined && isSameJob(found, job) ? found : undefined
+    const found = byId.get(job.batchId ?? LOST) ?? []
+    return (isArray(job) ? found : found.slice(-1)).filter((each) => isSameJob(each, job))
   }
 }
 
@@ -182,6 +195,7 @@ export function changeOf(
     statusMessage: message,
     statusCode,
     exitCode,
+    ...(state.tasks && { tasks: state.tasks }),
     host: state.host || host,
     grantedSeconds: grantedSeconds ?? state.timeLimitSeconds ?? null,
     waitsFor: isPending && message !== '' ? message : null,
@@ -200,9 +214,14 @@ function isNews(job: BatchRecord, change: ReturnType<typeof changeOf>): boolean 
     job.statusMessage !== change.statusMessage ||
     job.statusCode !== change.statusCode ||
     job.host !== change.host ||
+    hasNewTasks(job, change) ||
     !isNear(job.expectedStart, change.expectedStart) ||
     !isNear(job.endsAt, change.endsAt)
   )
+}
+
+function hasNewTasks(job: BatchRecord, { tasks }: Pick<JobState, 'tasks'>): boolean {
+  return tasks !== undefined && !isDeepStrictEqual(job.tasks, tasks)
 }
 
 function isNear(one: string | null, other: string | null): boolean {

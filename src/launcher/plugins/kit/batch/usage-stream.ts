@@ -7,7 +7,7 @@ import { RESPONSE } from '../../../service/protocol.ts'
 import { type Answer, Subscribers } from '../answers.ts'
 import { cpuPercent, cpuSeconds } from '../processes.ts'
 import type { StreamParts } from './output-stream.ts'
-import { accountOf, batchJobOf } from './record.ts'
+import { accountOf, batchJobOf, isArray } from './record.ts'
 import { programText } from '../../../../system/program-text.ts'
 
 const MEASURE = programText(new URL('scripts/measure-job.sh', import.meta.url))
@@ -48,6 +48,11 @@ export class UsageStream {
     if (system.inside === undefined || system.idVariable === undefined) {
       throw new PluginError(PLUGIN_ERROR.notSupported, 'This plugin cannot measure resource usage.')
     }
+    if (isArray(job))
+      throw new PluginError(
+        PLUGIN_ERROR.notSupported,
+        'The resource usage of an array is not measured.',
+      )
     this.#open.set(requestId, job.id)
     this.#subscribers.add(request)
     if (!this.#measured.has(job.id)) void this.#measure(job.id)

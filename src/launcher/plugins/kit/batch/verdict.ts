@@ -1,4 +1,4 @@
-import { isFinalStatus } from '../../../service/job.ts'
+import { isFinalStatus, type JobTask } from '../../../service/job.ts'
 import type { BatchSystem, ListedJob, Status } from '../batch-system.ts'
 import { signalSentence } from '../job-record.ts'
 import { NO_PERMIT } from '../start/batch-script.ts'
@@ -11,6 +11,7 @@ export interface JobState extends Pick<
   'message' | 'statusCode' | 'exitCode' | 'host' | 'startsAt' | 'endsAt' | 'timeLimitSeconds'
 > {
   readonly status: Status
+  readonly tasks?: readonly JobTask[]
 }
 
 /**

@@ -2,11 +2,10 @@
 # The script that a batch system runs for a job. Without its permit in the job's folder, it does nothing. batch-script.ts
 # gives the values.
 
-# The name is unique, because a controller that was killed may start the same job a second time.
-ATELIER_RUN=${GIVEN_ID_VARIABLE:+${!GIVEN_ID_VARIABLE}}
-ATELIER_RUN=$GIVEN_FOLDER/run-${ATELIER_RUN:-$GIVEN_PERMIT}.$HOSTNAME.$$
-# A file server may repeat a request that it has answered, so the result counts.
-mv -T -- "$GIVEN_FOLDER/$GIVEN_PERMIT" "$ATELIER_RUN" 2>/dev/null || [ -d "$ATELIER_RUN" ] || exit "$GIVEN_NO_PERMIT"
+. ./take-permit.sh
+
+atelier_take_permit || exit "$GIVEN_NO_PERMIT"
+[ "${ATELIER_ROUND:-0}" = 0 ] || atelier_begin_round
 rm -f -- "$GIVEN_FOLDER"/submission*
 
 . ./drain-output.sh
@@ -33,8 +32,7 @@ atelier_end() {
   if [ -n "$ATELIER_POLLER" ]; then kill -KILL "$ATELIER_POLLER" 2>/dev/null; fi
   exec 3>&-
   atelier_finish_output
-  # This file outlives the batch system's memory of the job.
-  echo "$1" >"$GIVEN_FOLDER/exit-code"
+  atelier_store_exit_code "$1"
   case " $GIVEN_RESERVED_CODES " in *" $1 "*) exit 1 ;; esac
   exit "$1"
 }

@@ -34,12 +34,14 @@ export function batchScript(
   job: Pick<SubmittedJob, 'environment' | 'stdin' | 'workingDirectory'>,
   options: BatchScriptOptions,
 ): string {
-  const { folder, permit, idVariable, home, program, umask, setup } = options
+  const { folder, permit, idVariable, home, program, umask, setup, runVariables } = options
   const values = {
     GIVEN_FOLDER: folder,
     GIVEN_PERMIT: permit,
     GIVEN_NO_PERMIT: String(NO_PERMIT),
-    GIVEN_ID_VARIABLE: idVariable ?? '',
+    GIVEN_ID_VARIABLE: runVariables?.id ?? idVariable ?? '',
+    GIVEN_TASK_VARIABLE: runVariables?.task ?? '',
+    GIVEN_ROUND_VARIABLE: runVariables?.round ?? '',
     GIVEN_HOME: home,
     GIVEN_DIRECTORY: job.workingDirectory || home,
     GIVEN_COMMAND: program,
