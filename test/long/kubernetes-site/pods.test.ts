@@ -140,6 +140,8 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
         status: 'Failed',
         statusMessage: /securityContext.fsGroup in the patch/,
       })
+      // Kubernetes applies fsGroup only if no other pod has mounted the volume.
+      await untilNothingLeft(refused.id)
       const patch = { spec: { securityContext: { fsGroup: 100 } } }
       const jobs = await launcher(t, { ...withTeam, patch }, { node: '/bin/true' })
       const { id } = await jobs.submit(job(user, 'touch ~/own /team/common', SESSION))

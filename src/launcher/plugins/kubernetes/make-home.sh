@@ -3,8 +3,9 @@
 # line of the output becomes the reason why the job did not start.
 home=$1 owner=${2-}
 
+# Uses the stream of the failed command, because the log keeps no order between two streams.
 fail() {
-  echo "Cannot $1 the home directory. Ask an administrator to $2."
+  echo "Cannot $1 the home directory. Ask an administrator to $2." >&2
   exit 1
 }
 
