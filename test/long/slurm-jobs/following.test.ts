@@ -168,7 +168,7 @@ async function countCalls(...[t, slurm, owner]: Given): Promise<void> {
   t.equal(running(), 100)
   t.ok(calls.length >= 1 && calls.length <= 4, `${calls.length} calls in a minute`)
   const ids = all().map(({ batchId }) => batchId)
-  const wanted = `squeue --noheader --all --states=all --jobs=${ids.join(',')}`
+  const wanted = `squeue --noheader --all --array --states=all --jobs=${ids.join(',')}`
   t.strictSame(new Set(calls), new Set([wanted]), 'each asks only for these jobs')
   t.strictSame(idle.calls(), [], 'a Launcher without jobs asks nothing')
 }
