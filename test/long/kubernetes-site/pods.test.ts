@@ -146,6 +146,7 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
       const jobs = await launcher(t, { ...withTeam, patch }, { node: '/bin/true' })
       const { id } = await jobs.submit(job(user, 'touch ~/own /team/common', SESSION))
       await says(t, jobs, id, FINISHED)
+      await untilNothingLeft(id)
     },
   )
 
