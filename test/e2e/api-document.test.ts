@@ -87,7 +87,6 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await call('readJobUsage', ofJob)
     await call('listJobPrograms', ofJob)
     await call('listJobTasks', ofJob)
-    t.equal((await call('stopJobTask', ofJob)).status, 404)
     t.equal((await call('getJob', { id: 'none' })).status, 404)
     await call('getJobChoices')
     await call('previewDirectives', { body: { script: '/nowhere.sh' } })
@@ -261,9 +260,11 @@ t.test('the API matches its OpenAPI document', async (t) => {
       signInBySaml: {},
       signOutByOpenId: {},
       sharePort: { id, body: { everyone: true } },
+      // Only Slurm runs arrays; see test/long/slurm/like-sbatch.test.ts.
+      stopJobTask: { id: 'none' },
     }
     for (const [other, request] of Object.entries(elsewhere)) {
-      const status = other === 'sharePort' ? 403 : 409
+      const status = { sharePort: 403, stopJobTask: 404 }[other] ?? 409
       t.equal((await call(other, request)).status, status, other)
     }
     const expected = all
