@@ -257,6 +257,7 @@ async function workValues(folder: string, owner: Person, admin: Person): Promise
   await newToken()
   return {
     job,
+    task: '1',
     launcherJob: await launcherJobOf(job, 'Finished'),
     schedule: await newSchedule(),
     publicScript: script('public.sh', 'true'),
