@@ -1,4 +1,5 @@
-import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { chmodSync, mkdirSync, mkdtempSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { AtelierPlaces } from '../service/job.ts'
@@ -110,8 +111,8 @@ export class Bench {
   /** Kills all plugins and removes their directories. */
   async close(): Promise<void> {
     await this.killAll()
-    // Retries, because jobs survive their plugin and may still write there.
-    rmSync(this.#root, { recursive: true, force: true, maxRetries: 10 })
+    // Jobs survive their plugin and may still write there. Not rmSync, whose retries miss files that are new.
+    await rm(this.#root, { recursive: true, force: true, maxRetries: 10 })
   }
 
   async #startAndFindForm(): Promise<Conversation> {
