@@ -13,8 +13,8 @@ import {
 import { blocks } from '../../launcher/conformance/fixtures/document.ts'
 import { startGridEngine } from './fixtures/grid-engine.ts'
 
-/** The plugin does not measure jobs, and an idle cluster may start a job before it can be canceled. */
-const LACKS = ['usage', 'cancel']
+/** An idle cluster may start a job before it can be canceled. */
+const LACKS = ['cancel']
 /** Grid Engine starts jobs once a second, so the checks mostly wait. */
 const AT_ONCE = 4
 

@@ -45,7 +45,7 @@ export interface BatchSystem<Request extends JobRequest = JobRequest> {
   describe?(user: string): Promise<ClusterDescription>
   /** Returns the addresses of a compute node. By default, the kit resolves its name. */
   addresses?(host: string): Promise<readonly string[]>
-  /** Returns the words that run a program inside a running job. The kit needs them and `idVariable` to measure the job's resource usage. */
+  /** Returns the words that run a program inside a running job. The kit needs them to read output on the disk of a compute node. */
   inside?(job: BatchJob, program: readonly string[]): Command
 }
 

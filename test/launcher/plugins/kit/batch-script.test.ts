@@ -183,3 +183,10 @@ t.test('a job continues on a full disk', async (t) => {
 t.test('no text of a job begins a line that a batch system reads as an option', async (t) => {
   t.notMatch(quoteForBatch('a\n#$ -q other\n#SBATCH --uid=0'), /^#/m)
 })
+
+t.test('a measured job writes its processor time and memory to its folder', async (t) => {
+  const code = 'until read -r _ ticks _ <job/usage && ((ticks > 0)); do :; done 2>/dev/null'
+  const { read, ended } = start(t, code, { isMeasured: true })
+  t.strictSame(await ended, ['', '', '0\n'])
+  t.match(read('usage'), /^\d+\.\d+ [1-9]\d* [1-9]\d{6,} [1-9]\d{6,}\n$/)
+})

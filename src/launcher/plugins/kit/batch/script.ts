@@ -1,3 +1,4 @@
+import { AGENT_TAG } from '../../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../../service/plugin-requests.ts'
 import type { ScriptOptions } from '../batch-system.ts'
@@ -13,7 +14,10 @@ export function scriptOf(
   options: ScriptOptions & { readonly umask: string; readonly idVariable: string | undefined },
 ): string {
   const program = options.program ?? plainProgram(request)
-  return batchScript(request, { ...options, folder, home, permit: permitOf(attempt), program })
+  // The agent measures its session itself.
+  const isMeasured = !request.tags.includes(AGENT_TAG)
+  const permit = permitOf(attempt)
+  return batchScript(request, { ...options, folder, home, permit, program, isMeasured })
 }
 
 function plainProgram(request: SubmittedJob): string[] {

@@ -1,16 +1,17 @@
+import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Log } from '../../../../log.ts'
-import { parseStat } from '../../../../system/proc-stat.ts'
 import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
 import type { RequestOf } from '../../../service/plugin-requests.ts'
 import { RESPONSE } from '../../../service/protocol.ts'
 import { type Answer, Subscribers } from '../answers.ts'
 import { cpuPercent, cpuSeconds } from '../processes.ts'
 import type { StreamParts } from './output-stream.ts'
-import { accountOf, batchJobOf, isArray } from './record.ts'
+import { accountOf, isArray } from './record.ts'
 import { programText } from '../../../../system/program-text.ts'
 
-const MEASURE = programText(new URL('scripts/measure-job.sh', import.meta.url))
+const MIB = 1024 * 1024
+const FOLLOW = programText(new URL('scripts/follow-usage.sh', import.meta.url))
 
 /** A job that is being measured. */
 interface Measurement {
@@ -19,8 +20,8 @@ interface Measurement {
 }
 
 /**
- * Streams the resource usage of running jobs while there are subscribers. It measures on the compute node, in a small step of the job
- * that needs no resources of its own, because the figures of batch systems are missing on some clusters and up to a minute old on others.
+ * Streams the resource usage of running jobs while there are subscribers. Each job measures itself (measure-job.sh), because
+ * the figures of batch systems are missing on some clusters and up to a minute old on others.
  */
 export class UsageStream {
   readonly #parts: StreamParts & { readonly log: Log }
@@ -44,8 +45,7 @@ export class UsageStream {
       return
     }
     const job = this.#parts.jobs.findRunning(request)
-    const { system } = this.#parts
-    if (system.inside === undefined || system.idVariable === undefined) {
+    if (this.#parts.system.idVariable === undefined) {
       throw new PluginError(PLUGIN_ERROR.notSupported, 'This plugin cannot measure resource usage.')
     }
     if (isArray(job))
@@ -83,47 +83,37 @@ export class UsageStream {
     const { signal } = measurement.end
     const job = await this.#parts.jobs.whenBegun(id, signal)
     if (job === undefined || signal.aborted) return
-    const { system, commands } = this.#parts
-    const { idVariable: name = '' } = system
-    const script = ['env', '-u', name, '/bin/sh', '-c', MEASURE, 'sh', `${name}=${job.batchId}`]
-    const step = system.inside?.(batchJobOf(job), script)
-    if (step === undefined) return
-    const process = commands.start(step, accountOf(job))
-    // SIGTERM lets the batch system end the step on the compute node.
-    signal.addEventListener('abort', () => process.kill('SIGTERM'), { once: true })
+    const words = ['bash', '-c', FOLLOW, 'bash', join(job.folder, 'usage')]
+    const process = this.#parts.commands.start({ words }, accountOf(job))
+    signal.addEventListener('abort', () => process.kill('SIGKILL'), { once: true })
     process.on('error', (error) => {
       this.#parts.log.warn(
         { err: error, job: job.id },
         'Cannot measure the resource usage of a job',
       )
     })
-    let lines: string[] = []
     createInterface({ input: process.stdout }).on('line', (line) => {
-      if (line !== '.') return lines.push(line)
-      const usage = usageAnswer(lines, measurement)
-      lines = []
+      const usage = usageAnswer(line, measurement)
+      if (usage === undefined) return
       void this.#parts.answers.sendToAll(this.#subscribers.sequences(job), usage).catch(() => {})
     })
   }
 }
 
-function usageAnswer(lines: readonly string[], measurement: Measurement): Answer {
-  const stats = lines.map((line) => parseStat(line)).filter((stat) => stat !== undefined)
-  const now = { at: performance.now(), cpuSeconds: cpuSeconds(stats) }
+/** Converts a line of measure-job.sh; undefined if it is incomplete or known. */
+function usageAnswer(line: string, measurement: Measurement): Answer | undefined {
+  if (!/^\d+\.\d+( \d+){3}$/.test(line)) return undefined
+  const [uptime = 0, cpuTicks = 0, resident = 0, virtual = 0] = line.split(' ').map(Number)
+  const now = { at: uptime * 1000, cpuSeconds: cpuSeconds([{ cpuTicks }]) }
+  if (now.at === measurement.before?.at) return undefined
   const before = measurement.before ?? now
   measurement.before = now
   return {
     messageType: RESPONSE.usage,
     cpuPercent: cpuPercent(before, now),
     cpuTime: now.cpuSeconds,
-    residentMemory: megabytes(lines, 'VmRSS'),
-    virtualMemory: megabytes(lines, 'VmSize'),
+    residentMemory: resident / MIB,
+    virtualMemory: virtual / MIB,
     complete: false,
   }
-}
-
-/** Adds up the lines of /proc/PID/status with this name, which are in KiB. */
-function megabytes(lines: readonly string[], name: string): number {
-  const own = lines.filter((line) => line.startsWith(`${name}:`))
-  return own.reduce((sum, line) => sum + Number.parseInt(line.slice(name.length + 1), 10), 0) / 1024
 }

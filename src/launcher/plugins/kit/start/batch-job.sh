@@ -9,6 +9,7 @@ atelier_take_permit || exit "$GIVEN_NO_PERMIT"
 rm -f -- "$GIVEN_FOLDER"/submission*
 
 . ./drain-output.sh
+. ./measure-job.sh
 . ./relay-signals.sh
 . ./start.sh
 
@@ -29,7 +30,7 @@ atelier_poll_for_stop() {
 atelier_end() {
   atelier_trap ''
   if [ -n "$ATELIER_COMPANION" ]; then kill "$ATELIER_COMPANION" 2>/dev/null; fi
-  if [ -n "$ATELIER_POLLER" ]; then kill -KILL "$ATELIER_POLLER" 2>/dev/null; fi
+  kill -KILL "${ATELIER_WATCHERS[@]}" 2>/dev/null
   exec 3>&-
   atelier_finish_output
   atelier_store_exit_code "$1"
@@ -46,17 +47,23 @@ atelier_become_program() {
   exec "${GIVEN_COMMAND[@]}"
 }
 
-ATELIER_COMPANION='' ATELIER_POLLER=''
+# Runs a function in the background until the job ends.
+atelier_watch() {
+  "$@" </dev/null >/dev/null 2>&1 &
+  ATELIER_WATCHERS+=("$!")
+  # The shell would report its end.
+  disown
+}
+
+ATELIER_COMPANION='' ATELIER_WATCHERS=()
 exec 3>&-
 atelier_drain_output
 # After a signal without a trap, the trap of EXIT would get the status of the last command, often 0.
 atelier_trap atelier_exit_by_signal numbered
 trap 'atelier_end "$?"' EXIT
-if [ -n "$GIVEN_POLLS_FOR_STOP" ]; then
-  atelier_poll_for_stop </dev/null >/dev/null 2>&1 &
-  ATELIER_POLLER=$!
-  # The shell would report its end.
-  disown
+if [ -n "$GIVEN_POLLS_FOR_STOP" ]; then atelier_watch atelier_poll_for_stop; fi
+if [ -n "$GIVEN_IS_MEASURED" ] && [ -n "$ATELIER_ID" ] && [ -z "$ATELIER_TASK" ]; then
+  atelier_watch atelier_measure "$GIVEN_ID_VARIABLE=$ATELIER_ID" "$GIVEN_FOLDER/usage"
 fi
 
 # Batch systems set few variables of a login, or take them from the submission or the queue.

@@ -24,6 +24,8 @@ export interface BatchScriptOptions extends ScriptOptions, Pick<StartOptions, 'u
   readonly home: string
   /** The words to run, with a wrapper such as a container before the submitted program. */
   readonly program: readonly string[]
+  /** Whether the job writes its resource usage to its folder. */
+  readonly isMeasured?: boolean
 }
 
 /**
@@ -52,6 +54,7 @@ export function batchScript(
     GIVEN_PRELUDE: options.prelude ?? '',
     GIVEN_COMPANION: options.companion ?? '',
     GIVEN_POLLS_FOR_STOP: options.pollsForStop ? 'yes' : '',
+    GIVEN_IS_MEASURED: options.isMeasured ? 'yes' : '',
     GIVEN_RESERVED_CODES: (options.reservedExitCodes ?? []).join(' '),
     ...startValues({ umask, setup, loginSeconds: LOGIN_SECONDS }),
   }

@@ -1,0 +1,26 @@
+# shellcheck shell=bash
+# Measures a job on its compute node. usage-stream.ts reads the result.
+. ./signals.sh
+
+# Every 5 seconds, writes one line about all processes with the variable $1 (NAME=VALUE) to the file $2: the node's uptime in
+# seconds, their processor time in ticks, and their resident and virtual memory in bytes.
+atelier_measure() {
+  local PATH=/usr/local/bin:/usr/bin:/bin pause=1 page file stat fields uptime ticks resident virtual
+  atelier_trap ''
+  page=$(getconf PAGESIZE) || page=4096
+  # Waits without sleep(1), which would outlive the job.
+  exec 4<> <(:)
+  while ! read -r -t "$pause" _ <&4 && kill -0 $$; do
+    pause=5 ticks=0 resident=0 virtual=0
+    # shellcheck disable=SC2013 # These paths have no spaces.
+    for file in $(grep -lszxF "$1" /proc/[0-9]*/environ); do
+      read -r stat <"${file%environ}stat" || continue
+      # shellcheck disable=SC2206 # Splits the numbers after the name of the program.
+      fields=(${stat##*) })
+      [[ ${fields[*]:11:11} =~ ^[-0-9\ ]+$ ]] || continue
+      ((ticks += fields[11] + fields[12] + fields[13] + fields[14], virtual += fields[20], resident += fields[21] * page))
+    done
+    read -r uptime _ </proc/uptime
+    echo "$uptime $ticks $resident $virtual" >"$2"
+  done
+}
