@@ -17,6 +17,13 @@ const VARIABLES =
 /** Scripts as the manuals of universities have them, with the job's exit code. */
 const SCRIPTS: Readonly<Record<string, readonly [exitCode: number, ...lines: string[]]>> = {
   variables: [0, '#SBATCH -J study -n 2 -c 1 -o out', VARIABLES],
+  // The pause gives a step of Atelier the time to take a number.
+  steps: [
+    0,
+    '#SBATCH -o out',
+    'sleep 3; srun printenv SLURM_STEP_ID',
+    'scontrol show job $SLURM_JOB_ID | grep -cx " *WorkDir=$PWD"',
+  ],
   array: [0, '#SBATCH --array=1-6%2 -o arr_%A_%a.out', 'echo $SLURM_ARRAY_TASK_{ID,COUNT,MIN,MAX}'],
   'array-with-errors': [
     4,

@@ -1,4 +1,5 @@
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import type { NewJob } from '../kit/batch-system.ts'
 import { type Choices, runsOf } from './choices.ts'
 import { commentOf } from './comment.ts'
@@ -6,7 +7,7 @@ import type { Site } from './site.ts'
 
 /** Returns the arguments of sbatch for a job. Throws a PluginError for invalid paths or tags. */
 export function sbatchArguments(
-  { request, mark, stdout, stderr }: Omit<NewJob, 'account' | 'script'>,
+  { request, account, mark, stdout, stderr }: Omit<NewJob<SubmittedJob>, 'script' | 'scriptFile'>,
   choices: Choices,
   { defaultQueue, isMemoryPerCpu }: Pick<Site, 'defaultQueue' | 'isMemoryPerCpu'>,
 ): string[] {
@@ -34,7 +35,7 @@ export function sbatchArguments(
     '--export=NIL',
     // Otherwise jobs get the Launcher's own ulimits.
     '--propagate=NONE',
-    '--chdir=/',
+    `--chdir=${request.workingDirectory || account.home}`,
     `--job-name=${request.name.replaceAll(/\p{Cc}/gu, ' ') || 'atelier'}`,
     `--comment=${commentOf(mark, request.tags)}`,
     `--output=${plainPath(stdout)}${ofTask}`,

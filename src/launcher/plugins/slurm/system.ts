@@ -151,29 +151,16 @@ const INTERRUPTIONS: Readonly<Record<string, ListedJob['interruption']>> = {
 
 /** Converts a job for the kit. */
 export function listedJob(job: OwnedJob): ListedJob {
-  const {
-    slurmId: id,
-    uid: owner,
-    host,
-    startsAt,
-    endsAt,
-    timeLimitSeconds,
-    mark,
-    task,
-    requeues,
-  } = job
   const { status, statusMessage: message, statusCode, exitCode } = jobState(job)
-  const facts = {
-    host,
-    startsAt,
-    endsAt,
-    timeLimitSeconds,
-    mark,
-    task,
-    requeues,
+  const { slurmId: id, uid: owner, host, mark, task, requeues } = job
+  const { startsAt, endsAt, timeLimitSeconds } = job
+  const times = { startsAt, endsAt, timeLimitSeconds }
+  const result = {
+    statusCode,
+    exitCode: exitCode ?? undefined,
     interruption: INTERRUPTIONS[job.state],
   }
-  return { id, owner, status, message, statusCode, exitCode: exitCode ?? undefined, ...facts }
+  return { id, owner, host, mark, task, requeues, status, message, ...times, ...result }
 }
 
 function idsOf(jobs: readonly BatchJob[]): string {
