@@ -56,12 +56,20 @@ async function keep() {
   await ask('PUT', `/sessions/${SESSION}/keep`, { until: new Date(until).toISOString() })
 }
 
-/** Waits until the session runs. Throws its reason if it fails. */
-async function untilRunning() {
+/** Says why a starting session waits in its cluster, and until when; empty if it does not wait. */
+function waitText({ waitsFor, expectedStart }) {
+  const start = new Date(expectedStart ?? 0)
+  if (!waitsFor || start <= Date.now()) return waitsFor ?? ''
+  return `${waitsFor} Expected start: ${start.toLocaleString([], { dateStyle: 'short', timeStyle: 'short' })}.`
+}
+
+/** Waits until the session runs, and passes each `waitText` to `onWait`. Throws the reason if the session ends. */
+async function untilRunning(onWait) {
   for (;;) {
     const session = await ask('GET', `/sessions/${SESSION}`)
     if (isRunning(session)) return
-    if (session.state === 'Failed') throw new Error(session.reason)
+    if (session.state === 'Failed' || session.state === 'Stopped') throw new Error(session.reason)
+    onWait(waitText(session))
     await new Promise((resolve) => setTimeout(resolve, START_LOOK_MS))
   }
 }

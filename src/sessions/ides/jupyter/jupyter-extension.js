@@ -23,7 +23,7 @@ window._JUPYTERLAB.atelier = {
     const plugins = [
       routePlugin,
       menuPlugin(mainmenu, widgets),
-      watchPlugin(application, apputils),
+      watchPlugin(application, apputils, widgets),
       userExtensionsPlugin(apputils, notebook, widgets),
     ]
     return () => ({ __esModule: true, default: plugins })
@@ -85,7 +85,7 @@ function menuPlugin({ IMainMenu }, { Menu }) {
 }
 
 /** Watches the session, and takes the place of JupyterLab's message about a lost connection. */
-function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification }) {
+function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification }, { Widget }) {
   let app
   let isAsking = false
   /** The end about which the user was asked. */
@@ -161,15 +161,19 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
   }
 
   const untilReady = async () => {
+    const body = new Widget()
+    const say = (wait) =>
+      (body.node.textContent = `${wait} You can save your changes when it is ready.`)
+    say('')
     // Not a notification, because JupyterLab loads the code for those from the session.
     const dialog = new Dialog({
       title: 'The session is starting again',
-      body: 'You can save your changes when it is ready.',
+      body,
       buttons: [Dialog.cancelButton({ label: 'Hide' })],
     })
     void dialog.launch().catch(() => undefined)
     try {
-      await untilRunning()
+      await untilRunning(say)
     } finally {
       dialog.dispose()
     }

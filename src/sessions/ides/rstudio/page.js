@@ -71,7 +71,7 @@ async function lookAtSession() {
 }
 
 /** Returns the text and the options of the message about a session that the page cannot use now. */
-function stateMessage({ error, state, reason, waitsFor }) {
+function stateMessage({ error, state, reason, ...outlook }) {
   if (error?.code === 'SESSION_NOT_FOUND') {
     return [
       'This session was removed. Copy any unsaved text from this page.',
@@ -88,7 +88,7 @@ function stateMessage({ error, state, reason, waitsFor }) {
     return [text, { severity: 'critical', actions: { 'Start again': startAgain } }]
   }
   if (state === 'Stopping') return [reason ?? 'This session is stopping.', { severity: 'warning' }]
-  if (state === 'Starting') return [`This session is starting again. ${waitsFor ?? ''}`.trim()]
+  if (state === 'Starting') return [`This session is starting again. ${waitText(outlook)}`.trim()]
   if (lostAt === undefined || performance.now() - lostAt < QUIET_MS) return undefined
   return ['The connection to this session is interrupted. Reconnecting…', { severity: 'warning' }]
 }
@@ -96,6 +96,8 @@ function stateMessage({ error, state, reason, waitsFor }) {
 async function startAgain() {
   await ask('POST', `/sessions/${SESSION}/restart`)
   connection.attempts = 0
+  // If the start fails, the message about the state says why.
+  await untilRunning(() => void lookAtSession()).catch(() => undefined)
   await lookAtSession()
 }
 

@@ -2,7 +2,7 @@
 // Atelier, shows notices, warns before the session is stopped, and starts an ended session again. It uses page-api.js
 // and vscode-drafts.js.
 
-const { commands, env, StatusBarAlignment, Uri, window } = require('vscode')
+const { commands, env, ProgressLocation, StatusBarAlignment, Uri, window } = require('vscode')
 
 const START_AGAIN = 'Start again'
 
@@ -51,7 +51,13 @@ async function lookAtSession() {
 async function startAgain() {
   try {
     await ask('POST', `/sessions/${SESSION}/restart`)
-    await untilRunning()
+    const options = {
+      location: ProgressLocation.Notification,
+      title: 'The session is starting again',
+    }
+    await window.withProgress(options, (progress) =>
+      untilRunning((message) => progress.report({ message })),
+    )
     // A browser without storage for drafts must still get its session back.
     await storeDrafts().catch(() => undefined)
     await commands.executeCommand('workbench.action.reloadWindow')
