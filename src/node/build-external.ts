@@ -84,18 +84,19 @@ export function externalTasks(
 }
 
 /**
- * Returns the URLs at which programs on other hosts reach the API: the cluster's URL for browsers, or
- * those of the nodes.
+ * Returns the URLs at which programs on other hosts reach the API: a URL of the whole cluster, or those of
+ * the nodes.
  */
-function apiAddresses(
+export function apiAddresses(
   { routing, peer, server }: Pick<Config, 'routing' | 'peer' | 'server'>,
   nodes: readonly { readonly url: string }[],
 ): readonly string[] {
-  if (routing.public_url !== undefined) return [routing.public_url]
-  return nodes.map(({ url }) => {
-    if (peer.port === undefined) return url
+  const url = routing.internal_url ?? routing.public_url
+  if (url !== undefined) return [url]
+  return nodes.map(({ url: own }) => {
+    if (peer.port === undefined) return own
     // The URL leads to the port for nodes, which does not answer others.
     const scheme = server.certificate_file === undefined ? 'http' : 'https'
-    return `${scheme}://${new URL(url).hostname}:${server.port}`
+    return `${scheme}://${new URL(own).hostname}:${server.port}`
   })
 }

@@ -25,6 +25,7 @@ import { nodeName } from '../../src/nodes/node-name.ts'
 import { buildSignIn } from '../../src/node/build-sign-in.ts'
 import { SealedHops } from '../../src/nodes/peers/sealed-hops.ts'
 import { configuredPlacement } from '../../src/sessions/placement-program.ts'
+import { apiAddresses } from '../../src/node/build-external.ts'
 import { readPeerTls, readPeerTrust } from '../../src/nodes/peers/peer-tls.ts'
 import { logFile } from '../../src/supervisor/supervised-process.ts'
 import { installMissing } from '../../src/supervisor/install-missing.ts'
@@ -255,6 +256,13 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   },
   'routing.public_url': (t) => {
     t.match(routing('routing.public_url=https://w.example'), { publicUrl: 'https://w.example' })
+  },
+  'routing.internal_url': (t) => {
+    const config = configOf(
+      'routing.public_url=https://w.example',
+      'routing.internal_url=http://w.svc',
+    )
+    t.strictSame(apiAddresses(config, []), ['http://w.svc'])
   },
   'routing.app_domain': { file: 'shared-apps.test.ts', sets: /app_domain: DOMAIN/ },
   'routing.node': (t) => {

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Starts the node of a pod. $1 is its scheme. The other arguments are the keys of the hosts at which it listens on all addresses.
+# Starts the node of a pod. $1 is its scheme. The other arguments are settings as KEY=VALUE, and the keys of the hosts at which it
+# listens on all addresses.
 set -e
 scheme=$1
 shift
@@ -11,7 +12,10 @@ case $POD_IP in
 esac
 for key; do
   shift
-  # The address :: accepts IPv4 too, but a kernel without IPv6 refuses it.
-  if [ -e /proc/net/if_inet6 ]; then set -- "$@" --set "$key=::"; fi
+  case $key in
+    *=*) set -- "$@" --set "$key" ;;
+    # The address :: accepts IPv4 too, but a kernel without IPv6 refuses it.
+    *) if [ -e /proc/net/if_inet6 ]; then set -- "$@" --set "$key=::"; fi ;;
+  esac
 done
 exec atelier node --set "node.name=$POD_NAME" --set "node.url=$scheme://$host:8787" "$@"

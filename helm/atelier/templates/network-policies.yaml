@@ -29,6 +29,8 @@ metadata:
   name: {{ $name }}-sessions
   namespace: {{ include "atelier.sessionNamespace" . }}
   labels: {{- include "atelier.labels" (dict "root" . "part" "sessions") | nindent 4 }}
+  # Sessions outlive the release.
+  annotations: { helm.sh/resource-policy: keep }
 spec:
   podSelector:
     matchLabels:

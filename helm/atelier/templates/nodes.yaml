@@ -49,6 +49,10 @@ spec:
             - {{ .Files.Get "files/start-node.sh" | replace "$" "$$" | toYaml | indent 12 | trim }}
             - start-node
             - {{ lower $scheme }}
+            {{- /* Not in the ConfigMap, which pods of the previous release read too. A certificate would not have this name. */}}
+            {{- if and (eq $scheme "HTTP") (not (dig "routing" "internal_url" "" .Values.config)) }}
+            - routing.internal_url=http://{{ $name }}.{{ .Release.Namespace }}.svc:{{ .Values.service.port }}
+            {{- end }}
             {{- range list "server" "metrics" }}
             {{- if not (dig . "host" "" $.Values.config) }}
             - {{ . }}.host

@@ -19,6 +19,8 @@ metadata:
   name: {{ include "atelier.name" . }}-sessions-egress
   namespace: {{ include "atelier.sessionNamespace" . }}
   labels: {{- include "atelier.labels" (dict "root" . "part" "sessions") | nindent 4 }}
+  # Sessions outlive the release.
+  annotations: { helm.sh/resource-policy: keep }
 spec:
   podSelector:
     matchLabels:

@@ -132,6 +132,13 @@ export const routingTable = z
       example: 'https://workbench.example.com',
       right: A_URL,
     }),
+    internal_url: nodeUrl.optional().register(KEY_FACTS, {
+      description:
+        'The address at which the command atelier in sessions on Slurm, Kubernetes and other Launcher clusters reaches the nodes. The Helm chart sets it to its Service.',
+      otherwise: 'routing.public_url, else the addresses of the nodes',
+      example: 'http://atelier.workbench.svc:8787',
+      right: A_URL,
+    }),
     app_domain: z
       .string()
       .max(190)
