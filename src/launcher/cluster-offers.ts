@@ -6,6 +6,21 @@ const most = z
   .nullish()
   .transform((value) => value ?? null)
 
+/** What a session or job gets that chooses nothing. Unknown and unlimited amounts are missing. */
+export const defaultResources = z.object({
+  cpus: z.number().optional(),
+  memoryMib: z.number().optional(),
+  memoryMibPerCpu: z.number().optional(),
+  seconds: z.number().optional(),
+})
+
+/** What an administrator says about a container image. */
+export const imageDetail = z.object({
+  name: z.string(),
+  title: z.string().optional(),
+  ides: z.array(z.string()).optional().describe('The IDEs that it has; missing if it has all.'),
+})
+
 /**
  * What a Launcher cluster offers to a user, beyond Posit's fields: the field `offers` of its cluster
  * information. Amounts are those of the largest node; null means unknown or unlimited.
@@ -23,6 +38,7 @@ export const clusterOffers = z.object({
         gpus: z.array(z.object({ type: z.string().default(''), max: z.number() })).default([]),
         /** The features that a constraint can require. */
         features: names,
+        defaults: defaultResources.optional(),
       }),
     )
     .default([]),
@@ -30,6 +46,7 @@ export const clusterOffers = z.object({
   accounts: names,
   /** The quality-of-service levels that the user can choose; the default one first. */
   qos: names,
+  imageDetails: z.array(imageDetail).optional(),
   /** True if the cluster may accept more than it offers, such as a hidden queue, and itself refuses what it does not. */
   decides: z.boolean().optional(),
   /** What the user must know before working there, for example that the home directory is temporary. */

@@ -57,6 +57,9 @@ export const AGENT_TAG = 'agent'
 export const NODE_PROGRAM = '{node}'
 export const INSTALLATION = '{atelier}'
 
+/** The prefix of the tag that names the IDE of a session on another host. */
+export const IDE_TAG = 'ide:'
+
 /** The paths of the program Node and of Atelier's directory on the hosts of a Launcher cluster. */
 export interface AtelierPlaces {
   readonly node: string

@@ -3,6 +3,7 @@ import { AtelierError } from '../../errors.ts'
 import { endJob, type Ending } from '../../launcher/end-job.ts'
 import {
   AGENT_TAG,
+  IDE_TAG,
   INSTALLATION,
   isFinalStatus,
   type Job,
@@ -87,7 +88,7 @@ export class ExternalSessionJobs {
     const [option = '', script = ''] = spec.args
     const command = [spec.exe, option, `${KEEP_PATHS}\n${script}`, 'sh', NODE_PROGRAM, MAIN]
     const args = [AGENT, '--', ...command]
-    const tags = [...spec.tags, AGENT_TAG]
+    const tags = [...spec.tags, AGENT_TAG, `${IDE_TAG}${session.ide}`]
     return launcher.submit({ ...spec, exe: NODE_PROGRAM, args, environment, tags }, key)
   }
 

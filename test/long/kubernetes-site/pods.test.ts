@@ -39,6 +39,8 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
     until(
       async () => (await kubectl('get', 'pods,services,secrets', `-l=atelier/job=${id}`)) === '',
     )
+  const untilShown = (id: string, status: string) =>
+    until(async () => (await kubectl('get', `job/${id}`, '--no-headers')).includes(` ${status} `))
   const folder = (own: string, mode: number) => {
     const path = join(namespace.directory, own)
     mkdirSync(path)
@@ -62,6 +64,7 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
     const { id } = await jobs.submit(job(user, script, { exposedPorts: [{ targetPort: 80 }] }))
     await says(t, jobs, id, FINISHED)
     await untilNothingLeft(id)
+    await untilShown(id, 'Suspended')
     const later = await launcher(t)
     await says(t, later, id, FINISHED)
     t.match(await outputOf(namespace, later, id), /^saved\n.*\ntmpfs +256 .*\/dev\/shm\n$/)
@@ -70,19 +73,23 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
     t.ok((mode & 0o777) === 0o700 && uid !== 0, 'the user has created a private home')
   })
 
-  await t.test('a long output keeps its pod until it is read, but no reservation', async (t) => {
-    const jobs = await launcher(t, { patch: { spec: { containers: [SIDECAR] } } })
-    // Few lines, because a busy containerd drops what it has not logged soon after the exit.
-    const { id } = await jobs.submit(job(user, 'printf "%01000d\\n" $(seq 200)'))
-    await says(t, jobs, id, FINISHED)
-    const used = () => kubectl('get', 'quota/site', '-o=jsonpath={.status.used.limits\\.cpu}')
-    await until(async () => (await used()) === '0')
-    const all = Array.from({ length: 200 }, (_, at) => `${at + 1}\n`.padStart(1001, '0')).join('')
-    t.ok((await outputOf(namespace, jobs, id)) === all, 'the output is complete')
-    await untilNothingLeft(id)
-    const notice = `[… ${all.length - 65_536} bytes of this output were removed with its pod …]\n`
-    t.ok((await outputOf(namespace, jobs, id)) === notice + all.slice(-65_536), 'its end is kept')
-  })
+  await t.test(
+    'a long output keeps its pod until it is read, but no reservation after a failure',
+    async (t) => {
+      const jobs = await launcher(t, { patch: { spec: { containers: [SIDECAR] } } })
+      // Few lines, because a busy containerd drops what it has not logged soon after the exit.
+      const { id } = await jobs.submit(job(user, 'printf "%01000d\\n" $(seq 200); exit 3'))
+      await says(t, jobs, id, { ...FINISHED, exitCode: 3 })
+      await untilShown(id, 'Failed')
+      const used = () => kubectl('get', 'quota/site', '-o=jsonpath={.status.used.limits\\.cpu}')
+      await until(async () => (await used()) === '0')
+      const all = Array.from({ length: 200 }, (_, at) => `${at + 1}\n`.padStart(1001, '0')).join('')
+      t.ok((await outputOf(namespace, jobs, id)) === all, 'the output is complete')
+      await untilNothingLeft(id)
+      const notice = `[… ${all.length - 65_536} bytes of this output were removed with its pod …]\n`
+      t.ok((await outputOf(namespace, jobs, id)) === notice + all.slice(-65_536), 'its end is kept')
+    },
+  )
 
   await t.test('a job says that it waits for the quota, and then runs', async (t) => {
     const jobs = await launcher(t, { default_cpus: 1.5, cpu_request_ratio: 0.1 })
@@ -98,7 +105,48 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
     await jobs.control({ jobId: first.id, username: user }, 'kill')
     await says(t, jobs, id, FINISHED)
     for (const each of [first.id, canceled.id, id]) await untilNothingLeft(each)
+    await untilShown(canceled.id, 'Suspended')
+    await untilShown(id, 'Complete')
   })
+
+  await t.test(
+    "a pod gets the site's variables and files, and a new home gets dot files",
+    async (t) => {
+      const object = (kind: string, own: string, more: object) => ({
+        apiVersion: 'v1',
+        kind,
+        metadata: { name: own, namespace: name },
+        ...more,
+      })
+      await namespace.apply(
+        object('Secret', 'licences', { stringData: { solver: 'key' } }),
+        object('ConfigMap', 'files', { data: { rc: 'skeleton\n' } }),
+        ...claimOn(name, 'new', folder('new', 0o1777)),
+      )
+      const jobs = await launcher(t, {
+        variables: {
+          PROXY: '$(HOME)',
+          OWN: 'site',
+          LICENCE: { secret: 'licences', key: 'solver' },
+        },
+        mounts: [
+          ...homesOn('new').mounts,
+          { path: '/etc/skel/.rc', config_map: 'files', sub_path: 'rc' },
+          { path: '/licences', secret: 'licences' },
+        ],
+      })
+      const script =
+        'echo "$PROXY $OWN $LICENCE $(cat /licences/solver)"; cat ~/.rc; echo mine > ~/.rc'
+      const environment = [{ name: 'OWN', value: 'job' }]
+      for (const rc of ['skeleton', 'mine']) {
+        const { id } = await jobs.submit(job(user, script, { environment }))
+        t.equal(await outputOf(namespace, jobs, id), `$(HOME) job key key\n${rc}\n`)
+        await says(t, jobs, id, {
+          resourceLimits: [{ value: '0.5' }, { type: 'memory', value: '256' }],
+        })
+      }
+    },
+  )
 
   await t.test('a job says why an init container failed', async (t) => {
     const jobs = await launcher(t, homesOn('closed'))

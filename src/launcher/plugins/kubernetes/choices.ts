@@ -1,3 +1,4 @@
+import { IDE_TAG } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import { readLimits } from '../kit/job-record.ts'
@@ -31,7 +32,7 @@ export function namedImages({ images = [] }: PodSettings): readonly string[] {
 export function readChoices(
   job: SubmittedJob,
   settings: PodSettings,
-  config: Pick<KubernetesConfig, 'queues' | 'gpu_types'>,
+  config: Pick<KubernetesConfig, 'queues' | 'gpu_types' | 'images'>,
 ): Choices {
   refuseUnsupported(job)
   const named = (name: string) => job.config.find((each) => each.name === name)?.value || null
@@ -45,7 +46,7 @@ export function readChoices(
   const count = within('GPUs', gpus ?? (gpuType === null ? 0 : 1), settings.max_gpus) ?? 0
   if (gpuType !== null) within(`GPUs of the type ${gpuType}`, count, config.gpu_types[gpuType]?.max)
   return {
-    image: imageOf(job.container?.image ?? '', settings),
+    image: imageOf(job, settings, config),
     queue: oneOf('queue', queue, Object.keys(config.queues)),
     cpus: within('processors', limits.cpus ?? settings.default_cpus, settings.max_cpus),
     memoryMib: within(
@@ -63,13 +64,29 @@ export function readChoices(
   }
 }
 
-function imageOf(wanted: string, settings: PodSettings): string {
+/** Returns the chosen image, or the first one that has the IDE of the session. */
+function imageOf(
+  { container, tags }: SubmittedJob,
+  settings: PodSettings,
+  config: Pick<KubernetesConfig, 'images'>,
+): string {
   const images = namedImages(settings)
   const isAny = settings.images?.includes(ANY_IMAGE) ?? false
-  const image = wanted || images[0]
+  const ide = tags.find((tag) => tag.startsWith(IDE_TAG))?.slice(IDE_TAG.length)
+  const fits = (name: string) =>
+    ide === undefined || config.images[name]?.ides?.includes(ide) !== false
+  const fitting = images.filter(fits)
+  const image = container?.image || (fitting[0] ?? images[0])
   if (image === undefined) {
     const cure = isAny ? 'Choose one.' : 'An administrator must allow at least one.'
     throw refused(`There is no default image. ${cure}`)
+  }
+  if (!fits(image)) {
+    const others =
+      fitting.length === 0
+        ? 'None of your images has it.'
+        : `Choose one of these: ${fitting.join(', ')}.`
+    throw refused(`The image ${image} does not have the IDE ${ide}. ${others}`)
   }
   if (isAny || images.includes(image)) return image
   throw refused(`You cannot use the image ${image}. Available: ${images.join(', ') || 'none'}.`)

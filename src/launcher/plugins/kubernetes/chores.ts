@@ -3,7 +3,7 @@ import type { Log } from '../../../log.ts'
 import { isFinalStatus } from '../../service/job.ts'
 import { Semaphore } from '../../service/semaphore.ts'
 import { ApiRefusal, type KubernetesApi } from './api.ts'
-import type { JobObjects } from './job-objects.ts'
+import { type JobObjects, NO_PODS } from './job-objects.ts'
 import { hasEndedItself, remainingPods, startedPod } from './job-state.ts'
 import type { JobTable, KnownJob } from './job-table.ts'
 import { encodeKept, keepsAll, logSourceOf, readEnd } from './kept-output.ts'
@@ -97,6 +97,20 @@ export class Chores {
     }
   }
 
+  /** Stops the sidecars of an ended job. A node stops all containers of a pod that is over its time limit, and keeps the pod with its logs. */
+  async stopSidecars(known: KnownJob): Promise<void> {
+    const { api } = this.#parts
+    for (const { metadata, status } of remainingPods(known.pods)) {
+      const hasEnded = status.containerStatuses.every(({ state }) => state.terminated)
+      if (hasEnded || status.phase === 'Failed') continue
+      const path = api.path('api/v1', 'pods', metadata.name)
+      await api.patch(path, { spec: { activeDeadlineSeconds: 1 } }, apiPod).catch((error) => {
+        // If a policy refuses this, the sidecars end with the removal of the pod.
+        if (!(error instanceof ApiRefusal)) throw error
+      })
+    }
+  }
+
   #next(id: string): { readonly chore: Chore; readonly known: KnownJob } | undefined {
     const { table } = this.#parts
     const known = table.get(id)
@@ -135,7 +149,7 @@ export class Chores {
     const mayBeReplaced = isEnded && ![...pods.values()].some(hasEndedItself)
     await objects.changeJob(id, {
       metadata: { annotations: marks },
-      ...(mayBeReplaced && { spec: { parallelism: 0 } }),
+      ...(mayBeReplaced && { spec: NO_PODS }),
     })
   }
 
@@ -161,7 +175,8 @@ export class Chores {
     await objects.readPods(id)
     const known = table.get(id)
     if (known === undefined) return
-    await this.#stopSidecars(known)
+    // That would fail the Job. The sidecars of a successful program end with the removal of the pod.
+    if (known.state.exitCode !== 0) await this.stopSidecars(known)
     await this.#deleteService(known)
     const kept = await this.#logs.take(() => readEnd(api, logSourceOf(known.pods)))
     // If another Launcher has been faster, the pod may be gone, and our copy empty.
@@ -178,20 +193,6 @@ export class Chores {
         encodeKept({ skipped: kept.skipped + kept.bytes.length, bytes: Buffer.alloc(0) }),
       )
     })
-  }
-
-  /** A node stops all containers of a pod that is over its time limit, and keeps the pod with its logs. */
-  async #stopSidecars(known: KnownJob): Promise<void> {
-    const { api } = this.#parts
-    for (const { metadata, status } of remainingPods(known.pods)) {
-      const hasEnded = status.containerStatuses.every(({ state }) => state.terminated)
-      if (hasEnded || status.phase === 'Failed') continue
-      const path = api.path('api/v1', 'pods', metadata.name)
-      await api.patch(path, { spec: { activeDeadlineSeconds: 1 } }, apiPod).catch((error) => {
-        // If a policy refuses this, the sidecars end with the removal of the pod.
-        if (!(error instanceof ApiRefusal)) throw error
-      })
-    }
   }
 
   async #deleteService({ record }: KnownJob): Promise<void> {
@@ -217,8 +218,10 @@ export class Chores {
     const now = this.#next(known.record.id)?.known
     if (now === undefined) return
     // Kubernetes before 1.26 forgets deleted pods, and would create another one.
-    await objects.changeJob(known.record.id, { spec: { parallelism: 0 } })
-    for (const { metadata } of remainingPods(now.pods)) {
+    await objects.changeJob(known.record.id, { spec: NO_PODS })
+    for (const { metadata, status } of remainingPods(now.pods)) {
+      // Kubernetes deletes a running pod of such a Job itself. If we were faster, the Job would fail.
+      if (status.phase === 'Running' && now.state.exitCode === 0) continue
       await api.delete(api.path('api/v1', 'pods', metadata.name))
     }
   }

@@ -14,7 +14,7 @@ const ALL_NODES = 'default'
  */
 export function clusterAnswer(
   settings: PodSettings,
-  config: Pick<KubernetesConfig, 'queues' | 'gpu_types'>,
+  config: Pick<KubernetesConfig, 'queues' | 'gpu_types' | 'images'>,
   ofUser: Pick<ClusterOffers, 'warning' | 'storage'> = {},
 ): Answer {
   const images = namedImages(settings)
@@ -27,6 +27,11 @@ export function clusterAnswer(
     maxMemoryMib: settings.max_memory_mib ?? null,
     gpus: offeredGpus(config, name, settings.max_gpus),
     features: [],
+    defaults: {
+      cpus: settings.default_cpus ?? settings.max_cpus,
+      memoryMib: settings.default_memory_mib ?? settings.max_memory_mib,
+      seconds: settings.max_seconds,
+    },
   }))
   const largest = (value: number | undefined) =>
     value === undefined ? {} : { maxValue: String(value) }
@@ -37,6 +42,9 @@ export function clusterAnswer(
     queues,
     accounts: [],
     qos: [],
+    ...(images.some((name) => name in config.images) && {
+      imageDetails: images.map((name) => ({ name, ...config.images[name] })),
+    }),
     ...ofUser,
   }
   return {

@@ -8,6 +8,9 @@ import { type ApiJob, apiJob, type ApiPod, apiPod, pageOf } from './objects.ts'
 
 const RETRY_AFTER = 5_000
 
+/** The change for a Job that must have no pod. Unless it is suspended, it counts as running, and sites get alerts. */
+export const NO_PODS = { parallelism: 0, suspend: true }
+
 interface JobObjectsParts {
   readonly api: Pick<KubernetesApi, 'path' | 'get' | 'patch'>
   readonly table: JobTable
@@ -61,7 +64,7 @@ export class JobObjects {
   /** Ends a job with this result. Kubernetes then deletes its pod. */
   async endJob(id: string, result: JobState): Promise<void> {
     const annotations = { [MARKS.result]: JSON.stringify(result) }
-    await this.changeJob(id, { metadata: { annotations }, spec: { parallelism: 0 } })
+    await this.changeJob(id, { metadata: { annotations }, spec: NO_PODS })
   }
 
   /**

@@ -34,6 +34,8 @@ interface KubernetesJobsParts extends Omit<SubmissionParts, 'volumeHolder'> {
 const EXPIRE_EVERY = 60_000
 /** How long a submission that broke off can still be completed, in ms. */
 const INCOMPLETE = 3_600_000
+/** How long sidecars may keep the resources of an ended job whose output nothing reads, in ms. */
+const UNREAD = 600_000
 
 /**
  * The jobs of a Launcher cluster on Kubernetes. All state is there, so every Launcher knows the jobs of all others, and none
@@ -258,7 +260,11 @@ export class KubernetesJobs {
   async #expire(): Promise<void> {
     this.#table.clean()
     const oldest = Date.now() - this.#parts.expiryMs()
-    for (const { job, record } of this.#table.all()) {
+    for (const known of this.#table.all()) {
+      const { job, record } = known
+      if (isFinalStatus(record.status) && Date.parse(record.lastUpdateTime) < Date.now() - UNREAD) {
+        await this.#chores.stopSidecars(known).catch(() => undefined)
+      }
       const isOld = isReleased(job)
         ? isFinalStatus(record.status) && Date.parse(record.lastUpdateTime) < oldest
         : Date.parse(job.metadata.creationTimestamp) < Date.now() - INCOMPLETE

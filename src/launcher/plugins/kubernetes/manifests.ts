@@ -8,14 +8,14 @@ import type { ApiPod } from './objects.ts'
 import type { KubernetesConfig, PodSettings } from './plugin-config.ts'
 import { podMounts } from './pod-mounts.ts'
 import { CONTAINER, patched, withInitDefaults } from './pod-patch.ts'
-import { INPUT_KEY, isSession, podProgram, type ProgramParts } from './pod-program.ts'
+import { dollars, INPUT_KEY, isSession, podProgram, type ProgramParts } from './pod-program.ts'
 import { homeWarning } from './user-mounts.ts'
 
 /** What the objects of a job are made of. */
 export interface JobParts extends ProgramParts {
   readonly record: JobRecord
   readonly choices: Choices
-  readonly config: Pick<KubernetesConfig, 'queues' | 'gpu_types' | 'stop_seconds' | 'programs'>
+  readonly config: KubernetesConfig
   /** The name of the Launcher cluster. */
   readonly cluster: string
   /** Whether the namespace enforces the Pod Security standard `restricted`. */
@@ -39,8 +39,16 @@ function ownedBy(parts: Pick<JobParts, 'record' | 'cluster'>, uid: string) {
  */
 export function jobManifest(parts: JobParts): object {
   const { id, name, user, uid, tags, details, submissionTime, ...others } = parts.record
-  const { resourceProfile, resourceLimits } = others
-  const limits = { resourceProfile, resourceLimits, memoryMib: parts.choices.memoryMib }
+  const { cpus, memoryMib } = parts.choices
+  // With the defaults, so that users see what they have.
+  const given = Object.entries({ cpuCount: cpus, memory: memoryMib })
+    .filter(
+      ([type, value]) =>
+        value !== null && !others.resourceLimits.some((each) => each.type === type),
+    )
+    .map(([type, value]) => ({ type, value: String(value) }))
+  const resourceLimits = [...others.resourceLimits, ...given]
+  const limits = { resourceProfile: others.resourceProfile, resourceLimits, memoryMib }
   const record = { name, user, uid, tags, details, submissionTime, ...limits }
   return {
     apiVersion: 'batch/v1',
@@ -125,7 +133,7 @@ function podTemplate(parts: JobParts) {
           // The start script changes to the job's directory. Kubernetes would create a missing one, which would hide that the
           // home of a session is missing.
           workingDir: isSession(record) ? '/' : account.home,
-          env: [...variables, ...secretVariables(parts)],
+          env: [...variables, ...siteVariables(parts), ...secretVariables(parts)],
           resources: resourcesOf(choices, settings, gpu?.resource),
           ...(isConfined && {
             securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
@@ -157,6 +165,18 @@ function resourcesOf(choices: Choices, settings: PodSettings, gpuResource: strin
     ...gpu,
   })
   return { limits: amounts(1, 1), requests: amounts(cpuRatio, memoryRatio) }
+}
+
+/** Returns the administrator's variables, except for those that the job sets itself. */
+function siteVariables(parts: JobParts) {
+  const own = new Set(environmentOf(parts).map(({ name }) => name))
+  return Object.entries(parts.settings.variables ?? {})
+    .filter(([name]) => !own.has(name))
+    .map(([name, value]) =>
+      typeof value === 'string'
+        ? { name, value: dollars(value) }
+        : { name, valueFrom: { secretKeyRef: { name: value.secret, key: value.key } } },
+    )
 }
 
 const VARIABLE_KEY = 'variable-'

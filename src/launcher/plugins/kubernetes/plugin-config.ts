@@ -12,7 +12,7 @@ const absolutePath = z.string().regex(/^\//, ABSOLUTE)
 const words = z.record(z.string(), z.string())
 
 /** The sources of a mount. Exactly one of them is set. */
-const SOURCES = ['claim', 'nfs', 'host_path', 'empty'] as const
+const SOURCES = ['claim', 'nfs', 'host_path', 'secret', 'config_map', 'empty'] as const
 
 /** A directory of the cluster or of its nodes in the container. `{user}` stands for the user's name. */
 const mount = z
@@ -26,9 +26,12 @@ const mount = z
       .regex(/^[^/\s]+:\/\S*$/, 'must look like server:/path')
       .optional(),
     host_path: absolutePath.optional(),
+    /** The name of a Secret or a ConfigMap, whose keys become files. */
+    secret: z.string().min(1).optional(),
+    config_map: z.string().min(1).optional(),
     /** A new directory, which is removed with the job. */
     empty: z.literal(true).optional(),
-    /** The directory within the claim. */
+    /** The directory or file within the source. */
     sub_path: z
       .string()
       .regex(/^(?!\/)(?!.*\.\.).+$/, 'must be a relative path without ..')
@@ -98,6 +101,21 @@ const podSettings = z.strictObject({
   /** `account`: the ids of the user's account. `image`: the user of the image. */
   run_as: z.enum(['account', 'image']).optional(),
   mounts: z.array(mount).optional(),
+  /** Environment variables: texts, or keys of Secrets. */
+  variables: z
+    .record(
+      z
+        .string()
+        .regex(
+          /^(?!ATELIER_)[A-Za-z_]\w*$/,
+          'must be the name of a variable that does not begin with ATELIER_',
+        ),
+      z.union(
+        [z.string(), z.strictObject({ secret: z.string().min(1), key: z.string().min(1) })],
+        'must be a text in quotes, or { secret = "NAME", key = "KEY" }',
+      ),
+    )
+    .optional(),
   home_volume: homeVolume.optional(),
   /** The size of /dev/shm. */
   shared_memory_mib: z.int().positive().optional(),
@@ -137,6 +155,16 @@ const kubernetesConfig = z
       )
       .prefault({}),
     helper: helperSize,
+    /** What users read instead of the name of an image, and the IDEs that it has. */
+    images: z
+      .record(
+        z.string().min(1),
+        z.strictObject({
+          title: z.string().min(1).optional(),
+          ides: z.array(z.string().min(1)).optional(),
+        }),
+      )
+      .default({}),
     /** Groups of nodes that users can choose. */
     queues: z
       .record(

@@ -60,7 +60,7 @@ function volumesOf(mounts: readonly PodMount[]) {
   const volumes = mounts
     .filter((mount) => sharing(mount)[0] === mount)
     .map((mount) => {
-      const { claim, nfs, host_path } = mount
+      const { claim, nfs, host_path, secret, config_map } = mount
       const [server = '', ...directory] = (nfs ?? '').split(':')
       const readOnly = sharing(mount).every((each) => each.read_only === true)
       return {
@@ -68,7 +68,9 @@ function volumesOf(mounts: readonly PodMount[]) {
         ...(claim !== undefined && { persistentVolumeClaim: { claimName: claim, readOnly } }),
         ...(nfs !== undefined && { nfs: { server, path: directory.join(':') } }),
         ...(host_path !== undefined && { hostPath: { path: host_path } }),
-        ...((claim ?? nfs ?? host_path) === undefined && { emptyDir: {} }),
+        ...(secret !== undefined && { secret: { secretName: secret } }),
+        ...(config_map !== undefined && { configMap: { name: config_map } }),
+        ...(mount.empty && { emptyDir: {} }),
       }
     })
   const placeOf = (mount: PodMount) => ({

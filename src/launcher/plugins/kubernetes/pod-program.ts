@@ -8,7 +8,7 @@ import type { JobRecord } from '../kit/job-record.ts'
 import type { Choices } from './choices.ts'
 import { isHelper } from './labels.ts'
 import type { KubernetesConfig, PodSettings } from './plugin-config.ts'
-import { homeWarning } from './user-mounts.ts'
+import { createsHome, homeWarning } from './user-mounts.ts'
 import type { Group } from './user-groups.ts'
 
 /** What decides which program a pod runs, and which files the program sees. */
@@ -100,6 +100,7 @@ function startScript(parts: ProgramParts): string {
     GIVEN_DIRECTORY: submitted.workingDirectory || account.home,
     GIVEN_IMAGE: choices.image,
     GIVEN_NODE: isSession(submitted) ? placesOf(parts)(NODE_PROGRAM) : '',
+    GIVEN_NEW_HOME: createsHome(settings, account) ? account.home : '',
     GIVEN_WRITABLE: mustWrite ? account.home : '',
     GIVEN_ADVICE: settings.home_volume ? VOLUME_ADVICE : SHARED_ADVICE,
     GIVEN_INPUT: submitted.stdin === '' ? '' : `${INPUT}/stdin`,

@@ -21,6 +21,12 @@ export function homeWarning(settings: PodSettings, user: User): string | undefin
   return undefined
 }
 
+/** Returns whether Atelier creates the home directory, which then has no dot files. */
+export function createsHome(settings: PodSettings, user: User): boolean {
+  const mount = homeMount(mountsOf(settings, user), user.home)
+  return Boolean(settings.home_volume ?? (mount?.empty || mount?.create_home))
+}
+
 /** Names the places that keep files under a user's name. `home` is undefined if the account is gone. */
 export function storageOf(
   settings: PodSettings,
