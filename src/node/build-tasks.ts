@@ -230,7 +230,9 @@ function onSessions({ live, node, joined }: OpenedNode, parts: ChangeParts): voi
     sharing.check(session)
     // Connections to the superseded job are no longer valid.
     if (before !== undefined && before.epoch !== session.epoch) forget(session.id)
-    if (session.state === 'Lost' && session.node !== node) sessionProxy.closeSession(session.id)
+    const isLost = session.state === 'Lost' && session.node !== node
+    // Requests to a suspended session would wait, and take up the browser's connections.
+    if (isLost || session.reasonCode === 'suspended') sessionProxy.closeSession(session.id)
     void sessions.withdraw(session).catch(() => undefined)
     if (isFinal(session.state)) forget(session.id)
     // The final measurement is available.

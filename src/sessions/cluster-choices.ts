@@ -13,6 +13,8 @@ export interface MostResources {
   readonly gpus: readonly { readonly type: string; readonly max: number | null }[]
   /** The features that a constraint can require. */
   readonly features: readonly string[]
+  /** What a session or job gets that chooses nothing. */
+  readonly defaults?: ClusterOffers['queues'][number]['defaults']
 }
 
 /** A queue of a cluster. */
@@ -33,6 +35,8 @@ export interface ClusterChoice extends MostResources {
   readonly accounts: readonly string[]
   readonly qos: readonly string[]
   readonly images: readonly string[]
+  /** Titles and IDEs. Without a choice, the first image that has the IDE runs. */
+  readonly imageDetails?: ClusterOffers['imageDetails']
   /** True if other images are possible too. */
   readonly anyImage: boolean
   /** True if it runs sessions and jobs on other hosts than Atelier's own servers, which have no accounts, QOS and features. */
@@ -117,6 +121,7 @@ export function clusterChoice(
     qos: offers.qos,
     ...(offers.warning !== undefined && { warning: offers.warning }),
     images: info.images.filter((image) => mayUseImage(image, limits)),
+    ...(offers.imageDetails && { imageDetails: offers.imageDetails }),
     anyImage: info.supportsContainers && info.allowUnknownImages,
     isElsewhere: isExternal || queueDetails.length > 0,
     timeLimits: info.config.some((setting) => setting.name === 'timeLimitSeconds'),
@@ -159,6 +164,10 @@ function withinLimits(most: MostResources, limits: UserLimits): MostResources {
       .map(({ type, max }) => ({ type, max: smaller(max, limits.gpus) }))
       .filter(({ max }) => max !== 0),
     features: most.features,
+    ...(most.defaults && {
+      // Atelier asks for the user's longest time if the user chooses none.
+      defaults: { ...most.defaults, seconds: limits.timeLimitSeconds ?? most.defaults.seconds },
+    }),
   }
 }
 

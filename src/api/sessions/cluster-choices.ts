@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { AtelierError } from '../../errors.ts'
-import { clusterOffers } from '../../launcher/cluster-offers.ts'
+import { clusterOffers, defaultResources, imageDetail } from '../../launcher/cluster-offers.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import type { LauncherClusters } from '../../launcher/service/launcher.ts'
 import {
@@ -26,6 +26,9 @@ const most = {
     .array(z.object({ type: z.string(), max: z.number().nullable() }))
     .describe('The types of GPUs, and how many one session or job can have.'),
   features: names('The features that `constraint` can require.'),
+  defaults: defaultResources
+    .optional()
+    .describe('What you get if you choose nothing, as far as it is known.'),
 }
 
 /** A Launcher cluster with what the user can choose there. */
@@ -40,6 +43,10 @@ export const clusterAnswer = z
     accounts: names('The accounts that you can charge; the default one first.'),
     qos: names('The QOS that you can choose; the default one first.'),
     images: names('The container images that you can choose.'),
+    imageDetails: z
+      .array(imageDetail)
+      .optional()
+      .describe('The titles and IDEs of images. The first one that has an IDE is its default.'),
     anyImage: z.boolean().describe('True if other container images are possible too.'),
     isElsewhere: z
       .boolean()

@@ -40,10 +40,17 @@ interface ClusterWork {
 /** What plugins may report beyond Posit's fields. */
 type JobOutlook = Partial<Record<'waitsFor' | 'expectedStart' | 'endsAt', string>>
 
+interface GivenLimits {
+  readonly cpus: number | null
+  readonly memoryBytes: number | null
+}
+
 interface KnownCluster {
   readonly at: number
   /** By the id of the Launcher job. */
   readonly jobs: ReadonlyMap<string, Outlook>
+  /** The limits that the cluster has given to each job. */
+  readonly limits: ReadonlyMap<string, GivenLimits>
   /** The ids of the jobs that have started. */
   readonly started: ReadonlySet<string>
 }
@@ -87,6 +94,11 @@ export class ClusterOutlook {
     if (known === undefined) return NO_OUTLOOK
     // The work may have started after the cluster was asked.
     return WAITING.includes(state) ? known : { ...known, waitsFor: null, expectedStart: null }
+  }
+
+  /** Returns the last known limits, which include the cluster's defaults. */
+  limitsOf({ cluster, jobId }: ClusterWork): GivenLimits | undefined {
+    return this.#clusters.get(cluster)?.limits.get(jobId ?? '')
   }
 
   /**
@@ -144,7 +156,8 @@ export class ClusterOutlook {
   #keep(cluster: string | null, found: readonly Job[]): void {
     const jobs = new Map(found.map((job) => [job.id, outlookOf(job)]))
     const started = found.filter(({ status }) => status !== 'Pending').map(({ id }) => id)
-    this.#clusters.set(cluster, { at: performance.now(), jobs, started: new Set(started) })
+    const limits = new Map(found.map((job) => [job.id, givenLimits(job)]))
+    this.#clusters.set(cluster, { at: performance.now(), jobs, limits, started: new Set(started) })
   }
 }
 
@@ -157,6 +170,14 @@ function outlookOf(job: Job & JobOutlook): Outlook {
     expectedStart: isWaiting ? iso(expectedStart) : null,
     endsAt: isWaiting ? null : iso(endsAt),
   }
+}
+
+function givenLimits({ resourceLimits = [] }: Job): GivenLimits {
+  const amount = (wanted: string, unit: number) => {
+    const value = Number(resourceLimits.find(({ type }) => type === wanted)?.value) * unit
+    return value > 0 && Number.isFinite(value) ? value : null
+  }
+  return { cpus: amount('cpuCount', 1), memoryBytes: amount('memory', 1024 * 1024) }
 }
 
 /** Plugins are programs of others, so their times may be anything. */

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { isOpen } from '../../sessions/external/next-external-step.ts'
 import type { Precondition } from '../../sessions/sessions.ts'
 import type { SessionReport } from '../../sessions/session-reports.ts'
 import { isFinal, type Session, SESSION_DESIRES, SESSION_STATES } from '../../sessions/session.ts'
@@ -58,6 +59,10 @@ export const sessionAnswer = z
     state: z.enum(SESSION_STATES).describe('Stopped and Failed are final.'),
     desired: z.enum(SESSION_DESIRES).describe('The state that the owner requested.'),
     reason: z.string().nullable().describe('Why it is in this state, as a sentence.'),
+    suspended: z
+      .literal(true)
+      .optional()
+      .describe('Set while its Launcher cluster has suspended it.'),
     logTail: z
       .string()
       .nullable()
@@ -104,6 +109,7 @@ export interface SessionExtras {
 /** Converts a session to `sessionAnswer`. */
 export function sessionJson(session: Session, extras: SessionExtras): SessionJson {
   const report = extras.report(session)
+  const granted = extras.outlook?.limitsOf(session)
   return {
     id: session.id,
     user: session.user,
@@ -119,13 +125,14 @@ export function sessionJson(session: Session, extras: SessionExtras): SessionJso
     ...outlookOf(session, extras.outlook),
     ...(session.clusterJobId !== undefined && { clusterJobId: session.clusterJobId }),
     limits: {
-      cpus: session.limits?.cpus ?? null,
-      memoryBytes: session.limits?.memoryBytes ?? null,
+      cpus: session.limits?.cpus ?? granted?.cpus ?? null,
+      memoryBytes: session.limits?.memoryBytes ?? granted?.memoryBytes ?? null,
     },
     url: `/s/${session.id}/`,
     state: session.state,
     desired: session.desired,
     reason: session.reason,
+    ...(isOpen(session) && session.reasonCode === 'suspended' && { suspended: true }),
     logTail: session.logTail,
     createdAt: session.createdAt.toISOString(),
     startedAt: session.startedAt.toISOString(),

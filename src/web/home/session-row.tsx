@@ -76,7 +76,7 @@ export function SessionRow({
         </div>
       </td>
       <td role="cell" className={styles['state']}>
-        <StateSign state={session.state} />
+        <StateSign state={session.suspended ? 'Suspended' : session.state} />
         <Reason session={session} now={now} />
         <TimeLimit work={session} now={now} />
         <StopCountdown session={session} now={now} />

@@ -8,7 +8,7 @@ import { nameProblem } from '../home/name-problem.ts'
 import dialog from '../jobs/new/new-job.module.css'
 import { PathField } from '../jobs/new/path-field.tsx'
 import { problemsByField } from '../jobs/new/problems-by-field.ts'
-import { RESOURCE_FIELDS } from '../resources/resource-draft.ts'
+import { NO_CHOICE, RESOURCE_FIELDS } from '../resources/resource-draft.ts'
 import { ResourceFields } from '../resources/resource-fields.tsx'
 import { runsElsewhere, useResources } from '../resources/use-resources.ts'
 import { useSettings } from '../settings/use-settings.ts'
@@ -29,7 +29,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
   const [chosen, setChosen] = useState<IdeName | null>(null)
   const [name, setName] = useState('')
   const [folder, setFolder] = useState('')
-  const resources = useResources(useSessionChoices().data)
+  const resources = useResources(useSessionChoices().data, NO_CHOICE, chosen)
   const versions = useVersionChoice((language, all) => offeredVersions(chosen, language, all), {
     folder,
     isSession: true,

@@ -140,11 +140,12 @@ const NONE: Omit<ClusterChoice, 'name' | 'isDefault' | 'available'> = {
   custom: false,
 }
 
-/** Decides what the form shows. */
+/** Decides what the form shows. For a session, `ide` limits the images. */
 export function resourceView(
   draft: ResourceDraft,
   known: readonly ClusterView[],
   allProfiles: readonly Profile[],
+  ide: string | null = null,
 ): ResourceView {
   const clusters = known.map((cluster) => ({ ...NONE, ...cluster }))
   const standard = clusters.find(({ isDefault }) => isDefault) ?? clusters[0]
@@ -156,7 +157,7 @@ export function resourceView(
   const isCustom = mayChoose && (draft.profile === CUSTOM || profiles.length === 0)
   const chosen = profiles.find((each) => each.name === draft.profile) ?? profiles[0] ?? null
   const profile = isCustom ? null : chosen
-  const fields = cluster === undefined ? [] : fieldsOf(draft, { cluster, profile, isCustom })
+  const fields = cluster === undefined ? [] : fieldsOf(draft, { cluster, profile, isCustom, ide })
   return { clusters, cluster, profiles, profile, isCustom, fields }
 }
 
@@ -166,10 +167,12 @@ function fieldsOf(
     cluster,
     profile,
     isCustom,
+    ide,
   }: {
     readonly cluster: ClusterChoice
     readonly profile: Profile | null
     readonly isCustom: boolean
+    readonly ide: string | null
   },
 ): readonly FieldView[] {
   const fixed = profile?.options ?? {}
@@ -180,19 +183,19 @@ function fieldsOf(
     field: FieldView['field'],
     label: string,
     choices: readonly Choice[] | null,
-    most: number | null = null,
+    hint = 'Default',
   ) => {
     if (fixed[field] != null || (choices !== null && choices.length < 2)) return
-    const hint = most === null ? 'Default' : `Default, or at most ${most}`
-    fields.push({ field, label, hint, choices, value: draft[field] })
+    // The user may have chosen the image for another IDE.
+    const isGone =
+      field === 'image' && ide !== null && choices?.every(({ value }) => value !== draft.image)
+    fields.push({ field, label, hint, choices, value: isGone ? '' : draft[field] })
   }
   const standardQueue = cluster.queueDetails.find(({ isDefault }) => isDefault)?.name
   add('queue', 'Partition', withDefault(cluster.queues, standardQueue))
   if (isCustom) {
-    const { maxCpus, maxMemoryMib } = most
-    add('cpus', 'Processors', null, maxCpus)
-    const gib = maxMemoryMib === null ? null : Number((maxMemoryMib / 1024).toFixed(1))
-    add('memoryMib', 'Memory in GiB', null, gib)
+    add('cpus', 'Processors', null, amountHint(most.defaults?.cpus, most.maxCpus))
+    add('memoryMib', 'Memory in GiB', null, memoryHint(most, draft))
     add('gpus', 'GPUs', gpuCounts(most))
     const types = most.gpus.map(({ type }) => type).filter((type) => type !== '')
     if (draft.gpus !== '' && types.length > 1) add('gpuType', 'Type of GPU', anyOf('Any', types))
@@ -200,13 +203,42 @@ function fieldsOf(
   if (cluster.timeLimits) {
     // A QOS may allow more time than the partition.
     const mayExceed = cluster.decides === true && (fixed.qos ?? draft.qos) !== ''
-    add('timeLimitSeconds', 'Time limit', times(mayExceed ? cluster : most, draft))
+    add(
+      'timeLimitSeconds',
+      'Time limit',
+      times({ ...most, ...(mayExceed && { maxSeconds: cluster.maxSeconds }) }, draft),
+    )
   }
   add('account', 'Account', withDefault(cluster.accounts, cluster.accounts[0]))
   add('qos', 'Quality of service', withDefault(cluster.qos, cluster.qos[0]))
   add('constraint', 'Host', anyOf('Any', most.features))
-  add('image', 'Container image', cluster.anyImage ? null : anyOf('Default', cluster.images))
+  add('image', 'Container image', cluster.anyImage ? null : imageChoices(cluster, ide))
   return fields
+}
+
+function amountHint(standard: number | undefined, most: number | null): string {
+  if (standard === undefined) return most === null ? 'Default' : `Default, or at most ${most}`
+  return `Default ${standard}${most === null ? '' : `, at most ${most}`}`
+}
+
+function memoryHint({ defaults = {}, maxMemoryMib }: MostResources, draft: ResourceDraft): string {
+  const cpus = numberOf(draft.cpus) || (defaults.cpus ?? 1)
+  const standard = defaults.memoryMibPerCpu ? defaults.memoryMibPerCpu * cpus : defaults.memoryMib
+  const gib = (mib: number) => Number((mib / 1024).toFixed(mib < 1024 ? 2 : 1))
+  return amountHint(standard && gib(standard), maxMemoryMib && gib(maxMemoryMib))
+}
+
+/** Returns the images that have the IDE, with their titles. */
+function imageChoices(
+  { images, imageDetails }: ClusterChoice,
+  ide: string | null,
+): readonly Choice[] {
+  if (imageDetails === undefined) return anyOf('Default', images)
+  const fitting = imageDetails
+    .filter(({ ides }) => ide === null || ides?.includes(ide) !== false)
+    .map(({ name, title = name }) => ({ value: name, label: title }))
+  const standard = { value: '', label: `Default (${fitting[0]?.label})` }
+  return [standard, ...fitting.filter(({ value }) => images.includes(value))]
 }
 
 /** Returns the choices, of which the default one has an empty value. */
@@ -232,13 +264,14 @@ function gpuCounts({ gpus }: MostResources): readonly Choice[] {
 const HOUR = 3600
 const TIMES = [1, 2, 4, 8, 12, 24, 48, 72, 168, 336].map((hours) => hours * HOUR)
 
-function times({ maxSeconds }: MostResources, draft: ResourceDraft): readonly Choice[] {
+function times({ maxSeconds, defaults }: MostResources, draft: ResourceDraft): readonly Choice[] {
   const typed = draft.timeLimitSeconds === '' ? [] : [Number(draft.timeLimitSeconds)]
   const longest = maxSeconds === null ? [] : [maxSeconds]
   const possible = TIMES.filter((time) => maxSeconds === null || time < maxSeconds)
   const all = [...new Set([...possible, ...longest, ...typed])].toSorted((a, b) => a - b)
   const choices = all.map((time) => ({ value: String(time), label: durationWords(time) }))
-  return [{ value: '', label: 'Default' }, ...choices]
+  const label = defaults?.seconds ? `Default (${durationWords(defaults.seconds)})` : 'Default'
+  return [{ value: '', label }, ...choices]
 }
 
 /** The part of a request that chooses where a session or job runs. Missing fields mean the default. */

@@ -23,15 +23,16 @@ export interface ResourceChoice {
 
 /**
  * Manages the choice of resources. To save resources, it starts with `first` or the defaults, not the
- * last choice. `clusters` is undefined until known.
+ * last choice. `clusters` is undefined until known. `ide` is that of a session.
  */
 export function useResources(
   clusters: readonly ClusterView[] | undefined,
   first: ResourceDraft = NO_CHOICE,
+  ide: string | null = null,
 ): ResourceChoice {
   const { data: profiles = [] } = useProfiles()
   const [draft, setDraft] = useState(first)
-  const view = resourceView(draft, clusters ?? [], profiles)
+  const view = resourceView(draft, clusters ?? [], profiles, ide)
   return {
     view,
     problems: resourceProblems(draft, view),

@@ -110,6 +110,10 @@ export class Release {
     return output
   }
 
+  async uninstall(): Promise<void> {
+    await this.#run('helm', ['--namespace', this.namespace, 'uninstall', 'atelier'])
+  }
+
   /** Runs `atelier doctor` in the first node, and returns its checks. */
   async doctor(...args: string[]): Promise<readonly Examined[]> {
     // The exit code says only whether a check has failed.

@@ -59,7 +59,19 @@ t.test('people use sessions while their cluster changes', async (t) => {
     sessionPods: {
       images: [`${IMAGE}:1`],
       ides: ['jupyterlab', 'rstudio'],
-      plugin: { pods: { '*': { patch: { spec: IDES } } } },
+      plugin: {
+        images: {
+          [`${IMAGE}:1`]: { title: 'Everything' },
+          'localhost/missing': { title: 'Only VS Code', ides: ['vscode'] },
+        },
+        pods: {
+          '*': {
+            images: [`${IMAGE}:1`, 'localhost/missing'],
+            default_memory_mib: 2048,
+            patch: { spec: IDES },
+          },
+        },
+      },
     },
     homes: { size: '1Gi', storageClass: release.namespace },
     jobOutput: { size: '' },
@@ -80,12 +92,26 @@ t.test('people use sessions while their cluster changes', async (t) => {
 
   await t.test('the user runs a cell in JupyterLab', async (t) => {
     await page.getByRole('button', { name: 'New session' }).first().click()
+    const images = page.getByLabel('Container image')
+    await images.waitFor()
+    await screenshot(page, 'chart-dialog')
+    t.strictSame(await images.getByRole('option').allTextContents(), [
+      'Default (Everything)',
+      'Everything',
+    ])
     await page.getByRole('dialog').getByRole('button', { name: 'Start session' }).click()
     await page.waitForURL(/\/s\/[a-z0-9]+\/lab/, { waitUntil: 'commit' })
     await openNotebook(page)
     await run(page, 'import os; kept = 41; print("home", os.getcwd())', 'home /home/ann')
     await screenshot(page, 'chart-cell')
     t.match(page.url(), address)
+    await nextCell(page)
+    await run(
+      page,
+      '!echo $ATELIER_ADDRESS $(atelier job list --json) $(ls -d ~/.bashrc)',
+      `http://atelier.${release.namespace}.svc:8787 { "items": []`,
+    )
+    await page.getByText('/home/ann/.bashrc').waitFor()
   })
 
   const session = page.url().replace(/\/lab.*/, '/api/status')
@@ -132,6 +158,7 @@ t.test('people use sessions while their cluster changes', async (t) => {
   await t.test('RStudio runs in a pod, and has its variables in the next one', async (t) => {
     const user = new ApiUser({ address, cookie })
     const started = await user.start('rstudio')
+    t.match(await user.session(started.id), { limits: { memoryBytes: 2 ** 31 } })
     const rstudio = await RStudioPage.open(page, user, started)
     const pod = await rstudio.value('x <- 42; plot(cars); Sys.info()[["nodename"]]')
     await screenshot(page, 'chart-rstudio')
@@ -141,5 +168,20 @@ t.test('people use sessions while their cluster changes', async (t) => {
     await page.getByRole('button', { name: 'Start again' }).click()
     t.equal(await rstudio.value('x'), '42')
     t.not(await rstudio.value('Sys.info()[["nodename"]]'), pod)
+    t.notMatch(await release.kubectl('get', 'jobs'), 'Failed', 'a stop fires no alert')
   })
+
+  await t.test(
+    'sessions keep their network policies after the release is uninstalled',
+    async (t) => {
+      await release.uninstall()
+      const left = await release.kubectl(
+        'get',
+        'networkpolicies',
+        '-o=name',
+        '-l=app.kubernetes.io/instance=atelier',
+      )
+      t.strictSame(left.match(/atelier-.*/g), ['atelier-sessions', 'atelier-sessions-egress'])
+    },
+  )
 })

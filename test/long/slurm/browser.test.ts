@@ -12,6 +12,14 @@ t.test('a user chooses where a session runs, and with which resources', async (t
   const slurm = await startSlurm(t)
   const setNodes = (state: 'DRAIN' | 'RESUME') =>
     slurm.run('scontrol', 'update', 'NodeName=n1,n2,n3', `State=${state}`, 'Reason=test')
+  const partition = (await slurm.run('sinfo', '-h', '-o%P')).stdout?.match(/\S+(?=\*)/)?.[0]
+  await slurm.run(
+    'scontrol',
+    'update',
+    `PartitionName=${partition}`,
+    'DefaultTime=30',
+    'DefMemPerCPU=256',
+  )
   const folder = await dataDirectory(t)
   const ides = await placePlainIde(folder)
   const file = join(folder, 'slurm-plugin.conf')
@@ -33,12 +41,14 @@ t.test('a user chooses where a session runs, and with which resources', async (t
 
   await t.test('the dialog refuses what the cluster does not have, at the field', async () => {
     await dialog.getByLabel('Cluster').selectOption('Slurm')
+    await dialog.getByLabel('Time limit').selectOption('Default (30 minutes)')
     await dialog.getByLabel('Time limit').selectOption('1 hour')
     await dialog.getByLabel('Processors').fill('17')
     await start.click()
     await dialog.getByText('Slurm allows at most 16 processors.').waitFor()
     await dialog.getByLabel('Processors').fill('2')
-    await dialog.getByLabel('Memory in GiB').fill('1')
+    await screenshot(page, 'slurm-dialog')
+    await dialog.getByPlaceholder(/^Default 0.5, at most \d/).fill('1')
     await dialog.getByLabel('Name').fill('on Slurm')
     await start.click()
   })
@@ -83,7 +93,10 @@ t.test('a user chooses where a session runs, and with which resources', async (t
     const [session = { url: '', clusterJobId: '' }] = items
     const message = page.getByText('The cluster has suspended this session.')
     await slurm.run('scontrol', 'suspend', session.clusterJobId)
+    const waiting = user.fetch(`${session.url}api/status`)
     await message.waitFor()
+    await page.getByText('Suspended', { exact: true }).waitFor()
+    t.ok((await waiting).status >= 500, 'a request that already waits gets its answer')
     await screenshot(page, 'slurm-suspended')
     t.match(await user.ask('GET', `${session.url}api/status`), {
       status: 503,

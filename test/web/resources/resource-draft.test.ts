@@ -121,3 +121,34 @@ t.test('keeps the cluster of a copied job while the clusters are unknown', (t) =
   t.same(form(draft, { clusters: [] }).wanted, { cluster: 'Slurm' })
   t.end()
 })
+
+t.test('names the default time and memory of the partition', async (t) => {
+  const defaults = { cpus: 1, memoryMibPerCpu: 512, seconds: 1800 }
+  const clusters = [
+    { ...SLURM, queueDetails: [{ name: 'short', isDefault: true, ...amounts, defaults }] },
+  ]
+  const { fields } = form({ cpus: '4' }, { clusters }).view
+  t.strictSame(
+    fields.slice(1, 4).map(({ hint, choices }) => choices?.[0]?.label ?? hint),
+    ['Default 1, at most 8', 'Default 2, at most 32', 'Default (30 minutes)'],
+  )
+})
+
+t.test('offers the images that have the IDE, by their titles', async (t) => {
+  const imageDetails = [
+    { name: 'py', title: 'Python', ides: ['jupyterlab'] },
+    { name: 'r', title: 'R', ides: ['rstudio'] },
+    { name: 'all' },
+  ]
+  const clusters = [{ ...LOCAL, images: ['py', 'r', 'all'], imageDetails }]
+  const draft = { ...NO_CHOICE, image: 'py' }
+  const shown = (ide: string | null) => {
+    const view = resourceView(draft, clusters, [], ide)
+    return [view.fields[0]?.choices?.map(({ label }) => label), wantedResources(draft, view)]
+  }
+  t.strictSame(shown('rstudio'), [['Default (R)', 'R', 'all'], {}])
+  t.strictSame(shown(null), [
+    ['Default (Python)', 'Python', 'R', 'all'],
+    { options: { image: 'py' } },
+  ])
+})

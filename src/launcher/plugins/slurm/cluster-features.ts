@@ -9,6 +9,7 @@ import { imagesOf } from './images.ts'
 import {
   ASSOCIATIONS_FORMAT,
   parseAssociations,
+  parseDefaults,
   parsePartitions,
   PARTITIONS_FORMAT,
   withOnlyQueue,
@@ -102,15 +103,25 @@ export class ClusterFeatures {
 
   async #read(key: string, account: Account | undefined): Promise<ClusterOffers> {
     const { commands, site } = this.#parts
-    // As the user, because Slurm only shows the partitions that the user may use.
-    const [partitions, associations] = await Promise.all([
+    const show = async (what: string) => {
+      const shown = await commands.run('scontrol', ['--oneliner', 'show', what])
+      return shown.kind === 'done' ? shown.stdout : ''
+    }
+    const reading = show('config')
+    const [config, details, partitions, associations] = await Promise.all([
+      reading,
+      show('partition'),
+      // As the user, because Slurm only shows the partitions that the user may use.
       commands.run('sinfo', ['--noheader', '--exact', `--format=${PARTITIONS_FORMAT}`], {
         account,
       }),
-      account === undefined ? { accounts: [], qos: [] } : this.#associations(account),
+      reading.then((settings) => (account ? this.#associations(account, settings) : NOTHING)),
     ])
     if (partitions.kind !== 'done') return this.#known.get(key)?.offers ?? NOTHING
-    const all = parsePartitions(partitions.stdout)
+    const all = parsePartitions(partitions.stdout).map((queue) => ({
+      ...queue,
+      defaults: parseDefaults(queue.name, details, config),
+    }))
     const { defaultQueue } = site
     const hasConfigured = all.some(({ name }) => name === defaultQueue)
     const queues = hasConfigured
@@ -122,11 +133,12 @@ export class ClusterFeatures {
     return offers
   }
 
-  /** Asks the accounting database, if there is one. */
-  async #associations(account: Account): Promise<Pick<ClusterOffers, 'accounts' | 'qos'>> {
+  /** Asks the accounting database, if Slurm's settings name one. */
+  async #associations(
+    account: Account,
+    settings: string,
+  ): Promise<Pick<ClusterOffers, 'accounts' | 'qos'>> {
     const { commands } = this.#parts
-    const config = await commands.run('scontrol', ['show', 'config'])
-    const settings = config.kind === 'done' ? config.stdout : ''
     const [, clusterName = ''] = /^ClusterName\s*=\s*(\S+)/m.exec(settings) ?? []
     if (!/^AccountingStorageType\s*=.*slurmdbd/m.test(settings)) return NOTHING
     const args = ['--noheader', '--parsable2', 'show', 'user', `name=${account.name}`, 'withassoc']

@@ -28,6 +28,19 @@ export function parsePartitions(text: string): Queue[] {
   return [...queues.values()]
 }
 
+/** Finds the default time and memory of a partition in what `scontrol --oneliner show` prints for partitions and for config. */
+export function parseDefaults(name: string, partitions: string, config: string): Queue['defaults'] {
+  const own = partitions.split('\n').find((line) => line.startsWith(`PartitionName=${name} `)) ?? ''
+  const time = (key: string) => parseDuration(new RegExp(` ${key}=(\\S+)`).exec(own)?.[1] ?? '')
+  const seconds = time('DefaultTime') ?? time('MaxTime')
+  const [, per, mib] = /\bDefMemPer(CPU|Node) *= *([1-9]\d*)/.exec(`${own}\n${config}`) ?? []
+  return {
+    cpus: 1,
+    ...(seconds !== null && { seconds }),
+    ...(per !== undefined && { [per === 'CPU' ? 'memoryMibPerCpu' : 'memoryMib']: Number(mib) }),
+  }
+}
+
 /** Parses a duration such as `2-12:30:00`, `1:00:00` or `30:00` into seconds. Returns null for no limit. */
 export function parseDuration(text: string): number | null {
   const [, days = '0', rest = ''] = /^(?:(\d+)-)?(\d+(?::\d+)*)$/.exec(text) ?? []

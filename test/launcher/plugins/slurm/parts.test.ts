@@ -23,6 +23,7 @@ import {
 import {
   parseAssociations,
   parseDuration,
+  parseDefaults,
   parsePartitions,
 } from '../../../../src/launcher/plugins/slurm/offers.ts'
 import { listedJob } from '../../../../src/launcher/plugins/slurm/system.ts'
@@ -306,4 +307,24 @@ t.test('settings that Slurm lacks are refused by name', async (t) => {
     choicesOf(submittedJob.parse({ exe: 'x', config: [{ name, value }] }))
   t.throws(() => choices('reservation', 'x'), /do not support the setting reservation/)
   t.throws(() => choices('timeLimitSeconds', 'x'), /must be a whole number above 0/)
+})
+
+t.test("a partition's defaults come before those of the cluster", async (t) => {
+  const partitions = [
+    'PartitionName=short2 DefaultTime=00:30:00 MaxTime=1-00:00:00 DefMemPerNode=4096',
+    'PartitionName=short DefaultTime=NONE MaxTime=04:00:00 DefMemPerNode=UNLIMITED',
+    'PartitionName=long DefaultTime=NONE MaxTime=UNLIMITED DefMemPerNode=UNLIMITED',
+  ].join('\n')
+  const config = 'DefMemPerCPU            = 500'
+  t.strictSame(parseDefaults('short2', partitions, config), {
+    cpus: 1,
+    seconds: 1800,
+    memoryMib: 4096,
+  })
+  t.strictSame(parseDefaults('short', partitions, config), {
+    cpus: 1,
+    seconds: 14_400,
+    memoryMibPerCpu: 500,
+  })
+  t.strictSame(parseDefaults('long', partitions, ''), { cpus: 1 })
 })
