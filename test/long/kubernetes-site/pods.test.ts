@@ -142,7 +142,10 @@ t.test('pods in a namespace with a quota, a limit range and the standard restric
         const { id } = await jobs.submit(job(user, script, { environment }))
         t.equal(await outputOf(namespace, jobs, id), `$(HOME) job key key\n${rc}\n`)
         await says(t, jobs, id, {
-          resourceLimits: [{ value: '0.5' }, { type: 'memory', value: '256' }],
+          resourceLimits: [
+            { type: 'cpuCount', value: '0.5' },
+            { type: 'memory', value: '256' },
+          ],
         })
       }
     },
