@@ -41,19 +41,23 @@ FROM base AS ides
 RUN apt-get update \
   && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
     ca-certificates curl fonts-dejavu-core git less nano openssh-client procps python3 python3-pip python3-venv \
-    r-base r-cran-irkernel r-cran-rmarkdown r-cran-shiny \
+    r-base r-base-dev r-cran-ggplot2 r-cran-irkernel r-cran-rmarkdown r-cran-shiny \
+    libcurl4-openssl-dev libfontconfig-dev libfribidi-dev libharfbuzz-dev libssl-dev libtiff-dev libxml2-dev \
   && rm -rf /var/lib/apt/lists/* /var/cache/apt/*
 # Replaces the default of ides.vscode_extensions, for example with [].
 ARG VSCODE_EXTENSIONS=
 # Set ides.jupyter_packages and ides.jupyter_versions, for example to ["jupytext"] and newest.
 ARG JUPYTER_PACKAGES=[]
 ARG JUPYTER_VERSIONS=tested
+# Sets ides.newest_r, which adds 2 GB.
+ARG NEWEST_R=false
 # In pods, sessions start Jupyter and VS Code by their names. RStudio exists only for x86-64.
 RUN --mount=type=bind,from=build,source=/program/usr/lib/atelier,target=/usr/lib/atelier \
   --mount=type=bind,from=build,source=/program/usr/bin,target=/usr/local/sbin \
   atelier ide install jupyterlab jupyter-notebook vscode ${VSCODE_EXTENSIONS:+--set "ides.vscode_extensions=$VSCODE_EXTENSIONS"} \
     --set "ides.jupyter_packages=$JUPYTER_PACKAGES" --set "ides.jupyter_versions=$JUPYTER_VERSIONS" \
-  && if [ "$(uname -m)" = x86_64 ]; then atelier ide install rstudio; fi \
+  && if [ "$(uname -m)" = x86_64 ]; then atelier ide install rstudio --set "ides.newest_r=$NEWEST_R" \
+    && ln -s /opt/atelier/ides/rstudio/env/bin/quarto /usr/local/bin/; fi \
   && ln -s /opt/atelier/ides/jupyter/venv/bin/jupyter-lab /opt/atelier/ides/jupyter/venv/bin/jupyter-notebook /usr/local/bin/ \
   && rm -rf /root/.npm /root/.cache /tmp/* /var/lib/apt/lists/* /var/cache/apt/*
 

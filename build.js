@@ -163,7 +163,7 @@ const parts = [
       writeFileSync(join(root, 'dist/src/licenses.md'), licenses(bundled))
       run('tsc', [...onlyTypes, '--outDir', 'dist/src/plugin-kit', ...kitTypes])
       for (const file of filesBelow('src').filter((name) =>
-        /^src\/(?!web\/).*\.(sql|sh|pl|py|R|js|txt)$/.test(name),
+        /^src\/(?!web\/).*\.(c|sql|sh|pl|py|R|js|txt)$/.test(name),
       )) {
         cpSync(join(root, file), join(root, 'dist', file))
       }

@@ -79,7 +79,11 @@ async function installIdes(title, ides) {
   if (!isThere) say(`installing ${title}, which takes some minutes`)
   const command = ['dist/src/main.js', 'ide', 'install', '--missing', ...Object.values(ides)]
   // Tests never contact the real gallery of extensions.
-  const settings = [`ides.directory=${directory}`, 'ides.vscode_extensions=[]']
+  const settings = [
+    `ides.directory=${directory}`,
+    'ides.vscode_extensions=[]',
+    'ides.newest_r=false',
+  ]
   await run(process.execPath, [...command, ...settings.flatMap((setting) => ['--set', setting])])
 }
 

@@ -46,7 +46,7 @@ import type { SignOutParts } from './sign-in/sign-out.ts'
 import type { TokenParts } from './sign-in/tokens.ts'
 import type { UserChangeParts } from './users/user-changes.ts'
 import type { WebhookParts } from './jobs/webhooks.ts'
-import type { JobProgramsParts } from '../jobs/job-programs.ts'
+import type { JobProgramRouteParts } from './jobs/job-programs.ts'
 import type { VersionParts } from './sessions/versions.ts'
 
 /** Rate limits of users and clients. */
@@ -94,7 +94,7 @@ export interface ControlParts {
     Pick<PeerParts, 'reports' | 'usage'>
   readonly jobs: Omit<JobParts & JobChoiceParts & ScheduleParts, keyof ClusterChoiceParts> &
     JobOutputAccess &
-    JobProgramsParts &
+    JobProgramRouteParts &
     JobTaskParts &
     JobHolderParts &
     WebhookParts &

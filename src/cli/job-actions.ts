@@ -8,6 +8,7 @@ import { connectJobs, type Options } from './client/job-clients.ts'
 import { absolutePath, clusterText, jobText, variablesOf } from './job-texts.ts'
 import type { OwnJob } from './client/own-jobs.ts'
 import { print, textTable } from './print.ts'
+import { askProgramNotes } from './program-notes.ts'
 import { resourcesOf, type ResourceFlags } from './resource-flags.ts'
 
 /** The options of `atelier job submit`. */
@@ -69,7 +70,11 @@ export async function submitJob(
     environment: variablesOf(options.env ?? [], context.environment),
   }
   const clients = await connectJobs(context, options)
-  await printSubmitted(context, options, await clients.jobs.submit(body), clients)
+  const job = await clients.jobs.submit(body)
+  const ofSession = context.environment['ATELIER_PROGRAMS']
+  const notes = ofSession === undefined ? [] : await askProgramNotes(clients.api, body, ofSession)
+  for (const note of notes) context.stderr.write(`atelier: ${note}\n`)
+  await printSubmitted(context, options, job, clients)
 }
 
 /** Submits a job again and prints the id of the new job or, with --follow, its output. */

@@ -27,6 +27,12 @@ export function checkRequest(
     if (path !== null && !path.startsWith('/')) throw wrong(`${path} is not an absolute path.`)
   }
   if (kind === 'notebook' && args.length > 0) throw wrong('A notebook accepts no arguments.')
+  if (kind === 'report' && !/\.[qr]md$/i.test(script ?? ''))
+    throw wrong('The name of a report must end in .qmd or .Rmd.')
+  const other =
+    kind === 'report' ? args.find((each) => !/^[A-Za-z_.][\w.-]*=/.test(each)) : undefined
+  if (other !== undefined)
+    throw wrong(`A report takes parameters as NAME=VALUE, but not “${other}”.`)
   for (const name of Object.keys(environment)) {
     if (!/^[A-Za-z_][A-Za-z0-9_]*$/.test(name)) {
       throw wrong(`${name} is not a valid name for an environment variable.`)

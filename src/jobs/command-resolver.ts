@@ -9,7 +9,7 @@ const RUNNER = new URL('run-notebook.py', import.meta.url)
 interface CommandResolverParts {
   readonly homeOf: (user: string) => Promise<string>
   readonly versions: Pick<Versions, 'choose'>
-  readonly ides: Pick<Ides, 'jupyter' | 'jupyterBuild'>
+  readonly ides: Pick<Ides, 'jupyter' | 'jupyterBuild' | 'rPlaces'>
   /** Returns the commands that are currently allowed. */
   readonly commands: () => AllowedCommands
 }
@@ -37,6 +37,7 @@ export class CommandResolver {
       versions: await this.#parts.versions.choose(job.user, ide, job),
       commands: this.#parts.commands(),
       jupyterBuild: this.#parts.ides.jupyterBuild,
+      rPlaces: this.#parts.ides.rPlaces,
       ...(job.kind === 'notebook' && {
         notebooks: {
           jupyter: await this.#parts.ides.jupyter(job.cluster),

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path'
 import { AtelierError } from '../errors.ts'
+import type { EnvironmentContext } from '../sessions/ides/environments/environment-values.ts'
 import type { ChosenVersions } from '../sessions/ides/environments/language-version.ts'
 import type { Program } from '../sessions/ides/ide.ts'
 import { type AllowedCommands, allowedWords } from './allowed-commands.ts'
@@ -42,6 +43,7 @@ export interface JobContext {
   readonly commands: AllowedCommands
   /** Jupyter's build, which has the template of personal Python environments. */
   readonly jupyterBuild?: string
+  readonly rPlaces?: EnvironmentContext['rPlaces']
   /** For notebooks only: Jupyter, and the Python program that runs a notebook with it. */
   readonly notebooks?: {
     readonly jupyter: Pick<Program, 'words' | 'binDirectory'>
@@ -56,7 +58,7 @@ export interface JobContext {
  */
 export function jobCommand(
   job: CommandedJob,
-  { home, versions, commands, jupyterBuild, notebooks }: JobContext,
+  { home, versions, commands, jupyterBuild, rPlaces, notebooks }: JobContext,
 ): JobCommand {
   const { id, kind, script, args, batch } = job
   const environment = { ...batch?.applied?.environment, ...job.environment, [JOB_ID_VARIABLE]: id }
@@ -67,6 +69,8 @@ export function jobCommand(
   if (script === null) throw new AtelierError('BAD_REQUEST', 'The job has no script to run.')
   const environments = {
     versions,
+    rPlaces,
+    findsR: job.schedule == null && kind !== 'python',
     batch,
     kept: job.keptEnvironment ?? '',
     isReleasedSchedule:

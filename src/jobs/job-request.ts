@@ -1,18 +1,9 @@
 import { AtelierError } from '../errors.ts'
+import { kindOfFile } from './file-kinds.ts'
 import type { JobKind, JobRequest, WorkbenchJob } from './workbench-job.ts'
 
 /** A request for a job. Omitted fields get their defaults. */
 export type JobWish = { readonly [K in keyof JobRequest]?: JobRequest[K] | undefined }
-
-const KINDS: Readonly<Record<string, JobKind>> = {
-  r: 'r',
-  py: 'python',
-  sh: 'shell',
-  bash: 'shell',
-  sbatch: 'shell',
-  slurm: 'shell',
-  ipynb: 'notebook',
-}
 
 /**
  * Adds the defaults to a request. Throws BAD_REQUEST if it names neither a script nor a command, or
@@ -53,9 +44,9 @@ function kindOf({ kind, script, command }: JobWish): JobKind {
   }
   if (kind === 'command')
     throw new AtelierError('BAD_REQUEST', 'kind: must not be "command" for a script.')
-  const found = kind ?? KINDS[/\.([^./]+)$/.exec(script ?? '')?.[1]?.toLowerCase() ?? '']
-  if (found !== undefined) return found
-  const endings = '.R, .py, .sh, .bash, .sbatch, .slurm or .ipynb'
+  const found = kind ?? kindOfFile(script ?? '')
+  if (found !== null) return found
+  const endings = '.R, .py, .sh, .bash, .sbatch, .slurm, .ipynb, .qmd or .Rmd'
   throw new AtelierError(
     'BAD_REQUEST',
     `kind: required, because the script does not end in ${endings}.`,

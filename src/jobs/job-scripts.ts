@@ -13,8 +13,10 @@ import type { BatchFiles, JobBatch } from './batch/job-batch.ts'
 const SCRIPTS = {
   r: programText(new URL('scripts/r-job.sh', import.meta.url)),
   python: programText(new URL('scripts/python-job.sh', import.meta.url)),
+  report: programText(new URL('scripts/report-job.sh', import.meta.url)),
   shell: programText(new URL('scripts/shell-job.sh', import.meta.url)),
 } as const
+const RENDER = programText(new URL('scripts/render-report.R', import.meta.url))
 const BATCH_FILES = programText(new URL('scripts/batch-files.sh', import.meta.url))
 const NOTEBOOK = programText(new URL('scripts/notebook-job.sh', import.meta.url))
 
@@ -24,6 +26,8 @@ export interface JobEnvironment extends EnvironmentContext {
   readonly kept?: string
   /** True if the job's schedule is older than kept environments; see released-environment.sh. */
   readonly isReleasedSchedule?: boolean
+  /** True if the folder decides about R. A schedule keeps its R instead, and Python scripts need none. */
+  readonly findsR?: boolean
   readonly batch?: JobBatch | undefined
   /** Where the job notes its Python and R, and how its lines there begin. */
   readonly record?: { readonly file: string; readonly mark: string } | undefined
@@ -31,7 +35,10 @@ export interface JobEnvironment extends EnvironmentContext {
 
 /** Returns the sh script that runs a file of this kind. $1 is the file, followed by its arguments. */
 export function fileScript(kind: keyof typeof SCRIPTS, context: JobEnvironment): string {
-  return withValues(SCRIPTS[kind], jobValues(context))
+  return withValues(SCRIPTS[kind], {
+    ...jobValues(context),
+    ...(kind === 'report' && { GIVEN_RENDER: RENDER }),
+  })
 }
 
 /** Returns the sh script that runs the notebook $1 with this Jupyter. */
@@ -66,6 +73,7 @@ function jobValues(context: JobEnvironment): ShellValues {
     ...environmentValues(context),
     GIVEN_KEPT_ENVIRONMENT: context.kept ?? '',
     GIVEN_RELEASED_RULE: context.isReleasedSchedule ? 'yes' : '',
+    GIVEN_FINDS_R: context.findsR ? 'yes' : '',
     GIVEN_DIRECTIVES: context.batch?.isUnread ? 'unread' : (context.batch?.applied?.digest ?? ''),
     GIVEN_HEAD_BYTES: String(HEAD_BYTES),
     GIVEN_RECORD: context.record?.file ?? '',

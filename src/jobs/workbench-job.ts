@@ -4,8 +4,8 @@ import type { SessionLimits } from '../sessions/session.ts'
 import type { Idempotency } from '../sessions/session-store.ts'
 import type { JobBatch } from './batch/job-batch.ts'
 
-/** The kinds of Workbench jobs: a script in a language, or a command that administrators allow. */
-export const JOB_KINDS = ['r', 'python', 'shell', 'notebook', 'command'] as const
+/** The kinds of Workbench jobs: a script in a language, a document, or a command that administrators allow. */
+export const JOB_KINDS = ['r', 'python', 'shell', 'notebook', 'report', 'command'] as const
 
 /** A kind of Workbench job. */
 export type JobKind = (typeof JOB_KINDS)[number]

@@ -23,7 +23,8 @@ import { JobOutputs } from '../jobs/output/job-outputs.ts'
 import { OutputDirectories } from '../jobs/output/output-directories.ts'
 import { outputFiles } from '../jobs/output/output-files.ts'
 import { RunningJobs } from '../jobs/running-jobs.ts'
-import { environmentKeeper } from '../jobs/schedules/kept-environment.ts'
+import type { JobRequest } from '../jobs/workbench-job.ts'
+import { environmentKeeper, expectedPrograms } from '../jobs/schedules/kept-environment.ts'
 import { RunSchedules } from '../jobs/schedules/run-schedules.ts'
 import { Schedules } from '../jobs/schedules/schedules.ts'
 import { TakeBackGate } from '../jobs/take-back-jobs.ts'
@@ -108,7 +109,8 @@ export function buildSchedules(
   { live, database, clusterKey, version, log }: OpenedNode,
   parts: {
     readonly homes: Pick<HomeServices, 'runner'>
-    readonly ides: Pick<Ides, 'jupyterBuild'>
+    readonly ides: Pick<Ides, 'jupyterBuild' | 'rPlaces'>
+    readonly versions: Versions
     readonly workbenchJobs: Jobs
     readonly jobServices: Pick<JobServices, 'store' | 'unfinished' | 'gate'>
     /** Chooses nodes for jobs. */
@@ -147,17 +149,17 @@ export function buildSchedules(
     userAgent: `Atelier/${version}`,
     log,
   })
+  const environments = { ...parts, runAs: parts.homes.runner({ name: 'environment' }) }
   return {
+    expectedPrograms: (user: string, request: JobRequest) =>
+      expectedPrograms(environments, user, request),
     deliveries,
     webhookSecrets,
     schedules: new Schedules({
       store,
       jobs: workbenchJobs,
       limits: parts.userLimits,
-      keepEnvironment: environmentKeeper({
-        runAs: parts.homes.runner({ name: 'environment' }),
-        jupyterBuild: parts.ides.jupyterBuild,
-      }),
+      keepEnvironment: environmentKeeper(environments),
       shortest: () => live.config.jobs.shortest_interval_seconds,
     }),
     tasks: [runSchedules, deliverWebhooks],

@@ -115,6 +115,7 @@ export function buildServices(opened: OpenedNode) {
   const scheduleServices = buildSchedules(opened, {
     homes: sessionServices.homes,
     ides: sessionServices.ides,
+    versions: sessionServices.versions,
     workbenchJobs,
     jobServices,
     jobPlacement,

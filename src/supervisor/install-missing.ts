@@ -64,6 +64,7 @@ function install(
       vsixDirectory: config.ides.vscode_vsix_directory,
     },
     jupyter: { packages: config.ides.jupyter_packages, versions: config.ides.jupyter_versions },
+    newestR: config.ides.newest_r,
     ...(user !== undefined && { account: user }),
   })
 }

@@ -25,6 +25,7 @@ import { nodeName } from '../../src/nodes/node-name.ts'
 import { buildSignIn } from '../../src/node/build-sign-in.ts'
 import { SealedHops } from '../../src/nodes/peers/sealed-hops.ts'
 import { configuredPlacement } from '../../src/sessions/placement-program.ts'
+import { rstudioPlan } from '../../src/sessions/ides/rstudio/install-rstudio.ts'
 import { apiAddresses } from '../../src/node/build-external.ts'
 import { readPeerTls, readPeerTrust } from '../../src/nodes/peers/peer-tls.ts'
 import { logFile } from '../../src/supervisor/supervised-process.ts'
@@ -393,6 +394,10 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'ides.jupyter_versions': async (t) => {
     const choice = { packages: [], versions: 'newest' } as const
     t.match(await pipCall(t, 'ides.jupyter_versions=newest', choice), /=eager jupyterlab/)
+  },
+  'ides.newest_r': (t) => {
+    const { newest_r: newestR } = configOf('ides.newest_r=false').ides
+    t.not(rstudioPlan({ newestR }).recipe, rstudioPlan({}).recipe)
   },
   'ides.vscode_extensions': async (t) => {
     t.match(

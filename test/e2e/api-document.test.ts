@@ -90,6 +90,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     t.equal((await call('getJob', { id: 'none' })).status, 404)
     await call('getJobChoices')
     await call('previewDirectives', { body: { script: '/nowhere.sh' } })
+    await call('previewPrograms', { body: { script: '/nowhere.sh' } })
   }
   const fileOperations = async (t: Test): Promise<void> => {
     await call('listFiles')

@@ -1,4 +1,5 @@
 import t from 'tap'
+import { checkRequest } from '../../src/jobs/check-request.ts'
 import { jobRequest } from '../../src/jobs/job-request.ts'
 import { strictly } from '../fixtures/strictly.ts'
 
@@ -28,4 +29,18 @@ t.test('a job runs either a file or a command', async (t) => {
   ]) {
     t.throws(() => jobRequest(wish), { code: 'BAD_REQUEST' }, JSON.stringify(wish))
   }
+})
+
+t.test('Quarto and R Markdown documents are reports, with parameters as NAME=VALUE', async (t) => {
+  const check = (script: string, args: readonly string[] = []) =>
+    checkRequest(jobRequest({ script, args, kind: 'report' }), {})
+  t.strictSame(
+    ['/a.qmd', '/a.Rmd', '/a.RMD'].map((script) => jobRequest({ script }).kind),
+    Array(3).fill('report'),
+  )
+  t.doesNotThrow(() => check('/a.qmd', ['year=2026', 'first.name=a = b', 'empty=']))
+  for (const other of ['2026', '--output=/x', '=1']) {
+    t.throws(() => check('/a.qmd', [other]), { message: /takes parameters as NAME=VALUE/ })
+  }
+  t.throws(() => check('/a.txt'), { message: /must end in \.qmd or \.Rmd/ })
 })

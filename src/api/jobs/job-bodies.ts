@@ -16,7 +16,7 @@ const path = z
 const choice = (what: string) => text(1000).min(1).nullable().default(null).describe(what)
 
 const KIND =
-  'Kind of the script. Default: detected from the extension (.R, .py, .sh, .bash, .sbatch, .slurm, .ipynb).'
+  'Kind of the script. Default: detected from the extension (.R, .py, .sh, .bash, .sbatch, .slurm, .ipynb, .qmd, .Rmd).'
 
 const script = path.describe('Path of the script to run.')
 const command = text(200).min(1).describe('Name of an allowed command to run.')
@@ -28,7 +28,11 @@ const common = {
     .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
     .default('')
     .describe('A name of your choice. Default: the name of the script or command.'),
-  args: z.array(text(32_768)).max(1000).default([]),
+  args: z
+    .array(text(32_768))
+    .max(1000)
+    .default([])
+    .describe('Arguments of the script. For a report, parameters as NAME=VALUE.'),
   environment: z
     .record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]{0,254}$/), text(32_768))
     .default({})

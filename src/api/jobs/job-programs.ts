@@ -1,8 +1,12 @@
 import { z } from 'zod'
 import { type JobProgramsParts, readJobPrograms } from '../../jobs/job-programs.ts'
+import { jobRequest } from '../../jobs/job-request.ts'
+import type { JobRequest } from '../../jobs/workbench-job.ts'
+import type { UsedProgram } from '../../sessions/ides/environments/used-programs.ts'
 import type { Api } from '../api.ts'
 import type { JobHolderParts } from '../middleware.ts'
 import { usedProgramAnswer } from '../sessions/versions.ts'
+import { jobBody } from './job-bodies.ts'
 
 const listJobPrograms = {
   id: 'listJobPrograms',
@@ -20,11 +24,35 @@ const listJobPrograms = {
   },
 } as const
 
-/** `GET /jobs/{id}/programs`: the Python and R that a job runs. */
+const previewPrograms = {
+  id: 'previewPrograms',
+  method: 'post',
+  path: '/job-choices/programs',
+  summary: 'List the Python and R that a job would run, without submitting it',
+  body: jobBody,
+  errors: ['VERSION_UNUSABLE', 'LAUNCHER_UNAVAILABLE'],
+  answers: {
+    200: {
+      description: 'Empty for commands, and for jobs that name a Launcher cluster or an image.',
+      body: z.object({ items: z.array(usedProgramAnswer) }),
+    },
+  },
+} as const
+
+/** Dependencies of the routes about the programs of jobs. */
+export interface JobProgramRouteParts extends JobProgramsParts {
+  readonly expectedPrograms: (user: string, request: JobRequest) => Promise<readonly UsedProgram[]>
+}
+
+/** `GET /jobs/{id}/programs` and `POST /job-choices/programs`: the Python and R that a job runs, or would run. */
 export function jobProgramRoutes(
   api: Api,
-  parts: JobProgramsParts & Pick<JobHolderParts, 'jobFor'>,
+  parts: JobProgramRouteParts & Pick<JobHolderParts, 'jobFor'>,
 ): void {
+  api.add('jobs', previewPrograms, async ({ user, body }) => ({
+    status: 200,
+    body: { items: await parts.expectedPrograms(user, jobRequest(body)) },
+  }))
   api.add('read', listJobPrograms, async (request) => {
     const job = await parts.jobFor(request, request.params.id)
     return { status: 200, body: { items: await readJobPrograms(job, parts) } }

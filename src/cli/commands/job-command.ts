@@ -33,7 +33,7 @@ export function jobCommand(context: CliContext): Command {
   const submitLeaf = leaf('submit', {
     summary: 'run a file or an allowed command as a job',
     description:
-      'Submits a job that runs an R script (.R), a Python script (.py), a shell script (.sh), a notebook (.ipynb) or a command that an administrator allows. Put arguments for the job that begin with a dash after --. The job keeps running if you close this terminal. In the terminal of a session, you need no API token.',
+      'Submits a job that runs an R script (.R), a Python script (.py), a shell script (.sh), a notebook (.ipynb), a report (.qmd, .Rmd) or a command that an administrator allows. Put arguments for the job that begin with a dash after --. The job keeps running if you close this terminal. In the terminal of a session, you need no API token.',
     examples: [
       [
         'atelier job submit model.R -- --seed 7',
@@ -41,6 +41,7 @@ export function jobCommand(context: CliContext): Command {
       ],
       ['atelier job submit train.py --profile large --follow', 'also shows the output'],
       ['atelier job submit report.ipynb --env API_KEY', 'passes a variable of this terminal'],
+      ['atelier job submit sales.qmd year=2026', 'renders a report with a parameter'],
       ['atelier job submit --command nightly', 'runs a command that the configuration allows'],
       [
         'atelier job submit train.py --cluster Slurm --cpus 8 --memory 32G --time 2d',

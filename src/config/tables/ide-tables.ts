@@ -68,6 +68,10 @@ export const idesTable = z
       description:
         'Which versions of Jupyter and its dependencies "atelier ide install jupyterlab" installs: those that this release of Atelier was tested with, or the newest.',
     }),
+    newest_r: z.boolean().default(true).register(KEY_FACTS, {
+      description:
+        'Whether "atelier ide install rstudio" installs the newest R that RStudio can run although the server has an older one. The R of the server stays the default.',
+    }),
     vscode_extensions: z
       .array(z.string().regex(/^\w[\w-]*\.\w[\w-]*(?:@\d[\w.-]*)?$/))
       .default(['ms-python.python', 'ms-toolsai.jupyter', 'REditorSupport.r'])

@@ -35,7 +35,8 @@ export class BatchScripts {
   async plan(request: PlacedRequest): Promise<BatchPlan | undefined> {
     const { userFiles, userLimits, profiles } = this.#parts
     const { user, script, cluster } = request
-    if (script === null || request.kind === 'notebook') return undefined
+    if (script === null || request.kind === 'notebook' || request.kind === 'report')
+      return undefined
     const isSlurm = this.#isSlurm(cluster)
     const patience = isSlurm ? PATIENCE_MS.slurm : PATIENCE_MS.elsewhere
     const read = await readHead(userFiles, { user, path: script, bytes: HEAD_BYTES, patience })

@@ -98,6 +98,12 @@ enter_job_environment() {
     export PATH="$GIVEN_FOLDERS${PATH:-/usr/local/bin:/usr/bin:/bin}"
   fi
   home=${HOME:-/nonexistent}
+  export PATH="${PATH:-/usr/local/bin:/usr/bin:/bin}"
+  if [ -z "$GIVEN_R" ]; then
+    if [ -n "$GIVEN_FINDS_R" ]; then find_project_r "$PWD" || :; fi
+    enter_project_r "${ATELIER_DIRECTORY:+$ATELIER_DIRECTORY/bin}" "${2#kernel}"
+  fi
+  add_quarto
   environment=$GIVEN_ENVIRONMENT
   state=
   if must_find_environment; then find_job_environment "$1" "$2"; fi

@@ -18,7 +18,7 @@ if [ -n "$GIVEN_PYTHON" ]; then
   ATELIER_KERNEL_PYTHON=$(command -v python3) || give_up 127 "$GIVEN_PYTHON_LABEL is not on this server."
   export ATELIER_KERNEL_PYTHON
 fi
-if [ -n "$GIVEN_R" ]; then
+if [ -n "$GIVEN_R$r_program" ]; then
   ATELIER_KERNEL_R=$(command -v R) || give_up 127 "$GIVEN_R_LABEL is not on this server."
   export ATELIER_KERNEL_R
 fi
@@ -26,7 +26,7 @@ if [ -n "$environment" ]; then
   export ATELIER_KERNEL_DEFAULT="$environment/bin/python3"
   can_run_kernel "$environment" || export ATELIER_KERNEL_MISSING="$environment"
 fi
-if prepare_record; then export ATELIER_RECORD="$GIVEN_RECORD" ATELIER_CHOSEN_PYTHON="$GIVEN_PYTHON" ATELIER_CHOSEN_R="$GIVEN_R"; fi
+if prepare_record; then export ATELIER_RECORD="$GIVEN_RECORD" ATELIER_CHOSEN_PYTHON="$GIVEN_PYTHON" ATELIER_CHOSEN_R="${GIVEN_R:-$r_program}"; fi
 export ATELIER_START_KERNEL="$GIVEN_START_KERNEL" ATELIER_R_KERNEL="$GIVEN_R_KERNEL"
 export ATELIER_KERNELS="$jupyter_build/environments"
 become "$python" -I -c 'import os; exec(os.environ.pop("ATELIER_RUN_NOTEBOOK"))' "$1"

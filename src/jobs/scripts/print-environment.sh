@@ -1,11 +1,21 @@
 # shellcheck shell=sh
-# Prints the Python environment that a job would get now. kept-environment.ts gives the values.
+# Prints the Python environment and the R that a job would get now. kept-environment.ts gives the values.
 . ../../sessions/ides/environments/find-environment.sh
 . ../../sessions/ides/environments/known-environments.sh
+. ../../sessions/ides/environments/project-r.sh
+. ../../sessions/ides/environments/used-programs.sh
 home=$HOME
+tell() { :; }
 
 # The folder may only exist in another Launcher cluster.
 if [ -d "$GIVEN_FOLDER" ] && ! find_named_environment "$GIVEN_NOTEBOOK"; then
   find_environment "$GIVEN_FOLDER"
 fi
 printf 'atelier-environment %s\n' "$environment"
+find_project_r "$GIVEN_FOLDER"
+printf 'atelier-r %s\n' "$project_r"
+
+find_r_program
+PATH=${environment:+$environment/bin:}$PATH
+print_python 'atelier-program '
+print_r 'atelier-program '

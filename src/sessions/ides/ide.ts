@@ -1,5 +1,5 @@
 import type { IdeName } from '../session.ts'
-import type { ChosenVersions } from './environments/language-version.ts'
+import type { ChosenVersions, LanguagePlaces } from './environments/language-version.ts'
 
 /**
  * The command line program of Atelier, for use in sessions: absolute paths, or `$NAME` for the value of an environment
@@ -32,6 +32,8 @@ export interface IdeContext {
   readonly jupyterBuild?: string
   /** The folder in which Atelier installs IDEs. Sessions repair files in the home that name a removed build there. */
   readonly idesDirectory?: string
+  /** The configured places of R, among which a project finds its version. */
+  readonly rPlaces?: LanguagePlaces | undefined
 }
 
 /**
@@ -163,7 +165,7 @@ type FindProgram = () => Promise<Program>
 export interface IdeParts {
   readonly find: FindProgram
   /** What the node's installation adds to the context of each session. */
-  readonly installation?: Pick<IdeContext, 'jupyterBuild' | 'idesDirectory'>
+  readonly installation?: Pick<IdeContext, 'jupyterBuild' | 'idesDirectory' | 'rPlaces'>
   /** Whether Jupyter keeps the output that arrives while no page is open. */
   readonly keepsOutput?: boolean | undefined
 }

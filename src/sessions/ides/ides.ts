@@ -3,7 +3,7 @@ import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import type { IdeName } from '../session.ts'
 import { IDE_NAMES } from '../../config/ide-names.ts'
-import type { Ide, IdeStatus, Program } from './ide.ts'
+import type { Ide, IdeContext, IdeStatus, Program } from './ide.ts'
 import { familyOf, familyPaths, ownProgram } from './install/installed.ts'
 import { describeInstallState, readInstallState } from './install/state.ts'
 import { Jupyter } from './jupyter/jupyter.ts'
@@ -18,7 +18,7 @@ import {
   parseVersions,
   RSERVER_MARK,
 } from './environments/language-version.ts'
-import { problemWithR } from './rstudio/usable-r.ts'
+import { newestR, problemWithR, R_LIBRARY } from './rstudio/usable-r.ts'
 
 /** Folders with programs for all accounts, in order of preference. */
 export const SYSTEM_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/lib/rstudio-server/bin'
@@ -40,6 +40,8 @@ export class Ides {
   readonly #idesOfImages: Readonly<Record<IdeName, Ide>>
   /** See `IdeContext.jupyterBuild`. */
   readonly jupyterBuild: string
+  /** See `IdeContext.rPlaces`. */
+  readonly rPlaces: IdeContext['rPlaces']
 
   /**
    * `directory` is where Atelier installs IDEs. `path` lists the folders with the system's programs, like $PATH.
@@ -56,6 +58,7 @@ export class Ides {
     keepsOutput?: boolean
     /** The gallery of VS Code's extensions. */
     gallery?: string | undefined
+    rPlaces?: IdeContext['rPlaces']
     /** Like `process.arch`, which is the default. */
     processor?: string
     log: Log
@@ -72,7 +75,9 @@ export class Ides {
       isInImages: this.#inImages.includes('rstudio'),
     })
     this.jupyterBuild = familyPaths(options.directory, 'jupyter').link
-    const installation = { jupyterBuild: this.jupyterBuild, idesDirectory: options.directory }
+    this.rPlaces = options.rPlaces
+    const { jupyterBuild, rPlaces } = this
+    const installation = { jupyterBuild, rPlaces, idesDirectory: options.directory }
     const { keepsOutput, gallery } = options
     const idesWith = (
       find: (name: ProgramIde) => Promise<Program>,
@@ -124,13 +129,15 @@ export class Ides {
     cluster: string | null = null,
   ): Promise<readonly LanguageVersion[]> {
     const versions = parseVersions(output)
-    const hasServer = output.split('\n').includes(RSERVER_MARK)
+    const lines = output.split('\n')
+    const hasServer = lines.includes(RSERVER_MARK)
     const usesServer = this.#isInImage('rstudio', cluster)
       ? hasServer
       : await this.#rstudio.usesServer(hasServer)
     if (usesServer) return versions
+    const newest = newestR(lines.includes(R_LIBRARY))
     return versions.map((version) => {
-      const rstudioProblem = version.language === 'r' ? problemWithR(version) : undefined
+      const rstudioProblem = version.language === 'r' ? problemWithR(version, newest) : undefined
       return rstudioProblem === undefined ? version : { ...version, rstudioProblem }
     })
   }
@@ -203,6 +210,7 @@ export function configuredIdes(config: Config, log: Log): Ides {
     ),
     keepsOutput,
     gallery,
+    rPlaces: config.r,
     log,
   })
 }

@@ -7,6 +7,8 @@ const START_LOOK_MS = 1000
 const SOON_MS = 30 * 60_000
 /** When a page warns of a time limit, in minutes before it. The text changes each time, so a closed warning returns. */
 const WARNING_MINUTES = [2, 5, 30]
+/** When a page warns of the memory limit, in percent of it. */
+const MEMORY_PERCENTS = [90, 80]
 const KEEP_MS = 8 * 3_600_000
 const KEEP = 'Keep for 8 hours'
 /** The key under which browsers store the notices that the user has dismissed, in an IDE or on a page of Atelier. */
@@ -32,6 +34,24 @@ function hasEnded({ state }) {
 
 function isRunning({ state }) {
   return state === 'Active' || state === 'Idle'
+}
+
+/** Returns the most urgent warning about a session, or undefined. */
+function sessionWarning(session) {
+  return stopWarning(session) ?? memoryWarning(session)
+}
+
+function memoryWarning({ memoryBytes, limits }) {
+  const most = limits?.memoryBytes
+  const percent = most && MEMORY_PERCENTS.find((each) => memoryBytes * 100 >= each * most)
+  if (!percent) return undefined
+  const message = `This session uses over ${percent} % of its ${memoryText(most)} of memory. At the limit, its largest program is killed. Save your work.`
+  return { message, canKeep: false }
+}
+
+function memoryText(bytes) {
+  const mib = bytes / 2 ** 20
+  return mib < 1024 ? `${Math.round(mib)} MiB` : `${Number((mib / 1024).toFixed(1))} GiB`
 }
 
 /** Returns the warning before the next automatic end of a session, or undefined if none is near. Users cannot extend a time limit. */

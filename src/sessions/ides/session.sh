@@ -40,6 +40,16 @@ choose_session_environment() {
   fi
 }
 
+# Remembers the chosen R for `folder`, or else enters the R of that folder. $1 is as for enter_session_environment.
+choose_session_r() {
+  if [ -n "$GIVEN_R" ]; then
+    remember_r "$folder" "$GIVEN_R_ID" 2>/dev/null || :
+  else
+    find_project_r "$folder" || :
+    enter_project_r "$ATELIER_DIRECTORY/bin" "${1#kernel}"
+  fi
+}
+
 # Enters the environment for `folder`. If $1 is `kernel` instead of `any`, kernels and terminals activate conda
 # environments themselves, because the variables of such an environment could break Jupyter's own Python. Afterwards,
 # `environment` is its path, or empty if there is none, and ATELIER_PATH is what this function has put before PATH. `used`
@@ -48,10 +58,12 @@ enter_session_environment() {
   PATH=${PATH:-/usr/local/bin:/usr/bin:/bin}
   login=$PATH
   add_chosen_commands
+  choose_session_r "$1"
+  add_quarto
   choose_session_environment
   prepare_beside
   export ATELIER_CHOSEN_IN ATELIER_SHELL_VENV="${VIRTUAL_ENV:-}"
-  export ATELIER_ENVIRONMENT="$environment" ATELIER_R_ENVIRONMENT="$GIVEN_R_ENVIRONMENT"
+  export ATELIER_ENVIRONMENT="$environment" ATELIER_R_ENVIRONMENT="$r_environment"
   if [ -n "$environment" ]; then enter_environment; fi
   case "$environment" in '' | "$home"/.virtualenvs/* | "$ATELIER_DIRECTORY"/*) ;; *) note_environment "$environment" ;; esac
   ATELIER_PATH=${PATH%"$login"}
@@ -59,6 +71,7 @@ enter_session_environment() {
   if [ "$1" != kernel ]; then activate_conda terminal; fi
   # The node reads these lines from the log, and expects them in one piece.
   used=$(print_python 'atelier: Using '; print_r 'atelier: Using ') || :
+  export ATELIER_PROGRAMS="$used"
   printf '%s\n' "${used:-atelier: Using no Python and no R}" >&2
   # A little later, because R would slow down the start of the IDE.
   if [ -n "$GIVEN_JUPYTER_BUILD" ] && command -v R >/dev/null; then
@@ -83,7 +96,7 @@ add_atelier_command() {
 write_terminal_files() {
   printf %s "$GIVEN_ENTER" >"$ATELIER_DIRECTORY/enter"
   printf %s "$GIVEN_BASHRC" >"$ATELIER_DIRECTORY/bashrc"
-  if [ -d "$environment/conda-meta" ] || [ -n "$GIVEN_R_ENVIRONMENT" ]; then
+  if [ -d "$environment/conda-meta" ] || [ -n "$r_environment" ]; then
     printf %s "$GIVEN_ACTIVATE_CONDA" >"$ATELIER_DIRECTORY/activate"
   fi
 }

@@ -1,6 +1,6 @@
 import { nameFilter } from '../../files/name-filter.ts'
 import type { FileEntry } from './file-view.ts'
-import { kindOfFile } from './runnable.ts'
+import { kindOfFile } from '../../jobs/file-kinds.ts'
 
 /** What the user wants to choose: a file that a job can run, or a folder. */
 export type Wanted = 'script' | 'folder'

@@ -3,6 +3,7 @@ import {
   IconCircleLetterR,
   IconCommand,
   IconNotebook,
+  IconReportAnalytics,
   IconTerminal2,
   type Icon,
 } from '@tabler/icons-react'
@@ -15,5 +16,6 @@ export const KIND_LOOKS: Readonly<Record<JobKind, { title: string; icon: Icon; c
     python: { title: 'Python script', icon: IconBrandPython, colour: 'yellow' },
     shell: { title: 'Shell script', icon: IconTerminal2, colour: 'gray' },
     notebook: { title: 'Notebook', icon: IconNotebook, colour: 'orange' },
+    report: { title: 'Report', icon: IconReportAnalytics, colour: 'indigo' },
     command: { title: 'Command', icon: IconCommand, colour: 'grape' },
   }

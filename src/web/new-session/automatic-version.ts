@@ -18,15 +18,28 @@ export function automaticLabel(
   const title = language === 'r' ? 'R' : 'Python'
   if (isElsewhere) return `The ${title} of the cluster or image`
   if (!versions.some(({ automaticIn }) => automaticIn !== undefined)) return 'Automatic'
-  const version = foldersAbove(folder)
-    .map((each) =>
-      versions.find((one) => one.language === language && one.automaticIn?.includes(each)),
-    )
-    .find((one) => one !== undefined)
+  const version = versionIn(foldersAbove(folder), language, versions)
   if (isRstudio && (version === undefined || version.rstudioProblem !== undefined)) {
     return 'The R that RStudio was installed with'
   }
   return version === undefined ? `No ${title} in PATH` : `${version.label}, automatic`
+}
+
+/** Returns whether a project decides about the R of this folder. */
+export function hasProjectR(folder: string, versions: readonly VersionView[]): boolean {
+  return versionIn(foldersAbove(folder).slice(0, -1), 'r', versions) !== undefined
+}
+
+function versionIn(
+  folders: readonly string[],
+  language: Language,
+  versions: readonly VersionView[],
+): VersionView | undefined {
+  return folders
+    .map((each) =>
+      versions.find((one) => one.language === language && one.automaticIn?.includes(each)),
+    )
+    .find((one) => one !== undefined)
 }
 
 /** Returns a folder and those above it, the nearest first. */

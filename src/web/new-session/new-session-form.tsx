@@ -83,7 +83,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
         <PathField
           wanted="folder"
           label="Folder (optional)"
-          description="The IDE opens this folder. It remembers the Python for its next sessions."
+          description="The IDE opens this folder. It remembers the chosen Python and R."
           placeholder="your home directory"
           value={folder}
           start={null}

@@ -8,7 +8,7 @@ import {
 } from '../../sessions/ides/environments/language-version.ts'
 import { useRescan, useVersions } from '../api/queries.ts'
 import { useSettings } from '../settings/use-settings.ts'
-import { automaticLabel, type VersionPlace } from './automatic-version.ts'
+import { automaticLabel, hasProjectR, type VersionPlace } from './automatic-version.ts'
 import styles from './ide-option.module.css'
 import { KernelOffers } from './kernel-offers.tsx'
 import { environmentOf, type VersionOffer } from './offered-versions.ts'
@@ -54,9 +54,11 @@ export function useVersionChoice(
   const remembered = place.isSession ? environmentOf(place.folder, versions ?? []) : ''
   const languages = LANGUAGES.map((language) => {
     const offer = versions === undefined ? { options: [], note: null } : offered(language, versions)
-    const usual = place.isSession
-      ? firstVersion(language, settings) || (language === 'python' ? remembered : '')
-      : ''
+    const isDecided = language === 'r' && hasProjectR(place.folder, versions ?? [])
+    const usual =
+      place.isSession && !isDecided
+        ? firstVersion(language, settings) || (language === 'python' ? remembered : '')
+        : ''
     const begin = first === null ? usual : (first[language] ?? '')
     const wish = chosen[language] ?? begin
     const isOffered = offer.options.some(({ value }) => value === wish)

@@ -37,7 +37,7 @@ t.test('a new server without npm, Python, R and a compiler can install IDEs', as
   t.match(await inside('atelier ide list'), /: atelier ide install vscode$/m)
   await inside('useradd --create-home ada')
   await inside(`atelier ide install jupyterlab jupyter-notebook vscode rstudio ${NO_GALLERY}`)
-  t.match(await inside(`runuser -u ada -- ${IDES}/rstudio/default-r --version`), /^R version 4\.4/)
+  t.match(await inside(`runuser -u ada -- ${IDES}/rstudio/default-r --version`), /^R version 4\.5/)
   t.match(await inside(`runuser -u ada -- ${VSCODE} --version`), /^\d+\.\d+\.\d+ /m)
   for (const name of ['jupyter-lab', 'jupyter-notebook']) {
     const version = `runuser -u ada -- ${IDES}/jupyter/venv/bin/${name} --version`

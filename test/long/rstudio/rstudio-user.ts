@@ -5,6 +5,7 @@ import type { Test } from 'tap'
 import { signIn } from '../../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
+import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { makeAccount } from '../../fixtures/identity/accounts.ts'
 import { RStudioPage } from '../../fixtures/sessions/rstudio-page.ts'
 import { until } from '../../fixtures/until.ts'
@@ -57,3 +58,6 @@ export async function rstudioUser(t: Test, settings: readonly string[] = []) {
     },
   }
 }
+
+/** The IDEs with Atelier's own R, which install-newest-r.js installs. */
+export const IDES_WITH_R = join(TEST_CACHE, 'ides-with-r')

@@ -158,7 +158,7 @@ t.test('warns if RStudio has lost its R, or ides.rserver does not work', async (
 
   t.match(await says(), /^warning: .* installed with is missing\. .* ide install rstudio$/)
   await useR('4.5.1')
-  t.match(await says(), /^warning: RStudio needs R 3\.6 to 4\.4, .* is now 4\.5\.1\. /)
+  t.match(await says(), /^warning: RStudio needs R 3\.6 to 4\.4 .* is now 4\.5\.1\. /)
   await useR('4.4.3')
   t.match(await says(), /^ok: Installed: .* RStudio 1\.0\.$/)
   t.match(await says({ 'ides.rserver': '/nowhere' }), /^warning: .* ides\.rserver is \/nowhere/)

@@ -3,7 +3,7 @@ import type { Config } from '../../../config.ts'
 import { needsInstallation } from '../../../sessions/ides/ide.ts'
 import { configuredIdes, type Ides } from '../../../sessions/ides/ides.ts'
 import { defaultRIn, installCommand } from '../../../sessions/ides/install/installed.ts'
-import { canRunR, NEWEST_R, OLDEST_R } from '../../../sessions/ides/rstudio/usable-r.ts'
+import { newestRIn, problemWithR } from '../../../sessions/ides/rstudio/usable-r.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { failed, ok, warning, type Check } from '../check.ts'
 
@@ -48,9 +48,10 @@ async function rstudioFinding(found: Ides, config: Config) {
   const options = { stdin: 'ignore', timeout: 20_000, reject: false } as const
   const { stdout } = await execa(defaultRIn(own.build), ['--version'], options)
   const version = /^R version (\S+)/m.exec(stdout ?? '')?.[1]
-  if (version !== undefined && canRunR(version)) return undefined
+  const problem = problemWithR({ version: version ?? '' }, newestRIn(own.build))
+  if (problem === undefined) return undefined
   return warning(
-    `RStudio needs R ${OLDEST_R} to ${NEWEST_R}, but the R that it was installed with is ${version === undefined ? 'missing' : `now ${version}`}.`,
+    `${problem}, but the R that it was installed with is ${version === undefined ? 'missing' : `now ${version}`}.`,
     `Install RStudio again, which also installs a suitable R: ${installCommand('rstudio')}`,
   )
 }

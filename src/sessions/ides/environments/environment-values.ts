@@ -18,12 +18,13 @@ const ACTIVATE_CONDA = withValues(programText(new URL('activate-conda.sh', impor
 const SYSTEM_FOLDERS = new Set(['/usr/local/bin', '/usr/bin', '/bin'])
 
 /** What the environment of a session or job depends on. */
-export type EnvironmentContext = Pick<IdeContext, 'versions' | 'jupyterBuild'>
+export type EnvironmentContext = Pick<IdeContext, 'versions' | 'jupyterBuild' | 'rPlaces'>
 
-/** Returns the values for chosen-programs.sh and python-environment.sh. A value is empty if there is no such thing. */
+/** Returns the values for chosen-programs.sh, python-environment.sh and project-r.sh. A value is empty if there is no such thing. */
 export function environmentValues({
   versions = {},
   jupyterBuild,
+  rPlaces,
 }: EnvironmentContext): ShellValues {
   const { r } = versions
   // An environment is entered, so it needs no commands of ours.
@@ -44,6 +45,10 @@ export function environmentValues({
     GIVEN_PYTHON_COMMAND: python ? commandOf(python, [python.program]) : '',
     GIVEN_PIP_COMMAND: python ? commandOf(python, [python.program, '-m', 'pip']) : '',
     GIVEN_R: r?.program ?? '',
+    GIVEN_R_ID: r?.id ?? '',
+    GIVEN_R_PLACES: placeWords(rPlaces?.paths ?? []),
+    GIVEN_R_MODULES: shellWords(rPlaces?.modules ?? []),
+    GIVEN_LOAD_MODULE: LOAD_MODULE,
     GIVEN_R_VERSION: r?.version ?? '',
     GIVEN_R_ENVIRONMENT:
       r?.source === 'conda' || r?.source === 'pixi' ? join(r.program, '../..') : '',
@@ -70,4 +75,14 @@ function commandOf(version: LanguageVersion, words: readonly string[]): string {
   const name = moduleOf(version)
   const load = name === '' ? '' : `${LOAD_MODULE}load_module ${shellQuote(name)}\n`
   return `#!/bin/sh\n${load}exec ${shellWords(words)} "$@"\n`
+}
+
+/** Returns paths as words for the shell in which only `*` and a leading `~/` are special. */
+export function placeWords(paths: readonly string[]): string {
+  const glob = (path: string) => {
+    const home = path.startsWith('~/')
+    const words = (home ? path.slice(1) : path).split('*').map(shellQuote)
+    return `${home ? '"$HOME"' : ''}${words.join('*')}`
+  }
+  return paths.map(glob).join(' ')
 }

@@ -135,13 +135,24 @@ export interface ChosenVersions {
   readonly forget?: boolean
 }
 
+/** More places with versions of Python or R, in addition to the standard ones. */
+export interface LanguagePlaces {
+  /**
+   * Programs, virtual environments, conda environments, or other folders that contain `bin`. A path begins with a
+   * slash, or with `~/` for the home directory of the session's account. `*` matches any name.
+   */
+  readonly paths: readonly string[]
+  /** Environment modules, as `module load` accepts them. */
+  readonly modules: readonly string[]
+}
+
 /** The first word of each line that describes a version in the output of a scan. */
 export const VERSION_MARK = 'atelier-version'
 
 /** The first word of each line with a folder and the environment that it remembers. */
 export const FOLDER_MARK = 'atelier-folder'
 
-/** The first word of each line with a language, a folder and the prefix of the version that runs there without a choice. */
+/** The first word of each line with a language, a folder and the prefix or module of the version that runs there without a choice. */
 const AUTOMATIC_MARK = 'atelier-automatic'
 
 /** The line of a scan that says that RStudio Server is installed where the scan ran. */
@@ -184,16 +195,16 @@ function foldersIn(lines: readonly string[]): ReadonlyMap<string, readonly strin
 
 /** Returns the folders in which a version runs without a choice. A line without a prefix means the first version in PATH. */
 function automaticFolders(
-  { language, prefix, source }: LanguageVersion,
+  { id, language, prefix, source }: LanguageVersion,
   all: readonly LanguageVersion[],
   lines: readonly string[],
 ): readonly string[] {
-  if (source === 'module') return []
+  const own = source === 'module' ? id : prefix
   const inPath = all.find((each) => each.language === language && each.source === 'path')
   const start = `${AUTOMATIC_MARK}\t${language}\t`
   return lines.flatMap((line) => {
     const [folder, place] = line.startsWith(start) ? line.slice(start.length).split('\t') : []
-    return folder && (place || inPath?.prefix) === prefix ? [folder] : []
+    return folder && (place || inPath?.prefix) === own ? [folder] : []
   })
 }
 

@@ -4,10 +4,10 @@
 . ./find-environment.sh
 . ./known-environments.sh
 . ./remembered-environments.sh
+. ./project-r.sh
 home=$HOME
 # Atelier's image has its IDEs in another folder than the nodes.
-rstudio_build=${ATELIER_KIT:+${ATELIER_KIT%/*}/rstudio}
-rstudio_build=${rstudio_build:-$GIVEN_RSTUDIO_BUILD}
+if [ -z "${ATELIER_KIT:-}" ]; then rstudio_build=$GIVEN_RSTUDIO_BUILD; fi
 
 # How many seconds a program may take to print its version, and a search through the home directory.
 patience=10
@@ -97,7 +97,7 @@ found=$(
   exec 2>/dev/null
   timeout "$search_seconds" find "$HOME" -maxdepth 5 \
     '(' -name node_modules -o -name site-packages -o -name pkgs -o -name .cache -o -name .git -o -name '.rstudio-??????' ')' -prune \
-    -o '(' -name pyvenv.cfg -o -name conda-meta -o -name pyproject.toml -o -name Pipfile ')' -print
+    -o '(' -name pyvenv.cfg -o -name conda-meta -o -name pyproject.toml -o -name Pipfile -o -name renv.lock ')' -print
   known_environments | sed 's,$,/pyvenv.cfg,'
 )
 places=$(printf '%s\n' "$found" | sed -nE 's,/(pyvenv[.]cfg|conda-meta)$,,p')
@@ -118,7 +118,19 @@ find_environment "$home"
 tell_automatic python '~' "$environment"
 find_environment /
 tell_automatic python / "$environment"
-tell_automatic r / ''
+{
+  echo /
+  printf '%s\n' "$found" | sed -n 's,/renv[.]lock$,,p'
+  remembered_r | cut -f 1
+} | sort -u | sed -n '/./p;200q' | while IFS= read -r folder; do
+  (
+    tell() { :; }
+    find_project_r "$folder" || [ "$folder" = / ] || exit 0
+    find_r_program
+    case "$project_r" in module:*) prefix=$project_r ;; *) prefix=${r_program:+$("$r_program" RHOME)} ;; esac
+    tell_automatic r "$folder" "$prefix"
+  ) </dev/null 2>/dev/null
+done
 # The first session or job creates the personal environment.
 find_personal_environment
 if [ -d "${template:-}" ] && ! has_python; then
@@ -144,9 +156,10 @@ for place; do ask_place r "$place"; done
 eval "set -- $GIVEN_R_MODULES"
 for name; do ask_module r "$name"; done
 
-# Finds the Rs of RStudio's build, and notes whether RStudio Server is at its standard place.
+# Finds the Rs of RStudio's build and its library for newer ones, and notes whether RStudio Server is at its standard place.
 if [ -n "$rstudio_build" ]; then
-  ask_r other 'installed with RStudio' "$rstudio_build/r/bin/R"
+  for folder in "$rstudio_build"/r "$rstudio_build"/r-*; do ask_r other 'installed with RStudio' "$folder/bin/R"; done
+  for library in "$rstudio_build"/env/lib/libatelier-r-*; do printf '%s\n' "${library##*/}"; done
   program=$(readlink -- "$rstudio_build/default-r")
   case "$program" in /*) ask_r other "${program%/*}" "$program" ;; esac
   if [ -x /usr/lib/rstudio-server/bin/rserver ]; then echo atelier-rserver; fi

@@ -7,6 +7,7 @@
 . ./find-environment.sh
 . ./leave-conda.sh
 . ./personal-environment.sh
+. ./project-r.sh
 
 # Returns whether to search for an environment, because the user has chosen no Python.
 must_find_environment() { [ -z "$GIVEN_PYTHON" ] && [ -n "$GIVEN_JUPYTER_BUILD" ]; }
@@ -78,9 +79,9 @@ lend_pip_module() {
 
 # Activates the conda environment of the chosen R, and `environment` if it is one of conda. $1 is `terminal` or empty.
 activate_conda() {
-  if [ -d "$GIVEN_R_ENVIRONMENT/conda-meta" ] || [ -d "$environment/conda-meta" ]; then
+  if [ -d "$r_environment/conda-meta" ] || [ -d "$environment/conda-meta" ]; then
     if command -v bash >/dev/null; then
-      eval "$(bash -c "$GIVEN_ACTIVATE_CONDA" activate "$GIVEN_R_ENVIRONMENT" "$environment" </dev/null)"
+      eval "$(bash -c "$GIVEN_ACTIVATE_CONDA" activate "$r_environment" "$environment" </dev/null)"
     else
       tell "The conda environment is not activated, because this server has no bash."
     fi

@@ -1,18 +1,6 @@
 import { programText, shellWords, withValues } from '../../../system/program-text.ts'
-import { shellQuote } from '../../../system/shell-quote.ts'
-import { environmentValues } from './environment-values.ts'
-import type { LanguageVersion } from './language-version.ts'
-
-/** More places with versions of Python or R, in addition to the standard ones. */
-export interface LanguagePlaces {
-  /**
-   * Programs, virtual environments, conda environments, or other folders that contain `bin`. A path begins with a
-   * slash, or with `~/` for the home directory of the session's account. `*` matches any name.
-   */
-  readonly paths: readonly string[]
-  /** Environment modules, as `module load` accepts them. */
-  readonly modules: readonly string[]
-}
+import { environmentValues, placeWords } from './environment-values.ts'
+import type { LanguagePlaces, LanguageVersion } from './language-version.ts'
 
 /** Where to search for versions. */
 export interface VersionPlaces {
@@ -41,10 +29,12 @@ export function versionsScript(
     GIVEN_JUPYTER_BUILD: jupyterBuild ?? '/nonexistent',
     GIVEN_RSTUDIO_BUILD: rstudio ?? '',
     GIVEN_OPT: opt,
-    GIVEN_PYTHON_PLACES: python.paths.map(glob).join(' '),
+    GIVEN_PYTHON_PLACES: placeWords(python.paths),
     GIVEN_PYTHON_MODULES: shellWords(python.modules),
-    GIVEN_R_PLACES: r.paths.map(glob).join(' '),
+    GIVEN_R_PLACES: placeWords(r.paths),
     GIVEN_R_MODULES: shellWords(r.modules),
+    GIVEN_R_ENVIRONMENT: '',
+    GIVEN_LOAD_MODULE: '',
   })
 }
 
@@ -54,11 +44,4 @@ export function addKernelScript(python: LanguageVersion, { jupyterBuild }: Versi
     ADD_KERNEL,
     environmentValues({ versions: { python }, ...(jupyterBuild && { jupyterBuild }) }),
   )
-}
-
-/** Returns a word for the shell in which only `*` and a leading `~/` are special. */
-function glob(path: string): string {
-  const home = path.startsWith('~/')
-  const words = (home ? path.slice(1) : path).split('*').map(shellQuote)
-  return `${home ? '"$HOME"' : ''}${words.join('*')}`
 }

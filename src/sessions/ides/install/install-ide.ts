@@ -38,7 +38,7 @@ export async function installIde(
   plans: InstallPlans = {
     jupyter: jupyterPlan(options.jupyter),
     vscode: vscodePlan,
-    rstudio: rstudioPlan,
+    rstudio: rstudioPlan(options),
   },
 ): Promise<string> {
   try {

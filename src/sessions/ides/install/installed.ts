@@ -123,6 +123,3 @@ export function rsessionIn(build: string): string {
 export function defaultRIn(build: string): string {
   return join(build, 'default-r')
 }
-
-/** The program of the R in a build of RStudio. Only builds for a server without a suitable R have it. */
-export const OWN_R = 'r/bin/R'

@@ -39,6 +39,8 @@ export interface InstallOptions {
   readonly extensions?: ExtensionChoice
   /** The default is Jupyter alone, in the tested versions. */
   readonly jupyter?: JupyterChoice
+  /** Whether RStudio gets the newest R although the server has an older one. The default is true. */
+  readonly newestR?: boolean
   /** Reports a problem with which the IDE still works. */
   readonly warn?: (text: string) => void
 }

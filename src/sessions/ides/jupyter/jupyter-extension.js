@@ -102,7 +102,7 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
   }
 
   const warn = (session) => {
-    const { message, canKeep } = stopWarning(session) ?? {}
+    const { message, canKeep } = sessionWarning(session) ?? {}
     if (message === warning?.message) return
     if (warning !== undefined) Notification.dismiss(warning.id)
     const actions = canKeep ? [{ label: KEEP, callback: () => void keep().then(look) }] : []

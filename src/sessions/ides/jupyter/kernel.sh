@@ -8,6 +8,7 @@ set -eu
 . ../jupyter/server-variables.sh
 tell() { printf '%s\n' "$1" >&2; }
 home=$GIVEN_HOME
+r_environment=$ATELIER_R_ENVIRONMENT
 
 # A project has its own environment, unless the user has chosen a Python for a session in that very project.
 find_notebook_environment() {
@@ -40,7 +41,7 @@ switch_environment() {
 # Takes a step of atelier_jupyter/early_kernel.py: prints the Python and the variables of the kernel, or starts it early.
 become_early_kernel() {
   # The scripts that activate a conda environment are the user's, and run only for a kernel that the user has asked for.
-  if [ -z "$environment" ] || [ -d "$environment/conda-meta" ] || [ -n "$GIVEN_R_ENVIRONMENT" ]; then exit 1; fi
+  if [ -z "$environment" ] || [ -d "$environment/conda-meta" ] || [ -n "$r_environment" ]; then exit 1; fi
   has_kernel "$environment" || exit 1
   switch_environment
   leave_other_conda "$environment"
@@ -67,6 +68,9 @@ case "$environment" in
 esac
 if [ -n "${ATELIER_KERNEL_STEP:-}" ]; then become_early_kernel "$@"; fi
 if [ -n "$environment" ]; then switch_environment; fi
+if [ "$language" = r ] && [ -z "$GIVEN_R" ] && find_project_r "$PWD"; then
+  enter_project_r "$(mktemp -d "$ATELIER_DIRECTORY/r-XXXXXX")" module
+fi
 activate_conda
 if [ "$language" = r ]; then become R "$@"; fi
 

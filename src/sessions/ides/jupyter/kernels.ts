@@ -1,4 +1,3 @@
-import { join } from 'node:path'
 import { programText, type ShellValues, withValues } from '../../../system/program-text.ts'
 import { environmentValues } from '../environments/environment-values.ts'
 import type { IdeContext } from '../ide.ts'
@@ -43,7 +42,7 @@ const [, AFTER_R_LABEL] = aroundLabel({
 
 /** Returns the values for write-kernels.sh. */
 export function kernelValues(context: IdeContext): ShellValues {
-  const { home, jupyterBuild = '', versions: { python, r } = {} } = context
+  const { home, jupyterBuild = '', versions: { python } = {} } = context
   const origin = python?.label.replace(/^Python \S+/, '') ?? ''
   const parts = { GIVEN_BEFORE_LABEL: BEFORE_LABEL, GIVEN_AFTER_PYTHON_LABEL: AFTER_PYTHON_LABEL }
   return {
@@ -61,6 +60,5 @@ export function kernelValues(context: IdeContext): ShellValues {
     ...parts,
     GIVEN_AFTER_R_LABEL: AFTER_R_LABEL,
     GIVEN_PYTHON_ORIGIN: JSON.stringify(origin).slice(1, -1),
-    GIVEN_R_SHARE: r ? join(r.program, '../../share/jupyter') : '',
   }
 }

@@ -26,7 +26,8 @@ write_kernels() {
   fi
   find_used_version R
   # Replaces the command of an installed kernel only. An R from conda has its kernel in its own environment.
-  for place in /usr/local/share/jupyter /usr/share/jupyter ${GIVEN_R_SHARE:+"$GIVEN_R_SHARE"}; do
+  program=${GIVEN_R:-$r_program}
+  for place in /usr/local/share/jupyter /usr/share/jupyter "${program%/bin/R}/share/jupyter"; do
     if [ -d "$place/kernels/ir" ] && [ ! -e "$home/.local/share/jupyter/kernels/ir" ]; then
       printf %s "${GIVEN_BEFORE_LABEL}R$version$GIVEN_AFTER_R_LABEL" >"$share/kernels/ir/kernel.json"
     fi

@@ -4,7 +4,7 @@ import type { InstallBuild } from '../install/build.ts'
 import { CommandFailed } from '../install/command.ts'
 import { rsessionIn } from '../install/installed.ts'
 import { usableByAll } from '../system-programs.ts'
-import { canRunR } from './usable-r.ts'
+import { NEWEST_R, preloadFor, problemWithR } from './usable-r.ts'
 
 const SYSTEM_FOLDERS = ['/usr/local/bin', '/usr/bin']
 const SIDE_BY_SIDE = '/opt/R'
@@ -13,19 +13,25 @@ const SIDE_BY_SIDE = '/opt/R'
  * Returns an R of the server that works with the build's rsession, or undefined. Root needs one that every account can
  * run. The first in the PATH wins, then the newest in /opt/R.
  */
-export async function findSystemR(build: InstallBuild): Promise<string | undefined> {
+export async function findSystemR(
+  build: InstallBuild,
+): Promise<{ program: string; version: string } | undefined> {
   for (const program of await candidates(build)) {
     if (build.root && !(await usableByAll(program))) continue
-    if (await worksWithR(build, program)) return program
+    const version = await usableVersion(build, program)
+    if (version !== undefined) return { program, version }
   }
   return undefined
 }
 
-/** Returns whether the build's rsession can load this R. That also needs R's shared library. */
-export async function worksWithR(build: InstallBuild, program: string): Promise<boolean> {
+/** Returns the version of an R if the build's rsession can load it. That also needs R's shared library. */
+export async function usableVersion(
+  build: InstallBuild,
+  program: string,
+): Promise<string | undefined> {
   try {
     const version = /^R version (\S+)/m.exec(await build.run([program, '--version']))?.[1]
-    if (version === undefined || !canRunR(version)) return false
+    if (version === undefined || problemWithR({ version }, NEWEST_R)) return undefined
     const home = /^\/.*$/m.exec(await build.run([program, 'RHOME']))?.[0] ?? ''
     // Without its own libR.so, the loader could take that of another R.
     await build.run(['test', '-e', join(home, 'lib', 'libR.so')])
@@ -37,10 +43,11 @@ export async function worksWithR(build: InstallBuild, program: string): Promise<
       // Keeps the log out of the home directory.
       RS_LOGGER_TYPE: 'stderr',
     }
-    await build.run([program, 'CMD', rsessionIn(build.directory), '--version'], { environment })
-    return true
+    const rsession = ['env', `LD_PRELOAD=${preloadFor(version)}`, rsessionIn(build.directory)]
+    await build.run([program, 'CMD', ...rsession, '--version'], { environment })
+    return version
   } catch (error) {
-    if (error instanceof CommandFailed) return false
+    if (error instanceof CommandFailed) return undefined
     throw error
   }
 }

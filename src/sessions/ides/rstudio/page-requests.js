@@ -9,7 +9,10 @@ const REFUSED = [424, 503]
 /** The statuses after which R may have run the request. 0 means that the connection failed. */
 const INTERRUPTED = [0, 502, 504]
 
-/** Dispatches `change` when `isLost` changes, and after each failed attempt to reach the session. */
+/**
+ * Dispatches `change` when `isLost` changes, and after each failed attempt to reach the session. Dispatches `refusal` with the
+ * `url` and the `message` of each error from R or the front.
+ */
 const connection = Object.assign(new EventTarget(), { isLost: false, attempts: 0 })
 /** The functions that send the requests that wait, in their order. */
 const held = new Set()
@@ -57,6 +60,10 @@ window.XMLHttpRequest = class extends XMLHttpRequest {
     // The first listener, so that it can hide a failure from RStudio.
     this.addEventListener('readystatechange', (event) => {
       if (this.readyState !== this.DONE) return
+      if (this.#kind !== undefined && this.responseText.startsWith('{"error":')) {
+        const detail = { url: this.responseURL, ...JSON.parse(this.responseText).error }
+        connection.dispatchEvent(new CustomEvent('refusal', { detail }))
+      }
       if (!this.#mayRepeat()) return this.#leaveQueue()
       event.stopImmediatePropagation()
       this.#hold()

@@ -1,13 +1,16 @@
 // Runs in RStudio's page. It leads back to Atelier, shows notices, warns before the session is stopped, and starts an ended session
-// again. It uses page-api.js and page-requests.js.
+// again. It uses page-api.js, page-requests.js and page-job.js.
 
 /** How long a lost connection is not worth a message, in ms. The restart of a node is often shorter. */
 const QUIET_MS = 2000
+/** How long the page says that it has submitted a job, in ms. */
+const JOB_MS = 20_000
 
 const STYLE = `
 :host { all: initial; font: 13px/1.4 system-ui, sans-serif; color-scheme: light dark; }
-a { position: fixed; z-index: 50; top: 11px; right: 44px; padding: 1px 10px; border-radius: 10px; background: #1c4f9c; color: white; font-size: 12px; text-decoration: none; }
-a:hover { text-decoration: underline; }
+nav { position: fixed; z-index: 50; top: 11px; right: 44px; display: flex; gap: 6px; }
+nav > a, nav > button { padding: 1px 10px; border: 0; border-radius: 10px; background: #1c4f9c; color: white; font-size: 12px; text-decoration: none; }
+nav > :hover { text-decoration: underline; }
 section { position: fixed; z-index: 2147483647; top: 40px; left: 50%; translate: -50%; width: min(36rem, 100vw - 16px); display: grid; gap: 8px; }
 div { display: flex; flex-wrap: wrap; gap: 8px; align-items: center; padding: 10px 12px; border-radius: 6px; background: Canvas; color: CanvasText;
   border: 1px solid GrayText; border-left: 5px solid #1c7ed6; box-shadow: 0 2px 12px #0005; }
@@ -53,8 +56,12 @@ async function attempt(act, box) {
     hide('failure')
     await act(box)
   } catch (error) {
-    show('failure', error.message, { severity: 'critical', actions: { Close: dismiss } })
+    showFailure(error.message)
   }
+}
+
+function showFailure(text) {
+  show('failure', text, { severity: 'critical', actions: { Close: () => hide('failure') } })
 }
 
 let lostAt
@@ -64,7 +71,7 @@ async function lookAtSession() {
   const [text, options] = stateMessage(session) ?? []
   if (text === undefined) hide('state')
   else show('state', text, options)
-  const warning = session.error ? undefined : stopWarning(session)
+  const warning = session.error ? undefined : sessionWarning(session)
   if (warning === undefined) return hide('warning')
   const keeps = warning.canKeep && { [KEEP]: () => keep().then(lookAtSession) }
   show('warning', warning.message, { severity: 'warning', actions: { ...keeps, Close: dismiss } })
@@ -137,17 +144,59 @@ async function showLost() {
   show('lost', text, { severity: 'warning', actions: { Close: close } })
 }
 
+/** Says once why R has ended unexpectedly, and what the next R restores. */
+async function showCrash() {
+  const { crash } = (await frontStatus()) ?? {}
+  const key = `atelier-crash-${SESSION}`
+  if (!crash || localStorage.getItem(key) === String(crash.at)) return
+  const { limits } = await ask('GET', `/sessions/${SESSION}`).catch(() => ({}))
+  const why = limits?.memoryBytes
+    ? `the session reached its memory limit of ${memoryText(limits.memoryBytes)}`
+    : 'the server ran out of memory'
+  const end = crash.isKilled ? `R was killed, probably because ${why}.` : 'R has crashed.'
+  const next = crash.restoresFrom
+    ? `It continues with the workspace of ${new Date(crash.restoresFrom).toLocaleString()}.`
+    : 'Its variables are lost.'
+  const restart = () => {
+    localStorage.setItem(key, String(crash.at))
+    location.reload()
+  }
+  show('crash', `${end} ${next}`, { severity: 'critical', actions: { Continue: restart } })
+}
+
+async function runAsJob() {
+  const { id, name } = await submitOpenFile()
+  const actions = { 'Open job': () => window.open(`/jobs/${id}`, 'atelier-home'), Close: dismiss }
+  show('job', `Submitted ${name} as the job ${id}.`, { actions })
+  // The message covers RStudio's toolbar.
+  const { box } = shown.get('job')
+  setTimeout(() => dismiss(box), JOB_MS)
+}
+
 function start() {
   const link = element('a', { href: '/', target: 'atelier-home', textContent: 'My Sessions' })
+  const job = element('button', {
+    textContent: 'Run as Job',
+    title: 'Submit the open file as a job',
+    onclick: () => attempt(runAsJob),
+  })
+  const links = element('nav')
+  links.append(job, link)
   host
     .attachShadow({ mode: 'open' })
-    .append(element('style', { textContent: STYLE }), link, messages)
+    .append(element('style', { textContent: STYLE }), links, messages)
   // Not in the body, which RStudio hides from screen readers while a dialog is open.
   document.documentElement.append(host)
-  const look = () => void Promise.allSettled([lookAtSession(), showNotices()])
+  const look = () => void Promise.allSettled([lookAtSession(), showNotices(), showCrash()])
   look()
   setInterval(look, LOOK_MS)
   void showLost()
+  connection.addEventListener('refusal', ({ detail: { url, message } }) => {
+    // The front learns how R has ended a moment after its connections close.
+    if (url.endsWith('/get_events')) setTimeout(showCrash, QUIET_MS)
+    // RStudio itself ignores this error.
+    if (url.endsWith('/render_rmd')) showFailure(message)
+  })
   connection.addEventListener('change', () => {
     lostAt = connection.isLost ? (lostAt ?? performance.now()) : undefined
     void lookAtSession()

@@ -42,7 +42,7 @@ async function lookAtSession() {
     if ((await window.showErrorMessage(message, START_AGAIN)) === START_AGAIN) await startAgain()
     return
   }
-  const warning = stopWarning(session)
+  const warning = sessionWarning(session)
   if (warning === undefined || isTold(warning.message)) return
   const actions = warning.canKeep ? [KEEP] : []
   if ((await window.showWarningMessage(warning.message, ...actions)) === KEEP) await keep()

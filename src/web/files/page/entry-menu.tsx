@@ -13,7 +13,7 @@ import type { FileEntry } from '../../../files/protocol.ts'
 import type { IdeName } from '../../../sessions/session.ts'
 import { IdeIcon } from '../../ides/ide-icon.tsx'
 import { IDE_TITLES } from '../../ides/ide-titles.ts'
-import { kindOfFile } from '../runnable.ts'
+import { kindOfFile } from '../../../jobs/file-kinds.ts'
 import { downloadAddress, isTextPath } from './addresses.ts'
 
 /** The actions for a file or folder. */

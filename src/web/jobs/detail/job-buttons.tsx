@@ -8,7 +8,7 @@ import { useMe } from '../../api/queries.ts'
 import type { JobView } from '../../api/job-view.ts'
 import { CopyButton } from '../../shell/copy-button.tsx'
 import { QuestionDialog } from '../../shell/question-dialog.tsx'
-import { NotebookResult } from './notebook-result.tsx'
+import { JobResult } from './job-result.tsx'
 
 /** The actions for a job: stop it, force it to stop, run it again if it is the user's own, copy its link. */
 export function JobButtons({ job }: { job: JobView }): ReactNode {
@@ -28,7 +28,7 @@ export function JobButtons({ job }: { job: JobView }): ReactNode {
           {asked ? 'Force stop…' : 'Stop…'}
         </Button>
       )}
-      {me?.user === job.user && <NotebookResult job={job} />}
+      {me?.user === job.user && <JobResult job={job} />}
       {me?.user === job.user && (
         <Button
           variant={ended ? 'filled' : 'default'}

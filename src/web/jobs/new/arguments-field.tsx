@@ -8,12 +8,14 @@ export function ArgumentsField({
   value,
   onChange,
   disabled,
+  isReport,
   error,
 }: {
   value: string
   onChange: (text: string) => void
   /** The reason why arguments are not possible; null if they are. */
   disabled: string | null
+  isReport: boolean
   error: string | undefined
 }): ReactNode {
   const { args, problem } = parseArguments(value)
@@ -21,17 +23,19 @@ export function ArgumentsField({
   return (
     <div>
       <Textarea
-        label="Arguments (optional)"
+        label={isReport ? 'Parameters (optional)' : 'Arguments (optional)'}
         description={
           disabled ??
-          'Separate arguments by spaces or line breaks. Quote arguments that contain spaces.'
+          (isReport
+            ? 'Write each one as name=value. Quote values that contain spaces.'
+            : 'Separate arguments by spaces or line breaks. Quote arguments that contain spaces.')
         }
         disabled={disabled !== null}
         rows={2}
         spellCheck={false}
         autoComplete="off"
         maxLength={20_000}
-        placeholder='--year 2026 --title "A report"'
+        placeholder={isReport ? 'year=2026 region="North East"' : '--year 2026 --title "A report"'}
         value={value}
         error={reported}
         classNames={{ input: styles['mono'] ?? '' }}

@@ -1,6 +1,6 @@
 import type { JobKind } from '../../../jobs/workbench-job.ts'
 import type { ResourceOptions } from '../../../sessions/resource-options.ts'
-import { kindOfFile } from '../../files/runnable.ts'
+import { kindOfFile } from '../../../jobs/file-kinds.ts'
 import { RESOURCE_FIELDS, type WantedResources } from '../../resources/resource-draft.ts'
 import { argumentsText, parseArguments } from './arguments.ts'
 

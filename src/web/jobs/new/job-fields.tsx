@@ -45,6 +45,7 @@ export function JobFields({
         value={draft.args}
         onChange={(args) => change({ args })}
         disabled={withoutArguments(draft, choices)}
+        isReport={kindOf(draft) === 'report'}
         error={problems.args}
       />
       <VersionChoice choice={form.versions} />

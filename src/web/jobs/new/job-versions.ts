@@ -25,7 +25,10 @@ function usableVersions(
   versions: readonly VersionView[],
 ): VersionOffer {
   const isMeant =
-    kind === 'notebook' || kind === 'shell' || kind === (language === 'r' ? 'r' : 'python')
+    kind === 'notebook' ||
+    kind === 'shell' ||
+    kind === 'report' ||
+    kind === (language === 'r' ? 'r' : 'python')
   if (!isMeant) return NOTHING
   const found = versions
     .filter((version) => version.language === language)

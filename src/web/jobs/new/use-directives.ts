@@ -11,7 +11,11 @@ const TYPING_MS = 400
 export function useDirectives(job: JobBody, kind: JobKind | null): DirectivesJson | undefined {
   const { api } = useServices()
   const { environment = {}, args: _args, webhook: _webhook, ...body } = job
-  const isScript = body.script?.startsWith('/') === true && kind !== null && kind !== 'notebook'
+  const isScript =
+    body.script?.startsWith('/') === true &&
+    kind !== null &&
+    kind !== 'notebook' &&
+    kind !== 'report'
   // The values may be secrets, and the key of a query is kept.
   const names = Object.fromEntries(Object.keys(environment).map((name) => [name, '']))
   const text = isScript ? JSON.stringify({ ...body, environment: names }) : null

@@ -1,13 +1,13 @@
 import { NativeSelect, Radio, Stack, Group } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { JOB_KINDS } from '../../../jobs/workbench-job.ts'
-import { kindOfFile } from '../../files/runnable.ts'
+import { kindOfFile } from '../../../jobs/file-kinds.ts'
 import { KIND_LOOKS } from '../job-kinds.ts'
 import { folderOf, type JobDraft, type JobField } from './job-draft.ts'
 import { PathField } from './path-field.tsx'
 import type { JobChoices } from './job-choices.ts'
 
-const FILE_KINDS = JOB_KINDS.filter((kind) => kind !== 'command')
+const FILE_KINDS = JOB_KINDS.filter((kind) => kind !== 'command' && kind !== 'report')
 
 /** The choice of what to run: a file, or one of the allowed commands if there are any. */
 export function WhatFields({

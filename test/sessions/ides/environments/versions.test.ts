@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { fc } from '../../../fixtures/properties.ts'
 import t, { type Test } from 'tap'
 import {
+  type LanguagePlaces,
   type ChosenVersions,
   type LanguageVersion,
   parseVersions,
@@ -15,7 +16,6 @@ import { environmentValues } from '../../../../src/sessions/ides/environments/en
 import { programText, withValues } from '../../../../src/system/program-text.ts'
 import { shellQuote } from '../../../../src/system/shell-quote.ts'
 import {
-  type LanguagePlaces,
   type VersionPlaces,
   versionsScript,
 } from '../../../../src/sessions/ides/environments/versions-script.ts'

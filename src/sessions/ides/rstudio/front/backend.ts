@@ -24,6 +24,8 @@ export interface BackendParts {
   readonly state: SessionState
   readonly stop: AbortSignal
   readonly log: (line: string) => void
+  /** Reports that R has ended unexpectedly. RStudio Server tells its page itself. */
+  readonly onCrash: (isKilled: boolean) => void
   /** Writes the files through which this rsession starts, with `more` in its environment. */
   readonly prepare: (rsession: string | null, more?: Environment) => RunFiles
 }

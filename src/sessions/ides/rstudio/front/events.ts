@@ -11,7 +11,8 @@ interface ClientEvent {
 
 /**
  * Adapts the JSON of R's events. Addresses of Shiny and other apps lead through Atelier, which RStudio Server does itself
- * but the rsession without it does not. The warning about a missing Quarto is dropped.
+ * but the rsession without it does not. The warning about a missing Quarto is dropped, because Render says so to the users
+ * who need it.
  */
 export function adaptEvents(json: string): string {
   if (!json.includes('http:') && !json.includes(NO_QUARTO)) return json

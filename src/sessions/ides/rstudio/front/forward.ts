@@ -12,6 +12,9 @@ import { adaptEvents } from './events.ts'
 import { withScript } from './page.ts'
 import type { SessionState } from './session-state.ts'
 
+/** The page of `browseVignettes()`, whose links begin at the root of R's own help server. */
+const VIGNETTES = /\/session\/Rvig\.\w+\.html$/
+
 /** Connects to a unix socket. Returns undefined if nothing listens there. */
 export async function tryConnect(path: string): Promise<Socket | undefined> {
   const socket = connect(path)
@@ -48,11 +51,15 @@ export async function forward(
   to: {
     readonly socket: Socket
     readonly headers?: OutgoingHttpHeaders
+    /** The body of the request, if the caller has read it. */
+    readonly body?: string | undefined
+    /** The path of the session, if links in R's help need it. */
+    readonly prefix?: string
     readonly state: Pick<SessionState, 'protectProject'>
     readonly stop: AbortSignal
   },
 ): Promise<void> {
-  const adapt = adapterOf(request, to.state)
+  const adapt = adapterOf(request, to)
   const headers = {
     ...request.headers,
     ...to.headers,
@@ -64,7 +71,8 @@ export async function forward(
   // Errors after the response has begun also end the response.
   sent.on('error', () => {})
   response.once('close', () => sent.destroy())
-  request.pipe(sent)
+  if (to.body === undefined) request.pipe(sent)
+  else sent.end(to.body)
   const [answer] = (await once(sent, 'response')) as [IncomingMessage]
   const { connection: _, ...received } = answer.headers
   const status = answer.statusCode ?? 502
@@ -80,11 +88,14 @@ export async function forward(
 
 function adapterOf(
   request: IncomingMessage,
-  state: Pick<SessionState, 'protectProject'>,
+  { state, prefix }: { state: Pick<SessionState, 'protectProject'>; prefix?: string },
 ): ((body: string) => string) | undefined {
   const path = pathOf(request)
   if (path === '/') return withScript
   if (path === '/events/get_events') return adaptEvents
+  if (prefix !== undefined && VIGNETTES.test(path)) {
+    return (html) => html.replaceAll(/(?<=href=['"])(?=\/(?:library|doc)\/)/g, `${prefix}/help`)
+  }
   if (path !== '/rpc/client_init') return undefined
   return (body) => {
     state.protectProject()

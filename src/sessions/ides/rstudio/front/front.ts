@@ -5,7 +5,13 @@ import type { Backend, BackendParts } from './backend.ts'
 import { askAgain, sendJson } from './forward.ts'
 import { ownSession } from './own-session.ts'
 import { pageScript, SCRIPT_PATH } from './page.ts'
-import { type Environment, type FrontSettings, type FrontStatus, STATUS_PATH } from './protocol.ts'
+import {
+  type Crash,
+  type Environment,
+  type FrontSettings,
+  type FrontStatus,
+  STATUS_PATH,
+} from './protocol.ts'
 import { RProcess } from './r-process.ts'
 import { startServer } from './server-process.ts'
 import { writeRunFiles } from './run-files.ts'
@@ -47,16 +53,21 @@ export async function runFront(context: FrontContext): Promise<number> {
     workspace.backUp()
     return files
   }
-  const backend = await startBackend(settings, { ...parts, environment, prepare })
+  let crash: Crash | null = null
+  const onCrash = (isKilled: boolean) => {
+    crash = { at: Date.now(), isKilled, restoresFrom: workspace.savedAt() }
+  }
+  const backend = await startBackend(settings, { ...parts, environment, prepare, onCrash })
 
   const savedBytes = workspace.progress()
   let isEnding = false
   const status = (): FrontStatus => ({
-    busy: r.isAlive() && state.property('executing') === '1',
+    busy: r.isAlive() && (state.property('executing') === '1' || r.hasBackgroundJob()),
     savedBytes: isEnding ? savedBytes() : null,
     lost,
+    crash,
   })
-  const script = pageScript(settings.sessionId)
+  const script = pageScript(settings)
   const respond: RequestListener = (request, response) => {
     if (request.url === STATUS_PATH) return sendJson(response, status())
     if (request.url === SCRIPT_PATH) {

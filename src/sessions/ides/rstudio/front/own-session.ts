@@ -1,11 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
+import { commandExists } from '../../install/system-packages.ts'
 import { type Backend, type BackendParts, checkSocketPath } from './backend.ts'
 import { environmentOfR } from './choose-r.ts'
 import { forward, pathOf, askAgain, sendJson, tryConnect } from './forward.ts'
@@ -27,6 +29,13 @@ const CANNOT_CONNECT = {
   code: 1,
   message:
     'R has ended unexpectedly. Reload this page to start it again. If that fails, check your .Rprofile, your .RData and the memory limit of this session.',
+}
+/** Without Quarto, RStudio renders a .qmd file as R Markdown, which ignores its format and options. */
+const RENDER = '/rpc/render_rmd'
+const NO_QUARTO = {
+  code: 100,
+  message:
+    'Quarto is not installed on this server. An administrator can fix this: atelier ide install rstudio',
 }
 const UNAVAILABLE = { code: 2, message: 'Service unavailable' }
 
@@ -57,6 +66,9 @@ export async function ownSession(build: string, parts: BackendParts): Promise<Ba
     `--launcher-token=${randomBytes(4).toString('hex')}`,
   ]
   const serveFile = frontEnd({ build, prefix, csrfToken: state.secret('csrf') })
+  const { PATH = '', RSTUDIO_QUARTO: named } = files.environment
+  const hasQuarto =
+    named !== undefined || (await commandExists('quarto', `${PATH}:${join(build, 'env/bin')}`))
   let child: ChildProcess | undefined
   /** Resolves with the exit code of the R that was started last. */
   let exited: Promise<unknown> | undefined
@@ -71,8 +83,10 @@ export async function ownSession(build: string, parts: BackendParts): Promise<Ba
     exited = new Promise((resolve) => child?.once('exit', resolve))
     child.once('exit', (code, signal) => {
       const how = signal ?? `exit code ${code}`
-      if (code !== QUIT && code !== RESTART && code !== SAVED)
+      if (code !== QUIT && code !== RESTART && code !== SAVED) {
         log(`R has ended with ${how}.\n${state.logTail()}`)
+        parts.onCrash(signal === 'SIGKILL')
+      }
       child = undefined
     })
   }
@@ -91,25 +105,40 @@ export async function ownSession(build: string, parts: BackendParts): Promise<Ba
   return {
     async respond(request, response) {
       if (await serveFile(request, response)) return
+      if (pathOf(request) === '/rpc/client_init') noteAddress(request, files.folder)
+      const body = !hasQuarto && pathOf(request) === RENDER ? await text(request) : undefined
+      if (body !== undefined && /\.qmd"/i.test(body))
+        return sendJson(response, { error: NO_QUARTO })
       const socket = await (startsR(request) ? reach(response) : tryConnect(socketPath))
       if (socket === undefined) return stop.aborted ? askAgain(response) : refuse(request, response)
       const end = exited
       const headers = { 'x-rstudiouseridentity': username }
-      await forward(request, response, { socket, headers, state, stop }).catch(async () => {
-        // An R that restarts drops the calls that wait for it, such as input that follows at once.
-        const isDropped =
-          pathOf(request).startsWith('/rpc/') &&
-          !response.headersSent &&
-          !ENDS_R.test(pathOf(request)) &&
-          (await Promise.race([end, delay(EXIT_MS)])) === RESTART
-        if (isDropped) askAgain(response)
-        else refuse(request, response)
-      })
+      await forward(request, response, { socket, headers, body, state, prefix, stop }).catch(
+        async () => {
+          // An R that restarts drops the calls that wait for it, such as input that follows at once.
+          const isDropped =
+            pathOf(request).startsWith('/rpc/') &&
+            !response.headersSent &&
+            !ENDS_R.test(pathOf(request)) &&
+            (await Promise.race([end, delay(EXIT_MS)])) === RESTART
+          if (isDropped) askAgain(response)
+          else refuse(request, response)
+        },
+      )
     },
     // This rsession has no WebSockets below its own path.
     upgrade: (_, socket) => void socket.end('HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n'),
     ended: new Promise(() => {}),
     close() {},
+  }
+}
+
+/** Notes the address of the session as the browser sees it, for local-urls.R. */
+function noteAddress({ headers }: IncomingMessage, folder: string): void {
+  try {
+    writeFileSync(join(folder, 'address'), new URL('..', String(headers['x-rstudio-request'])).href)
+  } catch {
+    // RStudio must also open on a full disk.
   }
 }
 

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { withPageApi } from '../../page-scripts.ts'
+import type { FrontSettings } from './protocol.ts'
 
 /** The path of the script that connects RStudio's page with Atelier. */
 export const SCRIPT_PATH = '/.atelier/page.js'
@@ -10,9 +11,9 @@ export function withScript(html: string): string {
 }
 
 /** Returns Atelier's script for the pages of a session. */
-export function pageScript(sessionId: string): string {
-  const sources = ['../page-requests.js', '../page.js'].map((name) =>
+export function pageScript({ sessionId, home }: Pick<FrontSettings, 'sessionId' | 'home'>): string {
+  const sources = ['../page-requests.js', '../page-job.js', '../page.js'].map((name) =>
     readFileSync(new URL(name, import.meta.url), 'utf8'),
   )
-  return `(() => {${withPageApi(sessionId, sources.join('\n'))}})()`
+  return `(() => {const HOME = ${JSON.stringify(home)};\n${withPageApi(sessionId, sources.join('\n'))}})()`
 }

@@ -26,12 +26,23 @@ export const STATUS_PATH = '/.atelier/status'
 
 /** What R does now. */
 export interface FrontStatus {
-  /** True while R runs code, also if that code only waits. */
+  /** True while R or one of its background jobs runs code, also if that code only waits. */
   readonly busy: boolean
   /** The bytes that R has saved since the session began to stop; null before the stop. */
   readonly savedBytes: number | null
   /** What the previous run of the session did not save; null if nothing. */
   readonly lost: LostWorkspace | null
+  /** The last unexpected end of R in this run of the session; null if there was none. */
+  readonly crash: Crash | null
+}
+
+/** An unexpected end of R. Times are in ms since 1970. */
+export interface Crash {
+  readonly at: number
+  /** True for SIGKILL, which the kernel sends at a memory limit. */
+  readonly isKilled: boolean
+  /** When the workspace was saved that the next R restores; null if there is none. */
+  readonly restoresFrom: number | null
 }
 
 /** A workspace that R could not save. Times are in ms since 1970. */

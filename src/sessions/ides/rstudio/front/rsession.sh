@@ -17,4 +17,6 @@ if [ -e "$data/first-start" ]; then
 fi
 
 cat "/proc/$$/stat" >"$data/process"
+# The library removes itself from this variable.
+if [ -n "${ATELIER_PRELOAD:-}" ]; then export LD_PRELOAD="$ATELIER_PRELOAD${LD_PRELOAD:+:$LD_PRELOAD}"; fi
 exec "$ATELIER_RSESSION" "$@"

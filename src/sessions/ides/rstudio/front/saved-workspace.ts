@@ -38,6 +38,11 @@ export class SavedWorkspace {
     return isLost ? { foundAt: Date.now(), restoredFrom: this.#savedAtStart ?? null } : null
   }
 
+  /** Returns when the save was written that R restores at its next start; null if there is none. */
+  savedAt(): number | null {
+    return this.#writtenAt(VARIABLES) ?? null
+  }
+
   /** Removes these variables from the save, because R would restore them over those of this run. */
   forgetVariables(names: readonly string[]): void {
     const file = join(this.#save(), 'environment_vars')

@@ -1,4 +1,4 @@
-import type { JobKind } from '../../jobs/workbench-job.ts'
+import type { JobKind } from './workbench-job.ts'
 
 const KINDS: Readonly<Record<string, Exclude<JobKind, 'command'>>> = {
   r: 'r',
@@ -8,6 +8,8 @@ const KINDS: Readonly<Record<string, Exclude<JobKind, 'command'>>> = {
   sbatch: 'shell',
   slurm: 'shell',
   ipynb: 'notebook',
+  qmd: 'report',
+  rmd: 'report',
 }
 
 /** Returns the kind of job for a file, by its extension; null if the extension is unknown. */
