@@ -18,7 +18,7 @@ if [ -n "$GIVEN_PYTHON" ]; then
   ATELIER_KERNEL_PYTHON=$(command -v python3) || give_up 127 "$GIVEN_PYTHON_LABEL is not on this server."
   export ATELIER_KERNEL_PYTHON
 fi
-if [ -n "$GIVEN_R$r_program" ]; then
+if [ -n "$GIVEN_R$project_r" ]; then
   ATELIER_KERNEL_R=$(command -v R) || give_up 127 "$GIVEN_R_LABEL is not on this server."
   export ATELIER_KERNEL_R
 fi
