@@ -106,12 +106,12 @@ t.test('people use sessions while their cluster changes', async (t) => {
     await screenshot(page, 'chart-cell')
     t.match(page.url(), address)
     await nextCell(page)
-    await run(
-      page,
-      '!echo $ATELIER_ADDRESS $(atelier job list --json) $(ls -d ~/.bashrc)',
-      `http://atelier.${release.namespace}.svc:8787 { "items": []`,
+    const line = 'printenv ATELIER_ADDRESS; atelier job list; echo code $?; ls -d ~/.bashrc'
+    await run(page, `import subprocess; print("said", subprocess.getoutput("${line}"))`, 'said')
+    t.match(
+      await page.locator('.jp-OutputArea-output').last().innerText(),
+      new RegExp(`//atelier.${release.namespace}.svc:8787\n.*code 0\n/home/ann/.bashrc`, 's'),
     )
-    await page.getByText('/home/ann/.bashrc').waitFor()
   })
 
   const session = page.url().replace(/\/lab.*/, '/api/status')
