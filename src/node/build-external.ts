@@ -88,10 +88,11 @@ export function externalTasks(
  * the nodes.
  */
 export function apiAddresses(
-  { routing, peer, server }: Pick<Config, 'routing' | 'peer' | 'server'>,
+  config: Pick<Config, 'routing' | 'peer' | 'server'>,
   nodes: readonly { readonly url: string }[],
 ): readonly string[] {
-  const url = routing.internal_url ?? routing.public_url
+  const { peer, server } = config
+  const url = config.routing.internal_url ?? config.routing.public_url
   if (url !== undefined) return [url]
   return nodes.map(({ url: own }) => {
     if (peer.port === undefined) return own
