@@ -127,8 +127,9 @@ for (const receiver of ['wrapper', 'group', 'program'] as const) {
   }
 
   t.test(`the program gets each signal for the ${receiver} once`, async (t) => {
+    // Perl handles ILL, BUS, FPE and SEGV even inside of `print`, which would then write its buffer twice.
     const code = `exec perl -e '$| = 1; use Config; @names = split " ", $Config{sig_name};
-      for my $n (${ENDING_SIGNALS.join()}) { $SIG{$names[$n]} = sub { print "$n\\n" } }
+      for my $n (${ENDING_SIGNALS.join()}) { $SIG{$names[$n]} = sub { syswrite STDOUT, "$n\\n" } }
       $SIG{URG} = sub { exit 7 }; print "$$\\n"; sleep 1 while 1'`
     const { id, pid, read, ended } = await startReceiver(t, code)
     const got = () => read('stdout').split('\n').slice(1, -1).map(Number)
