@@ -20,6 +20,7 @@ tell() { printf 'atelier: %s\n' "$1" >&2; }
 . ../../sessions/ides/environments/container-python.sh
 . ../../sessions/ides/environments/known-environments.sh
 . ../../sessions/ides/environments/used-programs.sh
+. ../../sessions/ides/environments/lent-quarto.sh
 . ./released-environment.sh
 
 # Creates the folder of the file in which jobs note their programs, once a day, and removes the files of past years.

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Prints the Python environment and the R that a job would get now. kept-environment.ts gives the values.
+# Prints the Python environment and the R that a job would get now. expected-programs.ts gives the values.
 . ../../sessions/ides/environments/find-environment.sh
 . ../../sessions/ides/environments/known-environments.sh
 . ../../sessions/ides/environments/project-r.sh

@@ -11,6 +11,7 @@ set -eu
 . ./environments/remembered-environments.sh
 . ./environments/used-programs.sh
 . ./environments/r-library.sh
+. ./environments/lent-quarto.sh
 
 # Shows a message in the session's log, and at the start of each new terminal.
 tell() { printf '%s\n' "$1" | tee -a "$ATELIER_DIRECTORY/notice" >&2; }

@@ -106,21 +106,15 @@ enter_project_r() {
     "$rstudio_build"/* | '') ;;
     *) if [ -d "${r_program%/bin/R}/conda-meta" ]; then r_environment=${r_program%/bin/R}; fi ;;
   esac
-  if [ -z "$1" ]; then
-    PATH=${r_program%/*}:$PATH
-    return 0
-  fi
-  mkdir -p -- "$1"
-  for name in R Rscript; do printf '#!/bin/sh\n%s\nexec %s "$@"\n' "$load" "$(quoted "${r_program%/*}/$name")" >"$1/$name"; done
-  chmod 700 "$1/R" "$1/Rscript"
-  PATH=$1:$PATH
+  # On a full disk, PATH gets R's own folder, with whatever else is in it.
+  if [ -n "$1" ] && write_r_commands "$1" 2>/dev/null; then PATH=$1:$PATH; else PATH=${r_program%/*}:$PATH; fi
 }
 
-# Lends the Quarto of RStudio's build to a user who has none.
-add_quarto() {
-  if [ -z "${ATELIER_DIRECTORY:-}" ] || [ ! -x "$rstudio_build/env/bin/quarto" ] || command -v quarto >/dev/null; then return 0; fi
-  # Most jobs do not need it, so they must also start on a full disk.
-  { [ -d "$ATELIER_DIRECTORY/bin" ] || mkdir -p -- "$ATELIER_DIRECTORY/bin"; } 2>/dev/null || return 0
-  ln -sf -- "$rstudio_build/env/bin/quarto" "$ATELIER_DIRECTORY/bin/quarto" 2>/dev/null || return 0
-  case ":$PATH:" in *":$ATELIER_DIRECTORY/bin:"*) ;; *) PATH=$ATELIER_DIRECTORY/bin:$PATH ;; esac
+write_r_commands() {
+  mkdir -p -- "$1" || return 1
+  for name in R Rscript; do
+    printf '#!/bin/sh\n%s\nexec %s "$@"\n' "$load" "$(quoted "${r_program%/*}/$name")" >"$1/$name" && chmod 700 "$1/$name" && continue
+    rm -f -- "$1/R" "$1/Rscript"
+    return 1
+  done
 }

@@ -4,10 +4,8 @@ import { dirname, join } from 'node:path'
 import t from 'tap'
 import { jobCommand } from '../../../../src/jobs/job-command.ts'
 import { jobRequest } from '../../../../src/jobs/job-request.ts'
-import {
-  environmentKeeper,
-  expectedPrograms,
-} from '../../../../src/jobs/schedules/kept-environment.ts'
+import { expectedPrograms } from '../../../../src/jobs/expected-programs.ts'
+import { environmentKeeper } from '../../../../src/jobs/schedules/kept-environment.ts'
 import type { ChosenVersions } from '../../../../src/sessions/ides/environments/language-version.ts'
 import { Versions } from '../../../../src/sessions/ides/environments/versions.ts'
 import { vscodeScript } from '../../../../src/sessions/ides/vscode/vscode-script.ts'
@@ -65,10 +63,10 @@ function shell(args: readonly string[], cwd = home, more = {}): string {
 
 const requestIn = (folder: string) => jobRequest({ script: put(`${folder}/a.R`) })
 
-function job(folder: string, more = {}): string {
+function job(folder: string, more = {}, variables = {}): string {
   const context = { home, versions: {}, commands: {}, rPlaces }
   const { args, workingDirectory } = jobCommand({ id: 'a', ...requestIn(folder), ...more }, context)
-  return shell(args, workingDirectory).trim()
+  return shell(args, workingDirectory, variables).trim()
 }
 
 function session(folder: string, versions: ChosenVersions = {}): string {
@@ -104,6 +102,11 @@ t.test('the nearest renv.lock chooses the minor version for sessions and jobs', 
     [job('study/scripts'), session('study'), job('study/later'), job('other')],
     ['8.1.2', '8.1.2', '8.10.1', '8.0.0'].map((version) => `R version ${version}`),
   )
+})
+
+t.test('a job gets the R of its project also if it cannot write the commands for it', async (t) => {
+  const own = dirname(put('full/bin'))
+  t.equal(job('study', {}, { ATELIER_DIRECTORY: own }), 'R version 8.1.2')
 })
 
 t.test('renv.lock finds a module by the version in its name', async (t) => {
