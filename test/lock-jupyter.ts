@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { TEST_CACHE } from './fixtures/cache.ts'
-import { TEMPLATE_PACKAGES } from '../src/sessions/ides/environments/environment-template.ts'
-import { JUPYTER_PACKAGES, TESTED_VERSIONS } from '../src/sessions/ides/jupyter/jupyter-packages.ts'
+import { TEMPLATE_PACKAGES } from '../src/ides/environments/environment-template.ts'
+import { JUPYTER_PACKAGES, TESTED_VERSIONS } from '../src/ides/jupyter/jupyter-packages.ts'
 
 const uv = `${TEST_CACHE}/ides/jupyter/venv/bin/uv`
 // The installer accepts Python from 3.9 on, and older Pythons need older packages.

@@ -3,7 +3,7 @@ import { mkdir, readdir, realpath, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
-import type { IdeName } from '../../src/sessions/session.ts'
+import type { IdeName } from '../../src/config/ide-names.ts'
 
 /** The root of the checkout. This file runs from dist/bench/first-result. */
 export const PROJECT = fileURLToPath(new URL('../../..', import.meta.url))

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { IdeWatch } from '../sessions/ides/ide-watch.ts'
+import type { IdeWatch } from '../ides/ide-watch.ts'
 import type { RunningJobs } from '../jobs/running-jobs.ts'
 import type { WorkbenchJob } from '../jobs/workbench-job.ts'
 import type { NodeNews } from '../nodes/nodes.ts'

@@ -2,7 +2,7 @@ import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
 import { serialize } from 'cookie'
 import { z } from 'zod'
-import type { WebApp } from '../sessions/app-address.ts'
+import type { WebApp } from '../sessions/web-apps/app-address.ts'
 import type { ClusterKey } from './cluster-key.ts'
 import { cookieValues, HOST_PREFIX, type SignIn } from './credentials.ts'
 

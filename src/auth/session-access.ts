@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { AtelierError } from '../errors.ts'
-import { isHostOf, type WebApp } from '../sessions/app-address.ts'
+import { isHostOf, type WebApp } from '../sessions/web-apps/app-address.ts'
 import type { Session } from '../sessions/session.ts'
 import type { Role } from './account-access.ts'
 import type { AppCookie } from './app-passes.ts'

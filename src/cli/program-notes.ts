@@ -4,7 +4,7 @@ import {
   programTitle,
   SESSION_MARK,
   type UsedProgram,
-} from '../sessions/ides/environments/used-programs.ts'
+} from '../ides/environments/used-programs.ts'
 import type { ApiClient } from './client/api-client.ts'
 
 const programsAnswer = z.object({

@@ -7,8 +7,8 @@ import {
 } from '../gateway/inherited-socket.ts'
 import { type Config, dataPaths } from '../config.ts'
 import { smallValues } from '../config/warnings.ts'
-import { makeAuditDirectory, makeJobOutputDirectory } from '../node/files.ts'
-import { UnavailableServer } from '../node/unavailable-server.ts'
+import { makeAuditDirectory, makeJobOutputDirectory } from '../wiring/files.ts'
+import { UnavailableServer } from '../wiring/unavailable-server.ts'
 import { leaveRoot } from '../system/leave-root.ts'
 import { systemdNotifier } from '../system/linux/notify-systemd.ts'
 import { createLog } from '../log.ts'
@@ -64,8 +64,8 @@ async function runOn(
   live.onChange(warnOfSmallValues)
   const signal = context.stopSignal(onHangUp)
   const systemd = systemdLink(environment, pid, systemdNotifier)
-  const { startNode } = await import('../node/node.ts')
-  const { readNodeFiles } = await import('../node/files.ts')
+  const { startNode } = await import('../wiring/node.ts')
+  const { readNodeFiles } = await import('../wiring/files.ts')
   const isFirst = environment['ATELIER_NODE'] === 'first'
   try {
     const files = readNodeFiles(live.config)

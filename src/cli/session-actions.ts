@@ -1,4 +1,4 @@
-import { openingPath } from '../sessions/app-address.ts'
+import { openingPath } from '../sessions/web-apps/app-address.ts'
 import { formatTime } from '../system/format-time.ts'
 import { createLog } from '../log.ts'
 import { isLoopback } from '../nodes/own-addresses.ts'

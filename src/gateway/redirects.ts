@@ -1,7 +1,7 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { AtelierError } from '../errors.ts'
-import { appOfHost } from '../sessions/app-address.ts'
+import { appOfHost } from '../sessions/web-apps/app-address.ts'
 import { endWithError } from './http-server.ts'
 import { escapeHtml } from './proxy/error-answers.ts'
 import type { CertificatePair } from './certificate-pair.ts'

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
-import type { Ides } from '../sessions/ides/ides.ts'
-import type { Versions } from '../sessions/ides/environments/versions.ts'
+import type { Ides } from '../ides/ides.ts'
+import type { Versions } from '../ides/environments/versions.ts'
 import type { AllowedCommands } from './allowed-commands.ts'
 import { type CommandedJob, jobCommand, type JobCommand } from './job-command.ts'
 

@@ -2,10 +2,10 @@ import { dirname, normalize } from 'node:path'
 import {
   type EnvironmentContext,
   environmentValues,
-} from '../sessions/ides/environments/environment-values.ts'
-import type { ChosenVersions } from '../sessions/ides/environments/language-version.ts'
-import { parseUsedPrograms, type UsedProgram } from '../sessions/ides/environments/used-programs.ts'
-import type { RunAs, Versions } from '../sessions/ides/environments/versions.ts'
+} from '../ides/environments/environment-values.ts'
+import type { ChosenVersions } from '../ides/environments/language-version.ts'
+import { parseUsedPrograms, type UsedProgram } from '../ides/environments/used-programs.ts'
+import type { RunAs, Versions } from '../ides/environments/versions.ts'
 import { programText, withValues } from '../system/program-text.ts'
 import type { JobRequest } from './workbench-job.ts'
 

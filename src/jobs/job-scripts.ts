@@ -3,9 +3,9 @@ import {
   type EnvironmentContext,
   environmentValues,
   rscriptOf,
-} from '../sessions/ides/environments/environment-values.ts'
-import type { Program } from '../sessions/ides/ide.ts'
-import { R_KERNEL, START_KERNEL } from '../sessions/ides/jupyter/kernels.ts'
+} from '../ides/environments/environment-values.ts'
+import type { Program } from '../ides/ide.ts'
+import { R_KERNEL, START_KERNEL } from '../ides/jupyter/kernels.ts'
 import { programText, type ShellValues, withValues } from '../system/program-text.ts'
 import { HEAD_BYTES } from './batch/directives.ts'
 import type { BatchFiles, JobBatch } from './batch/job-batch.ts'

@@ -10,7 +10,8 @@ import {
   type ResourceWish,
 } from './chosen-resources.ts'
 import type { Limits, UserLimits } from './limits.ts'
-import type { IdeName, SessionLimits } from './session.ts'
+import type { IdeName } from '../config/ide-names.ts'
+import type { SessionLimits } from './session.ts'
 
 const MIB = 1024 * 1024
 

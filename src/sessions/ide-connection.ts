@@ -7,7 +7,7 @@ import { callbackify } from 'node:util'
 import { Agent, type buildConnector, request } from 'undici'
 import { AtelierError, systemCode } from '../errors.ts'
 import { connectToAgent } from '../launcher/agent/agent-client.ts'
-import type { Probe } from './ides/ide.ts'
+import type { Probe } from '../ides/ide.ts'
 import type { Location, Session } from './session.ts'
 
 /**

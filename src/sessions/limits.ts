@@ -1,5 +1,5 @@
 import type { Config } from '../config.ts'
-import type { IdeName } from './session.ts'
+import type { IdeName } from '../config/ide-names.ts'
 
 /** How long the groups of a user are cached, in ms. */
 const FRESH_MS = 60_000

@@ -1,7 +1,8 @@
 import type { Log } from '../log.ts'
-import type { RunAs } from './ides/environments/versions.ts'
-import type { Ide } from './ides/ide.ts'
-import type { IdeName, Session } from './session.ts'
+import type { RunAs } from '../ides/environments/versions.ts'
+import type { Ide } from '../ides/ide.ts'
+import type { IdeName } from '../config/ide-names.ts'
+import type { Session } from './session.ts'
 
 /**
  * Returns the function that deletes what a removed session has left in its owner's home directory. It only logs a failure,

@@ -4,7 +4,7 @@ import type { Log } from '../log.ts'
 import type { Task } from '../system/task.ts'
 import { HintedReader } from '../system/hinted-reader.ts'
 import type { SessionHints, SessionStore } from './session-store.ts'
-import { isBehind } from './orphan-step.ts'
+import { isBehind } from './take-back/orphan-step.ts'
 import { isFinal, type Session } from './session.ts'
 
 /** Events of the cache: a new or changed session, and a removed one. */

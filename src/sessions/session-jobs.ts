@@ -1,21 +1,22 @@
 import { AtelierError } from '../errors.ts'
 import { withOptions } from '../launcher/cluster-options.ts'
 import { endJob, type Ending } from '../launcher/end-job.ts'
-import type { Ide, OwnProgram } from './ides/ide.ts'
+import type { Ide, OwnProgram } from '../ides/ide.ts'
 import {
   parseUsedPrograms,
   SESSION_MARK,
   type UsedProgram,
-} from './ides/environments/used-programs.ts'
-import type { Versions } from './ides/environments/versions.ts'
+} from '../ides/environments/used-programs.ts'
+import type { Versions } from '../ides/environments/versions.ts'
 import { isFinalStatus, type Job, type JobSpec, STATE_FIELDS } from '../launcher/service/job.ts'
 import type { Launcher } from '../launcher/service/launcher.ts'
 import type { RowCopies } from '../launcher/row-copies.ts'
-import { copyOfSession, runKey, type SessionCopy } from './session-copy.ts'
+import { copyOfSession, runKey, type SessionCopy } from './take-back/session-copy.ts'
 import { jobLimits } from './grants.ts'
 import { idePlace, IdeProbe } from './ide-connection.ts'
 import { socketAppears, withScriptInEnvironment } from './ide-start.ts'
-import type { IdeName, Location, Session } from './session.ts'
+import type { IdeName } from '../config/ide-names.ts'
+import type { Location, Session } from './session.ts'
 import { withinTime } from '../system/within-time.ts'
 import { stripVTControlCharacters } from 'node:util'
 

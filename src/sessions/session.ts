@@ -1,9 +1,6 @@
 import type { ClusterOptions } from '../launcher/cluster-options.ts'
-import type { IDE_NAMES } from '../config/ide-names.ts'
-import type { UsedProgram } from './ides/environments/used-programs.ts'
-
-/** The name of an IDE, as in the API and the sessions table. */
-export type IdeName = (typeof IDE_NAMES)[number]
+import type { IdeName } from '../config/ide-names.ts'
+import type { UsedProgram } from '../ides/environments/used-programs.ts'
 
 /**
  * States of a session as users see them. Stopped and Failed are final. A Lost session is on an

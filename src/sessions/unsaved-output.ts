@@ -1,5 +1,5 @@
 import type { Task } from '../system/task.ts'
-import type { Activity } from './activity.ts'
+import type { Activity } from './idle/activity.ts'
 import type { SessionCache } from './session-cache.ts'
 import type { SessionJobs } from './session-jobs.ts'
 import type { SessionStore } from './session-store.ts'

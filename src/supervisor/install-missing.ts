@@ -1,11 +1,10 @@
 import { z } from 'zod'
 import { dataPaths, type Config } from '../config.ts'
-import { needsInstallation } from '../sessions/ides/ide.ts'
-import { Ides } from '../sessions/ides/ides.ts'
-import { installInTerminal, type Terminal } from '../sessions/ides/install/terminal.ts'
+import { needsInstallation } from '../ides/ide.ts'
+import { Ides } from '../ides/ides.ts'
+import { installInTerminal, type Terminal } from '../ides/install/terminal.ts'
 import type { Log } from '../log.ts'
-import { IDE_NAMES } from '../config/ide-names.ts'
-import type { IdeName } from '../sessions/session.ts'
+import { IDE_NAMES, type IdeName } from '../config/ide-names.ts'
 
 /** What an installation needs from the process. */
 export interface InstallContext {

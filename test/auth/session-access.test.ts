@@ -10,7 +10,7 @@ import { EpochFence } from '../../src/auth/epoch-fence.ts'
 import { SessionAccess } from '../../src/auth/session-access.ts'
 import { SignIns } from '../../src/auth/sign-ins.ts'
 import { SignOuts } from '../../src/auth/sign-outs.ts'
-import { AppSharing } from '../../src/sessions/app-sharing.ts'
+import { AppSharing } from '../../src/sessions/web-apps/app-sharing.ts'
 import { session } from '../fixtures/sessions/session.ts'
 
 const HOUR = 3_600_000

@@ -184,7 +184,7 @@ t.test('files of VS Code in a readable home stay private', async (t) => {
   const [alice, bob] = [await makeAccount(t), await makeAccount(t)]
   chmodSync(alice.home, 0o755)
   const launcher = await spawnLauncher(t, shortDirectory(t))
-  const { vscodeScript } = await import('../../src/sessions/ides/vscode/vscode-script.ts')
+  const { vscodeScript } = await import('../../src/ides/vscode/vscode-script.ts')
   const context = { sessionId: 'a', prefix: '/s/a', home: alice.home, secret: SECRET }
   const script = vscodeScript(['/bin/true'], { ...context, versions: {} })
   const { id } = await submit(launcher, alice, script)

@@ -10,13 +10,13 @@ export const DECIDING_CODE: Readonly<Record<string, readonly string[]>> = {
        openid/identity.ts openid/logout-token.ts openid/refusals.ts openid/renew-claims.ts saml/assertion.ts saml/response.ts`,
     ),
     'src/gateway/proxy/route.ts',
-    'src/sessions/app-sharing.ts',
+    'src/sessions/web-apps/app-sharing.ts',
     'src/sessions/run-as.ts',
   ],
   audit: ['src/audit/', 'src/auth/audited-access.ts'],
   sessions: inside(
     'src/sessions/',
-    `next-step.ts reconcile-sessions.ts idle-sessions.ts idle-watch.ts external/next-external-step.ts
+    `next-step.ts reconcile-sessions.ts idle/idle-sessions.ts idle/idle-watch.ts external/next-external-step.ts
      helper/next-helper-step.ts`,
   ),
   jobs: [
@@ -28,7 +28,7 @@ export const DECIDING_CODE: Readonly<Record<string, readonly string[]>> = {
   ],
   'take-back': [
     ...inside('src/jobs/', 'job-copy.ts job-orphans.ts orphan-job-step.ts take-back-jobs.ts'),
-    ...inside('src/sessions/', 'orphan-step.ts session-copy.ts session-orphans.ts'),
+    'src/sessions/take-back/',
     'src/launcher/row-copies.ts',
     'src/nodes/take-over.ts',
   ],

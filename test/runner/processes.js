@@ -21,7 +21,7 @@ const SLOW = [
   'launcher/plugins',
   'browser/',
   'e2e/server',
-  'sessions/ides',
+  'ides',
   'launcher/',
   'e2e/',
   'monitoring/doctor/',

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { appAddress, appOfHost, isHostOf } from '../../src/sessions/app-address.ts'
+import { appAddress, appOfHost, isHostOf } from '../../src/sessions/web-apps/app-address.ts'
 
 const DOMAIN = 'apps.example.org'
 const app = { id: 'abc123abc123', port: 8050 }

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { AppSharing, sharedAppsOf, withShared } from '../../src/sessions/app-sharing.ts'
+import { AppSharing, sharedAppsOf, withShared } from '../../src/sessions/web-apps/app-sharing.ts'
 import type { SharedApp } from '../../src/sessions/session.ts'
 
 type Users = SharedApp['users']

@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { JobUsage } from '../../src/launcher/service/job.ts'
-import { BusySigns } from '../../src/sessions/idle-sessions.ts'
+import { BusySigns } from '../../src/sessions/idle/idle-sessions.ts'
 import { Usage, type Load } from '../../src/sessions/usage.ts'
 import { session } from '../fixtures/sessions/session.ts'
 import { until } from '../fixtures/until.ts'

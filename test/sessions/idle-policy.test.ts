@@ -1,6 +1,6 @@
 import { fc } from '../fixtures/properties.ts'
 import t from 'tap'
-import { outlook, type IdleFacts } from '../../src/sessions/idle-watch.ts'
+import { outlook, type IdleFacts } from '../../src/sessions/idle/idle-watch.ts'
 import type { IdleLimits } from '../../src/sessions/limits.ts'
 
 const MINUTE = 60_000

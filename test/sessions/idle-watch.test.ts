@@ -1,7 +1,7 @@
 import t from 'tap'
-import { Activity } from '../../src/sessions/activity.ts'
-import { IdleWatch } from '../../src/sessions/idle-watch.ts'
-import { formatDuration, stopSentence } from '../../src/sessions/idle-sessions.ts'
+import { Activity } from '../../src/sessions/idle/activity.ts'
+import { IdleWatch } from '../../src/sessions/idle/idle-watch.ts'
+import { formatDuration, stopSentence } from '../../src/sessions/idle/idle-sessions.ts'
 import { session } from '../fixtures/sessions/session.ts'
 
 const MINUTE = 60_000

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { LatestTimes } from '../../src/sessions/activity.ts'
+import { LatestTimes } from '../../src/sessions/idle/activity.ts'
 
 const HOUR = 60 * 60_000
 const NOON = Date.parse('2026-01-01T12:00:00Z')

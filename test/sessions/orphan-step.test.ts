@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { JobStatus } from '../../src/launcher/service/job.ts'
-import { isBehind, type OrphanFacts, orphanStep } from '../../src/sessions/orphan-step.ts'
+import { isBehind, type OrphanFacts, orphanStep } from '../../src/sessions/take-back/orphan-step.ts'
 import type { Session } from '../../src/sessions/session.ts'
 import { launcherJob } from '../fixtures/jobs/job.ts'
 import { session } from '../fixtures/sessions/session.ts'

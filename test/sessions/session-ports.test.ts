@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { JobPort } from '../../src/launcher/service/job.ts'
-import { SessionPorts } from '../../src/sessions/session-ports.ts'
+import { SessionPorts } from '../../src/sessions/web-apps/session-ports.ts'
 import { session } from '../fixtures/sessions/session.ts'
 import { until } from '../fixtures/until.ts'
 

@@ -1,5 +1,5 @@
 import t, { type Test } from 'tap'
-import { Activity } from '../../src/sessions/activity.ts'
+import { Activity } from '../../src/sessions/idle/activity.ts'
 import { SessionCache } from '../../src/sessions/session-cache.ts'
 import type { Session } from '../../src/sessions/session.ts'
 import { ReportUnsavedOutput } from '../../src/sessions/unsaved-output.ts'

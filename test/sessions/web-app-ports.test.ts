@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import t, { type Test } from 'tap'
 import type { JobPort } from '../../src/launcher/service/job.ts'
-import { WebAppPorts } from '../../src/sessions/web-app-ports.ts'
+import { WebAppPorts } from '../../src/sessions/web-apps/web-app-ports.ts'
 import { session } from '../fixtures/sessions/session.ts'
 import { until } from '../fixtures/until.ts'
 

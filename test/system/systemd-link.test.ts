@@ -1,5 +1,5 @@
 import t from 'tap'
-import { nodeStatus } from '../../src/node/node.ts'
+import { nodeStatus } from '../../src/wiring/node.ts'
 import { signInterval, systemdLink } from '../../src/system/systemd-link.ts'
 
 t.test('a process sends systemd its status and regular watchdog signals', async (t) => {

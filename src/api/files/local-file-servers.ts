@@ -6,7 +6,7 @@ import { isFinalStatus } from '../../launcher/service/job.ts'
 import type { Launcher } from '../../launcher/service/launcher.ts'
 import { FILE_SERVER_ENVIRONMENT } from '../../sessions/helper/helper-job.ts'
 import { connectToIde, type IdePlace } from '../../sessions/ide-connection.ts'
-import type { OwnProgram } from '../../sessions/ides/ide.ts'
+import type { OwnProgram } from '../../ides/ide.ts'
 import { type FileServerPlaces, filesUnavailable } from './file-servers.ts'
 
 /** How long a file server may take to start, in ms. */

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { IdeStatus } from '../../sessions/ides/ide.ts'
+import type { IdeStatus } from '../../ides/ide.ts'
 import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { Api } from '../api.ts'
 

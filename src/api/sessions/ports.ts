@@ -4,11 +4,15 @@ import type { AccountCache } from '../../auth/account-access.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Client } from '../../nodes/peers/sealed-hops.ts'
 import type { JobPort } from '../../launcher/service/job.ts'
-import { type BrowserAddress, appAddress, openingPath } from '../../sessions/app-address.ts'
-import { type AppSharing, sharedAppsOf } from '../../sessions/app-sharing.ts'
+import {
+  type BrowserAddress,
+  appAddress,
+  openingPath,
+} from '../../sessions/web-apps/app-address.ts'
+import { type AppSharing, sharedAppsOf } from '../../sessions/web-apps/app-sharing.ts'
 import { isFinal, type Session, type SharedApp } from '../../sessions/session.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
-import type { WebAppPorts } from '../../sessions/web-app-ports.ts'
+import type { WebAppPorts } from '../../sessions/web-apps/web-app-ports.ts'
 import type { Api } from '../api.ts'
 
 /** Dependencies of the port list and of shared web apps. */

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { versionJson } from '../../sessions/ides/environments/language-version.ts'
-import type { Versions } from '../../sessions/ides/environments/versions.ts'
+import { versionJson } from '../../ides/environments/language-version.ts'
+import type { Versions } from '../../ides/environments/versions.ts'
 import type { Api } from '../api.ts'
 
 /** Dependencies of the version list. */

@@ -1,9 +1,8 @@
 import { Argument, Command } from 'commander'
-import type { IdeStatus } from '../../sessions/ides/ide.ts'
+import type { IdeStatus } from '../../ides/ide.ts'
 import { dataPaths } from '../../config.ts'
 import { createLog } from '../../log.ts'
-import type { IdeName } from '../../sessions/session.ts'
-import { IDE_NAMES } from '../../config/ide-names.ts'
+import { IDE_NAMES, type IdeName } from '../../config/ide-names.ts'
 import { readConfig, withConfig, type ConfigOptions } from '../config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
@@ -96,7 +95,7 @@ async function rollBackIde(
   name: IdeName,
   options: ConfigOptions & JsonOption,
 ): Promise<void> {
-  const { rollBack } = await import('../../sessions/ides/install/roll-back.ts')
+  const { rollBack } = await import('../../ides/install/roll-back.ts')
   const outcome = await rollBack(dataPaths(readConfig(context, options)).ides, name)
   if ('refusal' in outcome) throw new CommandFailure('INSTALL_FAILED', outcome.refusal)
   const { from, to } = outcome
@@ -108,6 +107,6 @@ async function statuses(
   context: CliContext,
   options: ConfigOptions,
 ): Promise<readonly IdeStatus[]> {
-  const { configuredIdes } = await import('../../sessions/ides/ides.ts')
+  const { configuredIdes } = await import('../../ides/ides.ts')
   return configuredIdes(readConfig(context, options), createLog('silent', 'ide')).list()
 }

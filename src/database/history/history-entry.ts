@@ -1,5 +1,5 @@
 import type { JobKind } from '../../jobs/workbench-job.ts'
-import type { IdeName } from '../../sessions/session.ts'
+import type { IdeName } from '../../config/ide-names.ts'
 
 /** The kinds of work: sessions and Workbench jobs. */
 export const WORK_KINDS = ['session', 'job'] as const

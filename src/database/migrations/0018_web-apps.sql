@@ -4,5 +4,5 @@ create table atelier.used_app_codes (
   until timestamptz not null
 );
 
--- For which users the owner has opened web apps, as in src/sessions/app-sharing.ts; null if for nobody.
+-- For which users the owner has opened web apps, as in src/sessions/web-apps/app-sharing.ts; null if for nobody.
 alter table atelier.sessions add column shared_apps jsonb;

@@ -1,6 +1,6 @@
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http'
 import { asAtelierError, AtelierError, type ErrorCode } from '../../errors.ts'
-import { openingPath, type WebApp } from '../../sessions/app-address.ts'
+import { openingPath, type WebApp } from '../../sessions/web-apps/app-address.ts'
 import { parseRoute } from './route.ts'
 
 /** Interval of automatic reloads, in seconds. */

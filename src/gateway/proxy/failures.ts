@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { asAtelierError, type AtelierError, type ErrorCode } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import { refusalHeader, type SealedHops } from '../../nodes/peers/sealed-hops.ts'
-import { appUnreachable } from '../../sessions/session-ports.ts'
+import { appUnreachable } from '../../sessions/web-apps/session-ports.ts'
 import { sendError } from './error-answers.ts'
 import type { Target } from './target.ts'
 

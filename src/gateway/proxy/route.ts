@@ -8,9 +8,9 @@ import {
   sessionLost,
 } from '../../nodes/peers/known-peers.ts'
 import type { SealedHops } from '../../nodes/peers/sealed-hops.ts'
-import type { Activity } from '../../sessions/activity.ts'
-import type { WebApp } from '../../sessions/app-address.ts'
-import type { Ide } from '../../sessions/ides/ide.ts'
+import type { Activity } from '../../sessions/idle/activity.ts'
+import type { WebApp } from '../../sessions/web-apps/app-address.ts'
+import type { Ide } from '../../ides/ide.ts'
 import { type Held, isFinal, type Location, type Session } from '../../sessions/session.ts'
 import type { AppAddress, Apps, SessionFacts, Target } from './target.ts'
 import type { PeerTargets, SessionTargets } from './targets.ts'

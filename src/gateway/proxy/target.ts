@@ -4,7 +4,7 @@ import type { Pool } from 'undici'
 import { AtelierError, systemCode } from '../../errors.ts'
 import type { Peer } from '../../nodes/peers/known-peers.ts'
 import type { Client } from '../../nodes/peers/sealed-hops.ts'
-import type { Ides } from '../../sessions/ides/ides.ts'
+import type { Ides } from '../../ides/ides.ts'
 import type { Session } from '../../sessions/session.ts'
 
 /** Maximum size of response headers; IDEs do exceed Node's default of 16 KiB. */

@@ -7,7 +7,7 @@ import { HOP_HEADER, refusalOf, type SealedHops } from '../../nodes/peers/sealed
 import { returnAfterWrite } from '../../launcher/agent/large-pieces.ts'
 import { connectToIde, idePlace } from '../../sessions/ide-connection.ts'
 import type { Location, Session } from '../../sessions/session.ts'
-import { notWebApp } from '../../sessions/session-ports.ts'
+import { notWebApp } from '../../sessions/web-apps/session-ports.ts'
 import { setSendBuffer } from '../../system/linux/raw-sockets.ts'
 import { AppHost } from './app-host.ts'
 import { keepEarlyResponses } from './early-responses.ts'

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { constants, inflateRawSync } from 'node:zlib'
-import { type BrowserFrame, FRAME_START_BYTES } from '../../sessions/ides/ide.ts'
+import { type BrowserFrame, FRAME_START_BYTES } from '../../ides/ide.ts'
 import { FrameReader } from './frame-reader.ts'
 
 const DEFLATE = /^\s*permessage-deflate\s*(;|$)/i

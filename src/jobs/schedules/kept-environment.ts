@@ -1,6 +1,6 @@
 import { AtelierError } from '../../errors.ts'
-import { DEFAULT_ID } from '../../sessions/ides/environments/language-version.ts'
-import { parseUsedPrograms } from '../../sessions/ides/environments/used-programs.ts'
+import { DEFAULT_ID } from '../../ides/environments/language-version.ts'
+import { parseUsedPrograms } from '../../ides/environments/used-programs.ts'
 import { askAccount, type EnvironmentParts, folderOf, PROGRAM_MARK } from '../expected-programs.ts'
 import type { JobRequest } from '../workbench-job.ts'
 

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # The beginning of the scripts that run the files of jobs, and functions for the rest. $1 is the file, followed by its
 # arguments. The scripts exit with the status of the program that they run. job-scripts.ts gives the values.
-. ../../sessions/ides/environments/user-variables.sh
+. ../../ides/environments/user-variables.sh
 set -eu
 
 # Ends a job that cannot start, with the message $2 and exit code 127 for a missing file or 126 for an unusable one.
@@ -14,13 +14,13 @@ tell() { printf 'atelier: %s\n' "$1" >&2; }
 [ -r "$1" ] || give_up 126 "You may not read the file $1."
 . ./check-directives.sh
 
-. ../../sessions/ides/environments/login-shell.sh
-. ../../sessions/ides/environments/chosen-programs.sh
-. ../../sessions/ides/environments/python-environment.sh
-. ../../sessions/ides/environments/container-python.sh
-. ../../sessions/ides/environments/known-environments.sh
-. ../../sessions/ides/environments/used-programs.sh
-. ../../sessions/ides/environments/lent-quarto.sh
+. ../../ides/environments/login-shell.sh
+. ../../ides/environments/chosen-programs.sh
+. ../../ides/environments/python-environment.sh
+. ../../ides/environments/container-python.sh
+. ../../ides/environments/known-environments.sh
+. ../../ides/environments/used-programs.sh
+. ../../ides/environments/lent-quarto.sh
 . ./released-environment.sh
 
 # Creates the folder of the file in which jobs note their programs, once a day, and removes the files of past years.

@@ -1,9 +1,9 @@
 # shellcheck shell=sh
 # Prints the Python environment and the R that a job would get now. expected-programs.ts gives the values.
-. ../../sessions/ides/environments/find-environment.sh
-. ../../sessions/ides/environments/known-environments.sh
-. ../../sessions/ides/environments/project-r.sh
-. ../../sessions/ides/environments/used-programs.sh
+. ../../ides/environments/find-environment.sh
+. ../../ides/environments/known-environments.sh
+. ../../ides/environments/project-r.sh
+. ../../ides/environments/used-programs.sh
 home=$HOME
 tell() { :; }
 

@@ -1,5 +1,4 @@
-import type { IdeName } from '../../sessions/session.ts'
-import { IDE_NAMES } from '../../config/ide-names.ts'
+import { IDE_NAMES, type IdeName } from '../../config/ide-names.ts'
 import { nodeCertificate } from './certificates/node-certificate.ts'
 import { peerCertificate } from './certificates/peer-certificate.ts'
 import { publicCertificate } from './certificates/public-certificate.ts'

@@ -1,4 +1,5 @@
-import type { IdeName, Session } from '../../sessions/session.ts'
+import type { IdeName } from '../../config/ide-names.ts'
+import type { Session } from '../../sessions/session.ts'
 import { by, count, type Metric, type Took } from './metric.ts'
 
 /** The data for metrics of this node's own sessions, so that the sum over all nodes is correct. */

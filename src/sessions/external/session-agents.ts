@@ -3,7 +3,7 @@ import { AtelierError, systemCode } from '../../errors.ts'
 import { askAgent, connectToAgent, findAgent } from '../../launcher/agent/agent-client.ts'
 import { agentPorts } from '../../launcher/agent/agent-protocol.ts'
 import type { JobNetwork, JobPort, JobUsage } from '../../launcher/service/job.ts'
-import { appUnreachable, type SessionPorts } from '../session-ports.ts'
+import { appUnreachable, type SessionPorts } from '../web-apps/session-ports.ts'
 import type { Location, Session } from '../session.ts'
 
 const APP_TIMEOUT_MS = 10_000

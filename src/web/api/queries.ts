@@ -5,8 +5,8 @@ import {
   type UseMutationResult,
   type UseQueryResult,
 } from '@tanstack/react-query'
-import type { IdeStatus } from '../../sessions/ides/ide.ts'
-import type { VersionView } from '../../sessions/ides/environments/language-version.ts'
+import type { IdeStatus } from '../../ides/ide.ts'
+import type { VersionView } from '../../ides/environments/language-version.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { Profile } from '../../sessions/chosen-resources.ts'
 import type { ClusterView } from '../resources/resource-draft.ts'

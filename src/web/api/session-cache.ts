@@ -1,6 +1,6 @@
 import type { QueryClient, QueryKey } from '@tanstack/react-query'
 import type { NoticeJson } from '../../api/admin/notice-json.ts'
-import type { IdeStatus } from '../../sessions/ides/ide.ts'
+import type { IdeStatus } from '../../ides/ide.ts'
 import { newerOf, withoutSession, withSession, withUsage } from './session-list.ts'
 import type { SessionUsage, SessionView } from './session-view.ts'
 

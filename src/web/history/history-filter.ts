@@ -4,8 +4,7 @@ import {
   type EndState,
   type WorkKind,
 } from '../../database/history/history-entry.ts'
-import type { IdeName } from '../../sessions/session.ts'
-import { IDE_NAMES } from '../../config/ide-names.ts'
+import { IDE_NAMES, type IdeName } from '../../config/ide-names.ts'
 
 /** The filter of the history. */
 export interface HistoryFilter {

@@ -1,5 +1,5 @@
-import { type IdeName, isFinal, SESSION_STATES, type SessionState } from '../../sessions/session.ts'
-import { IDE_NAMES } from '../../config/ide-names.ts'
+import { isFinal, SESSION_STATES, type SessionState } from '../../sessions/session.ts'
+import { IDE_NAMES, type IdeName } from '../../config/ide-names.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { IDE_TITLES } from '../ides/ide-titles.ts'
 import { sortWord } from '../list/sort.ts'

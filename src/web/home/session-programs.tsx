@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react'
-import { programTitle } from '../../sessions/ides/environments/used-programs.ts'
+import { programTitle } from '../../ides/environments/used-programs.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { PathNote } from '../list/path-note.tsx'
 

@@ -1,6 +1,6 @@
 import { ThemeIcon } from '@mantine/core'
 import type { ReactNode } from 'react'
-import type { IdeName } from '../../sessions/session.ts'
+import type { IdeName } from '../../config/ide-names.ts'
 import { IDE_LOOKS } from './ide-look.ts'
 
 /** The icon of an IDE, hidden from screen readers because the name is always beside it. */

@@ -5,7 +5,7 @@ import {
   IconNotebook,
   type Icon,
 } from '@tabler/icons-react'
-import type { IdeName } from '../../sessions/session.ts'
+import type { IdeName } from '../../config/ide-names.ts'
 import { IDE_TITLES } from './ide-titles.ts'
 
 /** The title, icon and colour of each IDE. */

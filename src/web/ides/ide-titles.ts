@@ -1,4 +1,4 @@
-import type { IdeName } from '../../sessions/session.ts'
+import type { IdeName } from '../../config/ide-names.ts'
 
 /** The titles of the IDEs. */
 export const IDE_TITLES: Readonly<Record<IdeName, string>> = {

@@ -1,7 +1,7 @@
 import { useDocumentVisibility } from '@mantine/hooks'
 import { useCallback, useEffect, useState } from 'react'
 import type { NoticeJson } from '../../api/admin/notice-json.ts'
-import type { IdeStatus } from '../../sessions/ides/ide.ts'
+import type { IdeStatus } from '../../ides/ide.ts'
 import { isEnded } from '../api/job-state.ts'
 import type { JobView } from '../api/job-view.ts'
 import { useServices } from '../api/services.tsx'

@@ -1,5 +1,5 @@
-import type { IdeStatus } from '../../sessions/ides/ide.ts'
-import type { IdeName } from '../../sessions/session.ts'
+import type { IdeStatus } from '../../ides/ide.ts'
+import type { IdeName } from '../../config/ide-names.ts'
 
 /** Returns the IDEs that the user may start; `allowed` is null if all are. */
 export function allowedIdes(

@@ -1,6 +1,6 @@
 import { Progress, Stack, Text } from '@mantine/core'
 import { useId, type ReactNode } from 'react'
-import type { IdeStatus } from '../../sessions/ides/ide.ts'
+import type { IdeStatus } from '../../ides/ide.ts'
 import { IdeIcon } from '../ides/ide-icon.tsx'
 import { CommandLine } from '../shell/command-line.tsx'
 import styles from './ide-option.module.css'

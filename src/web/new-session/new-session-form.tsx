@@ -1,7 +1,7 @@
 import { Alert, Button, Group, Stack, Text, TextInput } from '@mantine/core'
 import { IconAlertTriangle, IconInfoCircle } from '@tabler/icons-react'
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react'
-import type { IdeName } from '../../sessions/session.ts'
+import type { IdeName } from '../../config/ide-names.ts'
 import { useCreateSession } from '../api/actions.ts'
 import { useIdes, useLimits, useSessionChoices, useSessions } from '../api/queries.ts'
 import { nameProblem } from '../home/name-problem.ts'

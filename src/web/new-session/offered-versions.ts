@@ -1,8 +1,5 @@
-import {
-  type Language,
-  type VersionView,
-} from '../../sessions/ides/environments/language-version.ts'
-import type { IdeName } from '../../sessions/session.ts'
+import { type Language, type VersionView } from '../../ides/environments/language-version.ts'
+import type { IdeName } from '../../config/ide-names.ts'
 
 /** An option of a select. */
 export interface VersionOption {

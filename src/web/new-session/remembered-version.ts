@@ -1,4 +1,4 @@
-import type { Language } from '../../sessions/ides/environments/language-version.ts'
+import type { Language } from '../../ides/environments/language-version.ts'
 import type { Settings } from '../settings/settings.ts'
 
 const KEY = 'atelier-r'

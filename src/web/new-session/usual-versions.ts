@@ -1,5 +1,5 @@
-import type { Language, VersionView } from '../../sessions/ides/environments/language-version.ts'
-import type { IdeName } from '../../sessions/session.ts'
+import type { Language, VersionView } from '../../ides/environments/language-version.ts'
+import type { IdeName } from '../../config/ide-names.ts'
 import { offeredVersions, usesLanguage } from './offered-versions.ts'
 
 /**

@@ -5,7 +5,7 @@ import {
   DEFAULT_ID,
   type Language,
   type VersionView,
-} from '../../sessions/ides/environments/language-version.ts'
+} from '../../ides/environments/language-version.ts'
 import { useRescan, useVersions } from '../api/queries.ts'
 import { useSettings } from '../settings/use-settings.ts'
 import { automaticLabel, hasProjectR, type VersionPlace } from './automatic-version.ts'

@@ -11,7 +11,7 @@ import {
 import type { ReactNode } from 'react'
 import type { ProjectJson } from '../../api/files/project-json.ts'
 import type { ProjectKind } from '../../api/projects/project.ts'
-import type { IdeName } from '../../sessions/session.ts'
+import type { IdeName } from '../../config/ide-names.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { IDE_TITLES } from '../ides/ide-titles.ts'
 import { useOpenIn } from '../settings/use-open-in.ts'

@@ -1,5 +1,5 @@
 import type { ProjectKind } from '../../api/projects/project.ts'
-import type { IdeName } from '../../sessions/session.ts'
+import type { IdeName } from '../../config/ide-names.ts'
 
 /** The labels of the kinds of projects. */
 export const KIND_WORDS: Readonly<Record<ProjectKind, string>> = {

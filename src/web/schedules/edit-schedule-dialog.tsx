@@ -1,7 +1,7 @@
 import { Alert, Button, Checkbox, Group, Modal, Stack, TextInput } from '@mantine/core'
 import { IconAlertTriangle } from '@tabler/icons-react'
 import { useState, type FormEvent, type ReactNode } from 'react'
-import { DEFAULT_ID } from '../../sessions/ides/environments/language-version.ts'
+import { DEFAULT_ID } from '../../ides/environments/language-version.ts'
 import { nameProblem } from '../home/name-problem.ts'
 import { JobFields } from '../jobs/new/job-fields.tsx'
 import styles from '../jobs/new/new-job.module.css'

@@ -1,7 +1,7 @@
 import { NativeSelect } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { IDE_NAMES } from '../../config/ide-names.ts'
-import type { Language } from '../../sessions/ides/environments/language-version.ts'
+import type { Language } from '../../ides/environments/language-version.ts'
 import { useVersions } from '../api/queries.ts'
 import { IDE_TITLES } from '../ides/ide-titles.ts'
 import { automaticLabel } from '../new-session/automatic-version.ts'

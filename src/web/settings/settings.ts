@@ -1,5 +1,4 @@
-import type { IdeName } from '../../sessions/session.ts'
-import { IDE_NAMES } from '../../config/ide-names.ts'
+import { IDE_NAMES, type IdeName } from '../../config/ide-names.ts'
 
 /** The colour schemes; `auto` follows the system. */
 export const COLOURS = ['auto', 'light', 'dark'] as const

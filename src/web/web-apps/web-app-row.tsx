@@ -1,6 +1,6 @@
 import { Anchor, Button, Group, Stack, Switch, Text, TextInput } from '@mantine/core'
 import { useState, type FormEvent, type ReactNode } from 'react'
-import { openingPath } from '../../sessions/app-address.ts'
+import { openingPath } from '../../sessions/web-apps/app-address.ts'
 import { CopyButton } from '../shell/copy-button.tsx'
 import { useShareApp, type AppAudience, type WebAppList } from './use-web-apps.ts'
 

@@ -102,7 +102,7 @@ have "$postgres" || make_postgres
 
 options=(--layers --build-arg 'VSCODE_EXTENSIONS=[]' --build-arg 'JUPYTER_PACKAGES=["jupytext"]' "${registries[@]}")
 # The IDEs take minutes, so their image is built again only if its stages or the installers change.
-installers=(src/sessions/ides/{jupyter/install-jupyter,vscode/install-vscode,rstudio/install-rstudio}.ts src/sessions/ides/jupyter/tested-versions.txt)
+installers=(src/ides/{jupyter/install-jupyter,vscode/install-vscode,rstudio/install-rstudio}.ts src/ides/jupyter/tested-versions.txt)
 recipe=$({ sed -n '/ AS base$/,/ AS sessions$/p' Dockerfile | grep -v '^#'; cat "${installers[@]}"; } | sha256sum)
 ides=localhost/atelier-test/ides:${recipe:0:12}
 

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import t from 'tap'
-import { getsNotebookOfDebian, offline } from '../../sessions/ides/fixtures/offline.ts'
+import { getsNotebookOfDebian, offline } from '../../ides/fixtures/offline.ts'
 
 t.test('Notebook is installed from Debian if pip cannot reach its index', async (t) => {
   // The address of an index that is unavailable.

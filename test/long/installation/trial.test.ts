@@ -2,16 +2,16 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
 import { listProcesses } from '../../../src/launcher/plugins/kit/processes.ts'
-import { buildIn } from '../../../src/sessions/ides/install/family.ts'
-import { familyPaths, type IdeFamily } from '../../../src/sessions/ides/install/installed.ts'
-import { tryJupyter } from '../../../src/sessions/ides/jupyter/try-jupyter.ts'
-import { tryRStudio } from '../../../src/sessions/ides/rstudio/try-rstudio.ts'
-import { tryVsCode } from '../../../src/sessions/ides/vscode/try-vscode.ts'
+import { buildIn } from '../../../src/ides/install/family.ts'
+import { familyPaths, type IdeFamily } from '../../../src/ides/install/installed.ts'
+import { tryJupyter } from '../../../src/ides/jupyter/try-jupyter.ts'
+import { tryRStudio } from '../../../src/ides/rstudio/try-rstudio.ts'
+import { tryVsCode } from '../../../src/ides/vscode/try-vscode.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { BUILT_PROGRAM } from '../../fixtures/cluster.ts'
 import { until } from '../../fixtures/until.ts'
-import { options } from '../../sessions/ides/fixtures/build.ts'
-import { CACHE } from '../../sessions/ides/fixtures/running-ide.ts'
+import { options } from '../../ides/fixtures/build.ts'
+import { CACHE } from '../../ides/fixtures/running-ide.ts'
 
 /** Makes a build from links to the files of the real one. `replaced` has the text of scripts that take a file's place. */
 async function likeRealBuild(t: Test, family: IdeFamily, replaced: Record<string, string> = {}) {

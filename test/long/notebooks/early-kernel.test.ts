@@ -8,15 +8,15 @@ import {
   readStat,
 } from '../../../src/launcher/plugins/kit/processes.ts'
 import { until } from '../../fixtures/until.ts'
-import { makeFolder, uv, write } from '../../sessions/ides/fixtures/home-jobs.ts'
-import { openNotebookKernel } from '../../sessions/ides/fixtures/kernel-socket.ts'
+import { makeFolder, uv, write } from '../../ides/fixtures/home-jobs.ts'
+import { openNotebookKernel } from '../../ides/fixtures/kernel-socket.ts'
 import {
   asUser,
   makeHome,
   PREFIX,
   type RunningIde,
   startIde,
-} from '../../sessions/ides/fixtures/running-ide.ts'
+} from '../../ides/fixtures/running-ide.ts'
 
 /** Prints what a notebook can find out about its kernel. */
 const DESCRIBE = `import gc, json, os, re, signal, sys

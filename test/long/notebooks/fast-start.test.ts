@@ -4,8 +4,8 @@ import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t, { type Test } from 'tap'
-import { makeFolder, write } from '../../sessions/ides/fixtures/home-jobs.ts'
-import { CACHE, makeHome, PREFIX, startIde } from '../../sessions/ides/fixtures/running-ide.ts'
+import { makeFolder, write } from '../../ides/fixtures/home-jobs.ts'
+import { CACHE, makeHome, PREFIX, startIde } from '../../ides/fixtures/running-ide.ts'
 
 const PYTHON = join(CACHE, 'jupyter/venv/bin/python')
 const home = makeHome(t)

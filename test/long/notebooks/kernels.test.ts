@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import t from 'tap'
 import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { until } from '../../fixtures/until.ts'
-import { makeFolder, notebook, runJob, uv, write } from '../../sessions/ides/fixtures/home-jobs.ts'
-import { openKernel, runInTerminal } from '../../sessions/ides/fixtures/kernel-socket.ts'
-import { asUser, makeHome, PREFIX, startIde } from '../../sessions/ides/fixtures/running-ide.ts'
-import { makeWheel } from '../../sessions/ides/fixtures/wheel.ts'
+import { makeFolder, notebook, runJob, uv, write } from '../../ides/fixtures/home-jobs.ts'
+import { openKernel, runInTerminal } from '../../ides/fixtures/kernel-socket.ts'
+import { asUser, makeHome, PREFIX, startIde } from '../../ides/fixtures/running-ide.ts'
+import { makeWheel } from '../../ides/fixtures/wheel.ts'
 
 /** The conda environment of install-conda.sh. */
 const GEO = join(TEST_CACHE, 'geo')

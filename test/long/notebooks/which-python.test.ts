@@ -6,7 +6,7 @@ import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { withBuiltInDatabase } from '../../fixtures/postgres/built-in-database.ts'
 import { until } from '../../fixtures/until.ts'
-import { uv } from '../../sessions/ides/fixtures/home-jobs.ts'
+import { uv } from '../../ides/fixtures/home-jobs.ts'
 import { NotebookPage } from './notebook-page.ts'
 import { startNotebookUser } from './notebook-user.ts'
 

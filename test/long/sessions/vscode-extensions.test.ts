@@ -2,7 +2,7 @@ import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
-import { programIn } from '../../../src/sessions/ides/install/installed.ts'
+import { programIn } from '../../../src/ides/install/installed.ts'
 import { signIn } from '../../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
@@ -11,7 +11,7 @@ import { BUILT_PROGRAM } from '../../fixtures/cluster.ts'
 import { makeAccount } from '../../fixtures/identity/accounts.ts'
 import { startGallery, vsixOf } from '../../fixtures/sessions/stand-in-gallery.ts'
 
-const COPY = new URL('../../../src/sessions/ides/vscode/copy-extensions.js', import.meta.url)
+const COPY = new URL('../../../src/ides/vscode/copy-extensions.js', import.meta.url)
 
 t.test('all users get the extensions of the administrator', async (t) => {
   const place = await dataDirectory(t)

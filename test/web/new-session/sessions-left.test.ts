@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { IdeStatus } from '../../../src/sessions/ides/ide.ts'
+import type { IdeStatus } from '../../../src/ides/ide.ts'
 import type { SessionState } from '../../../src/sessions/session.ts'
 import { IDE_NAMES } from '../../../src/config/ide-names.ts'
 import { allowedIdes } from '../../../src/web/new-session/allowed-ides.ts'

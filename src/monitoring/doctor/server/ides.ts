@@ -1,9 +1,9 @@
 import { execa } from 'execa'
 import type { Config } from '../../../config.ts'
-import { needsInstallation } from '../../../sessions/ides/ide.ts'
-import { configuredIdes, type Ides } from '../../../sessions/ides/ides.ts'
-import { defaultRIn, installCommand } from '../../../sessions/ides/install/installed.ts'
-import { newestRIn, problemWithR } from '../../../sessions/ides/rstudio/usable-r.ts'
+import { needsInstallation } from '../../../ides/ide.ts'
+import { configuredIdes, type Ides } from '../../../ides/ides.ts'
+import { defaultRIn, installCommand } from '../../../ides/install/installed.ts'
+import { newestRIn, problemWithR } from '../../../ides/rstudio/usable-r.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { failed, ok, warning, type Check } from '../check.ts'
 

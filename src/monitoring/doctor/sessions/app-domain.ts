@@ -1,5 +1,5 @@
 import { systemCode } from '../../../errors.ts'
-import { appAddress } from '../../../sessions/app-address.ts'
+import { appAddress } from '../../../sessions/web-apps/app-address.ts'
 import { failed, ok, skipped, type Check, type Finding } from '../check.ts'
 import { type Answer, Browser } from './browser.ts'
 

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { z } from 'zod'
-import type { IdeName } from '../../../sessions/session.ts'
+import type { IdeName } from '../../../config/ide-names.ts'
 import type { Browser } from './browser.ts'
 
 /**

@@ -1,4 +1,4 @@
-import type { IdeName } from '../../../sessions/session.ts'
+import type { IdeName } from '../../../config/ide-names.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { failed, ok, warning, type Check, type Finding } from '../check.ts'
 import type { DoctorContext } from '../doctor-context.ts'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { IdeName } from '../../../sessions/session.ts'
+import type { IdeName } from '../../../config/ide-names.ts'
 import type { Browser } from './browser.ts'
 
 const PAGES: Partial<Record<IdeName, string>> = { jupyterlab: 'lab', 'jupyter-notebook': 'tree' }

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
-import { DOCTOR_SESSION, type IdeName } from '../../../sessions/session.ts'
+import type { IdeName } from '../../../config/ide-names.ts'
+import { DOCTOR_SESSION } from '../../../sessions/session.ts'
 import type { DoctorContext } from '../doctor-context.ts'
 import { CheckSkipped } from '../check-skipped.ts'
 import { slurmOptions } from '../slurm/slurm-options.ts'

@@ -10,7 +10,7 @@ import {
 } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import type { FileEntry } from '../../../files/protocol.ts'
-import type { IdeName } from '../../../sessions/session.ts'
+import type { IdeName } from '../../../config/ide-names.ts'
 import { IdeIcon } from '../../ides/ide-icon.tsx'
 import { IDE_TITLES } from '../../ides/ide-titles.ts'
 import { kindOfFile } from '../../../jobs/file-kinds.ts'

@@ -1,0 +1,215 @@
+import { arch } from 'node:process'
+import { AtelierError } from '../errors.ts'
+import type { Log } from '../log.ts'
+import { IDE_NAMES, type IdeName } from '../config/ide-names.ts'
+import type { Ide, IdeContext, IdeStatus, Program } from './ide.ts'
+import { familyOf, familyPaths, ownProgram } from './install/installed.ts'
+import { describeInstallState, readInstallState } from './install/state.ts'
+import { Jupyter } from './jupyter/jupyter.ts'
+import { RStudio } from './rstudio/rstudio.ts'
+import { type RSession, RSTUDIO_IN_IMAGE, RStudioFinder } from './rstudio/find-rstudio.ts'
+import type { RServer } from './rstudio/rstudio-server.ts'
+import { OLDEST_VERSIONS, programInImage, SystemPrograms } from './system-programs.ts'
+import { VsCode } from './vscode/vscode.ts'
+import { type Config, dataPaths } from '../config.ts'
+import {
+  type LanguageVersion,
+  parseVersions,
+  RSERVER_MARK,
+} from './environments/language-version.ts'
+import { newestR, problemWithR, R_LIBRARY } from './rstudio/usable-r.ts'
+
+/** Folders with programs for all accounts, in order of preference. */
+export const SYSTEM_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/lib/rstudio-server/bin'
+
+/** An IDE that is a single program. RStudio comes in two kinds. */
+type ProgramIde = Exclude<IdeName, 'rstudio'>
+
+const JUPYTERS = ['jupyter-notebook', 'jupyterlab'] as const
+
+/** Finds the available IDEs. It prefers Atelier's own installation to that of the system, except for RStudio Server. */
+export class Ides {
+  readonly #directory: string
+  readonly #system: SystemPrograms
+  readonly #rstudio: RStudioFinder
+  readonly #inImages: readonly IdeName[]
+  readonly #imageClusters: readonly string[]
+  readonly #ides: Readonly<Record<IdeName, Ide>>
+  /** The same IDEs, with the programs of the images. */
+  readonly #idesOfImages: Readonly<Record<IdeName, Ide>>
+  /** See `IdeContext.jupyterBuild`. */
+  readonly jupyterBuild: string
+  /** See `IdeContext.rPlaces`. */
+  readonly rPlaces: IdeContext['rPlaces']
+
+  /**
+   * `directory` is where Atelier installs IDEs. `path` lists the folders with the system's programs, like $PATH.
+   * `rserver` is the RStudio Server to use instead of the one in `path`. `inImages` names the IDEs that the container
+   * images of sessions contain. The Launcher clusters in `imageClusters` run those, even if this server has its own.
+   */
+  constructor(options: {
+    directory: string
+    path?: string
+    rserver?: string | undefined
+    inImages?: readonly IdeName[]
+    imageClusters?: readonly string[]
+    /** See `IdeParts.keepsOutput`. */
+    keepsOutput?: boolean
+    /** The gallery of VS Code's extensions. */
+    gallery?: string | undefined
+    rPlaces?: IdeContext['rPlaces']
+    /** Like `process.arch`, which is the default. */
+    processor?: string
+    log: Log
+  }) {
+    this.#directory = options.directory
+    this.#system = new SystemPrograms({ path: options.path ?? SYSTEM_PATH, log: options.log })
+    this.#inImages = options.inImages ?? []
+    this.#imageClusters = options.imageClusters ?? []
+    this.#rstudio = new RStudioFinder({
+      directory: options.directory,
+      system: this.#system,
+      file: options.rserver,
+      processor: options.processor ?? arch,
+      isInImages: this.#inImages.includes('rstudio'),
+    })
+    this.jupyterBuild = familyPaths(options.directory, 'jupyter').link
+    this.rPlaces = options.rPlaces
+    const { jupyterBuild, rPlaces } = this
+    const installation = { jupyterBuild, rPlaces, idesDirectory: options.directory }
+    const { keepsOutput, gallery } = options
+    const idesWith = (
+      find: (name: ProgramIde) => Promise<Program>,
+      findRStudio: () => Promise<RServer | RSession>,
+    ) => {
+      const parts = (name: ProgramIde) => ({ find: () => find(name), installation, keepsOutput })
+      return {
+        jupyterlab: new Jupyter({ name: 'jupyterlab', ...parts('jupyterlab') }),
+        'jupyter-notebook': new Jupyter({ name: 'jupyter-notebook', ...parts('jupyter-notebook') }),
+        vscode: new VsCode({ ...parts('vscode'), gallery }),
+        rstudio: new RStudio({ find: findRStudio, installation }),
+      }
+    }
+    this.#ides = idesWith(
+      (name) => this.#require(name),
+      async () => (await this.#rstudio.find()) ?? this.#refuse('rstudio'),
+    )
+    this.#idesOfImages = idesWith(
+      async (name) => programInImage(name),
+      async () => RSTUDIO_IN_IMAGE,
+    )
+  }
+
+  /** Returns the IDE with this name for sessions in a Launcher cluster, even if it is not installed. */
+  get(name: IdeName, cluster: string | null = null): Ide {
+    return (this.#isInImage(name, cluster) ? this.#idesOfImages : this.#ides)[name]
+  }
+
+  /** Returns the Jupyter program that runs notebooks as jobs. Throws IDE_MISSING or IDE_INSTALLING with advice. */
+  async jupyter(cluster: string | null = null): Promise<Program> {
+    const inImage = JUPYTERS.find((name) => this.#isInImage(name, cluster))
+    if (inImage !== undefined) return programInImage(inImage)
+    return (await this.#find('jupyter-notebook')) ?? this.#require('jupyterlab')
+  }
+
+  /** Returns the status of all IDEs. It only reads a few small files, so it can run every second. */
+  async list(): Promise<readonly IdeStatus[]> {
+    return Promise.all(IDE_NAMES.map((name) => this.#status(name)))
+  }
+
+  /** Returns the RStudio that sessions use, if Atelier has installed it on this server. */
+  ownRStudio(): Promise<RSession | undefined> {
+    return this.#rstudio.findOwn()
+  }
+
+  /** Parses the output of a search for versions in a Launcher cluster, and notes which Rs RStudio cannot run. */
+  async readVersions(
+    output: string,
+    cluster: string | null = null,
+  ): Promise<readonly LanguageVersion[]> {
+    const versions = parseVersions(output)
+    const lines = output.split('\n')
+    const hasServer = lines.includes(RSERVER_MARK)
+    const usesServer = this.#isInImage('rstudio', cluster)
+      ? hasServer
+      : await this.#rstudio.usesServer(hasServer)
+    if (usesServer) return versions
+    const newest = newestR(lines.includes(R_LIBRARY))
+    return versions.map((version) => {
+      const rstudioProblem = version.language === 'r' ? problemWithR(version, newest) : undefined
+      return rstudioProblem === undefined ? version : { ...version, rstudioProblem }
+    })
+  }
+
+  #isInImage(name: IdeName, cluster: string | null): boolean {
+    return (
+      cluster !== null && this.#imageClusters.includes(cluster) && this.#inImages.includes(name)
+    )
+  }
+
+  async #status(name: IdeName): Promise<IdeStatus> {
+    const { title } = this.#ides[name]
+    const nothing = { version: null, step: null, percent: null, message: null, mend: null }
+    const found = await (name === 'rstudio' ? this.#rstudio.find() : this.#find(name))
+    if (found !== undefined) {
+      return { name, title, state: 'installed', ...nothing, version: found.version }
+    }
+    const obstacle = name === 'rstudio' ? await this.#rstudio.obstacle() : undefined
+    if (obstacle !== undefined)
+      return { name, title, state: 'missing', ...nothing, message: obstacle }
+    const state = await readInstallState(familyPaths(this.#directory, familyOf(name)).state)
+    const status = { name, title, ...describeInstallState(name, state) }
+    const message = status.state === 'missing' ? await this.#whyOutdated(name) : undefined
+    return message === undefined ? status : { ...status, message }
+  }
+
+  async #whyOutdated(name: IdeName): Promise<string | undefined> {
+    if (name === 'rstudio') return this.#rstudio.serverProblem()
+    const old = await this.#system.findOutdated(name)
+    if (old === undefined) return undefined
+    return `${old.words[0]} is version ${old.version}, but sessions need ${OLDEST_VERSIONS[name]} or newer.`
+  }
+
+  async #find(name: ProgramIde): Promise<Program | undefined> {
+    const installed = (await ownProgram(this.#directory, name)) ?? (await this.#system.find(name))
+    return installed ?? (this.#inImages.includes(name) ? programInImage(name) : undefined)
+  }
+
+  async #require(name: ProgramIde): Promise<Program> {
+    return (await this.#find(name)) ?? this.#refuse(name)
+  }
+
+  async #refuse(name: IdeName): Promise<never> {
+    const { title, state, percent, message, mend } = await this.#status(name)
+    if (state === 'installing') {
+      throw new AtelierError(
+        'IDE_INSTALLING',
+        `${title} is still being installed (${percent ?? 0} %). Try again shortly.`,
+      )
+    }
+    const advice = mend === null ? '' : ` An administrator can fix this: ${mend}`
+    throw new AtelierError('IDE_MISSING', `${title} is not available. ${message ?? ''}${advice}`)
+  }
+}
+
+/** Returns the IDEs of a node with this configuration. */
+export function configuredIdes(config: Config, log: Log): Ides {
+  const {
+    rserver,
+    in_images: inImages,
+    keep_notebook_output: keepsOutput,
+    vscode_gallery: gallery,
+  } = config.ides
+  return new Ides({
+    directory: dataPaths(config).ides,
+    rserver,
+    inImages,
+    imageClusters: Object.entries(config.launcher.clusters).flatMap(([name, { type }]) =>
+      type === 'kubernetes' ? [name] : [],
+    ),
+    keepsOutput,
+    gallery,
+    rPlaces: config.r,
+    log,
+  })
+}

@@ -1,0 +1,76 @@
+import { execFile } from 'node:child_process'
+import { existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { promisify } from 'node:util'
+import { shellQuote } from '../../../system/shell-quote.ts'
+import { SESSION_MARK } from '../../environments/used-programs.ts'
+import { newestRIn, preloadFor, problemWithR } from '../usable-r.ts'
+import type { BackendParts } from './backend.ts'
+import type { Environment } from './protocol.ts'
+
+/** Prints what R's own start script sets. rsession loads R as a library, without that script. */
+const QUESTION = `writeLines(c("", "atelier", as.character(getRversion()), R.home(), R.home("share"), R.home("include"), R.home("doc"), Sys.getenv("LD_LIBRARY_PATH")))`
+
+/**
+ * Returns the variables with which rsession runs the R in PATH, which is the chosen one if the user has chosen one. If
+ * rsession cannot run that R, the default of the build takes its place, also in terminals. Throws if neither works.
+ */
+export async function environmentOfR(
+  build: string,
+  { environment, directory, log }: Pick<BackendParts, 'environment' | 'directory' | 'log'>,
+): Promise<Environment> {
+  const inPath = await askR('R', build, environment)
+  if (typeof inPath === 'object') return inPath
+  const link = join(build, 'default-r')
+  const program = existsSync(link) ? realpathSync(link) : link
+  const fallback = await askR(program, build, environment)
+  if (typeof fallback === 'string') {
+    throw new Error(
+      `${inPath} ${fallback} An administrator can fix this: atelier ide install rstudio`,
+    )
+  }
+  log(`${inPath} RStudio uses ${program}.`)
+  const used = `${SESSION_MARK}R ${fallback['RSTUDIO_DEFAULT_R_VERSION']} at ${program}`
+  log(used)
+  const bin = join(directory, 'bin')
+  mkdirSync(bin, { recursive: true })
+  for (const name of ['R', 'Rscript']) {
+    const script = `#!/bin/sh\nexec ${shellQuote(join(dirname(program), name))} "$@"\n`
+    writeFileSync(join(bin, name), script, { mode: 0o700 })
+  }
+  const { PATH: path = '', ATELIER_PATH: ours = '', ATELIER_PROGRAMS: others = '' } = environment
+  // The folder of R comes last, because it may have other programs. An R of conda finds its compilers there.
+  return {
+    ...fallback,
+    PATH: `${bin}:${path}:${dirname(program)}`,
+    ATELIER_PATH: `${bin}:${ours}`,
+    ATELIER_PROGRAMS: `${others}\n${used}`,
+  }
+}
+
+/** Returns the variables for this R, or a sentence that says why rsession cannot run it. */
+async function askR(
+  program: string,
+  build: string,
+  environment: Environment,
+): Promise<Environment | string> {
+  const args = ['--vanilla', '--slave', '-e', QUESTION]
+  const env = { ...environment, R_DEFAULT_PACKAGES: 'NULL' }
+  const output = await promisify(execFile)(program, args, { env }).catch(() => undefined)
+  const answer = output?.stdout.split('\natelier\n')[1]
+  if (answer === undefined) return `The command ${program} does not exist or does not work.`
+  const [version = '', home = '', share, include, doc, libraries] = answer.split('\n')
+  const problem = problemWithR({ version }, newestRIn(build))
+  if (problem !== undefined) return `${problem}, but ${program} is ${version}.`
+  if (!existsSync(join(home, 'lib/libR.so'))) return `R in ${home} was built without libR.so.`
+  return {
+    R_HOME: home,
+    R_SHARE_DIR: share,
+    R_INCLUDE_DIR: include,
+    R_DOC_DIR: doc,
+    LD_LIBRARY_PATH: [join(home, 'lib'), libraries].filter(Boolean).join(':'),
+    ATELIER_PRELOAD: preloadFor(version),
+    RSTUDIO_DEFAULT_R_VERSION: version,
+    RSTUDIO_DEFAULT_R_VERSION_HOME: home,
+  }
+}

@@ -1,0 +1,142 @@
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { shellQuote } from '../../../system/shell-quote.ts'
+import type { Environment } from './protocol.ts'
+import type { SessionState } from './session-state.ts'
+
+/** The files of one run of a session, in its private folder. */
+export interface RunFiles {
+  /** The folder of these files. */
+  readonly folder: string
+  /** The configuration folder that replaces /etc/rstudio. */
+  readonly config: string
+  /** The program that starts rsession; null if the place of rsession is unknown. */
+  readonly rsession: string | null
+  /** The file with the options of rsession. */
+  readonly sessionConfig: string
+  readonly environment: Environment
+  /** The variables that must not be saved with the workspace, because their values belong to this run. */
+  readonly ephemeral: readonly string[]
+}
+
+/** Variables that R and RStudio set themselves, to paths of an installation or of one process. */
+const SET_BY_RSTUDIO =
+  `BROWSER LD_LIBRARY_PATH R_DOC_DIR R_HOME R_INCLUDE_DIR R_SESSION_TMPDIR R_SHARE_DIR
+RMARKDOWN_MATHJAX_PATH RS_INITIAL_PROJECT RS_INITIAL_WD RS_RPOSTBACK_PATH RSTUDIO_PANDOC RSTUDIO_SESSION_PID`.split(
+    /\s/,
+  )
+
+/** The files in the site's configuration that a session replaces or cannot read. */
+const OWN_CONFIG = ['rstudio-prefs.json', 'session-rpc-key', 'secure-cookie-key']
+
+interface RunParts {
+  readonly home: string
+  /** The private folder of the session. */
+  readonly directory: string
+  readonly rsession: string | null
+  readonly environment: Environment
+  /** The folder to open; undefined if R continues where it was. */
+  readonly folder: string | undefined
+  readonly state: Pick<SessionState, 'folder'>
+  readonly log: (line: string) => void
+}
+
+/** Writes what rsession needs besides its command line, for RStudio Server and the front alike. */
+export function writeRunFiles(parts: RunParts): RunFiles {
+  const { directory, rsession, state } = parts
+  const folder = join(directory, 'rstudio')
+  const config = join(folder, 'xdg', 'rstudio')
+  mkdirSync(config, { recursive: true, mode: 0o700 })
+  const write = (name: string, text: string, mode = 0o600) => {
+    writeFileSync(join(folder, name), text, { mode })
+    return join(folder, name)
+  }
+  const program = (name: string) =>
+    write(name, readFileSync(new URL(`${name}.sh`, import.meta.url), 'utf8'), 0o700)
+  writeConfig(config, program('terminal'), parts)
+  const {
+    RSTUDIO_CONFIG_DIR: _,
+    XDG_CONFIG_DIRS: others = '/etc/xdg',
+    ...given
+  } = parts.environment
+  const environment = {
+    ...given,
+    XDG_CONFIG_DIRS: `${join(folder, 'xdg')}:${others}`,
+    RSTUDIO_DATA_HOME: state.folder,
+    ATELIER_RSESSION: rsession ?? '',
+  }
+  write('environment', exportLines(environment))
+  if (parts.folder !== undefined) write('first-start', exportLines(firstStart(parts.folder, parts)))
+  const ephemeral = [...Object.keys(environment).filter(isShellName), ...SET_BY_RSTUDIO]
+  const options = [
+    // Atelier stops idle sessions itself, for all IDEs.
+    'session-timeout-minutes=0',
+    `session-ephemeral-env-vars=${ephemeral.join(':')}`,
+    // Hides RStudio's button to sign out, because users sign in to Atelier.
+    'show-user-identity=0',
+  ]
+  const sessionConfig = write('rsession.conf', `${options.join('\n')}\n`)
+  const start = rsession === null ? null : program('rsession')
+  return { folder, config, rsession: start, sessionConfig, environment, ephemeral }
+}
+
+/** Fills the configuration folder with links to the site's files, and adds our preferences to those of the site. */
+function writeConfig(config: string, terminal: string, { environment, log }: RunParts): void {
+  const site = siteConfig(environment)
+  const names = existsSync(site) ? readdirSync(site) : []
+  for (const name of names.filter((each) => !OWN_CONFIG.includes(each))) {
+    symlinkSync(join(site, name), join(config, name))
+  }
+  const file = join(site, 'rstudio-prefs.json')
+  let preferences: object = {}
+  try {
+    if (existsSync(file)) preferences = JSON.parse(readFileSync(file, 'utf8').trim()) as object
+  } catch (error) {
+    log(`RStudio ignores ${file}: ${String(error)}`)
+  }
+  const ours = {
+    posix_terminal_shell: 'custom',
+    custom_shell_command: terminal,
+    ...preferences,
+    // With WebSockets, terminals listen on a TCP port to which all accounts can connect.
+    terminal_websockets: false,
+    // A terminal would get the variables of the previous run, with its token and its paths.
+    terminal_track_environment: false,
+  }
+  writeFileSync(join(config, 'rstudio-prefs.json'), JSON.stringify(ours))
+}
+
+/** Returns the folder in which RStudio would look for the site's configuration. */
+function siteConfig({ RSTUDIO_CONFIG_DIR: named, XDG_CONFIG_DIRS: all = '' }: Environment): string {
+  const folders = all.split(':').flatMap((each) => (each === '' ? [] : [join(each, 'rstudio')]))
+  return named ?? folders.find((each) => existsSync(each)) ?? '/etc/rstudio'
+}
+
+/** Returns the variables with which R opens the project in a folder, or else makes the folder its working directory. */
+function firstStart(folder: string, { home }: RunParts): Environment {
+  if (folder === home) return {}
+  const project = readdirSync(folder)
+    .toSorted()
+    .find((name) => /^[^.].*\.Rproj$/i.test(name))
+  return project === undefined
+    ? { RS_INITIAL_WD: folder }
+    : { RS_INITIAL_PROJECT: join(folder, project) }
+}
+
+function exportLines(environment: Environment): string {
+  return Object.entries(environment)
+    .filter(([name]) => isShellName(name))
+    .map(([name, value = '']) => `export ${name}=${shellQuote(value)}\n`)
+    .join('')
+}
+
+function isShellName(name: string): boolean {
+  return /^[A-Za-z_]\w*$/.test(name)
+}

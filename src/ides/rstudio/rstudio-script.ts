@@ -1,0 +1,46 @@
+import { programText, withValues } from '../../system/program-text.ts'
+import { shellQuote } from '../../system/shell-quote.ts'
+import type { IdeContext, OwnProgram } from '../ide.ts'
+import { programValues, sessionValues } from '../session-values.ts'
+import type { RSession } from './find-rstudio.ts'
+import { type FrontSettings, STATES } from './front/protocol.ts'
+import { SERVER_OPTIONS } from './front/server-options.ts'
+import type { RServer } from './rstudio-server.ts'
+
+const SCRIPT = programText(new URL('rstudio.sh', import.meta.url))
+
+/** Where the packages of RStudio Server install it. An image for sessions may have it instead of Atelier's RStudio. */
+const STANDARD_SERVER = {
+  file: '/usr/lib/rstudio-server/bin/rserver',
+  rsession: '/usr/lib/rstudio-server/bin/rsession',
+  lacks: [],
+}
+
+/** Returns the script that enters the environment of an RStudio session and becomes its front. */
+export function rstudioScript(
+  rstudio: RServer | RSession,
+  context: IdeContext & { readonly program: OwnProgram },
+): string {
+  const { sessionId, prefix, home, program } = context
+  const settings: FrontSettings = { sessionId, prefix, home, ...backendOf(rstudio) }
+  return withValues(SCRIPT, {
+    ...sessionValues(context),
+    ...programValues(program),
+    GIVEN_SETTINGS: JSON.stringify(settings),
+  })
+}
+
+/** Returns the script that deletes the state of a session from the home directory. */
+export function removalScript(sessionId: string): string {
+  return `rm -rf -- "$HOME"/${shellQuote(`${STATES}/${sessionId}`)}`
+}
+
+function backendOf(rstudio: RServer | RSession): Pick<FrontSettings, 'server' | 'build'> {
+  if (rstudio.kind === 'session') {
+    const isInImage = rstudio.version === null
+    // With the slash in a command line, an update keeps this build while the session runs.
+    return { build: `${rstudio.build}/`, ...(isInImage && { server: STANDARD_SERVER }) }
+  }
+  const { file, rsession, options } = rstudio
+  return { server: { file, rsession, lacks: SERVER_OPTIONS.filter((name) => !options.has(name)) } }
+}

@@ -1,0 +1,251 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { Log } from '../../log.ts'
+import type { Task } from '../../system/task.ts'
+import type { Activity } from './activity.ts'
+import type { IdleWatch, StopCause } from './idle-watch.ts'
+import type { IdleLimits } from '../limits.ts'
+import type { SessionCache } from '../session-cache.ts'
+import type { SessionJobs } from '../session-jobs.ts'
+import type { SessionStore } from '../session-store.ts'
+import type { Session } from '../session.ts'
+import type { Usage } from '../usage.ts'
+
+/**
+ * Average processor use over a minute above which a session counts as busy, in percent of one
+ * processor. Idle sessions with an open tab used 0.2 percent (JupyterLab) and 5 percent (VS Code
+ * right after use).
+ */
+const COMPUTING_PERCENT = 10
+
+const WINDOW_MS = 60_000
+
+/**
+ * Determines whether a session is busy without a user: from its processor use, its terminals and
+ * its IDE.
+ */
+export class BusySigns {
+  readonly #usage: Pick<Usage, 'load'>
+  readonly #jobs: Pick<SessionJobs, 'isBusy'>
+
+  constructor(parts: { usage: Pick<Usage, 'load'>; jobs: Pick<SessionJobs, 'isBusy'> }) {
+    this.#usage = parts.usage
+    this.#jobs = parts.jobs
+  }
+
+  /**
+   * True if any sign says busy, false if all say idle, undefined if a sign is missing. `window` is
+   * in ms, at most one minute.
+   */
+  async isBusy(
+    session: Session,
+    window: number,
+    signal: AbortSignal,
+  ): Promise<boolean | undefined> {
+    const load = this.#usage.load(session, Math.min(window, WINDOW_MS))
+    if (load !== undefined) {
+      if (load.cpuPercent >= COMPUTING_PERCENT || (load.terminalPrograms ?? 0) > 0) return true
+    }
+    if (session.location === null) return undefined
+    const own = await this.#jobs.isBusy(session, session.location, signal)
+    if (own === true) return true
+    return load === undefined ? undefined : own
+  }
+}
+
+/** The dependencies of `MarkIdle`. */
+interface MarkIdleParts {
+  readonly node: string
+  readonly sessionCache: SessionCache
+  readonly activity: Activity
+  readonly watch: IdleWatch
+  readonly signs: BusySigns
+  readonly store: Pick<SessionStore, 'some' | 'update'>
+  /** Throws while the Launcher or the database does not respond. */
+  readonly canSee: () => Promise<unknown>
+}
+
+/**
+ * Marks sessions as Idle when they are unused and not busy, and as Active when they are used again.
+ */
+export class MarkIdle implements Task {
+  readonly name = 'mark-idle'
+  readonly #parts: MarkIdleParts
+
+  constructor(parts: MarkIdleParts) {
+    this.#parts = parts
+  }
+
+  /** Short enough that a session is marked at most half its idle time late. */
+  get period(): number {
+    return Math.min(15_000, ...this.#parts.watch.times.map((time) => time / 2))
+  }
+
+  /**
+   * Checks each Active or Idle session of this node once. While the Launcher or the database is
+   * unavailable, nothing changes.
+   */
+  async activate(signal: AbortSignal): Promise<void> {
+    try {
+      await this.#parts.canSee()
+    } catch {
+      this.#parts.watch.blind()
+      return
+    }
+    this.#parts.watch.look(this.period)
+    const sessions = this.#parts.sessionCache.all().filter(({ node }) => node === this.#parts.node)
+    await this.#learnUses(sessions.filter(({ cluster }) => cluster !== null))
+    // The checks overlap, because an IDE that hangs must not delay the others. They begin one by one, because a
+    // thousand at once would stall the traffic of all sessions, and then miss their own time limits.
+    const checks: Promise<void>[] = []
+    for (const { id } of sessions) {
+      const session = this.#parts.sessionCache.get(id)
+      if (session?.node !== this.#parts.node) continue
+      const check = this.#mark(session, signal)
+      checks.push(check)
+      // Also keeps an early failure from counting as unhandled.
+      await Promise.race([check.catch(() => undefined), nextTurn()])
+    }
+    await Promise.all(checks)
+  }
+
+  /** Reads when sessions were last used, because every node serves those on external clusters. */
+  async #learnUses(sessions: readonly Session[]): Promise<void> {
+    if (sessions.length === 0) return
+    const rows = await this.#parts.store.some(sessions.map(({ id }) => id))
+    for (const { id, lastUsedAt } of rows) this.#parts.activity.uses.learn(id, lastUsedAt)
+  }
+
+  async #mark(session: Session, signal: AbortSignal): Promise<void> {
+    if (session.state !== 'Active' && session.state !== 'Idle') return
+    this.#parts.watch.saw(session.id, await this.#isBusy(session, signal))
+    if (signal.aborted) return
+    const { state } = this.#parts.watch.outlook(session)
+    if (state === session.state) return
+    const changed = await this.#parts.store.update(session.id, session.version, { state })
+    if (changed !== undefined) this.#parts.sessionCache.apply([changed])
+  }
+
+  // Skip the check for sessions in use, because the result would make no difference.
+  async #isBusy(session: Session, signal: AbortSignal): Promise<boolean | undefined> {
+    const unused = Date.now() - this.#parts.activity.lastUsed(session).getTime()
+    // The shorter of the two times after which an unused session changes its state.
+    const { idleAfter, stopIdleAfter } = this.#parts.watch.limitsOf(session.user)
+    const patience = stopIdleAfter === 0 ? idleAfter : Math.min(idleAfter, stopIdleAfter)
+    if (unused < patience / 2) return false
+    return this.#parts.signs.isBusy(session, patience, signal)
+  }
+}
+
+const UNITS = [
+  ['day', 86_400],
+  ['hour', 3600],
+  ['minute', 60],
+  ['second', 1],
+] as const
+
+/**
+ * Formats a duration in its largest units, exact to the second: `8 hours`, `1 day`, `1 hour 30
+ * minutes`. Durations below two days are given in hours.
+ */
+export function formatDuration(ms: number): string {
+  let left = Math.max(1, Math.round(ms / 1000))
+  const words: string[] = []
+  for (const [unit, seconds] of UNITS) {
+    const count = unit === 'day' && left < 2 * seconds ? 0 : Math.floor(left / seconds)
+    left -= count * seconds
+    if (count > 0) words.push(`${count} ${unit}${count === 1 ? '' : 's'}`)
+  }
+  return words.join(' ')
+}
+
+/** Explains to the owner why a session was stopped. */
+export function stopSentence(cause: StopCause, limits: IdleLimits): string {
+  return cause === 'idle'
+    ? `Stopped after ${formatDuration(limits.stopIdleAfter)} of inactivity.`
+    : `Stopped because it reached the maximum age of ${formatDuration(limits.maximumAge)}.`
+}
+
+function stoppingSentence(cause: StopCause, limits: IdleLimits): string {
+  return cause === 'idle'
+    ? `Stopping after ${formatDuration(limits.stopIdleAfter)} of inactivity.`
+    : `Stopping because it reached the maximum age of ${formatDuration(limits.maximumAge)}.`
+}
+
+/** The dependencies of `StopIdle`. */
+interface StopIdleParts {
+  readonly node: string
+  readonly sessionCache: SessionCache
+  readonly watch: IdleWatch
+  readonly signs: BusySigns
+  readonly store: Pick<SessionStore, 'some' | 'update'>
+  /** Throws while the Launcher or the database does not respond. */
+  readonly canSee: () => Promise<unknown>
+  readonly log: Log
+}
+
+/**
+ * Stops the sessions of this node that were idle for too long or have reached their maximum age.
+ */
+export class StopIdle implements Task {
+  readonly name = 'stop-idle'
+  readonly #parts: StopIdleParts
+
+  constructor(parts: StopIdleParts) {
+    this.#parts = parts
+  }
+
+  /** Short enough that a session is stopped at most a tenth of its idle time late. */
+  get period(): number {
+    return Math.min(5000, ...this.#parts.watch.times.map((time) => time / 10))
+  }
+
+  /**
+   * Requests the stop of each due session, unless the Launcher or the database is unavailable. The
+   * reconciler carries it out.
+   */
+  async activate(signal: AbortSignal): Promise<void> {
+    const own = this.#parts.sessionCache.all().filter(({ node }) => node === this.#parts.node)
+    if (!own.some((session) => this.#isDue(session))) return
+    try {
+      await this.#parts.canSee()
+    } catch {
+      this.#parts.watch.blind()
+      return
+    }
+    for (const session of own) {
+      if (!this.#isDue(session)) continue
+      // In the meantime the session may have become busy, or another node may have recorded its use
+      // or its owner's wish to keep it.
+      const { stopIdleAfter } = this.#parts.watch.limitsOf(session.user)
+      const isBusy = await this.#parts.signs.isBusy(session, stopIdleAfter, signal)
+      const [row] = await this.#parts.store.some([session.id])
+      if (signal.aborted) return
+      this.#parts.watch.saw(session.id, isBusy)
+      if (row !== undefined) await this.#stop(row)
+    }
+  }
+
+  #isDue(session: Session): boolean {
+    if (session.state !== 'Active' && session.state !== 'Idle') return false
+    if (session.desired !== 'running') return false
+    const { stopsAt } = this.#parts.watch.outlook(session)
+    return stopsAt !== null && stopsAt <= Date.now()
+  }
+
+  async #stop(session: Session): Promise<void> {
+    const { stopsFor } = this.#parts.watch.outlook(session)
+    if (stopsFor === null || !this.#isDue(session)) return
+    const limits = this.#parts.watch.limitsOf(session.user)
+    const stopReason = stopSentence(stopsFor, limits)
+    const changed = await this.#parts.store.update(session.id, session.version, {
+      desired: 'stopped',
+      state: 'Stopping',
+      reason: stoppingSentence(stopsFor, limits),
+      stopReason,
+      stopCode: 'limit',
+    })
+    if (changed === undefined) return
+    this.#parts.sessionCache.apply([changed])
+    this.#parts.log.info({ session: session.id, reason: stopReason }, 'a session reached a limit')
+  }
+}

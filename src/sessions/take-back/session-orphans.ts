@@ -1,0 +1,177 @@
+import type { Ending } from '../../launcher/end-job.ts'
+import { submissionKey } from '../../launcher/row-copies.ts'
+import { AGENT_TAG, isFinalStatus, type Job } from '../../launcher/service/job.ts'
+import type { Log } from '../../log.ts'
+import { runningTime } from '../../system/running-time.ts'
+import type { StepLimits } from '../next-step.ts'
+import { type OrphanFacts, orphanStep, type OrphanStep } from './orphan-step.ts'
+import { readSome, type SessionCache } from '../session-cache.ts'
+import { copyOfSession, runKey, type SessionCopy, sessionOfCopy } from './session-copy.ts'
+import type { SessionJob } from '../session-jobs.ts'
+import type { SessionStore } from '../session-store.ts'
+import type { Location, Session } from '../session.ts'
+
+/** The reason of a run that the database has never seen end. */
+const ENDED_UNSEEN = 'It has ended. The reason was lost in a failover or restore of the database.'
+
+/** The dependencies of `SessionOrphans`. */
+export interface SessionOrphansParts {
+  readonly node: string
+  /** The Launcher cluster; null for the default one. */
+  readonly cluster: string | null
+  /** True for the sessions of this node in that cluster. */
+  readonly isOwn: (session: Session) => boolean
+  readonly store: Pick<SessionStore, 'some' | 'removals' | 'takeBack'>
+  readonly sessionCache: SessionCache
+  readonly jobs: {
+    copyOf(found: SessionJob): Promise<SessionCopy | undefined>
+    location(job: Job, session: Session): Promise<Location | undefined>
+    end(job: Job, ending: Ending): Promise<void>
+  }
+  readonly limits: () => StepLimits
+  readonly log: Log
+}
+
+/**
+ * Handles the sessions of one Launcher cluster that differ from their rows. It takes back those that the database has
+ * forgotten, and stops those that were stopped, removed or replaced while this node was away.
+ */
+export class SessionOrphans {
+  readonly #parts: SessionOrphansParts
+  /** When each job was first asked to stop, in running time. */
+  readonly #stoppedAt = new Map<string, number>()
+  /** The jobs that carry no valid copy of their row. */
+  readonly #withoutCopy = new Set<string>()
+
+  constructor(parts: SessionOrphansParts) {
+    this.#parts = parts
+  }
+
+  /** Writes the sessions of this node that the database has forgotten, from memory. Never rejects. */
+  async writeBack(): Promise<void> {
+    const { sessionCache, isOwn } = this.#parts
+    for (const session of sessionCache.forgotten().filter(isOwn)) {
+      await this.#write(session, 'memory').catch((error: unknown) =>
+        this.#failed(session.id, error),
+      )
+    }
+  }
+
+  /** Compares all jobs of the Launcher cluster with their rows. Throws DATABASE_UNAVAILABLE. */
+  async check(all: readonly SessionJob[]): Promise<void> {
+    const { cluster, store, sessionCache, isOwn } = this.#parts
+    // The Launcher's default cluster may be an external one, which has its own reconciler.
+    const jobs = all.filter(({ job }) => cluster !== null || !job.tags.includes(AGENT_TAG))
+    const listed = new Set(jobs.map(({ job }) => job.id))
+    for (const known of [this.#stoppedAt, this.#withoutCopy]) {
+      for (const id of known.keys()) if (!listed.has(id)) known.delete(id)
+    }
+    const newest = newestEpochs(jobs)
+    const factsOf = (found: SessionJob, row?: Session, removedAt?: number): OrphanFacts => ({
+      row,
+      removedAt,
+      isOwn: row !== undefined && isOwn(row),
+      newest: newest.get(ownerKey(found)) ?? found.epoch,
+    })
+    const doubtful = jobs.filter(
+      (found) =>
+        orphanStep(found, factsOf(found, sessionCache.get(found.session))).do !== 'nothing',
+    )
+    if (doubtful.length === 0) return
+    // The cache may be out of date. Read the rows first, so that a removal in between is not missed.
+    const ids = doubtful.map(({ session }) => session)
+    const rows = new Map((await store.some(ids)).map((row) => [row.id, row]))
+    const removals = await store.removals(ids)
+    const steps = doubtful.map(async (found) => {
+      const row = rows.get(found.session)
+      const step = orphanStep(found, factsOf(found, row, removals.get(found.session)))
+      await this.#do(step, found, row).catch((error: unknown) => this.#failed(found.session, error))
+    })
+    await Promise.all(steps)
+  }
+
+  async #do(step: OrphanStep, found: SessionJob, row: Session | undefined): Promise<void> {
+    if (step.do === 'take-back') return this.#takeBack(found, row)
+    if (step.do !== 'stop') return
+    const { jobs, limits, log } = this.#parts
+    const { job, session, epoch } = found
+    const since = this.#stoppedAt.get(job.id)
+    if (since === undefined) {
+      this.#stoppedAt.set(job.id, runningTime())
+      log.warn({ session, job: job.id, epoch }, `stopping the job of a ${step.why} session`)
+    }
+    const waited = since === undefined ? 0 : runningTime() - since
+    await jobs.end(job, waited > limits().stopTimeout ? 'kill' : 'stop')
+  }
+
+  async #takeBack(found: SessionJob, row: Session | undefined): Promise<void> {
+    const { node, jobs, limits } = this.#parts
+    const { job } = found
+    const copy = (await this.#copyOf(found)) ?? this.#copyOfOlderRun(found, row)
+    if (copy === undefined) return
+    const { clusterJobId } = job
+    const session: Session = {
+      ...sessionOfCopy(copy, node, row),
+      jobId: job.id,
+      ...(clusterJobId !== undefined && { clusterJobId }),
+    }
+    if (isFinalStatus(job.status)) {
+      const ended = { desired: 'stopped', state: 'Stopped', reason: ENDED_UNSEEN } as const
+      return this.#write({ ...session, ...ended }, 'launcher')
+    }
+    // A job that has outlived the start timeout was ready once. As a starting session, a busy IDE could be killed.
+    const hasStarted =
+      job.status === 'Running' &&
+      Date.now() - Date.parse(job.lastUpdateTime) > limits().startTimeout
+    const location = hasStarted ? await jobs.location(job, session) : undefined
+    await this.#write({ ...session, ...(location && { state: 'Active', location }) }, 'launcher')
+  }
+
+  async #copyOf(found: SessionJob): Promise<SessionCopy | undefined> {
+    const { jobs, cluster, log } = this.#parts
+    const { job, session } = found
+    if (this.#withoutCopy.has(job.id)) return undefined
+    const copy = await jobs.copyOf(found)
+    if (copy?.cluster === cluster) return copy
+    this.#withoutCopy.add(job.id)
+    const about = { session, user: job.user, job: job.id }
+    log.warn(about, 'the database has forgotten a run whose job has no copy of its row')
+    return undefined
+  }
+
+  /** Describes a run without a copy, such as one of release dca4e6cf, by the row of an earlier run. */
+  #copyOfOlderRun(found: SessionJob, row: Session | undefined): SessionCopy | undefined {
+    const { job, session: id, epoch } = found
+    if (row?.user !== job.user || submissionKey(job) !== runKey({ id, epoch })) return undefined
+    const startedAt = Date.parse(job.submissionTime) || Date.now()
+    return { ...copyOfSession(row), epoch, cluster: this.#parts.cluster, startedAt }
+  }
+
+  async #write(session: Session, from: 'memory' | 'launcher'): Promise<void> {
+    const { store, log } = this.#parts
+    const written = await store.takeBack(session)
+    if (written !== undefined) {
+      const { id, user, epoch, state } = written
+      const about = { session: id, user, epoch, state, from }
+      log.warn(about, 'took back a session that the database had forgotten')
+    }
+    await readSome([session.id], this.#parts)
+  }
+
+  #failed(session: string, error: unknown): void {
+    this.#parts.log.warn({ err: error, session }, 'cannot handle an orphaned session')
+  }
+}
+
+/** Includes the user, because users can change the tags of their own jobs on a batch system. */
+function ownerKey({ job, session }: SessionJob): string {
+  return `${job.user}/${session}`
+}
+
+function newestEpochs(jobs: readonly SessionJob[]): ReadonlyMap<string, number> {
+  const newest = new Map<string, number>()
+  for (const found of jobs) {
+    newest.set(ownerKey(found), Math.max(found.epoch, newest.get(ownerKey(found)) ?? 0))
+  }
+  return newest
+}

@@ -1,0 +1,190 @@
+import { join } from 'node:path'
+import { jobJson } from '../api/jobs/job-json.ts'
+import type { AccountCache } from '../auth/account-access.ts'
+import { SealedText } from '../auth/sealed-text.ts'
+import { dataPaths } from '../config.ts'
+import type { Database } from '../database/connect.ts'
+import { PostgresCheckStore } from '../database/stores/check-store.ts'
+import { PostgresDeliveryStore } from '../database/stores/delivery-store.ts'
+import { PostgresHistoryStore } from '../database/stores/history-store.ts'
+import { PostgresJobStore } from '../database/stores/job-store.ts'
+import { PostgresRunningWorkStore } from '../database/stores/running-work-store.ts'
+import { PostgresSampleStore } from '../database/stores/sample-store.ts'
+import { PostgresUsageStore } from '../database/stores/usage-store.ts'
+import { PostgresScheduleStore } from '../database/stores/schedule-store.ts'
+import { PostgresWebhookSecrets } from '../database/stores/webhook-secrets.ts'
+import { AtelierError } from '../errors.ts'
+import { CommandResolver } from '../jobs/command-resolver.ts'
+import { JobReader } from '../jobs/job-reader.ts'
+import { JobRuns } from '../jobs/job-runs.ts'
+import { JobWatch } from '../jobs/job-watch.ts'
+import type { Jobs } from '../jobs/jobs.ts'
+import { JobOutputs } from '../jobs/output/job-outputs.ts'
+import { OutputDirectories } from '../jobs/output/output-directories.ts'
+import { outputFiles } from '../jobs/output/output-files.ts'
+import { RunningJobs } from '../jobs/running-jobs.ts'
+import type { JobRequest } from '../jobs/workbench-job.ts'
+import { expectedPrograms } from '../jobs/expected-programs.ts'
+import { environmentKeeper } from '../jobs/schedules/kept-environment.ts'
+import { RunSchedules } from '../jobs/schedules/run-schedules.ts'
+import { Schedules } from '../jobs/schedules/schedules.ts'
+import { TakeBackGate } from '../jobs/take-back-jobs.ts'
+import { DeliverWebhooks } from '../jobs/webhooks/deliver-webhooks.ts'
+import { sendWebhook } from '../jobs/webhooks/send-webhook.ts'
+import { WebhookSecrets } from '../jobs/webhooks/webhook-secrets.ts'
+import type { ExternalClusters } from '../launcher/external-clusters.ts'
+import { RowCopies } from '../launcher/row-copies.ts'
+import type { LauncherClient } from '../launcher/service/client.ts'
+import { placeOf } from '../launcher/service/plugin-requests.ts'
+import type { Ides } from '../ides/ides.ts'
+import type { Versions } from '../ides/environments/versions.ts'
+import type { Limits } from '../sessions/limits.ts'
+import type { Placement } from '../sessions/placement.ts'
+import type { Usage } from '../sessions/usage.ts'
+import { homeOf, type HomeServices } from './build-homes.ts'
+import type { OpenedNode } from './joined-cluster.ts'
+
+const MIB = 1_048_576
+
+/** The services that manage Workbench jobs. Nothing is started. */
+export type JobServices = ReturnType<typeof buildJobs>
+
+/** Creates the services that manage Workbench jobs. */
+export function buildJobs(
+  { live, node, database, clusterKey, log }: OpenedNode,
+  parts: {
+    readonly launcher: LauncherClient
+    readonly ides: Ides
+    readonly versions: Versions
+    readonly usage: Pick<Usage, 'take'>
+    readonly externalClusters: Pick<ExternalClusters, 'has'>
+  },
+) {
+  const { launcher, ides, versions, usage, externalClusters } = parts
+  const store = new PostgresJobStore({ database })
+  const unfinished = new RunningJobs()
+  const directory = dataPaths(live.config).jobOutput
+  const filesOf = (id: string) => outputFiles(directory, id)
+  const outputLimit = () => live.config.jobs.output_limit_mib * MIB
+  const commands = () => live.config.jobs.commands
+  const resolver = new CommandResolver({ homeOf, versions, ides, commands })
+  const checks = new PostgresCheckStore({ database })
+  return {
+    store,
+    unfinished,
+    checks,
+    gate: new TakeBackGate({ checks, log }),
+    reader: new JobReader({ store, unfinished, log }),
+    watch: new JobWatch(),
+    filesOf,
+    directories: new OutputDirectories({ root: directory }),
+    outputs: new JobOutputs({
+      filesOf,
+      lockFile: join(directory, `.${node}.lock`),
+      launcher,
+      limit: outputLimit,
+      // The usage of all jobs in the default cluster is known already.
+      measured: (each) => {
+        if (externalClusters.has(placeOf(each.id, '').cluster)) usage.take(each)
+      },
+      log,
+    }),
+    commands,
+    runs: new JobRuns({
+      launcher,
+      commandOf: (job) => resolver.of(job),
+      copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of jobs' }) }),
+      cluster: clusterKey.fingerprint,
+      // Keep a little more than the limit, so that readers can detect that the output exceeds it.
+      keptOutput: () => outputLimit() + MIB,
+    }),
+    clusters: async () => (await launcher.status()).clusters.map(({ name }) => name),
+  }
+}
+
+/** The services and tasks of schedules and webhooks. Nothing is started. */
+export type ScheduleServices = ReturnType<typeof buildSchedules>
+
+/** Creates the services and tasks of schedules and webhooks. */
+export function buildSchedules(
+  { live, database, clusterKey, version, log }: OpenedNode,
+  parts: {
+    readonly homes: Pick<HomeServices, 'runner'>
+    readonly ides: Pick<Ides, 'jupyterBuild' | 'rPlaces'>
+    readonly versions: Versions
+    readonly workbenchJobs: Jobs
+    readonly jobServices: Pick<JobServices, 'store' | 'unfinished' | 'gate'>
+    /** Chooses nodes for jobs. */
+    readonly jobPlacement: Pick<Placement, 'place'>
+    readonly userLimits: Pick<Limits, 'of'>
+    readonly accounts: Pick<AccountCache, 'check'>
+  },
+) {
+  const { workbenchJobs, jobServices } = parts
+  const store = new PostgresScheduleStore({ database })
+  const deliveries = new PostgresDeliveryStore({ database })
+  const webhookSecrets = new WebhookSecrets({
+    store: new PostgresWebhookSecrets({ database }),
+    clusterKey,
+  })
+  const runSchedules = new RunSchedules({
+    store,
+    jobs: workbenchJobs,
+    gate: jobServices.gate,
+    placement: parts.jobPlacement,
+    requireUser: async (user) => {
+      const standing = await parts.accounts.check(user)
+      if (!standing.admitted) throw new AtelierError('ACCOUNT_REFUSED', standing.why)
+    },
+    // The reconciler acts on the cached jobs.
+    started: (job) => jobServices.unfinished.apply([job]),
+    log,
+  })
+  const deliverWebhooks = new DeliverWebhooks({
+    store: deliveries,
+    jobs: jobServices.store,
+    secrets: webhookSecrets,
+    send: sendWebhook,
+    body: (job) => jobJson(job, ENDED),
+    hosts: () => live.config.jobs.webhook_hosts,
+    userAgent: `Atelier/${version}`,
+    log,
+  })
+  const environments = { ...parts, runAs: parts.homes.runner({ name: 'environment' }) }
+  return {
+    expectedPrograms: (user: string, request: JobRequest) =>
+      expectedPrograms(environments, user, request),
+    deliveries,
+    webhookSecrets,
+    schedules: new Schedules({
+      store,
+      jobs: workbenchJobs,
+      limits: parts.userLimits,
+      keepEnvironment: environmentKeeper(environments),
+      shortest: () => live.config.jobs.shortest_interval_seconds,
+    }),
+    tasks: [runSchedules, deliverWebhooks],
+    /** Results of due schedules and of webhook deliveries. */
+    ticks: runSchedules.ticks,
+    webhookAttempts: deliverWebhooks.attempts,
+  }
+}
+
+/** Values of an ended job that are not in its row. */
+const ENDED = {
+  usage: () => ({ cpuPercent: null, memoryBytes: null }),
+  isReachable: () => true,
+} as const
+
+/** The stores of ended and current work and of cluster samples. */
+export type HistoryServices = ReturnType<typeof buildHistory>
+
+/** Creates the stores of ended and current work and of cluster samples. */
+export function buildHistory(database: Database) {
+  return {
+    history: new PostgresHistoryStore({ database }),
+    unfinished: new PostgresRunningWorkStore({ database }),
+    pastUse: new PostgresUsageStore({ database }),
+    samples: new PostgresSampleStore({ database }),
+  }
+}

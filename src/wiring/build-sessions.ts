@@ -1,0 +1,212 @@
+import type { Member } from '../../cluster/index.ts'
+import { Projects } from '../api/projects/projects.ts'
+import type { IsRevoked } from '../auth/api-token.ts'
+import { agentKey, SessionTokens, sessionSecrets } from '../auth/credentials.ts'
+import { SealedText } from '../auth/sealed-text.ts'
+import { RowCopies } from '../launcher/row-copies.ts'
+import { heldJob } from '../jobs/held-job.ts'
+import type { RunningJobs } from '../jobs/running-jobs.ts'
+import { defaultCluster } from '../config/launcher-clusters.ts'
+import { ExternalClusters } from '../launcher/external-clusters.ts'
+import type { Launcher, LauncherClusters } from '../launcher/service/launcher.ts'
+import type { Needs } from '../nodes/node-checks.ts'
+import { FallbackNode, isPeerReady } from '../nodes/peers/peer-client.ts'
+import { SessionAgents } from '../sessions/external/session-agents.ts'
+import { AppSharing } from '../sessions/web-apps/app-sharing.ts'
+import { Activity } from '../sessions/idle/activity.ts'
+import { Grants, Profiles } from '../sessions/grants.ts'
+import { configuredIdes } from '../ides/ides.ts'
+import { versionPlaces, Versions } from '../ides/environments/versions.ts'
+import { BusySigns } from '../sessions/idle/idle-sessions.ts'
+import { IdleWatch } from '../sessions/idle/idle-watch.ts'
+import { Limits } from '../sessions/limits.ts'
+import { configuredPlacement } from '../sessions/placement-program.ts'
+import { Placement } from '../sessions/placement.ts'
+import { stateRemover } from '../sessions/remove-state.ts'
+import { SessionCache, SessionCacheSync } from '../sessions/session-cache.ts'
+import { SessionJobs } from '../sessions/session-jobs.ts'
+import { SessionPorts } from '../sessions/web-apps/session-ports.ts'
+import { SessionReports } from '../sessions/session-reports.ts'
+import type { SessionStore } from '../sessions/session-store.ts'
+import { isFinal } from '../sessions/session.ts'
+import { Usage } from '../sessions/usage.ts'
+import { groupsOf } from '../system/accounts.ts'
+import { buildHomes, homeOf } from './build-homes.ts'
+import type { OpenedNode } from './joined-cluster.ts'
+
+/** Maximum duration of an installation of ipykernel, in ms. */
+const INSTALL_MS = 300_000
+/** Maximum duration of a search for projects in a home directory, in ms. */
+const PROJECTS_MS = 15_000
+
+/** Timeout for checks of a home directory, in ms. */
+const HOME_MS = 20_000
+/** How long a version that a helper has found can be chosen without a new search, in ms. */
+const HELPER_CHOICE_MS = 3_600_000
+
+/** The services that manage sessions, their IDEs and their jobs. Nothing is started. */
+export type SessionServices = ReturnType<typeof buildSessions>
+
+/** Creates the services that manage sessions. */
+export function buildSessions(
+  opened: OpenedNode,
+  parts: {
+    readonly store: SessionStore
+    readonly launcher: Launcher & LauncherClusters
+    /** Returns the address of this node for the command `atelier` in sessions. */
+    readonly address: () => string
+    readonly requireSameAccount: (user: string) => Promise<void>
+    readonly isRevoked: IsRevoked
+  },
+) {
+  const { live, node, clusterKey, program, log } = opened
+  const { store, launcher, address, isRevoked } = parts
+  const { config } = live
+  const ides = configuredIdes(config, log)
+  const secretOf = sessionSecrets(clusterKey)
+  const agentKeyOf = agentKey(clusterKey)
+  const agents = new SessionAgents({ keyOf: agentKeyOf })
+  const sessionCache = new SessionCache()
+  sessionCache.setMaxListeners(0)
+  const sessionTokens = new SessionTokens({
+    clusterKey,
+    sessionOf: (id) => sessionCache.get(id),
+    isRevoked,
+  })
+  const activity = new Activity()
+  const usage = new Usage({ launcher })
+  const externalClusters = new ExternalClusters({
+    configured: { ...config.launcher, default_cluster: defaultCluster(config) },
+    launcher,
+  })
+  const homes = buildHomes(opened, { ...parts, externalClusters })
+  const { runner } = homes
+  const versions = new Versions({
+    places: versionPlaces(config),
+    runAs: runner({ name: 'versions' }),
+    glance: runner({ name: 'versions', need: 'glance' }),
+    install: runner({ name: 'ipykernel', limit: INSTALL_MS, partial: true }),
+    ...(homes.usesHelpers && { choiceMs: HELPER_CHOICE_MS }),
+    read: (output) => ides.readVersions(output, externalClusters.standard),
+    log,
+  })
+  const limits = new Limits({ configured: () => live.config, groupsOf })
+  const profiles = new Profiles({ configured: () => live.config.profiles, limits })
+  const grants = new Grants({ limits, profiles })
+  const jobs = new SessionJobs({
+    versions,
+    launcher,
+    ideOf: (name, cluster) => ides.get(name, cluster),
+    secretOf,
+    agentKeyOf,
+    access: {
+      program,
+      address,
+      publicUrl: () => live.config.routing.public_url,
+      tokenOf: (session) => sessionTokens.tokenOf(session),
+    },
+    copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of sessions' }) }),
+    homeOf,
+    cluster: clusterKey.fingerprint,
+  })
+  const watch = new IdleWatch({
+    activity,
+    isLive: (id) => {
+      const session = sessionCache.get(id)
+      return session !== undefined && !isFinal(session.state)
+    },
+    limits,
+    clockAhead: () => opened.joined.lease.clockAheadMs,
+  })
+  return {
+    store,
+    ides,
+    secretOf,
+    agentKeyOf,
+    agents,
+    sessionTokens,
+    sessionCache,
+    activity,
+    usage,
+    versions,
+    projects: new Projects({
+      runAs: runner({ name: 'projects', limit: PROJECTS_MS, partial: true, need: 'glance' }),
+      homeOf,
+      log,
+    }),
+    homes,
+    fileServers: homes.fileServers,
+    runAs: runner({ name: 'doctor', limit: HOME_MS }),
+    removeState: stateRemover({
+      ideOf: (name) => ides.get(name),
+      runAs: runner({ name: 'clean-up' }),
+      log,
+    }),
+    userLimits: limits,
+    profiles,
+    grants,
+    jobs,
+    externalClusters,
+    watch,
+    ports: new SessionPorts({ launcher, agents }),
+    sharing: new AppSharing({
+      // With one-time links there is only one user.
+      allowed: () => (config.auth.method === 'link' ? 'nobody' : live.config.sessions.share_apps),
+    }),
+    reader: new SessionCacheSync({ store, sessionCache, log }),
+    signs: new BusySigns({ usage, jobs }),
+    reports: new SessionReports({ node, usage, activity, watch, sessionCache }),
+  }
+}
+
+/**
+ * Services that choose nodes: readiness checks, the fallback node, and placement of sessions and
+ * jobs.
+ */
+export interface PlacementServices {
+  readonly ready: Needs
+  readonly fallbackNode: FallbackNode
+  readonly placement: Placement
+  /** For jobs, which count in addition to the sessions. */
+  readonly jobPlacement: Placement
+}
+
+/** Creates the services that choose nodes. */
+export function buildPlacement(
+  { node, live, database, joined, peerClient, log }: OpenedNode,
+  parts: {
+    readonly launcher: Pick<Launcher, 'list'>
+    readonly sessionCache: Pick<SessionCache, 'all'>
+    readonly unfinished: Pick<RunningJobs, 'all'>
+    readonly externalClusters: Pick<ExternalClusters, 'isShared'>
+    /** The readers of what the API answers from memory. */
+    readonly readers: readonly { readAll(): Promise<void> }[]
+  },
+): PlacementServices {
+  const { launcher, sessionCache, unfinished, externalClusters, readers } = parts
+  const { membership } = joined
+  const ready = {
+    database: async () => void (await database.query('select 1')),
+    launcher: async () => void (await launcher.list(['none'])),
+  }
+  // Work on external clusters uses none of a node's resources.
+  const sessions = () => sessionCache.all().filter(({ cluster }) => cluster === null)
+  const jobs = () => unfinished.all().filter(({ cluster }) => !externalClusters.isShared(cluster))
+  const isReady = (member: Member) => isPeerReady(member, node, peerClient)
+  const catchUp = () => Promise.all(readers.map((reader) => reader.readAll()))
+  const placing = {
+    ...configuredPlacement(live.config),
+    members: () => membership.members(),
+    answers: isReady,
+    log,
+  }
+  return {
+    ready,
+    fallbackNode: new FallbackNode({ needs: ready, membership, isReady, catchUp, log }),
+    placement: new Placement({ ...placing, sessions }),
+    jobPlacement: new Placement({
+      ...placing,
+      sessions: () => [...sessions(), ...jobs().map(heldJob)],
+    }),
+  }
+}

@@ -1,0 +1,296 @@
+import type { SendHandle } from 'node:child_process'
+import { setTimeout as delay } from 'node:timers/promises'
+import type { OwnProgram } from '../ides/ide.ts'
+import type { Membership } from '../../cluster/index.ts'
+import { singleUser } from '../config/session-users.ts'
+import type { Config } from '../config.ts'
+import type { LiveConfig } from '../config/live-config.ts'
+import { awaitDatabase } from '../database/await-database.ts'
+import { HintListener } from '../database/hints.ts'
+import { migrate } from '../database/migrate.ts'
+import { PostgresNodeStore } from '../database/stores/node-store.ts'
+import { SIGN_IN_LINK_MS } from '../database/stores/sign-in-links.ts'
+import type { InheritedSocket } from '../gateway/inherited-socket.ts'
+import { workbenchId } from '../jobs/job-runs.ts'
+import type { Log } from '../log.ts'
+import { PeerClient, resolvedByPeers } from '../nodes/peers/peer-client.ts'
+import { SealedHops } from '../nodes/peers/sealed-hops.ts'
+import { follow } from '../launcher/service/live-stream.ts'
+import { sessionOf } from '../sessions/session-jobs.ts'
+import { reconcilerOf } from '../sessions/reconcile-sessions.ts'
+import { WriteActivity } from '../sessions/idle/activity.ts'
+import { ownCommand } from '../system/own-command.ts'
+import { buildServices, type NodeServices } from './build-services.ts'
+import type { NodeFiles } from './files.ts'
+import { joinCluster, type OpenedNode } from './joined-cluster.ts'
+import type { UnavailableServer } from './unavailable-server.ts'
+
+const STOP_GRACE_MS = 10_000
+
+/**
+ * Maximum duration of a migration, longer than even the largest tables need. Without this
+ * announcement, systemd would end a start that exceeds its timeout.
+ */
+const MIGRATION_MS = 3_600_000
+
+/** Options of a node, supplied by its process. */
+export interface NodeOptions {
+  readonly live: LiveConfig
+  readonly files: NodeFiles
+  readonly log: Log
+  readonly version: string
+  /** Folder of the built pages. */
+  readonly webDirectory: string
+  /** The program that the command `atelier` runs in sessions. */
+  readonly program: OwnProgram
+  /** True for the first node of `atelier start`, which creates a sign-in link. */
+  readonly withSignInLink: boolean
+  /**
+   * The listening socket, if another process holds it open: a handle, or `{fd}` for an inherited
+   * descriptor.
+   */
+  readonly listener?: Promise<object>
+  /** Inherited sockets for the redirect and metrics servers. */
+  readonly sockets: {
+    readonly redirect: InheritedSocket | undefined
+    readonly metrics: InheritedSocket | undefined
+  }
+  /** Responds on the inherited sockets until the node listens. */
+  readonly unavailable: Pick<UnavailableServer, 'open' | 'close'>
+  readonly signal: AbortSignal
+  /**
+   * Called with a sentence about what the start is waiting for, and with the maximum duration if it
+   * may be long.
+   */
+  readonly onWait?: (what: string, options?: { readonly atMostMs: number }) => void
+}
+
+/** A running node. */
+export interface RunningNode {
+  readonly port: number
+  /** The handle of the listening socket, for a process that will hold it open. */
+  readonly handle: SendHandle | undefined
+  /** Returns the current state as a sentence for administrators. */
+  status(): string
+  /** The token of the one-time sign-in link, if requested. */
+  readonly signInToken: string | undefined
+  /**
+   * Aborted with the reason when another process has taken over this node, so that this one must
+   * stop.
+   */
+  readonly superseded: AbortSignal
+  /** Waits up to 10 s for requests in progress and closes everything; sessions keep running. */
+  stop(): Promise<void>
+}
+
+/**
+ * Opens the database, joins the cluster and starts to serve. Waits if the database does not respond
+ * yet. If the configuration, key, schema, cluster or port prevents serving, throws after cleaning
+ * up.
+ */
+export async function startNode(options: NodeOptions): Promise<RunningNode> {
+  const { live, log, signal, version, files } = options
+  const { config } = live
+  const { node, clusterKey } = files
+  const user = singleUser(config)
+  const source = requireDatabase(config)
+  const onWait = () => {
+    void options.unavailable.open()
+    options.onWait?.('Waiting for the database, which does not respond.')
+  }
+  const named = { source, applicationName: 'atelier node' }
+  const database = await awaitDatabase({ ...named, log, signal, onWait })
+  const hops = new SealedHops({ key: clusterKey.derive('peer hops'), node })
+  const peerClient = new PeerClient({ hops, trust: files.peerTrust })
+  const hints = new HintListener({ config: database.config, log, isOut: () => database.isOut })
+  database.onMove((config) => hints.moveTo(config))
+  const nodeStore = new PostgresNodeStore({ database })
+  try {
+    const onWork = () =>
+      options.onWait?.('Updating the database schema.', { atMostMs: MIGRATION_MS })
+    await migrate({ database, log, onWork })
+    const joined = await joinCluster({
+      config,
+      files,
+      version,
+      store: nodeStore,
+      migrate: () => migrate({ database, log }),
+      listening: () => hints.listening,
+      toDatabase: () => database.clientAddress(),
+      resolvedByPeers: (known) => resolvedByPeers(known.all(), node, peerClient),
+      log,
+    })
+    const opened: OpenedNode = {
+      ...options,
+      node,
+      clusterKey,
+      database,
+      hints,
+      nodeStore,
+      hops,
+      peerClient,
+      joined,
+    }
+    return await serve(opened, { ...options, user }).catch(async (error: unknown) => {
+      await joined.leave()
+      throw error
+    })
+  } catch (error) {
+    await database.close()
+    await peerClient.close()
+    throw error
+  }
+}
+
+type ServeOptions = NodeOptions & { readonly user: string | undefined }
+
+/** Starts the services. If that fails, stops accepting requests and throws the error. */
+async function serve(opened: OpenedNode, options: ServeOptions): Promise<RunningNode> {
+  const services = buildServices(opened)
+  return startServices(opened, services, options).catch(async (error: unknown) => {
+    await Promise.all([services.servers.close(0), services.metrics.close()])
+    throw error
+  })
+}
+
+/** Starts the services in order. Throws if the node cannot listen. */
+async function startServices(
+  opened: OpenedNode,
+  services: NodeServices,
+  options: ServeOptions,
+): Promise<RunningNode> {
+  const { log, node, version, hints, joined } = opened
+  const { launcher, servers, tasks, sessionServices, jobServices, signInServices } = services
+  const { stopping, superseded, signInLinks } = services
+  const { externalClusters } = sessionServices
+  services.auditServices.spool.load()
+  await services.sessionProxy.start()
+  await services.apiForwarder.start()
+  await signInServices.signOuts.readAll()
+  await signInServices.readUsers()
+  await sessionServices.reader.readAll()
+  await jobServices.reader.readAll()
+  void options.unavailable.close()
+  const port = await servers.listen(options.listener, options.sockets)
+  await joined.appear(port)
+  await services.metrics.listen(port, options.sockets)
+  const runSchedules = () => tasks.hint('run-schedules')
+  hints.listen({
+    session: sessionServices.reader,
+    job: jobServices.reader,
+    schedule: { changed: runSchedules, resync: runSchedules },
+    token: services.apiTokens,
+    'sign-out': signInServices.signOuts,
+    user: signInServices.users,
+    node: joined.nodes,
+    notice: services.notices,
+    missed: { changed: () => tasks.hint('read-locations'), resync: () => undefined },
+  })
+  sessionServices.usage.start()
+  services.peerReports.start()
+  tasks.start()
+  const following = [
+    follow(
+      (until) => launcher.watch(until),
+      (job) => {
+        const session = sessionOf(job)
+        if (session !== undefined) tasks.hint('reconcile-sessions', session)
+      },
+      stopping.signal,
+    ),
+    follow(
+      (until) => launcher.watchAll(until),
+      (job) => {
+        if (workbenchId(job) !== undefined) tasks.hint('reconcile-jobs')
+        else if (externalClusters.has(job.cluster)) tasks.hint(reconcilerOf(job.cluster))
+      },
+      stopping.signal,
+    ),
+  ]
+  const { user, withSignInLink } = options
+  const signInToken =
+    withSignInLink && user !== undefined
+      ? await signInLinks.create(user, SIGN_IN_LINK_MS)
+      : undefined
+  if (signInToken !== undefined) {
+    const details = { validSeconds: SIGN_IN_LINK_MS / 1000 }
+    services.auditServices.audit.record({ action: 'sign-in.link-created', user, details })
+  }
+  log.info({ port, node, version }, 'the node serves')
+  options.signal.throwIfAborted()
+  const { membership } = joined
+  return {
+    port,
+    handle: servers.handle,
+    status: () => nodeStatus({ local: membership.local, members: membership.members() }, port),
+    signInToken,
+    superseded,
+    stop: () => stop(opened, services, following),
+  }
+}
+
+/** Stops the services of a node in order. Sessions keep running. */
+async function stop(
+  { live, log, joined, hints, database, peerClient }: OpenedNode,
+  services: NodeServices,
+  following: readonly Promise<void>[],
+): Promise<void> {
+  const { sessionServices, jobServices } = services
+  joined.startLeaving()
+  const { config } = live
+  const { stop_delay_seconds: seconds } = config.server
+  if (seconds > 0) {
+    log.info({ seconds }, 'the node stops soon and still accepts connections')
+    await delay(seconds * 1000)
+  }
+  services.stopping.abort()
+  const closed = services.servers.close(STOP_GRACE_MS)
+  await services.sessionProxy.stop(STOP_GRACE_MS)
+  await closed
+  await services.apiForwarder.stop()
+  await sessionServices.fileServers.stop()
+  await services.peerTargets.destroy()
+  await services.tasks.stop()
+  if (!database.isOut) await services.auditServices.audit.stop()
+  await services.metrics.close()
+  await jobServices.outputs.stop()
+  await Promise.all(following)
+  await services.peerReports.stop()
+  await sessionServices.usage.stop()
+  await sessionServices.reader.stop()
+  await jobServices.reader.stop()
+  await hints.close()
+  await services.signInServices.signOuts.stop()
+  await services.signInServices.users.stop()
+  await joined.leave()
+  await new WriteActivity(sessionServices).activate().catch(() => undefined)
+  await services.launcher.close()
+  await database.close()
+  await peerClient.close()
+}
+
+function requireDatabase({ database }: Config): string {
+  if (database.url !== undefined) return database.url
+  throw new Error(
+    `database.url is not set. Only "${ownCommand('start')}" includes its own database.`,
+  )
+}
+
+/**
+ * Describes a running node for `systemctl status`: its port, its sessions and unreachable nodes.
+ */
+export function nodeStatus(
+  { local, members }: { local: Membership['local']; members: ReturnType<Membership['members']> },
+  port: number,
+): string {
+  const { sessions, draining } = local.meta
+  const held = sessions === 1 ? '1 session' : `${sessions} sessions`
+  const missing = members.filter(({ state }) => state === 'failed').map(({ name }) => name)
+  const parts = [
+    `Serving on port ${port} with ${held}`,
+    ...(draining ? ['draining: gets no new sessions'] : []),
+    ...(members.length > 1 ? [`${members.length} nodes`] : []),
+    ...(missing.length > 0 ? [`unreachable: ${missing.join(', ')}`] : []),
+  ]
+  return `${parts.join('; ')}.`
+}
