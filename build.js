@@ -29,6 +29,7 @@ const programs = {
   'src/pam/authenticate': 'src/system/pam/authenticate.ts',
   'src/pam/session': 'src/system/pam/session.ts',
   'src/rstudio-front': 'src/ides/rstudio/front/main.ts',
+  'src/app-front': 'src/ides/apps/front/main.ts',
   'src/saml-thread': 'src/auth/saml/thread-main.ts',
   'docs/examples/plugin': 'docs/examples/plugin.ts',
 }
@@ -48,6 +49,15 @@ const agent = {
     js: "import('node:module').then(({ createRequire }) => { const require = createRequire('/'), module = { exports: {} };",
   },
   footer: { js: '})' },
+}
+
+/** For the page of desktops, which sessions serve. So it is beside the programs, which pods get too. */
+const noVnc = {
+  entryPoints: { 'src/novnc': '@novnc/novnc' },
+  platform: 'browser',
+  target: 'es2022',
+  format: 'esm',
+  minify: true,
 }
 
 /** The files with the public types of `atelier/plugin-kit`. Their declarations must not need other files or packages. */
@@ -159,11 +169,14 @@ const parts = [
           js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
         },
       })
-      const bundled = Object.keys({ ...single.metafile.inputs, ...split.metafile.inputs })
+      const desktop = await build({ ...common, ...noVnc })
+      const bundled = [single, split, desktop].flatMap(({ metafile }) =>
+        Object.keys(metafile.inputs),
+      )
       writeFileSync(join(root, 'dist/src/licenses.md'), licenses(bundled))
       run('tsc', [...onlyTypes, '--outDir', 'dist/src/plugin-kit', ...kitTypes])
       for (const file of filesBelow('src').filter((name) =>
-        /^src\/(?!web\/).*\.(c|sql|sh|pl|py|R|js|txt)$/.test(name),
+        /^src\/(?!web\/).*\.(c|html|sql|sh|pl|py|R|js|txt)$/.test(name),
       )) {
         cpSync(join(root, file), join(root, 'dist', file))
       }
@@ -177,6 +190,7 @@ const parts = [
       'src/sessions/session.ts',
       'src/system/shell-quote.ts',
       'src/ides/ide.ts',
+      'src/ides/apps/field-values.ts',
       'src/ides/environments/language-version.ts',
       ...shared,
     ],

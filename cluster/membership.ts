@@ -26,6 +26,8 @@ export interface MemberMeta {
   readonly unreachable?: readonly string[] | undefined
   /** True if it serves the static files of IDEs; undefined for an older version. */
   readonly servesIdeFiles?: true | undefined
+  /** True if it can start the apps of the site; undefined for an older version. */
+  readonly runsApps?: true | undefined
 }
 
 /** A node as gossip sees it. */

@@ -43,6 +43,8 @@ export const wireMetaSchema = z
     x: z.string().min(1).max(200).optional(),
     /** serves the static files of IDEs */
     f: z.literal(1).optional(),
+    /** starts the apps of the site */
+    p: z.literal(1).optional(),
     /** shutdown: 1 if it leaves soon, 2 if it is gone */
     g: z.literal([1, 2]).optional(),
   })
@@ -91,6 +93,7 @@ export function toWire(
     ...(metricsUrl !== undefined && { m: metricsUrl }),
     ...(unreachable.length > 0 && { x: unreachable.join('\n') }),
     ...(meta.servesIdeFiles && { f: 1 as const }),
+    ...(meta.runsApps && { p: 1 as const }),
     ...(going && { g: going }),
   }
   // Measure with the longest possible numbers, so that the size cannot exceed the limit later.
@@ -112,7 +115,7 @@ export function rounded<Meta extends Pick<MemberMeta, 'load'>>(meta: Meta): Meta
 }
 
 /** Converts the wire format back to a member's properties. */
-export function metaFromWire({ v, s, l, d, m, x, f }: WireMeta): MemberMeta {
+export function metaFromWire({ v, s, l, d, m, x, f, p }: WireMeta): MemberMeta {
   return {
     version: v,
     sessions: s,
@@ -121,6 +124,7 @@ export function metaFromWire({ v, s, l, d, m, x, f }: WireMeta): MemberMeta {
     ...(m !== undefined && { metricsUrl: m }),
     ...(x !== undefined && { unreachable: x.split('\n') }),
     ...(f === 1 && { servesIdeFiles: true as const }),
+    ...(p === 1 && { runsApps: true as const }),
   }
 }
 

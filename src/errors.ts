@@ -31,6 +31,10 @@ export const ERRORS = {
     message: 'You have reached a limit set by your administrator.',
   },
   IDE_NOT_ALLOWED: { status: 403, message: 'You are not allowed to start this IDE.' },
+  TERMS_NOT_ACCEPTED: {
+    status: 403,
+    message: 'You must accept the terms of use first. Open the home page in your browser.',
+  },
   SHARING_NOT_ALLOWED: {
     status: 403,
     message: 'Your administrator does not allow users to open web apps for others.',

@@ -10,11 +10,15 @@ const TAGS = [
   [
     'Sessions',
     'IDE sessions.',
-    'sessions session-choices ides versions profiles limits projects shared-apps',
+    'sessions session-choices ides apps versions profiles limits projects shared-apps',
   ],
   ['Jobs', 'Jobs, schedules and webhooks.', 'jobs job-choices schedules webhook-secret'],
   ['Files', 'The files of your account.', 'files'],
-  ['Account', 'Signing in, and the API tokens.', 'sign-in sign-out me tokens'],
+  [
+    'Account',
+    'Signing in, the terms of use, and the API tokens.',
+    'sign-in sign-out me site tokens',
+  ],
   ['Activity', 'Events, history, notices and the audit log.', 'events history notices audit'],
   [
     'Administration',

@@ -35,6 +35,8 @@ interface ApiParts {
   readonly limited: Middleware<SignedIn>
   /** Records what an administrator does with this operation. */
   readonly audited: (operation: RequestShape) => Middleware<SignedIn>
+  /** Throws TERMS_NOT_ACCEPTED unless the user has accepted the terms of use. */
+  readonly requireTerms: (user: string) => Promise<void>
   readonly openStreams: OpenStreams
   /** Aborted when the node stops, so that open streams do not delay the shutdown. */
   readonly stopping: AbortSignal
@@ -137,6 +139,7 @@ export class Api {
     const before =
       scope === null ? [] : [signedIn, limited, allowed(scope), this.#parts.audited(operation)]
     if (operation.administrators) before.push(administratorsOnly)
+    if (operation.needsTerms) before.push(withTerms(this.#parts))
     if (operation.atHolder) before.push(operation.atHolder === 'job' ? atJobsNode : atHolder)
     if (operation.forward) first.unshift(operation.forward)
     this.#router.register(path, [operation.method], [...first, ...before, handle])
@@ -151,6 +154,13 @@ function allowed(scope: Scope): Middleware<SignedIn> {
         `This requires the scope "${scope}", which your API token does not have.`,
       )
     }
+    await next()
+  }
+}
+
+function withTerms({ requireTerms }: ApiParts): Middleware<SignedIn> {
+  return async ({ state }, next) => {
+    if (state.origin?.means === 'browser') await requireTerms(state.user)
     await next()
   }
 }

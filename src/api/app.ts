@@ -23,6 +23,8 @@ import { FailureLimit, RateLimit } from './rate-limit.ts'
 import { healthRoutes } from './health.ts'
 import { historyRoutes } from './admin/history.ts'
 import { usageRoutes } from './admin/usage.ts'
+import { appRoutes } from './sessions/apps.ts'
+import { siteRoutes } from './site/site.ts'
 import { ideRoutes } from './sessions/ides.ts'
 import { fileRoutes } from './files/files.ts'
 import { transferRoutes } from './files/transfers.ts'
@@ -117,6 +119,7 @@ export function apiOf(parts: ControlParts): Api {
     atHolder: atHolder(sessions),
     atJobsNode: atJobsNode(jobs),
     audited: auditedRequests(signIn),
+    requireTerms: (user) => signIn.terms.require(user),
     openStreams: new OpenStreams({ most: STREAMS_MOST }),
     stopping: cluster.stopping,
   })
@@ -127,12 +130,14 @@ export function apiOf(parts: ControlParts): Api {
   samlRoutes(api, { ...signIn, failures })
   signOutRoutes(api, signIn)
   meRoutes(api, signIn)
+  siteRoutes(api, signIn)
   ideRoutes(api, sessions)
+  appRoutes(api, sessions)
   versionRoutes(api, sessions)
   profileRoutes(api, sessions)
   sessionChoiceRoutes(api, sessions)
   limitRoutes(api, sessions)
-  sessionRoutes(api, sessions)
+  sessionRoutes(api, { ...sessions, clientOf })
   jobRoutes(api, jobs)
   jobLineRoutes(api, jobs)
   jobDownloadRoutes(api, jobs)

@@ -12,6 +12,8 @@ import type { EventParts } from './events.ts'
 import type { HealthParts } from './health.ts'
 import type { HistoryParts } from './admin/history.ts'
 import type { UsageParts } from './admin/usage.ts'
+import type { AppParts } from './sessions/apps.ts'
+import type { SiteParts } from './site/site.ts'
 import type { IdeParts } from './sessions/ides.ts'
 import type { FileParts } from './files/files.ts'
 import type { JobChoiceParts } from './jobs/job-choices.ts'
@@ -75,12 +77,14 @@ export interface ControlParts {
     SignOutParts &
     Omit<SignedInParts, 'failures'> &
     MeParts &
+    SiteParts &
     TokenParts
   readonly sessions: IdeParts &
+    AppParts &
     VersionParts &
     ProfileParts &
     UserLimitParts &
-    SessionParts &
+    Omit<SessionParts, 'clientOf'> &
     HolderParts &
     KeepParts &
     RestartParts &

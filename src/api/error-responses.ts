@@ -33,6 +33,9 @@ export function errorsOf(operation: AddedOperation): readonly ErrorCode[] {
           'ACCOUNT_REFUSED',
           'FORBIDDEN_SCOPE',
           ...(administrators ? (['ADMINISTRATORS_ONLY'] as const) : []),
+          ...(operation.needsTerms
+            ? (['TERMS_NOT_ACCEPTED', 'DATABASE_UNAVAILABLE'] as const)
+            : []),
           'TOO_MANY_REQUESTS',
           'NAME_SERVICE_UNAVAILABLE',
         ]

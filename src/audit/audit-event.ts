@@ -15,6 +15,7 @@ export const AUDIT_ACTIONS = {
   'user.access-ended': 'Access ended by the provider',
   'user.account-created': 'Account created',
   'user.group-lost': 'Group lost',
+  'user.terms-accepted': 'Terms of use accepted',
   'token.created': 'Token created',
   'token.revoked': 'Token revoked',
   'token.refused': 'Token refused',

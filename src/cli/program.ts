@@ -1,4 +1,5 @@
 import { Command } from 'commander'
+import { appCommand } from './commands/app-command.ts'
 import { auditCommand } from './commands/audit-command.ts'
 import { backupCommand, restoreCommand } from './commands/backup-command.ts'
 import { clusterCommand } from './commands/cluster-command.ts'
@@ -31,6 +32,7 @@ Terms:
   session   a running IDE of one user; it survives restarts of Atelier
   job       a script that runs independently of sessions
   IDE       JupyterLab, Jupyter Notebook, VS Code or RStudio
+  app       a program of the site that runs as a session, like an IDE
   Launcher  the service that starts and controls sessions and jobs
 
 First steps:
@@ -61,6 +63,7 @@ export function atelierProgram(context: CliContext): Command {
     jobCommand(context),
     scheduleCommand(context),
     ideCommand(context),
+    appCommand(context),
     versionsCommand(context),
     signInCommand(context),
     tokenCommand(context),

@@ -1,3 +1,6 @@
+import type { Command } from 'commander'
+import { IDE_NAMES, isBuiltIn } from '../config/ide-names.ts'
+import type { FieldValues } from '../ides/apps/field-values.ts'
 import { openingPath } from '../sessions/web-apps/app-address.ts'
 import { formatTime } from '../system/format-time.ts'
 import { createLog } from '../log.ts'
@@ -27,9 +30,11 @@ export interface WaitOptions {
 /** The options of `atelier session start`. */
 export interface StartOptions
   extends
-    Omit<WantedSession, 'ide' | 'profile' | 'cluster' | 'options'>,
+    Omit<WantedSession, 'ide' | 'fields' | 'profile' | 'cluster' | 'options'>,
     ResourceFlags,
-    WaitOptions {}
+    WaitOptions {
+  readonly field?: FieldValues
+}
 
 /** The options of `atelier session keep`. */
 export interface KeepOptions {
@@ -76,13 +81,21 @@ export async function startSession(
   context: CliContext,
   ide: string,
   options: Options & StartOptions,
+  command: Pick<Command, 'error'>,
 ): Promise<void> {
-  const { name, python, r, node } = options
-  const chosen = Object.entries({ name, python, r, node }).filter(([, value]) => value)
   const sessions = await ownSessions(context, options)
-  const body = { ide, ...Object.fromEntries(chosen), ...resourcesOf(options) }
-  const started = await sessions.start(body)
+  const names = [...IDE_NAMES, ...(isBuiltIn(ide) ? [] : await sessions.appNames())]
+  if (!names.includes(ide))
+    command.error(`'${ide}' is not a valid ide. Allowed choices are ${names.join(', ')}.`)
+  const started = await sessions.start(wantedSession(ide, options))
   await printStarted(context, options, { sessions, started })
+}
+
+/** Returns the request for a session with these options. */
+export function wantedSession(ide: string, options: StartOptions): WantedSession {
+  const { name, python, r, node, field: fields } = options
+  const chosen = Object.entries({ name, python, r, node, fields }).filter(([, value]) => value)
+  return { ide, ...Object.fromEntries(chosen), ...resourcesOf(options) }
 }
 
 /** `atelier session restart` */

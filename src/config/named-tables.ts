@@ -44,9 +44,18 @@ const COMMANDS: NamedTable = {
     'is not a valid name for a command; it must have up to 31 characters of a to z, 0 to 9 and -, and begin with a letter',
 }
 
+const APPS: NamedTable = {
+  introduction:
+    'Apps and desktops that users start as sessions, one table each with a name of your choice. Running sessions keep the table they started with.',
+  example: 'notes',
+  badName:
+    'is not a valid name for an app; it must have up to 31 characters of a to z, 0 to 9 and -, begin with a letter, and differ from the names of the built-in IDEs',
+}
+
 /** Returns the texts for this table, which must be one that exists once per name. */
 export function namedTable(table: string): NamedTable {
   if (table === 'limits') return LIMITS
+  if (table === 'apps') return APPS
   if (table === 'jobs.commands') return COMMANDS
   return table === 'launcher.clusters' ? CLUSTERS : PROFILES
 }

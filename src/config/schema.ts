@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { LOG_LEVELS } from '../log.ts'
 import { parseDatabaseUrl } from './database-url.ts'
+import { appsTable } from './tables/apps-table.ts'
 import { authTable, contradiction } from './tables/auth-table.ts'
 import {
   clusterTable,
@@ -18,6 +19,7 @@ import { limitsTable } from './tables/limits-table.ts'
 import { metricsTable } from './tables/metrics-table.ts'
 import { serverTable } from './tables/server-table.ts'
 import { profilesTable, sessionsTable } from './tables/session-tables.ts'
+import { siteTable } from './tables/site-table.ts'
 
 const tables = z.strictObject({
   server: serverTable,
@@ -51,9 +53,11 @@ const tables = z.strictObject({
   peer: peerTable,
   routing: routingTable,
   placement: placementTable,
+  site: siteTable,
   auth: authTable,
   launcher: launcherTable,
   ides: idesTable,
+  apps: appsTable,
   python: pythonTable,
   r: rTable,
   sessions: sessionsTable,

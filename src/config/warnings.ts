@@ -2,6 +2,7 @@ import { statSync } from 'node:fs'
 import { execa } from 'execa'
 import type { Config } from '../config.ts'
 import { systemCode } from '../errors.ts'
+import { appWarnings } from './app-warnings.ts'
 import { configKeys, valueOf } from './keys.ts'
 
 const LOOKUP_MS = 10_000
@@ -26,6 +27,8 @@ export async function configWarnings(config: Config, isKnown: IsKnown): Promise<
   return [
     ...smallValues(config),
     ...missingFiles(config),
+    ...missingIcons(config),
+    ...appWarnings(config),
     ...(await limitWarnings(config, isKnown)),
   ]
 }
@@ -53,6 +56,12 @@ function missingFiles(config: Config): readonly string[] {
     if (typeof path !== 'string' || !isMissing(path)) return []
     return [`${key.name}: ${path} does not exist`]
   })
+}
+
+function missingIcons({ apps }: Config): readonly string[] {
+  return Object.entries(apps).flatMap(([name, { icon }]) =>
+    icon?.startsWith('/') && isMissing(icon) ? [`apps.${name}.icon: ${icon} does not exist`] : [],
+  )
 }
 
 async function limitWarnings(

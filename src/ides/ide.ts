@@ -1,4 +1,5 @@
-import type { IdeName } from '../config/ide-names.ts'
+import type { BuiltInIde } from '../config/ide-names.ts'
+import type { ChosenApp } from './apps/chosen-app.ts'
 import type { ChosenVersions, LanguagePlaces } from './environments/language-version.ts'
 
 /**
@@ -34,6 +35,10 @@ export interface IdeContext {
   readonly idesDirectory?: string
   /** The configured places of R, among which a project finds its version. */
   readonly rPlaces?: LanguagePlaces | undefined
+  /** The app of the site that the session runs. */
+  readonly app?: ChosenApp | undefined
+  /** The URL at which browsers reach the cluster, if configured. */
+  readonly publicUrl?: string | undefined
 }
 
 /**
@@ -89,9 +94,6 @@ export const FRAME_START_BYTES = 512
 
 /** A kind of IDE: how to start it and communicate with it. It has no state and starts nothing itself. */
 export interface Ide {
-  readonly name: IdeName
-  /** The name that users see. */
-  readonly title: string
   /** True if the IDE serves `/s/<id>/…`, false if the proxy must remove this prefix. */
   readonly keepsPrefix: boolean
   /** Matches the cookies of the IDE's pages. The proxy hides them from web apps below the same path. */
@@ -131,7 +133,7 @@ export interface Ide {
 
 /** Whether an IDE is available, and what to do if it is not. */
 export interface IdeStatus {
-  readonly name: IdeName
+  readonly name: BuiltInIde
   readonly title: string
   readonly state: 'installed' | 'installing' | 'missing' | 'failed'
   /** The version of the IDE, if it is installed. */

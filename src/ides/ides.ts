@@ -1,7 +1,14 @@
 import { arch } from 'node:process'
 import { AtelierError } from '../errors.ts'
 import type { Log } from '../log.ts'
-import { IDE_NAMES, type IdeName } from '../config/ide-names.ts'
+import {
+  type BuiltInIde,
+  IDE_NAMES,
+  IDE_TITLES,
+  type IdeName,
+  isBuiltIn,
+} from '../config/ide-names.ts'
+import { App } from './apps/app.ts'
 import type { Ide, IdeContext, IdeStatus, Program } from './ide.ts'
 import { familyOf, familyPaths, ownProgram } from './install/installed.ts'
 import { describeInstallState, readInstallState } from './install/state.ts'
@@ -23,7 +30,7 @@ import { newestR, problemWithR, R_LIBRARY } from './rstudio/usable-r.ts'
 export const SYSTEM_PATH = '/usr/local/bin:/usr/bin:/bin:/usr/lib/rstudio-server/bin'
 
 /** An IDE that is a single program. RStudio comes in two kinds. */
-type ProgramIde = Exclude<IdeName, 'rstudio'>
+type ProgramIde = Exclude<BuiltInIde, 'rstudio'>
 
 const JUPYTERS = ['jupyter-notebook', 'jupyterlab'] as const
 
@@ -32,11 +39,12 @@ export class Ides {
   readonly #directory: string
   readonly #system: SystemPrograms
   readonly #rstudio: RStudioFinder
-  readonly #inImages: readonly IdeName[]
+  readonly #inImages: readonly BuiltInIde[]
   readonly #imageClusters: readonly string[]
-  readonly #ides: Readonly<Record<IdeName, Ide>>
+  readonly #ides: Readonly<Record<BuiltInIde, Ide>>
   /** The same IDEs, with the programs of the images. */
-  readonly #idesOfImages: Readonly<Record<IdeName, Ide>>
+  readonly #idesOfImages: Readonly<Record<BuiltInIde, Ide>>
+  readonly #app: Ide
   /** See `IdeContext.jupyterBuild`. */
   readonly jupyterBuild: string
   /** See `IdeContext.rPlaces`. */
@@ -51,7 +59,7 @@ export class Ides {
     directory: string
     path?: string
     rserver?: string | undefined
-    inImages?: readonly IdeName[]
+    inImages?: readonly BuiltInIde[]
     imageClusters?: readonly string[]
     /** See `IdeParts.keepsOutput`. */
     keepsOutput?: boolean
@@ -77,6 +85,7 @@ export class Ides {
     this.rPlaces = options.rPlaces
     const { jupyterBuild, rPlaces } = this
     const installation = { jupyterBuild, rPlaces, idesDirectory: options.directory }
+    this.#app = new App({ installation })
     const { keepsOutput, gallery } = options
     const idesWith = (
       find: (name: ProgramIde) => Promise<Program>,
@@ -100,8 +109,9 @@ export class Ides {
     )
   }
 
-  /** Returns the IDE with this name for sessions in a Launcher cluster, even if it is not installed. */
+  /** Returns the IDE with this name for sessions in a Launcher cluster, even if it is not installed. All other names are apps. */
   get(name: IdeName, cluster: string | null = null): Ide {
+    if (!isBuiltIn(name)) return this.#app
     return (this.#isInImage(name, cluster) ? this.#idesOfImages : this.#ides)[name]
   }
 
@@ -141,14 +151,14 @@ export class Ides {
     })
   }
 
-  #isInImage(name: IdeName, cluster: string | null): boolean {
+  #isInImage(name: BuiltInIde, cluster: string | null): boolean {
     return (
       cluster !== null && this.#imageClusters.includes(cluster) && this.#inImages.includes(name)
     )
   }
 
-  async #status(name: IdeName): Promise<IdeStatus> {
-    const { title } = this.#ides[name]
+  async #status(name: BuiltInIde): Promise<IdeStatus> {
+    const title = IDE_TITLES[name]
     const nothing = { version: null, step: null, percent: null, message: null, mend: null }
     const found = await (name === 'rstudio' ? this.#rstudio.find() : this.#find(name))
     if (found !== undefined) {
@@ -163,7 +173,7 @@ export class Ides {
     return message === undefined ? status : { ...status, message }
   }
 
-  async #whyOutdated(name: IdeName): Promise<string | undefined> {
+  async #whyOutdated(name: BuiltInIde): Promise<string | undefined> {
     if (name === 'rstudio') return this.#rstudio.serverProblem()
     const old = await this.#system.findOutdated(name)
     if (old === undefined) return undefined
@@ -179,7 +189,7 @@ export class Ides {
     return (await this.#find(name)) ?? this.#refuse(name)
   }
 
-  async #refuse(name: IdeName): Promise<never> {
+  async #refuse(name: BuiltInIde): Promise<never> {
     const { title, state, percent, message, mend } = await this.#status(name)
     if (state === 'installing') {
       throw new AtelierError(

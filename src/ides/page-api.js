@@ -94,6 +94,21 @@ async function untilRunning(onWait) {
   }
 }
 
+/** Returns the notices of administrators that the user has not dismissed. `dismiss` hides one on all pages, if it allows that. */
+async function openNotices() {
+  const { items } = await ask('GET', '/notices')
+  const dismissed = () => JSON.parse(localStorage.getItem(DISMISSED) ?? '[]')
+  return items.flatMap((notice) => {
+    const mark = `${notice.id}.${notice.version}`
+    if (notice.dismissible && dismissed().includes(mark)) return []
+    const dismiss = () => {
+      if (notice.dismissible)
+        localStorage.setItem(DISMISSED, JSON.stringify([...dismissed(), mark]))
+    }
+    return [{ ...notice, dismiss }]
+  })
+}
+
 /** The names of the session's own host in links that programs print. In the browser, they mean another machine. */
 const OWN_HOST = /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1?\])$/
 

@@ -2,10 +2,10 @@ import { access, constants, realpath, stat } from 'node:fs/promises'
 import { delimiter, dirname, isAbsolute, join } from 'node:path'
 import { execa } from 'execa'
 import type { Log } from '../log.ts'
-import type { IdeName } from '../config/ide-names.ts'
+import type { BuiltInIde } from '../config/ide-names.ts'
 import type { Program } from './ide.ts'
 
-const COMMANDS: Readonly<Record<IdeName, string>> = {
+const COMMANDS: Readonly<Record<BuiltInIde, string>> = {
   jupyterlab: 'jupyter-lab',
   'jupyter-notebook': 'jupyter-notebook',
   vscode: 'code-server',
@@ -16,14 +16,14 @@ const COMMANDS: Readonly<Record<IdeName, string>> = {
  * The oldest versions that know all options with which sessions start them. RStudio Server is not here, because it
  * lists its options.
  */
-export const OLDEST_VERSIONS: Readonly<Partial<Record<IdeName, string>>> = {
+export const OLDEST_VERSIONS: Readonly<Partial<Record<BuiltInIde, string>>> = {
   jupyterlab: '4.0',
   'jupyter-notebook': '6.1',
   vscode: '4.16',
 }
 
 /** Returns the IDE of a container image. The container finds it in its PATH. */
-export function programInImage(name: IdeName): Program {
+export function programInImage(name: BuiltInIde): Program {
   return { words: [COMMANDS[name]], binDirectory: null, version: null }
 }
 
@@ -40,16 +40,16 @@ export class SystemPrograms {
   }
 
   /** Returns the first one in the path that is new enough and that every account of the server can run, or undefined. */
-  async find(name: IdeName): Promise<Program | undefined> {
+  async find(name: BuiltInIde): Promise<Program | undefined> {
     return (await this.#all(name)).find((program) => !isOutdated(name, program))
   }
 
   /** Returns the first one in the path that is too old, or undefined. */
-  async findOutdated(name: IdeName): Promise<Program | undefined> {
+  async findOutdated(name: BuiltInIde): Promise<Program | undefined> {
     return (await this.#all(name)).find((program) => isOutdated(name, program))
   }
 
-  async #all(name: IdeName): Promise<readonly Program[]> {
+  async #all(name: BuiltInIde): Promise<readonly Program[]> {
     const programs: Program[] = []
     for (const directory of this.#directories) {
       const file = join(directory, COMMANDS[name])
@@ -76,7 +76,7 @@ export class SystemPrograms {
   }
 }
 
-function isOutdated(name: IdeName, { version }: Program): boolean {
+function isOutdated(name: BuiltInIde, { version }: Program): boolean {
   const oldest = OLDEST_VERSIONS[name]
   if (oldest === undefined || version === null) return false
   return version.localeCompare(oldest, 'en', { numeric: true }) < 0

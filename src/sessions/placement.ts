@@ -11,6 +11,8 @@ import { isFinal, type Session } from './session.ts'
 interface PlacementWish extends PlacementRequest {
   /** A node to use only if no other node accepts the session. */
   readonly last?: string
+  /** True for an app of the site, which nodes of release 17db7533 cannot start. */
+  readonly isApp?: boolean
 }
 
 /** The dependencies of `Placement`. */
@@ -70,9 +72,16 @@ export class Placement {
    * Calls `put` to write the session on the named node, even if that node is draining. Throws
    * NODE_NOT_FOUND if the node is not online, and NO_NODE if it does not respond or is stopping.
    */
-  async placeOn<T>(node: string, put: (node: string) => Promise<T>): Promise<T> {
+  async placeOn<T>(
+    node: string,
+    put: (node: string) => Promise<T>,
+    { isApp = false } = {},
+  ): Promise<T> {
     const member = this.#parts.members().find(({ name }) => name === node)
     if (member === undefined) throw notOnline(node)
+    if (isApp && !member.meta.runsApps) {
+      throw new AtelierError('NO_NODE', `The node ${node} needs an upgrade to start apps.`)
+    }
     const placing = { node }
     this.#placing.add(placing)
     try {
@@ -130,10 +139,12 @@ export class Placement {
     return place(this.#parts.strategy, members, wish)?.name
   }
 
-  #candidates({ last }: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
+  #candidates({ last, isApp }: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
     const all = this.#parts
       .members()
-      .filter((each) => takesSessions(each) && !refused.has(each.name))
+      .filter(
+        (each) => takesSessions(each) && (!isApp || each.meta.runsApps) && !refused.has(each.name),
+      )
     const preferred = all.filter(({ name }) => name !== last)
     return preferred.length > 0 ? preferred : all
   }

@@ -143,6 +143,8 @@ export class SessionJobs {
       folder: session.folder,
       secret: this.#parts.secretOf(session),
       program,
+      app: session.app,
+      publicUrl,
       versions: await this.#parts.versions.choose(session.user, session.ide, session),
     })
     const spec = {
@@ -162,7 +164,11 @@ export class SessionJobs {
       ...(session.limits && jobLimits(session.profile, session.limits)),
     }
     const key = runKey(session)
-    const chosen = withOptions(spec, session.options)
+    const image = session.cluster === null ? undefined : session.app?.table.image
+    const chosen = withOptions(
+      spec,
+      image === undefined ? session.options : { ...session.options, image },
+    )
     return { spec: await this.#parts.copies.attach(chosen, key, copyOfSession(session)), key }
   }
 

@@ -133,21 +133,24 @@ function startFailure({ reasonCode }: Session): (typeof START_FAILURES)[number] 
  * of their rows.
  */
 export class SessionStarts {
-  /** Time from the request until the IDE responded. */
-  readonly took: Readonly<Record<IdeName, Durations>>
+  readonly #took = new Map<IdeName, Durations>(
+    IDE_NAMES.map((ide) => [ide, new Durations(START_BOUNDS)]),
+  )
   /** Number of sessions that failed before they were ready, by reason. */
   readonly failures = new Tally(START_FAILURES)
   #stoppedByLimits = 0
 
   constructor({ node, sessionCache }: { node: string; sessionCache: Pick<SessionCache, 'on'> }) {
-    this.took = Object.fromEntries(
-      IDE_NAMES.map((ide) => [ide, new Durations(START_BOUNDS)]),
-    ) as Record<IdeName, Durations>
     sessionCache.on('changed', (session, before) => {
       if (session.node !== node || before === undefined) return
       if (before.state === 'Starting') this.#started(session, before)
       if (session.stopCode === 'limit' && before.stopCode !== 'limit') this.#stoppedByLimits += 1
     })
+  }
+
+  /** Time from the request until the IDE responded. An app appears with its first start. */
+  get took(): Readonly<Record<IdeName, Durations>> {
+    return Object.fromEntries(this.#took)
   }
 
   /** Number of sessions that were stopped because of idle time or age. */
@@ -159,6 +162,8 @@ export class SessionStarts {
     const { ide, state, stateAt } = session
     if (state === 'Failed') this.failures.add(startFailure(session))
     if (state !== 'Active') return
-    this.took[ide].add((stateAt.getTime() - before.stateAt.getTime()) / 1000)
+    const took = this.#took.get(ide) ?? new Durations(START_BOUNDS)
+    this.#took.set(ide, took)
+    took.add((stateAt.getTime() - before.stateAt.getTime()) / 1000)
   }
 }

@@ -29,7 +29,7 @@ export type NewSession = Pick<
   Session,
   'id' | 'user' | 'name' | 'ide' | 'python' | 'r' | 'profile' | 'node'
 > &
-  Partial<Pick<Session, 'limits' | 'folder' | 'cluster' | 'options'>> & {
+  Partial<Pick<Session, 'limits' | 'folder' | 'cluster' | 'options' | 'app'>> & {
     /**
      * True if an administrator named the node, so that it accepts the session even while draining.
      */
@@ -37,10 +37,10 @@ export type NewSession = Pick<
     readonly origin?: Origin | undefined
   }
 
-/** What a session may use after a restart, and how many sessions its user may have. */
+/** What a session may use in its next run, and how many sessions its user may have. */
 export interface NewGrant extends Pick<
   Session,
-  'user' | 'profile' | 'limits' | 'cluster' | 'options'
+  'user' | 'profile' | 'limits' | 'cluster' | 'options' | 'app'
 > {
   /** Null for unlimited. */
   readonly most: number | null

@@ -1,5 +1,6 @@
 import type { ClusterOptions } from '../launcher/cluster-options.ts'
 import type { IdeName } from '../config/ide-names.ts'
+import type { ChosenApp } from '../ides/apps/chosen-app.ts'
 import type { UsedProgram } from '../ides/environments/used-programs.ts'
 
 /**
@@ -73,6 +74,8 @@ export interface Session {
   /** The name that the owner gave it; null if none. */
   readonly name: string | null
   readonly ide: IdeName
+  /** The app that `ide` names; missing for a built-in IDE. */
+  readonly app?: ChosenApp
   /** The id of the chosen Python; null for the account's default. */
   readonly python: string | null
   /** The id of the chosen R; null for the account's default. */

@@ -2,19 +2,18 @@ import { customAlphabet } from 'nanoid'
 import type { Origin } from '../audit/audit-event.ts'
 import { AtelierError } from '../errors.ts'
 import type { ClusterOptions } from '../launcher/cluster-options.ts'
-import type { ExternalClusters } from '../launcher/external-clusters.ts'
 import { withShared } from './web-apps/app-sharing.ts'
-import type { Ide } from '../ides/ide.ts'
-import type { Versions, WantedVersions } from '../ides/environments/versions.ts'
-import type { Grants } from './grants.ts'
-import { HelperUnavailable } from './helper/helper-error.ts'
+import { type AppTables, chooseApp, chooseAppAgain } from '../ides/apps/chosen-app.ts'
+import type { FieldValues } from '../ides/apps/field-values.ts'
+import type { WantedVersions } from '../ides/environments/versions.ts'
+import { grantRun, type RunGrantParts } from './run-grant.ts'
 import type { SessionCache } from './session-cache.ts'
 import { stoppedBy, type Stopper, stoppedWhileLost } from './lost-sentences.ts'
 import { ATTEMPTS, OnceStarted, SessionRows } from './session-rows.ts'
 import type { Placement } from './placement.ts'
 import type { IdeName } from '../config/ide-names.ts'
 import { isFinal, type Session } from './session.ts'
-import type { Idempotency, NewGrant, SessionChanges, SessionStore } from './session-store.ts'
+import type { Idempotency, SessionChanges, SessionStore } from './session-store.ts'
 
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
 /**
@@ -29,14 +28,11 @@ interface StartedSession {
 }
 
 /** What `Sessions` needs. */
-interface SessionsParts {
+interface SessionsParts extends RunGrantParts {
   readonly store: SessionStore
   readonly sessionCache: SessionCache
-  readonly ideOf: (name: IdeName) => Pick<Ide, 'command'>
-  readonly versions: Pick<Versions, 'choose'>
-  readonly grants: Pick<Grants, 'grant'>
+  readonly apps: () => AppTables
   readonly placement: Pick<Placement, 'place' | 'placeOn'>
-  readonly externalClusters: Pick<ExternalClusters, 'forSession'>
   /** How long a session can be kept in advance, in ms. */
   readonly keepAtMost: () => number
   readonly reconcile: (id: string) => void
@@ -119,6 +115,10 @@ export class Sessions {
       options?: ClusterOptions | null
       node?: string | null
       origin?: Origin | undefined
+      /** The values for the fields of an app. */
+      fields?: FieldValues
+      /** The scheme and host of the request. */
+      address?: string
     } & WantedVersions,
     once?: Idempotency,
   ): Promise<StartedSession> {
@@ -128,27 +128,16 @@ export class Sessions {
       return { session: replayed, replayed: true }
     }
     const id = newId()
-    const { most, ...granted } = await this.#parts.grants.grant(user, wanted)
-    await this.#requireIde(user, wanted.ide, wanted)
-    const { node: named = null, ...rest } = wanted
-    const cluster = await this.#parts.externalClusters.forSession(
-      granted.cluster ?? wanted.cluster ?? null,
-    )
+    const { node: named = null, fields = {}, address = '', ...rest } = wanted
+    const app = chooseApp(this.#parts.apps(), wanted.ide, fields, address)
+    const { most, ...granted } = await grantRun(this.#parts, user, wanted, app)
     const insert = async (node: string) => {
-      const session = {
-        id,
-        user,
-        ...rest,
-        ...granted,
-        cluster,
-        node,
-        evenIfDrained: named !== null,
-      }
+      const session = { id, ...rest, ...granted, node, evenIfDrained: named !== null }
       return this.#rows.known(await this.#once.insert(session, most, once))
     }
     const inserted = await (named === null
-      ? this.#parts.placement.place({ user, seed: id }, insert)
-      : this.#parts.placement.placeOn(named, insert))
+      ? this.#parts.placement.place({ user, seed: id, ...(app && { isApp: true }) }, insert)
+      : this.#parts.placement.placeOn(named, insert, { isApp: app !== undefined }))
     // Another request with the same key was faster.
     if (inserted === undefined) return this.startSession(user, wanted, once)
     this.#parts.reconcile(id)
@@ -286,8 +275,16 @@ export class Sessions {
       if (!canRestart(session)) throw new AtelierError('SESSION_NOT_LOST')
       // A lost session still counts towards the limits, with what it was granted.
       const isLost = session.state === 'Lost'
-      const grant = isLost ? undefined : await this.#grantAgain(session)
-      const wish = { user, seed: id, ...(isLost && { last: session.node }) }
+      const app = isLost
+        ? undefined
+        : session.app && chooseAppAgain(this.#parts.apps(), session.app)
+      const grant = isLost ? undefined : await grantRun(this.#parts, user, session, app)
+      const wish = {
+        user,
+        seed: id,
+        ...(isLost && { last: session.node }),
+        ...(session.app && { isApp: true }),
+      }
       const restarted = await this.#parts.placement.place(wish, async (node) =>
         this.#rows.known(await this.#parts.store.restart(id, session.version, node, grant, origin)),
       )
@@ -298,25 +295,6 @@ export class Sessions {
       await this.#rows.readAgain(id)
     }
     throw new AtelierError('VERSION_CONFLICT')
-  }
-
-  async #grantAgain(session: Session): Promise<NewGrant> {
-    const { user, ide } = session
-    const granted = await this.#parts.grants.grant(user, session)
-    await this.#requireIde(user, ide, session)
-    const cluster = await this.#parts.externalClusters.forSession(
-      granted.cluster ?? session.cluster,
-    )
-    return { options: session.options, ...granted, user, cluster }
-  }
-
-  /** Throws IDE_MISSING, IDE_INSTALLING or VERSION_UNUSABLE if the IDE cannot run with these versions. */
-  async #requireIde(user: string, ide: IdeName, versions: WantedVersions): Promise<void> {
-    await this.#parts.ideOf(ide).command({ sessionId: '', prefix: '', home: '/', secret: '' })
-    await this.#parts.versions.choose(user, ide, versions).catch((error: unknown) => {
-      // The session then waits for the helper, and the reconciler checks the versions.
-      if (!(error instanceof HelperUnavailable)) throw error
-    })
   }
 
   async #change(

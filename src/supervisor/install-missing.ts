@@ -4,7 +4,7 @@ import { needsInstallation } from '../ides/ide.ts'
 import { Ides } from '../ides/ides.ts'
 import { installInTerminal, type Terminal } from '../ides/install/terminal.ts'
 import type { Log } from '../log.ts'
-import { IDE_NAMES, type IdeName } from '../config/ide-names.ts'
+import { IDE_NAMES, type BuiltInIde } from '../config/ide-names.ts'
 
 /** What an installation needs from the process. */
 export interface InstallContext {
@@ -48,7 +48,7 @@ export async function installNamed(
 }
 
 function install(
-  names: readonly IdeName[],
+  names: readonly BuiltInIde[],
   context: InstallContext & { readonly update?: boolean },
 ): Promise<boolean> {
   const { config, ...rest } = context

@@ -8,6 +8,7 @@ import { pageLater } from './shell/load-later.tsx'
 import { usePageHeading } from './shell/page.tsx'
 import { Shell } from './shell/shell.tsx'
 import { SignInPage } from './sign-in/sign-in-page.tsx'
+import { TermsPage } from './site/terms.tsx'
 import { StartPage } from './start/start-page.tsx'
 import { TokensPage } from './tokens/tokens-page.tsx'
 
@@ -90,6 +91,9 @@ export function App(): ReactNode {
             </Route>
             <Route path="/cluster">
               <ClusterPage />
+            </Route>
+            <Route path="/terms">
+              <TermsPage />
             </Route>
             <Route path="/settings">
               <SettingsPage />

@@ -1,4 +1,3 @@
-import { MantineProvider } from '@mantine/core'
 import { Notifications } from '@mantine/notifications'
 import { QueryClient, QueryClientProvider } from '@tanstack/react-query'
 import { StrictMode } from 'react'
@@ -19,7 +18,7 @@ import { ErrorBoundary } from './shell/error-boundary.tsx'
 import { rememberNext } from './sign-in/remembered-next.ts'
 import { SignInNews } from './sign-in/sign-in-news.ts'
 import { reasonOf, type SignInReason } from './sign-in/sign-in-reason.ts'
-import { cssVariables, theme } from './theme.ts'
+import { SiteTheme } from './site/site-theme.tsx'
 
 const queries = new QueryClient({
   defaultOptions: {
@@ -90,20 +89,15 @@ const root = document.getElementById('root')
 if (root === null) throw new Error('index.html has no #root')
 createRoot(root).render(
   <StrictMode>
-    <MantineProvider
-      theme={theme}
-      cssVariablesResolver={cssVariables}
-      defaultColorScheme="auto"
-      colorSchemeManager={colourSchemes(settings)}
-    >
-      <QueryClientProvider client={queries}>
-        <ServicesContext value={services}>
+    <QueryClientProvider client={queries}>
+      <ServicesContext value={services}>
+        <SiteTheme schemes={colourSchemes(settings)}>
           <Notifications position="bottom-right" />
           <ErrorBoundary>
             <App />
           </ErrorBoundary>
-        </ServicesContext>
-      </QueryClientProvider>
-    </MantineProvider>
+        </SiteTheme>
+      </ServicesContext>
+    </QueryClientProvider>
   </StrictMode>,
 )

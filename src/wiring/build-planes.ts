@@ -12,6 +12,8 @@ import { AuditedAccess } from '../auth/audited-access.ts'
 import { AtelierError } from '../errors.ts'
 import { EpochFence } from '../auth/epoch-fence.ts'
 import { SessionAccess } from '../auth/session-access.ts'
+import { Terms } from '../auth/terms.ts'
+import { PostgresAcceptedTerms } from '../database/stores/accepted-terms.ts'
 import { PostgresUsedCodes } from '../database/stores/used-app-codes.ts'
 import { dataPaths } from '../config.ts'
 import { fingerprints } from '../config/fingerprints.ts'
@@ -224,6 +226,7 @@ function signInGroup(
     signInLinks,
     sessionTokens: sessionServices.sessionTokens,
     host: node,
+    terms: new Terms({ live, store: new PostgresAcceptedTerms(common) }),
     limits: {
       requests: () => live.config.api.requests_per_minute,
       signIns: () => live.config.api.sign_ins_per_minute,

@@ -121,6 +121,8 @@ export function buildSessions(
   return {
     store,
     ides,
+    apps: () => new Map(Object.entries(live.config.apps)),
+    defaultCluster: defaultCluster(config),
     secretOf,
     agentKeyOf,
     agents,

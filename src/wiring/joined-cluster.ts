@@ -124,7 +124,14 @@ export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
       capacity: { processors: availableParallelism(), memoryBytes: totalmem() },
     },
   })
-  const meta: MemberMeta = { version, sessions: 0, load: 0, draining: false, servesIdeFiles: true }
+  const meta: MemberMeta = {
+    version,
+    sessions: 0,
+    load: 0,
+    draining: false,
+    servesIdeFiles: true,
+    runsApps: true,
+  }
   const membership =
     place === undefined
       ? new SingleMembership({ name, bootId, startedAt: Date.now(), url, meta })

@@ -33,6 +33,7 @@ function books(): Api {
     atFallbackNode: (_ctx, next) => next(),
     readBody: (_ctx, next) => next(),
     audited: () => (_ctx, next) => next(),
+    requireTerms: async () => undefined,
     openStreams: new OpenStreams({ most: 1 }),
     stopping: new AbortController().signal,
   })

@@ -22,6 +22,7 @@ t.test('ends a stream that is requested while the node shuts down', async (t) =>
     atFallbackNode: pass,
     readBody: pass,
     audited: () => (_ctx, next) => next(),
+    requireTerms: async () => undefined,
     openStreams: new OpenStreams({ most: 1 }),
     stopping,
   })

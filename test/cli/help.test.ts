@@ -57,7 +57,7 @@ t.test('an invalid command line prints one error line and exits with code 2', as
       /missing required argument 'session'\. See: npm run atelier -- session stop --help/,
     ],
     [
-      ['session', 'start', 'emacs'],
+      ['ide', 'install', 'emacs'],
       /: 'emacs' is not a valid ide\. Allowed choices are jupyterlab, /,
     ],
     [['session', 'list', '--forse'], /unknown option '--forse'/],

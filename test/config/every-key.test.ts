@@ -10,6 +10,8 @@ import { LiveConfig } from '../../src/config/live-config.ts'
 import { configKeys } from '../../src/config/keys.ts'
 import { loadConfig } from '../../src/config/load.ts'
 import { type Config, dataPaths } from '../../src/config.ts'
+import { chooseApp } from '../../src/ides/apps/chosen-app.ts'
+import { withNeedsOf } from '../../src/sessions/app-needs.ts'
 import { configuredIdes } from '../../src/ides/ides.ts'
 import { versionPlaces } from '../../src/ides/environments/versions.ts'
 import { versionsScript } from '../../src/ides/environments/versions-script.ts'
@@ -42,6 +44,14 @@ import { strictly } from '../fixtures/strictly.ts'
 
 const configOf = (...settings: string[]): Config =>
   loadConfig({ settings, dataDirectory: '/nowhere' })
+
+/** Grants one processor and no GPU to an app with this setting. */
+const grantOfOne = (setting: string) => {
+  const { apps } = configOf(`apps.a={ command = "a", ${setting} }`)
+  const app = chooseApp(new Map(Object.entries(apps)), 'a', {}, '')
+  const limits = { cpus: 1, memoryBytes: null, processes: null, openFiles: null, nice: null }
+  return app && withNeedsOf(app, { limits, cluster: null, options: null }, 'Local', limits)
+}
 
 const scanOf = (...settings: string[]): string =>
   versionsScript(versionPlaces(configOf(...settings)))
@@ -571,6 +581,34 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     t.throws(() => nightly('exe = "/n"').words('more'), { code: 'BAD_REQUEST' })
     t.strictSame(nightly('exe = "/n"', 'arguments = true').words('more').args, ['more'])
   },
+  'apps.<name>.command': { file: 'apps.test.ts', sets: /command:/ },
+  'apps.<name>.title': { file: 'apps.test.ts', sets: /title:/ },
+  'apps.<name>.description': { file: 'pages.test.ts', sets: /description:/ },
+  'apps.<name>.icon': { file: 'pages.test.ts', sets: /icon: logo/ },
+  'apps.<name>.kind': { file: 'desktop.test.ts', sets: /start\('desktop'/ },
+  'apps.<name>.fill_window': { file: 'desktop.test.ts', sets: /one program fills the window/ },
+  'apps.<name>.keep_path': { file: 'apps.test.ts', sets: /keep_path:/ },
+  'apps.<name>.secret_header': { file: 'apps.test.ts', sets: /secret_header:/ },
+  'apps.<name>.ready_path': { file: 'apps.test.ts', sets: /ready_path:/ },
+  'apps.<name>.variables': { file: 'apps.test.ts', sets: /variables:/ },
+  'apps.<name>.modules': { file: 'check.test.ts', sets: /modules:/ },
+  'apps.<name>.clusters': { file: 'slurm.test.ts', sets: /clusters:/ },
+  'apps.<name>.least_memory_mib': { file: 'slurm.test.ts', sets: /least_memory_mib:/ },
+  'apps.<name>.fields': { file: 'apps.test.ts', sets: /fields:/ },
+  'apps.<name>.image': { file: 'apps.test.ts', sets: /image:/ },
+  'apps.<name>.least_cpus': (t) => {
+    t.throws(() => grantOfOne('least_cpus = 2'), /at least 2 processors/)
+  },
+  'apps.<name>.least_gpus': (t) => {
+    t.throws(() => grantOfOne('least_gpus = 2'), /at least 2 GPUs/)
+  },
+  'site.name': { file: 'apps.test.ts', sets: /site.*\bname:/s },
+  'site.logo_file': { file: 'apps.test.ts', sets: /site.*\blogo_file:/s },
+  'site.colour': { file: 'apps.test.ts', sets: /site.*\bcolour:/s },
+  'site.help_url': { file: 'apps.test.ts', sets: /site.*\bhelp_url:/s },
+  'site.sign_in_text': { file: 'apps.test.ts', sets: /site.*\bsign_in_text:/s },
+  'site.terms': { file: 'apps.test.ts', sets: /site.*\bterms:/s },
+  'site.terms_version': { file: 'apps.test.ts', sets: /site.*\bterms_version:/s },
   'metrics.host': { file: 'prometheus.test.ts', sets: /host: '127\.0\.0\.2'/ },
   'metrics.port': { file: 'prometheus.test.ts', sets: /port: 0/ },
   'metrics.token': { file: 'prometheus.test.ts', sets: /token: TOKEN/ },

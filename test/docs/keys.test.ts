@@ -47,7 +47,9 @@ t.test('the check detects unknown keys', (t) => {
 function isKeyLike(code: string): boolean {
   const [table = '', ...rest] = partsOf(code)
   const isOurs = keys.some((key) => key.table.split('.')[0] === table)
-  return isOurs && rest.length > 0 && !/[\s/]|\.(?:conf|pem|pub|key|log|sock|md|ts)$/.test(code)
+  return (
+    isOurs && rest.length > 0 && !/[\s/]|\.(?:conf|pem|pub|key|log|sock|md|ts|yaml)$/.test(code)
+  )
 }
 
 /** Returns true for an existing key or table, and for the `_file` variant of a secret key. */

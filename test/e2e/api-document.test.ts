@@ -128,6 +128,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     signedIn = await signInBy(signInLink)
     await call('getDocument')
     await call('getSignInWays')
+    for (const id of ['getSite', 'getTerms', 'listApps']) await call(id)
     await call('getMe')
     await call('listIdes')
     await call('listVersions')
@@ -263,9 +264,14 @@ t.test('the API matches its OpenAPI document', async (t) => {
       sharePort: { id, body: { everyone: true } },
       // Only Slurm runs arrays; see test/long/slurm/like-sbatch.test.ts.
       stopJobTask: { id: 'none' },
+      // This site has no pictures and no terms; see configuration/apps.test.ts.
+      getSiteLogo: {},
+      getAppIcon: { name: 'none' },
+      acceptTerms: { body: { version: '1' } },
     }
     for (const [other, request] of Object.entries(elsewhere)) {
-      const status = { sharePort: 403, stopJobTask: 404 }[other] ?? 409
+      const status =
+        { sharePort: 403, stopJobTask: 404, getSiteLogo: 404, getAppIcon: 404 }[other] ?? 409
       t.equal((await call(other, request)).status, status, other)
     }
     const expected = all

@@ -147,6 +147,18 @@ for (const [name, values] of Object.entries(INSTALLATIONS)) {
   })
 }
 
+t.test('an app keeps its script and its fields', (t) => {
+  const fields = [{ name: 'size', type: 'number', max: 8 }]
+  const notes = {
+    command: 'cd "$HOME"\nexec notes \\\n  $(id -u)\n',
+    least_memory_mib: 4096,
+    fields,
+  }
+  const { apps } = configOf(t, manifests({ config: { apps: { notes } } }))
+  t.strictSame({ ...apps['notes'], ...notes }, apps['notes'])
+  t.end()
+})
+
 t.test('every table of the configuration can be set, and wins over the chart', (t) => {
   const config = configOf(
     t,

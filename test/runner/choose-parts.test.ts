@@ -64,6 +64,6 @@ t.test('parts whose code changed last come first; earlier commits decide a tie',
     ['test/long/slurm/a.ts', 'test/long/chart/a.ts'],
   ]
   const sorted = names(byLastChange(partsWith(), commits))
-  t.strictSame(sorted.slice(0, 5), ['tour', 'slurm', 'nfs', 'chart', 'browser'])
+  t.strictSame(sorted.slice(0, 5), ['tour', 'slurm', 'nfs', 'chart', 'apps'])
   t.equal(sorted.length, Object.keys(LONG_PARTS).length)
 })

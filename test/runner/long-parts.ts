@@ -3,6 +3,17 @@
  * part is also the folder of its name in test/long/, with the fixtures and pages that its tests use.
  */
 export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
+  apps: [
+    'docs/apps.md',
+    'src/api/site/',
+    'src/auth/terms.ts',
+    'src/cli/app-check/',
+    'src/ides/apps/',
+    'src/ides/desktop/',
+    'src/sessions/app-needs.ts',
+    'src/web/new-session/',
+    'src/web/site/',
+  ],
   browser: ['src/gateway/web-apps', 'src/notices/', 'src/web/'],
   chaos: ['test/chaos/'],
   chart: [

@@ -77,10 +77,7 @@ t.test('reports invalid names and limits', async (t) => {
     ['limits."@".sessions=1', /is not a valid name/],
     ['limits."-x".sessions=1', /is not a valid name/],
     ['limits."*".sessions=-1', /limits\.\*\.sessions: is -1; it must be a whole number from 0/],
-    [
-      'limits."*".ides=["emacs"]',
-      /the whole value must be a list in brackets, each one of "jupyterlab"/,
-    ],
+    ['limits."*".ides=["VS Code"]', /must be a list of names of IDEs and apps/],
     ['limits."*".memory=1', /did you mean limits\.\*\.memory_mib/],
   ]
   for (const [setting, says] of wrong) t.throws(() => config(setting), { message: says }, setting)

@@ -7,7 +7,7 @@ import {
   type UserUse,
 } from '../../database/history/history-entry.ts'
 import { JOB_KINDS } from '../../jobs/workbench-job.ts'
-import { IDE_NAMES } from '../../config/ide-names.ts'
+import { ideName } from '../sessions/ide-name.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
 const time = z.iso.datetime()
@@ -24,7 +24,7 @@ export const historyAnswer = z
       ),
     user: z.string(),
     name: z.string().nullable(),
-    ide: z.enum(IDE_NAMES).nullable().describe('IDE of a session; null for a job.'),
+    ide: ideName.nullable().describe('IDE of a session; null for a job.'),
     jobKind: z.enum(JOB_KINDS).nullable().describe('Kind of a job; null for a session.'),
     node: z.string().describe('The node where it ran.'),
     profile: z.string().nullable(),

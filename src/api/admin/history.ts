@@ -7,7 +7,7 @@ import {
   WORK_KINDS,
 } from '../../database/history/history-entry.ts'
 import type { HistoryStore } from '../../database/history/history-store.ts'
-import { IDE_NAMES } from '../../config/ide-names.ts'
+import { ideName } from '../sessions/ide-name.ts'
 import type { Api } from '../api.ts'
 import { queryInteger, queryList, readCursor, writeCursor } from '../request-fields.ts'
 import { HISTORY_CSV_HEAD, historyCsv } from './history-csv.ts'
@@ -38,7 +38,7 @@ const listHistory = {
   query: {
     user: whose,
     kind: z.enum(WORK_KINDS).optional(),
-    ide: z.enum(IDE_NAMES).optional().describe('Only sessions with this IDE.'),
+    ide: ideName.optional().describe('Only sessions with this IDE.'),
     state: queryList(END_STATES).optional().describe('Filter by final state.'),
     from: moment.optional().describe('Only items that ended at this time or later.'),
     to: moment.optional().describe('Only items that ended before this time.'),

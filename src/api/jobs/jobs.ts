@@ -89,6 +89,7 @@ const submitJob = {
   method: 'post',
   path: '/jobs',
   summary: 'Submit a job',
+  needsTerms: true,
   headers: { 'idempotency-key': idempotencyKey.optional() },
   body: jobBody,
   errors: refusals,

@@ -52,6 +52,7 @@ const createSchedule = {
   method: 'post',
   path: '/schedules',
   summary: 'Create a schedule',
+  needsTerms: true,
   headers: { 'idempotency-key': idempotencyKey.optional() },
   body: createScheduleBody,
   errors: [...refusals, 'LAUNCHER_UNAVAILABLE'],

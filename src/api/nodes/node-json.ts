@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { NODE_STATES, type NodeView } from '../../nodes/cluster-node.ts'
 import { SESSION_STATES, type Session } from '../../sessions/session.ts'
-import { IDE_NAMES } from '../../config/ide-names.ts'
+import { ideName } from '../sessions/ide-name.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import type { SessionExtras } from '../sessions/session-json.ts'
 
@@ -67,7 +67,7 @@ export const nodeSessionAnswer = z
     id: z.string(),
     user: z.string(),
     name: z.string().nullable().describe('The name that the owner gave it.'),
-    ide: z.enum(IDE_NAMES),
+    ide: ideName,
     state: z.enum(SESSION_STATES),
     createdAt: time,
     lastUsedAt: time,

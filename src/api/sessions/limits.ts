@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { Limits } from '../../sessions/limits.ts'
 import { isFinal } from '../../sessions/session.ts'
-import { IDE_NAMES } from '../../config/ide-names.ts'
+import { ideName } from './ide-name.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
@@ -21,10 +21,7 @@ const limitsAnswer = z
     processes: ofSession('Processes and threads'),
     openFiles: z.int().nullable().describe('Open files per process; null for unlimited.'),
     nice: z.int().nullable().describe('Priority as in nice(1); null for none.'),
-    ides: z
-      .array(z.enum(IDE_NAMES))
-      .nullable()
-      .describe('The IDEs that you can start; null for all.'),
+    ides: z.array(ideName).nullable().describe('The IDEs that you can start; null for all.'),
     stopIdleAfterSeconds: z
       .number()
       .describe('A session is stopped after this idle time; 0 means never.'),

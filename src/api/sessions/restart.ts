@@ -23,6 +23,7 @@ const restartSession = {
   method: 'post',
   path: '/sessions/{id}/restart',
   summary: 'Start a session again that has ended or is lost',
+  needsTerms: true,
   description:
     'The session keeps its id and URL, so that open pages connect again and can save their work.',
   params: { id: z.string() },

@@ -3,7 +3,8 @@ import { isOpen } from '../../sessions/external/next-external-step.ts'
 import type { Precondition } from '../../sessions/sessions.ts'
 import type { SessionReport } from '../../sessions/session-reports.ts'
 import { isFinal, type Session, SESSION_DESIRES, SESSION_STATES } from '../../sessions/session.ts'
-import { IDE_NAMES } from '../../config/ide-names.ts'
+import { ideName } from './ide-name.ts'
+import { titleOfApp } from '../../ides/apps/chosen-app.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
 import { type ClusterOutlook, NO_OUTLOOK, type Outlook, outlookFields } from './cluster-outlook.ts'
@@ -29,7 +30,13 @@ export const sessionAnswer = z
     id: z.string(),
     user: z.string().describe('The owner.'),
     name: z.string().nullable().describe('The name that the owner gave it.'),
-    ide: z.enum(IDE_NAMES),
+    ide: ideName,
+    app: z
+      .object({ title: z.string(), fields: z.record(z.string(), z.string()) })
+      .optional()
+      .describe(
+        'For an app of the site: its title and the values of its fields when the run began.',
+      ),
     python: z.string().nullable().describe('The id of the chosen Python; null for the default.'),
     r: z.string().nullable().describe('The id of the chosen R; null for the default.'),
     programs: z
@@ -115,6 +122,7 @@ export function sessionJson(session: Session, extras: SessionExtras): SessionJso
     user: session.user,
     name: session.name,
     ide: session.ide,
+    ...(session.app && { app: { title: titleOfApp(session.app), fields: session.app.values } }),
     python: session.python,
     r: session.r,
     ...(session.programs != null && session.state !== 'Starting' && { programs: session.programs }),
@@ -198,7 +206,11 @@ const clusterName = z
 /** The request for a new session. */
 export const startBody = z
   .strictObject({
-    ide: z.enum(IDE_NAMES),
+    ide: ideName,
+    fields: z
+      .record(z.string().max(31), z.union([z.string(), z.number().transform(String)]))
+      .default({})
+      .describe('The values for the fields of an app, by name. A missing field gets its default.'),
     name: name.default(null),
     python: versionOf('Python').describe(
       'The id of a Python version from /versions; null for the environment of the folder, else your own. A folder other than the home directory remembers your choice for its next sessions, until you choose `default`.',

@@ -1,7 +1,8 @@
+import type { IncomingMessage } from 'node:http'
 import { z } from 'zod'
 import { SESSION_SORTS, sessionPage } from './session-page.ts'
 import { isFinal, type Session, SESSION_STATES } from '../../sessions/session.ts'
-import { IDE_NAMES } from '../../config/ide-names.ts'
+import { ideName } from './ide-name.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
 import { fingerprintOf, idempotencyKey, queryInteger, queryList } from '../request-fields.ts'
@@ -24,6 +25,7 @@ import {
 export interface SessionParts extends ClusterChoiceParts {
   readonly sessions: Sessions
   readonly extras: SessionExtras
+  readonly clientOf: (request: IncomingMessage) => { readonly scheme: string }
 }
 
 const ETAG = { ETag: 'The version of the session, in quotes.' }
@@ -41,7 +43,7 @@ const listSessions = {
     'Administrators with the scope "admin" can list the sessions of other users, but cannot open them.',
   query: {
     state: queryList(SESSION_STATES).optional().describe('Filter by state.'),
-    ide: z.enum(IDE_NAMES).optional().describe('Filter by IDE.'),
+    ide: ideName.optional().describe('Filter by IDE.'),
     q: z
       .string()
       .max(200)
@@ -73,6 +75,7 @@ const startSession = {
   summary: 'Start a session',
   headers: { 'idempotency-key': idempotencyKey.optional() },
   body: startBody,
+  needsTerms: true,
   errors: [
     'IDE_NOT_ALLOWED',
     'IDE_MISSING',
@@ -185,7 +188,12 @@ export function sessionRoutes(api: Api, parts: SessionParts): void {
     if (body.cluster !== null || body.options !== null) {
       await checkChoice(user, 'sessions', body, parts)
     }
-    const { session, replayed } = await sessions.startSession(user, { ...body, origin }, once)
+    const address = `${parts.clientOf(ctx.req).scheme}://${ctx.host}`
+    const { session, replayed } = await sessions.startSession(
+      user,
+      { ...body, origin, address },
+      once,
+    )
     const { headers: etag, body: started } = shown(session)
     const location = { Location: `/api/v1/sessions/${session.id}` }
     const reported = replayed ? { 'Idempotency-Replayed': 'true' } : {}

@@ -26,6 +26,7 @@ const createToken = {
   method: 'post',
   path: '/tokens',
   summary: 'Create an API token',
+  needsTerms: true,
   description:
     'A token can only create tokens with its own scopes that expire no later than it does.',
   body: createTokenBody,

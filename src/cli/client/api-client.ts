@@ -79,6 +79,12 @@ export class ApiClient {
     }
   }
 
+  /** Returns the response to a request for a page, without following a redirect. Throws if it does not arrive in time. */
+  async page(path: string): Promise<{ status: number; location: string | null; text: string }> {
+    const { response, text } = await this.#ask('GET', path, { headers: { origin: this.#address } })
+    return { status: response.status, location: response.headers.get('location'), text }
+  }
+
   /** Sends a request and reads its whole response in time. */
   async #ask(
     method: string,

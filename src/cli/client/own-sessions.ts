@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
+import type { FieldValues } from '../../ides/apps/field-values.ts'
 import type { ResourceOptions } from '../../sessions/resource-options.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { ApiClient } from './api-client.ts'
@@ -46,6 +47,7 @@ export interface WantedSession {
   readonly cluster?: string
   readonly options?: ResourceOptions
   readonly node?: string
+  readonly fields?: FieldValues
 }
 
 const portBody = z.looseObject({
@@ -57,6 +59,8 @@ const portBody = z.looseObject({
 
 /** A port of a session as the API returns it. */
 type OwnPort = z.infer<typeof portBody>
+
+const appsBody = z.object({ items: z.array(z.object({ name: z.string() })) })
 
 /** Calls the API for the sessions of one user. */
 export class OwnSessions {
@@ -109,13 +113,33 @@ export class OwnSessions {
     return sessionBody.parse(await this.#client.request('POST', path))
   }
 
-  /** Waits while a session is Starting. Throws a CommandFailure if it has failed or is lost. */
-  async started(session: OwnSession, signal: AbortSignal): Promise<OwnSession> {
+  /** Returns the names of the site's apps. */
+  async appNames(): Promise<readonly string[]> {
+    const answer = await this.#client.request('GET', '/api/v1/apps').catch((error: unknown) => {
+      // Nodes of release 17db7533 have no apps.
+      if (error instanceof CommandFailure && error.code === 'NOT_FOUND') return { items: [] }
+      throw error
+    })
+    return appsBody.parse(answer).items.map(({ name }) => name)
+  }
+
+  /** Waits until a session meets a condition. */
+  async until(
+    session: OwnSession,
+    isMet: (now: OwnSession) => boolean,
+    signal?: AbortSignal,
+  ): Promise<OwnSession> {
     let now = session
-    while (now.state === 'Starting') {
+    while (!isMet(now)) {
       await delay(POLL_MS, undefined, { signal })
       now = sessionBody.parse(await this.#client.request('GET', `/api/v1/sessions/${now.id}`))
     }
+    return now
+  }
+
+  /** Waits while a session is Starting. Throws a CommandFailure if it has failed or is lost. */
+  async started(session: OwnSession, signal: AbortSignal): Promise<OwnSession> {
+    const now = await this.until(session, ({ state }) => state !== 'Starting', signal)
     if (now.state === 'Failed') {
       const why = now.reason ?? 'for an unknown reason'
       throw new CommandFailure('SESSION_FAILED', `Session ${now.id} failed: ${why}`)

@@ -2,7 +2,7 @@ import { Argument, Command } from 'commander'
 import type { IdeStatus } from '../../ides/ide.ts'
 import { dataPaths } from '../../config.ts'
 import { createLog } from '../../log.ts'
-import { IDE_NAMES, type IdeName } from '../../config/ide-names.ts'
+import { IDE_NAMES, type BuiltInIde } from '../../config/ide-names.ts'
 import { readConfig, withConfig, type ConfigOptions } from '../config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
@@ -32,7 +32,9 @@ export function ideCommand(context: CliContext): Command {
   })
     .addArgument(new Argument('<ide...>', 'the IDEs to install').choices(IDE_NAMES))
     .option('--missing', 'install only missing IDEs, and do not update others')
-    .action((names: IdeName[], options: InstallingOptions) => installIdes(context, names, options))
+    .action((names: BuiltInIde[], options: InstallingOptions) =>
+      installIdes(context, names, options),
+    )
   const rollback = describe(withJson(withConfig(new Command('rollback'))), {
     summary: 'return to the previous build of an IDE',
     description:
@@ -40,7 +42,7 @@ export function ideCommand(context: CliContext): Command {
     examples: [['atelier ide rollback jupyterlab', 'after an update that broke an extension']],
   })
     .addArgument(new Argument('<ide>', 'the IDE').choices(IDE_NAMES))
-    .action((name: IdeName, options: ConfigOptions & JsonOption) =>
+    .action((name: BuiltInIde, options: ConfigOptions & JsonOption) =>
       rollBackIde(context, name, options),
     )
   return new Command('ide')
@@ -65,7 +67,7 @@ async function listIdes(context: CliContext, options: ConfigOptions & JsonOption
 
 async function installIdes(
   context: CliContext,
-  names: readonly IdeName[],
+  names: readonly BuiltInIde[],
   options: InstallingOptions,
 ): Promise<void> {
   const { installNamed } = await import('../../supervisor/install-missing.ts')
@@ -92,7 +94,7 @@ async function installIdes(
 
 async function rollBackIde(
   context: CliContext,
-  name: IdeName,
+  name: BuiltInIde,
   options: ConfigOptions & JsonOption,
 ): Promise<void> {
   const { rollBack } = await import('../../ides/install/roll-back.ts')

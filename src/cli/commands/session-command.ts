@@ -21,6 +21,7 @@ import {
 } from '../session-actions.ts'
 import { withResources } from '../resource-flags.ts'
 import { withUser } from '../user-option.ts'
+import { withFields } from '../field-option.ts'
 
 /** `atelier session` */
 export function sessionCommand(context: CliContext): Command {
@@ -55,8 +56,11 @@ export function sessionCommand(context: CliContext): Command {
       ],
     ],
   })
-  const start = withResources(startLeaf, 'session')
-    .addArgument(new Argument('<ide>', 'the IDE to run').choices(IDE_NAMES))
+  const ide = new Argument('<ide>', 'the IDE to run, or an app of the site')
+  // Without a check, because only the server knows the apps.
+  ide.argChoices = [...IDE_NAMES]
+  const start = withFields(withResources(startLeaf, 'session'))
+    .addArgument(ide)
     .option('--name <name>', 'a name for the session')
     .option('--python <id>', 'the Python version, an id from "atelier versions"')
     .option('--r <id>', 'the R version, an id from "atelier versions"')
@@ -65,7 +69,9 @@ export function sessionCommand(context: CliContext): Command {
       'for administrators: the node that runs the session, even if it is drained',
     )
     .option('--wait', 'wait until the session is ready; exit with code 1 if it fails')
-    .action((ide: string, options: Options & StartOptions) => startSession(context, ide, options))
+    .action((name: string, options: Options & StartOptions, command: Command) =>
+      startSession(context, name, options, command),
+    )
 
   const open = leaf('open', {
     summary: 'print a link that opens a session in a browser',

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { IDE_NAMES } from '../ide-names.ts'
+import { IDE_NAME } from '../ide-names.ts'
 import { CLUSTER_NAME, KEY_FACTS } from '../key-facts.ts'
 
 // Users as the name service allows them. Groups of an identity provider may also contain spaces, colons and slashes.
@@ -79,10 +79,11 @@ export const limitsTable = z
         reloadable: true,
       }),
       ides: z
-        .array(z.enum(IDE_NAMES))
+        .array(z.string().regex(IDE_NAME))
         .optional()
         .register(KEY_FACTS, {
-          description: 'The IDEs that a user may start.',
+          description: 'The IDEs and apps that a user may start.',
+          right: 'a list of names of IDEs and apps, such as ["jupyterlab", "vscode"]',
           otherwise: "the value of the user's other tables, else all of them",
           example: ['jupyterlab', 'vscode'],
           reloadable: true,

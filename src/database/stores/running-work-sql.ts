@@ -20,7 +20,7 @@ export function sqlWords(words: readonly string[]): string {
  * Selects all sessions and jobs that have not ended, with their resource use from the last minute.
  */
 export const UNFINISHED_WORK = `
-  select 'session' as kind, work.id, work.user_name, work.name, work.ide as what, work.state, work.node, work.cluster,
+  select 'session' as kind, work.id, work.user_name, work.name, atelier.ide_of(work) as what, work.state, work.node, work.cluster,
     coalesce(work.begun_at, work.created_at) as created_at, work.active_at as started_at, usage.cpu_percent,
     usage.memory_bytes::float8
   from atelier.sessions as work left join atelier.usage on usage.kind = 'session' and usage.id = work.id

@@ -15,6 +15,7 @@ export type SessionRow = {
   readonly user_name: string
   readonly name: string | null
   readonly ide: Session['ide']
+  readonly site_app: Session['app'] | null
   readonly python: string | null
   readonly r: string | null
   readonly profile: string | null
@@ -53,7 +54,8 @@ export function toSession(row: SessionRow): Session {
     id: row.id,
     user: row.user_name,
     name: row.name,
-    ide: row.ide,
+    ide: row.site_app?.name ?? row.ide,
+    ...(row.site_app && { app: row.site_app }),
     python: row.python,
     r: row.r,
     profile: row.profile,
@@ -83,6 +85,11 @@ export function toSession(row: SessionRow): Session {
     sharedApps: row.shared_apps ?? null,
     programs: row.programs ?? null,
   }
+}
+
+/** Returns the column `ide`. Nodes of release 17db7533 reach an app as they reach VS Code, and fail on other names. */
+export function storedIde({ ide, app }: Pick<Session, 'ide' | 'app'>): string {
+  return app === undefined ? ide : 'vscode'
 }
 
 const COLUMNS = {

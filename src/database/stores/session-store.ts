@@ -15,7 +15,7 @@ import { AtelierError } from '../../errors.ts'
 import type { Session } from '../../sessions/session.ts'
 import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
-import { assignments, type SessionRow, toSession } from './session-row.ts'
+import { assignments, type SessionRow, storable, storedIde, toSession } from './session-row.ts'
 import { takeBackSession } from './session-take-back.ts'
 import { originSetting, originValue } from './origin-setting.ts'
 import { storableText } from '../storable-text.ts'
@@ -175,6 +175,7 @@ export class PostgresSessionStore implements SessionStore {
              limits = case when $6 then $8::jsonb else limits end,
              cluster = case when $6 then $9 else cluster end,
              options = case when $6 then $10::jsonb else options end,
+             site_app = coalesce($14::jsonb, site_app),
              reason = null, log_tail = null, job_id = null, cluster_job_id = null,
              location = null, stop_reason = null
            from used
@@ -195,6 +196,7 @@ export class PostgresSessionStore implements SessionStore {
         // A lost session already has its place at the site.
         grant === undefined ? null : capacity.site,
         capacity.node,
+        storable(grant?.app ?? null),
       ],
     )
     if (row?.id) return this.#hint([row])[0]
@@ -267,12 +269,25 @@ export class PostgresSessionStore implements SessionStore {
     conflict: string,
     marks: readonly [] | readonly [key: string, fingerprint: string],
   ): Promise<Session | undefined> {
-    const { id, user, name, ide, python, r, profile, limits = null, folder = null, node } = session
+    const { id, user, name, python, r, profile, limits = null, folder = null, node } = session
     const { cluster = null, options = null } = session
     const [key = null, fingerprint = null] = marks
     const granted = limits === null ? null : JSON.stringify(limits)
     const chosen = options === null ? null : JSON.stringify(options)
-    const texts = [id, user, name, ide, python, r, profile, node, key, fingerprint, granted, folder]
+    const texts = [
+      id,
+      user,
+      name,
+      storedIde(session),
+      python,
+      r,
+      profile,
+      node,
+      key,
+      fingerprint,
+      granted,
+      folder,
+    ]
     const capacity = this.#capacityIn(cluster)
     const [row] = await this.#database.query<InsertedRow>(
       `${nodeOf('$8', '$14::boolean')},
@@ -281,8 +296,8 @@ export class PostgresSessionStore implements SessionStore {
          inserted as (
            insert into atelier.sessions
              (id, user_name, name, ide, python, r, profile, node, idempotency_key, idempotency_fingerprint, limits, folder,
-              cluster, options)
-           select $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11::jsonb, $12, $15, $16::jsonb from used
+              cluster, options, site_app)
+           select $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11::jsonb, $12, $15, $16::jsonb, $20::jsonb from used
            where not coalesce((select closed from node), false) and coalesce(count < $13::int, true) and reached is null
            ${conflict} returning *, ${originSetting(17)})
        select inserted.*, used.count as used, reached, coalesce((select closed from node), false) as closed
@@ -295,6 +310,7 @@ export class PostgresSessionStore implements SessionStore {
         originValue(session.origin),
         capacity.site,
         capacity.node,
+        storable(session.app ?? null),
       ],
     )
     if (row?.id) return this.#hint([row])[0]

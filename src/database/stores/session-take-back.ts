@@ -1,7 +1,7 @@
 import type { Session } from '../../sessions/session.ts'
 import type { Database } from '../connect.ts'
 import { coded } from './reason-codes.ts'
-import { type SessionRow, storable } from './session-row.ts'
+import { type SessionRow, storable, storedIde } from './session-row.ts'
 
 /** A row that is taken back skips this many versions, because open pages ignore versions below those that they have seen. */
 export const SKIPPED_VERSIONS = 1000
@@ -39,7 +39,8 @@ function columnsOf(session: Session) {
   return {
     user_name: session.user,
     name: session.name,
-    ide: session.ide,
+    ide: storedIde(session),
+    site_app: session.app ?? null,
     python: session.python,
     r: session.r,
     profile: session.profile,

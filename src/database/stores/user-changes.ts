@@ -15,7 +15,7 @@ import {
 } from './end-credentials.ts'
 import { NO_PERSON, USER_COLUMNS } from './user-row.ts'
 
-const UNBOUND = `uid = null, is_inherited = false, ${NO_PERSON}`
+const UNBOUND = `uid = null, is_inherited = false, accepted_terms = null, ${NO_PERSON}`
 const UNLOCKED = 'locked_at = null, locked_by = null, lock_reason = null'
 const BY_LOCK = 'an administrator locked its owner'
 
@@ -74,7 +74,7 @@ const RELEASE = `
 
 /** The columns of a user that a rename keeps. */
 const KEPT = `uid, signed_in_at, signed_in_by, locked_at, locked_by, lock_reason, revoked_at, issuer, subject, confirmed_at,
-  denied_at, unchecked_since, refresh_token, refresh_sign_in, refresh_ends_at, renewal_tried_at, is_renewing`
+  denied_at, unchecked_since, refresh_token, refresh_sign_in, refresh_ends_at, renewal_tried_at, is_renewing, accepted_terms`
 
 const RENAME = `
   with heir as (

@@ -11,6 +11,7 @@ import type { SealedHops } from '../../nodes/peers/sealed-hops.ts'
 import type { Activity } from '../../sessions/idle/activity.ts'
 import type { WebApp } from '../../sessions/web-apps/app-address.ts'
 import type { Ide } from '../../ides/ide.ts'
+import { WEB_APP_USE } from '../../ides/web-app-use.ts'
 import { type Held, isFinal, type Location, type Session } from '../../sessions/session.ts'
 import type { AppAddress, Apps, SessionFacts, Target } from './target.ts'
 import type { PeerTargets, SessionTargets } from './targets.ts'
@@ -63,17 +64,6 @@ const MAX_PORT = 65_535
 const NO_ID = /^\/s\/?(?:\?|$)/
 const NOT_PRINTABLE_ASCII = /[^\x21-\x7e]/
 const MAY_BE_AMBIGUOUS = /%|\\|\.\.|\/\//
-
-/**
- * Detects user activity in a web app. Requests of the page's own scripts (Fetch Metadata,
- * Sec-Fetch-Dest `empty`) do not count: pages such as TensorBoard send them even in a forgotten
- * tab.
- */
-const APP_USE: Pick<Ide, 'isUse' | 'isUseFrame'> = {
-  isUse: ({ method, headers }) =>
-    (method !== 'GET' && method !== 'HEAD') || headers?.['sec-fetch-dest'] !== 'empty',
-  isUseFrame: () => true,
-}
 
 /**
  * Parses a request's URL, for both access control and routing. `rest` begins with a slash and
@@ -241,7 +231,7 @@ export async function resolveTarget(
     if (hop.kind === 'session') activity.used(session.id)
     admission.used()
   }
-  const signs = route.kind === 'app' ? APP_USE : ide
+  const signs = route.kind === 'app' ? WEB_APP_USE : ide
   // No spread here: V8 would create new hidden classes for each request.
   const destination = (path: string, target: Target): Destination => {
     return { session, admission, rest, signs, used, path, target }

@@ -1,6 +1,6 @@
 import type { Log } from '../../log.ts'
 import type { Installed } from './installed.ts'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { BuiltInIde } from '../../config/ide-names.ts'
 import type { InstallOptions } from './options.ts'
 import type { InstallStep } from './steps.ts'
 
@@ -40,5 +40,5 @@ export interface InstallPlan {
   /** Installs what lives beside a finished build, new or old. Returns the outcome, if there is something to report. */
   addOns?(options: InstallOptions): Promise<string | undefined>
   /** Installs an IDE in another way after the steps failed. Returns whether this IDE is now available. */
-  rescue?(build: InstallBuild, ide: IdeName): Promise<boolean>
+  rescue?(build: InstallBuild, ide: BuiltInIde): Promise<boolean>
 }

@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { BuiltInIde } from '../../config/ide-names.ts'
 import type { InstallBuild } from './build.ts'
 import { choosePython } from './python.ts'
 import { commandExists } from './system-packages.ts'
@@ -30,7 +30,7 @@ export interface Conda {
  */
 export async function chooseConda(
   build: InstallBuild,
-  { scratch, ide }: { scratch: string; ide: IdeName },
+  { scratch, ide }: { scratch: string; ide: BuiltInIde },
 ): Promise<Conda> {
   for (const program of PROGRAMS) {
     if (await commandExists(program, build.environment['PATH'] ?? '')) {

@@ -1,5 +1,5 @@
 import { installCommand } from './installed.ts'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { BuiltInIde } from '../../config/ide-names.ts'
 import { CommandFailed } from './command.ts'
 
 /** A failed installation: a message for users, without paths or addresses, and the command that fixes it. */
@@ -36,7 +36,7 @@ export function knownMishap(output: string): string | undefined {
 }
 
 /** Converts any error of an installation to an InstallError. An abort gets its own message. */
-export function asInstallError(error: unknown, ide: IdeName, signal: AbortSignal): InstallError {
+export function asInstallError(error: unknown, ide: BuiltInIde, signal: AbortSignal): InstallError {
   if (signal.aborted) {
     return new InstallError('The installation was stopped.', installCommand(ide), { cause: error })
   }

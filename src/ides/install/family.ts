@@ -8,7 +8,7 @@ import {
   INSTALLED_FILE,
   readInstalled,
 } from './installed.ts'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { BuiltInIde } from '../../config/ide-names.ts'
 import type { InstallBuild, InstallPlan } from './build.ts'
 import { CommandFailed, runInstallCommand } from './command.ts'
 import { makeBuild, publishBuild, removeOldBuilds } from './directory.ts'
@@ -73,7 +73,7 @@ async function completeBuild(build: InstallBuild, installed: Installed): Promise
 async function tryOut(
   plan: InstallPlan,
   build: InstallBuild,
-  { ide, paths }: { ide: IdeName; paths: FamilyPaths },
+  { ide, paths }: { ide: BuiltInIde; paths: FamilyPaths },
 ): Promise<void> {
   try {
     await plan.tryOut(build)

@@ -9,7 +9,7 @@ import {
   installCommand,
   readInstalled,
 } from './installed.ts'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { BuiltInIde } from '../../config/ide-names.ts'
 import type { InstallBuild, InstallPlan } from './build.ts'
 import { linkedFrom, prepareIdesDirectory } from './directory.ts'
 import { asInstallError, InstallError } from './error.ts'
@@ -101,7 +101,7 @@ async function follow(options: InstallOptions, paths: FamilyPaths): Promise<Held
  * Returns whether the other installer has succeeded. If it failed, this throws its error, because an immediate retry is
  * useless. A killed installer leaves no result.
  */
-async function sharedSuccess(ide: IdeName, paths: FamilyPaths, since: string): Promise<boolean> {
+async function sharedSuccess(ide: BuiltInIde, paths: FamilyPaths, since: string): Promise<boolean> {
   const state = await readInstallState(paths.state)
   if (state === undefined || state.time < since) return false
   if (state.state !== 'failed') return state.state === 'installed'

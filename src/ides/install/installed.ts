@@ -1,7 +1,7 @@
 import { readFile, realpath } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { BuiltInIde } from '../../config/ide-names.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { Program } from '../ide.ts'
 
@@ -9,12 +9,12 @@ import type { Program } from '../ide.ts'
 export type IdeFamily = 'jupyter' | 'vscode' | 'rstudio'
 
 /** Returns the family that this IDE is installed with. */
-export function familyOf(name: IdeName): IdeFamily {
+export function familyOf(name: BuiltInIde): IdeFamily {
   return name === 'jupyterlab' || name === 'jupyter-notebook' ? 'jupyter' : name
 }
 
 /** Returns the command with which users install an IDE. */
-export function installCommand(name: IdeName): string {
+export function installCommand(name: BuiltInIde): string {
   return ownCommand(`ide install ${name}`)
 }
 
@@ -67,7 +67,10 @@ interface Build {
  * Returns the IDE that Atelier installed, or undefined. The path of its program leads to the build itself, so that a
  * session keeps its files after an update. `binDirectory` leads through the link, because users keep such paths.
  */
-export async function ownProgram(directory: string, name: IdeName): Promise<Program | undefined> {
+export async function ownProgram(
+  directory: string,
+  name: BuiltInIde,
+): Promise<Program | undefined> {
   const found = await readInstalled(directory, familyOf(name))
   const version = found?.installed.versions[name]
   if (found === undefined || version === undefined) return undefined
@@ -93,7 +96,10 @@ export async function readBuild(link: string): Promise<Build | undefined> {
 }
 
 /** Returns the path of an IDE in a build. */
-export function programIn(build: string, name: IdeName): Pick<Program, 'words' | 'binDirectory'> {
+export function programIn(
+  build: string,
+  name: BuiltInIde,
+): Pick<Program, 'words' | 'binDirectory'> {
   const bin = join(build, 'venv', 'bin')
   if (name === 'jupyterlab') return { words: [join(bin, 'jupyter-lab')], binDirectory: bin }
   if (name === 'jupyter-notebook') return { words: [join(bin, name)], binDirectory: bin }

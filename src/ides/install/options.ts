@@ -1,5 +1,5 @@
 import type { Log } from '../../log.ts'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { BuiltInIde } from '../../config/ide-names.ts'
 import type { InstallProgress } from './steps.ts'
 
 /** The extensions of VS Code that all users get. */
@@ -21,7 +21,7 @@ export interface JupyterChoice {
 
 /** The options of an installation. */
 export interface InstallOptions {
-  readonly ide: IdeName
+  readonly ide: BuiltInIde
   /** Where to install IDEs: `dataPaths(config).ides`. */
   readonly directory: string
   /** The caller's environment: PATH, HOME and the package registry. */

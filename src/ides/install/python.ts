@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises'
 import { delimiter, isAbsolute, join } from 'node:path'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { BuiltInIde } from '../../config/ide-names.ts'
 import type { InstallBuild } from './build.ts'
 import { InstallError } from './error.ts'
 import { installCommand } from './installed.ts'
@@ -18,7 +18,7 @@ const QUESTION =
  * the system's, and installs Debian's if there is none. Other users get the first one in their PATH. Throws
  * an InstallError with the command that installs Python and `ide`.
  */
-export async function choosePython(build: InstallBuild, ide: IdeName): Promise<string> {
+export async function choosePython(build: InstallBuild, ide: BuiltInIde): Promise<string> {
   const found = await findPython(build)
   if (found !== undefined) return found
   if (await canInstallPackages(build)) {

@@ -1,5 +1,5 @@
 import { tryLock } from '../../system/process-lock.ts'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { BuiltInIde } from '../../config/ide-names.ts'
 import { linkedFrom, publishBuild } from './directory.ts'
 import { familyOf, familyPaths, readBuild } from './installed.ts'
 
@@ -7,7 +7,7 @@ import { familyOf, familyPaths, readBuild } from './installed.ts'
 type Rollback = { readonly from: string; readonly to: string } | { readonly refusal: string }
 
 /** Swaps the current and the previous build of an IDE in the IDEs' folder. */
-export async function rollBack(directory: string, ide: IdeName): Promise<Rollback> {
+export async function rollBack(directory: string, ide: BuiltInIde): Promise<Rollback> {
   const paths = familyPaths(directory, familyOf(ide))
   const installed = await readBuild(paths.link)
   if (installed === undefined)

@@ -2,7 +2,7 @@ import { readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { nanoid } from 'nanoid'
 import { z } from 'zod'
 import { installCommand } from './installed.ts'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { BuiltInIde } from '../../config/ide-names.ts'
 import type { IdeStatus } from '../ide.ts'
 
 const schema = z.object({
@@ -55,7 +55,7 @@ export function isInstalling({ state, time }: InstallState, now = Date.now()): b
 
 /** Describes the status of a missing IDE from the state file. */
 export function describeInstallState(
-  name: IdeName,
+  name: BuiltInIde,
   state: InstallState | undefined,
   now = Date.now(),
 ): Omit<IdeStatus, 'name' | 'title'> {

@@ -1,7 +1,7 @@
 import { stdout } from 'node:process'
 import { Listr } from 'listr2'
 import { familyOf, type IdeFamily } from './installed.ts'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { BuiltInIde } from '../../config/ide-names.ts'
 import { InstallError } from './error.ts'
 import { installIde } from './install-ide.ts'
 import type { InstallOptions } from './options.ts'
@@ -28,7 +28,7 @@ const BAR_CELLS = 24
  * warnings, and failures with the command that fixes them. Returns whether all succeeded, and never throws.
  */
 export async function installInTerminal(
-  names: readonly IdeName[],
+  names: readonly BuiltInIde[],
   options: Omit<InstallOptions, 'ide' | 'report'> & { readonly terminal?: Terminal },
   install: Installer = installIde,
 ): Promise<boolean> {
@@ -37,7 +37,7 @@ export async function installInTerminal(
   const failures: string[] = []
   const warnings: string[] = []
   const warn = rest.warn ?? ((text: string) => void warnings.push(`${text}\n`))
-  const run = async (family: IdeFamily, ide: IdeName, report: InstallOptions['report']) => {
+  const run = async (family: IdeFamily, ide: BuiltInIde, report: InstallOptions['report']) => {
     try {
       return await install({ ...rest, ide, report, warn })
     } catch (error) {
@@ -50,9 +50,9 @@ export async function installInTerminal(
   return failures.length === 0
 }
 
-type Run = (family: IdeFamily, ide: IdeName, report: InstallOptions['report']) => Promise<string>
+type Run = (family: IdeFamily, ide: BuiltInIde, report: InstallOptions['report']) => Promise<string>
 
-async function showBars(families: ReadonlyMap<IdeFamily, IdeName>, run: Run): Promise<void> {
+async function showBars(families: ReadonlyMap<IdeFamily, BuiltInIde>, run: Run): Promise<void> {
   const tasks = [...families].map(([family, ide]) => ({
     title: TITLES[family],
     async task(_: unknown, task: { output: string; title: string }) {
@@ -71,7 +71,7 @@ async function showBars(families: ReadonlyMap<IdeFamily, IdeName>, run: Run): Pr
 }
 
 async function showLines(
-  families: ReadonlyMap<IdeFamily, IdeName>,
+  families: ReadonlyMap<IdeFamily, BuiltInIde>,
   run: Run,
   terminal: Terminal,
 ): Promise<void> {

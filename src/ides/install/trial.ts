@@ -65,7 +65,7 @@ export async function trySession(
     await writeFile(script, variables.join('') + command.script)
     // Without the caller's variables, the IDE finds neither their settings nor their packages.
     running = build.run(['env', '-i', '/bin/sh', script], { signal }).then(
-      () => end.abort(new Error(`${ide.title} has ended.`)),
+      () => end.abort(new Error('The IDE has ended.')),
       (error: unknown) => end.abort(error),
     )
 
@@ -92,7 +92,7 @@ export async function trySession(
       async ask(path, body, more) {
         const response = await send(base + path, body, more)
         if (response.status < 300) return response.body
-        throw new Error(`${ide.title} responded to ${path} with ${response.status}.`)
+        throw new Error(`The IDE responded to ${path} with ${response.status}.`)
       },
     })
   } catch (error) {

@@ -12,11 +12,11 @@ import type {
 import { jupyterScript, SERVER_MODULES } from './jupyter-script.ts'
 import { hasUnsavedOutput, KEPT_OUTPUT_ENVIRONMENT } from './kept-output/kept-output.ts'
 
-const TITLES = { jupyterlab: 'JupyterLab', 'jupyter-notebook': 'Jupyter Notebook' } as const
+type JupyterName = 'jupyterlab' | 'jupyter-notebook'
 
 /** JupyterLab 4, Jupyter Notebook 7 or Debian's Notebook 6 on a unix socket. The session's secret is its token. */
 export class Jupyter implements Ide {
-  readonly name: keyof typeof TITLES
+  readonly #name: JupyterName
   readonly keepsPrefix = true
   /** The cookies of Jupyter's pages, for XSRF protection and sign-in. */
   readonly cookies = /^(?:_xsrf$|username-)/
@@ -28,13 +28,9 @@ export class Jupyter implements Ide {
   readonly isUseFrame = isJupyterUseFrame
   readonly #parts: IdeParts
 
-  constructor(parts: IdeParts & { readonly name: keyof typeof TITLES }) {
-    this.name = parts.name
+  constructor(parts: IdeParts & { readonly name: JupyterName }) {
+    this.#name = parts.name
     this.#parts = parts
-  }
-
-  get title(): string {
-    return TITLES[this.name]
   }
 
   /** Returns the command of a session. Throws like `Ide.command`. */
@@ -42,7 +38,7 @@ export class Jupyter implements Ide {
     const { find, installation, keepsOutput } = this.#parts
     const { words, version } = await find()
     const isClassic = /^[1-6]\./.test(version ?? '')
-    const dialect = this.name === 'jupyterlab' ? 'lab' : isClassic ? 'classic' : 'notebook'
+    const dialect = this.#name === 'jupyterlab' ? 'lab' : isClassic ? 'classic' : 'notebook'
     return {
       script: jupyterScript(words[0], dialect, { ...installation, ...context }),
       environment: {

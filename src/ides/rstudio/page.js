@@ -109,14 +109,10 @@ async function startAgain() {
 }
 
 async function showNotices() {
-  const { items } = await ask('GET', '/notices')
-  const dismissed = () => JSON.parse(localStorage.getItem(DISMISSED) ?? '[]')
   const current = new Set()
-  for (const { id, version, text, severity, dismissible } of items) {
-    const mark = `${id}.${version}`
-    if (dismissible && dismissed().includes(mark)) continue
+  for (const { id, text, severity, ...notice } of await openNotices()) {
     const close = (box) => {
-      if (dismissible) localStorage.setItem(DISMISSED, JSON.stringify([...dismissed(), mark]))
+      notice.dismiss()
       dismiss(box)
     }
     current.add(`notice ${id}`)

@@ -20,8 +20,6 @@ const frontStatus = z.object({ busy: z.boolean(), savedBytes: z.number().nullabl
 
 /** RStudio behind the front of its session (`front/`), with or without RStudio Server. The proxy removes the prefix. */
 export class RStudio implements Ide {
-  readonly name = 'rstudio'
-  readonly title = 'RStudio'
   readonly keepsPrefix = false
   readonly isUse = isRStudioUse
   readonly isUseFrame = isRStudioUseFrame

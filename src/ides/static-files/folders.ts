@@ -1,13 +1,13 @@
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { BuiltInIde } from '../../config/ide-names.ts'
 import type { IdeFamily } from '../install/installed.ts'
 
 /** A folder of a build whose files browsers load. */
 export interface StaticFolder {
   /** The folder, relative to the build. */
   readonly path: string
-  readonly ides: readonly IdeName[]
+  readonly ides: readonly BuiltInIde[]
   /** Returns whether browsers load a file, or any file below a folder. The default is true. */
   readonly includes?: (name: string) => boolean
   /** Returns the files that the IDEs load at their start. `names` are all files below `directory`. */
@@ -79,7 +79,7 @@ async function jupyterFolders(build: string): Promise<readonly StaticFolder[]> {
     ...(await below(entries.filter(isScope))),
   ]
   const notebooks = await below(['venv/lib'], 'site-packages/notebook/static')
-  const folders = (paths: readonly string[], ides: readonly IdeName[]) =>
+  const folders = (paths: readonly string[], ides: readonly BuiltInIde[]) =>
     paths.map((path) => ({ path, ides, start: webpackStart }))
   return [
     ...folders(['venv/share/jupyter/lab/static'], ['jupyterlab']),

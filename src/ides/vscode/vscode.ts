@@ -17,8 +17,6 @@ interface VsCodeParts extends IdeParts {
 
 /** VS Code as code-server on a unix socket. It needs no prefix and no secret. */
 export class VsCode implements Ide {
-  readonly name = 'vscode'
-  readonly title = 'VS Code'
   readonly keepsPrefix = false
   readonly isUse = isVsCodeUse
   readonly isUseFrame = isVsCodeUseFrame

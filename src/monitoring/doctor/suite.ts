@@ -1,4 +1,4 @@
-import { IDE_NAMES, type IdeName } from '../../config/ide-names.ts'
+import { IDE_NAMES, IDE_TITLES } from '../../config/ide-names.ts'
 import { nodeCertificate } from './certificates/node-certificate.ts'
 import { peerCertificate } from './certificates/peer-certificate.ts'
 import { publicCertificate } from './certificates/public-certificate.ts'
@@ -20,6 +20,7 @@ import { sharedHome } from './peers/shared-home.ts'
 import { account } from './server/account.ts'
 import { configuration } from './server/configuration.ts'
 import { dataDirectory } from './server/data-directory.ts'
+import { desktops } from './server/desktops.ts'
 import { disk } from './server/disk.ts'
 import { ides } from './server/ides.ts'
 import { memory } from './server/memory.ts'
@@ -46,13 +47,6 @@ import { pamService } from './users/pam-service.ts'
 import { signIn } from './users/sign-in.ts'
 import { user } from './users/user.ts'
 
-const TITLES: Readonly<Record<IdeName, string>> = {
-  jupyterlab: 'JupyterLab',
-  'jupyter-notebook': 'Jupyter Notebook',
-  vscode: 'VS Code',
-  rstudio: 'RStudio',
-}
-
 /** All checks, in the order of the report. */
 export const SUITE: readonly Check[] = [
   configuration,
@@ -64,6 +58,7 @@ export const SUITE: readonly Check[] = [
   dataDirectory,
   ports,
   ides,
+  desktops,
   database,
   rights,
   hints,
@@ -95,7 +90,7 @@ export const SUITE: readonly Check[] = [
   nodeCertificate,
   appDomain,
   websocket,
-  ...IDE_NAMES.map((name) => startsIde(name, TITLES[name])),
+  ...IDE_NAMES.map((name) => startsIde(name, IDE_TITLES[name])),
   longConnections,
   slurmCommands,
   slurmPartitions,

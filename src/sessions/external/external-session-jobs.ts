@@ -88,7 +88,8 @@ export class ExternalSessionJobs {
     const [option = '', script = ''] = spec.args
     const command = [spec.exe, option, `${KEEP_PATHS}\n${script}`, 'sh', NODE_PROGRAM, MAIN]
     const args = [AGENT, '--', ...command]
-    const tags = [...spec.tags, AGENT_TAG, `${IDE_TAG}${session.ide}`]
+    // Images list only their IDEs.
+    const tags = [...spec.tags, AGENT_TAG, ...(session.app ? [] : [`${IDE_TAG}${session.ide}`])]
     return launcher.submit({ ...spec, exe: NODE_PROGRAM, args, environment, tags }, key)
   }
 

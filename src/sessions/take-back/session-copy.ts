@@ -8,6 +8,7 @@ export interface SessionCopy extends Pick<
   | 'user'
   | 'name'
   | 'ide'
+  | 'app'
   | 'python'
   | 'r'
   | 'profile'
@@ -32,7 +33,7 @@ export function copyOfSession(session: Session): SessionCopy {
     session
   const times = { createdAt: session.createdAt.getTime(), startedAt: session.startedAt.getTime() }
   const chosen = { name, ide, python, r, profile, cluster, options, folder, limits }
-  return { id, epoch, user, ...chosen, ...times }
+  return { id, epoch, user, ...chosen, ...times, ...(session.app && { app: session.app }) }
 }
 
 /**

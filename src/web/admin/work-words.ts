@@ -1,7 +1,6 @@
 import type { RunningJson } from '../../api/admin/dashboard-json.ts'
 import { JOB_KINDS } from '../../jobs/workbench-job.ts'
-import { IDE_NAMES } from '../../config/ide-names.ts'
-import { IDE_TITLES } from '../ides/ide-titles.ts'
+import { IDE_NAMES, IDE_TITLES } from '../../config/ide-names.ts'
 import { KIND_LOOKS } from '../jobs/job-kinds.ts'
 
 /** Returns the title of the IDE, or the kind of job. */

@@ -3,15 +3,17 @@ import { useState } from 'react'
 import { useLocation } from 'wouter'
 import type { ResourceOptions } from '../../sessions/resource-options.ts'
 import type { IdeName } from '../../config/ide-names.ts'
-import { labelOf } from '../ides/ide-look.ts'
+import { labelOf } from '../ides/ide-title.ts'
 import { showProblem } from '../shell/show-problem.ts'
 import { RequestKeys } from './request-keys.ts'
 import { useServices } from './services.tsx'
 import type { SessionView } from './session-view.ts'
+import type { FieldValues } from '../../ides/apps/field-values.ts'
 
 /** The content of a new session. */
 interface NewSession {
   readonly ide: IdeName
+  readonly fields?: FieldValues
   readonly name?: string
   readonly python?: string | null
   readonly r?: string | null

@@ -109,7 +109,7 @@ export function FileBrowser({
           onKeyDown={onKeyDown}
         />
         <Checkbox
-          label={wanted === 'script' ? 'Show all files' : 'Show hidden folders'}
+          label={wanted === 'folder' ? 'Show hidden folders' : 'Show all files'}
           checked={all}
           onChange={(event) => setAll(event.currentTarget.checked)}
         />
@@ -154,7 +154,11 @@ export function FileBrowser({
 }
 
 const PAGE = 10
-const TITLES: Readonly<Record<Wanted, string>> = { script: 'Your files', folder: 'Your folders' }
+const TITLES: Readonly<Record<Wanted, string>> = {
+  script: 'Your files',
+  file: 'Your files',
+  folder: 'Your folders',
+}
 
 function statusOf({
   entries,
@@ -169,14 +173,18 @@ function statusOf({
   wanted: Wanted
   more: boolean
 }): string {
-  const what = wanted === 'script' ? 'scripts, notebooks or folders' : 'folders'
+  const what = {
+    script: 'scripts, notebooks or folders',
+    file: 'files or folders',
+    folder: 'folders',
+  }[wanted]
   const found =
     entries.length > 0
       ? `${entries.length} ${entries.length === 1 ? 'entry' : 'entries'}`
       : text === ''
         ? `No ${what} here`
         : 'No matches'
-  const others = hidden > 0 && wanted === 'script' ? `, ${hidden} hidden` : ''
+  const others = hidden > 0 && wanted !== 'folder' ? `, ${hidden} hidden` : ''
   const rest = more
     ? ' This folder is too large to list completely. You can type the path instead.'
     : ''

@@ -2,8 +2,8 @@ import { nameFilter } from '../../files/name-filter.ts'
 import type { FileEntry } from './file-view.ts'
 import { kindOfFile } from '../../jobs/file-kinds.ts'
 
-/** What the user wants to choose: a file that a job can run, or a folder. */
-export type Wanted = 'script' | 'folder'
+/** What the user wants to choose: a file that a job can run, any file, or a folder. */
+export type Wanted = 'script' | 'file' | 'folder'
 
 /** The entries of a folder to show, and the number of hidden ones. */
 interface ShownEntries {
@@ -21,8 +21,10 @@ export function shownEntries(
 ): ShownEntries {
   const usable = entries.filter(
     ({ kind, name }) =>
-      (kind === 'directory' || wanted === 'script') &&
-      (all || (!name.startsWith('.') && (kind === 'directory' || isScript(kind, name)))),
+      (kind === 'directory' || wanted !== 'folder') &&
+      (all ||
+        (!name.startsWith('.') &&
+          (kind === 'directory' || wanted === 'file' || isScript(kind, name)))),
   )
   const matches = nameFilter(text)
   return {

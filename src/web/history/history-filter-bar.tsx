@@ -1,8 +1,7 @@
 import { NativeSelect, TextInput } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { END_STATES, WORK_KINDS } from '../../database/history/history-entry.ts'
-import { IDE_NAMES } from '../../config/ide-names.ts'
-import { IDE_TITLES } from '../ides/ide-titles.ts'
+import { useIdeOptions } from '../ides/use-apps.ts'
 import type { HistoryFilter } from './history-filter.ts'
 import styles from './history.module.css'
 
@@ -11,10 +10,7 @@ const KINDS = [
   { value: 'session', label: 'Sessions' },
   { value: 'job', label: 'Jobs' },
 ]
-const IDES = [
-  { value: '', label: 'Any' },
-  ...IDE_NAMES.map((ide) => ({ value: ide, label: IDE_TITLES[ide] })),
-]
+const ANY_IDE = { value: '', label: 'Any' }
 const STATES = [
   { value: '', label: 'Any' },
   ...END_STATES.map((state) => ({ value: state, label: state })),
@@ -31,6 +27,7 @@ export function HistoryFilterBar({
   everybody: boolean
 }): ReactNode {
   const { user, kind, ide, state, from, to } = filter
+  const ides = useIdeOptions(filter.ide)
   return (
     <search className={styles['filters']} aria-label="Filter the history">
       {everybody && (
@@ -54,11 +51,9 @@ export function HistoryFilterBar({
       />
       <NativeSelect
         label="IDE"
-        data={IDES}
+        data={[ANY_IDE, ...ides]}
         value={ide ?? ''}
-        onChange={({ currentTarget: { value } }) =>
-          onChange({ ide: IDE_NAMES.find((each) => each === value) ?? null })
-        }
+        onChange={({ currentTarget: { value } }) => onChange({ ide: value || null })}
       />
       <NativeSelect
         label="Final state"

@@ -4,7 +4,7 @@ import {
   type EndState,
   type WorkKind,
 } from '../../database/history/history-entry.ts'
-import { IDE_NAMES, type IdeName } from '../../config/ide-names.ts'
+import { IDE_NAME, type IdeName } from '../../config/ide-names.ts'
 
 /** The filter of the history. */
 export interface HistoryFilter {
@@ -37,7 +37,7 @@ export function parseHistoryFilter(query: string): HistoryFilter {
   return {
     user: user === '' ? null : user,
     kind: one('kind', WORK_KINDS),
-    ide: one('ide', IDE_NAMES),
+    ide: IDE_NAME.exec(parameters.get('ide') ?? '')?.[0] ?? null,
     state: one('state', END_STATES),
     from: dayOf(parameters.get('from')),
     to: dayOf(parameters.get('to')),

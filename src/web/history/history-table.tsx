@@ -13,7 +13,7 @@ import type { EndState } from '../../database/history/history-entry.ts'
 import { formatExactly, formatMoment } from '../format/format-moment.ts'
 import { formatElapsed } from '../format/format-time.ts'
 import { formatBytes } from '../format/format-usage.ts'
-import { IDE_TITLES } from '../ides/ide-titles.ts'
+import { ideTitle } from '../ides/ide-title.ts'
 import { KIND_LOOKS } from '../jobs/job-kinds.ts'
 import { Cell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
@@ -119,7 +119,8 @@ function What({
   entry: HistoryJson
   isOwn: boolean
 }): ReactNode {
-  const what = ide !== null ? IDE_TITLES[ide] : jobKind === null ? 'Job' : KIND_LOOKS[jobKind].title
+  const what =
+    ide !== null ? ideTitle({ ide }) : jobKind === null ? 'Job' : KIND_LOOKS[jobKind].title
   const details = [
     kind === 'session' ? 'Session' : 'Job',
     ...(name === null ? [] : [what]),

@@ -1,8 +1,7 @@
 import { NativeSelect } from '@mantine/core'
 import type { ReactNode, RefObject } from 'react'
 import { SESSION_STATES } from '../../sessions/session.ts'
-import { IDE_NAMES } from '../../config/ide-names.ts'
-import { IDE_TITLES } from '../ides/ide-titles.ts'
+import { useIdeOptions } from '../ides/use-apps.ts'
 import styles from '../list/list-tools.module.css'
 import { SearchField } from '../list/search-field.tsx'
 import { sortWord } from '../list/sort.ts'
@@ -15,10 +14,7 @@ const STATES = [
   { value: 'ended', label: 'Ended' },
   ...SESSION_STATES.map((state) => ({ value: state, label: state })),
 ]
-const IDES = [
-  { value: '', label: 'Any IDE' },
-  ...IDE_NAMES.map((ide) => ({ value: ide, label: IDE_TITLES[ide] })),
-]
+const ANY_IDE = { value: '', label: 'Any IDE' }
 const SORTS = [
   { value: '-started', label: 'Newest first' },
   { value: 'started', label: 'Oldest first' },
@@ -40,6 +36,7 @@ export function FilterBar({
   search: RefObject<HTMLInputElement | null>
 }): ReactNode {
   const sort = sortWord(filter.sort)
+  const ides = useIdeOptions(filter.ide)
   return (
     <search className={styles['filters']} aria-label="Filter sessions">
       <SearchField
@@ -59,11 +56,9 @@ export function FilterBar({
       />
       <NativeSelect
         aria-label="IDE"
-        data={IDES}
+        data={[ANY_IDE, ...ides]}
         value={filter.ide ?? ''}
-        onChange={({ currentTarget: { value } }) =>
-          onChange({ ide: IDE_NAMES.find((each) => each === value) ?? null })
-        }
+        onChange={({ currentTarget: { value } }) => onChange({ ide: value || null })}
       />
       <NativeSelect
         className={styles['sort']}

@@ -2,7 +2,7 @@ import { Button, Group, Modal, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { useStopSession } from '../api/actions.ts'
 import type { SessionView } from '../api/session-view.ts'
-import { labelOf } from '../ides/ide-look.ts'
+import { labelOf } from '../ides/ide-title.ts'
 
 /** Asks for confirmation before a forced stop, which loses unsaved work. */
 export function ForceStopDialog({

@@ -1,7 +1,7 @@
 import { useMutation, type UseMutationResult } from '@tanstack/react-query'
 import { useServices } from '../api/services.tsx'
 import type { SessionView } from '../api/session-view.ts'
-import { labelOf } from '../ides/ide-look.ts'
+import { labelOf } from '../ides/ide-title.ts'
 import { showProblem } from '../shell/show-problem.ts'
 
 /** Keeps a session until a time in ms since 1970; null restores the normal limits. */

@@ -3,7 +3,7 @@ import { IconPlayerStop, IconRotate } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import { useRestartSession } from '../api/actions.ts'
 import type { SessionView } from '../api/session-view.ts'
-import { labelOf } from '../ides/ide-look.ts'
+import { labelOf } from '../ides/ide-title.ts'
 import { useStop } from './stop-dialog.tsx'
 
 /** The actions for a session whose server is lost. */

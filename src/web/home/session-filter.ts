@@ -1,7 +1,7 @@
 import { isFinal, SESSION_STATES, type SessionState } from '../../sessions/session.ts'
-import { IDE_NAMES, type IdeName } from '../../config/ide-names.ts'
+import { IDE_NAME, type IdeName } from '../../config/ide-names.ts'
 import type { SessionView } from '../api/session-view.ts'
-import { IDE_TITLES } from '../ides/ide-titles.ts'
+import { ideTitle } from '../ides/ide-title.ts'
 import { sortWord } from '../list/sort.ts'
 import { NEWEST_FIRST, parseSort, type SessionSort } from './session-sort.ts'
 
@@ -28,7 +28,7 @@ export function parseFilter(query: string): SessionFilter {
   return {
     text: (parameters.get('q') ?? '').slice(0, TEXT_LENGTH_MOST),
     state: STATE_FILTERS.find((each) => each.toLowerCase() === state) ?? null,
-    ide: IDE_NAMES.find((each) => each === parameters.get('ide')) ?? null,
+    ide: IDE_NAME.exec(parameters.get('ide') ?? '')?.[0] ?? null,
     sort: parseSort(parameters.get('sort')),
   }
 }
@@ -70,6 +70,6 @@ function hasState(state: SessionState, wanted: SessionFilter['state']): boolean 
   return state === wanted
 }
 
-function searched({ name, ide, state, node, reason }: SessionView): string {
-  return `${name ?? ''}\n${IDE_TITLES[ide]}\n${state}\n${node}\n${reason ?? ''}`.toLowerCase()
+function searched({ name, ide, app, state, node, reason }: SessionView): string {
+  return `${name ?? ''}\n${ideTitle({ ide, app })}\n${state}\n${node}\n${reason ?? ''}`.toLowerCase()
 }

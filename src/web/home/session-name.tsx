@@ -3,7 +3,7 @@ import { IconPencil } from '@tabler/icons-react'
 import { useRef, useState, type KeyboardEvent, type ReactNode } from 'react'
 import { useRenameSession } from '../api/actions.ts'
 import type { SessionView } from '../api/session-view.ts'
-import { IDE_LOOKS, labelOf } from '../ides/ide-look.ts'
+import { ideTitle, labelOf } from '../ides/ide-title.ts'
 import styles from '../list/rows.module.css'
 import { nameProblem } from './name-problem.ts'
 
@@ -34,7 +34,7 @@ export function SessionName({ session }: { session: SessionView }): ReactNode {
     return (
       <TextInput
         aria-label={`New name of ${label}`}
-        placeholder={IDE_LOOKS[session.ide].title}
+        placeholder={ideTitle(session)}
         size="xs"
         autoFocus
         value={draft}
@@ -46,7 +46,7 @@ export function SessionName({ session }: { session: SessionView }): ReactNode {
       />
     )
   }
-  const shown = rename.isPending ? rename.variables.name || IDE_LOOKS[session.ide].title : label
+  const shown = rename.isPending ? rename.variables.name || ideTitle(session) : label
   return (
     <div className={styles['name']}>
       <Text fw={600} component="span" lineClamp={2} title={shown}>

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react'
 import type { SessionView } from '../api/session-view.ts'
 import { formatBytesOf, formatPercentOf } from '../format/format-usage.ts'
 import { IdeIcon } from '../ides/ide-icon.tsx'
-import { IDE_LOOKS, labelOf } from '../ides/ide-look.ts'
+import { ideTitle, labelOf } from '../ides/ide-title.ts'
 import { Ago } from '../shell/ago.tsx'
 import { Cell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
@@ -37,7 +37,7 @@ export function SessionRow({
 }): ReactNode {
   const { cpuPercent, memoryBytes, limits } = session
   const about = [
-    ...(session.name === null ? [] : [IDE_LOOKS[session.ide].title]),
+    ...(session.name === null ? [] : [ideTitle(session)]),
     // In another cluster, the node only manages the session.
     ...(session.cluster == null
       ? []

@@ -1,7 +1,7 @@
 import { isFinal, SESSION_STATES } from '../../sessions/session.ts'
 import { newestFirst } from '../api/session-list.ts'
 import type { SessionView } from '../api/session-view.ts'
-import { IDE_TITLES } from '../ides/ide-titles.ts'
+import { ideTitle } from '../ides/ide-title.ts'
 import { readSort, sortedBy, sortWord, type Sort } from '../list/sort.ts'
 
 /** The keys to sort sessions by. */
@@ -51,7 +51,7 @@ export function heldOrder(
 function valueOf(session: SessionView, by: SortKey): string | number | null {
   switch (by) {
     case 'name':
-      return session.name ?? IDE_TITLES[session.ide]
+      return session.name ?? ideTitle(session)
     case 'state':
       return SESSION_STATES.indexOf(session.state)
     case 'started':

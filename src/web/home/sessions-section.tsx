@@ -4,7 +4,7 @@ import { IconPlayerPlay, IconPlus } from '@tabler/icons-react'
 import { type ReactNode, useCallback, useEffect } from 'react'
 import { useCreateSession } from '../api/actions.ts'
 import { useIdes, useLimits, useSessions, useVersions } from '../api/queries.ts'
-import { IDE_TITLES } from '../ides/ide-titles.ts'
+import { ideTitle } from '../ides/ide-title.ts'
 import { useShortcuts } from '../keyboard/use-shortcuts.ts'
 import { ListLoading } from '../list/list-loading.tsx'
 import { changedStates, useAnnouncedChanges } from '../live/use-announced-changes.ts'
@@ -111,7 +111,7 @@ function QuickStart(): ReactNode {
       loading={create.isPending}
       onClick={() => create.mutate({ ide, ...chosen })}
     >
-      Start {IDE_TITLES[ide]}
+      Start {ideTitle({ ide })}
     </Button>
   )
 }

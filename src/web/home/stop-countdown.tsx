@@ -3,7 +3,7 @@ import { useDisclosure } from '@mantine/hooks'
 import type { ReactNode } from 'react'
 import type { SessionView } from '../api/session-view.ts'
 import { formatLeft, formatMoment } from '../format/format-moment.ts'
-import { labelOf } from '../ides/ide-look.ts'
+import { labelOf } from '../ides/ide-title.ts'
 import { KeepDialog } from './keep-dialog.tsx'
 import { useKeepSession } from './keep-session.ts'
 

@@ -8,7 +8,7 @@ import { useServices } from '../api/services.tsx'
 import type { RunningCode, SessionView } from '../api/session-view.ts'
 import { formatAgo } from '../format/format-time.ts'
 import { formatPercent } from '../format/format-usage.ts'
-import { labelOf } from '../ides/ide-look.ts'
+import { labelOf } from '../ides/ide-title.ts'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
 import { isComputing } from './bulk-action.ts'
 

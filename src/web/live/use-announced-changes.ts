@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import type { JobView } from '../api/job-view.ts'
 import type { SessionView } from '../api/session-view.ts'
-import { labelOf } from '../ides/ide-look.ts'
+import { labelOf } from '../ides/ide-title.ts'
 
 /** Returns a text for screen readers about the last change of a list; `changesOf` writes it. */
 export function useAnnouncedChanges<T>(

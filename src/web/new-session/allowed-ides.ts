@@ -1,10 +1,9 @@
-import type { IdeStatus } from '../../ides/ide.ts'
 import type { IdeName } from '../../config/ide-names.ts'
 
-/** Returns the IDEs that the user may start; `allowed` is null if all are. */
-export function allowedIdes(
-  ides: readonly IdeStatus[],
+/** Returns the IDEs and apps that the user may start; `allowed` is null if all are. */
+export function allowedIdes<T extends { readonly name: IdeName }>(
+  ides: readonly T[],
   allowed: readonly IdeName[] | null,
-): readonly IdeStatus[] {
+): readonly T[] {
   return ides.filter(({ name }) => allowed?.includes(name) !== false)
 }

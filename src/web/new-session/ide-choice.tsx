@@ -1,16 +1,17 @@
-import { Skeleton, Stack, Text } from '@mantine/core'
+import { Skeleton, Stack, Text, TextInput } from '@mantine/core'
 import type { UseQueryResult } from '@tanstack/react-query'
-import type { ReactNode } from 'react'
-import type { IdeStatus } from '../../ides/ide.ts'
+import { type ReactNode, useState } from 'react'
 import type { IdeName } from '../../config/ide-names.ts'
 import { useMe } from '../api/queries.ts'
 import { CommandLine } from '../shell/command-line.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
+import { FEW_OFFERS, foundOffers, type IdeOffer } from './ide-offers.ts'
 import { IdeOption } from './ide-option.tsx'
+import { recentIdes } from './remembered-ide.ts'
 import styles from './ide-option.module.css'
 
 /** True for an IDE that can be chosen now, or soon. */
-function isShown({ state }: IdeStatus): boolean {
+function isShown({ state }: IdeOffer): boolean {
   return state !== 'missing'
 }
 
@@ -21,12 +22,13 @@ export function IdeChoice({
   chosen,
   onChoose,
 }: {
-  ides: UseQueryResult<readonly IdeStatus[]>
+  ides: UseQueryResult<readonly IdeOffer[]>
   /** The IDEs that the user may start; undefined until known. */
-  offered: readonly IdeStatus[] | undefined
+  offered: readonly IdeOffer[] | undefined
   chosen: IdeName | null
   onChoose: (ide: IdeName) => void
 }): ReactNode {
+  const [search, setSearch] = useState('')
   if (ides.data === undefined && ides.error !== null) {
     return (
       <LoadProblem
@@ -37,19 +39,53 @@ export function IdeChoice({
     )
   }
   const none = offered?.every(({ state }) => state !== 'installed') === true
+  const all = offered?.filter(isShown) ?? []
+  const isMany = all.length > FEW_OFFERS
+  const found = (text: string) => (isMany ? foundOffers(all, text, recentIdes()) : all)
+  const shown = found(search)
+  const find = (text: string): void => {
+    setSearch(text)
+    // Enter starts the chosen one, so the search must not hide it.
+    const usable = found(text).filter(({ state }) => state === 'installed')
+    if (usable[0] !== undefined && usable.every(({ name }) => name !== chosen))
+      onChoose(usable[0].name)
+  }
   return (
     <fieldset className={styles['choice']}>
-      <legend className={styles['legend']}>IDE</legend>
-      <div className={styles['ides']}>
+      <legend className={styles['legend']}>
+        {all.some(({ app }) => app) ? 'IDE or app' : 'IDE'}
+      </legend>
+      {isMany && (
+        <TextInput
+          type="search"
+          aria-label="Search IDEs and apps"
+          placeholder="Search"
+          mb="xs"
+          autoFocus
+          data-autofocus
+          value={search}
+          onChange={(event) => find(event.currentTarget.value)}
+          onKeyDown={(event) =>
+            event.key === 'Enter' && shown.length === 0 && event.preventDefault()
+          }
+        />
+      )}
+      <div className={styles['ides']} data-many={isMany}>
         {offered === undefined && <Skeleton height={64} radius="md" />}
-        {offered?.filter(isShown).map((ide) => (
+        {shown.map((ide) => (
           <IdeOption
             key={ide.name}
             ide={ide}
             chosen={ide.name === chosen && ide.state === 'installed'}
+            takesFocus={!isMany}
             onChoose={() => onChoose(ide.name)}
           />
         ))}
+        {isMany && shown.length === 0 && (
+          <Text size="sm" c="dimmed" role="status">
+            Nothing matches your search.
+          </Text>
+        )}
         {none && (
           <Text size="sm" c="dimmed">
             {offered.length === 0
@@ -64,7 +100,7 @@ export function IdeChoice({
 }
 
 /** Names the IDEs that are not installed. Only administrators see how to install them. */
-function MissingIdes({ ides }: { ides: readonly IdeStatus[] }): ReactNode {
+function MissingIdes({ ides }: { ides: readonly IdeOffer[] }): ReactNode {
   const isAdministrator = useMe().data?.role === 'administrator'
   if (ides.length === 0) return null
   return (

@@ -1,18 +1,20 @@
 import { Progress, Stack, Text } from '@mantine/core'
 import { useId, type ReactNode } from 'react'
-import type { IdeStatus } from '../../ides/ide.ts'
 import { IdeIcon } from '../ides/ide-icon.tsx'
 import { CommandLine } from '../shell/command-line.tsx'
+import type { IdeOffer } from './ide-offers.ts'
 import styles from './ide-option.module.css'
 
 /** An IDE as a card with a radio button. The help for a missing IDE is outside the label, so that it can be clicked. */
 export function IdeOption({
   ide,
   chosen,
+  takesFocus,
   onChoose,
 }: {
-  ide: IdeStatus
+  ide: IdeOffer
   chosen: boolean
+  takesFocus: boolean
   onChoose: () => void
 }): ReactNode {
   const id = useId()
@@ -26,8 +28,8 @@ export function IdeOption({
           value={ide.name}
           checked={chosen}
           disabled={!usable}
-          autoFocus={chosen}
-          data-autofocus={chosen || undefined}
+          autoFocus={chosen && takesFocus}
+          data-autofocus={(chosen && takesFocus) || undefined}
           onChange={onChoose}
           aria-label={ide.title}
           aria-describedby={id}
@@ -60,7 +62,8 @@ export function IdeOption({
   )
 }
 
-function describe({ state, version, step, percent }: IdeStatus): string {
+function describe({ state, version, step, percent, app }: IdeOffer): string {
+  if (app !== undefined) return app.description ?? (app.kind === 'desktop' ? 'Desktop' : 'App')
   switch (state) {
     case 'installed':
       return version === null ? 'Installed' : `Version ${version}`

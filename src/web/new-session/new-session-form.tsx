@@ -5,6 +5,7 @@ import type { IdeName } from '../../config/ide-names.ts'
 import { useCreateSession } from '../api/actions.ts'
 import { useIdes, useLimits, useSessionChoices, useSessions } from '../api/queries.ts'
 import { nameProblem } from '../home/name-problem.ts'
+import { useApps } from '../ides/use-apps.ts'
 import dialog from '../jobs/new/new-job.module.css'
 import { PathField } from '../jobs/new/path-field.tsx'
 import { problemsByField } from '../jobs/new/problems-by-field.ts'
@@ -14,7 +15,9 @@ import { runsElsewhere, useResources } from '../resources/use-resources.ts'
 import { useSettings } from '../settings/use-settings.ts'
 import { usePrefetchedIde } from '../start/prefetch-ide.ts'
 import { allowedIdes } from './allowed-ides.ts'
+import { AppFields, useAppEntries } from './app-fields.tsx'
 import { IdeChoice } from './ide-choice.tsx'
+import { needsOf, offerOfApp } from './ide-offers.ts'
 import { offeredVersions, usesLanguage } from './offered-versions.ts'
 import { offeredIde, rememberIde } from './remembered-ide.ts'
 import { sessionsLeft, type SessionsLeft } from './sessions-left.ts'
@@ -29,7 +32,10 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
   const [chosen, setChosen] = useState<IdeName | null>(null)
   const [name, setName] = useState('')
   const [folder, setFolder] = useState('')
-  const resources = useResources(useSessionChoices().data, NO_CHOICE, chosen)
+  const apps = useApps()
+  const app = apps.data?.find((each) => each.name === chosen)
+  const entries = useAppEntries(app)
+  const resources = useResources(useSessionChoices().data, NO_CHOICE, chosen, app)
   const versions = useVersionChoice((language, all) => offeredVersions(chosen, language, all), {
     folder,
     isSession: true,
@@ -44,9 +50,9 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
   const left = sessionsLeft(limits.data?.sessions.most ?? null, sessions)
   // If the limits cannot be loaded, the server still refuses what is not allowed.
   const offered =
-    limits.isPending || ides.data === undefined
+    limits.isPending || apps.isPending || ides.data === undefined
       ? undefined
-      : allowedIdes(ides.data, limits.data?.ides ?? null)
+      : allowedIdes([...ides.data, ...(apps.data ?? []).map(offerOfApp)], limits.data?.ides ?? null)
   useEffect(() => {
     if (!tried && create.error === null) return
     // In a small window the problem may not be visible.
@@ -62,17 +68,26 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
   }
   const usable = offered?.some((ide) => ide.name === chosen && ide.state === 'installed') === true
   usePrefetchedIde(chosen ?? undefined)
+  const needs = app && needsOf(app)
 
   const submit = (event: FormEvent): void => {
     event.preventDefault()
     if (chosen === null || left.isReached || create.isPending) return
     setTried(true)
-    if (nameProblem(name) !== null || Object.keys(resources.problems).length > 0) return
+    const problems = { ...resources.problems, ...entries.problems }
+    if (nameProblem(name) !== null || Object.keys(problems).length > 0) return
     rememberIde(chosen)
     versions.remember()
     const place = folder.trim() === '' ? {} : { folder: folder.trim() }
     const python = usesLanguage(chosen, 'python') ? versions.wanted.python : null
-    const wanted = { ide: chosen, ...place, ...versions.wanted, python, ...resources.wanted }
+    const wanted = {
+      ide: chosen,
+      ...(app && { fields: entries.values }),
+      ...place,
+      ...versions.wanted,
+      python,
+      ...resources.wanted,
+    }
     create.mutate(name.trim() === '' ? wanted : { ...wanted, name: name.trim() })
   }
 
@@ -80,6 +95,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
     <form ref={form} onSubmit={submit} noValidate>
       <Stack gap="lg">
         <IdeChoice ides={ides} offered={offered} chosen={chosen} onChoose={setChosen} />
+        <AppFields entries={entries} tried={tried} />
         <PathField
           wanted="folder"
           label="Folder (optional)"
@@ -91,6 +107,11 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
           error={undefined}
         />
         <VersionChoice choice={versions} />
+        {needs && (
+          <Text size="sm" c="dimmed">
+            {needs}
+          </Text>
+        )}
         <ResourceFields
           choice={resources}
           problems={{ ...reported.fields, ...(tried && resources.problems) }}

@@ -1,34 +1,39 @@
-import type { IdeStatus } from '../../ides/ide.ts'
 import type { IdeName } from '../../config/ide-names.ts'
+import type { IdeOffer } from './ide-offers.ts'
 
 const KEY = 'atelier-ide'
+const RECENT = 6
 
-/** Remembers the last chosen IDE in this browser. */
+/** Remembers the chosen IDEs in this browser. */
 export function rememberIde(ide: IdeName): void {
   try {
-    window.localStorage.setItem(KEY, ide)
+    window.localStorage.setItem(
+      KEY,
+      [...new Set([ide, ...recentIdes()])].slice(0, RECENT).join(' '),
+    )
   } catch {
     // Without storage, the first installed IDE is preselected.
   }
 }
 
 /** Returns the IDE to preselect: the one in the settings or the last chosen one if installed, else the first installed one. */
-export function offeredIde(ides: readonly IdeStatus[], wish: IdeName | null): IdeName | null {
+export function offeredIde(ides: readonly IdeOffer[], wish: IdeName | null): IdeName | null {
   const usable = ides.filter(({ state }) => state === 'installed')
-  const last = usable.find(({ name }) => name === (wish ?? lastIde()))
+  const last = usable.find(({ name }) => name === (wish ?? recentIdes()[0]))
   return (last ?? usable[0])?.name ?? null
 }
 
 /** Returns the IDE in the settings or the last chosen one, if it is installed; null for users who have chosen none. */
-export function knownIde(ides: readonly IdeStatus[], wish: IdeName | null): IdeName | null {
-  const known = wish ?? lastIde()
+export function knownIde(ides: readonly IdeOffer[], wish: IdeName | null): IdeName | null {
+  const known = wish ?? recentIdes()[0]
   return ides.find(({ name, state }) => name === known && state === 'installed')?.name ?? null
 }
 
-function lastIde(): string | null {
+/** Returns the IDEs that the user has chosen in this browser, the latest first. */
+export function recentIdes(): readonly IdeName[] {
   try {
-    return window.localStorage.getItem(KEY)
+    return window.localStorage.getItem(KEY)?.split(' ') ?? []
   } catch {
-    return null
+    return []
   }
 }

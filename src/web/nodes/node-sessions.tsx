@@ -2,7 +2,7 @@ import { Button, Skeleton, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import { isFinal } from '../../sessions/session.ts'
 import { StateSign } from '../home/state-sign.tsx'
-import { IDE_TITLES } from '../ides/ide-titles.ts'
+import { ideTitle } from '../ides/ide-title.ts'
 import { Ago } from '../shell/ago.tsx'
 import { Cell } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
@@ -87,7 +87,7 @@ function SessionRow({
           </Text>
         )}
       </Cell>
-      <Cell label="IDE">{IDE_TITLES[ide]}</Cell>
+      <Cell label="IDE">{ideTitle({ ide })}</Cell>
       <Cell label="State">
         <StateSign state={state} />
       </Cell>
@@ -99,7 +99,7 @@ function SessionRow({
           size="compact-sm"
           variant="default"
           onClick={() => setAsking(true)}
-          aria-label={`Stop the session ${called ?? IDE_TITLES[ide]} of ${user}`}
+          aria-label={`Stop the session ${called ?? ideTitle({ ide })} of ${user}`}
         >
           Stop…
         </Button>

@@ -1,6 +1,6 @@
 import { Checkbox, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
-import { IDE_TITLES } from '../ides/ide-titles.ts'
+import { ideTitle } from '../ides/ide-title.ts'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
 import type { NodeSessionView } from './node-view.ts'
 import { useStopHeld } from './use-nodes.ts'
@@ -33,7 +33,7 @@ export function StopDialog({
       onClose={onClose}
     >
       <Text>
-        This stops {IDE_TITLES[ide]}
+        This stops {ideTitle({ ide })}
         {name === null ? '' : ` “${name}”`} of {user}. Unsaved work may be lost. {user} is not asked
         first.
       </Text>

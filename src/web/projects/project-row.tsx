@@ -11,9 +11,9 @@ import {
 import type { ReactNode } from 'react'
 import type { ProjectJson } from '../../api/files/project-json.ts'
 import type { ProjectKind } from '../../api/projects/project.ts'
-import type { IdeName } from '../../config/ide-names.ts'
+import { type BuiltInIde, IDE_TITLES } from '../../config/ide-names.ts'
 import type { SessionView } from '../api/session-view.ts'
-import { IDE_TITLES } from '../ides/ide-titles.ts'
+import { ideTitle } from '../ides/ide-title.ts'
 import { useOpenIn } from '../settings/use-open-in.ts'
 import { Ago } from '../shell/ago.tsx'
 import { KIND_WORDS } from './project-words.ts'
@@ -39,11 +39,11 @@ export function ProjectRow({
   /** The path to show. */
   shown: string
   /** The IDEs that can open it, best match first. */
-  ides: readonly IdeName[]
+  ides: readonly BuiltInIde[]
   /** The session in which the project is already open. */
   running: SessionView | undefined
   now: number
-  onOpen: (ide: IdeName) => void
+  onOpen: (ide: BuiltInIde) => void
 }): ReactNode {
   const { name, kind, branch, lastUsedAt } = project
   const Picture = ICONS[kind]
@@ -94,9 +94,9 @@ function OpenButtons({
   onOpen,
 }: {
   name: string
-  ides: readonly IdeName[]
+  ides: readonly BuiltInIde[]
   running: SessionView | undefined
-  onOpen: (ide: IdeName) => void
+  onOpen: (ide: BuiltInIde) => void
 }): ReactNode {
   const openIn = useOpenIn()
   const [first, ...others] = ides
@@ -108,9 +108,9 @@ function OpenButtons({
         {...openIn}
         size="compact-md"
         fz="sm"
-        aria-label={`Continue in ${IDE_TITLES[running.ide]}: ${name}`}
+        aria-label={`Continue in ${ideTitle(running)}: ${name}`}
       >
-        Continue in {IDE_TITLES[running.ide]}
+        Continue in {ideTitle(running)}
       </Button>
     )
   }

@@ -1,5 +1,5 @@
 import type { ProjectKind } from '../../api/projects/project.ts'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { BuiltInIde } from '../../config/ide-names.ts'
 
 /** The labels of the kinds of projects. */
 export const KIND_WORDS: Readonly<Record<ProjectKind, string>> = {
@@ -9,7 +9,7 @@ export const KIND_WORDS: Readonly<Record<ProjectKind, string>> = {
   git: 'Git repository',
 }
 
-const USUAL: Readonly<Record<ProjectKind, readonly IdeName[]>> = {
+const USUAL: Readonly<Record<ProjectKind, readonly BuiltInIde[]>> = {
   rstudio: ['rstudio', 'vscode', 'jupyterlab', 'jupyter-notebook'],
   vscode: ['vscode', 'jupyterlab', 'rstudio', 'jupyter-notebook'],
   jupyter: ['jupyterlab', 'jupyter-notebook', 'vscode', 'rstudio'],
@@ -19,9 +19,9 @@ const USUAL: Readonly<Record<ProjectKind, readonly IdeName[]>> = {
 /** Returns the IDEs that can open a project, best match first; for a Git repository that is the user's default IDE. */
 export function idesFor(
   kind: ProjectKind,
-  usable: readonly IdeName[],
-  usual: IdeName | null,
-): readonly IdeName[] {
+  usable: readonly BuiltInIde[],
+  usual: BuiltInIde | null,
+): readonly BuiltInIde[] {
   const first = kind === 'git' && usual !== null ? [usual] : []
   return [...new Set([...first, ...USUAL[kind]])].filter((ide) => usable.includes(ide))
 }

@@ -2,7 +2,7 @@ import { Button, Skeleton, Text, Title } from '@mantine/core'
 import { useQuery, type UseQueryResult } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
 import type { ProjectJson } from '../../api/files/project-json.ts'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { BuiltInIde } from '../../config/ide-names.ts'
 import { useCreateSession } from '../api/actions.ts'
 import { useIdes, useLimits, useMe, useSessions, useVersions } from '../api/queries.ts'
 import { useServices } from '../api/services.tsx'
@@ -81,7 +81,7 @@ function Rows({ items }: { items: ProjectList['items'] }): ReactNode {
     items.map(({ path }) => path),
     me?.user ?? '',
   )
-  const open = (name: string, folder: string, ide: IdeName): void => {
+  const open = (name: string, folder: string, ide: BuiltInIde): void => {
     if (create.isPending) return
     const chosen = usualVersions(ide, versions, (language) => firstVersion(language, settings))
     create.mutate({ ide, folder, ...(nameProblem(name) === null && { name }), ...chosen })

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { useProfiles } from '../api/queries.ts'
+import { type AppLimits, clustersOfApp, draftIn } from './app-resources.ts'
 import {
   type ClusterView,
   NO_CHOICE,
@@ -23,21 +24,26 @@ export interface ResourceChoice {
 
 /**
  * Manages the choice of resources. To save resources, it starts with `first` or the defaults, not the
- * last choice. `clusters` is undefined until known. `ide` is that of a session.
+ * last choice. `clusters` is undefined until known. `ide` is that of a session, and `app` limits its clusters
+ * and images.
  */
 export function useResources(
   clusters: readonly ClusterView[] | undefined,
   first: ResourceDraft = NO_CHOICE,
   ide: string | null = null,
+  app?: AppLimits,
 ): ResourceChoice {
   const { data: profiles = [] } = useProfiles()
-  const [draft, setDraft] = useState(first)
-  const view = resourceView(draft, clusters ?? [], profiles, ide)
+  const [entered, setDraft] = useState(first)
+  const usable = app ? clustersOfApp(app, clusters ?? []) : (clusters ?? [])
+  const fitted = (draft: ResourceDraft) => (app ? draftIn(usable, draft, profiles) : draft)
+  const draft = fitted(entered)
+  const view = resourceView(draft, usable, profiles, app ? null : ide)
   return {
     view,
     problems: resourceProblems(draft, view),
     wanted: wantedResources(draft, view),
-    change: (changes) => setDraft((before) => ({ ...before, ...changes })),
+    change: (changes) => setDraft((before) => ({ ...fitted(before), ...changes })),
   }
 }
 

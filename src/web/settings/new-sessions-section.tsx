@@ -3,7 +3,7 @@ import type { ReactNode } from 'react'
 import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { Language } from '../../ides/environments/language-version.ts'
 import { useVersions } from '../api/queries.ts'
-import { IDE_TITLES } from '../ides/ide-titles.ts'
+import { ideTitle } from '../ides/ide-title.ts'
 import { automaticLabel } from '../new-session/automatic-version.ts'
 import { versionOption } from '../new-session/offered-versions.ts'
 import { Section } from './section.tsx'
@@ -25,7 +25,7 @@ export function NewSessionsSection(): ReactNode {
         label="IDE"
         data={[
           { value: '', label: 'Last chosen' },
-          ...IDE_NAMES.map((ide) => ({ value: ide, label: IDE_TITLES[ide] })),
+          ...IDE_NAMES.map((ide) => ({ value: ide, label: ideTitle({ ide }) })),
         ]}
         value={settings.ide ?? ''}
         onChange={({ currentTarget: { value } }) =>

@@ -1,4 +1,4 @@
-import { IDE_NAMES, type IdeName } from '../../config/ide-names.ts'
+import { IDE_NAMES, type BuiltInIde } from '../../config/ide-names.ts'
 
 /** The colour schemes; `auto` follows the system. */
 export const COLOURS = ['auto', 'light', 'dark'] as const
@@ -17,7 +17,7 @@ export interface Settings {
   /** True to enable single-key shortcuts such as `n`. */
   readonly shortcuts: boolean
   /** The preselected IDE for a new session; null for the last chosen one. */
-  readonly ide: IdeName | null
+  readonly ide: BuiltInIde | null
   /** The id of the preselected Python; null for the last chosen one, empty for the default. */
   readonly python: string | null
   /** The id of the preselected R; null for the last chosen one, empty for the default. */

@@ -1,11 +1,12 @@
 import { VisuallyHidden } from '@mantine/core'
 import { useDocumentTitle } from '@mantine/hooks'
 import { useEffect, useRef, type ReactNode } from 'react'
+import { useSite } from '../site/use-site.ts'
 
 /** Sets the title of the document and moves the focus to the page's heading when the page opens. */
 export function usePageHeading(title: string): React.RefObject<HTMLHeadingElement | null> {
   const heading = useRef<HTMLHeadingElement>(null)
-  useDocumentTitle(`${title} · Atelier`)
+  useDocumentTitle(`${title} · ${useSite().name}`)
   useEffect(() => heading.current?.focus({ preventScroll: true }), [])
   return heading
 }

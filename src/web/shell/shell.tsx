@@ -9,6 +9,9 @@ import { useShortcuts } from '../keyboard/use-shortcuts.ts'
 import { useServerEvents } from '../live/use-server-events.ts'
 import { Notices } from '../notices/notices.tsx'
 import { AccessEndWarning } from '../schedules/access-end-warning.tsx'
+import { SiteLogo } from '../site/site-logo.tsx'
+import { TermsGate } from '../site/terms.tsx'
+import { useSite } from '../site/use-site.ts'
 import { ErrorBoundary } from './error-boundary.tsx'
 import styles from './shell.module.css'
 import { UserMenu } from './user-menu.tsx'
@@ -31,7 +34,7 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
       {me.data?.accessEndsAt != null && <AccessEndWarning endsAt={me.data.accessEndsAt} />}
       <ErrorBoundary key={path}>
         <main id="main" tabIndex={-1} className={styles['main']}>
-          {children}
+          <TermsGate>{children}</TermsGate>
         </main>
       </ErrorBoundary>
       <ShortcutsDialog opened={helping} onClose={help.close} />
@@ -68,12 +71,13 @@ function ConnectionBanner({ lost, onRetry }: { lost: boolean; onRetry: () => voi
 
 /** The header of all pages for signed-in users; `me` is undefined until known. */
 function Header({ me, onShortcuts }: { me: Me | undefined; onShortcuts: () => void }): ReactNode {
+  const { name, isKnown } = useSite()
   return (
     <header className={styles['header']}>
       <div className={styles['headerInner']}>
-        <Link href="/" className={styles['brand']} aria-label="Atelier: home">
-          <img src="/favicon.svg" alt="" width={26} height={26} />
-          <span>Atelier</span>
+        <Link href="/" className={styles['brand']} aria-label={`${name}: home`}>
+          <SiteLogo height={26} />
+          <span>{isKnown && name}</span>
         </Link>
         {me === undefined ? (
           <Skeleton height={16} width={90} aria-hidden />

@@ -3,6 +3,8 @@ import {
   IconChevronDown,
   IconDashboard,
   IconDevices,
+  IconFileText,
+  IconHelp,
   IconHistory,
   IconKey,
   IconKeyboard,
@@ -15,11 +17,13 @@ import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { Me } from '../api/session-view.ts'
 import { useSignOut } from '../api/use-sign-out.ts'
+import { useSite } from '../site/use-site.ts'
 import styles from './shell.module.css'
 
 /** The user menu, with the pages that are not on the home page and the sign-out. */
 export function UserMenu({ me, onShortcuts }: { me: Me; onShortcuts: () => void }): ReactNode {
   const signOut = useSignOut()
+  const { helpUrl, hasTerms } = useSite()
   return (
     <Menu position="bottom-end" width={220}>
       <Menu.Target>
@@ -62,6 +66,21 @@ export function UserMenu({ me, onShortcuts }: { me: Me; onShortcuts: () => void 
         <Menu.Item leftSection={<IconKeyboard size={16} />} onClick={onShortcuts}>
           Keyboard shortcuts
         </Menu.Item>
+        {helpUrl !== null && (
+          <Menu.Item
+            component="a"
+            href={helpUrl}
+            target="_blank"
+            leftSection={<IconHelp size={16} />}
+          >
+            Help
+          </Menu.Item>
+        )}
+        {hasTerms && (
+          <Menu.Item component={Link} href="/terms" leftSection={<IconFileText size={16} />}>
+            Terms of use
+          </Menu.Item>
+        )}
         <Menu.Divider />
         <Menu.Item
           leftSection={<IconLogout size={16} />}

@@ -13,10 +13,13 @@ import { ProxiedSignIn } from './proxied-sign-in.tsx'
 import styles from './sign-in-page.module.css'
 import { hasSignedOut, reasonHere, reasonText } from './sign-in-reason.ts'
 import { useSignIn } from './use-sign-in.ts'
+import { SiteLogo } from '../site/site-logo.tsx'
+import { useSite } from '../site/use-site.ts'
 
 /** The sign-in page, for the configured method or a link with a token in the address. */
 export function SignInPage(): ReactNode {
   const heading = usePageHeading('Sign in')
+  const { name, signInText, helpUrl } = useSite()
   const signIn = useSignIn()
   const { data: ways, error: unread, refetch } = useSignInWays()
   const { error, variables: attempt, mutate } = signIn
@@ -39,10 +42,13 @@ export function SignInPage(): ReactNode {
     <main className={styles['page']}>
       <Paper withBorder p="xl" radius="lg" maw={460} w="100%">
         <Stack gap="md">
-          <img src="/favicon.svg" alt="" width={44} height={44} />
+          <SiteLogo height={44} />
           <Title order={1} size="h2" ref={heading} tabIndex={-1}>
-            {working && !isForm ? 'Signing in…' : 'Sign in to Atelier'}
+            {working && !isForm ? 'Signing in…' : `Sign in to ${name}`}
           </Title>
+          {signInText !== null && (
+            <Text style={{ whiteSpace: 'pre-wrap', overflowWrap: 'anywhere' }}>{signInText}</Text>
+          )}
           <div role="status">{working && !isForm && <Loader size="sm" aria-hidden />}</div>
           {text !== null && <Text>{text}</Text>}
           {ways === undefined && unread !== null && !working && (
@@ -77,6 +83,7 @@ export function SignInPage(): ReactNode {
           {ways?.method === 'link' && !working && (
             <LinkSignIn error={error} onRetry={onRetry} command={ways.linkCommand} />
           )}
+          {helpUrl !== null && <a href={helpUrl}>Help</a>}
         </Stack>
       </Paper>
     </main>

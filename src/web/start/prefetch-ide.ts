@@ -1,4 +1,5 @@
 import { useEffect } from 'react'
+import { isBuiltIn } from '../../config/ide-names.ts'
 
 /** Browsers open six connections to a host. The page needs the others for its events. */
 const AT_ONCE = 4
@@ -9,7 +10,7 @@ let latest: { readonly ide: string; readonly stop: AbortController } | undefined
 /** Loads the static files of an IDE into the browser's cache. Choosing another IDE cancels the downloads. */
 export function usePrefetchedIde(ide: string | undefined): void {
   useEffect(() => {
-    if (ide === undefined || ide === latest?.ide) return
+    if (ide === undefined || !isBuiltIn(ide) || ide === latest?.ide) return
     latest?.stop.abort()
     latest = { ide, stop: new AbortController() }
     // The IDE's page loads whatever is missing.

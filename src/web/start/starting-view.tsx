@@ -6,7 +6,7 @@ import { useStopSession } from '../api/actions.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { formatElapsed } from '../format/format-time.ts'
 import { nodeNotice } from '../home/node-notice.ts'
-import { IDE_LOOKS } from '../ides/ide-look.ts'
+import { ideTitle } from '../ides/ide-title.ts'
 import { useNow } from '../live/use-now.ts'
 import { waitWords } from '../resources/outlook-words.ts'
 import type { OutputText } from './output-text.ts'
@@ -35,7 +35,7 @@ export function StartingView({
   const now = useNow(1000)
   // Not from `createdAt`, because the session may have been started again elsewhere.
   const elapsed = now - Date.parse(session.stateAt)
-  const { title } = IDE_LOOKS[session.ide]
+  const title = ideTitle(session)
   const waits = waitWords(session, now)
   const hasOutput = output.blocks.length > 0 || output.partial !== ''
   return (

@@ -34,6 +34,7 @@ function library(events: AuditEvent[]): Koa {
     atJobsNode: pass,
     atFallbackNode: pass,
     readBody: bodyParser(),
+    requireTerms: async () => undefined,
     openStreams: new OpenStreams({ most: 1 }),
     stopping: new AbortController().signal,
   })

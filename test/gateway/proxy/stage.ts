@@ -172,9 +172,7 @@ export async function stage(
     : createHttpServer({ lingerMs: parts.lingerMs ?? WAIT_LIMIT_MS })
   const node = parts.node ?? 'here'
   const hops = new SealedHops({ key: HOP_KEY, node })
-  const ide = (name: Ide['name']): Ide => ({
-    name,
-    title: name,
+  const ide = (name: string): Ide => ({
     keepsPrefix: name !== 'vscode',
     command: () => Promise.reject(new Error('not here')),
     ...(name === 'vscode' && { cookies: /^ide-/ }),

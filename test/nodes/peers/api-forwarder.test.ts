@@ -94,6 +94,7 @@ class ApiNodes extends TestNodes {
       atFallbackNode: (_ctx, next) => next(),
       readBody: (_ctx, next) => next(),
       audited: () => (_ctx, next) => next(),
+      requireTerms: async () => undefined,
       openStreams: new OpenStreams({ most: 1 }),
       stopping: new AbortController().signal,
     })

@@ -18,7 +18,7 @@ t.test('restores a filter from the URL', (t) => {
   t.strictSame(parseHistoryFilter(historyFilterQuery(filter)), filter)
   t.equal(historyFilterQuery(NO_HISTORY_FILTER), '')
   t.strictSame(
-    parseHistoryFilter('kind=x&ide=emacs&state=Running&from=now&to=2026-99-99'),
+    parseHistoryFilter('kind=x&ide=Emacs!&state=Running&from=now&to=2026-99-99'),
     NO_HISTORY_FILTER,
   )
   t.end()

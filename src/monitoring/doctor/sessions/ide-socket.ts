@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { z } from 'zod'
-import type { IdeName } from '../../../config/ide-names.ts'
+import type { BuiltInIde } from '../../../config/ide-names.ts'
 import type { Browser } from './browser.ts'
 
 /**
@@ -8,7 +8,7 @@ import type { Browser } from './browser.ts'
  * for terminals. For Jupyter, this starts a kernel, which ends with the session.
  */
 export async function socketPath(
-  ide: IdeName,
+  ide: BuiltInIde,
   browser: Browser,
   sessionUrl: string,
 ): Promise<string | undefined> {

@@ -1,4 +1,4 @@
-import type { IdeName } from '../../../config/ide-names.ts'
+import type { BuiltInIde } from '../../../config/ide-names.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { failed, ok, warning, type Check, type Finding } from '../check.ts'
 import type { DoctorContext } from '../doctor-context.ts'
@@ -18,7 +18,7 @@ const UPGRADE =
   'Configure the load balancer to forward WebSockets: HTTP/1.1 and the headers Upgrade and Connection. There are examples in nginx/.'
 
 /** Starts an IDE as a session on this server, opens its page and a WebSocket through the public address, and stops it. */
-export function startsIde(ide: IdeName, title: string): Check {
+export function startsIde(ide: BuiltInIde, title: string): Check {
   return {
     name: `ide-${ide}`,
     area: 'sessions',
@@ -45,7 +45,7 @@ function onNode({ config, node }: DoctorContext): string {
   return config.cluster.enabled && node !== undefined ? ` --node ${node}` : ''
 }
 
-async function open(context: DoctorContext, ide: IdeName, title: string, session: ProbeSession) {
+async function open(context: DoctorContext, ide: BuiltInIde, title: string, session: ProbeSession) {
   const { url, node, startedMs } = session
   const browser = (await context.browser()).at(context.publicUrl ?? context.address)
   const says = `${title} was ready on ${node} in ${(startedMs / 1000).toFixed(1)} s`

@@ -1,8 +1,8 @@
 import { z } from 'zod'
-import type { IdeName } from '../../../config/ide-names.ts'
+import type { BuiltInIde } from '../../../config/ide-names.ts'
 import type { Browser } from './browser.ts'
 
-const PAGES: Partial<Record<IdeName, string>> = { jupyterlab: 'lab', 'jupyter-notebook': 'tree' }
+const PAGES: Partial<Record<BuiltInIde, string>> = { jupyterlab: 'lab', 'jupyter-notebook': 'tree' }
 
 /** Requests of a page that pass through changes of Atelier. A change may fail only when it is used. */
 const REQUESTS = ['lab/api/settings', 'api/kernelspecs', 'lsp/status']
@@ -11,7 +11,7 @@ const reasonsByChange = z.record(z.string(), z.string())
 
 /** Returns a sentence about the changes (atelier_jupyter/server.py) that a session's Jupyter runs without, if there are any. */
 export async function leftOutChanges(
-  ide: IdeName,
+  ide: BuiltInIde,
   browser: Pick<Browser, 'ask'>,
   { url, keepsOutput }: { readonly url: string; readonly keepsOutput: boolean },
 ): Promise<string | undefined> {

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
-import type { IdeName } from '../../../config/ide-names.ts'
+import type { BuiltInIde } from '../../../config/ide-names.ts'
 import { DOCTOR_SESSION } from '../../../sessions/session.ts'
 import type { DoctorContext } from '../doctor-context.ts'
 import { CheckSkipped } from '../check-skipped.ts'
@@ -12,7 +12,7 @@ const POLL_MS = 300
 const START_MS = 120_000
 const STOP_MS = 30_000
 /** Errors that concern only this user and are no fault of this server. */
-const NOT_FOR_THEM = ['LIMIT_REACHED', 'IDE_NOT_ALLOWED', 'IDE_INSTALLING']
+const NOT_FOR_THEM = ['LIMIT_REACHED', 'IDE_NOT_ALLOWED', 'IDE_INSTALLING', 'TERMS_NOT_ACCEPTED']
 const ENDED = ['Stopped', 'Failed', 'Lost']
 
 /** The checks whose failure explains why a session does not start. */
@@ -47,7 +47,7 @@ export type ProbeSession = z.infer<typeof sessionBody> & { readonly startedMs: n
  */
 export async function withSession<T>(
   context: DoctorContext,
-  ide: IdeName,
+  ide: BuiltInIde,
   look: (session: ProbeSession) => Promise<T>,
 ): Promise<T> {
   return context.sessionStarts.take(async () => {

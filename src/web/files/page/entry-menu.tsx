@@ -10,9 +10,8 @@ import {
 } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import type { FileEntry } from '../../../files/protocol.ts'
-import type { IdeName } from '../../../config/ide-names.ts'
+import { type BuiltInIde, IDE_TITLES } from '../../../config/ide-names.ts'
 import { IdeIcon } from '../../ides/ide-icon.tsx'
-import { IDE_TITLES } from '../../ides/ide-titles.ts'
 import { kindOfFile } from '../../../jobs/file-kinds.ts'
 import { downloadAddress, isTextPath } from './addresses.ts'
 
@@ -30,8 +29,8 @@ export function EntryMenu({
   entry: FileEntry
   isActive: boolean
   /** The IDEs that can open a folder. */
-  ides: readonly IdeName[]
-  onOpen: (ide: IdeName) => void
+  ides: readonly BuiltInIde[]
+  onOpen: (ide: BuiltInIde) => void
   onRun: () => void
   onRename: () => void
   onRelocate: (operation: 'move' | 'copy') => void

@@ -3,7 +3,7 @@ import { IconChevronDown, IconFolderPlus, IconTrash } from '@tabler/icons-react'
 import { useCallback, useRef, useState, type ReactNode } from 'react'
 import { useLocation } from 'wouter'
 import type { FileEntry } from '../../../files/protocol.ts'
-import type { IdeName } from '../../../config/ide-names.ts'
+import type { BuiltInIde } from '../../../config/ide-names.ts'
 import { useCreateSession } from '../../api/actions.ts'
 import { useIdes, useLimits, useSessionChoices, useVersions } from '../../api/queries.ts'
 import { HomeHead } from '../../home/home-head.tsx'
@@ -259,9 +259,9 @@ export function FolderSection({
 
 /** Opens folders in new sessions. */
 function useOpenFolder(): {
-  readonly usable: readonly IdeName[]
-  readonly titleOf: (ide: IdeName) => string
-  readonly open: (folder: string, ide: IdeName) => void
+  readonly usable: readonly BuiltInIde[]
+  readonly titleOf: (ide: BuiltInIde) => string
+  readonly open: (folder: string, ide: BuiltInIde) => void
 } {
   const all = useIdes().data ?? []
   const limits = useLimits()

@@ -1,6 +1,6 @@
 import { Button, Group, TextInput } from '@mantine/core'
 import { IconFolderOpen, IconFolderSearch } from '@tabler/icons-react'
-import { useRef, useState, type ReactNode } from 'react'
+import { useId, useRef, useState, type ReactNode } from 'react'
 import { FileBrowser } from '../../files/file-browser.tsx'
 import type { Wanted } from '../../files/shown-entries.ts'
 import styles from './new-job.module.css'
@@ -30,6 +30,7 @@ export function PathField({
   openedFirst?: boolean
 }): ReactNode {
   const [browsing, setBrowsing] = useState(openedFirst)
+  const problem = useId()
   const field = useRef<HTMLInputElement>(null)
   return (
     <div className={styles['path']}>
@@ -46,7 +47,7 @@ export function PathField({
           value={value}
           data-autofocus={(wanted === 'script' && !browsing) || undefined}
           error={error !== undefined}
-          {...(error !== undefined && { 'aria-describedby': `problem-${wanted}` })}
+          {...(error !== undefined && { 'aria-describedby': problem })}
           classNames={{ input: styles['mono'] ?? '' }}
           onChange={(event) => onChange(event.currentTarget.value)}
         />
@@ -68,7 +69,7 @@ export function PathField({
         </Button>
       </Group>
       {error !== undefined && (
-        <span className={styles['problem']} id={`problem-${wanted}`} role="alert">
+        <span className={styles['problem']} id={problem} role="alert">
           {error}
         </span>
       )}

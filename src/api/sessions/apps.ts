@@ -1,0 +1,39 @@
+import { z } from 'zod'
+import type { AppTables } from '../../ides/apps/chosen-app.ts'
+import type { Api } from '../api.ts'
+import { PICTURE_ANSWER, pictureAt } from '../site/picture.ts'
+import { appAnswer, appJson } from './app-json.ts'
+
+/** Dependencies of the list of apps. */
+export interface AppParts {
+  readonly apps: () => AppTables
+}
+
+// Not in the list of IDEs, where pages of earlier releases fail on a name that they do not know.
+const listApps = {
+  id: 'listApps',
+  method: 'get',
+  path: '/apps',
+  summary: 'List the apps of this site',
+  description: 'Your limits say which of them you may start.',
+  answers: { 200: { description: 'All apps.', body: z.object({ items: z.array(appAnswer) }) } },
+} as const
+
+const getIcon = {
+  id: 'getAppIcon',
+  method: 'get',
+  path: '/apps/{name}/icon',
+  summary: 'Get the icon of an app',
+  params: { name: z.string() },
+  errors: ['NOT_FOUND'],
+  answers: { 200: PICTURE_ANSWER },
+} as const
+
+/** Lists the apps of the site. */
+export function appRoutes(api: Api, { apps }: AppParts): void {
+  api.add('read', listApps, () => ({
+    status: 200,
+    body: { items: [...apps()].map(([name, table]) => appJson(name, table)) },
+  }))
+  api.add('read', getIcon, ({ params }) => pictureAt(apps().get(params.name)?.icon))
+}

@@ -1,0 +1,81 @@
+import { z } from 'zod'
+import type { Terms } from '../../auth/terms.ts'
+import type { Config } from '../../config.ts'
+import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
+import type { Api } from '../api.ts'
+import { PICTURE_ANSWER, pictureAt } from './picture.ts'
+import { siteAnswer, termsAnswer } from './site-json.ts'
+
+/** Dependencies of the site's look and terms. */
+export interface SiteParts extends AuditedParts {
+  readonly live: { readonly config: Pick<Config, 'site'> }
+  readonly terms: Terms
+}
+
+const getSite = {
+  id: 'getSite',
+  method: 'get',
+  path: '/site',
+  summary: 'Get the name and look of this site',
+  answers: { 200: { description: 'The site.', body: siteAnswer } },
+} as const
+
+const getLogo = {
+  id: 'getSiteLogo',
+  method: 'get',
+  path: '/site/logo',
+  summary: 'Get the logo of this site',
+  errors: ['NOT_FOUND'],
+  answers: { 200: PICTURE_ANSWER },
+} as const
+
+const getTerms = {
+  id: 'getTerms',
+  method: 'get',
+  path: '/site/terms',
+  summary: 'Get the terms of use, and whether you have accepted them',
+  answers: { 200: { description: 'The terms.', body: termsAnswer } },
+} as const
+
+const acceptTerms = {
+  id: 'acceptTerms',
+  method: 'post',
+  path: '/site/terms/accept',
+  summary: 'Accept the terms of use',
+  description: 'Needs a signed-in browser, because a program cannot accept them for you.',
+  body: z.strictObject({ version: z.string().describe('The version that you have read.') }),
+  errors: ['VERSION_CONFLICT', 'TERMS_NOT_ACCEPTED'],
+  answers: { 204: { description: 'You have accepted this version.' } },
+} as const
+
+/** Routes for the site's name, logo and terms of use. */
+export function siteRoutes(api: Api, parts: SiteParts): void {
+  const { live, terms } = parts
+  api.addOpen(getSite, () => {
+    const { config } = live
+    const { name, logo_file, colour, help_url, sign_in_text, terms: text } = config.site
+    const body = {
+      name,
+      logoUrl: logo_file === undefined ? null : '/api/v1/site/logo',
+      colour: colour ?? null,
+      helpUrl: help_url ?? null,
+      signInText: sign_in_text ?? null,
+      hasTerms: text !== undefined,
+    }
+    return { status: 200, headers: { 'Cache-Control': 'no-cache' }, body }
+  })
+
+  api.addOpen(getLogo, () => pictureAt(live.config.site.logo_file))
+
+  api.add('read', getTerms, async ({ user }) => ({
+    status: 200,
+    body: { terms: await terms.of(user) },
+  }))
+
+  api.add('read', acceptTerms, async ({ user, origin, body: { version }, ctx }) => {
+    if (await terms.accept(user, version, origin)) {
+      recordRequest(parts, ctx, { action: 'user.terms-accepted', user, details: { version } })
+    }
+    return { status: 204 }
+  })
+}

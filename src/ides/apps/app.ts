@@ -1,0 +1,84 @@
+import { programText, shellWords, withValues } from '../../system/program-text.ts'
+import { isDesktopUse } from '../desktop/desktop-use.ts'
+import type { BrowserFrame, Ide, IdeCommand, IdeContext, IdeParts, Probe } from '../ide.ts'
+import { programValues, sessionValues } from '../session-values.ts'
+import { WEB_APP_USE } from '../web-app-use.ts'
+import { titleOfApp } from './chosen-app.ts'
+import { type FrontSettings, READY_PATH, SCREEN_PATH, SECRET_VARIABLE } from './front/protocol.ts'
+
+const SCRIPT = programText(new URL('app.sh', import.meta.url))
+const RUN = programText(new URL('run-command.sh', import.meta.url))
+const DESKTOP = programText(new URL('../desktop/desktop.sh', import.meta.url))
+
+/**
+ * Runs all apps of the site. Each is behind a front in its session, which adds the path and the secret. So nodes treat all
+ * apps alike, and need no table to reach one.
+ */
+export class App implements Ide {
+  readonly keepsPrefix = false
+  readonly isUse = WEB_APP_USE.isUse
+  readonly #installation: IdeParts['installation']
+
+  constructor({ installation }: Pick<IdeParts, 'installation'>) {
+    this.#installation = installation
+  }
+
+  async command(context: IdeContext): Promise<IdeCommand> {
+    const { app, program, prefix, sessionId, secret, publicUrl } = context
+    if (app === undefined || program === undefined) {
+      throw new Error('A session of an app needs the table of the app, and the program of Atelier.')
+    }
+    const { table, values } = app
+    const settings: FrontSettings = {
+      sessionId,
+      title: titleOfApp(app),
+      isDesktop: table.kind === 'desktop',
+      prefix: table.keep_path ? prefix : '',
+      secretHeader: table.secret_header,
+      readyPath: table.ready_path,
+    }
+    const run = withValues(RUN, {
+      GIVEN_MODULES: shellWords(table.modules),
+      GIVEN_COMMAND: table.command,
+      GIVEN_DESKTOP: settings.isDesktop
+        ? withValues(DESKTOP, { GIVEN_FILLS_WINDOW: table.fill_window ? 'yes' : '' })
+        : '',
+    })
+    const fields = Object.entries(values).map(([name, value]) => [
+      `ATELIER_FIELD_${name.toUpperCase()}`,
+      value,
+    ])
+    return {
+      script: withValues(SCRIPT, {
+        ...sessionValues({ ...this.#installation, ...context }),
+        ...programValues(program),
+        GIVEN_SETTINGS: JSON.stringify(settings),
+        GIVEN_RUN: run,
+      }),
+      environment: {
+        ...Object.fromEntries(table.variables.map((text) => text.split(/=(.*)/s, 2))),
+        ...Object.fromEntries(fields),
+        ATELIER_BASE_PATH: prefix,
+        ATELIER_ORIGIN: publicUrl ?? app.origin,
+        [SECRET_VARIABLE]: secret,
+      },
+    }
+  }
+
+  /** Returns no headers, because access to the socket of the front is enough. */
+  headers(): Readonly<Record<string, string>> {
+    return {}
+  }
+
+  async ready(probe: Probe, _prefix: string, signal: AbortSignal): Promise<boolean> {
+    return (await probe(READY_PATH, signal)).status === 200
+  }
+
+  /** Always returns false. Atelier detects computations by the CPU usage of the session's processes. */
+  async busy(): Promise<boolean> {
+    return false
+  }
+
+  readonly isUseFrame = (frame: BrowserFrame): boolean =>
+    frame.path === SCREEN_PATH ? isDesktopUse(frame) : WEB_APP_USE.isUseFrame(frame)
+}

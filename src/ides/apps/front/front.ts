@@ -1,0 +1,67 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { chmodSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import { constants } from 'node:os'
+import { join } from 'node:path'
+import { desktopBackend } from '../../desktop/desktop-backend.ts'
+import { AppAddress, freePort } from './app-address.ts'
+import { Hints } from './hints.ts'
+import { type FrontSettings, READY_PATH, SECRET_VARIABLE } from './protocol.ts'
+import { webBackend } from './web-backend.ts'
+
+/** The process in which the front runs. */
+interface FrontContext {
+  readonly settings: FrontSettings
+  /** The script for bash that becomes the app. */
+  readonly script: string
+  readonly environment: NodeJS.ProcessEnv
+  readonly uid: number
+  readonly log: (line: string) => void
+}
+
+/** Starts an app, and serves it on the session's socket until it ends. Returns its exit code. Throws if it cannot start. */
+export async function runFront(context: FrontContext): Promise<number> {
+  const { settings, script, uid, log } = context
+  const { [SECRET_VARIABLE]: secret = '', ...environment } = context.environment
+  const { ATELIER_DIRECTORY: directory = '', ATELIER_SOCKET: ownSocket = '' } = environment
+  const secretFile = join(directory, 'secret')
+  writeFileSync(secretFile, secret, { mode: 0o600 })
+  const place = { socket: join(directory, 'app.sock'), port: await freePort(), uid }
+  const address = new AppAddress(place)
+  const hints = new Hints({
+    ...place,
+    environment,
+    hasSecret: settings.secretHeader !== undefined,
+    log,
+  })
+  const backend = settings.isDesktop
+    ? desktopBackend({ settings, address })
+    : webBackend({ settings, address, secret, onRefusal: (status) => hints.refused(status) })
+
+  let wasReady = false
+  const isReady = async () => {
+    wasReady ||= await backend.isReady()
+    if (!settings.isDesktop) hints.look({ isReady: wasReady })
+    return wasReady
+  }
+  // Uploads have no time limit, and the node decides when to close its connections.
+  const server = createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (request, response) => {
+    if (request.url !== READY_PATH) return backend.respond(request, response)
+    void isReady().then((ready) => response.writeHead(ready ? 200 : 503).end())
+  })
+  server.on('upgrade', backend.upgrade)
+  await once(server.listen(ownSocket), 'listening')
+  // The group of the folder is that of the node.
+  chmodSync(ownSocket, 0o660)
+
+  const given = {
+    ATELIER_SOCKET: place.socket,
+    ATELIER_PORT: String(place.port),
+    ATELIER_SECRET_FILE: secretFile,
+  }
+  const app = spawn('bash', ['-c', script], { stdio: 'inherit', env: { ...environment, ...given } })
+  const [code, signal] = (await once(app, 'exit')) as [number | null, NodeJS.Signals]
+  if (code === 0 && !wasReady) hints.endedEarly()
+  return code ?? 128 + constants.signals[signal]
+}

@@ -1,0 +1,91 @@
+import { existsSync } from 'node:fs'
+import {
+  JOB_ID_VARIABLE,
+  listProcesses,
+  readTcpTables,
+} from '../../../launcher/plugins/kit/processes.ts'
+import {
+  type Listener,
+  readListeners,
+  servedPorts,
+} from '../../../launcher/plugins/kit/served-ports.ts'
+import type { AppPlace } from './app-address.ts'
+import { HINT_MARK, WAIT_MARK } from './protocol.ts'
+
+/** The time between two looks at a starting app, in ms. Each reads all of /proc. */
+const LOOK_MS = 3000
+
+interface HintParts extends AppPlace {
+  readonly environment: NodeJS.ProcessEnv
+  readonly hasSecret: boolean
+  readonly log: (line: string) => void
+}
+
+/** Names probable mistakes in the table of a web app, each once, from what the running app does. */
+export class Hints {
+  readonly #parts: HintParts
+  readonly #given = new Set<string>()
+  #lookedAt = performance.now()
+
+  constructor(parts: HintParts) {
+    this.#parts = parts
+  }
+
+  /** Looks at the ports of the app. */
+  look({ isReady }: { readonly isReady: boolean }): void {
+    if (!isReady && performance.now() - this.#lookedAt < LOOK_MS) return
+    this.#lookedAt = performance.now()
+    const { uid, port, socket, environment, hasSecret } = this.#parts
+    const processes = () =>
+      listProcesses().filter(({ jobId }) => jobId === environment[JOB_ID_VARIABLE])
+    const ports = [...new Set(servedPorts({ record: { uid }, processes }).map((each) => each.port))]
+    const [usesPort, usesSocket] = [ports.includes(port), existsSync(socket)]
+    if (!isReady) {
+      if (usesPort || usesSocket) {
+        this.#give(
+          'It listens, but is not ready. If that stays so, ready_path or keep_path is wrong.',
+          WAIT_MARK,
+        )
+      } else if (ports.length > 0) {
+        this.#give(
+          `It listens on port ${ports.join(' and ')}. Its command must use $ATELIER_PORT or $ATELIER_SOCKET.`,
+          WAIT_MARK,
+        )
+      }
+      return
+    }
+    if (usesPort && !hasSecret) {
+      this.#give(
+        `Every account of this host can use it at port ${port}. Use $ATELIER_SOCKET, or set secret_header.`,
+      )
+    }
+    for (const open of readListeners(readTcpTables).filter(isOnAllInterfaces)) {
+      if (!ports.includes(open.port)) continue
+      this.#give(
+        `It listens on all interfaces, so other computers can reach port ${open.port}. Use 127.0.0.1.`,
+      )
+    }
+  }
+
+  /** Notes that the app has refused a WebSocket with this status. */
+  refused(status: number): void {
+    if (status !== 400 && status !== 403) return
+    this.#give(
+      `It refuses WebSockets with status ${status}. Its command probably has to allow $ATELIER_ORIGIN.`,
+    )
+  }
+
+  /** Notes that the command has ended with success before the app was ready. */
+  endedEarly(): void {
+    this.#give('Its command has ended. It must run the app in the foreground.')
+  }
+
+  #give(text: string, mark = HINT_MARK): void {
+    if (!this.#given.has(text)) this.#parts.log(mark + text)
+    this.#given.add(text)
+  }
+}
+
+function isOnAllInterfaces({ address }: Listener): boolean {
+  return /^0+$/.test(address)
+}

@@ -1,0 +1,25 @@
+/** What the front of an app gets as its argument. All users can read it. */
+export interface FrontSettings {
+  readonly sessionId: string
+  readonly title: string
+  readonly isDesktop: boolean
+  /** What the front puts before the path of each request; empty if the app does not keep the path. */
+  readonly prefix: string
+  readonly secretHeader?: string | undefined
+  readonly readyPath?: string | undefined
+}
+
+/** The variable with the session's secret. The front moves it into a file. */
+export const SECRET_VARIABLE = 'ATELIER_APP_SECRET'
+
+/** Answers with 200 once the app is ready. */
+export const READY_PATH = '/.atelier/ready'
+
+/** The WebSocket with the screen of a desktop. */
+export const SCREEN_PATH = '/.atelier/screen'
+
+/** Begins the lines in which the front names a probable mistake in the table of its app. */
+export const HINT_MARK = 'atelier: Check the app: '
+
+/** Begins the lines in which the front says why an app is not ready yet. */
+export const WAIT_MARK = 'atelier: Still waiting for the app: '

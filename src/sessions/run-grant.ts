@@ -1,0 +1,47 @@
+import type { IdeName } from '../config/ide-names.ts'
+import type { ChosenApp } from '../ides/apps/chosen-app.ts'
+import type { Versions, WantedVersions } from '../ides/environments/versions.ts'
+import type { Ide } from '../ides/ide.ts'
+import type { ExternalClusters } from '../launcher/external-clusters.ts'
+import { inClusterOf, withNeedsOf } from './app-needs.ts'
+import type { ResourceWish } from './chosen-resources.ts'
+import type { Grants } from './grants.ts'
+import { HelperUnavailable } from './helper/helper-error.ts'
+import type { Limits } from './limits.ts'
+import type { NewGrant } from './session-store.ts'
+
+export interface RunGrantParts {
+  readonly ideOf: (name: IdeName) => Pick<Ide, 'command'>
+  readonly versions: Pick<Versions, 'choose'>
+  readonly grants: Pick<Grants, 'grant'>
+  readonly userLimits: Pick<Limits, 'of'>
+  readonly externalClusters: Pick<ExternalClusters, 'forSession'>
+  /** The name of the Launcher cluster for sessions that choose none. */
+  readonly defaultCluster: string
+}
+
+/**
+ * Decides whether, where and with which resources a user can run an IDE or app now. Throws the errors of `Grants.grant`,
+ * and IDE_MISSING, IDE_INSTALLING or VERSION_UNUSABLE.
+ */
+export async function grantRun(
+  parts: RunGrantParts,
+  user: string,
+  wanted: ResourceWish & WantedVersions & { readonly ide: IdeName },
+  app: ChosenApp | undefined,
+): Promise<NewGrant> {
+  const { ide, options = null } = wanted
+  const { defaultCluster } = parts
+  const wish = app === undefined ? wanted : inClusterOf(app, wanted, defaultCluster)
+  const granted = await parts.grants.grant(user, { ...wish, ide })
+  if (app === undefined)
+    await parts.ideOf(ide).command({ sessionId: '', prefix: '', home: '/', secret: '' })
+  await parts.versions.choose(user, ide, wanted).catch((error: unknown) => {
+    // The session then waits for the helper, and the reconciler checks the versions.
+    if (!(error instanceof HelperUnavailable)) throw error
+  })
+  const cluster = await parts.externalClusters.forSession(granted.cluster ?? wish.cluster ?? null)
+  const grant = { options, ...granted, user, cluster }
+  if (app === undefined) return grant
+  return { ...withNeedsOf(app, grant, defaultCluster, await parts.userLimits.of(user)), app }
+}

@@ -1,0 +1,25 @@
+import { useQuery, type UseQueryResult } from '@tanstack/react-query'
+import type { AppJson } from '../../api/sessions/app-json.ts'
+import { IDE_NAMES, IDE_TITLES, type IdeName } from '../../config/ide-names.ts'
+import { useServices } from '../api/services.tsx'
+import type { Items } from '../api/session-view.ts'
+
+/** Reads the apps of the site. */
+export function useApps(): UseQueryResult<readonly AppJson[]> {
+  const { api } = useServices()
+  return useQuery({
+    queryKey: ['apps'],
+    queryFn: async ({ signal }) =>
+      (await api.request<Items<AppJson>>('GET', '/apps', { signal })).items,
+  })
+}
+
+/** Returns the IDEs and apps as the options of a filter. They include `chosen`, which may be a removed app. */
+export function useIdeOptions(chosen: IdeName | null): readonly { value: string; label: string }[] {
+  const options = [
+    ...IDE_NAMES.map((ide) => ({ value: ide, label: IDE_TITLES[ide] })),
+    ...(useApps().data ?? []).map(({ name, title }) => ({ value: name, label: title })),
+  ]
+  const isListed = chosen === null || options.some(({ value }) => value === chosen)
+  return isListed ? options : [...options, { value: chosen, label: chosen }]
+}

@@ -1,0 +1,41 @@
+import t from 'tap'
+import { appWarnings } from '../../src/config/app-warnings.ts'
+import { configSchema } from '../../src/config/schema.ts'
+import { judgeDesktops } from '../../src/monitoring/doctor/server/desktops.ts'
+
+const configWith = (notes: object, more = {}) =>
+  configSchema.parse({ data: { directory: '/d' }, apps: { notes }, ...more })
+const warnings = (notes: object, more = {}) => appWarnings(configWith(notes, more)).join('\n')
+
+t.test('an app that others can reach gets a warning', async (t) => {
+  t.match(warnings({ command: 'a $ATELIER_PORT' }), /^apps\.notes\.command: .* without a secret/)
+  t.match(warnings({ command: 'a --host 0.0.0.0', secret_header: 'T' }), /all interfaces/)
+  t.match(
+    warnings({ command: 'a', secret_header: 'T', variables: ['HOST=0.0.0.0'] }),
+    /all interfaces/,
+  )
+  t.equal(warnings({ command: 'a $ATELIER_SOCKET --allow 10.0.0.0/8' }), '')
+  t.equal(warnings({ command: 'a $ATELIER_PORT', secret_header: 'T' }), '')
+  t.equal(warnings({ command: 'a', kind: 'desktop' }), '')
+})
+
+t.test('an unknown cluster or app gets a warning', async (t) => {
+  t.equal(
+    warnings(
+      { command: 'a', kind: 'desktop', clusters: ['Local', 'Slum'] },
+      { limits: { '*': { ides: ['notes', 'vscode', 'emacs'] } } },
+    ),
+    'apps.notes.clusters: there is no Launcher cluster Slum\nlimits.*.ides: there is no IDE or app emacs',
+  )
+})
+
+t.test('the doctor names the packages that desktops on this server lack', async (t) => {
+  const judge = (more: object) =>
+    judgeDesktops(
+      configWith({ command: 'a', kind: 'desktop', ...more }),
+      (program) => program === 'xauth',
+    )
+  t.match(JSON.stringify(judge({})), 'install tigervnc-standalone-server dbus-daemon"')
+  t.match(JSON.stringify(judge({ fill_window: true })), 'dbus-daemon matchbox-window-manager"')
+  t.throws(() => judge({ clusters: ['Slurm'] }), /No desktop runs on this server/)
+})

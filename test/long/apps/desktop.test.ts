@@ -1,0 +1,135 @@
+import { spawnSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { setTimeout as delay } from 'node:timers/promises'
+import { stringify } from 'smol-toml'
+import t from 'tap'
+import { jobProcesses } from '../../fixtures/atelier.ts'
+import { openBrowser } from '../../fixtures/browser.ts'
+import { axeViolations } from '../../fixtures/clients/axe.ts'
+import { startConfigurable } from '../../fixtures/configurable-atelier.ts'
+import { appsOfManual } from '../../fixtures/sessions/apps.ts'
+import { listenersOf } from '../../fixtures/sessions/listeners.ts'
+import { until } from '../../fixtures/until.ts'
+import { ownSettings, untilDrawn, untilEditorHas } from './desktop-page.ts'
+
+const NOBODY = 65_534
+
+function commandOf(pid: number): string | undefined {
+  try {
+    return readFileSync(`/proc/${pid}/comm`, 'utf8').trim()
+  } catch {
+    return undefined
+  }
+}
+
+t.test('desktops', async (t) => {
+  const { atelier, user, configure } = await startConfigurable([])
+  const { editor, desktop } = await appsOfManual()
+  const variables = await ownSettings(t)
+  await configure(
+    stringify({ apps: { editor: { ...editor, variables }, desktop: { ...desktop, variables } } }),
+  )
+  const { page, context, screenshot, signIn } = await openBrowser(t)
+  await signIn(user)
+  await context.grantPermissions(['clipboard-read', 'clipboard-write'])
+  const session = await user.start('editor')
+  await page.goto(atelier.address + session.url)
+  await untilDrawn(page)
+  const processOf = async (name: string) =>
+    (await jobProcesses(atelier.directory)).find((pid) => commandOf(pid) === name)
+
+  await t.test('one program fills the window, and follows its size', async (t) => {
+    await page.setViewportSize({ width: 1500, height: 900 })
+    await untilDrawn(page)
+    await page.mouse.click(1400, 700)
+    await untilEditorHas(page, 'first', () => page.keyboard.type('first'))
+    t.strictSame(await axeViolations(page), [])
+  })
+
+  await t.test('text crosses the clipboard in both directions', async () => {
+    await untilEditorHas(page, 'Unsaved grüße 日本', async () => {
+      await page.keyboard.type('Unsaved ')
+      await page.evaluate(
+        'navigator.clipboard.writeText("grüße 日本").then(() => dispatchEvent(new Event("focus")))',
+      )
+      await delay(500)
+      await page.keyboard.press('Control+v')
+      await delay(500)
+    })
+  })
+
+  await t.test('an unsaved editor survives kill -9 of the node', async () => {
+    const reconnecting = page.getByText('Reconnecting…').waitFor()
+    await atelier.kill('node')
+    await reconnecting
+    await page.getByText('Reconnecting…').waitFor({ state: 'hidden' })
+    await untilDrawn(page)
+    await page.keyboard.type('!')
+    await untilEditorHas(page, 'Unsaved grüße 日本!')
+    await screenshot(page, 'desktop-editor')
+  })
+
+  await t.test('opens no port, and refuses the display to another account', async (t) => {
+    t.strictSame(
+      (await listenersOf(atelier.directory)).filter(({ address }) => !/^[/@]/.test(address)),
+      [],
+    )
+    const environment = readFileSync(`/proc/${await processOf('mousepad')}/environ`, 'utf8').split(
+      '\0',
+    )
+    const env = Object.fromEntries(
+      environment
+        .filter((text) => /^(DISPLAY|XAUTHORITY)=/.test(text))
+        .map((text) => text.split('=')),
+    )
+    t.equal(spawnSync('/usr/bin/xdpyinfo', { env }).status, 0, 'it opens with the cookie')
+    t.equal(spawnSync('/usr/bin/xdpyinfo', { env, uid: NOBODY, gid: NOBODY }).status, 1)
+  })
+
+  await t.test('only keys and mouse count as use', async () => {
+    const lastUse = async () => (await user.session(session.id)).lastUsedAt
+    // After a key, the cursor of the editor blinks for a while, and the page asks for each picture.
+    const before = await until(async () => {
+      await page.keyboard.press('End')
+      const first = await delay(2000).then(lastUse)
+      return first === (await delay(4000).then(lastUse)) && first
+    })
+    await until(async () => (await page.keyboard.press('End'), (await lastUse()) > before))
+  })
+
+  await t.test('the keyboard can leave the desktop, and the page shows notices', async () => {
+    await user.ask('POST', '/api/v1/notices', { text: '<b>Maintenance</b>', severity: 'warning' })
+    await page.reload()
+    await page.getByText('<b>Maintenance</b>').waitFor()
+    await untilDrawn(page)
+    await page.keyboard.press('Control+Alt+Shift')
+    await page.locator('button:focus', { hasText: 'Clipboard' }).waitFor()
+  })
+
+  await t.test('the page starts a stopped desktop again', async () => {
+    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await page.getByText('This session has ended.').waitFor()
+    await until(async () => (await jobProcesses(atelier.directory)).length === 0)
+    await page.getByRole('button', { name: 'Start again' }).click()
+    await user.untilState(session.id, 'Active')
+    await untilDrawn(page)
+    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+  })
+
+  await t.test('Xfce opens a terminal, and a stop leaves no process', async () => {
+    const xfce = await user.start('desktop')
+    await page.goto(atelier.address + xfce.url)
+    await until(() => processOf('xfdesktop'))
+    await until(() => processOf('xfce4-panel'))
+    await until(async () => {
+      await page.mouse.click(700, 400)
+      await page.keyboard.press('Control+Alt+t')
+      await delay(3000)
+      return processOf('xfce4-terminal')
+    })
+    await screenshot(page, 'desktop-xfce')
+    await user.ask('DELETE', `/api/v1/sessions/${xfce.id}`)
+    await user.untilState(xfce.id, 'Stopped')
+    await until(async () => (await jobProcesses(atelier.directory)).length === 0)
+  })
+})
