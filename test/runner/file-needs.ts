@@ -17,6 +17,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'e2e/sign-in': ['accounts'],
   'fixtures/identity/accounts': ['accounts'],
   'launcher/plugins/slurm/choices': ['slurm'],
+  'long/apps/check': ['desktop'],
   'long/apps/desktop': ['desktop', 'accounts', 'ss'],
   'long/apps/slurm': ['desktop', 'slurm'],
   'long/browser/shiny': ['r', 'webApps'],

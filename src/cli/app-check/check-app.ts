@@ -45,6 +45,8 @@ export async function checkApp(
     }
   }
   const { hints, waits, output } = await reading
+  // The Launcher's word for the end of this check.
+  if (isReady && output.at(-1) === 'Killed') output.pop()
   const problems = [
     ...(problem === undefined ? [] : [problem]),
     ...(isReady ? [] : waits),

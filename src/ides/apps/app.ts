@@ -39,7 +39,8 @@ export class App implements Ide {
     }
     const run = withValues(RUN, {
       GIVEN_MODULES: shellWords(table.modules),
-      GIVEN_COMMAND: table.command,
+      // A script of several lines has the line ends of its file.
+      GIVEN_COMMAND: table.command.replaceAll('\r\n', '\n'),
       GIVEN_DESKTOP: settings.isDesktop
         ? withValues(DESKTOP, { GIVEN_FILLS_WINDOW: table.fill_window ? 'yes' : '' })
         : '',

@@ -6,6 +6,9 @@ import type { Backend } from '../apps/front/backend.ts'
 import { type FrontSettings, SCREEN_PATH } from '../apps/front/protocol.ts'
 import { withPageApi } from '../page-scripts.ts'
 
+/** The command starts after its screen. If it fails within this time, in ms, the session fails before a user is sent there. */
+const SETTLE_MS = 2000
+
 const POLICY =
   "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; frame-ancestors 'none'"
 
@@ -24,11 +27,14 @@ export function desktopBackend(parts: {
     ['/.atelier/novnc.js', ['text/javascript', read('../../novnc.js')]],
   ])
   const sockets = new WebSocketServer({ noServer: true, path: SCREEN_PATH })
+  let listensSince: number | undefined
   return {
     async isReady() {
       const socket = await address.connect().catch(() => undefined)
       socket?.destroy()
-      return socket !== undefined
+      if (socket === undefined) return false
+      listensSince ??= performance.now()
+      return performance.now() - listensSince >= SETTLE_MS
     },
     respond({ url = '' }, response) {
       const [type, text] = files.get(url.split('?', 1)[0] ?? '') ?? ['text/plain']

@@ -57,6 +57,7 @@ async function reconnect() {
     const restart = () => ask('POST', `/sessions/${SESSION}/restart`)
     show('connection', `This session has ended. ${session.reason ?? ''}`, {
       'Start again': restart,
+      ...(session.logTail && { 'Show log': async () => location.assign(`/sessions/${SESSION}`) }),
     })
   } else if (session.error?.code === undefined) {
     show('connection', waitText(session) || 'Reconnecting…')

@@ -16,7 +16,7 @@ t.test('an app of the site is a session', async (t) => {
   const echo = await placeEchoApp(folder)
   const notes = {
     title: 'Notes',
-    command: `${echo} $ATELIER_PORT`,
+    command: `${echo} \\\r\n $ATELIER_PORT\r\n`,
     variables: ['THEME=a=$b'],
     fields: [{ name: 'topic', type: 'text' }],
   }

@@ -27,6 +27,7 @@ t.test('atelier app check names the setting that is probably wrong', async (t) =
       1,
       /exit code 3\..*Its last output:.*No licence\./s,
     ],
+    screen: [{ command: 'exec no-such-program', kind: 'desktop' }, 1, /no-such-program: not found/],
     daemon: [{ command: 'sleep 1000 &' }, 1, /must run the app in the foreground/],
     module: [{ command: 'true', modules: ['none'] }, 1, /exit code 1\..*module/s],
     port: [
