@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { nanoid } from 'nanoid'
 import { Agent, request, WebSocket } from 'undici'
+import { type BuiltInIde, IDE_TITLES } from '../../config/ide-names.ts'
 import { shellQuote } from '../../system/shell-quote.ts'
 import type { Ide, IdeContext, Probe } from '../ide.ts'
 import type { InstallBuild } from './build.ts'
@@ -28,9 +29,14 @@ export interface TrialSession {
  */
 export async function trySession(
   build: InstallBuild,
-  { ide, context }: { readonly ide: Ide; readonly context?: Partial<IdeContext> },
+  {
+    name,
+    ide,
+    context,
+  }: { readonly name: BuiltInIde; readonly ide: Ide; readonly context?: Partial<IdeContext> },
   use: (session: TrialSession) => Promise<void>,
 ): Promise<void> {
+  const title = IDE_TITLES[name]
   // The files are beside the build, because /tmp may forbid programs. Sockets need the short path of the link.
   const folder = await mkdtemp(`${build.directory}-trial-`)
   const short = await mkdtemp('/tmp/atelier-')
@@ -65,7 +71,7 @@ export async function trySession(
     await writeFile(script, variables.join('') + command.script)
     // Without the caller's variables, the IDE finds neither their settings nor their packages.
     running = build.run(['env', '-i', '/bin/sh', script], { signal }).then(
-      () => end.abort(new Error('The IDE has ended.')),
+      () => end.abort(new Error(`${title} has ended.`)),
       (error: unknown) => end.abort(error),
     )
 
@@ -92,7 +98,7 @@ export async function trySession(
       async ask(path, body, more) {
         const response = await send(base + path, body, more)
         if (response.status < 300) return response.body
-        throw new Error(`The IDE responded to ${path} with ${response.status}.`)
+        throw new Error(`${title} responded to ${path} with ${response.status}.`)
       },
     })
   } catch (error) {

@@ -18,7 +18,7 @@ export async function tryJupyter(build: InstallBuild): Promise<void> {
     const find = async () => ({ ...programIn(build.directory, name), version: null })
     const ide = new Jupyter({ name, find, keepsOutput: true })
     const context = { jupyterBuild: build.directory }
-    await trySession(build, { ide, context }, async (session) => {
+    await trySession(build, { name, ide, context }, async (session) => {
       for (const path of [page, '/lab/api/settings', '/api/contents']) await session.ask(path)
       // Both programs have the same server and kernels.
       if (name === 'jupyterlab') await runCell(session)

@@ -24,18 +24,22 @@ export async function tryRStudio(
   program: OwnProgram = THIS_PROGRAM,
 ): Promise<void> {
   const find = async () => ({ kind: 'session', build: build.directory, version: 'new' }) as const
-  await trySession(build, { ide: new RStudio({ find }), context: { program } }, async (session) => {
-    await session.ask('/')
-    const response = await session.ask(
-      '/rpc/client_init',
-      { method: 'client_init', params: [] },
-      CSRF,
-    )
-    const started = initSchema.safeParse(JSON.parse(response))
-    if (!started.success) throw new Error(`R did not start: ${response}`)
-    const { clientId } = started.data.result
-    const params = ['file.create(paste0("~/", 6 * 7))', '', 0]
-    await session.ask('/rpc/console_input', { method: 'console_input', params, clientId }, CSRF)
-    await session.until(() => existsSync(join(session.home, '42')))
-  })
+  await trySession(
+    build,
+    { name: 'rstudio', ide: new RStudio({ find }), context: { program } },
+    async (session) => {
+      await session.ask('/')
+      const response = await session.ask(
+        '/rpc/client_init',
+        { method: 'client_init', params: [] },
+        CSRF,
+      )
+      const started = initSchema.safeParse(JSON.parse(response))
+      if (!started.success) throw new Error(`R did not start: ${response}`)
+      const { clientId } = started.data.result
+      const params = ['file.create(paste0("~/", 6 * 7))', '', 0]
+      await session.ask('/rpc/console_input', { method: 'console_input', params, clientId }, CSRF)
+      await session.until(() => existsSync(join(session.home, '42')))
+    },
+  )
 }

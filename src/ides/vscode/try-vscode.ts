@@ -6,7 +6,7 @@ import { VsCode } from './vscode.ts'
 /** Starts the VS Code of a build, and loads its page and the script of its workbench. Throws if that does not work. */
 export async function tryVsCode(build: InstallBuild): Promise<void> {
   const find = async () => ({ ...programIn(build.directory, 'vscode'), version: null })
-  await trySession(build, { ide: new VsCode({ find }) }, async (session) => {
+  await trySession(build, { name: 'vscode', ide: new VsCode({ find }) }, async (session) => {
     const page = await session.ask(`/?folder=${encodeURIComponent(session.home)}`)
     const script = /<script [^>]*src="(?:\.\/)?([^"]*\/workbench\.js)"/.exec(page)?.[1]
     if (script === undefined) throw new Error('The page of VS Code has no workbench.')

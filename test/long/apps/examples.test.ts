@@ -52,7 +52,7 @@ t.test("the manual's examples work at a public name", async (t) => {
   await t.test('the terminal keeps its shell when the node is killed', async () => {
     const { url } = await open('terminal', '?rendererType=dom')
     const enter = async (line: string) => {
-      await page.getByText('$').first().waitFor()
+      await page.locator('.xterm-rows').getByText('$').first().waitFor()
       await page.locator('.xterm').click()
       await page.keyboard.type(`${line}\n`)
     }

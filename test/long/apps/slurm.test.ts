@@ -37,7 +37,7 @@ t.test('apps on Slurm', async (t) => {
   await t.test('the terminal is a job with the memory that the app needs', async () => {
     const { url } = await user.start('terminal')
     await page.goto(`${atelier.address}${url}?rendererType=dom`)
-    await page.getByText('$').first().waitFor()
+    await page.locator('.xterm-rows').getByText('$').first().waitFor()
     await page.keyboard.type(
       'echo "job $SLURM_JOB_ID has $(scontrol show job $SLURM_JOB_ID | grep -o MinMemoryNode=[0-9]*)"\n',
     )

@@ -24,7 +24,7 @@ t.test("the manual's terminal runs in a pod, and outlives the node that manages 
   const { page, signIn } = await openBrowser(t)
   await signIn(user)
   await page.goto(`${user.address}${url}?rendererType=dom`)
-  await page.getByText('$').first().waitFor()
+  await page.locator('.xterm-rows').getByText('$').first().waitFor()
   await one.kill()
   await page.keyboard.type('echo "$ATELIER_FIELD_WORD on $HOSTNAME"\n')
   await page.getByText(/\$\(HOME\) on atelier-/).waitFor()
