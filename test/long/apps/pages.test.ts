@@ -117,10 +117,10 @@ t.test('a site with its own name, terms and 30 apps', async (t) => {
 
   await t.test('the recent apps come first', async (t) => {
     await search('')
-    const titles = await dialog
-      .getByRole('radio')
-      .evaluateAll((all) => all.map((radio) => radio.getAttribute('aria-label')))
-    t.strictSame(titles.slice(0, 3), ['Broken', 'Viewer', 'JupyterLab'])
+    const titles = [0, 1, 2].map((at) =>
+      dialog.getByRole('radio').nth(at).getAttribute('aria-label'),
+    )
+    t.strictSame(await Promise.all(titles), ['Broken', 'Viewer', 'JupyterLab'])
     t.strictSame(await problemsOf('dialog'), [])
     await page.keyboard.press('Escape')
     await dialog.waitFor({ state: 'hidden' })
