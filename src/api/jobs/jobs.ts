@@ -128,6 +128,7 @@ const runJobAgain = {
   method: 'post',
   path: '/jobs/{id}/run-again',
   summary: 'Run a job again as a new job',
+  needsTerms: true,
   params,
   headers: { 'idempotency-key': idempotencyKey.optional() },
   errors: ['JOB_NOT_FOUND', ...refusals],

@@ -103,6 +103,7 @@ const runSchedule = {
   method: 'post',
   path: '/schedules/{id}/run',
   summary: 'Run the job of a schedule now',
+  needsTerms: true,
   params,
   headers: { 'idempotency-key': idempotencyKey.optional() },
   errors: ['SCHEDULE_NOT_FOUND', 'IDEMPOTENCY_KEY_REUSED', 'NO_NODE', ...refusals],
