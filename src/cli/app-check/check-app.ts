@@ -1,6 +1,6 @@
 import { isFinal, type SessionState } from '../../sessions/session.ts'
 import { connect, namedAtelier } from '../client/connect.ts'
-import { OwnSessions } from '../client/own-sessions.ts'
+import { type OwnSession, OwnSessions } from '../client/own-sessions.ts'
 import type { CliContext } from '../context.ts'
 import { EXIT, ExitWith } from '../failure.ts'
 import { print } from '../print.ts'
@@ -29,27 +29,23 @@ export async function checkApp(
   )
   // A token opens no session.
   const opensPage = namedAtelier(context.environment) === undefined
-  let isReady = false
+  let now = started
   let problem: string | undefined
   try {
-    const now = await sessions.until(started, ({ state }) => state !== 'Starting', signal)
-    isReady = now.state === 'Active'
-    if (!isReady) problem = now.reason ?? `Its session is ${now.state}.`
+    now = await sessions.until(started, ({ state }) => state !== 'Starting', signal)
+    if (now.state !== 'Active') problem = now.reason ?? `Its session is ${now.state}.`
     else if (opensPage) problem = await judgePage(now.url, (path) => client.page(path))
   } finally {
-    const stopping = await sessions.stop(started, true)
-    if (stopping !== undefined) {
-      await sessions.until(stopping, ({ state }) => isFinal(state as SessionState))
-      await reading
-      await sessions.stop(stopping, true)
-    }
+    // Not by force, so that the app can return its licence.
+    if (!hasEnded(now)) await sessions.until((await sessions.stop(now, false)) ?? now, hasEnded)
+    // Stopping an ended session removes it, with its output.
+    await reading
+    await sessions.stop(now, false)
   }
   const { hints, waits, output } = await reading
-  // The Launcher's word for the end of this check.
-  if (isReady && output.at(-1) === 'Killed') output.pop()
   const problems = [
     ...(problem === undefined ? [] : [problem]),
-    ...(isReady ? [] : waits),
+    ...(now.state === 'Active' ? [] : waits),
     ...hints,
   ]
   const page = opensPage
@@ -60,6 +56,10 @@ export async function checkApp(
   const text = problems.length === 0 ? `${name} starts${page}.` : report.join('\n')
   print(context, options, { text, json: { name, problems, output } })
   if (problems.length > 0) throw new ExitWith(EXIT.error)
+}
+
+function hasEnded({ state }: OwnSession): boolean {
+  return isFinal(state as SessionState)
 }
 
 function indented(lines: readonly string[]): readonly string[] {

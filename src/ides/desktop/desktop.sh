@@ -17,7 +17,8 @@ fi
 
 ATELIER_SCREEN=$ATELIER_DIRECTORY/screen
 mkdir -m 700 -- "$ATELIER_SCREEN" && mkfifo -- "$ATELIER_SCREEN/display" || exit
-export XAUTHORITY=$ATELIER_SCREEN/xauthority ICEAUTHORITY=$ATELIER_SCREEN/iceauthority XDG_RUNTIME_DIR=$ATELIER_SCREEN
+export XAUTHORITY=$ATELIER_SCREEN/xauthority ICEAUTHORITY=$ATELIER_SCREEN/iceauthority
+[ -O "${XDG_RUNTIME_DIR:-}" ] || export XDG_RUNTIME_DIR=$ATELIER_SCREEN
 unset SESSION_MANAGER DBUS_SESSION_BUS_ADDRESS WAYLAND_DISPLAY
 
 # X also listens on an abstract socket, which has no file mode. Without a cookie, every account could use the screen.
