@@ -1,19 +1,13 @@
-import type { Config } from '../config.ts'
 import { AtelierError } from '../errors.ts'
-import { titleOfApp } from '../ides/apps/chosen-app.ts'
+import { type ChosenApp, titleOfApp } from '../ides/apps/chosen-app.ts'
 import type { ChosenResources, ResourceWish } from './chosen-resources.ts'
 import type { UserLimits } from './limits.ts'
 
 const MIB = 1024 * 1024
 
-interface NamedApp {
-  readonly name: string
-  readonly table: Config['apps'][string]
-}
-
 /** Returns the wish with a cluster of the app, unless the user has chosen one, directly or perhaps by a profile. */
 export function inClusterOf(
-  { table: { clusters } }: NamedApp,
+  { table: { clusters } }: ChosenApp,
   wish: ResourceWish,
   standard: string,
 ): ResourceWish {
@@ -23,11 +17,11 @@ export function inClusterOf(
 }
 
 /**
- * Returns the grant for an app. In an external cluster, an amount that nobody has chosen becomes the least of the app.
+ * Returns the grant for an app. In an external cluster, the app's minimum replaces an amount that is not set.
  * Throws CLUSTER_UNKNOWN or BAD_REQUEST if the grant does not suffice.
  */
 export function withNeedsOf<G extends Pick<ChosenResources, 'limits' | 'cluster' | 'options'>>(
-  app: NamedApp,
+  app: ChosenApp,
   grant: G,
   standard: string,
   most: Pick<UserLimits, 'cpus' | 'memoryBytes'>,

@@ -1,7 +1,6 @@
 import t from 'tap'
 import { appWarnings } from '../../src/config/app-warnings.ts'
 import { configSchema } from '../../src/config/schema.ts'
-import { judgeDesktops } from '../../src/monitoring/doctor/server/desktops.ts'
 
 const configWith = (notes: object, more = {}) =>
   configSchema.parse({ data: { directory: '/d' }, apps: { notes }, ...more })
@@ -27,15 +26,4 @@ t.test('an unknown cluster or app gets a warning', async (t) => {
     ),
     'apps.notes.clusters: there is no Launcher cluster Slum\nlimits.*.ides: there is no IDE or app emacs',
   )
-})
-
-t.test('the doctor names the packages that desktops on this server lack', async (t) => {
-  const judge = (more: object) =>
-    judgeDesktops(
-      configWith({ command: 'a', kind: 'desktop', ...more }),
-      (program) => program === 'xauth',
-    )
-  t.match(JSON.stringify(judge({})), 'install tigervnc-standalone-server dbus-daemon"')
-  t.match(JSON.stringify(judge({ fill_window: true })), 'dbus-daemon matchbox-window-manager"')
-  t.throws(() => judge({ clusters: ['Slurm'] }), /No desktop runs on this server/)
 })

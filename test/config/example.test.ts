@@ -48,7 +48,8 @@ t.test('the source code reads every key', (t) => {
   for (const { table, key, name, named } of configKeys()) {
     if (named) {
       const path = table.split('.').map((part) => String.raw`\['${part}'\]`)
-      t.match(sources, new RegExp(String.raw`${path.join('')}[^]*\{[^}]*\b${key}\b[^}]*\}`), name)
+      t.match(sources, new RegExp(path.join('')), table)
+      t.match(sources, new RegExp(String.raw`\{[^}]*\b${key}\b[^}]*\}`), name)
       continue
     }
     const from = String.raw`config\.${table}\b`

@@ -1,3 +1,4 @@
+import type { Config } from '../../config.ts'
 import { IDE_NAMES, type IdeName, isBuiltIn } from '../../config/ide-names.ts'
 import type { AppTable } from '../../config/tables/apps-table.ts'
 import { AtelierError } from '../../errors.ts'
@@ -16,7 +17,7 @@ export interface ChosenApp {
 }
 
 /** The apps of the site, by name. */
-export type AppTables = ReadonlyMap<string, AppTable>
+export type AppTables = ReadonlyMap<string, Config['apps'][string]>
 
 /**
  * Returns the app that a request names, with the user's values; undefined for a built-in IDE. Throws BAD_REQUEST for an

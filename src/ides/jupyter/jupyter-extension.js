@@ -113,11 +113,9 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
   }
 
   const showNotices = async () => {
-    const { items } = await ask('GET', '/notices')
-    const dismissed = JSON.parse(window.localStorage.getItem(DISMISSED) ?? '[]')
-    for (const { id: notice, version, text, severity, dismissible } of items) {
+    for (const { id: notice, version, text, severity } of await openNotices()) {
       const mark = `${notice}.${version}`
-      if (shownNotices.has(mark) || (dismissible && dismissed.includes(mark))) continue
+      if (shownNotices.has(mark)) continue
       shownNotices.add(mark)
       const type = { info: 'info', warning: 'warning', critical: 'error' }[severity] ?? 'info'
       Notification.emit(text, type, { autoClose: false })

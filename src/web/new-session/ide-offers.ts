@@ -12,8 +12,17 @@ export interface IdeOffer extends Omit<IdeStatus, 'name'> {
 export const FEW_OFFERS = 8
 
 export function offerOfApp(app: AppJson): IdeOffer {
-  const nothing = { version: null, step: null, percent: null, message: null, mend: null }
-  return { name: app.name, title: app.title, state: 'installed', ...nothing, app }
+  return {
+    name: app.name,
+    title: app.title,
+    state: 'installed',
+    version: null,
+    step: null,
+    percent: null,
+    message: null,
+    mend: null,
+    app,
+  }
 }
 
 /** Returns the offers that contain each word of a search. `recent` has names, the latest first. */

@@ -59,6 +59,12 @@ t.test('an app of the site is a session', async (t) => {
     t.not(secret, first.secret)
   })
 
+  await t.test('needs the limits of its user to allow it', async (t) => {
+    await configure(stringify({ apps: { notes, kept }, limits: { '*': { ides: ['kept'] } } }))
+    const { body } = await user.ask<Refusal>('POST', '/api/v1/sessions', { ide: 'notes' })
+    t.match(body.error, { code: 'IDE_NOT_ALLOWED', message: /You can start: kept\./ })
+  })
+
   await t.test('outlives a change and the removal of its table', async (t) => {
     await configure(stringify({ apps: { kept: { command: `${echo} "$ATELIER_SOCKET"` } } }))
     t.equal((await echoOf(user, one.url)).pid, first.pid)
@@ -114,7 +120,15 @@ t.test('a user accepts the terms of use once for each version', async (t) => {
   }
 
   await configure(stringify({ site: { terms: 'Be kind.' } }))
-  for (const path of ['sessions', 'sessions/any/restart', 'jobs', 'schedules', 'tokens']) {
+  for (const path of [
+    'sessions',
+    'sessions/any/restart',
+    'jobs',
+    'jobs/any/run-again',
+    'schedules',
+    'schedules/any/run',
+    'tokens',
+  ]) {
     t.equal(
       (await user.ask<Refusal>('POST', `/api/v1/${path}`, {})).body.error.code,
       'TERMS_NOT_ACCEPTED',

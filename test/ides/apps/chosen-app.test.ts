@@ -1,7 +1,6 @@
 import t from 'tap'
 import { appsTable } from '../../../src/config/tables/apps-table.ts'
 import { chooseApp, chooseAppAgain } from '../../../src/ides/apps/chosen-app.ts'
-import { isDesktopUse } from '../../../src/ides/desktop/desktop-use.ts'
 
 const FIELDS = [
   { name: 'mode', type: 'choice', choices: ['fast', 'exact'] },
@@ -52,10 +51,4 @@ t.test('a restart keeps the values whose fields still exist', async (t) => {
   t.strictSame(earlier && chooseAppAgain(appsWith(FIELDS.slice(0, 1)), earlier)?.values, {
     mode: 'exact',
   })
-})
-
-t.test('only keys and mouse are use of a desktop', async (t) => {
-  const isUse = (type: number) =>
-    isDesktopUse({ path: '', compressed: false, length: 1, start: Buffer.of(type) })
-  t.strictSame([0, 2, 3, 4, 5, 6, 150, 248, 251, 255].filter(isUse), [4, 5, 255])
 })

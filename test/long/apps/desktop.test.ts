@@ -52,8 +52,12 @@ t.test('desktops', async (t) => {
       await page.evaluate(
         'navigator.clipboard.writeText("grüße 日本").then(() => dispatchEvent(new Event("focus")))',
       )
-      await delay(500)
+      await until(
+        async () => (await page.locator('textarea').inputValue()) === 'grüße 日本',
+        5000,
+      ).catch(() => undefined)
       await page.keyboard.press('Control+v')
+      // The editor fetches the text after the key, and nothing outside shows when it has arrived.
       await delay(500)
     })
   })
@@ -124,8 +128,7 @@ t.test('desktops', async (t) => {
     await until(async () => {
       await page.mouse.click(700, 400)
       await page.keyboard.press('Control+Alt+t')
-      await delay(3000)
-      return processOf('xfce4-terminal')
+      return until(() => processOf('xfce4-terminal'), 5000).catch(() => undefined)
     })
     await screenshot(page, 'desktop-xfce')
     await user.ask('DELETE', `/api/v1/sessions/${xfce.id}`)

@@ -77,7 +77,6 @@ t.test("the manual's examples work at a public name", async (t) => {
     await until(async () => {
       await page.locator('.cm-content').first().click()
       await page.keyboard.press('Control+Enter')
-      await page.waitForTimeout(2000)
       return page.getByText('answer 42').first().isVisible()
     })
     await screenshot(page, 'app-marimo')

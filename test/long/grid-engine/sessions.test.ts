@@ -5,6 +5,7 @@ import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { makeAccount } from '../../fixtures/identity/accounts.ts'
 import { JobScripts, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
+import { echoOf, placeEchoApp } from '../../fixtures/sessions/apps.ts'
 import { stopsWaitingSessions } from '../../fixtures/sessions/stop-waiting.ts'
 import { until } from '../../fixtures/until.ts'
 import { openNotebook, runCell } from '../slurm/notebook.ts'
@@ -13,7 +14,9 @@ import { startGridEngine } from './fixtures/grid-engine.ts'
 t.test('sessions and jobs on Grid Engine', async (t) => {
   const account = await makeAccount(t)
   const grid = await startGridEngine(t)
+  const echo = await placeEchoApp(await dataDirectory(t))
   const atelier = await startTestAtelier(t, [
+    `apps.notes={ command = '${echo} $ATELIER_PORT', clusters = ["Grid"] }`,
     `launcher.user="${account.name}"`,
     `launcher.clusters.Grid={ type = "grid-engine", config_file = "${grid.configFile}" }`,
   ])
@@ -34,6 +37,14 @@ t.test('sessions and jobs on Grid Engine', async (t) => {
       pid !== '' && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('\0grid-engine\0')
     return Number(children.find(isPlugin))
   }
+
+  await t.test('an app of the site runs as a job', async (t) => {
+    const { id, url } = await user().start('notes')
+    t.match((await echoOf(user(), url)).variables['JOB_ID'], /^\d+$/)
+    await user().ask('DELETE', `/api/v1/sessions/${id}`)
+    await user().untilState(id, 'Stopped')
+    await user().ask('DELETE', `/api/v1/sessions/${id}`)
+  })
 
   await t.test('JupyterLab runs a cell with the resources that the user has chosen', async () => {
     await page.goto(atelier.address)

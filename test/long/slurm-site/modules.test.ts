@@ -16,6 +16,7 @@ t.test("sessions and jobs get a site's modules from real Lmod", async (t) => {
     cluster('Python', 'modules=python'),
     cluster('Other', 'modules=apptainer'),
     cluster('Missing', 'modules=fortran'),
+    `apps.prefix={ command = "python3 -c '${PREFIX}'; exit 3", modules = ["python"], clusters = ["Other"] }`,
   ])
   await write('prefix.py', PREFIX)
   await write('load.sh', `module load python\npython3 -c '${PREFIX}'`)
@@ -46,6 +47,10 @@ t.test("sessions and jobs get a site's modules from real Lmod", async (t) => {
       new RegExp(`:15\\d{3} .* uid:${statSync(home).uid} `),
       "it listens on one of the site's ports",
     )
+  })
+
+  await t.test('an app gets the Python of its own module', async (t) => {
+    t.match((await user.start('prefix', 'Failed')).logTail, new RegExp(`^${SOFTWARE}/python$`, 'm'))
   })
 
   await t.test('a script loads modules itself', async (t) => {

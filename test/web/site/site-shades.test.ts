@@ -1,3 +1,4 @@
+import { toRgba } from '@mantine/core'
 import t from 'tap'
 import { siteShades } from '../../../src/web/site/site-shades.ts'
 import { fc } from '../../fixtures/properties.ts'
@@ -5,7 +6,8 @@ import { fc } from '../../fixtures/properties.ts'
 /** The contrast of two colours as WCAG 2.2 defines it. */
 function contrast(...colours: readonly string[]): number {
   const levels = colours.map((colour) => {
-    const parts = [...Buffer.from(colour.slice(1), 'hex')].map((byte) => byte / 255)
+    const { r: red, g: green, b: blue } = toRgba(colour)
+    const parts = [red, green, blue].map((byte) => byte / 255)
     const [r = 0, g = 0, b = 0] = parts.map((c) =>
       c <= 0.04045 ? c / 12.92 : ((c + 0.055) / 1.055) ** 2.4,
     )
@@ -28,5 +30,5 @@ t.test('text is readable with any colour of a site, in light and dark', async (t
   t.doesNotThrow(() =>
     fc.assert(fc.property(colours, isReadable), { examples: [['#ffffff'], ['#000000']] }),
   )
-  t.equal(siteShades('#00693e')[8], '#00693e', 'a dark colour stays as it is')
+  t.equal(siteShades('#00693e')[8], 'rgba(0, 105, 62, 1)', 'a dark colour stays as it is')
 })
