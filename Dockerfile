@@ -40,10 +40,11 @@ CMD ["start"]
 FROM base AS ides
 RUN apt-get update \
   && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
-    ca-certificates curl fonts-dejavu-core git less nano openssh-client procps python3 python3-pip python3-venv \
+    ca-certificates curl fonts-dejavu-core git less nano openssh-client openssh-server procps python3 python3-pip \
+    python3-venv rsync \
     r-base r-base-dev r-cran-ggplot2 r-cran-irkernel r-cran-rmarkdown r-cran-shiny \
     libcurl4-openssl-dev libfontconfig-dev libfribidi-dev libharfbuzz-dev libssl-dev libtiff-dev libxml2-dev \
-  && rm -rf /var/lib/apt/lists/* /var/cache/apt/*
+  && rm -rf /var/lib/apt/lists/* /var/cache/apt/* /etc/ssh/ssh_host_*
 # Replaces the default of ides.vscode_extensions, for example with [].
 ARG VSCODE_EXTENSIONS=
 # Set ides.jupyter_packages and ides.jupyter_versions, for example to ["jupytext"] and newest.

@@ -2,6 +2,7 @@
 // their sources. Does not check types; npm run check does.
 import { execFileSync, spawnSync } from 'node:child_process'
 import {
+  appendFileSync,
   cpSync,
   existsSync,
   readdirSync,
@@ -30,6 +31,7 @@ const programs = {
   'src/pam/session': 'src/system/pam/session.ts',
   'src/rstudio-front': 'src/ides/rstudio/front/main.ts',
   'src/app-front': 'src/ides/apps/front/main.ts',
+  'src/ssh-front': 'src/ides/ssh/front/main.ts',
   'src/saml-thread': 'src/auth/saml/thread-main.ts',
   'docs/examples/plugin': 'docs/examples/plugin.ts',
 }
@@ -49,6 +51,16 @@ const agent = {
     js: "import('node:module').then(({ createRequire }) => { const require = createRequire('/'), module = { exports: {} };",
   },
   footer: { js: '})' },
+}
+
+/** The programs for users' own computers, in the format of the agent. The client contains the text of the proxy. */
+const laptop = {
+  ...agent,
+  minify: true,
+  // `ws` looks for these native packages, and does without them.
+  external: ['bufferutil', 'utf-8-validate'],
+  define: { 'import.meta.url': '"file:///"' },
+  banner: { js: agent.banner.js.replace("'/'", 'process.execPath') },
 }
 
 /** For the page of desktops, which sessions serve. So it is beside the programs, which pods get too. */
@@ -114,9 +126,21 @@ const inlinedFiles = {
     onLoad({ filter: /\/src\/.*\.ts$/ }, ({ path }) => ({
       contents: readFileSync(path, 'utf8').replaceAll(
         /readFileSync\(new URL\('([^']+)', import\.meta\.url\), 'utf8'\)/g,
-        (_call, name) => JSON.stringify(readFileSync(join(dirname(path), name), 'utf8')),
+        (_call, name) => {
+          const source = join(dirname(path), name)
+          const file = existsSync(source) ? source : join(root, 'dist', relative(root, source))
+          return JSON.stringify(readFileSync(file, 'utf8'))
+        },
       ),
       loader: 'ts',
+    })),
+}
+
+const withoutLocalServer = {
+  name: 'without-local-server',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /\/local-server\.ts$/ }, () => ({
+      path: join(root, 'src/cli/laptop/no-local-server.ts'),
     })),
 }
 
@@ -170,9 +194,14 @@ const parts = [
         },
       })
       const desktop = await build({ ...common, ...noVnc })
-      const bundled = [single, split, desktop].flatMap(({ metafile }) =>
-        Object.keys(metafile.inputs),
-      )
+      const forLaptops = (entryPoints) =>
+        build({ ...common, ...laptop, entryPoints, plugins: [inlinedFiles, withoutLocalServer] })
+      const proxy = await forLaptops({ 'src/ssh-proxy': 'src/cli/ssh/proxy/main.ts' })
+      const client = await forLaptops({ 'src/client': 'src/cli/laptop/main.ts' })
+      const inputsOf = (...builds) => builds.flatMap(({ metafile }) => Object.keys(metafile.inputs))
+      const notices = licenses(inputsOf(proxy, client)).replaceAll(/^/gm, '// ')
+      appendFileSync(join(root, 'dist/src/client.js'), notices)
+      const bundled = inputsOf(single, split, desktop, proxy, client)
       writeFileSync(join(root, 'dist/src/licenses.md'), licenses(bundled))
       run('tsc', [...onlyTypes, '--outDir', 'dist/src/plugin-kit', ...kitTypes])
       for (const file of filesBelow('src').filter((name) =>
@@ -190,6 +219,7 @@ const parts = [
       'src/sessions/session.ts',
       'src/system/shell-quote.ts',
       'src/ides/ide.ts',
+      'src/ides/ssh/host-name.ts',
       'src/ides/apps/field-values.ts',
       'src/ides/environments/language-version.ts',
       ...shared,

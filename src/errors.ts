@@ -31,6 +31,7 @@ export const ERRORS = {
     message: 'You have reached a limit set by your administrator.',
   },
   IDE_NOT_ALLOWED: { status: 403, message: 'You are not allowed to start this IDE.' },
+  SSH_NOT_ALLOWED: { status: 403, message: 'Your administrator does not allow you to use SSH.' },
   TERMS_NOT_ACCEPTED: {
     status: 403,
     message: 'You must accept the terms of use first. Open the home page in your browser.',
@@ -102,6 +103,12 @@ export const ERRORS = {
     status: 409,
     message: 'This session has not ended. Stop it before you start it again.',
   },
+  SESSION_AMBIGUOUS: { status: 409, message: 'Several of your sessions have this name.' },
+  SSH_UNAVAILABLE: {
+    status: 409,
+    message:
+      'This session does not answer to SSH. It may be older than an upgrade of Atelier. Stop it, and connect again.',
+  },
   TOO_MANY_TOKENS: {
     status: 409,
     message: 'You have 100 API tokens, which is the maximum. Revoke one first.',
@@ -114,6 +121,7 @@ export const ERRORS = {
     status: 410,
     message: 'This session has ended. Start it again to continue.',
   },
+  SSH_CONNECTION_ENDED: { status: 410, message: 'The session has closed this SSH connection.' },
   PRECONDITION_FAILED: {
     status: 412,
     message: 'The session has changed: its version does not match If-Match. Read it again.',

@@ -20,7 +20,7 @@ import { SessionProxy } from '../../src/gateway/proxy/session-proxy.ts'
 import { Activity } from '../../src/sessions/idle/activity.ts'
 import { SessionCache } from '../../src/sessions/session-cache.ts'
 import { type BenchNode, peersOf } from './bench-node.ts'
-import { type Locations, NO_APPS, sessionsFor } from './bench-sessions.ts'
+import { type Locations, NO_APPS, NO_SSH, sessionsFor } from './bench-sessions.ts'
 
 const USER = 'ada'
 const [, , places = '{}', others = '0', place = '{}'] = process.argv
@@ -40,6 +40,7 @@ const sessionProxy = new SessionProxy({
   clientOf: (request) => clientOf(request, hops.open(request)),
   log,
   apps: NO_APPS,
+  sshAccess: NO_SSH,
   access: new SessionAccess({
     signIns,
     isSecure: () => false,

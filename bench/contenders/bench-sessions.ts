@@ -67,3 +67,5 @@ function session(
     stopCode: null,
   }
 }
+
+export const NO_SSH = { admit: () => Promise.reject(new Error('no SSH here')) }

@@ -17,7 +17,7 @@ import type { SessionFacts } from '../../src/gateway/proxy/target.ts'
 import { parseRoute, type RouteParts, resolveTarget } from '../../src/gateway/proxy/route.ts'
 import { PeerTargets, SessionTargets } from '../../src/gateway/proxy/targets.ts'
 import { SessionCache } from '../../src/sessions/session-cache.ts'
-import { NO_APPS, sessionsFor } from '../contenders/bench-sessions.ts'
+import { NO_APPS, NO_SSH, sessionsFor } from '../contenders/bench-sessions.ts'
 
 const OWNER = { user: 'ada', node: 'bench' }
 const REPEATS = 50_000
@@ -69,7 +69,7 @@ export class RoutingTimer {
     const activity = { used: () => undefined }
     const peers = NO_PEERS
     const parts = { access, facts, hops, peers, apps: NO_APPS, targets, peerTargets, activity }
-    return new RoutingTimer(parts, requests)
+    return new RoutingTimer({ ...parts, sshAccess: NO_SSH }, requests)
   }
 
   /** Returns the average time of a decision. */

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream'
 import type { Command } from 'commander'
 import type { CliContext } from '../../src/cli/context.ts'
-import { pathOf } from '../../src/cli/failure.ts'
+import { pathOf } from '../../src/cli/run-program.ts'
 import { atelierProgram } from '../../src/cli/program.ts'
 
 const WIDTH = 100

@@ -2,7 +2,7 @@ import { addAbortListener } from 'node:events'
 import Router from '@koa/router'
 import type { Context, Middleware } from 'koa'
 import { z } from 'zod'
-import type { Scope } from '../auth/api-token.ts'
+import { requireScope, type Scope } from '../auth/api-token.ts'
 import { AtelierError } from '../errors.ts'
 import { allowedMethods } from './middleware.ts'
 import { eventStream, type EventStream, type OpenStreams } from './event-stream.ts'
@@ -148,12 +148,7 @@ export class Api {
 
 function allowed(scope: Scope): Middleware<SignedIn> {
   return async (ctx, next) => {
-    if (!ctx.state.scopes.includes(scope)) {
-      throw new AtelierError(
-        'FORBIDDEN_SCOPE',
-        `This requires the scope "${scope}", which your API token does not have.`,
-      )
-    }
+    requireScope(ctx.state.scopes, scope)
     await next()
   }
 }

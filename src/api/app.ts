@@ -65,6 +65,8 @@ import { proxiedRoutes } from './sign-in/sign-in-proxied.ts'
 import { samlRoutes } from './sign-in/sign-in-saml.ts'
 import { samlReturn } from './sign-in/saml-return.ts'
 import { signOutRoutes } from './sign-in/sign-out.ts'
+import { clientRoutes } from './sign-in/client.ts'
+import { sshHostRoutes } from './sessions/ssh-hosts.ts'
 import { tokenRoutes } from './sign-in/tokens.ts'
 import { userChangeRoutes } from './users/user-changes.ts'
 import { userRoutes } from './users/users.ts'
@@ -156,6 +158,7 @@ export function apiOf(parts: ControlParts): Api {
   outputRoutes(api, sessions)
   portRoutes(api, { ...sessions, accounts, clientOf })
   runningRoutes(api, sessions)
+  sshHostRoutes(api, sessions)
   eventRoutes(api, {
     ...sessions,
     runningJobs: jobs.runningJobs,
@@ -164,6 +167,7 @@ export function apiOf(parts: ControlParts): Api {
     notices: admin.notices,
   })
   tokenRoutes(api, signIn)
+  clientRoutes(api, signIn)
   launcherRoutes(api, cluster)
   jobOutputRoutes(api, sessions)
   nodeRoutes(api, { ...cluster, extras: sessions.extras })

@@ -24,6 +24,7 @@ import type { JobOutputParts } from './jobs/job-output.ts'
 import type { MetricsParts } from './nodes/metrics.ts'
 import type { KeepParts } from './sessions/keep.ts'
 import type { RestartParts } from './sessions/restart.ts'
+import type { SshHostParts } from './sessions/ssh-hosts.ts'
 import type { SessionParts } from './sessions/sessions.ts'
 import type { ClusterChoiceParts } from './sessions/cluster-choices.ts'
 import type { UserLimitParts } from './sessions/limits.ts'
@@ -91,6 +92,7 @@ export interface ControlParts {
     OutputParts &
     Omit<PortParts, 'accounts' | 'clientOf'> &
     RunningParts &
+    SshHostParts &
     FileParts &
     ProjectParts &
     JobOutputParts &

@@ -5,6 +5,9 @@ import { RateLimiterMemory, RateLimiterRes } from 'rate-limiter-flexible'
 import { AtelierError } from '../errors.ts'
 import { formatCount } from '../system/format-count.ts'
 
+/** A request, and where the headers about its quota go. */
+type Limited = Pick<Context, 'req'> & { set(name: string, value: string): void }
+
 /** The remaining quota. */
 interface Left {
   readonly limit: number
@@ -29,7 +32,7 @@ export class RateLimit {
    * Counts one request for this key and sets the rate-limit headers. Throws TOO_MANY_REQUESTS above
    * the limit.
    */
-  async take(ctx: Context, key: string): Promise<void> {
+  async take(ctx: Limited, key: string): Promise<void> {
     this.#limiter.points = this.#perMinute()
     try {
       this.#setHeaders(ctx, await this.#limiter.consume(key))
@@ -51,7 +54,7 @@ export class RateLimit {
    * Counts one request for this key. If the limit is reached, throws TOO_MANY_REQUESTS and counts
    * nothing.
    */
-  async reserve(ctx: Context, key: string): Promise<void> {
+  async reserve(ctx: Limited, key: string): Promise<void> {
     const counted = await this.#limiter.penalty(key)
     if (counted.consumedPoints <= this.#perMinute()) return
     const left = this.#setHeaders(ctx, counted)
@@ -65,7 +68,7 @@ export class RateLimit {
   }
 
   // The three headers of the IETF drafts up to 2023 (draft-ietf-httpapi-ratelimit-headers-06).
-  #setHeaders(ctx: Context, { consumedPoints, msBeforeNext }: RateLimiterRes): Left {
+  #setHeaders(ctx: Limited, { consumedPoints, msBeforeNext }: RateLimiterRes): Left {
     const limit = this.#perMinute()
     const remaining = Math.max(0, limit - consumedPoints)
     const seconds = Math.max(1, Math.ceil(msBeforeNext / 1000))
@@ -76,7 +79,7 @@ export class RateLimit {
   }
 }
 
-function tooMany(ctx: Context, { limit, seconds }: Left): AtelierError {
+function tooMany(ctx: Limited, { limit, seconds }: Left): AtelierError {
   ctx.set('Retry-After', String(seconds))
   return new AtelierError(
     'TOO_MANY_REQUESTS',
@@ -105,7 +108,7 @@ export class FailureLimit {
    * Runs an attempt and counts it against the client's address if it returns undefined. After too
    * many failures it throws TOO_MANY_REQUESTS without running the attempt.
    */
-  async guard<T>(ctx: Context, attempt: () => Promise<T | undefined>): Promise<T | undefined> {
+  async guard<T>(ctx: Limited, attempt: () => Promise<T | undefined>): Promise<T | undefined> {
     const { address } = this.#clientOf(ctx.req)
     return this.guardKey(ctx, clientKey(address), async () => {
       const answer = await attempt()
@@ -116,7 +119,7 @@ export class FailureLimit {
 
   /** Does the same as `guard`, but counts against `key`. */
   async guardKey<T>(
-    ctx: Context,
+    ctx: Limited,
     key: string,
     attempt: () => Promise<T | undefined>,
   ): Promise<T | undefined> {

@@ -21,6 +21,7 @@ export const AUDIT_ACTIONS = {
   'token.refused': 'Token refused',
   'session.started': 'Session started',
   'session.opened': 'Session opened',
+  'session.ssh-connected': 'Connected with SSH',
   'session.refused': 'Access to a session refused',
   'session.lost': 'Session lost',
   'session.ended': 'Session ended',

@@ -1,21 +1,34 @@
 import type { Origin } from '../audit/audit-event.ts'
+import { AtelierError } from '../errors.ts'
 
 /** What a request may do. */
-export const SCOPES = ['read', 'sessions', 'jobs', 'files', 'admin'] as const
+export const SCOPES = ['read', 'sessions', 'jobs', 'files', 'ssh', 'admin'] as const
 
 /** One of `SCOPES`. */
 export type Scope = (typeof SCOPES)[number]
+
+/** The scopes and the lifetime of the token that `atelier login` gets. */
+export const CLIENT_SCOPES: readonly Scope[] = ['read', 'sessions', 'jobs', 'ssh']
+export const CLIENT_DAYS = 90
 
 const MEANINGS: Readonly<Record<Scope, string>> = {
   read: 'only view',
   sessions: 'start, change and stop sessions',
   jobs: 'submit, schedule and stop jobs',
   files: 'read and change files',
+  ssh: 'connect to sessions with SSH',
   admin: 'create and revoke tokens, and manage the cluster',
 }
 
 /** Explains every scope, for the API document and the command line. */
 export const SCOPE_HELP = SCOPES.map((scope) => `${scope}: ${MEANINGS[scope]}.`).join(' ')
+
+/** Throws FORBIDDEN_SCOPE unless a request with these scopes has the needed one. */
+export function requireScope(scopes: readonly Scope[], needed: Scope): void {
+  if (scopes.includes(needed)) return
+  const message = `This requires the scope "${needed}", which your API token does not have.`
+  throw new AtelierError('FORBIDDEN_SCOPE', message)
+}
 
 /** An API token without the token itself. */
 export interface ApiToken {

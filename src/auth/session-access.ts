@@ -19,6 +19,8 @@ export interface Admission {
   follow(end: () => void): () => void
   /** Returns the Set-Cookie header for the response if the cookie needs renewal. */
   renewal(): Promise<string | undefined>
+  /** Called when the session has accepted the WebSocket. */
+  upgraded?(): void
 }
 
 /** Determines which users may open a web app at its own address. */

@@ -10,6 +10,7 @@ import type { OwnJob } from './client/own-jobs.ts'
 import { print, textTable } from './print.ts'
 import { askProgramNotes } from './program-notes.ts'
 import { resourcesOf, type ResourceFlags } from './resource-flags.ts'
+import { loginInUse } from './client/connect.ts'
 
 /** The options of `atelier job submit`. */
 export interface SubmitOptions extends ResourceFlags {
@@ -59,7 +60,7 @@ export async function submitJob(
   if (command === undefined && file === undefined) {
     throw new CommandFailure('USAGE', 'Name a file to run, or use --command NAME.')
   }
-  const here = cwd()
+  const here = loginInUse(context, options) === undefined ? cwd() : undefined
   const chosen = { command, name, kind, python, r, webhook }
   const body = {
     ...Object.fromEntries(Object.entries(chosen).filter(([, value]) => value !== undefined)),

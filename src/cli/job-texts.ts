@@ -1,11 +1,16 @@
-import { isAbsolute, join, normalize } from 'node:path'
+import { posix } from 'node:path'
 import { formatTime } from '../system/format-time.ts'
 import { CommandFailure } from './failure.ts'
 import type { OwnJob } from './client/own-jobs.ts'
 
-/** Resolves a path relative to `directory`. */
-export function absolutePath(path: string, directory: string): string {
-  return isAbsolute(path) ? normalize(path) : join(directory, path)
+/** Resolves a path of the server relative to `directory`, which is undefined on another computer. */
+export function absolutePath(path: string, directory: string | undefined): string {
+  if (posix.isAbsolute(path)) return posix.normalize(path)
+  if (directory !== undefined) return posix.join(directory, path)
+  throw new CommandFailure(
+    'USAGE',
+    `Jobs use the files of the server. Give the whole path that ${path} has there.`,
+  )
 }
 
 /**

@@ -7,7 +7,6 @@ import { completionCommand } from './commands/completion-command.ts'
 import { configCommand } from './commands/config-command.ts'
 import type { CliContext } from './context.ts'
 import { doctorCommand } from './commands/doctor-command.ts'
-import { UsageError } from './failure.ts'
 import { ideCommand } from './commands/ide-command.ts'
 import { jobCommand } from './commands/job-command.ts'
 import { launcherCommand } from './commands/launcher-command.ts'
@@ -25,6 +24,10 @@ import { tokenCommand } from './commands/token-command.ts'
 import { usageCommand } from './commands/usage-command.ts'
 import { userCommand } from './commands/user-command.ts'
 import { versionsCommand } from './commands/versions-command.ts'
+import { loginCommands } from './commands/login-command.ts'
+import { sshCommands } from './commands/ssh-command.ts'
+import { withCommands } from './run-program.ts'
+import { withHint } from './usage-hints.ts'
 
 const WORDS = `
 Terms:
@@ -62,6 +65,8 @@ export function atelierProgram(context: CliContext): Command {
     sessionCommand(context),
     jobCommand(context),
     scheduleCommand(context),
+    ...sshCommands(context),
+    ...loginCommands(context),
     ideCommand(context),
     appCommand(context),
     versionsCommand(context),
@@ -84,21 +89,5 @@ export function atelierProgram(context: CliContext): Command {
     pluginCommand(context),
     completionCommand(context, () => program),
   ]
-  for (const command of commands) program.addCommand(command)
-  const throughContext = (command: Command) => {
-    command.configureOutput({
-      writeOut: (text) => context.stdout.write(text),
-      writeErr: (text) => context.stderr.write(text),
-      // The caller of this program prints errors, so commander must not.
-      outputError: () => undefined,
-    })
-    command.exitOverride((error) => {
-      throw error.code.startsWith('commander.help') || error.code === 'commander.version'
-        ? error
-        : new UsageError(command, error)
-    })
-    command.commands.forEach(throughContext)
-  }
-  throughContext(program)
-  return program
+  return withCommands(program, commands, context, withHint)
 }

@@ -4,9 +4,12 @@ import type { CliContext } from './context.ts'
 import { CommandFailure } from './failure.ts'
 
 /** Reads a password from the first line of standard input. On a terminal, it prompts for it and does not show it. */
-export async function readPassword({ stdin, stderr }: CliContext): Promise<string> {
+export async function readPassword(
+  { stdin, stderr }: CliContext,
+  what = 'Password',
+): Promise<string> {
   const isTerminal = 'isTTY' in stdin && stdin.isTTY === true
-  if (isTerminal) stderr.write('Password: ')
+  if (isTerminal) stderr.write(`${what}: `)
   const lines = createInterface({
     input: stdin,
     // readline would echo the password here.
@@ -18,7 +21,7 @@ export async function readPassword({ stdin, stderr }: CliContext): Promise<strin
       if (isTerminal) stderr.write('\n')
       return line
     }
-    throw new CommandFailure('USAGE', 'There is no password on standard input.')
+    throw new CommandFailure('USAGE', `There is no ${what.toLowerCase()} on standard input.`)
   } finally {
     lines.close()
   }

@@ -1,17 +1,11 @@
 import { ownCommand } from '../system/own-command.ts'
 import type { CliContext } from './context.ts'
-import { EXIT, reportFailure } from './failure.ts'
 import { atelierProgram } from './program.ts'
+import { runProgram } from './run-program.ts'
 
-/** Runs the command that `args` name, prints errors, and returns the exit code. */
-export async function runCommand(context: CliContext, args: readonly string[]): Promise<number> {
-  try {
-    const program = atelierProgram(context).addHelpText('afterAll', howToType)
-    await program.parseAsync(args, { from: 'user' })
-    return EXIT.ok
-  } catch (error) {
-    return reportFailure(error, context.stderr, args.includes('--json'))
-  }
+/** Runs a command of the whole package, and returns its exit code. */
+export function runCommand(context: CliContext, args: readonly string[]): Promise<number> {
+  return runProgram(atelierProgram(context).addHelpText('afterAll', howToType), context, args)
 }
 
 /** Returns the end of each help text if the command `atelier` of the examples does not exist here. */

@@ -3,13 +3,11 @@ import { IDE_NAMES, isBuiltIn } from '../config/ide-names.ts'
 import type { FieldValues } from '../ides/apps/field-values.ts'
 import { openingPath } from '../sessions/web-apps/app-address.ts'
 import { formatTime } from '../system/format-time.ts'
-import { createLog } from '../log.ts'
-import { isLoopback } from '../nodes/own-addresses.ts'
 import { ownCommand } from '../system/own-command.ts'
-import { readConfig, type ConfigOptions } from './config-options.ts'
-import { connect, namedAtelier } from './client/connect.ts'
+import { connect, loginInUse, namedAtelier } from './client/connect.ts'
+import { localAddressOf, type LocalOptions } from './client/local-server.ts'
+import { isLoopback } from './client/transport.ts'
 import type { CliContext } from './context.ts'
-import { databaseInTime } from './database-in-time.ts'
 import type { JsonOption } from './describe.ts'
 import { CommandFailure } from './failure.ts'
 import { clusterText } from './job-texts.ts'
@@ -17,10 +15,9 @@ import { formatLeft } from './times.ts'
 import { OwnSessions, type OwnSession, type WantedSession } from './client/own-sessions.ts'
 import { print, textTable } from './print.ts'
 import { resourcesOf, type ResourceFlags } from './resource-flags.ts'
-import type { UserOption } from './user-option.ts'
 
 /** The options of every command of `atelier session`. */
-export type Options = ConfigOptions & JsonOption & UserOption
+export type Options = LocalOptions & JsonOption
 
 /** The option of commands that start a session. */
 export interface WaitOptions {
@@ -125,7 +122,12 @@ export async function openSession(
   options: Options,
 ): Promise<void> {
   const session = await (await ownSessions(context, options)).find(wanted)
-  const url = await addressOf(context, options, session)
+  const base = browserAddress(context, options)
+  // An API token cannot create a sign-in link, so that a leaked token opens no session.
+  const url =
+    base === undefined
+      ? await localAddressOf(context, options, session)
+      : new URL(session.url, base).href
   print(context, options, { text: url, json: { url } })
 }
 
@@ -171,7 +173,7 @@ export async function showPorts(
   const sessions = await ownSessions(context, options)
   const session = await sessions.find(wanted)
   const items = await sessions.ports(session)
-  const base = browserAddress(context)
+  const base = browserAddress(context, options)
   const rows = items.map(({ port, process, title = process }) => {
     const path = openingPath({ id: session.id, port })
     return [String(port), title, base === undefined ? path : new URL(path, base).href]
@@ -183,34 +185,15 @@ export async function showPorts(
   print(context, options, { text, json: { items } })
 }
 
-/** Returns the address of Atelier in the user's browser, if the environment names an Atelier. */
-function browserAddress({ environment }: CliContext): string | undefined {
+/** Returns the address of Atelier in the user's browser, unless it is the local server. */
+function browserAddress(context: CliContext, options: Options): string | undefined {
+  const { environment } = context
   const named = namedAtelier(environment)
-  if (named === undefined) return undefined
+  if (named === undefined) return loginInUse(context, options)?.address
   const { ATELIER_PUBLIC_URL: shown } = environment
   // A session has its own node's address, which may differ from the address in its user's browser.
-  const isInSession = shown !== undefined && isLoopback(new URL(named.address).hostname)
+  const isInSession = shown !== undefined && isLoopback(named.address)
   return isInSession ? shown : named.address
-}
-
-// An API token cannot create a sign-in link, so that a leaked token opens no session.
-async function addressOf(
-  context: CliContext,
-  options: Options,
-  session: OwnSession,
-): Promise<string> {
-  const base = browserAddress(context)
-  if (base !== undefined) return new URL(session.url, base).href
-  const { newSignInLink } = await import('../supervisor/sign-in-link.ts')
-  const { localInstance, signsInByLinks } = await import('../supervisor/local-instance.ts')
-  const { publicAddress } = await import('../supervisor/public-address.ts')
-  const config = readConfig(context, options)
-  if (!signsInByLinks(config)) {
-    const { address } = localInstance(config, { named: session.id })
-    return new URL(session.url, publicAddress(config, address)).href
-  }
-  const log = createLog('silent', 'session open')
-  return databaseInTime(newSignInLink(config, log, { next: session.url, user: options.user }))
 }
 
 async function ownSessions(context: CliContext, options: Options): Promise<OwnSessions> {

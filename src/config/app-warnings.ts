@@ -1,4 +1,4 @@
-import { isBuiltIn } from './ide-names.ts'
+import { isBuiltIn, SSH_ONLY } from './ide-names.ts'
 import { namedClusters } from './launcher-clusters.ts'
 import type { Config } from './schema.ts'
 import type { AppTable } from './tables/apps-table.ts'
@@ -16,7 +16,7 @@ export function appWarnings(config: Config): readonly string[] {
   ])
   const ofLimits = Object.entries(config.limits).flatMap(([name, { ides = [] }]) =>
     ides
-      .filter((ide) => !isBuiltIn(ide) && !Object.hasOwn(config.apps, ide))
+      .filter((ide) => !isBuiltIn(ide) && ide !== SSH_ONLY && !Object.hasOwn(config.apps, ide))
       .map((ide) => `limits.${name}.ides: there is no IDE or app ${ide}`),
   )
   return [...ofApps, ...ofLimits]

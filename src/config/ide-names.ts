@@ -12,6 +12,9 @@ export const IDE_TITLES: Readonly<Record<BuiltInIde, string>> = {
   rstudio: 'RStudio',
 }
 
+/** The app that every site has: a session without an IDE. */
+export const SSH_ONLY = 'ssh'
+
 /** What a session runs, as in the API: a built-in IDE, or the name of an app of the site. */
 export type IdeName = string
 

@@ -26,6 +26,8 @@ export interface IdeContext {
   readonly versions?: ChosenVersions
   /** The program behind the command `atelier` in terminals; undefined if there is no such command. */
   readonly program?: OwnProgram
+  /** True if the session waits for SSH connections, which needs `program`. Nodes decide which users may connect. */
+  readonly offersSsh?: boolean
   /**
    * Jupyter's build, by the path that updates keep. It has the template of personal Python environments. Undefined if
    * sessions get no personal environment.

@@ -14,6 +14,7 @@ const BASH_RC = programText(new URL('environments/bashrc.sh', import.meta.url))
 /** Returns the values for session.sh. All users can read them in the process list, so the secret is not among them. */
 export function sessionValues(context: IdeContext): ShellValues {
   const { home, folder, versions, program, idesDirectory } = context
+  const ssh = context.offersSsh ? program : undefined
   return {
     ...environmentValues(context),
     GIVEN_IDES: idesDirectory ?? '',
@@ -21,6 +22,8 @@ export function sessionValues(context: IdeContext): ShellValues {
     GIVEN_FOLDER: folder ?? home,
     GIVEN_FORGET: versions?.forget ? 'yes' : '',
     GIVEN_ATELIER_COMMAND: program ? withValues(ATELIER_COMMAND, programValues(program)) : '',
+    GIVEN_SSH_NODE: pathValue(ssh?.node ?? ''),
+    GIVEN_SSH_MAIN: pathValue(ssh?.script ?? ''),
     GIVEN_ENTER: ENTER,
     GIVEN_BASHRC: BASH_RC,
   }

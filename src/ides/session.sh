@@ -12,6 +12,7 @@ set -eu
 . ./environments/used-programs.sh
 . ./environments/r-library.sh
 . ./environments/lent-quarto.sh
+. ./ssh/offer-ssh.sh
 
 # Shows a message in the session's log, and at the start of each new terminal.
 tell() { printf '%s\n' "$1" | tee -a "$ATELIER_DIRECTORY/notice" >&2; }

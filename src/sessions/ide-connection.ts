@@ -7,14 +7,9 @@ import { callbackify } from 'node:util'
 import { Agent, type buildConnector, request } from 'undici'
 import { AtelierError, systemCode } from '../errors.ts'
 import { connectToAgent } from '../launcher/agent/agent-client.ts'
+import { connectToSshFront, O_PATH } from '../launcher/agent/ssh-socket.ts'
 import type { Probe } from '../ides/ide.ts'
 import type { Location, Session } from './session.ts'
-
-/**
- * O_PATH of open(2), which Node does not export. The value is the same on all Linux platforms that
- * Node supports.
- */
-const O_PATH = 0o10000000
 
 /** The buffer size of undici's own connections. */
 const BUFFER_BYTES = 65_536
@@ -67,6 +62,24 @@ export async function connectToIde(
     }
     await delay(FULL_PAUSE_MS * (1 + Math.random()))
   }
+}
+
+/** Connects to the SSH front beside an IDE, like `connectToIde`. Throws SSH_UNAVAILABLE if the session has none. */
+export async function connectToSsh(
+  place: IdePlace,
+  timeout: number,
+  busy: number,
+): Promise<Socket> {
+  const socket = await (place.kind === 'socket'
+    ? connectToSshFront(dirname(place.path), (path) =>
+        connectToIde({ kind: 'socket', path }, timeout).catch(() => undefined),
+      )
+    : connectToAgent(place, place.key, 'ssh', timeout, busy).catch((error: unknown) => {
+        if (systemCode(error) === 'ECONNREFUSED') return undefined
+        throw error
+      }))
+  if (socket === undefined) throw new AtelierError('SSH_UNAVAILABLE')
+  return socket
 }
 
 /** Returns a connector for undici that works like `connectToIde`. */

@@ -1,5 +1,6 @@
 import type { Config } from '../config.ts'
 import type { IdeName } from '../config/ide-names.ts'
+import { AtelierError } from '../errors.ts'
 
 /** How long the groups of a user are cached, in ms. */
 const FRESH_MS = 60_000
@@ -157,6 +158,8 @@ export interface UserLimits {
   readonly openFiles: number | null
   readonly nice: number | null
   readonly ides: readonly IdeName[] | null
+  readonly ssh: boolean | null
+  readonly sshForwarding: boolean | null
   /** Names of resource profiles; the first is the default. */
   readonly profiles: readonly string[] | null
   /** True if the user may choose resources instead of a profile. */
@@ -206,6 +209,11 @@ export function userLimits(
   return asLimits(Object.assign({}, ...tables.map(withoutUnset)))
 }
 
+/** Throws SSH_NOT_ALLOWED if these limits switch SSH off. */
+export function requireSsh({ ssh }: Pick<UserLimits, 'ssh'>): void {
+  if (ssh === false) throw new AtelierError('SSH_NOT_ALLOWED')
+}
+
 /** Returns all configured idle times and maximum ages in ms, without zeros. */
 export function stopTimes(configured: Config['limits']): readonly number[] {
   return Object.values(configured)
@@ -248,6 +256,8 @@ function asLimits(table: Config['limits'][string]): UserLimits {
     openFiles: openFiles ?? null,
     nice: nice ?? null,
     ides: ides ?? null,
+    ssh: table.ssh ?? null,
+    sshForwarding: table.ssh_forwarding ?? null,
     profiles: profiles ?? null,
     customResources: table.custom_resources ?? null,
     gpus: gpus ?? null,

@@ -2,12 +2,13 @@ import type { IdeName } from '../config/ide-names.ts'
 import type { ChosenApp } from '../ides/apps/chosen-app.ts'
 import type { Versions, WantedVersions } from '../ides/environments/versions.ts'
 import type { Ide } from '../ides/ide.ts'
+import { isSshOnly } from '../ides/ssh/ssh-only.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
 import { inClusterOf, withNeedsOf } from './app-needs.ts'
 import type { ResourceWish } from './chosen-resources.ts'
 import type { Grants } from './grants.ts'
 import { HelperUnavailable } from './helper/helper-error.ts'
-import type { Limits } from './limits.ts'
+import { type Limits, requireSsh } from './limits.ts'
 import type { NewGrant } from './session-store.ts'
 
 export interface RunGrantParts {
@@ -32,6 +33,7 @@ export async function grantRun(
 ): Promise<NewGrant> {
   const { ide, options = null } = wanted
   const { defaultCluster } = parts
+  if (app !== undefined && isSshOnly(app.table)) requireSsh(await parts.userLimits.of(user))
   const wish = app === undefined ? wanted : inClusterOf(app, wanted, defaultCluster)
   const granted = await parts.grants.grant(user, { ...wish, ide })
   if (app === undefined)

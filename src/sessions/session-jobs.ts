@@ -143,6 +143,7 @@ export class SessionJobs {
       folder: session.folder,
       secret: this.#parts.secretOf(session),
       program,
+      offersSsh: true,
       app: session.app,
       publicUrl,
       versions: await this.#parts.versions.choose(session.user, session.ide, session),

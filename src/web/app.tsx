@@ -23,6 +23,9 @@ const GitLinkPage = pageLater(
   async () => (await import('./git-link/git-link-page.tsx')).GitLinkPage,
 )
 
+const SshPage = pageLater(async () => (await import('./ssh/ssh-page.tsx')).SshPage)
+const ClientPage = pageLater(async () => (await import('./ssh/client-page.tsx')).ClientPage)
+
 // Only administrators load the charts.
 const AdminPage = pageLater(async () => (await import('./admin/admin-page.tsx')).AdminPage)
 const AdminNoticesPage = pageLater(
@@ -101,6 +104,12 @@ export function App(): ReactNode {
             {/* JupyterHub's address, which the generators of such links write. */}
             <Route path="/hub/user-redirect/git-pull">
               <Later page={<GitLinkPage />} />
+            </Route>
+            <Route path="/client">
+              <Later page={<ClientPage />} />
+            </Route>
+            <Route path="/sessions/:id/ssh">
+              {({ id }) => <Later page={<SshPage id={id} />} />}
             </Route>
             <Route path="/sessions/:id">{({ id }) => <StartPage key={id} id={id} />}</Route>
             <Route path="/jobs/:id">

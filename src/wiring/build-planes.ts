@@ -47,6 +47,8 @@ import type { MetricsServices } from './build-metrics.ts'
 import type { PlacementServices, SessionServices } from './build-sessions.ts'
 import type { SignInServices } from './build-sign-in.ts'
 import type { OpenedNode } from './joined-cluster.ts'
+import { FailureLimit, RateLimit } from '../api/rate-limit.ts'
+import { SshAccess } from '../auth/ssh-access.ts'
 
 /** The services that requests use. */
 interface PlaneParts {
@@ -110,6 +112,33 @@ export function buildWebApps(
   return { access, fence, webApps }
 }
 
+/** Creates the access check of SSH connections. */
+export function buildSshAccess(
+  { live, clusterKey }: OpenedNode,
+  parts: Pick<
+    PlaneParts,
+    'apiTokens' | 'sessions' | 'sessionServices' | 'signInServices' | 'auditServices'
+  >,
+): SshAccess {
+  const { signInServices } = parts
+  const failures = new FailureLimit({
+    limit: new RateLimit({ perMinute: () => live.config.api.sign_ins_per_minute }),
+    clientOf: signInServices.clientOf,
+    onFailure: () => signInServices.wrongSecrets.add('token'),
+  })
+  const access = new SshAccess({
+    ...signInServices,
+    apiTokens: parts.apiTokens,
+    guard: (req, attempt) => failures.guard({ req, set: () => undefined }, attempt),
+    sessions: { get: (id) => parts.sessions.lookUp(id) },
+    userLimits: parts.sessionServices.userLimits,
+    clusterKey,
+    audit: parts.auditServices.audit,
+  })
+  live.onChange(() => void access.applyLimits())
+  return access
+}
+
 /** Creates the session proxy of a node without starting it. */
 export function buildSessionProxy(
   { live, log, node, hops }: OpenedNode,
@@ -117,7 +146,7 @@ export function buildSessionProxy(
     PlaneParts,
     'server' | 'peers' | 'peerTargets' | 'sessionServices' | 'signInServices'
   > &
-    ReturnType<typeof buildWebApps>,
+    ReturnType<typeof buildWebApps> & { readonly sshAccess: SshAccess },
 ): SessionProxy {
   const { server, peers, peerTargets, access, webApps } = parts
   const { clientOf } = parts.signInServices
@@ -132,6 +161,7 @@ export function buildSessionProxy(
     log,
     withheld: live.config.auth.proxied_header,
     access,
+    sshAccess: parts.sshAccess,
     homeOf: (request) => webApps.homeOf(request),
     facts: { node, ides, secretOf, agentKeyOf },
     apps: {

@@ -26,6 +26,7 @@ import {
   buildControlPlane,
   buildIdeFiles,
   buildSessionProxy,
+  buildSshAccess,
   buildWebApps,
 } from './build-planes.ts'
 import { buildPlacement, buildSessions } from './build-sessions.ts'
@@ -163,6 +164,7 @@ export function buildServices(opened: OpenedNode) {
     access,
     fence,
     webApps,
+    sshAccess: buildSshAccess(opened, { ...shared, sessions, apiTokens }),
   })
   const { clientOf } = signInServices
   const apiForwarder = new ApiForwarder({

@@ -33,6 +33,7 @@ import { Usage } from '../sessions/usage.ts'
 import { groupsOf } from '../system/accounts.ts'
 import { buildHomes, homeOf } from './build-homes.ts'
 import type { OpenedNode } from './joined-cluster.ts'
+import { SSH_ONLY_APP } from '../ides/ssh/ssh-only.ts'
 
 /** Maximum duration of an installation of ipykernel, in ms. */
 const INSTALL_MS = 300_000
@@ -121,7 +122,7 @@ export function buildSessions(
   return {
     store,
     ides,
-    apps: () => new Map(Object.entries(live.config.apps)),
+    apps: () => new Map(Object.entries({ ...SSH_ONLY_APP, ...live.config.apps })),
     defaultCluster: defaultCluster(config),
     secretOf,
     agentKeyOf,

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { pathOf } from '../../src/cli/failure.ts'
+import { pathOf } from '../../src/cli/run-program.ts'
 import { atelierProgram } from '../../src/cli/program.ts'
 import { calledBy, leaves } from './fixtures/called-by.ts'
 import { run, testContext } from './fixtures/run.ts'

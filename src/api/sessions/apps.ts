@@ -1,5 +1,7 @@
 import { z } from 'zod'
 import type { AppTables } from '../../ides/apps/chosen-app.ts'
+import { isSshOnly } from '../../ides/ssh/ssh-only.ts'
+import type { Limits } from '../../sessions/limits.ts'
 import type { Api } from '../api.ts'
 import { PICTURE_ANSWER, pictureAt } from '../site/picture.ts'
 import { appAnswer, appJson } from './app-json.ts'
@@ -7,6 +9,7 @@ import { appAnswer, appJson } from './app-json.ts'
 /** Dependencies of the list of apps. */
 export interface AppParts {
   readonly apps: () => AppTables
+  readonly userLimits: Pick<Limits, 'of'>
 }
 
 // Not in the list of IDEs, where pages of earlier releases fail on a name that they do not know.
@@ -15,7 +18,8 @@ const listApps = {
   method: 'get',
   path: '/apps',
   summary: 'List the apps of this site',
-  description: 'Your limits say which of them you may start.',
+  description:
+    'Your limits say which of them you may start. Users who may use SSH also get `ssh`, a session without an IDE.',
   answers: { 200: { description: 'All apps.', body: z.object({ items: z.array(appAnswer) }) } },
 } as const
 
@@ -30,10 +34,11 @@ const getIcon = {
 } as const
 
 /** Lists the apps of the site. */
-export function appRoutes(api: Api, { apps }: AppParts): void {
-  api.add('read', listApps, () => ({
-    status: 200,
-    body: { items: [...apps()].map(([name, table]) => appJson(name, table)) },
-  }))
+export function appRoutes(api: Api, { apps, userLimits }: AppParts): void {
+  api.add('read', listApps, async ({ user }) => {
+    const { ssh } = await userLimits.of(user)
+    const offered = [...apps()].filter(([, table]) => ssh !== false || !isSshOnly(table))
+    return { status: 200, body: { items: offered.map(([name, table]) => appJson(name, table)) } }
+  })
   api.add('read', getIcon, ({ params }) => pictureAt(apps().get(params.name)?.icon))
 }

@@ -22,6 +22,8 @@ const limitsAnswer = z
     openFiles: z.int().nullable().describe('Open files per process; null for unlimited.'),
     nice: z.int().nullable().describe('Priority as in nice(1); null for none.'),
     ides: z.array(ideName).nullable().describe('The IDEs that you can start; null for all.'),
+    ssh: z.boolean().describe('Whether you can connect to your sessions with SSH.'),
+    sshForwarding: z.boolean().describe('Whether SSH can forward ports for you.'),
     stopIdleAfterSeconds: z
       .number()
       .describe('A session is stopped after this idle time; 0 means never.'),
@@ -63,6 +65,8 @@ export function limitRoutes(api: Api, { userLimits, sessions }: UserLimitParts):
         openFiles,
         nice,
         ides,
+        ssh: limits.ssh !== false,
+        sshForwarding: limits.ssh !== false && limits.sshForwarding !== false,
         stopIdleAfterSeconds: stopIdleAfter / 1000,
         maximumAgeSeconds: maximumAge / 1000,
       },

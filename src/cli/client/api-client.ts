@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { CommandFailure } from '../failure.ts'
 import { serverEvents, type ServerEvent } from './server-events.ts'
+import type { Sent } from './transport.ts'
 
 /** The longest time for a response, in ms. With it, a command whose server hangs ends within 10 s. */
 const ANSWER_MS = 8000
@@ -19,6 +20,7 @@ export class ApiClient {
   readonly #headers: Readonly<Record<string, string>>
   readonly #answerMs: number
   readonly #silenceMs: number
+  readonly #send: (url: URL, sent: Sent) => Promise<Response>
 
   /**
    * Every request has `headers`, which identify the user. If the server at `address` does not respond, requests go to one
@@ -31,14 +33,17 @@ export class ApiClient {
     readonly headers: Readonly<Record<string, string>>
     readonly answerMs?: number
     readonly silenceMs?: number
+    readonly fetch?: (url: URL, sent: Sent) => Promise<Response>
   }) {
+    this.#send = options.fetch ?? ((url, sent) => fetch(url, { ...sent, redirect: 'manual' }))
     this.#addresses = [options.address, ...(options.others ?? [])]
     this.#headers = options.headers
     this.#answerMs = options.answerMs ?? ANSWER_MS
     this.#silenceMs = options.silenceMs ?? SILENCE_MS
   }
 
-  get #address(): string {
+  /** The server that gets the next request. */
+  get address(): string {
     return this.#addresses[0]
   }
 
@@ -81,7 +86,7 @@ export class ApiClient {
 
   /** Returns the response to a request for a page, without following a redirect. Throws if it does not arrive in time. */
   async page(path: string): Promise<{ status: number; location: string | null; text: string }> {
-    const { response, text } = await this.#ask('GET', path, { headers: { origin: this.#address } })
+    const { response, text } = await this.#ask('GET', path, { headers: { origin: this.address } })
     return { status: response.status, location: response.headers.get('location'), text }
   }
 
@@ -105,7 +110,7 @@ export class ApiClient {
     const mayWork = method === 'GET' ? '' : ' The request may still take effect.'
     return new CommandFailure(
       'NOT_RUNNING',
-      `${this.#address} did not answer within ${ms / 1000} s.${mayWork} To find the cause, run on that server: atelier doctor`,
+      `${this.address} did not answer within ${ms / 1000} s.${mayWork} To find the cause, run on that server: atelier doctor`,
     )
   }
 
@@ -117,7 +122,7 @@ export class ApiClient {
     }
     return new CommandFailure(
       'NOT_ATELIER',
-      `${this.#address} responded with status ${status}, but is not an Atelier server.`,
+      `${this.address} responded with status ${status}, but is not an Atelier server.`,
     )
   }
 
@@ -131,10 +136,10 @@ export class ApiClient {
       throw new CommandFailure(code, message)
     }
     if (!response.ok || cookie === undefined) {
-      throw new CommandFailure('SIGN_IN_FAILED', `${this.#address} does not accept the sign-in.`)
+      throw new CommandFailure('SIGN_IN_FAILED', `${this.address} does not accept the sign-in.`)
     }
     return new ApiClient({
-      address: this.#address,
+      address: this.address,
       headers: { ...this.#headers, cookie },
       answerMs: this.#answerMs,
       silenceMs: this.#silenceMs,
@@ -164,9 +169,8 @@ export class ApiClient {
     }
     await this.#chooseAddress()
     try {
-      return await fetch(new URL(path, this.#address), {
+      return await this.#send(new URL(path, this.address), {
         method,
-        redirect: 'manual',
         signal,
         headers: {
           ...this.#headers,
@@ -177,9 +181,10 @@ export class ApiClient {
       })
     } catch (error) {
       signal.throwIfAborted()
+      if (error instanceof CommandFailure) throw error
       throw new CommandFailure(
         'NOT_RUNNING',
-        `Atelier does not answer at ${this.#address}; it may be starting or stopped.`,
+        `Atelier does not answer at ${this.address}; it may be starting or stopped.`,
         { cause: error },
       )
     }

@@ -1,14 +1,16 @@
 import { readSessionBearer } from '../../auth/bearer.ts'
 import { OPERATOR } from '../../auth/users/user.ts'
 import { ApiClient } from './api-client.ts'
-import { readConfig, type ConfigOptions } from '../config-options.ts'
+import type { ConfigOptions } from '../config-options.ts'
 import type { CliContext } from '../context.ts'
 import { CommandFailure } from '../failure.ts'
-import type { UserOption } from '../user-option.ts'
+import { connectLocally, type LocalOptions } from './local-server.ts'
+import { type Access, clientFolder, type Login, readLogin } from './login.ts'
+import { fetchWith, transportOf } from './transport.ts'
 
 /** The help text about the server that a command connects to. */
 export const CONNECT_HELP = `
-Another server or account, set by environment variables:
+Another server or account, set by "atelier login" or by environment variables:
   ATELIER_ADDRESS  the address of the server, such as https://atelier.example.org
   ATELIER_TOKEN    an API token of that server, created with: atelier token create
   A token is never an argument, because every user of a machine can read arguments.`
@@ -21,13 +23,10 @@ interface NamedAtelier {
 
 /**
  * Returns a client for the server that ATELIER_ADDRESS and ATELIER_TOKEN name. Without these variables, it returns a
- * client for the local server of this data directory, for the user whose sessions it runs or the one in --user. Throws
- * if no server runs, and a CommandFailure if a variable is invalid.
+ * client for the stored login, or else for the local server. Throws if no server runs, and a CommandFailure if a variable
+ * is invalid.
  */
-export async function connect(
-  context: CliContext,
-  options: ConfigOptions & UserOption,
-): Promise<ApiClient> {
+export async function connect(context: CliContext, options: LocalOptions): Promise<ApiClient> {
   const named = namedAtelier(context.environment)
   if (named !== undefined) {
     if (options.user !== undefined) {
@@ -37,12 +36,24 @@ export async function connect(
     const others = otherAddresses(context.environment, token)
     return new ApiClient({ address, others, headers: { authorization: `Bearer ${token}` } })
   }
-  const { localClient } = await import('./local-client.ts')
-  const { SUDO_USER: caller } = context.environment
-  return localClient(readConfig(context, options), {
-    named: options.user,
-    otherwise: caller === 'root' ? undefined : caller,
-  })
+  const login = loginInUse(context, options)
+  return login === undefined ? connectLocally(context, options) : clientWith(login)
+}
+
+/** Returns a client that uses the proxies of the environment. */
+export async function clientWith(access: Access): Promise<ApiClient> {
+  const { address, token } = access
+  const fetch = fetchWith(await transportOf(access))
+  return new ApiClient({ address, headers: { authorization: `Bearer ${token}` }, fetch })
+}
+
+/** Returns the stored login, unless variables name another server, or options name the local one. */
+export function loginInUse(
+  { environment, account }: CliContext,
+  { config = environment['ATELIER_CONFIG'] || undefined, set, user }: LocalOptions,
+): Login | undefined {
+  const isOverruled = [namedAtelier(environment), config, set, user].some(Boolean)
+  return isOverruled ? undefined : readLogin(clientFolder(account.home))
 }
 
 /** Like `connect`, but on the local server it acts as an administrator who needs no account. */
@@ -90,7 +101,8 @@ function otherAddresses(environment: NodeJS.ProcessEnv, token: string): readonly
   return others.split(/\s+/).filter(isAddress)
 }
 
-function isAddress(text: string): boolean {
+/** Returns whether a text is the origin of a server, without a path or a password. */
+export function isAddress(text: string): boolean {
   if (!URL.canParse(text)) return false
   const { protocol, username, password, pathname, search, hash } = new URL(text)
   const isPlain = [username, password, search, hash].every((part) => part === '')

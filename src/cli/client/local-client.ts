@@ -1,6 +1,6 @@
 import type { Config } from '../../config.ts'
 import { createLog } from '../../log.ts'
-import { OWN_NODE_HEADER } from '../../nodes/peers/sealed-hops.ts'
+import { OWN_NODE_HEADER } from '../../nodes/peers/own-node-header.ts'
 import { newSignInToken } from '../../supervisor/sign-in-link.ts'
 import { ApiClient } from './api-client.ts'
 import { databaseInTime } from '../database-in-time.ts'

@@ -1,7 +1,7 @@
 import { Argument, Command, InvalidArgumentError, Option } from 'commander'
 import { JOB_STATES } from '../../jobs/workbench-job.ts'
-import { withConfig } from '../config-options.ts'
 import { CONNECT_HELP } from '../client/connect.ts'
+import { withLocalServer } from '../client/local-server.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type Teaching } from '../describe.ts'
 import {
@@ -18,13 +18,12 @@ import {
 import { followLogs, type LogOptions } from '../job-logs.ts'
 import type { Options } from '../client/job-clients.ts'
 import { withResources } from '../resource-flags.ts'
-import { withUser } from '../user-option.ts'
 import { webhookSecretCommand } from './webhook-command.ts'
 
 /** `atelier job` */
 export function jobCommand(context: CliContext): Command {
   const leaf = (name: string, teaching: Teaching) =>
-    describe(withJson(withUser(withConfig(new Command(name)))), teaching).addHelpText(
+    describe(withJson(withLocalServer(new Command(name))), teaching).addHelpText(
       'after',
       CONNECT_HELP,
     )
@@ -109,7 +108,7 @@ export function jobCommand(context: CliContext): Command {
     .addArgument(job)
     .action((id: string, options: Options) => showJob(context, id, options))
 
-  const logs = describe(withUser(withConfig(new Command('logs'))), {
+  const logs = describe(withLocalServer(new Command('logs')), {
     summary: 'print the output of a job',
     description:
       'Prints the output of a job. Its standard error goes to standard error. With --follow, the command continues until the job ends, even across restarts of the server. It exits with the exit code of the job, or with 75 if the job is lost.',

@@ -1,7 +1,8 @@
 import { Argument, Command, Option } from 'commander'
 import { MISSED_RULES, OVERLAP_RULES } from '../../jobs/schedules/schedule.ts'
-import { withConfig, type ConfigOptions } from '../config-options.ts'
+import type { ConfigOptions } from '../config-options.ts'
 import { CONNECT_HELP } from '../client/connect.ts'
+import { withLocalServer } from '../client/local-server.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption, type Teaching } from '../describe.ts'
 import {
@@ -16,14 +17,14 @@ import {
   type TimingOptions,
 } from '../schedule-actions.ts'
 import { withResources } from '../resource-flags.ts'
-import { withUser, type UserOption } from '../user-option.ts'
+import type { UserOption } from '../user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 
 /** `atelier schedule` */
 export function scheduleCommand(context: CliContext): Command {
   const leaf = (name: string, teaching: Teaching) =>
-    describe(withJson(withUser(withConfig(new Command(name)))), teaching).addHelpText(
+    describe(withJson(withLocalServer(new Command(name))), teaching).addHelpText(
       'after',
       CONNECT_HELP,
     )

@@ -1,7 +1,7 @@
 import { Argument, Command, Option } from 'commander'
 import { IDE_NAMES } from '../../config/ide-names.ts'
-import { withConfig } from '../config-options.ts'
 import { CONNECT_HELP } from '../client/connect.ts'
+import { withLocalServer } from '../client/local-server.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type Teaching } from '../describe.ts'
 import { parseDuration, parseMoment } from '../times.ts'
@@ -20,13 +20,12 @@ import {
   type WaitOptions,
 } from '../session-actions.ts'
 import { withResources } from '../resource-flags.ts'
-import { withUser } from '../user-option.ts'
 import { withFields } from '../field-option.ts'
 
 /** `atelier session` */
 export function sessionCommand(context: CliContext): Command {
   const leaf = (name: string, teaching: Teaching) =>
-    describe(withJson(withUser(withConfig(new Command(name)))), teaching).addHelpText(
+    describe(withJson(withLocalServer(new Command(name))), teaching).addHelpText(
       'after',
       CONNECT_HELP,
     )
@@ -49,6 +48,7 @@ export function sessionCommand(context: CliContext): Command {
     examples: [
       ['atelier session start jupyterlab', 'prints the id and state of the session'],
       ['atelier session start vscode --name thesis --wait', 'waits until the session is ready'],
+      ['atelier session start ssh --name thesis', 'starts a session without an IDE, for SSH'],
       ['atelier session start vscode --node node-2 --wait', 'tests a drained node'],
       [
         'atelier session start jupyterlab --cluster Slurm --queue gpu --gpus 1 --time 8h',
@@ -150,7 +150,7 @@ export function sessionCommand(context: CliContext): Command {
   const command = new Command('session')
     .summary('list, start, open and stop your sessions')
     .description(
-      'Your sessions on this machine, as on the home page. The account that runs Atelier needs no sign-in. With an API token in the environment, these commands work with any server.',
+      'Your sessions on this machine, as on the home page. The account that runs Atelier needs no sign-in. After "atelier login", or with an API token in the environment, these commands work with any server.',
     )
   for (const each of [list, start, open, keep, stop, restart, ports]) command.addCommand(each)
   return command

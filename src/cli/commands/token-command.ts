@@ -2,23 +2,24 @@ import { Command, InvalidArgumentError, Option } from 'commander'
 import { SCOPE_HELP, SCOPES } from '../../auth/api-token.ts'
 import { formatTime } from '../../system/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
-import { withConfig, type ConfigOptions } from '../config-options.ts'
+import type { ConfigOptions } from '../config-options.ts'
 import { ClusterUsers } from '../client/cluster-users.ts'
 import { connect, CONNECT_HELP, connectAsAdministrator } from '../client/connect.ts'
+import { withLocalServer } from '../client/local-server.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption, type Teaching } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 import { readLifetime } from '../times.ts'
 import { OwnTokens } from '../client/own-tokens.ts'
 import { print, textTable } from '../print.ts'
-import { withUser, type UserOption } from '../user-option.ts'
+import type { UserOption } from '../user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 
 /** `atelier token` */
 export function tokenCommand(context: CliContext): Command {
   const leaf = (name: string, teaching: Teaching) =>
-    describe(withJson(withUser(withConfig(new Command(name)))), teaching).addHelpText(
+    describe(withJson(withLocalServer(new Command(name))), teaching).addHelpText(
       'after',
       CONNECT_HELP,
     )

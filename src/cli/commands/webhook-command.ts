@@ -1,17 +1,18 @@
 import { Command } from 'commander'
-import { withConfig, type ConfigOptions } from '../config-options.ts'
+import type { ConfigOptions } from '../config-options.ts'
 import { connect, CONNECT_HELP } from '../client/connect.ts'
+import { withLocalServer } from '../client/local-server.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { OwnSchedules } from '../client/own-schedules.ts'
 import { print } from '../print.ts'
-import { withUser, type UserOption } from '../user-option.ts'
+import type { UserOption } from '../user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption & { readonly replace?: boolean }
 
 /** `atelier job webhook-secret` */
 export function webhookSecretCommand(context: CliContext): Command {
-  return describe(withJson(withUser(withConfig(new Command('webhook-secret')))), {
+  return describe(withJson(withLocalServer(new Command('webhook-secret'))), {
     summary: 'show the secret that signs your webhooks',
     description:
       'Prints the secret that signs the webhooks of your jobs, as specified by Standard Webhooks. Receivers use it to verify that a message comes from this server. Keep it secret.',

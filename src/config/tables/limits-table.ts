@@ -88,6 +88,20 @@ export const limitsTable = z
           example: ['jupyterlab', 'vscode'],
           reloadable: true,
         }),
+      ssh: z.boolean().optional().register(KEY_FACTS, {
+        description:
+          'Whether a user may connect to own sessions with SSH, and start sessions without an IDE. Switching it off closes open connections.',
+        otherwise: "the value of the user's other tables, else true",
+        example: false,
+        reloadable: true,
+      }),
+      ssh_forwarding: z.boolean().optional().register(KEY_FACTS, {
+        description:
+          "Whether a user's SSH connections may forward ports, sockets and agents. Desktop editors need that.",
+        otherwise: "the value of the user's other tables, else true",
+        example: false,
+        reloadable: true,
+      }),
       profiles: z
         .array(z.string().min(1))
         .optional()

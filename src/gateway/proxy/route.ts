@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import type { Admission, SessionAccess } from '../../auth/session-access.ts'
+import type { SshAccess, SshAdmission } from '../../auth/ssh-access.ts'
 import { AtelierError } from '../../errors.ts'
 import {
   nodeUnreachable,
@@ -11,6 +12,7 @@ import type { SealedHops } from '../../nodes/peers/sealed-hops.ts'
 import type { Activity } from '../../sessions/idle/activity.ts'
 import type { WebApp } from '../../sessions/web-apps/app-address.ts'
 import type { Ide } from '../../ides/ide.ts'
+import { isSshPath, isSshUse } from '../../ides/ssh/protocol.ts'
 import { WEB_APP_USE } from '../../ides/web-app-use.ts'
 import { type Held, isFinal, type Location, type Session } from '../../sessions/session.ts'
 import type { AppAddress, Apps, SessionFacts, Target } from './target.ts'
@@ -189,9 +191,12 @@ export interface Destination {
   readonly used: () => void
 }
 
+const SSH_USE: Destination['signs'] = { isUse: () => false, isUseFrame: isSshUse }
+
 /** Dependencies of authorizing and routing a request. */
 export interface RouteParts {
   readonly access: Pick<SessionAccess, 'admit' | 'admitToApp'>
+  readonly sshAccess: Pick<SshAccess, 'admit'>
   readonly facts: SessionFacts
   readonly hops: SealedHops
   readonly peers: Peers
@@ -231,13 +236,15 @@ export async function resolveTarget(
     if (hop.kind === 'session') activity.used(session.id)
     admission.used()
   }
-  const signs = route.kind === 'app' ? WEB_APP_USE : ide
+  const sshHeaders = 'sshHeaders' in admission ? admission.sshHeaders : undefined
+  const signs = sshHeaders ? SSH_USE : route.kind === 'app' ? WEB_APP_USE : ide
   // No spread here: V8 would create new hidden classes for each request.
   const destination = (path: string, target: Target): Destination => {
     return { session, admission, rest, signs, used, path, target }
   }
   // Forward the full URL; the other node parses it.
   if (hop.kind === 'node') return destination(request.url ?? '', peerTargets.of(hop.peer))
+  if (sshHeaders) return destination(rest, targets.ofSsh(session, hop.location, sshHeaders))
   if (route.kind === 'session') {
     const path = idePath(session.id, rest, ide.keepsPrefix)
     return destination(path, targets.ofIde(session, hop.location))
@@ -253,8 +260,10 @@ function admit(
   request: IncomingMessage,
   route: SessionRoute,
   kind: 'request' | 'upgrade',
-  { access }: RouteParts,
-): Promise<Admission> {
+  { access, sshAccess }: RouteParts,
+): Promise<Admission | SshAdmission> {
+  if (kind === 'upgrade' && route.kind === 'session' && isSshPath(route.rest))
+    return sshAccess.admit(request, route.id)
   return route.kind === 'app' && route.hasOwnAddress
     ? access.admitToApp(request, route, kind)
     : access.admit(request, route.id, kind)

@@ -5,7 +5,7 @@ import { buildConnector, Pool } from 'undici'
 import { nodeUnreachable, type Peer } from '../../nodes/peers/known-peers.ts'
 import { HOP_HEADER, refusalOf, type SealedHops } from '../../nodes/peers/sealed-hops.ts'
 import { returnAfterWrite } from '../../launcher/agent/large-pieces.ts'
-import { connectToIde, idePlace } from '../../sessions/ide-connection.ts'
+import { connectToIde, connectToSsh, idePlace } from '../../sessions/ide-connection.ts'
 import type { Location, Session } from '../../sessions/session.ts'
 import { notWebApp } from '../../sessions/web-apps/session-ports.ts'
 import { setSendBuffer } from '../../system/linux/raw-sockets.ts'
@@ -79,6 +79,27 @@ export class SessionTargets {
     return this.#of(session.id, '', place, () => this.#createIde(session, location, place))
   }
 
+  /** Returns the target of a session's SSH front, which gets these headers. It only takes upgrades. */
+  ofSsh(session: Session, location: Location, headers: SessionHeaders['ide']): Target {
+    const { facts, withheld } = this.#parts
+    const at = idePlace(session, location, (each) => facts.agentKeyOf(each))
+    return {
+      ...this.ofIde(session, location),
+      ...rewriting({
+        prefix: `/s/${session.id}`,
+        keepsPrefix: false,
+        ide: headers,
+        withheld: withheld?.toLowerCase(),
+        upstream: [],
+      }),
+      connect: forTunnel(async () => {
+        const socket = await connectToSsh(at, CONNECT_TIMEOUT_MS, BUSY_AGENT_MS)
+        if (at.kind === 'socket') setSendBuffer(socket, SEND_BUFFER_BYTES)
+        return socket
+      }),
+    }
+  }
+
   /**
    * Returns the target of a web app whose socket is `listener`; a new one if another program
    * listens now.
@@ -143,15 +164,7 @@ export class SessionTargets {
       }),
       pool: pool('http://localhost', KEEP_ALIVE_MS, connectorOf(connect)),
       ...(at.kind === 'address' && { afterWrite: returnAfterWrite }),
-      connect: async () => {
-        try {
-          // Ignore errors until the caller adds its own listener; the socket is destroyed in that
-          // case.
-          return (await connect()).on('error', () => {})
-        } catch (error) {
-          throw upstreamError(error)
-        }
-      },
+      connect: forTunnel(connect),
       reachable: true,
     }
   }
@@ -283,6 +296,17 @@ function rewriting(headers: SessionHeaders): Pick<Target, 'requestHeaders' | 're
       const out = responseHeaders(received, host, headers)
       return scheme === 'https' && headers.upgradesLinks === true ? withUpgradedLinks(out) : out
     },
+  }
+}
+
+function forTunnel(connect: () => Promise<Socket>): Target['connect'] {
+  return async () => {
+    try {
+      // Ignore errors until the caller adds its own listener; the socket is destroyed in that case.
+      return (await connect()).on('error', () => {})
+    } catch (error) {
+      throw upstreamError(error)
+    }
   }
 }
 

@@ -112,6 +112,7 @@ export class Upgrades {
         relay(response, headers, responseOn(socket, request))
       } else {
         const answer = switchingProtocols(compressedIndependently(headers))
+        accepted.destination.admission.upgraded?.()
         this.#join(accepted.destination, socket, chunks, handshake, answer)
       }
     } catch (error) {

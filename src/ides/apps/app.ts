@@ -2,6 +2,7 @@ import { programText, shellWords, withValues } from '../../system/program-text.t
 import { isDesktopUse } from '../desktop/desktop-use.ts'
 import type { BrowserFrame, Ide, IdeCommand, IdeContext, IdeParts, Probe } from '../ide.ts'
 import { programValues, sessionValues } from '../session-values.ts'
+import { isSshOnly, sshOnlyCommand } from '../ssh/ssh-only.ts'
 import { WEB_APP_USE } from '../web-app-use.ts'
 import { titleOfApp } from './chosen-app.ts'
 import { type FrontSettings, READY_PATH, SCREEN_PATH, SECRET_VARIABLE } from './front/protocol.ts'
@@ -29,6 +30,7 @@ export class App implements Ide {
       throw new Error('A session of an app needs the table of the app, and the program of Atelier.')
     }
     const { table, values } = app
+    if (isSshOnly(table)) return sshOnlyCommand({ ...this.#installation, ...context })
     const settings: FrontSettings = {
       sessionId,
       title: titleOfApp(app),

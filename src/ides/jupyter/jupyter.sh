@@ -43,6 +43,12 @@ remove_old_workspaces() {
   if [ $# -gt 100 ]; then find "$@" -type f -mtime +90 -delete 2>/dev/null || :; fi
 }
 
+# Changes the environment of the server into that of a terminal.
+leave_server() {
+  unset JUPYTER_TOKEN JUPYTER_RUNTIME_DIR
+  activate_conda terminal
+}
+
 share=$ATELIER_DIRECTORY/share/jupyter
 pages=$ATELIER_DIRECTORY/pages
 modules=$ATELIER_DIRECTORY/python/atelier_jupyter
@@ -61,6 +67,7 @@ fi
 find_folder
 enter_session_environment kernel
 add_atelier_command
+offer_ssh leave_server
 if [ -n "$GIVEN_OWN_TERMINALS" ]; then
   write_terminal_files
   write_kernels

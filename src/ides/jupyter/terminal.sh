@@ -1,12 +1,4 @@
 # shellcheck shell=sh
-# Starts a login shell whose PATH begins like that of the session, although startup files of the system may reset it.
+# Starts the shell of a terminal, without the variables of Jupyter's server.
 . ./server-variables.sh
-case "$SHELL" in
-  */bash) exec "$SHELL" --rcfile "$ATELIER_DIRECTORY/bashrc" ;;
-esac
-# shellcheck source=/dev/null
-. "$ATELIER_DIRECTORY/enter"
-case "$SHELL" in
-  */zsh | */fish) exec "$SHELL" -l ;;
-  *) exec "$SHELL" ;;
-esac
+. ../environments/terminal-shell.sh

@@ -9,6 +9,7 @@ find_folder
 enter_session_environment any
 write_terminal_files
 add_atelier_command
+offer_ssh
 cd -- "$home"
 # The user's options for Node are for the programs in the session, and not for the front.
 export ATELIER_NODE_OPTIONS="${NODE_OPTIONS:-}"

@@ -44,6 +44,7 @@ enter_session_environment any
 # The notebooks of VS Code inherit its variables.
 lend_pip_module
 add_atelier_command
+offer_ssh
 if [ -n "$GIVEN_MACHINE_SETTINGS" ]; then
   export ATELIER_PYTHON="${environment:+$environment/bin/}python3"
   printf %s "$GIVEN_MACHINE_SETTINGS" >"$data/Machine/settings.json"

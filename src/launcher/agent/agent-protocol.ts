@@ -5,10 +5,10 @@ import type { SecureContextOptions } from 'node:tls'
 import type { JobPort } from '../service/job.ts'
 
 /**
- * What a connection to an agent leads to: the IDE, the agent's own answers about the session, or a web app on a loopback
- * port of the session's host.
+ * What a connection to an agent leads to: the IDE, the agent's own answers about the session, the SSH front, or a web
+ * app on a loopback port of the session's host.
  */
-export type AgentDestination = 'ide' | 'questions' | Pick<JobPort, 'address' | 'port'>
+export type AgentDestination = 'ide' | 'questions' | 'ssh' | Pick<JobPort, 'address' | 'port'>
 
 /**
  * The TLS options of both ends. TLS 1.3 with a pre-shared key (RFC 8446, 2.2) proves to each end that the other one
@@ -67,7 +67,7 @@ export function identityOf(destination: AgentDestination): string {
 
 /** Parses an identity. Returns undefined if it names no destination. */
 export function destinationOf(identity: string): AgentDestination | undefined {
-  if (identity === 'ide' || identity === 'questions') return identity
+  if (identity === 'ide' || identity === 'questions' || identity === 'ssh') return identity
   const [, address, port] = /^port:(127\.0\.0\.1|\[::1\]):([1-9]\d{0,4})$/.exec(identity) ?? []
   if (address === undefined || Number(port) > 65_535) return undefined
   return { address: address === '127.0.0.1' ? address : '::1', port: Number(port) }

@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { createServer as createHttpServer, type Server as HttpServer } from 'node:http'
 import { connect, type NetConnectOpts, type Socket } from 'node:net'
+import { dirname } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createServer, type Server, type TLSSocket } from 'node:tls'
 import { systemCode } from '../../errors.ts'
@@ -8,6 +9,7 @@ import type { JobPort } from '../service/job.ts'
 import { AGENT_TLS, type AgentDestination, destinationOf, OPENED } from './agent-protocol.ts'
 import { readInto, writeJoined } from './large-pieces.ts'
 import type { SessionProcesses } from './session-processes.ts'
+import { connectToSshFront } from './ssh-socket.ts'
 
 /** How long a handshake may take, in ms. It is long, because a busy host may leave the agent little processor time. */
 const HANDSHAKE_MS = 60_000
@@ -149,9 +151,7 @@ class AgentServer {
       socket.write(Buffer.of(OPENED.connected))
       return void this.#questions.emit('connection', socket)
     }
-    const connecting =
-      destination === 'ide' ? this.#connectToIde(socket) : this.#connectToApp(socket, destination)
-    connecting.then(
+    this.#connect(socket, destination).then(
       (other) => {
         if (typeof other === 'number') return void socket.end(Buffer.of(other))
         socket.write(Buffer.of(OPENED.connected))
@@ -159,6 +159,20 @@ class AgentServer {
       },
       () => socket.destroy(),
     )
+  }
+
+  /** Returns the connection, or one of `OPENED` that says why there is none. */
+  async #connect(
+    client: Socket,
+    destination: Exclude<AgentDestination, 'questions'>,
+  ): Promise<Socket | number> {
+    if (destination === 'ide') return this.#connectToIde(client)
+    if (destination !== 'ssh') return this.#connectToApp(client, destination)
+    const front = await connectToSshFront(dirname(this.#parts.socket), async (path) => {
+      const socket = await open(client, { path })
+      return socket instanceof Object ? socket : undefined
+    })
+    return front ?? OPENED.refused
   }
 
   /** Connects to the IDE. While the IDE starts, the connection waits, so that the node need not ask all the time. */

@@ -5,8 +5,6 @@ import { AtelierError, type ErrorCode } from '../../errors.ts'
 
 /** The header with which a node forwards a browser's request to another node. */
 export const HOP_HEADER = 'x-atelier-hop'
-/** The header with which commands on a server address their own node. Browsers must not set it. */
-export const OWN_NODE_HEADER = 'x-atelier-own-node'
 
 /** Headers that tell another node, never a browser, why a forwarded request was not accepted. */
 const REFUSALS = { SESSION_MOVED: 'x-atelier-moved', NODE_STOPPING: 'x-atelier-stopping' } as const

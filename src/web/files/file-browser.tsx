@@ -1,16 +1,15 @@
 import { Button, Checkbox, Group, Loader, Text, TextInput } from '@mantine/core'
 import { IconSearch } from '@tabler/icons-react'
-import { useQuery, type UseQueryResult } from '@tanstack/react-query'
 import { useId, useState, type KeyboardEvent, type ReactNode } from 'react'
 import { ApiError } from '../api/api.ts'
-import { useServices } from '../api/services.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { PendingNote } from '../shell/pending-note.tsx'
 import { Crumbs } from './crumbs.tsx'
 import { FileOptions } from './file-options.tsx'
-import type { FileEntry, FolderView } from './file-view.ts'
+import type { FileEntry } from './file-view.ts'
 import styles from './files.module.css'
 import { pathOf, shownEntries, type Wanted } from './shown-entries.ts'
+import { useFolder } from './use-folder.ts'
 
 /**
  * Browses the user's folders to choose a file or folder, all from one field: typing filters, the arrow keys move, Enter
@@ -209,24 +208,4 @@ function rememberedFolder(): string | null {
   } catch {
     return null
   }
-}
-
-/** Reads a folder of the user; null is the home folder. */
-function useFolder(path: string | null): UseQueryResult<FolderView> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: ['files', path],
-    queryFn: async ({ signal }) => {
-      const query = path === null ? '' : `?${new URLSearchParams({ path }).toString()}`
-      const folder = await api.request<FolderView>('GET', `/files${query}`, { signal })
-      const entries = folder.entries.map((entry) =>
-        // Jobs need paths that are text.
-        entry.path?.startsWith('/') === false ? { ...entry, kind: 'other' as const } : entry,
-      )
-      return { ...folder, entries }
-    },
-    // No event reports changed files.
-    staleTime: 0,
-    gcTime: 60_000,
-  })
 }

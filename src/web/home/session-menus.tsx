@@ -3,14 +3,17 @@ import { useDisclosure } from '@mantine/hooks'
 import {
   IconAppWindow,
   IconClockPlus,
+  IconDeviceLaptop,
   IconDots,
   IconFileText,
   IconHandStop,
   IconTrash,
 } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
+import { Link } from 'wouter'
 import { savesWorkspace } from '../../sessions/session.ts'
 import { useStopSession } from '../api/actions.ts'
+import { useLimits } from '../api/queries.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { labelOf } from '../ides/ide-title.ts'
 import { CopyButton } from '../shell/copy-button.tsx'
@@ -26,6 +29,7 @@ export function RunningMenu({ session }: { session: SessionView }): ReactNode {
   const [asking, ask] = useDisclosure(false)
   const [keeping, keep] = useDisclosure(false)
   const [showingApps, showApps] = useDisclosure(false)
+  const hasSsh = useLimits().data?.ssh === true
   const canKeep = session.state === 'Active' || session.state === 'Idle'
   return (
     <>
@@ -33,6 +37,15 @@ export function RunningMenu({ session }: { session: SessionView }): ReactNode {
         {canServe(session) && (
           <Menu.Item leftSection={<IconAppWindow size={16} />} onClick={showApps.open}>
             Web apps…
+          </Menu.Item>
+        )}
+        {hasSsh && (
+          <Menu.Item
+            component={Link}
+            href={`/sessions/${session.id}/ssh`}
+            leftSection={<IconDeviceLaptop size={16} />}
+          >
+            Connect from your computer…
           </Menu.Item>
         )}
         {canKeep && (
@@ -97,7 +110,7 @@ export function EndedMenu({ session }: { session: SessionView }): ReactNode {
 
 function MoreMenu({ session, children }: { session: SessionView; children: ReactNode }): ReactNode {
   return (
-    <Menu position="bottom-end" width={180}>
+    <Menu position="bottom-end">
       <Menu.Target>
         <ActionIcon
           variant="subtle"

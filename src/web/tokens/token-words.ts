@@ -25,6 +25,11 @@ export const SCOPE_WORDS: readonly { scope: Scope; title: string; allows: string
     allows: 'Read, upload, rename and remove your files.',
   },
   {
+    scope: 'ssh',
+    title: 'SSH',
+    allows: 'Connect to your sessions with SSH, which can read and change your files.',
+  },
+  {
     scope: 'admin',
     title: 'Admin',
     allows:

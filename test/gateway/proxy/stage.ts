@@ -221,6 +221,7 @@ export async function stage(
     ...shared,
     server,
     access: { admit, admitToApp: (request, { id }, kind) => admit(request, id, kind) },
+    sshAccess: { admit: () => Promise.reject(new Error('no SSH here')) },
     apps: parts.apps ?? NO_APPS,
     withheld: 'X-Remote-User',
     facts: {

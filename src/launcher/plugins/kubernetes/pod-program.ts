@@ -162,10 +162,11 @@ interface AccountFile {
 /** Returns the files by which programs in the container know the names of the account and its groups. */
 function accountFiles(parts: ProgramParts): readonly AccountFile[] {
   const { account, groups } = parts
-  const { name, uid, gid, home, shell } = account
+  const { name, uid, gid, home } = account
   const passwd = [
     'root:x:0:0:root:/root:/bin/sh',
-    `${name}:x:${uid}:${gid}::${home}:${shell}`,
+    // sshd refuses an account whose shell the image lacks. SHELL has the user's own.
+    `${name}:x:${uid}:${gid}::${home}:/bin/sh`,
     // The entrypoint of the Jupyter Docker Stacks exits if their own account is missing.
     ...(hasEntrypoint(parts) ? ['jovyan:x:1000:100::/home/jovyan:/bin/bash'] : []),
     'nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin',

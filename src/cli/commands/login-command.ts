@@ -1,0 +1,108 @@
+import { X509Certificate } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import { Command, InvalidArgumentError } from 'commander'
+import { z } from 'zod'
+import { CLIENT_DAYS } from '../../auth/api-token.ts'
+import { readBearer } from '../../auth/bearer.ts'
+import { ownCommand } from '../../system/own-command.ts'
+import { tokenFromBrowser } from '../client/browser-login.ts'
+import { clientWith, isAddress } from '../client/connect.ts'
+import { clientFolder, removeLogin, requireLogin, type Route, saveLogin } from '../client/login.ts'
+import { isLoopback } from '../client/transport.ts'
+import type { CliContext } from '../context.ts'
+import { describe } from '../describe.ts'
+import { CommandFailure } from '../failure.ts'
+import { readPassword } from '../read-password.ts'
+
+interface LoginOptions {
+  readonly ca?: string
+  readonly browser: boolean
+  readonly withToken?: boolean
+}
+
+/** `atelier login` and `atelier logout` */
+export function loginCommands(context: CliContext): readonly Command[] {
+  const login = describe(new Command('login'), {
+    summary: 'sign this computer in to a server',
+    description: `Opens the server in your browser, where you allow this computer. The command then stores an API token for ${CLIENT_DAYS} days, which only you can read. The commands for sessions, jobs and SSH use that server from then on. HTTPS_PROXY and NO_PROXY apply.`,
+    examples: [
+      ['atelier login https://atelier.example.org', 'opens your browser'],
+      ['atelier login https://atelier.example.org --ca site.pem', "trusts the site's authority"],
+    ],
+  })
+    .argument('<url>', 'the address of the server', originOf)
+    .option('--ca <file>', 'a certificate authority to trust (default: NODE_EXTRA_CA_CERTS)')
+    .option('--no-browser', 'print an address for a browser elsewhere, and ask for its code')
+    .option('--with-token', 'read an API token from standard input instead')
+    .action((address: string, options: LoginOptions) => logIn(context, address, options))
+  const logout = describe(new Command('logout'), {
+    summary: 'sign this computer out',
+    description: 'Revokes the token of "atelier login", and removes it from this computer.',
+    examples: [['atelier logout', 'also closes the SSH connections of this computer']],
+  }).action(() => logOut(context))
+  return [login, logout]
+}
+
+/** Also accepts a host name, and the address of any page. */
+function originOf(text: string): string {
+  const url = text.includes('://') ? text : `https://${text}`
+  const origin = URL.canParse(url) ? new URL(url).origin : ''
+  if (isAddress(origin)) return origin
+  throw new InvalidArgumentError('Use the form https://atelier.example.org.')
+}
+
+async function logIn(context: CliContext, address: string, options: LoginOptions): Promise<void> {
+  const file = options.ca ?? (context.environment['NODE_EXTRA_CA_CERTS'] || undefined)
+  const route = { address, authorities: file && readAuthorities(file) }
+  await requireAtelier(route)
+  if (address.startsWith('http:') && !isLoopback(address))
+    context.stderr.write(`atelier: Without HTTPS, others on the network can read your token.\n`)
+  const token = options.withToken
+    ? (await readPassword(context, 'Token')).trim()
+    : await tokenFromBrowser(context, address, options.browser)
+  if (readBearer(`Bearer ${token}`) === undefined)
+    throw new CommandFailure('TOKEN_INVALID', 'That is not an API token. Tokens begin with atl_.')
+  const client = await clientWith({ ...route, token })
+  const { user } = z.object({ user: z.string() }).parse(await client.request('GET', '/api/v1/me'))
+  saveLogin(clientFolder(context.account.home), { ...route, token, user })
+  context.stdout.write(
+    `Signed in to ${address} as ${user}.\nFor ssh, rsync and editors, run: ${ownCommand('ssh-config')}\n`,
+  )
+}
+
+/** Finds a wrong address, proxy or certificate before the user goes to the browser. */
+async function requireAtelier(route: Route): Promise<void> {
+  const { status, location } = await (await clientWith({ ...route, token: '' })).page('/health')
+  if (status === 200) return
+  const advice = location ? `It redirects to ${location}.` : 'Check the address and your proxy.'
+  const message = `${route.address} responded with status ${status}, and not as an Atelier server. ${advice}`
+  throw new CommandFailure('NOT_ATELIER', message)
+}
+
+/** Returns the certificates in a file as PEM. Windows exports them as DER. */
+function readAuthorities(file: string): string {
+  try {
+    const content = readFileSync(file)
+    const certificates = content.toString().match(/-+BEGIN CERTIFICATE[^]+?END CERTIFICATE-+/g)
+    return (certificates ?? [content]).map((each) => new X509Certificate(each).toString()).join('')
+  } catch (error) {
+    const message = `Cannot read a certificate from ${file}: ${(error as Error).message}`
+    throw new CommandFailure('CERTIFICATE', message)
+  }
+}
+
+async function logOut({ account, stdout }: CliContext): Promise<void> {
+  const folder = clientFolder(account.home)
+  const login = requireLogin(folder)
+  removeLogin(folder)
+  await (
+    await clientWith(login)
+  )
+    .request('DELETE', '/api/v1/client/token')
+    .catch((error: unknown) => {
+      if (error instanceof CommandFailure && error.code === 'TOKEN_INVALID') return
+      const message = `The token is removed from this computer, but still valid. Revoke it at ${login.address}/tokens. ${(error as Error).message}`
+      throw new CommandFailure('FAILED', message)
+    })
+  stdout.write(`Signed out of ${login.address}.\n`)
+}

@@ -1,0 +1,47 @@
+// The client for users' own computers: one file that needs only Node. Only this file of it accesses the process.
+import { homedir, userInfo } from 'node:os'
+import { Command } from 'commander'
+import { jobCommand } from '../commands/job-command.ts'
+import { loginCommands } from '../commands/login-command.ts'
+import { sessionCommand } from '../commands/session-command.ts'
+import { sshCommands } from '../commands/ssh-command.ts'
+import type { CliContext } from '../context.ts'
+import { runProgram, withCommands } from '../run-program.ts'
+
+/** The server puts this before the program when users download it. */
+declare const ATELIER_VERSION: string
+
+// The reader of our output may exit first, and the terminal may close. Neither is an error.
+for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
+
+const context: CliContext = {
+  version: ATELIER_VERSION,
+  script: process.argv[1] ?? '',
+  execPath: process.execPath,
+  webDirectory: '',
+  environment: process.env,
+  account: { name: userInfo().username, home: homedir(), root: false },
+  get stdin() {
+    return process.stdin
+  },
+  stdout: process.stdout,
+  stderr: process.stderr,
+  parent: undefined,
+  stopSignal() {
+    const stop = new AbortController()
+    for (const name of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(name, () => stop.abort())
+    return stop.signal
+  },
+}
+const program = new Command('atelier')
+  .description('Your sessions and jobs on an Atelier server. Begin with: atelier login URL')
+  .version(context.version)
+const commands = [
+  ...loginCommands(context),
+  sessionCommand(context),
+  jobCommand(context),
+  ...sshCommands(context),
+]
+void runProgram(withCommands(program, commands, context), context, process.argv.slice(2)).then(
+  (exitCode) => process.exit(exitCode),
+)

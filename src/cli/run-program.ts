@@ -1,0 +1,72 @@
+import { type Command, CommanderError } from 'commander'
+import { ownCommand } from '../system/own-command.ts'
+import type { CliContext, Output } from './context.ts'
+import { asFailure, CommandFailure, EXIT, ExitWith, reasonOf } from './failure.ts'
+
+/** Improves commander's message about an invalid command line. */
+type Hint = (command: Command, said: string) => string
+
+/** Adds commands to a program, and makes all of them print through the context and throw their errors. */
+export function withCommands(
+  program: Command,
+  commands: readonly Command[],
+  context: CliContext,
+  withHint: Hint = (_command, said) => said,
+): Command {
+  for (const command of commands) program.addCommand(command)
+  const throughContext = (command: Command) => {
+    command.configureOutput({
+      writeOut: (text) => context.stdout.write(text),
+      writeErr: (text) => context.stderr.write(text),
+      // The caller of this program prints errors, so commander must not.
+      outputError: () => undefined,
+    })
+    command.exitOverride((error) => {
+      throw error.code.startsWith('commander.help') || error.code === 'commander.version'
+        ? error
+        : new UsageError(command, error, withHint)
+    })
+    command.commands.forEach(throughContext)
+  }
+  throughContext(program)
+  return program
+}
+
+/** Runs the command that `args` name, prints errors, and returns the exit code. */
+export async function runProgram(
+  program: Command,
+  { stderr }: CliContext,
+  args: readonly string[],
+): Promise<number> {
+  try {
+    await program.parseAsync(args, { from: 'user' })
+    return EXIT.ok
+  } catch (error) {
+    return reportFailure(error, stderr, args.includes('--json'))
+  }
+}
+
+/** An invalid command line. */
+class UsageError extends CommandFailure {
+  constructor(command: Command, error: CommanderError, withHint: Hint) {
+    const said = error.message.replace(/^error: |\.$/g, '').replaceAll('\n', ' ')
+    const help = `${pathOf(command)} --help`.replace(/^atelier /, '')
+    super('USAGE', `${withHint(command, said)}. See: ${ownCommand(help)}`)
+    this.name = 'UsageError'
+  }
+}
+
+/** Returns the words that call a command, such as `atelier session list`. */
+export function pathOf(command: Command): string {
+  return command.parent ? `${pathOf(command.parent)} ${command.name()}` : command.name()
+}
+
+/** Prints an error as a sentence or as `{error: {code, message}}`, and returns the exit code. */
+function reportFailure(error: unknown, stderr: Output, json: boolean): number {
+  // Requested help and --version have exit code 0. Other help means that a command is missing.
+  if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage
+  if (error instanceof ExitWith) return error.exitCode
+  if (json) stderr.write(`${JSON.stringify({ error: asFailure(error) })}\n`)
+  else stderr.write(`atelier: ${reasonOf(error)}\n`)
+  return error instanceof UsageError ? EXIT.usage : EXIT.error
+}

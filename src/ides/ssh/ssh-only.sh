@@ -1,0 +1,9 @@
+# shellcheck shell=sh source-path=SCRIPTDIR/..
+# Enters the environment of a session without an IDE, and becomes its SSH front. ssh-only.ts gives the values.
+. ../session.sh
+
+load_chosen_modules
+find_folder
+enter_session_environment any
+add_atelier_command
+become_ssh_front "$GIVEN_SESSION"

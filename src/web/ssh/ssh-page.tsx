@@ -1,0 +1,84 @@
+import { Anchor, Button, Group, List, Skeleton, Stack, Text, Title } from '@mantine/core'
+import type { ReactNode } from 'react'
+import { Link } from 'wouter'
+import { HOST_SUFFIX, hostLabelAmong } from '../../ides/ssh/host-name.ts'
+import { isFinal } from '../../sessions/session.ts'
+import { useLimits, useSession, useSessions } from '../api/queries.ts'
+import type { SessionView } from '../api/session-view.ts'
+import { useFolder } from '../files/use-folder.ts'
+import { labelOf } from '../ides/ide-title.ts'
+import { CommandLine } from '../shell/command-line.tsx'
+import { LoadProblem } from '../shell/load-problem.tsx'
+import { usePageHeading } from '../shell/page.tsx'
+
+const TITLE = 'Connect from your computer'
+
+/** The steps that lead from the user's own computer into a session. */
+export function SshPage({ id }: { id: string }): ReactNode {
+  const heading = usePageHeading(TITLE)
+  const { data: session, error, refetch } = useSession(id)
+  const isOff = useLimits().data?.ssh === false
+  return (
+    <Stack gap="md" maw={720}>
+      <Title order={1} size="h2" ref={heading} tabIndex={-1}>
+        {TITLE}
+      </Title>
+      {error !== null && (
+        <LoadProblem title="The session could not be loaded" error={error} onRetry={refetch} />
+      )}
+      {isOff && <Text>Your administrator does not allow you to use SSH.</Text>}
+      {!isOff && session !== undefined && <Steps session={session} />}
+      {session === undefined && error === null && <Skeleton height={320} radius="md" />}
+    </Stack>
+  )
+}
+
+function Steps({ session }: { session: SessionView }): ReactNode {
+  const all = useSessions().data ?? [session]
+  const host = hostLabelAmong(all, session, ({ state }) => isFinal(state)) + HOST_SUFFIX
+  const home = useFolder(null).data?.path
+  const folder = (session.folder ?? home ?? '/').split('/').map(encodeURIComponent).join('/')
+  return (
+    <>
+      <Text>
+        Your own editor, terminal and rsync can work in {labelOf(session)}. Your computer needs
+        OpenSSH, and Node 20 or newer.
+      </Text>
+      <Title order={2} size="h4">
+        Once on each computer
+      </Title>
+      <List type="ordered" spacing="sm">
+        <List.Item>
+          <Anchor href="/api/v1/client" download underline="always">
+            Download atelier.js
+          </Anchor>
+          , and open a terminal in its folder.
+        </List.Item>
+        <List.Item>
+          Sign the computer in:
+          <CommandLine command={`node atelier.js login ${window.location.origin}`} />
+        </List.Item>
+        <List.Item>
+          Add your sessions to ~/.ssh/config:
+          <CommandLine command="node atelier.js ssh-config" />
+        </List.Item>
+      </List>
+      <Title order={2} size="h4">
+        Connect
+      </Title>
+      <CommandLine command={`ssh ${host}`} />
+      <Text>
+        In Cursor, Positron and PyCharm, choose the SSH host {host}. VS Code needs its extension
+        Remote - SSH. If the session has stopped, a connection starts it again.
+      </Text>
+      <Group>
+        <Button component="a" href={`vscode://vscode-remote/ssh-remote+${host}${folder}`}>
+          Open in VS Code
+        </Button>
+        <Button component={Link} href="/" variant="default">
+          Go to my sessions
+        </Button>
+      </Group>
+    </>
+  )
+}
