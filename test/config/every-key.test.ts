@@ -534,6 +534,8 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'limits.<name>.open_files': { file: 'limits.test.ts', sets: /open_files = 999/ },
   'limits.<name>.nice': { file: 'limits.test.ts', sets: /nice = 3/ },
   'limits.<name>.ides': { file: 'limits.test.ts', sets: /ides = \["jupyterlab"/ },
+  'limits.<name>.ssh': { file: 'ssh.test.ts', sets: /ssh = false/ },
+  'limits.<name>.ssh_forwarding': { file: 'ssh.test.ts', sets: /ssh_forwarding = false/ },
   'limits.<name>.profiles': { file: 'limits.test.ts', sets: /profiles = \["small"/ },
   'limits.<name>.stop_idle_after_seconds': {
     file: 'limits.test.ts',

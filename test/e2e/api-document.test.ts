@@ -173,6 +173,10 @@ t.test('the API matches its OpenAPI document', async (t) => {
       body: { name: 'x', scopes: ['read'], expiresInDays: 1 },
     })
     await call('listTokens')
+    await call('getClient')
+    await call('allowClient', { body: { name: 'x', key: 'none' } })
+    await call('revokeOwnToken')
+    await call('getSshHost', { name: 'none' })
     await call('revokeToken', { id: (JSON.parse(made.text) as { id: string }).id })
     const script = join(await dataDirectory(t), 'nightly.sh')
     writeFileSync(script, 'echo it runs', { mode: 0o755 })

@@ -123,6 +123,16 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/monitoring/doctor/slurm/',
     'src/ides/environments/container-python.sh',
   ],
+  ssh: [
+    'src/api/sign-in/client.ts',
+    'src/auth/ssh-access.ts',
+    'src/cli/client/',
+    'src/cli/laptop/',
+    'src/cli/ssh/',
+    'src/ides/ssh/',
+    'src/launcher/agent/ssh-socket.ts',
+    'src/web/ssh/',
+  ],
   'static-files': [
     'src/gateway/ide-files/',
     'src/ides/jupyter/atelier_jupyter/static_files.py',

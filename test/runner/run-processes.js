@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path'
 import { importSource } from './compile.js'
 
 const { nextToStart, usesMachineNetwork } = await importSource('test/runner/side-by-side.ts')
+const { needsOf } = await importSource('test/runner/file-needs.ts')
 
 /** The time limit of a process, because a test may hang. It is several times what the slowest one needs. */
 const SECONDS_AT_MOST = 1800
@@ -36,6 +37,12 @@ const isolated = (name, command) =>
     ? command
     : ['unshare', '--net', 'sh', '-c', ALONE, 'sh', ...command]
 
+const TERMINALS = 'mount -t devpts -o gid=5,mode=620,ptmxmode=666 devpts /dev/pts && exec "$@"'
+const withTerminals = (name, command) =>
+  needsOf(name).includes('terminals')
+    ? ['unshare', '--mount', 'sh', '-c', TERMINALS, 'sh', ...command]
+    : command
+
 /** Reports the processor time with `times`, the shell's command for the time of its children and of all their awaited children. */
 const MEASURED = `timeout -k 20 ${SECONDS_AT_MOST} "$@"; code=$?; times >&3; exit $code`
 
@@ -44,11 +51,15 @@ async function run({ name, command }, { project, environment }) {
   mkdirSync(dirname(output), { recursive: true })
   const file = openSync(output, 'w')
   const began = performance.now()
-  const child = spawn('sh', ['-c', MEASURED, 'sh', ...isolated(name, command)], {
-    cwd: project,
-    env: { ...process.env, ...environment, TAP_TIMEOUT: String(SECONDS_AT_MOST - 10) },
-    stdio: ['ignore', file, file, 'pipe'],
-  })
+  const child = spawn(
+    'sh',
+    ['-c', MEASURED, 'sh', ...isolated(name, withTerminals(name, command))],
+    {
+      cwd: project,
+      env: { ...process.env, ...environment, TAP_TIMEOUT: String(SECONDS_AT_MOST - 10) },
+      stdio: ['ignore', file, file, 'pipe'],
+    },
+  )
   let times = ''
   child.stdio[3].setEncoding('utf8').on('data', (text) => (times += text))
   const code = await new Promise((resolve) => child.on('close', resolve))

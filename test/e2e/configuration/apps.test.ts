@@ -70,7 +70,7 @@ t.test('an app of the site is a session', async (t) => {
     t.equal((await echoOf(user, one.url)).pid, first.pid)
     t.equal((await echoOf(user, two.url)).url, two.url)
     const { body } = await user.ask<Refusal>('POST', '/api/v1/sessions', { ide: 'notes' })
-    t.match(body.error.message, /^ide: must be one of .*"rstudio", "kept"\.$/)
+    t.match(body.error.message, /^ide: must be one of .*"rstudio", "ssh", "kept"\.$/)
   })
 
   await t.test('starts again with the present table', async (t) => {

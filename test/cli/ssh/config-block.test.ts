@@ -1,0 +1,27 @@
+import t from 'tap'
+import { configBlock, withBlock } from '../../../src/cli/ssh/config-block.ts'
+
+const [FIRST, SECOND] = [configBlock(['User $& ada']), configBlock(['User zoë'])]
+
+t.test('a block comes, changes and goes, and all other bytes stay', async (t) => {
+  const files = ['', 'User me', 'Host a\r\n  User b\r\n', '# caf\xe9\n', '\xef\xbb\xbfHost a\n']
+  for (const own of files.map((text) => Buffer.from(text, 'latin1'))) {
+    const changed = withBlock(withBlock(own, FIRST, 'config'), SECOND, 'config')
+    t.strictSame(changed, withBlock(own, SECOND, 'config'))
+    t.match(changed.toString(), /^\ufeff?# Begin[^]*User zoë\r?\nHost \*\r?\n# End/)
+    t.strictSame(withBlock(changed, '', 'config'), own)
+  }
+})
+
+t.test('a block that the user has moved stays there', async (t) => {
+  const around = (block: string) => Buffer.from(`Host a\n${block}Host b\n`)
+  t.strictSame(withBlock(around(SECOND), FIRST, 'config'), around(FIRST))
+})
+
+t.test('refuses a file that it could damage', async (t) => {
+  const refuses = (content: Buffer, why: RegExp) =>
+    t.throws(() => withBlock(content, FIRST, 'config'), why)
+  refuses(Buffer.from('Host a\n', 'utf16le'), /config is saved as UTF-16/)
+  refuses(Buffer.from(`${FIRST.replace('# End', '#')}Host a\n`), /must have one line/)
+  refuses(Buffer.from(FIRST + FIRST), /must have one line/)
+})

@@ -1,0 +1,27 @@
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import t from 'tap'
+import { dataDirectory } from '../../fixtures/atelier.ts'
+import { signedInLaptop } from '../../fixtures/clients/laptop.ts'
+import { startConfigurable } from '../../fixtures/configurable-atelier.ts'
+import { testSshWork } from '../../fixtures/sessions/ssh-work.ts'
+import { startSlurm } from '../../launcher/plugins/slurm/fixtures/slurm-cluster.ts'
+
+t.test('SSH into sessions on Slurm', async (t) => {
+  const slurm = await startSlurm(t)
+  const file = join(await dataDirectory(t), 'slurm-plugin.conf')
+  await writeFile(file, `slurm-conf=${slurm.conf}\npoll-interval-seconds=0.5\n`)
+  const { atelier, user } = await startConfigurable([
+    `launcher.clusters.Slurm={ type = "slurm", config_file = "${file}" }`,
+  ])
+  const laptop = await signedInLaptop(t, user)
+
+  for (const ide of ['ssh', 'jupyterlab']) {
+    const session = await user.start(ide, 'Active', { name: ide, cluster: 'Slurm' })
+    const job = await laptop.output(`ssh ${ide}.atelier 'echo $SLURM_JOB_ID'`)
+    t.match(session, { clusterJobId: new RegExp(`^${job}$`) }, `${ide}: commands run in the job`)
+    if (ide === 'ssh') await testSshWork(t, laptop, ide, () => atelier.kill('node'))
+    await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
+    await user.untilState(session.id, 'Stopped')
+  }
+})
