@@ -1,10 +1,11 @@
-// Installs nginx, wrk, curl, network tools, Slurm and Chromium for the benchmarks, if they are missing.
+// Installs nginx, wrk, curl, OpenSSH, network tools, Slurm and Chromium for the benchmarks, if they are missing.
 import { spawnSync } from 'node:child_process'
 
 const NEEDED = [
   { program: 'nginx', package: 'nginx-light' },
   { program: 'wrk', package: 'wrk' },
   { program: 'curl', package: 'curl' },
+  { program: 'sshd', package: 'openssh-server' },
   { program: 'ip', package: 'iproute2' },
   { program: 'nft', package: 'nftables' },
   { program: 'slurmctld', package: 'slurmctld' },

@@ -16,6 +16,7 @@ import { routingCase } from './routing-case.ts'
 import { sessionStartCase } from './session-start-case.ts'
 import { slurmStartCase } from './slurm-start-case.ts'
 import { socketMemoryCase } from './socket-memory-case.ts'
+import { sshCase } from './ssh-case.ts'
 import { agentDownloadCase, downloadCase, uploadCase } from './transfer-case.ts'
 
 const HOPS = hops(process.env['BENCH_EARLIER'])
@@ -66,6 +67,7 @@ export const CASES: readonly BenchCase[] = [
   }),
   agentDownloadCase,
   agentProcessCase,
+  sshCase,
   sessionStartCase,
   slurmStartCase,
   jobStartCase,

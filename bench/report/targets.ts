@@ -138,6 +138,20 @@ const TARGETS: readonly Target[] = [
     holds: (value) => value <= 2,
   },
   {
+    target: 'SSH: at most 1.5 times the time of a plain sshd to connect',
+    benchmark: 'ssh',
+    unit: 'x',
+    value: figure('time to connect compared with sshd'),
+    holds: (value) => value <= 1.5,
+  },
+  ...['upload', 'download'].map((work): Target => ({
+    target: `SSH: ${work} at least 0.7 times as fast as with a plain sshd`,
+    benchmark: 'ssh',
+    unit: 'x',
+    value: figure(`${work} compared with sshd`),
+    holds: (value) => value >= 0.7,
+  })),
+  {
     target: 'start of a session: at most 3.5 times that of the bare IDE',
     benchmark: 'session-start',
     unit: 'x',
