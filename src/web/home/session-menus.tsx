@@ -30,7 +30,7 @@ export function RunningMenu({ session }: { session: SessionView }): ReactNode {
   const [keeping, keep] = useDisclosure(false)
   const [showingApps, showApps] = useDisclosure(false)
   const hasSsh = useLimits().data?.ssh === true
-  const canKeep = session.state === 'Active' || session.state === 'Idle'
+  const isReady = session.state === 'Active' || session.state === 'Idle'
   return (
     <>
       <MoreMenu session={session}>
@@ -39,7 +39,7 @@ export function RunningMenu({ session }: { session: SessionView }): ReactNode {
             Web apps…
           </Menu.Item>
         )}
-        {hasSsh && (
+        {isReady && hasSsh && (
           <Menu.Item
             component={Link}
             href={`/sessions/${session.id}/ssh`}
@@ -48,7 +48,7 @@ export function RunningMenu({ session }: { session: SessionView }): ReactNode {
             Connect from your computer…
           </Menu.Item>
         )}
-        {canKeep && (
+        {isReady && (
           <Menu.Item leftSection={<IconClockPlus size={16} />} onClick={keep.open}>
             Keep until…
           </Menu.Item>
