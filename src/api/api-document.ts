@@ -10,14 +10,14 @@ const TAGS = [
   [
     'Sessions',
     'IDE sessions.',
-    'sessions session-choices ides apps versions profiles limits projects shared-apps',
+    'sessions session-choices ssh-hosts ides apps versions profiles limits projects shared-apps',
   ],
   ['Jobs', 'Jobs, schedules and webhooks.', 'jobs job-choices schedules webhook-secret'],
   ['Files', 'The files of your account.', 'files'],
   [
     'Account',
     'Signing in, the terms of use, and the API tokens.',
-    'sign-in sign-out me site tokens',
+    'sign-in sign-out me site tokens client',
   ],
   ['Activity', 'Events, history, notices and the audit log.', 'events history notices audit'],
   [

@@ -166,7 +166,7 @@ t.test('users list their tokens, each with its own id and without repeated scope
 
 t.test('the help explains every scope', async (t) => {
   const explained = SCOPE_HELP.split('. ').map((each) => /^(\w+): \w+,? /.exec(each)?.[1])
-  t.strictSame(explained, ['read', 'sessions', 'jobs', 'files', 'admin'])
+  t.strictSame(explained, ['read', 'sessions', 'jobs', 'files', 'ssh', 'admin'])
 })
 
 t.test('a token is remembered from its first use until its own revocation', async (t) => {

@@ -5,6 +5,10 @@ import { calledBy, leaves } from './fixtures/called-by.ts'
 import { run, testContext } from './fixtures/run.ts'
 
 const PRINTS_NO_ANSWER = [
+  'atelier ssh',
+  'atelier ssh-config',
+  'atelier login',
+  'atelier logout',
   'atelier audit export',
   'atelier node',
   'atelier launcher',

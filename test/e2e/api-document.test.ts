@@ -1,3 +1,4 @@
+import { generateKeyPairSync } from 'node:crypto'
 import { chmodSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
@@ -174,9 +175,10 @@ t.test('the API matches its OpenAPI document', async (t) => {
     })
     await call('listTokens')
     await call('getClient')
-    await call('allowClient', { body: { name: 'x', key: 'none' } })
+    const { publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
+    const key = publicKey.export({ type: 'spki', format: 'der' }).toString('base64url')
+    await call('allowClient', { body: { name: 'x', key } })
     await call('revokeOwnToken')
-    await call('getSshHost', { name: 'none' })
     await call('revokeToken', { id: (JSON.parse(made.text) as { id: string }).id })
     const script = join(await dataDirectory(t), 'nightly.sh')
     writeFileSync(script, 'echo it runs', { mode: 0o755 })
@@ -204,6 +206,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     const withQueue = { ide: 'jupyterlab', options: { queue: 'gpu' } }
     t.match((await call('startSession', { body: withQueue })).text, /options\.queue: .* has none/)
     const { id, version } = await start()
+    await call('getSshHost', { name: id })
     await call('listSessions', { query: '?limit=1&state=Starting,Active&sort=-createdAt' })
     // While the session starts, its version may change between the two requests.
     await until(async () => {

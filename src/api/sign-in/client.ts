@@ -44,8 +44,7 @@ const revokeOwnToken = {
   method: 'delete',
   path: '/client/token',
   summary: 'Revoke the API token of this request',
-  errors: ['TOKEN_NOT_FOUND'],
-  answers: { 204: { description: 'The token was revoked.' } },
+  answers: { 204: { description: 'The token was revoked, or the request has none.' } },
 } as const
 
 /** Routes that give users the client for their own computers, and sign it in and out. */
@@ -73,9 +72,7 @@ export function clientRoutes(
   })
 
   api.add('read', revokeOwnToken, async ({ user, origin }) => {
-    if (origin?.byToken === undefined)
-      throw new AtelierError('TOKEN_NOT_FOUND', 'This request has no API token.')
-    await apiTokens.revokeToken(user, origin.byToken, origin)
+    if (origin?.byToken !== undefined) await apiTokens.revokeToken(user, origin.byToken, origin)
     return { status: 204 }
   })
 }

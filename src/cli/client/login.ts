@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node
 import { dirname, join } from 'node:path'
 import { systemCode } from '../../errors.ts'
 import { CommandFailure } from '../failure.ts'
+import { ownCommand } from '../../system/own-command.ts'
 
 /** How a client reaches a server. */
 export interface Route {
@@ -53,7 +54,10 @@ export function requireLogin(folder: string): Login {
 }
 
 export function notLoggedIn(): CommandFailure {
-  return new CommandFailure('NOT_SIGNED_IN', 'You are not signed in. Run: atelier login URL')
+  return new CommandFailure(
+    'NOT_SIGNED_IN',
+    `You are not signed in. Run: ${ownCommand('login URL')}`,
+  )
 }
 
 export function saveLogin(folder: string, login: Login): void {

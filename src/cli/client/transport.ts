@@ -5,6 +5,7 @@ import { getProxyForUrl } from 'proxy-from-env'
 import { systemCode } from '../../errors.ts'
 import { CommandFailure } from '../failure.ts'
 import type { Route } from './login.ts'
+import { ownCommand } from '../../system/own-command.ts'
 
 const LOOPBACK = /^(localhost|127\.[\d.]+|\[::1\])$/
 const UNKNOWN_AUTHORITY = /^(UNABLE_TO_(VERIFY_LEAF|GET_ISSUER)|.*SELF_SIGNED)/
@@ -66,7 +67,7 @@ export function fetchWith(transport: Transport): (url: URL, sent: Sent) => Promi
 export function certificateFailure(address: string, error: unknown): CommandFailure | undefined {
   const code = systemCode(error) ?? ''
   const advice = UNKNOWN_AUTHORITY.test(code)
-    ? ` If your site has its own certificate authority, run: atelier login ${address} --ca FILE`
+    ? ` If your site has its own certificate authority, run: ${ownCommand(`login ${address} --ca FILE`)}`
     : ''
   if (advice === '' && !code.includes('CERT')) return undefined
   const message = `The certificate of ${address} is not trusted: ${(error as Error).message}.${advice}`

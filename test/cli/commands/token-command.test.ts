@@ -69,7 +69,7 @@ t.test('explains an invalid token command', async (t) => {
   const cases: [args: string[], says: RegExp][] = [
     [[], /required option '--name <name>'/],
     [name, /required option '--scope <scope\.\.\.>'/],
-    [[...name, '--scope', 'root'], /Allowed choices are read, sessions, jobs, files, admin/],
+    [[...name, '--scope', 'root'], /Allowed choices are read, sessions, jobs, files, ssh, admin/],
     [[...name, '--scope', 'read', '--expires', '3651d'], /from 1d to 3650d, or never/],
     [[...name, '--scope', 'read', '--expires', '90'], /from 1d to 3650d, or never/],
   ]

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { CommandFailure } from '../../failure.ts'
 import { type Server, Unavailable } from './server.ts'
+import { ownCommand } from '../../../system/own-command.ts'
 
 const POLL_MS = 500
 /** How long the wait for a session goes on without an answer, in ms. */
@@ -28,7 +29,7 @@ export async function runningSession(
     const { id, state, reason, waitsFor } = host
     if (state === 'Active' || state === 'Idle') return id
     if (state === 'Lost') {
-      const advice = `To start it on another server, run: atelier session restart ${id}`
+      const advice = `To start it on another server, run: ${ownCommand(`session restart ${id}`)}`
       throw new CommandFailure('SESSION_LOST', `The server of session ${name} is lost. ${advice}`)
     }
     const hasEnded = state === 'Stopped' || state === 'Failed'

@@ -7,6 +7,7 @@ import { OWN_NODE_HEADER } from '../../../nodes/peers/own-node-header.ts'
 import type { Access } from '../../client/login.ts'
 import { certificateFailure, send, type Transport } from '../../client/transport.ts'
 import { CommandFailure } from '../../failure.ts'
+import { ownCommand } from '../../../system/own-command.ts'
 
 /** How long a request may take, in ms. A first WebSocket also waits for the session's front. */
 const [ANSWER_MS, OPEN_MS] = [10_000, 40_000]
@@ -82,7 +83,7 @@ export class Server {
     }
     if (status >= 500 || status === 429 || code === 'SESSION_MOVED')
       return new Unavailable(code, message)
-    const advice = code === 'TOKEN_INVALID' ? ` Run: atelier login ${this.#address}` : ''
+    const advice = code === 'TOKEN_INVALID' ? ` Run: ${ownCommand(`login ${this.#address}`)}` : ''
     return new CommandFailure(code, message + advice)
   }
 
