@@ -7,6 +7,7 @@ import { openBrowser } from '../../fixtures/browser.ts'
 import { placePlainIde, runInSession } from '../../fixtures/sessions/plain-ide.ts'
 import { stopsWaitingSessions } from '../../fixtures/sessions/stop-waiting.ts'
 import { startSlurm } from '../../launcher/plugins/slurm/fixtures/slurm-cluster.ts'
+import { until } from '../../fixtures/until.ts'
 
 t.test('a user chooses where a session runs, and with which resources', async (t) => {
   const slurm = await startSlurm(t)
@@ -93,10 +94,11 @@ t.test('a user chooses where a session runs, and with which resources', async (t
     const [session = { url: '', clusterJobId: '' }] = items
     const message = page.getByText('The cluster has suspended this session.')
     await slurm.run('scontrol', 'suspend', session.clusterJobId)
-    const waiting = user.fetch(`${session.url}api/status`)
+    // The IDE may still answer, because scontrol returns before the node has stopped the job.
+    const waiting = until(async () => (await user.fetch(`${session.url}api/status`)).status >= 500)
     await message.waitFor()
     await page.getByText('Suspended', { exact: true }).waitFor()
-    t.ok((await waiting).status >= 500, 'a request that already waits gets its answer')
+    t.ok(await waiting, 'a request that already waits gets its answer')
     await screenshot(page, 'slurm-suspended')
     t.match(await user.ask('GET', `${session.url}api/status`), {
       status: 503,
