@@ -41,8 +41,8 @@ function Steps({ session }: { session: SessionView }): ReactNode {
   return (
     <>
       <Text>
-        Your own editor, terminal and rsync can work in {labelOf(session)}. Your computer needs
-        OpenSSH, and Node 20 or newer.
+        Your own editor, terminal and rsync can work in the session <b>{labelOf(session)}</b>. Your
+        computer needs OpenSSH, and Node 20 or newer.
       </Text>
       <Title order={2} size="h4">
         Once on each computer
