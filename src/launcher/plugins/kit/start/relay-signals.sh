@@ -3,12 +3,13 @@
 # the script, as `scancel --batch` does, and others to all processes.
 . ./signals.sh
 
-# Calls the function $1 with the number of each signal, also of CONT, URG and WINCH, which end no process.
+# Calls the function $1 with the number of each signal, also of URG and WINCH, which end no process. Not of CONT: Slurm sends it
+# just before the signal of --signal, and `wait` keeps only the highest of several signals that arrive together.
 atelier_on_signals() {
   local signal
   atelier_trap "$1" numbered
   # shellcheck disable=SC2064 # The action is an argument.
-  for signal in 18 23 28; do trap "$1 $signal" "$signal"; done
+  for signal in 23 28; do trap "$1 $signal" "$signal"; done
 }
 
 # The note expires, because `wait` can lose one of several signals that arrive together.
