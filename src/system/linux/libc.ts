@@ -1,4 +1,4 @@
-import { readdirSync, readlinkSync } from 'node:fs'
+import { constants as fileConstants, readdirSync, readlinkSync } from 'node:fs'
 import { constants } from 'node:os'
 import koffi, { type LibraryHandle } from 'koffi'
 
@@ -72,13 +72,18 @@ export function execute({ path, args, environment, keep }: Replacement): number 
     if (link === undefined) continue
     fcntl(Number(name), F_SETFD, 'int', keep(Number(name), link) ? 0 : FD_CLOEXEC)
   }
+  // Node makes its pipes non-blocking. Programs would fail whenever they write faster than the other end reads.
+  for (const descriptor of [0, 1, 2]) {
+    const flags: number = fcntl(descriptor, F_GETFL, 'int', 0)
+    fcntl(descriptor, F_SETFL, 'int', flags & ~fileConstants.O_NONBLOCK)
+  }
   // execve keeps ignored signals ignored, and Node ignores these two.
   for (const name of ['SIGPIPE', 'SIGXFSZ'] as const) signal(constants.signals[name], SIG_DFL)
   execve(path, [...args, null], [...environment, null])
   return koffi.errno()
 }
 
-const F_SETFD = 2
+const [F_SETFD, F_GETFL, F_SETFL] = [2, 3, 4]
 const FD_CLOEXEC = 1
 const SIG_DFL = null
 

@@ -58,6 +58,12 @@ t.test(
   },
 )
 
+t.test('a job with a PAM session waits for room in its outputs, and loses nothing', async (t) => {
+  const jobs = await startJobs(t, { pam: notingService(t).pam })
+  const script = `/usr/bin/python3 -c 'import os; print(os.get_blocking(1), os.get_blocking(2))'`
+  t.equal(output(await ended(jobs, job(await makeAccount(t), script))), 'True True\n')
+})
+
 t.test('a PAM session is closed if its limits prevent the start of the job', async (t) => {
   const account = await makeAccount(t)
   const conf = join(shortDirectory(t), 'limits')
