@@ -22,6 +22,7 @@ import styles from './start.module.css'
 import { StartingView } from './starting-view.tsx'
 import { clusterWords } from '../resources/outlook-words.ts'
 import { useOutput } from './use-output.ts'
+import type { ClusterView } from '../resources/resource-draft.ts'
 
 /** The page of a session before its IDE is ready and after it has ended. */
 export function StartPage({ id }: { id: string }): ReactNode {
@@ -35,11 +36,13 @@ export function StartPage({ id }: { id: string }): ReactNode {
   const title = missing ? 'Session not found' : titleOf(session)
   const heading = usePageHeading(title)
 
-  const warning = useClusterWarning(session)
+  const choices = useSessionChoices()
+  const warning = warningOf(session, choices.data)
+  const mayGetWarning = choices.isPending && choices.failureCount === 0
 
   const isReady = session?.state === 'Active' || session?.state === 'Idle'
   // The user must read a warning before the IDE covers it.
-  const readyUrl = isReady && warning === undefined ? session.url : null
+  const readyUrl = isReady && warning === undefined && !mayGetWarning ? session.url : null
   useEffect(() => {
     // Replaces this page in the history, so that Back skips it.
     if (readyUrl !== null) window.location.replace(readyUrl)
@@ -77,8 +80,10 @@ export function StartPage({ id }: { id: string }): ReactNode {
 }
 
 /** Returns the warning of the cluster in which a session starts or runs. */
-function useClusterWarning(session: SessionView | undefined): string | undefined {
-  const { data: clusters = [] } = useSessionChoices()
+function warningOf(
+  session: SessionView | undefined,
+  clusters: readonly ClusterView[] = [],
+): string | undefined {
   if (session === undefined || !['Starting', 'Active', 'Idle'].includes(session.state))
     return undefined
   const { cluster } = session

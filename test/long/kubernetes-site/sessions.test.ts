@@ -54,8 +54,12 @@ t.test('sessions and jobs in a strict namespace without homes', async (t) => {
       const [name = '', value = ''] = user.cookie.split('=')
       await context.addCookies([{ name, value, url: user.address }])
       const session = await user.start('jupyterlab', 'Starting', { cluster: 'pods' })
+      // The page learns of the warning only after the session is ready.
+      await page.route('**/session-choices', async (route) => {
+        await page.getByRole('heading', { name: /is ready/ }).waitFor()
+        await route.continue()
+      })
       await page.goto(`${user.address}/sessions/${session.id}`)
-      await user.untilState(session.id, 'Active')
       const open = page.getByRole('button', { name: 'Open the session anyway' })
       await open.waitFor()
       t.match(await page.getByRole('alert').innerText(), /home directory \S+ is temporary/)
