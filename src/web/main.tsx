@@ -5,6 +5,8 @@ import { createRoot } from 'react-dom/client'
 import { navigate } from 'wouter/use-browser-location'
 import './mantine.css'
 import './base.css'
+// Before the styles of the single tables, which override it.
+import './shell/card-table.module.css'
 import { ApiError, Api, isPendingError } from './api/api.ts'
 import { JobCache } from './api/job-cache.ts'
 import { Person } from './api/person.ts'

@@ -1,18 +1,9 @@
-import {
-  Alert,
-  Button,
-  Checkbox,
-  Group,
-  NativeSelect,
-  Stack,
-  Textarea,
-  TextInput,
-} from '@mantine/core'
-import { IconAlertTriangle } from '@tabler/icons-react'
+import { Button, Checkbox, Group, NativeSelect, Stack, Textarea, TextInput } from '@mantine/core'
 import { useState, type FormEvent, type ReactNode } from 'react'
 import { SEVERITIES, type Severity } from '../../notices/notice.ts'
 import styles from './admin.module.css'
 import { useCreateNotice } from './use-all-notices.ts'
+import { Problem } from '../shell/load-problem.tsx'
 
 const SEVERITY_WORDS: Readonly<Record<Severity, string>> = {
   info: 'Info',
@@ -77,14 +68,7 @@ export function NoticeForm(): ReactNode {
           onChange={(event) => setDismissible(event.currentTarget.checked)}
         />
         {create.error !== null && (
-          <Alert
-            color="var(--atelier-bad)"
-            icon={<IconAlertTriangle />}
-            title="The notice could not be published"
-            role="alert"
-          >
-            {create.error.message}
-          </Alert>
+          <Problem title="The notice could not be published">{create.error.message}</Problem>
         )}
         <Group>
           <Button type="submit" loading={create.isPending} disabled={text.trim() === ''}>

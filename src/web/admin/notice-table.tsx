@@ -8,6 +8,7 @@ import card from '../shell/card-table.module.css'
 import { showProblem } from '../shell/show-problem.ts'
 import styles from './admin.module.css'
 import { useDeleteNotice } from './use-all-notices.ts'
+import { CardTable } from '../shell/card-table.tsx'
 
 const COLUMNS = ['Notice', 'Severity', 'Shown', 'By', 'Actions'] as const
 
@@ -21,51 +22,40 @@ export function NoticeTable({
 }): ReactNode {
   const remove = useDeleteNotice()
   return (
-    <table role="table" className={card['table']} aria-label="Notices">
-      <thead role="rowgroup" className={card['head']}>
-        <tr role="row">
-          {COLUMNS.map((column) => (
-            <th role="columnheader" scope="col" key={column}>
-              {column}
-            </th>
-          ))}
+    <CardTable label="Notices" columns={COLUMNS}>
+      {notices.map((notice) => (
+        <tr role="row" key={notice.id} className={card['row']}>
+          <td role="cell" className={`${card['wide']} ${styles['text']}`}>
+            {notice.text}
+          </td>
+          <Cell label="Severity">{notice.severity}</Cell>
+          <Cell label="Shown">
+            {shownWords(notice, now)}
+            {!notice.dismissible && (
+              <Text size="xs" c="dimmed">
+                cannot be dismissed
+              </Text>
+            )}
+          </Cell>
+          <Cell label="By">{notice.createdBy}</Cell>
+          <Cell label="Actions">
+            <Button
+              size="compact-sm"
+              variant="default"
+              loading={remove.isPending && remove.variables.id === notice.id}
+              aria-label={`Remove: ${notice.text.slice(0, 60)}`}
+              onClick={() =>
+                remove.mutate(notice, {
+                  onError: (error) => showProblem('The notice could not be removed', error),
+                })
+              }
+            >
+              Remove
+            </Button>
+          </Cell>
         </tr>
-      </thead>
-      <tbody role="rowgroup">
-        {notices.map((notice) => (
-          <tr role="row" key={notice.id} className={card['row']}>
-            <td role="cell" className={`${card['wide']} ${styles['text']}`}>
-              {notice.text}
-            </td>
-            <Cell label="Severity">{notice.severity}</Cell>
-            <Cell label="Shown">
-              {shownWords(notice, now)}
-              {!notice.dismissible && (
-                <Text size="xs" c="dimmed">
-                  cannot be dismissed
-                </Text>
-              )}
-            </Cell>
-            <Cell label="By">{notice.createdBy}</Cell>
-            <Cell label="Actions">
-              <Button
-                size="compact-sm"
-                variant="default"
-                loading={remove.isPending && remove.variables.id === notice.id}
-                aria-label={`Remove: ${notice.text.slice(0, 60)}`}
-                onClick={() =>
-                  remove.mutate(notice, {
-                    onError: (error) => showProblem('The notice could not be removed', error),
-                  })
-                }
-              >
-                Remove
-              </Button>
-            </Cell>
-          </tr>
-        ))}
-      </tbody>
-    </table>
+      ))}
+    </CardTable>
   )
 }
 

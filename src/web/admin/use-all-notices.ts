@@ -1,13 +1,12 @@
 import {
   useMutation,
-  useQuery,
   useQueryClient,
   type UseMutationResult,
   type UseQueryResult,
 } from '@tanstack/react-query'
 import type { NoticeJson } from '../../api/admin/notice-json.ts'
 import { useServices } from '../api/services.tsx'
-import type { Items } from '../api/session-view.ts'
+import { useItems } from '../api/use-read.ts'
 
 const ALL = ['notices-all'] as const
 
@@ -18,12 +17,7 @@ type NoticeWish = Pick<NoticeJson, 'text' | 'severity' | 'until' | 'dismissible'
 
 /** Reads all notices, past and future ones too. */
 export function useAllNotices(): UseQueryResult<readonly NoticeJson[]> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: ALL,
-    queryFn: async ({ signal }) =>
-      (await api.request<Items<NoticeJson>>('GET', '/notices?all=true', { signal })).items,
-  })
+  return useItems(ALL, '/notices?all=true')
 }
 
 /** Publishes a notice to all users. */

@@ -7,6 +7,7 @@ import { FirstRows } from '../list/first-rows.tsx'
 import { Cell } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import styles from './admin.module.css'
+import { CardTable } from '../shell/card-table.tsx'
 
 const COLUMNS = ['User', 'Sessions', 'Jobs', 'Waiting', 'CPU', 'Memory', 'Details'] as const
 
@@ -28,59 +29,48 @@ export function UsersTable({ users }: { users: DashboardJson['users'] }): ReactN
 
 function Rows({ users }: { users: DashboardJson['users'] }): ReactNode {
   return (
-    <table role="table" className={card['table']} aria-label="Users">
-      <thead role="rowgroup" className={card['head']}>
-        <tr role="row">
-          {COLUMNS.map((column) => (
-            <th role="columnheader" scope="col" key={column}>
-              {column}
-            </th>
-          ))}
+    <CardTable label="Users" columns={COLUMNS}>
+      {users.map((each) => (
+        <tr role="row" key={each.user} className={card['row']}>
+          <td role="cell" className={card['wide']}>
+            <Text component="span" fw={600}>
+              {each.user}
+            </Text>
+          </td>
+          <Cell label="Sessions" className={styles['number']}>
+            {each.sessions}
+          </Cell>
+          <Cell label="Jobs" className={styles['number']}>
+            {each.jobs}
+          </Cell>
+          <Cell label="Waiting" className={styles['number']}>
+            {each.waiting}
+          </Cell>
+          <Cell label="CPU" className={styles['number']}>
+            {formatPercent(each.cpuPercent)}
+          </Cell>
+          <Cell label="Memory" className={styles['number']}>
+            {formatBytes(each.memoryBytes)}
+          </Cell>
+          <Cell label="Details">
+            <span className={styles['links']}>
+              <LinkButton
+                href={`/admin?user=${encodeURIComponent(each.user)}`}
+                label={`Running sessions and jobs of ${each.user}`}
+              >
+                Running
+              </LinkButton>
+              <LinkButton
+                href={`/admin/history?user=${encodeURIComponent(each.user)}`}
+                label={`History of ${each.user}`}
+              >
+                History
+              </LinkButton>
+            </span>
+          </Cell>
         </tr>
-      </thead>
-      <tbody role="rowgroup">
-        {users.map((each) => (
-          <tr role="row" key={each.user} className={card['row']}>
-            <td role="cell" className={card['wide']}>
-              <Text component="span" fw={600}>
-                {each.user}
-              </Text>
-            </td>
-            <Cell label="Sessions" className={styles['number']}>
-              {each.sessions}
-            </Cell>
-            <Cell label="Jobs" className={styles['number']}>
-              {each.jobs}
-            </Cell>
-            <Cell label="Waiting" className={styles['number']}>
-              {each.waiting}
-            </Cell>
-            <Cell label="CPU" className={styles['number']}>
-              {formatPercent(each.cpuPercent)}
-            </Cell>
-            <Cell label="Memory" className={styles['number']}>
-              {formatBytes(each.memoryBytes)}
-            </Cell>
-            <Cell label="Details">
-              <span className={styles['links']}>
-                <LinkButton
-                  href={`/admin?user=${encodeURIComponent(each.user)}`}
-                  label={`Running sessions and jobs of ${each.user}`}
-                >
-                  Running
-                </LinkButton>
-                <LinkButton
-                  href={`/admin/history?user=${encodeURIComponent(each.user)}`}
-                  label={`History of ${each.user}`}
-                >
-                  History
-                </LinkButton>
-              </span>
-            </Cell>
-          </tr>
-        ))}
-      </tbody>
-    </table>
+      ))}
+    </CardTable>
   )
 }
 

@@ -12,6 +12,7 @@ import card from '../shell/card-table.module.css'
 import styles from './admin.module.css'
 import { StopWorkDialog } from './stop-work-dialog.tsx'
 import { whatRuns, workName } from './work-words.ts'
+import { CardTable } from '../shell/card-table.tsx'
 
 const COLUMNS = ['Name', 'User', 'State', 'Node', 'Started', 'CPU', 'Memory', 'Actions'] as const
 
@@ -24,22 +25,11 @@ export function WorkTable({
   now: number
 }): ReactNode {
   return (
-    <table role="table" className={card['table']} aria-label="Running sessions and jobs">
-      <thead role="rowgroup" className={card['head']}>
-        <tr role="row">
-          {COLUMNS.map((column) => (
-            <th role="columnheader" scope="col" key={column}>
-              {column}
-            </th>
-          ))}
-        </tr>
-      </thead>
-      <tbody role="rowgroup">
-        {items.map((work) => (
-          <WorkRow key={`${work.kind} ${work.id}`} work={work} now={now} />
-        ))}
-      </tbody>
-    </table>
+    <CardTable label="Running sessions and jobs" columns={COLUMNS}>
+      {items.map((work) => (
+        <WorkRow key={`${work.kind} ${work.id}`} work={work} now={now} />
+      ))}
+    </CardTable>
   )
 }
 

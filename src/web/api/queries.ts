@@ -23,6 +23,7 @@ import type {
   SessionChoices,
   SessionView,
 } from './session-view.ts'
+import { useRead, useItems } from './use-read.ts'
 
 // Events report changes; this poll is for lost events.
 const SLOW_MS = 60_000
@@ -34,10 +35,7 @@ const PAGE = 200
 
 /** Reads the signed-in user. */
 export function useMe(): UseQueryResult<Me> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: KEYS.me,
-    queryFn: ({ signal }) => api.request<Me>('GET', '/me', { signal }),
+  return useRead(KEYS.me, '/me', {
     staleTime: Infinity,
     refetchInterval: ({ state }) => (state.status === 'error' ? RETRY_MS : false),
   })
@@ -45,11 +43,7 @@ export function useMe(): UseQueryResult<Me> {
 
 /** Reads the IDEs of the server, every two seconds during an installation. */
 export function useIdes(): UseQueryResult<readonly IdeStatus[]> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: KEYS.ides,
-    queryFn: async ({ signal }) =>
-      (await api.request<Items<IdeStatus>>('GET', '/ides', { signal })).items,
+  return useItems(KEYS.ides, '/ides', {
     refetchInterval: ({ state }) =>
       state.data?.some((ide) => ide.state === 'installing') === true ? FAST_MS : SLOW_MS,
   })
@@ -57,24 +51,12 @@ export function useIdes(): UseQueryResult<readonly IdeStatus[]> {
 
 /** Reads the Python and R versions of the server. */
 export function useVersions(): UseQueryResult<readonly VersionView[]> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: KEYS.versions,
-    queryFn: async ({ signal }) =>
-      (await api.request<Items<VersionView>>('GET', '/versions', { signal })).items,
-    staleTime: SLOW_MS,
-  })
+  return useItems(KEYS.versions, '/versions', { staleTime: SLOW_MS })
 }
 
 /** Reads the resource profiles that a session can have. */
 export function useProfiles(): UseQueryResult<readonly Profile[]> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: KEYS.profiles,
-    queryFn: async ({ signal }) =>
-      (await api.request<Items<Profile>>('GET', '/profiles', { signal })).items,
-    staleTime: SLOW_MS,
-  })
+  return useItems(KEYS.profiles, '/profiles', { staleTime: SLOW_MS })
 }
 
 /** Reads the Launcher clusters where the user can start a session. */
@@ -91,11 +73,7 @@ export function useSessionChoices(): UseQueryResult<readonly ClusterView[]> {
 
 /** Reads the limits of the user. */
 export function useLimits(): UseQueryResult<LimitsView> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: KEYS.limits,
-    queryFn: ({ signal }) => api.request<LimitsView>('GET', '/limits', { signal }),
-  })
+  return useRead(KEYS.limits, '/limits')
 }
 
 /** Asks the server to search for Python and R versions again. */
@@ -156,11 +134,7 @@ export function useRunningCode({
   id,
   state,
 }: Pick<SessionView, 'id' | 'state'>): UseQueryResult<RunningCode> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: KEYS.running(id),
-    queryFn: ({ signal }) =>
-      api.request<RunningCode>('GET', `/sessions/${encodeURIComponent(id)}/running`, { signal }),
+  return useRead(KEYS.running(id), `/sessions/${encodeURIComponent(id)}/running`, {
     enabled: state === 'Active' || state === 'Idle',
     refetchOnMount: 'always',
   })

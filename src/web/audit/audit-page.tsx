@@ -1,6 +1,6 @@
 import { Button, Skeleton, Text } from '@mantine/core'
 import { useDebouncedValue } from '@mantine/hooks'
-import { IconDownload, IconRefresh } from '@tabler/icons-react'
+import { IconRefresh } from '@tabler/icons-react'
 import { keepPreviousData, useInfiniteQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import type { AuditEntry } from '../../audit/audit-entry.ts'
@@ -15,6 +15,7 @@ import { usePageHeading } from '../shell/page.tsx'
 import { AuditFilterBar } from './audit-filter-bar.tsx'
 import { apiFilter, type AuditPageFilter, parseAuditFilter, queryOf } from './audit-filter.ts'
 import { AuditTable } from './audit-table.tsx'
+import { DownloadButton, MoreButton } from '../list/list-buttons.tsx'
 
 /** A search may read the whole log, so it waits for a pause in typing. */
 const SEARCH_AFTER_MS = 250
@@ -37,7 +38,8 @@ function AuditList(): ReactNode {
     parse: parseAuditFilter,
     write: queryOf,
   })
-  const { data, error, refetch, hasNextPage, isFetchingNextPage, fetchNextPage } = useAudit(filter)
+  const list = useAudit(filter)
+  const { data, error, refetch } = list
   const items = data?.pages.flatMap((page) => page.items)
   const isFiltered = queryOf(filter) !== ''
   return (
@@ -58,16 +60,11 @@ function AuditList(): ReactNode {
           Refresh
         </Button>
         {Object.entries(DOWNLOADS).map(([format, title]) => (
-          <Button
-            {...TOOL}
+          <DownloadButton
             key={format}
-            component="a"
-            href={`/api/v1/audit/export?${queryOf({ ...apiFilter(filter), format })}`}
-            download
-            leftSection={<IconDownload size={16} aria-hidden />}
-          >
-            Download as {title}
-          </Button>
+            path={`/audit/export?${queryOf({ ...apiFilter(filter), format })}`}
+            as={title}
+          />
         ))}
       </div>
       {error !== null && (
@@ -80,16 +77,7 @@ function AuditList(): ReactNode {
         </Text>
       )}
       {items !== undefined && items.length > 0 && <AuditTable items={items} />}
-      {hasNextPage && (
-        <Button
-          mt="md"
-          variant="default"
-          loading={isFetchingNextPage}
-          onClick={() => void fetchNextPage()}
-        >
-          Show more
-        </Button>
-      )}
+      <MoreButton list={list} />
     </>
   )
 }

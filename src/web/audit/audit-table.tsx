@@ -8,6 +8,7 @@ import { formatExactly } from '../format/format-moment.ts'
 import { Cell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import styles from './audit.module.css'
+import { CardTable } from '../shell/card-table.tsx'
 
 const COLUMNS = ['Action', 'Time', 'User', 'Client', 'Details'] as const
 const TITLES = new Map<string, string>(Object.entries(AUDIT_ACTIONS))
@@ -15,22 +16,11 @@ const TITLES = new Map<string, string>(Object.entries(AUDIT_ACTIONS))
 /** Entries of the audit log; cards on a narrow screen. */
 export function AuditTable({ items }: { items: readonly AuditEntry[] }): ReactNode {
   return (
-    <table role="table" className={`${card['table']} ${styles['table']}`} aria-label="Audit log">
-      <thead role="rowgroup" className={card['head']}>
-        <tr role="row">
-          {COLUMNS.map((column) => (
-            <th role="columnheader" scope="col" key={column}>
-              {column}
-            </th>
-          ))}
-        </tr>
-      </thead>
-      <tbody role="rowgroup">
-        {items.map((entry) => (
-          <AuditRow key={entry.number} entry={entry} />
-        ))}
-      </tbody>
-    </table>
+    <CardTable label="Audit log" columns={COLUMNS} className={styles['table']}>
+      {items.map((entry) => (
+        <AuditRow key={entry.number} entry={entry} />
+      ))}
+    </CardTable>
   )
 }
 

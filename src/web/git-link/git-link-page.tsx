@@ -1,11 +1,11 @@
-import { Alert, Button, Group, Stack, Table, Text, Title } from '@mantine/core'
-import { IconAlertTriangle } from '@tabler/icons-react'
+import { Button, Group, Stack, Table, Text, Title } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Link, useLocation } from 'wouter'
 import { useCreateSession } from '../api/actions.ts'
 import { useSessions } from '../api/queries.ts'
 import { usePageHeading } from '../shell/page.tsx'
 import { type GitLink, pullPath, readGitLink } from './git-link.ts'
+import { Problem } from '../shell/load-problem.tsx'
 
 /** The page of a link that clones a repository. Nothing happens until the user confirms. */
 export function GitLinkPage(): ReactNode {
@@ -67,14 +67,7 @@ function Question({ link }: { link: GitLink }): ReactNode {
         can read and change all your files.
       </Text>
       {create.error !== null && (
-        <Alert
-          color="var(--atelier-bad)"
-          icon={<IconAlertTriangle />}
-          title="The session could not be started"
-          role="alert"
-        >
-          {create.error.message}
-        </Alert>
+        <Problem title="The session could not be started">{create.error.message}</Problem>
       )}
       <Group>
         <Button onClick={confirm} disabled={sessions.isPending} loading={create.isPending}>

@@ -1,5 +1,4 @@
 import { Button, Skeleton, Text } from '@mantine/core'
-import { IconDownload } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import { useAddressFilter } from '../list/use-address-filter.ts'
 import { useNow } from '../live/use-now.ts'
@@ -14,6 +13,7 @@ import {
 import { HistoryTable } from './history-table.tsx'
 import styles from './history.module.css'
 import { useHistory } from './use-history.ts'
+import { DownloadButton, MoreButton } from '../list/list-buttons.tsx'
 
 /** The history of all users or the current one, with filters that the address at `path` keeps. */
 export function HistoryList({ path, everybody }: { path: string; everybody: boolean }): ReactNode {
@@ -22,10 +22,8 @@ export function HistoryList({ path, everybody }: { path: string; everybody: bool
     parse: parseHistoryFilter,
     write: historyFilterQuery,
   })
-  const { data, error, refetch, hasNextPage, isFetchingNextPage, fetchNextPage } = useHistory(
-    filter,
-    everybody,
-  )
+  const list = useHistory(filter, everybody)
+  const { data, error, refetch } = list
   const now = useNow(60_000)
   const items = data?.pages.flatMap((page) => page.items)
   const isFiltered = historyFilterQuery(filter) !== ''
@@ -43,17 +41,10 @@ export function HistoryList({ path, everybody }: { path: string; everybody: bool
             Clear filters
           </Button>
         )}
-        <Button
-          component="a"
-          href={`/api/v1/history?${apiQuery(filter, everybody, { format: 'csv' })}`}
-          download
-          variant="default"
-          size="compact-md"
-          fz="sm"
-          leftSection={<IconDownload size={16} aria-hidden />}
-        >
-          Download as CSV
-        </Button>
+        <DownloadButton
+          path={`/history?${apiQuery(filter, everybody, { format: 'csv' })}`}
+          as="CSV"
+        />
       </div>
       {error !== null && (
         <LoadProblem title="The history could not be loaded" error={error} onRetry={refetch} />
@@ -69,16 +60,7 @@ export function HistoryList({ path, everybody }: { path: string; everybody: bool
       {items !== undefined && items.length > 0 && (
         <HistoryTable items={items} everybody={everybody} now={now} />
       )}
-      {hasNextPage && (
-        <Button
-          mt="md"
-          variant="default"
-          loading={isFetchingNextPage}
-          onClick={() => void fetchNextPage()}
-        >
-          Show more
-        </Button>
-      )}
+      <MoreButton list={list} />
     </>
   )
 }

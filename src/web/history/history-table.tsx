@@ -19,6 +19,7 @@ import { Cell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import { Sign, type SignLook } from '../shell/sign.tsx'
 import styles from './history.module.css'
+import { CardTable } from '../shell/card-table.tsx'
 
 const OWN_COLUMNS = [
   'Name',
@@ -42,27 +43,16 @@ export function HistoryTable({
   now: number
 }): ReactNode {
   return (
-    <table role="table" className={card['table']} aria-label="Ended sessions and jobs">
-      <thead role="rowgroup" className={card['head']}>
-        <tr role="row">
-          {(everybody ? ALL_COLUMNS : OWN_COLUMNS).map((column) => (
-            <th role="columnheader" scope="col" key={column}>
-              {column}
-            </th>
-          ))}
-        </tr>
-      </thead>
-      <tbody role="rowgroup">
-        {items.map((entry) => (
-          <HistoryRow
-            key={`${entry.kind} ${entry.run}`}
-            entry={entry}
-            everybody={everybody}
-            now={now}
-          />
-        ))}
-      </tbody>
-    </table>
+    <CardTable label="Ended sessions and jobs" columns={everybody ? ALL_COLUMNS : OWN_COLUMNS}>
+      {items.map((entry) => (
+        <HistoryRow
+          key={`${entry.kind} ${entry.run}`}
+          entry={entry}
+          everybody={everybody}
+          now={now}
+        />
+      ))}
+    </CardTable>
   )
 }
 

@@ -1,7 +1,6 @@
 import {
   keepPreviousData,
   useInfiniteQuery,
-  useQuery,
   type InfiniteData,
   type UseInfiniteQueryResult,
   type UseQueryResult,
@@ -10,6 +9,7 @@ import type { HistoryJson, UseJson } from '../../api/admin/history-json.ts'
 import { useServices } from '../api/services.tsx'
 import type { Page } from '../api/session-view.ts'
 import { apiQuery, type HistoryFilter } from './history-filter.ts'
+import { useRead } from '../api/use-read.ts'
 
 const PAGE = '50'
 
@@ -34,10 +34,5 @@ export function useHistory(
 
 /** Reads the user's usage of this month. */
 export function useMonth(): UseQueryResult<UseJson> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: ['history-use'],
-    queryFn: ({ signal }) => api.request<UseJson>('GET', '/history/use', { signal }),
-    staleTime: 60_000,
-  })
+  return useRead(['history-use'], '/history/use', { staleTime: 60_000 })
 }

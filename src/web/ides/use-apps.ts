@@ -1,17 +1,11 @@
-import { useQuery, type UseQueryResult } from '@tanstack/react-query'
+import { type UseQueryResult } from '@tanstack/react-query'
 import type { AppJson } from '../../api/sessions/app-json.ts'
 import { IDE_NAMES, IDE_TITLES, type IdeName } from '../../config/ide-names.ts'
-import { useServices } from '../api/services.tsx'
-import type { Items } from '../api/session-view.ts'
+import { useItems } from '../api/use-read.ts'
 
 /** Reads the apps of the site. */
 export function useApps(): UseQueryResult<readonly AppJson[]> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: ['apps'],
-    queryFn: async ({ signal }) =>
-      (await api.request<Items<AppJson>>('GET', '/apps', { signal })).items,
-  })
+  return useItems(['apps'], '/apps')
 }
 
 /** Returns the IDEs and apps as the options of a filter. They include `chosen`, which may be a removed app. */

@@ -5,6 +5,7 @@ import { formatPercent } from '../format/format-usage.ts'
 import { counted, type Bulk, type Item } from './bulk.ts'
 import styles from './list-tools.module.css'
 import type { BulkRun } from './use-bulk.ts'
+import { Problem } from '../shell/load-problem.tsx'
 
 /** Asks for confirmation of a bulk action, then shows its progress and failures. */
 export function BulkDialog<T extends Item, A extends string>({
@@ -122,12 +123,7 @@ function Outcome<T extends Item, A extends string>({
           : `${done} of ${total}`}
       </Text>
       {failures.length > 0 && (
-        <Alert
-          color="var(--atelier-bad)"
-          icon={<IconAlertTriangle />}
-          title={`${counted(bulk.noun, failures.length)} failed`}
-          role="alert"
-        >
+        <Problem title={`${counted(bulk.noun, failures.length)} failed`}>
           <ul className={styles['failures']} tabIndex={0} aria-label="Failures">
             {failures.map(({ item, message }) => (
               <li key={item.id}>
@@ -135,7 +131,7 @@ function Outcome<T extends Item, A extends string>({
               </li>
             ))}
           </ul>
-        </Alert>
+        </Problem>
       )}
       <Group justify="flex-end">
         {ended && failures.length > 0 && (

@@ -1,5 +1,5 @@
 import { Alert, Button, Group, Stack, Text, TextInput } from '@mantine/core'
-import { IconAlertTriangle, IconInfoCircle } from '@tabler/icons-react'
+import { IconInfoCircle } from '@tabler/icons-react'
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react'
 import type { IdeName } from '../../config/ide-names.ts'
 import { useCreateSession } from '../api/actions.ts'
@@ -22,6 +22,7 @@ import { offeredVersions, usesLanguage } from './offered-versions.ts'
 import { offeredIde, rememberIde } from './remembered-ide.ts'
 import { sessionsLeft, type SessionsLeft } from './sessions-left.ts'
 import { useVersionChoice, VersionChoice } from './version-choice.tsx'
+import { Problem } from '../shell/load-problem.tsx'
 
 /** The form for a new session. */
 export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNode {
@@ -125,15 +126,9 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
         />
         <LeftNotice left={left} />
         {reported.rest !== null && (
-          <Alert
-            ref={problem}
-            color="var(--atelier-bad)"
-            icon={<IconAlertTriangle />}
-            title="The session could not be started"
-            role="alert"
-          >
+          <Problem ref={problem} title="The session could not be started">
             {reported.rest}
-          </Alert>
+          </Problem>
         )}
         <Group justify="flex-end" className={dialog['buttons']}>
           <Button variant="default" onClick={onCancel}>

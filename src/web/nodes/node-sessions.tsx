@@ -11,6 +11,7 @@ import styles from './nodes.module.css'
 import type { NodeSessionView } from './node-view.ts'
 import { StopDialog } from './stop-dialog.tsx'
 import { useNodeSessions } from './use-nodes.ts'
+import { CardTable } from '../shell/card-table.tsx'
 
 /** The sessions of a node, with their owners. */
 export function NodeSessions({ name, now }: { name: string; now: number }): ReactNode {
@@ -43,26 +44,15 @@ function SessionsTable({
   now: number
 }): ReactNode {
   return (
-    <table
-      role="table"
-      className={`${card['table']} ${styles['sessions']}`}
-      aria-label={`Sessions of ${name}`}
+    <CardTable
+      label={`Sessions of ${name}`}
+      columns={['User', 'Session', 'IDE', 'State', 'Started', 'Actions']}
+      className={styles['sessions']}
     >
-      <thead role="rowgroup" className={card['head']}>
-        <tr role="row">
-          {['User', 'Session', 'IDE', 'State', 'Started', 'Actions'].map((column) => (
-            <th role="columnheader" scope="col" key={column}>
-              {column}
-            </th>
-          ))}
-        </tr>
-      </thead>
-      <tbody role="rowgroup">
-        {sessions.map((session) => (
-          <SessionRow key={session.id} node={name} session={session} now={now} />
-        ))}
-      </tbody>
-    </table>
+      {sessions.map((session) => (
+        <SessionRow key={session.id} node={name} session={session} now={now} />
+      ))}
+    </CardTable>
   )
 }
 

@@ -9,6 +9,7 @@ import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
 import type { Items } from '../api/session-view.ts'
 import type { NodeSessionView, NodeView } from './node-view.ts'
+import { useItems } from '../api/use-read.ts'
 
 // Events report changes; this poll is for lost events.
 const SLOW_MS = 30_000
@@ -17,11 +18,7 @@ const SESSIONS_MS = 5000
 
 /** Reads the nodes of the cluster. */
 export function useNodes(): UseQueryResult<readonly NodeView[]> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: KEYS.nodes,
-    queryFn: async ({ signal }) =>
-      (await api.request<Items<NodeView>>('GET', '/nodes', { signal })).items,
+  return useItems(KEYS.nodes, '/nodes', {
     refetchInterval: ({ state }) => (state.status === 'error' ? RETRY_MS : SLOW_MS),
   })
 }

@@ -1,11 +1,10 @@
 import { Button, Skeleton, Text, Title } from '@mantine/core'
-import { useQuery, type UseQueryResult } from '@tanstack/react-query'
+import { type UseQueryResult } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
 import type { ProjectJson } from '../../api/files/project-json.ts'
 import type { BuiltInIde } from '../../config/ide-names.ts'
 import { useCreateSession } from '../api/actions.ts'
 import { useIdes, useLimits, useMe, useSessions, useVersions } from '../api/queries.ts'
-import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
 import { nameProblem } from '../home/name-problem.ts'
 import { useNow } from '../live/use-now.ts'
@@ -19,6 +18,7 @@ import { showProblem } from '../shell/show-problem.ts'
 import { ProjectRow } from './project-row.tsx'
 import { homeIn, idesFor, shortPath } from './project-words.ts'
 import styles from './projects.module.css'
+import { useRead } from '../api/use-read.ts'
 
 const FEW = 5
 
@@ -118,10 +118,5 @@ interface ProjectList {
 
 /** Reads the user's recent projects. */
 function useProjects(): UseQueryResult<ProjectList> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: KEYS.projects,
-    queryFn: ({ signal }) => api.request<ProjectList>('GET', '/projects', { signal }),
-    staleTime: FRESH_MS,
-  })
+  return useRead(KEYS.projects, '/projects', { staleTime: FRESH_MS })
 }

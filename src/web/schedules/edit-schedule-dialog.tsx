@@ -1,5 +1,4 @@
-import { Alert, Button, Checkbox, Group, Modal, Stack, TextInput } from '@mantine/core'
-import { IconAlertTriangle } from '@tabler/icons-react'
+import { Button, Checkbox, Group, Modal, Stack, TextInput } from '@mantine/core'
 import { useState, type FormEvent, type ReactNode } from 'react'
 import { DEFAULT_ID } from '../../ides/environments/language-version.ts'
 import { nameProblem } from '../home/name-problem.ts'
@@ -14,6 +13,7 @@ import { readCron } from './cron-reading.ts'
 import type { ScheduleView } from './schedule-view.ts'
 import { TimingFields, type TimingDraft } from './timing-fields.tsx'
 import { useChangeSchedule } from './use-schedules.ts'
+import { Problem } from '../shell/load-problem.tsx'
 
 const FIELDS = [...JOB_FIELDS, 'cron', 'timeZone'] as const
 
@@ -108,14 +108,7 @@ function EditForm({
           />
         )}
         {reported.rest !== null && (
-          <Alert
-            color="var(--atelier-bad)"
-            icon={<IconAlertTriangle />}
-            title="The schedule could not be changed"
-            role="alert"
-          >
-            {reported.rest}
-          </Alert>
+          <Problem title="The schedule could not be changed">{reported.rest}</Problem>
         )}
         <Group justify="flex-end" className={styles['buttons']}>
           <Button variant="default" onClick={onClose}>

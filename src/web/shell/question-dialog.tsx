@@ -1,6 +1,6 @@
-import { Alert, Button, Group, Modal, Stack } from '@mantine/core'
-import { IconAlertTriangle } from '@tabler/icons-react'
+import { Button, Group, Modal, Stack } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { Problem } from './load-problem.tsx'
 
 /** Asks for confirmation of an action, and shows its failure; calls `onGone` after the closing animation. */
 export function QuestionDialog({
@@ -40,16 +40,7 @@ export function QuestionDialog({
     >
       <Stack gap="md">
         {children}
-        {error !== null && (
-          <Alert
-            color="var(--atelier-bad)"
-            icon={<IconAlertTriangle />}
-            title={problem}
-            role="alert"
-          >
-            {error.message}
-          </Alert>
-        )}
+        {error !== null && <Problem title={problem}>{error.message}</Problem>}
         <Group justify="flex-end">
           <Button variant="default" onClick={onClose} data-autofocus>
             Cancel

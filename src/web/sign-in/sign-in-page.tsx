@@ -1,9 +1,8 @@
 import { Loader, Paper, Stack, Text, Title } from '@mantine/core'
-import { useQuery, type UseQueryResult } from '@tanstack/react-query'
+import { type UseQueryResult } from '@tanstack/react-query'
 import { useCallback, useState, type ReactNode } from 'react'
 import { useHistoryState } from 'wouter/use-browser-location'
 import type { SignInWays } from '../../api/sign-in/sign-in-ways.ts'
-import { useServices } from '../api/services.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
 import { LinkProblem, LinkSignIn } from './link-sign-in.tsx'
@@ -15,6 +14,7 @@ import { hasSignedOut, reasonHere, reasonText } from './sign-in-reason.ts'
 import { useSignIn } from './use-sign-in.ts'
 import { SiteLogo } from '../site/site-logo.tsx'
 import { useSite } from '../site/use-site.ts'
+import { useRead } from '../api/use-read.ts'
 
 /** The sign-in page, for the configured method or a link with a token in the address. */
 export function SignInPage(): ReactNode {
@@ -94,10 +94,7 @@ const RETRY_MS = 3000
 
 /** Reads the sign-in method of the server. */
 function useSignInWays(): UseQueryResult<SignInWays> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: ['sign-in-ways'],
-    queryFn: ({ signal }) => api.request<SignInWays>('GET', '/sign-in', { signal }),
+  return useRead(['sign-in-ways'], '/sign-in', {
     staleTime: Infinity,
     refetchInterval: ({ state }) => (state.status === 'error' ? RETRY_MS : false),
   })

@@ -1,6 +1,6 @@
-import { Alert, Stack, Text } from '@mantine/core'
-import { IconAlertTriangle } from '@tabler/icons-react'
+import { Stack, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { Problem } from '../shell/load-problem.tsx'
 
 /** Explains why the sign-in failed, with optional help. */
 export function SignInProblem({
@@ -11,16 +11,11 @@ export function SignInProblem({
   children?: ReactNode
 }): ReactNode {
   return (
-    <Alert
-      color="var(--atelier-bad)"
-      icon={<IconAlertTriangle />}
-      title="Sign-in failed"
-      role="alert"
-    >
+    <Problem title="Sign-in failed">
       <Stack gap="sm" align="flex-start">
         <Text size="sm">{error.message}</Text>
         {children}
       </Stack>
-    </Alert>
+    </Problem>
   )
 }

@@ -1,5 +1,5 @@
 import { Button, Skeleton, Stack, Text, Title } from '@mantine/core'
-import { useMutation, useQuery, type UseQueryResult } from '@tanstack/react-query'
+import { useMutation, type UseQueryResult } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import type { TermsJson } from '../../api/site/site-json.ts'
 import { useServices } from '../api/services.tsx'
@@ -7,6 +7,7 @@ import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
 import { showProblem } from '../shell/show-problem.ts'
 import { useSite } from './use-site.ts'
+import { useRead } from '../api/use-read.ts'
 
 /** Shows the terms of use in place of a page until the user has accepted them. Without a database, it shows the page. */
 export function TermsGate({ children }: { children: ReactNode }): ReactNode {
@@ -56,10 +57,5 @@ export function TermsPage(): ReactNode {
 }
 
 function useTerms(enabled: boolean): UseQueryResult<TermsJson> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: ['terms'],
-    queryFn: ({ signal }) => api.request<TermsJson>('GET', '/site/terms', { signal }),
-    enabled,
-  })
+  return useRead(['terms'], '/site/terms', { enabled })
 }

@@ -1,11 +1,11 @@
-import { Alert, Button, Group, NativeSelect, Stack, Text, TextInput } from '@mantine/core'
-import { IconAlertTriangle } from '@tabler/icons-react'
+import { Button, Group, NativeSelect, Stack, Text, TextInput } from '@mantine/core'
 import { useState, type FormEvent, type ReactNode } from 'react'
 import type { Scope } from '../../auth/api-token.ts'
 import { ScopeChoice } from './scope-choice.tsx'
 import type { CreatedToken } from './token-view.ts'
 import { LIFETIMES } from './token-words.ts'
 import { useCreateToken } from './use-tokens.ts'
+import { Problem } from '../shell/load-problem.tsx'
 
 const NEVER = 'never'
 
@@ -66,14 +66,7 @@ export function NewTokenForm({
           </Text>
         )}
         {create.error !== null && (
-          <Alert
-            color="var(--atelier-bad)"
-            icon={<IconAlertTriangle />}
-            title="The token could not be created"
-            role="alert"
-          >
-            {create.error.message}
-          </Alert>
+          <Problem title="The token could not be created">{create.error.message}</Problem>
         )}
         <Group justify="flex-end">
           <Button variant="default" onClick={onCancel}>

@@ -1,4 +1,4 @@
-import { Badge, Button, Text, VisuallyHidden } from '@mantine/core'
+import { Badge, Button, Text } from '@mantine/core'
 import { IconAlertTriangle, IconTrash } from '@tabler/icons-react'
 import { useState, type ReactNode } from 'react'
 import { formatDay } from '../format/format-moment.ts'
@@ -11,6 +11,7 @@ import type { TokenView } from './token-view.ts'
 import { expiryOf, SCOPE_WORDS } from './token-words.ts'
 import styles from './tokens.module.css'
 import { useRevokeToken } from './use-tokens.ts'
+import { CardTable } from '../shell/card-table.tsx'
 
 const COLUMNS = ['Name', 'Permissions', 'Created', 'Expires', 'Last used'] as const
 
@@ -27,56 +28,42 @@ export function TokenTable({
   const [asking, setAsking] = useState(false)
   return (
     <>
-      <table role="table" className={card['table']} aria-label="API tokens">
-        <thead role="rowgroup" className={card['head']}>
-          <tr role="row">
-            {COLUMNS.map((column) => (
-              <th role="columnheader" scope="col" key={column}>
-                {column}
-              </th>
-            ))}
-            <th role="columnheader" scope="col">
-              <VisuallyHidden>Actions</VisuallyHidden>
-            </th>
+      <CardTable label="API tokens" columns={COLUMNS} hasActions>
+        {tokens.map((token) => (
+          <tr role="row" key={token.id} className={card['row']} aria-label={token.name}>
+            <td role="cell" className={card['wide']}>
+              <Text component="span" fw={600}>
+                {token.name}
+              </Text>
+            </td>
+            <Cell label="Permissions">
+              <Scopes token={token} />
+            </Cell>
+            <Cell label="Created">{formatDay(token.createdAt)}</Cell>
+            <Cell label="Expires">
+              <Expiry token={token} now={now} />
+            </Cell>
+            <Cell label="Last used">
+              {token.lastUsedAt === null ? 'Never' : <Ago time={token.lastUsedAt} now={now} />}
+            </Cell>
+            <td role="cell" className={card['actions']}>
+              <Button
+                size="compact-md"
+                fz="sm"
+                variant="default"
+                leftSection={<IconTrash size={16} />}
+                aria-label={`Revoke ${token.name}`}
+                onClick={() => {
+                  setRevoking(token)
+                  setAsking(true)
+                }}
+              >
+                Revoke
+              </Button>
+            </td>
           </tr>
-        </thead>
-        <tbody role="rowgroup">
-          {tokens.map((token) => (
-            <tr role="row" key={token.id} className={card['row']} aria-label={token.name}>
-              <td role="cell" className={card['wide']}>
-                <Text component="span" fw={600}>
-                  {token.name}
-                </Text>
-              </td>
-              <Cell label="Permissions">
-                <Scopes token={token} />
-              </Cell>
-              <Cell label="Created">{formatDay(token.createdAt)}</Cell>
-              <Cell label="Expires">
-                <Expiry token={token} now={now} />
-              </Cell>
-              <Cell label="Last used">
-                {token.lastUsedAt === null ? 'Never' : <Ago time={token.lastUsedAt} now={now} />}
-              </Cell>
-              <td role="cell" className={card['actions']}>
-                <Button
-                  size="compact-md"
-                  fz="sm"
-                  variant="default"
-                  leftSection={<IconTrash size={16} />}
-                  aria-label={`Revoke ${token.name}`}
-                  onClick={() => {
-                    setRevoking(token)
-                    setAsking(true)
-                  }}
-                >
-                  Revoke
-                </Button>
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+        ))}
+      </CardTable>
       {revoking !== null && (
         <RevokeDialog
           token={revoking}

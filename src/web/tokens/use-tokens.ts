@@ -1,23 +1,17 @@
 import {
   useMutation,
-  useQuery,
   useQueryClient,
   type UseMutationResult,
   type UseQueryResult,
 } from '@tanstack/react-query'
 import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
-import type { Items } from '../api/session-view.ts'
 import type { CreatedToken, NewToken, TokenView } from './token-view.ts'
+import { useItems } from '../api/use-read.ts'
 
 /** Reads the user's API tokens. */
 export function useTokens(): UseQueryResult<readonly TokenView[]> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: KEYS.tokens,
-    queryFn: async ({ signal }) =>
-      (await api.request<Items<TokenView>>('GET', '/tokens', { signal })).items,
-  })
+  return useItems(KEYS.tokens, '/tokens')
 }
 
 /** Creates a token. Only the response contains its secret, so the response is not cached. */

@@ -1,5 +1,5 @@
 import { Button, NativeSelect, Text } from '@mantine/core'
-import { IconDownload, IconX } from '@tabler/icons-react'
+import { IconX } from '@tabler/icons-react'
 import { useQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import type { UsageJson } from '../../api/admin/usage-json.ts'
@@ -24,6 +24,7 @@ import {
   type UsageFilter,
 } from './usage-filter.ts'
 import { USAGE_TITLES, usageSort, UsageTable } from './usage-table.tsx'
+import { DownloadButton } from '../list/list-buttons.tsx'
 
 const ADDRESS = { path: '/admin/usage', parse: parseUsageFilter, write: usageQuery }
 
@@ -69,17 +70,7 @@ function Usage(): ReactNode {
               Only the {key} {filter[key]}
             </Button>
           ))}
-        <Button
-          component="a"
-          href={`/api/v1${path}&format=csv`}
-          download
-          variant="default"
-          size="compact-md"
-          fz="sm"
-          leftSection={<IconDownload size={16} aria-hidden />}
-        >
-          Download as CSV
-        </Button>
+        <DownloadButton path={`${path}&format=csv`} as="CSV" />
       </div>
       {error !== null && (
         <LoadProblem title="The usage could not be loaded" error={error} onRetry={refetch} />

@@ -3,13 +3,14 @@ import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { UsageJson } from '../../api/admin/usage-json.ts'
 import { USAGE_FIGURES, type UsageRow } from '../../database/history/usage-report.ts'
-import { ColumnHead } from '../list/column-head.tsx'
+import { columnHeads } from '../list/column-head.tsx'
 import { FirstRows } from '../list/first-rows.tsx'
 import { sortedBy } from '../list/sort.ts'
 import { Cell } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import { detailsFilter, formatMonth, usageQuery, type UsageFilter } from './usage-filter.ts'
 import styles from './usage.module.css'
+import { CardTable } from '../shell/card-table.tsx'
 
 /** The titles of the columns. */
 export const USAGE_TITLES = {
@@ -56,56 +57,47 @@ export function UsageTable({
   return (
     <FirstRows items={rows} first={50} noun={`${by}s`}>
       {(shown) => (
-        <table
-          role="table"
-          className={`${card['table']} ${styles['table']}`}
-          aria-label={`Usage by ${by}`}
+        <CardTable
+          label={`Usage by ${by}`}
+          columns={columnHeads(
+            [
+              { title: USAGE_TITLES[by], by: 'name' as const },
+              ...columns.map((column) => ({ title: USAGE_TITLES[column], by: column })),
+            ],
+            sort,
+            onSort,
+          )}
+          className={styles['table']}
         >
-          <thead role="rowgroup" className={card['head']}>
-            <tr role="row">
-              <ColumnHead title={USAGE_TITLES[by]} by="name" sort={sort} onSort={onSort} />
-              {columns.map((column) => (
-                <ColumnHead
-                  key={column}
-                  title={USAGE_TITLES[column]}
-                  by={column}
-                  sort={sort}
-                  onSort={onSort}
-                />
-              ))}
-            </tr>
-          </thead>
-          <tbody role="rowgroup">
-            <tr role="row" className={`${card['row']} ${styles['total']}`}>
+          <tr role="row" className={`${card['row']} ${styles['total']}`}>
+            <td role="cell" className={card['wide']}>
+              Total
+            </td>
+            {cells(total)}
+          </tr>
+          {shown.map((row) => (
+            <tr role="row" key={row.name ?? ''} className={card['row']}>
               <td role="cell" className={card['wide']}>
-                Total
+                {row.name === null ? (
+                  <Text span inherit c="dimmed">
+                    No group
+                  </Text>
+                ) : (
+                  <Anchor
+                    component={Link}
+                    href={`/admin/usage?${usageQuery(detailsFilter({ ...filter, by }, row.name))}`}
+                    onClick={() => onOpen(detailsFilter({ ...filter, by }, row.name ?? ''))}
+                    fw={600}
+                    inherit
+                  >
+                    {by === 'month' ? formatMonth(row.name) : row.name}
+                  </Anchor>
+                )}
               </td>
-              {cells(total)}
+              {cells(row)}
             </tr>
-            {shown.map((row) => (
-              <tr role="row" key={row.name ?? ''} className={card['row']}>
-                <td role="cell" className={card['wide']}>
-                  {row.name === null ? (
-                    <Text span inherit c="dimmed">
-                      No group
-                    </Text>
-                  ) : (
-                    <Anchor
-                      component={Link}
-                      href={`/admin/usage?${usageQuery(detailsFilter({ ...filter, by }, row.name))}`}
-                      onClick={() => onOpen(detailsFilter({ ...filter, by }, row.name ?? ''))}
-                      fw={600}
-                      inherit
-                    >
-                      {by === 'month' ? formatMonth(row.name) : row.name}
-                    </Anchor>
-                  )}
-                </td>
-                {cells(row)}
-              </tr>
-            ))}
-          </tbody>
-        </table>
+          ))}
+        </CardTable>
       )}
     </FirstRows>
   )

@@ -2,7 +2,6 @@ import {
   keepPreviousData,
   useInfiniteQuery,
   useMutation,
-  useQuery,
   useQueryClient,
   type InfiniteData,
   type UseInfiniteQueryResult,
@@ -13,6 +12,7 @@ import { useEffect } from 'react'
 import type { UserDetailsJson, UserJson } from '../../api/users/user-json.ts'
 import { useServices } from '../api/services.tsx'
 import type { Page } from '../api/session-view.ts'
+import { useRead } from '../api/use-read.ts'
 
 const KEY = 'users'
 /** No event reports the changes of other users. */
@@ -54,12 +54,7 @@ export function useUsers(text: string): UseInfiniteQueryResult<InfiniteData<Page
 
 /** Reads a user with sessions, jobs, tokens and schedules. */
 export function useUser(name: string): UseQueryResult<UserDetailsJson> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: [KEY, 'one', name],
-    queryFn: ({ signal }) => api.request<UserDetailsJson>('GET', pathOf(name), { signal }),
-    refetchInterval: READ_MS,
-  })
+  return useRead([KEY, 'one', name], pathOf(name), { refetchInterval: READ_MS })
 }
 
 /** Changes a user, and reads the users again. The caller reports a failure. */

@@ -7,7 +7,7 @@ import { AdminHead } from '../admin/admin-head.tsx'
 import admin from '../admin/admin.module.css'
 import { AdministratorsOnly } from '../admin/administrators-only.tsx'
 import { useShortcuts } from '../keyboard/use-shortcuts.ts'
-import { ColumnHead } from '../list/column-head.tsx'
+import { columnHeads } from '../list/column-head.tsx'
 import { FirstRows } from '../list/first-rows.tsx'
 import { ListLoading } from '../list/list-loading.tsx'
 import tools from '../list/list-tools.module.css'
@@ -30,6 +30,7 @@ import {
   type UserFilter,
   userQuery,
 } from './user-filter.ts'
+import { CardTable } from '../shell/card-table.tsx'
 
 const ADDRESS = { path: '/admin/users', parse: parseUserFilter, write: userQuery }
 const COUNTS = [
@@ -135,38 +136,29 @@ function UserTable({
 }): ReactNode {
   const ago = (time: string | null) => (time ? <Ago time={time} now={now} /> : <Unknown />)
   return (
-    <table role="table" className={card['table']} aria-label="Users">
-      <thead role="rowgroup" className={card['head']}>
-        <tr role="row">
-          {COLUMNS.map((column) => (
-            <ColumnHead key={column.by} {...column} sort={sort} onSort={onSort} />
+    <CardTable label="Users" columns={columnHeads(COLUMNS, sort, onSort)}>
+      {users.map((user) => (
+        <tr role="row" key={user.name} className={card['row']} aria-label={user.name}>
+          <td role="cell" className={card['wide']}>
+            <Anchor component={Link} href={userAddress(user.name)} fw={600}>
+              {user.name}
+            </Anchor>
+          </td>
+          <Cell label="Access">
+            <AccessSign user={user} />
+          </Cell>
+          <Cell label="Uid" className={admin['number']}>
+            {user.uid ?? <Unknown />}
+          </Cell>
+          <Cell label="Signed in">{ago(user.signedInAt)}</Cell>
+          <Cell label="Last activity">{ago(user.lastActiveAt)}</Cell>
+          {COUNTS.map(({ by, title }) => (
+            <Cell key={by} label={title} className={admin['number']}>
+              {user.counts[by]}
+            </Cell>
           ))}
         </tr>
-      </thead>
-      <tbody role="rowgroup">
-        {users.map((user) => (
-          <tr role="row" key={user.name} className={card['row']} aria-label={user.name}>
-            <td role="cell" className={card['wide']}>
-              <Anchor component={Link} href={userAddress(user.name)} fw={600}>
-                {user.name}
-              </Anchor>
-            </td>
-            <Cell label="Access">
-              <AccessSign user={user} />
-            </Cell>
-            <Cell label="Uid" className={admin['number']}>
-              {user.uid ?? <Unknown />}
-            </Cell>
-            <Cell label="Signed in">{ago(user.signedInAt)}</Cell>
-            <Cell label="Last activity">{ago(user.lastActiveAt)}</Cell>
-            {COUNTS.map(({ by, title }) => (
-              <Cell key={by} label={title} className={admin['number']}>
-                {user.counts[by]}
-              </Cell>
-            ))}
-          </tr>
-        ))}
-      </tbody>
-    </table>
+      ))}
+    </CardTable>
   )
 }

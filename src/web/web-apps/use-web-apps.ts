@@ -1,6 +1,5 @@
 import {
   useMutation,
-  useQuery,
   useQueryClient,
   type UseMutationResult,
   type UseQueryResult,
@@ -8,6 +7,7 @@ import {
 import type { Items } from '../api/session-view.ts'
 import { useServices } from '../api/services.tsx'
 import { showProblem } from '../shell/show-problem.ts'
+import { useRead, useItems } from '../api/use-read.ts'
 
 const FAST_MS = 2000
 const SLOW_MS = 60_000
@@ -47,11 +47,7 @@ const listKey = (id: string) => ['ports', id]
 
 /** Reads the web apps of a session, every two seconds while `wanted`. */
 export function useWebApps(id: string, wanted: boolean): UseQueryResult<WebAppList> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: listKey(id),
-    queryFn: ({ signal }) =>
-      api.request<WebAppList>('GET', `/sessions/${encodeURIComponent(id)}/ports`, { signal }),
+  return useRead(listKey(id), `/sessions/${encodeURIComponent(id)}/ports`, {
     enabled: wanted,
     refetchInterval: FAST_MS,
   })
@@ -81,11 +77,5 @@ export function useShareApp(
 
 /** Reads the web apps that other users have opened for this one. */
 export function useSharedApps(): UseQueryResult<readonly SharedApp[]> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: ['shared-apps'],
-    queryFn: async ({ signal }) =>
-      (await api.request<Items<SharedApp>>('GET', '/shared-apps', { signal })).items,
-    refetchInterval: SLOW_MS,
-  })
+  return useItems(['shared-apps'], '/shared-apps', { refetchInterval: SLOW_MS })
 }

@@ -1,5 +1,5 @@
 import { Alert, Button, Checkbox, Group, Stack, Text } from '@mantine/core'
-import { IconAlertTriangle, IconInfoCircle } from '@tabler/icons-react'
+import { IconInfoCircle } from '@tabler/icons-react'
 import { useMutation, useQueryClient, type UseMutationResult } from '@tanstack/react-query'
 import { useEffect, useRef, useState, type FormEvent, type ReactNode } from 'react'
 import { useLocation } from 'wouter'
@@ -23,6 +23,7 @@ import styles from './new-job.module.css'
 import { problemsByField } from './problems-by-field.ts'
 import { useJobChoices } from './use-job-choices.ts'
 import { useJobForm } from './use-job-form.ts'
+import { Problem } from '../../shell/load-problem.tsx'
 
 const FIELDS = [...JOB_FIELDS, 'cron', 'timeZone'] as const
 
@@ -111,16 +112,13 @@ export function JobForm({
           )}
         </div>
         {reported.rest !== null && (
-          <Alert
-            color="var(--atelier-bad)"
-            icon={<IconAlertTriangle />}
+          <Problem
             title={
               scheduled ? 'The schedule could not be created' : 'The job could not be submitted'
             }
-            role="alert"
           >
             {reported.rest}
-          </Alert>
+          </Problem>
         )}
         <Group justify="flex-end" className={styles['buttons']}>
           <Button variant="default" onClick={onClose}>

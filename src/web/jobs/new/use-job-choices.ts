@@ -1,6 +1,6 @@
-import { useQuery, type UseQueryResult } from '@tanstack/react-query'
-import { useServices } from '../../api/services.tsx'
+import { type UseQueryResult } from '@tanstack/react-query'
 import type { JobChoices } from './job-choices.ts'
+import { useRead } from '../../api/use-read.ts'
 
 const SLOW_MS = 60_000
 const FAST_MS = 5000
@@ -9,10 +9,7 @@ const FAST_MS = 5000
 export function useJobChoices({
   watched = false,
 }: { watched?: boolean } = {}): UseQueryResult<JobChoices> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: ['job-choices'],
-    queryFn: ({ signal }) => api.request<JobChoices>('GET', '/job-choices', { signal }),
+  return useRead(['job-choices'], '/job-choices', {
     refetchOnMount: 'always',
     refetchInterval: watched ? FAST_MS : SLOW_MS,
   })
