@@ -96,14 +96,20 @@ export class Subscribers {
     this.#byJob.set(jobId, (this.#byJob.get(jobId) ?? new Set<Subscriber>()).add(subscriber))
   }
 
-  /** Closes the stream of this request. */
-  delete(requestId: number): void {
+  /** Returns whether a stream is about this single job. */
+  has(jobId: string): boolean {
+    return this.#byJob.has(jobId)
+  }
+
+  /** Closes the stream of this request, and returns its job. */
+  delete(requestId: number): string | undefined {
     const subscriber = this.#byRequest.get(requestId)
-    if (subscriber === undefined) return
+    if (subscriber === undefined) return undefined
     this.#byRequest.delete(requestId)
     const ofJob = this.#byJob.get(subscriber.jobId)
     ofJob?.delete(subscriber)
     if (ofJob?.size === 0) this.#byJob.delete(subscriber.jobId)
+    return subscriber.jobId
   }
 
   /** Closes the streams about one job. */

@@ -234,6 +234,21 @@ export function maySee({ username }: Requester, user: string): boolean {
   return username === '*' || username === user
 }
 
+/** A request for one job, or with the id `*` for all jobs that its user may see. */
+export interface JobRequest extends Requester {
+  readonly jobId: string
+}
+
+export function jobNotFound(): PluginError {
+  return new PluginError(PLUGIN_ERROR.jobNotFound, 'This job does not exist.')
+}
+
+/** Returns the job if it runs. Otherwise throws a PluginError. */
+export function requireRunning<Job extends Pick<JobRecord, 'status'>>(job: Job): Job {
+  if (job.status === 'Running') return job
+  throw new PluginError(PLUGIN_ERROR.jobNotRunning, 'The job is not running.')
+}
+
 /** Returns a job with its id and these fields, or with all fields if the list is empty. */
 export function onlyFields(job: object, fields: readonly string[]): object {
   if (fields.length === 0) return job

@@ -1,3 +1,4 @@
+import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
 import type { Answers } from './answers.ts'
 
@@ -11,6 +12,43 @@ const PIECE = 65_536
  * that is too far ahead.
  */
 const UNACKNOWLEDGED_MOST = 32
+
+/** Sends the output that a request asks for, which may take as long as the job runs. Throws PluginError. */
+export interface OutputSource {
+  send(request: RequestOf<6>, answer: OutputAnswer): Promise<void>
+}
+
+/** The open streams of output. */
+export class OutputStreams {
+  readonly #answers: Answers
+  readonly #source: OutputSource
+  readonly #open = new Map<number, OutputAnswer>()
+
+  constructor(answers: Answers, source: OutputSource) {
+    this.#answers = answers
+    this.#source = source
+  }
+
+  /** Opens, paces or closes a stream. */
+  async handle(request: RequestOf<6>): Promise<void> {
+    const { requestId, acknowledged } = request
+    if (request.cancel) return this.#open.get(requestId)?.close()
+    if (acknowledged) return this.#open.get(requestId)?.acknowledge(acknowledged)
+    const isPaced = acknowledged !== undefined
+    const answer = new OutputAnswer({ answers: this.#answers, requestId, isPaced })
+    this.#open.set(requestId, answer)
+    await this.#source.send(request, answer).finally(() => this.#open.delete(requestId))
+  }
+
+  stop(): void {
+    for (const answer of this.#open.values()) answer.close()
+  }
+}
+
+/** Returns the outputs that a request asks for. */
+export function outputTypes({ outputType }: RequestOf<6>): OutputType[] {
+  return outputType === 0 ? ['stdout'] : outputType === 1 ? ['stderr'] : ['stdout', 'stderr']
+}
 
 /** The responses to one request for output. */
 export class OutputAnswer {
@@ -52,8 +90,9 @@ export class OutputAnswer {
     }
   }
 
+  /** Ends the stream, unless it is closed. */
   async complete(): Promise<void> {
-    await this.#sendPiece('mixed', '', true)
+    if (!this.signal.aborted) await this.#sendPiece('mixed', '', true)
   }
 
   #resume(): void {

@@ -12,11 +12,14 @@ import {
   type SubmittedJob,
 } from '../../service/plugin-requests.ts'
 import { API_VERSION, RELOAD_ERROR, REQUEST, RESPONSE } from '../../service/protocol.ts'
-import { type Answer, type Answers, jobsAnswer, StatusStream } from './answers.ts'
-import { type JobRecord, userOf } from './job-record.ts'
+import { type Answer, Answers, jobsAnswer, StatusStream } from './answers.ts'
+import { type JobRecord, userOf, type JobRequest } from './job-record.ts'
+import { Metrics } from './metrics.ts'
+import { type OutputSource, OutputStreams } from './output-answer.ts'
+import { type UsageMeter, UsageStreams } from './usage-streams.ts'
 
-/** The options of the plugins for other clusters. */
-export interface ClusterPluginOptions {
+/** How a plugin talks to its Launcher. */
+export interface ServerOptions {
   /** The Launcher's requests and the responses to them. */
   readonly stdin: AsyncIterable<Buffer>
   readonly stdout: Writable
@@ -24,6 +27,14 @@ export interface ClusterPluginOptions {
   readonly log: Log
   /** The name of this Launcher cluster. */
   readonly pluginName: string
+  /** The time between two reports of metrics, in seconds. Default 0, which means never. */
+  readonly metricsIntervalSeconds?: number | undefined
+  /** The maximum size of a message in bytes. The default is that of the protocol. */
+  readonly maxMessageBytes?: number | undefined
+}
+
+/** The options of the plugins for other clusters. */
+export interface ClusterPluginOptions extends ServerOptions {
   /** The only account that may have jobs; undefined if several may. */
   readonly user: string | undefined
   /** The account of the nodes, which cannot have jobs; undefined if nodes use our own account. */
@@ -34,24 +45,14 @@ export interface ClusterPluginOptions {
   readonly jobExpiryHours: number
   /** The plugin's own configuration file. */
   readonly configFile: string | undefined
-  /** The time between two reports of metrics, in seconds; 0 means never. */
-  readonly metricsIntervalSeconds: number
-  /** The maximum size of a message in bytes. The default is that of the protocol. */
-  readonly maxMessageBytes: number | undefined
-}
-
-/** A request for one job, or with the id `*` for all jobs that its user may see. */
-interface JobRequest {
-  readonly jobId: string
-  readonly username: string
 }
 
 /** What a plugin does with its jobs. A PluginError becomes the response to the request. */
 interface PluginJobs {
   /** Loads all jobs. It is called once, before all other functions. */
   start(): Promise<void>
-  /** Stops all streams of output and usage. */
-  stopStreams(): void
+  /** Gives up the requests that still wait, because the Launcher has gone. */
+  abort?(): void
   /** Stops managing the jobs, which keep running. */
   stop(): void
   /** Calls `listener` after each change of a job, until the returned function is called. */
@@ -65,47 +66,42 @@ interface PluginJobs {
     request: JobRequest & { readonly task?: number | undefined },
     operation: JobOperation,
   ): Promise<void>
-  /** Streams the output of a job, or changes or closes the stream. */
-  output(request: RequestOf<6>): Promise<void>
-  /** Opens or closes a stream of the resource usage of a job. */
-  usage(request: RequestOf<7>): void | Promise<void>
-  /** Ends the usage streams of a job that has ended. */
-  endUsage(job: JobRecord): Promise<void>
+  /** Returns a job that the requesting user may see. */
+  find(request: JobRequest): JobRecord
+  readonly output: OutputSource
+  readonly usage: UsageMeter
   network(request: RequestOf<8>): Answer | Promise<Answer>
   clusterInfo(request: RequestOf<9>): Answer | Promise<Answer>
   /** Reads the configuration file again. Throws a PluginConfigError, which changes nothing. */
   reload(): void
 }
 
-/** What `servePlugin` needs. */
-interface PluginServerParts {
-  readonly stdin: AsyncIterable<Buffer>
-  readonly answers: Answers
-  readonly jobs: PluginJobs
-  readonly metrics: {
-    start(): void
-    stop(): void
-    measure<T>(work: () => Promise<T>): Promise<T>
-  }
-  /** The name of this Launcher cluster. */
-  readonly pluginName: string
-  readonly maxMessageBytes: number | undefined
-  readonly log: Log
+/** Responds to the requests of a Launcher until they end. Throws a ProtocolError for an invalid request. */
+export async function servePlugin(options: ServerOptions, jobs: PluginJobs): Promise<void> {
+  const answers = new Answers({ output: options.stdout })
+  const interval = (options.metricsIntervalSeconds ?? 0) * 1000
+  const metrics = new Metrics({ answers, interval, log: options.log })
+  await new PluginServer({ ...options, jobs, answers, metrics }).run()
 }
 
-/** Responds to the requests of a Launcher until they end. Throws a ProtocolError for an invalid request. */
-export async function servePlugin(parts: PluginServerParts): Promise<void> {
-  await new PluginServer(parts).run()
+interface PluginServerParts extends ServerOptions {
+  readonly jobs: PluginJobs
+  readonly answers: Answers
+  readonly metrics: Metrics
 }
 
 class PluginServer {
   readonly #parts: PluginServerParts
   readonly #statuses: StatusStream
+  readonly #outputs: OutputStreams
+  readonly #usages: UsageStreams
   readonly #running = new Set<Promise<void>>()
 
   constructor(parts: PluginServerParts) {
     this.#parts = parts
     this.#statuses = new StatusStream(parts)
+    this.#outputs = new OutputStreams(parts.answers, parts.jobs.output)
+    this.#usages = new UsageStreams(parts.answers, parts.jobs.usage)
   }
 
   async run(): Promise<void> {
@@ -113,14 +109,16 @@ class PluginServer {
     const decoder = new FrameDecoder({ maximum })
     const unlisten = jobs.listen((job) => {
       this.#track(this.#statuses.send(job))
-      if (isFinalStatus(job.status)) this.#track(jobs.endUsage(job))
+      if (isFinalStatus(job.status)) this.#track(this.#usages.end(job))
     })
     try {
       for await (const chunk of stdin) {
         for (const message of decoder.decode(chunk)) this.#receive(message)
       }
     } finally {
-      jobs.stopStreams()
+      this.#outputs.stop()
+      jobs.usage.stop()
+      jobs.abort?.()
       metrics.stop()
       // Completes the submission of jobs, because otherwise no one would know about them.
       await Promise.all(this.#running)
@@ -187,9 +185,10 @@ class PluginServer {
         return answer({ messageType: RESPONSE.control, operationComplete: true, statusMessage: '' })
       }
       case REQUEST.output:
-        return jobs.output(request)
+        return this.#outputs.handle(request)
       case REQUEST.usage:
-        return jobs.usage(request)
+        if (request.cancel) return this.#usages.close(request)
+        return this.#usages.open(request, jobs.find(request))
       case REQUEST.network:
         return answer(await jobs.network(request))
       case REQUEST.clusterInfo:

@@ -3,7 +3,7 @@ import type { Log } from '../../../log.ts'
 import { isFinalStatus, type JobOperation } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
-import { maySee } from '../kit/job-record.ts'
+import { maySee, type JobRequest, jobNotFound, requireRunning } from '../kit/job-record.ts'
 import { Chores } from './chores.ts'
 import { JobObjects } from './job-objects.ts'
 import { startedPod } from './job-state.ts'
@@ -19,11 +19,6 @@ import {
 } from './submission.ts'
 import { signalPod } from './pod-signals.ts'
 import { Watched } from './watched.ts'
-
-interface JobRequest {
-  readonly jobId: string
-  readonly username: string
-}
 
 interface KubernetesJobsParts extends Omit<SubmissionParts, 'volumeHolder'> {
   readonly log: Log
@@ -138,7 +133,7 @@ export class KubernetesJobs {
   find({ jobId, username }: JobRequest): KnownJob {
     const known = this.#table.get(jobId)
     if (known !== undefined && maySee({ username }, known.record.user)) return known
-    throw new PluginError(PLUGIN_ERROR.jobNotFound, 'This job does not exist.')
+    throw jobNotFound()
   }
 
   /** Returns one job, or with the id `*` all jobs that the requesting user may see. Throws a PluginError like `find`. */
@@ -172,9 +167,7 @@ export class KubernetesJobs {
   async addresses(request: JobRequest): Promise<readonly string[]> {
     const { api } = this.#parts
     const { record, pods } = this.find(request)
-    if (record.status !== 'Running') {
-      throw new PluginError(PLUGIN_ERROR.jobNotRunning, 'The job is not running.')
-    }
+    requireRunning(record)
     const pod = startedPod([...pods.values()])?.pod.status.podIP
     const service = await api
       .get(api.path('api/v1', 'services', record.id), apiService)

@@ -1,15 +1,13 @@
 import { env } from 'node:process'
 import { RESPONSE } from '../../service/protocol.ts'
-import { Answers } from '../kit/answers.ts'
 import { JobAccounts } from '../kit/job-accounts.ts'
-import { Metrics } from '../kit/metrics.ts'
 import { type ClusterPluginOptions, servePlugin } from '../kit/plugin-server.ts'
 import { KubernetesApi, readKubeConfig } from './api.ts'
 import { clusterAnswer } from './cluster-features.ts'
 import { KubernetesJobs } from './jobs.ts'
-import { OutputStream } from './output-stream.ts'
+import { JobOutput } from './job-output.ts'
 import { readKubernetesConfig, settingsFor } from './plugin-config.ts'
-import { UsageStream } from './usage-stream.ts'
+import { JobUsage } from './job-usage.ts'
 import { userGroups } from './user-groups.ts'
 import { homeWarning, storageOf } from './user-mounts.ts'
 
@@ -39,53 +37,38 @@ export async function runKubernetesPlugin(options: ClusterPluginOptions): Promis
     watchSeconds: WATCH_SECONDS,
     log,
   })
-  const answers = new Answers({ output: options.stdout })
-  const outputs = new OutputStream({ jobs, api, answers })
-  const usages = new UsageStream({ jobs, api, answers, cluster, interval: USAGE_INTERVAL, log })
   try {
-    await servePlugin({
-      stdin: options.stdin,
-      answers,
-      metrics: new Metrics({ answers, interval: options.metricsIntervalSeconds * 1000, log }),
-      pluginName: cluster,
-      maxMessageBytes: options.maxMessageBytes,
-      log,
-      jobs: {
-        start: () => jobs.start(),
-        stop: () => jobs.stop(),
-        stopStreams: () => {
-          outputs.stop()
-          usages.stop()
-          // A start that still waits for Kubernetes must not keep the plugin alive.
-          jobs.stop()
-        },
-        listen: (listener) => jobs.listen(listener),
-        submit: (job) => jobs.submit(job),
-        recall: (request) => jobs.recall(request),
-        requested: (request) => jobs.requested(request),
-        control: (request, operation) => jobs.control(request, operation),
-        output: (request) => outputs.handle(request),
-        usage: (request) => usages.handle(request),
-        endUsage: (job) => usages.end(job),
-        network: async (request) => {
-          const ipAddresses = await jobs.addresses(request)
-          const { host } = jobs.find(request).record
-          return { messageType: RESPONSE.network, host, ipAddresses }
-        },
-        clusterInfo: async ({ username }) => {
-          // An unknown user gets the settings for all users.
-          const groups = await userGroups(username).catch(() => [])
-          const names = groups.map(({ name }) => name)
-          const settings = settingsFor(config, username, names)
-          const account = await accounts.find(username).catch(() => undefined)
-          return clusterAnswer(settings, config, {
-            warning: account && homeWarning(settings, account),
-            storage: storageOf(settings, username, account?.home),
-          })
-        },
-        reload: () => {
-          config = readKubernetesConfig(configFile)
-        },
+    await servePlugin(options, {
+      start: () => jobs.start(),
+      stop: () => jobs.stop(),
+      // A start that still waits for Kubernetes must not keep the plugin alive.
+      abort: () => jobs.stop(),
+      listen: (listener) => jobs.listen(listener),
+      submit: (job) => jobs.submit(job),
+      recall: (request) => jobs.recall(request),
+      requested: (request) => jobs.requested(request),
+      control: (request, operation) => jobs.control(request, operation),
+      find: (request) => jobs.find(request).record,
+      output: new JobOutput({ jobs, api }),
+      usage: new JobUsage({ jobs, api, cluster, interval: USAGE_INTERVAL, log }),
+      network: async (request) => {
+        const ipAddresses = await jobs.addresses(request)
+        const { host } = jobs.find(request).record
+        return { messageType: RESPONSE.network, host, ipAddresses }
+      },
+      clusterInfo: async ({ username }) => {
+        // An unknown user gets the settings for all users.
+        const groups = await userGroups(username).catch(() => [])
+        const names = groups.map(({ name }) => name)
+        const settings = settingsFor(config, username, names)
+        const account = await accounts.find(username).catch(() => undefined)
+        return clusterAnswer(settings, config, {
+          warning: account && homeWarning(settings, account),
+          storage: storageOf(settings, username, account?.home),
+        })
+      },
+      reload: () => {
+        config = readKubernetesConfig(configFile)
       },
     })
   } finally {

@@ -3,14 +3,13 @@ import { join } from 'node:path'
 import { PrivateDirectories } from './job-files.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import type { Log } from '../../../log.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import { JobSubmission } from './job-submission.ts'
 import type { PamSessions } from './pam-sessions.ts'
 import type { JobAccounts } from '../kit/job-accounts.ts'
 import type { JobCgroups } from './job-cgroups.ts'
 import { JobConfinement, type TrackingCgroups, type UnitCgroups } from './tracking-cgroups.ts'
 import { JobDirectory } from './job-directory.ts'
-import { type JobRecord, maySee } from '../kit/job-record.ts'
+import { type JobRecord, maySee, jobNotFound, type JobRequest } from '../kit/job-record.ts'
 import { LocalJob } from './job.ts'
 import { Orphans } from './orphans.ts'
 import { ScratchLock } from '../kit/scratch-lock.ts'
@@ -149,17 +148,17 @@ export class LocalJobs {
   }
 
   /** Returns a job if the requesting user may see it. Otherwise throws a PluginError. */
-  find({ jobId, username }: { readonly jobId: string; readonly username: string }): LocalJob {
+  find({ jobId, username }: JobRequest): LocalJob {
     const job = this.#jobs.get(jobId)
     if (job !== undefined && maySee({ username }, job.record.user)) return job
-    throw new PluginError(PLUGIN_ERROR.jobNotFound, 'This job does not exist.')
+    throw jobNotFound()
   }
 
   /**
    * Returns one job, or with the id `*` all jobs that the requesting user may see. Throws a PluginError if the job does
    * not exist.
    */
-  requested(request: { readonly jobId: string; readonly username: string }): LocalJob[] {
+  requested(request: JobRequest): LocalJob[] {
     if (request.jobId !== '*') return [this.find(request)]
     return this.list().filter(({ record }) => maySee(request, record.user))
   }

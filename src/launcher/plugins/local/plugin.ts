@@ -1,36 +1,25 @@
 import { hostname, networkInterfaces } from 'node:os'
 import { geteuid } from 'node:process'
-import type { Writable } from 'node:stream'
-import type { Log } from '../../../log.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
-import { type Answer, Answers } from '../kit/answers.ts'
-import { readPluginConfig, servePlugin } from '../kit/plugin-server.ts'
+import { type Answer } from '../kit/answers.ts'
+import { readPluginConfig, servePlugin, type ServerOptions } from '../kit/plugin-server.ts'
 import { ownCgroupPlaces, ownTrackingPlace } from './cgroup-places.ts'
 import { type Login, PLAIN_LOGIN } from './job-command.ts'
 import { JobCgroups } from './job-cgroups.ts'
-import { type JobDetails, LIMIT_TYPES } from '../kit/job-record.ts'
+import { type JobDetails, LIMIT_TYPES, requireRunning } from '../kit/job-record.ts'
 import { PamSessions } from './pam-sessions.ts'
 import { JobAccounts } from '../kit/job-accounts.ts'
 import { LocalJobs } from './jobs.ts'
-import { UsageStream } from './usage-stream.ts'
-import { Metrics } from '../kit/metrics.ts'
-import { OutputStream } from './output-stream.ts'
+import { JobUsage } from './job-usage.ts'
+import { jobOutput } from './job-output.ts'
 import { servedPorts } from '../kit/served-ports.ts'
 import { cgroupOfScratch, TrackingCgroups, UnitCgroups } from './tracking-cgroups.ts'
 
 /** The options of the local plugin. */
-export interface LocalPluginOptions {
-  /** The Launcher's requests and the responses to them. */
-  readonly stdin: AsyncIterable<Buffer>
-  readonly stdout: Writable
-  /** Must not write to `stdout`. */
-  readonly log: Log
+export interface LocalPluginOptions extends ServerOptions {
   /** The directory for jobs. As root, all accounts must be able to enter the directories above it. */
   readonly scratchPath: string
-  /** The name of this Launcher cluster. */
-  readonly pluginName: string
   /** The only account that may have jobs. By default, all accounts except root and system accounts may. */
   readonly user?: string | undefined
   /** Accounts with a smaller uid are system accounts, which cannot have jobs. Default 1 000. */
@@ -50,51 +39,31 @@ export interface LocalPluginOptions {
   readonly unitCgroupFile?: string | undefined
   /** The plugin's own configuration file, read at the start and on request of the Launcher. */
   readonly configFile?: string | undefined
-  /** The time between two reports of metrics, in seconds. Default 0, which means never. */
-  readonly metricsIntervalSeconds?: number | undefined
-  /** The maximum size of a message in bytes. The default is that of the protocol. */
-  readonly maxMessageBytes?: number | undefined
 }
 
 const HOUR = 3_600_000
 
 /** Runs jobs on this server for a Launcher until its requests end. Throws a ProtocolError for an invalid request. */
 export async function runLocalPlugin(options: LocalPluginOptions): Promise<void> {
-  const { log, pluginName, configFile, jobExpiryHours } = options
+  const { log, configFile, jobExpiryHours } = options
   const expiryMs = () =>
     // The configuration file overrides the flag.
     (readPluginConfig(configFile).jobExpiryHours ?? jobExpiryHours ?? 24) * HOUR
   const jobs = localJobs(options, expiryMs())
-  const answers = new Answers({ output: options.stdout })
-  const outputs = new OutputStream({ jobs, answers })
   const interval = (options.usageIntervalSeconds ?? 5) * 1000
-  const usages = new UsageStream({ jobs, answers, interval, log })
-  const metricsInterval = (options.metricsIntervalSeconds ?? 0) * 1000
-  await servePlugin({
-    stdin: options.stdin,
-    answers,
-    metrics: new Metrics({ answers, interval: metricsInterval, log }),
-    pluginName,
-    maxMessageBytes: options.maxMessageBytes,
-    log,
-    jobs: {
-      start: () => jobs.start(),
-      stop: () => jobs.stop(),
-      stopStreams: () => {
-        outputs.stop()
-        usages.stop()
-      },
-      listen: (listener) => jobs.listen(({ record }) => listener(record)),
-      submit: async (job) => (await jobs.submit(job)).record,
-      requested: (request) => jobs.requested(request).map(({ record }) => record),
-      control: (request, operation) => jobs.find(request).control(operation),
-      output: (request) => outputs.handle(request),
-      usage: (request) => usages.handle(request),
-      endUsage: (job) => usages.end(job),
-      network: (request) => network(jobs, request),
-      clusterInfo: () => CLUSTER_INFO,
-      reload: () => jobs.keepFor(expiryMs()),
-    },
+  await servePlugin(options, {
+    start: () => jobs.start(),
+    stop: () => jobs.stop(),
+    listen: (listener) => jobs.listen(({ record }) => listener(record)),
+    submit: async (job) => (await jobs.submit(job)).record,
+    requested: (request) => jobs.requested(request).map(({ record }) => record),
+    control: (request, operation) => jobs.find(request).control(operation),
+    find: (request) => jobs.find(request).record,
+    output: jobOutput(jobs),
+    usage: new JobUsage({ jobs, interval, log }),
+    network: (request) => network(jobs, request),
+    clusterInfo: () => CLUSTER_INFO,
+    reload: () => jobs.keepFor(expiryMs()),
   })
 }
 
@@ -124,10 +93,7 @@ function localJobs(options: LocalPluginOptions, expiryMs: number): LocalJobs {
 
 function network(jobs: LocalJobs, request: RequestOf<8>): Answer {
   const job = jobs.find(request)
-  if (job.record.status !== 'Running') {
-    throw new PluginError(PLUGIN_ERROR.jobNotRunning, 'The job is not running.')
-  }
-  const { id, details } = job.record
+  const { id, details } = requireRunning(job.record)
   const answer = networkAnswer(jobs.socket(id), details)
   return request.ports ? { ...answer, ports: servedPorts(job) } : answer
 }

@@ -16,7 +16,7 @@ import { JobDirectory } from '../../../../src/launcher/plugins/local/job-directo
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
 import { LocalJobs } from '../../../../src/launcher/plugins/local/jobs.ts'
 import { drainWords } from '../../../../src/launcher/plugins/local/output-drain.ts'
-import { OutputStream } from '../../../../src/launcher/plugins/local/output-stream.ts'
+import { jobOutput } from '../../../../src/launcher/plugins/local/job-output.ts'
 import { TrackingCgroups } from '../../../../src/launcher/plugins/local/tracking-cgroups.ts'
 import { keepOutputTag, submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 import { needs } from '../../../fixtures/needs.ts'
@@ -28,6 +28,7 @@ import {
   until,
 } from '../../service/fixtures/launcher-fixture.ts'
 import { plainJobs } from './fixtures/plain-jobs.ts'
+import { OutputStreams } from '../../../../src/launcher/plugins/kit/output-answer.ts'
 
 async function startJobs(t: Test, scratchPath: string): Promise<LocalJobs> {
   const jobs = new LocalJobs({
@@ -76,7 +77,7 @@ async function output(
       onText(text)
     },
   } as unknown as Answers
-  const stream = new OutputStream({ jobs, answers })
+  const stream = new OutputStreams(answers, jobOutput(jobs))
   const user = { username: '*', requestUsername: '*' }
   const request = { messageType: 6, requestId: 1, ...user, jobId, encodedJobId: '' } as const
   await stream.handle({ ...request, outputType: 2, cancel: false })

@@ -5,7 +5,7 @@ import {
   OutputFollower,
   readTail,
   TRUNCATED,
-} from '../../../../src/launcher/plugins/local/output-stream.ts'
+} from '../../../../src/launcher/plugins/local/job-output.ts'
 import {
   KEPT_OUTPUT_BYTES,
   MAX_OUTPUT_BYTES,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { shareTail } from '../../../../src/launcher/plugins/local/output-stream.ts'
+import { shareTail } from '../../../../src/launcher/plugins/local/job-output.ts'
 import { fc } from '../../../fixtures/properties.ts'
 import { strictly } from '../../../fixtures/strictly.ts'
 import t from 'tap'

@@ -2,9 +2,8 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { isFinalStatus, type JobOperation } from '../../../service/job.ts'
-import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../../service/plugin-requests.ts'
-import { maySee } from '../job-record.ts'
+import { maySee, type JobRequest, jobNotFound } from '../job-record.ts'
 import { ScratchLock } from '../scratch-lock.ts'
 import { findRecord } from './adoption.ts'
 import type { AccountCommands } from './commands.ts'
@@ -36,11 +35,6 @@ interface BatchJobsParts extends Pick<BatchParts, 'system' | 'accounts' | 'log'>
   readonly expiryMs: number
   /** The pause between two looks at the batch system while jobs are likely to change, in ms. */
   readonly interval: number
-}
-
-interface JobRequest {
-  readonly jobId: string
-  readonly username: string
 }
 
 /**
@@ -114,14 +108,7 @@ export class BatchJobs {
   find({ jobId, username }: JobRequest): BatchRecord {
     const job = this.#parts.jobs.get(jobId)
     if (job !== undefined && this.#isVisible(job) && maySee({ username }, job.user)) return job
-    throw new PluginError(PLUGIN_ERROR.jobNotFound, 'This job does not exist.')
-  }
-
-  /** Returns a running job. Throws a PluginError like `find`, or if the job is not running. */
-  findRunning(request: JobRequest): BatchRecord {
-    const job = this.find(request)
-    if (job.status === 'Running') return job
-    throw new PluginError(PLUGIN_ERROR.jobNotRunning, 'The job is not running.')
+    throw jobNotFound()
   }
 
   /** Returns one job, or with the id `*` all jobs that the requesting user may see. Throws a PluginError like `find`. */

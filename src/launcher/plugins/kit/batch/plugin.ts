@@ -2,10 +2,9 @@ import { lookup } from 'node:dns/promises'
 import { env, geteuid } from 'node:process'
 import type { SubmittedJob } from '../../../service/plugin-requests.ts'
 import { RELOAD_ERROR, RESPONSE } from '../../../service/protocol.ts'
-import { type Answer, Answers } from '../answers.ts'
+import { type Answer } from '../answers.ts'
 import type { BatchSystem, PluginContext } from '../batch-system.ts'
 import { JobAccounts } from '../job-accounts.ts'
-import { Metrics } from '../metrics.ts'
 import {
   type ClusterPluginOptions,
   PluginConfigError,
@@ -15,10 +14,11 @@ import {
 } from '../plugin-server.ts'
 import { AccountCommands } from './commands.ts'
 import { BatchJobs } from './jobs.ts'
-import { OutputStream } from './output-stream.ts'
+import { JobOutput } from './job-output.ts'
 import { noAnswer, refusalOf } from './parts.ts'
 import { reportedRecord } from './record.ts'
-import { UsageStream } from './usage-stream.ts'
+import { JobUsage } from './job-usage.ts'
+import { requireRunning } from '../job-record.ts'
 
 /** The options of a plugin for a batch system. */
 export interface BatchPluginOptions extends ClusterPluginOptions {
@@ -53,36 +53,24 @@ export async function serveBatchSystem(
   const commands = new AccountCommands({ ...own, inHomes: true })
   const times = { expiryMs: expiryMs(), interval: pollInterval(settings) }
   const jobs = new BatchJobs({ ...options, ...times, system, accounts, commands })
-  const answers = new Answers({ output: options.stdout })
-  const outputs = new OutputStream({ system, jobs, commands, answers })
-  const usages = new UsageStream({ system, jobs, commands, answers, log })
-  await servePlugin({
-    ...options,
-    answers,
-    metrics: new Metrics({ answers, interval: options.metricsIntervalSeconds * 1000, log }),
-    jobs: {
-      start: () => jobs.start(),
-      stop: () => jobs.stop(),
-      stopStreams: () => {
-        outputs.stop()
-        usages.stop()
-      },
-      listen: (listener) => jobs.listen((job) => listener(reportedRecord(job))),
-      submit: async (job) => reportedRecord(await jobs.submit(job)),
-      recall: (request) => jobs.recall(request),
-      requested: (request) => jobs.requested(request).map(reportedRecord),
-      control: (request, operation) => jobs.control(request, operation),
-      output: (request) => outputs.handle(request),
-      usage: (request) => usages.handle(request),
-      endUsage: (job) => usages.end(job),
-      network: async (request) => {
-        const { host } = jobs.findRunning(request)
-        const ipAddresses = await (system.addresses?.(host) ?? resolved(host))
-        return { messageType: RESPONSE.network, host, ipAddresses }
-      },
-      clusterInfo: ({ username }) => clusterInfo(system, username),
-      reload: () => jobs.keepFor(expiryMs()),
+  await servePlugin(options, {
+    start: () => jobs.start(),
+    stop: () => jobs.stop(),
+    listen: (listener) => jobs.listen((job) => listener(reportedRecord(job))),
+    submit: async (job) => reportedRecord(await jobs.submit(job)),
+    recall: (request) => jobs.recall(request),
+    requested: (request) => jobs.requested(request).map(reportedRecord),
+    control: (request, operation) => jobs.control(request, operation),
+    find: (request) => jobs.find(request),
+    output: new JobOutput({ system, jobs, commands }),
+    usage: new JobUsage({ system, jobs, commands, log }),
+    network: async (request) => {
+      const { host } = requireRunning(jobs.find(request))
+      const ipAddresses = await (system.addresses?.(host) ?? resolved(host))
+      return { messageType: RESPONSE.network, host, ipAddresses }
     },
+    clusterInfo: ({ username }) => clusterInfo(system, username),
+    reload: () => jobs.keepFor(expiryMs()),
   })
 }
 

@@ -3,8 +3,7 @@ import { fromWholeCharacter } from '../../service/frames.ts'
 import { isFinalStatus } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { RequestOf } from '../../service/plugin-requests.ts'
-import type { Answers } from '../kit/answers.ts'
-import { OutputAnswer } from '../kit/output-answer.ts'
+import type { OutputAnswer, OutputSource } from '../kit/output-answer.ts'
 import { OutputDecoder } from '../kit/output-decoder.ts'
 import { ApiRefusal, type KubernetesApi, NoAnswer } from './api.ts'
 import { startedPod } from './job-state.ts'
@@ -19,51 +18,33 @@ const SILENCE = 300_000
 /** The number of lines from which the end of a log is taken. */
 const TAIL_LINES = 1_000
 
-interface OutputStreamParts {
+interface JobOutputParts {
   readonly jobs: KubernetesJobs
   readonly api: KubernetesApi
-  readonly answers: Answers
 }
 
 /** Streams the output of jobs from the logs of Kubernetes, which do not separate standard output and error, or from what a Job has kept. */
-export class OutputStream {
-  readonly #parts: OutputStreamParts
-  readonly #open = new Map<number, OutputAnswer>()
+export class JobOutput implements OutputSource {
+  readonly #parts: JobOutputParts
 
-  constructor(parts: OutputStreamParts) {
+  constructor(parts: JobOutputParts) {
     this.#parts = parts
   }
 
-  /** Sends the output, which may take as long as the job runs, or closes the stream. Throws PluginError. */
-  async handle(request: RequestOf<6>): Promise<void> {
-    const { requestId, acknowledged, tailBytes } = request
-    if (request.cancel) return this.#open.get(requestId)?.close()
-    if (acknowledged) return this.#open.get(requestId)?.acknowledge(acknowledged)
-    const { jobs, answers } = this.#parts
-    const { record } = jobs.find(request)
-    const isPaced = acknowledged !== undefined
-    const answer = new OutputAnswer({ answers, requestId, isPaced })
-    this.#open.set(requestId, answer)
-    try {
-      if (tailBytes === undefined) {
-        for await (const text of this.#follow(record.id, answer.signal)) {
-          if (answer.signal.aborted) return
-          await answer.send('mixed', text)
-        }
-      } else {
-        await answer.send('mixed', await this.#tail(jobs.find(request), tailBytes))
-      }
-      if (answer.signal.aborted) return
-      await answer.complete()
-      if (tailBytes === undefined) jobs.noteDelivery(record.id)
-    } finally {
-      this.#open.delete(requestId)
+  async send(request: RequestOf<6>, answer: OutputAnswer): Promise<void> {
+    const { jobs } = this.#parts
+    const job = jobs.find(request)
+    if (request.tailBytes !== undefined) {
+      await answer.send('mixed', await this.#tail(job, request.tailBytes))
+      return answer.complete()
     }
-  }
-
-  /** Closes all streams. */
-  stop(): void {
-    for (const answer of this.#open.values()) answer.close()
+    for await (const text of this.#follow(job.record.id, answer.signal)) {
+      if (answer.signal.aborted) return
+      await answer.send('mixed', text)
+    }
+    if (answer.signal.aborted) return
+    await answer.complete()
+    jobs.noteDelivery(job.record.id)
   }
 
   /** Yields the whole output of a job until its end. After a break it continues at the same byte. */

@@ -4,16 +4,17 @@ import { pid } from 'node:process'
 import { setTimeout as delay } from 'node:timers/promises'
 import { isFinalStatus, type JobStatus } from '../../../service/job.ts'
 import type { RequestOf } from '../../../service/plugin-requests.ts'
-import type { Answers } from '../answers.ts'
-import { OutputAnswer } from '../output-answer.ts'
+import {
+  type OutputAnswer,
+  type OutputSource,
+  type OutputType,
+  outputTypes,
+} from '../output-answer.ts'
 import { OutputDecoder } from '../output-decoder.ts'
 import type { BatchSystem } from '../batch-system.ts'
 import type { AccountCommands } from './commands.ts'
 import { accountOf, batchJobOf, type BatchRecord, isArray } from './record.ts'
 import type { BatchJobs } from './jobs.ts'
-
-type OutputRequest = RequestOf<6>
-type OutputType = 'stdout' | 'stderr'
 
 /** How long to wait for an output file that does not exist yet, in ms. */
 const RETRY_AFTER = 250
@@ -27,47 +28,30 @@ export interface StreamParts {
   readonly system: Pick<BatchSystem, 'inside' | 'idVariable'>
   readonly jobs: BatchJobs
   readonly commands: AccountCommands
-  readonly answers: Answers
 }
 
 /** Streams the output of jobs from their files in the homes. */
-export class OutputStream {
+export class JobOutput implements OutputSource {
   readonly #parts: StreamParts
-  readonly #open = new Map<number, OutputAnswer>()
 
   constructor(parts: StreamParts) {
     this.#parts = parts
   }
 
-  /** Sends the output, which may take as long as the job runs, or closes the stream. Throws PluginError. */
-  async handle(request: OutputRequest): Promise<void> {
-    const { requestId, acknowledged, tailBytes } = request
-    if (request.cancel) return this.#open.get(requestId)?.close()
-    if (acknowledged) return this.#open.get(requestId)?.acknowledge(acknowledged)
+  async send(request: RequestOf<6>, answer: OutputAnswer): Promise<void> {
     const job = this.#parts.jobs.find(request)
-    const isPaced = acknowledged !== undefined
-    const answer = new OutputAnswer({ answers: this.#parts.answers, requestId, isPaced })
-    this.#open.set(requestId, answer)
-    try {
-      const types = outputTypes(request, job)
-      if (tailBytes !== undefined) {
-        const which = `--bytes=${Math.ceil(tailBytes / types.length)}`
-        await send(answer, types, (type) => this.#read(job, type, which, answer))
-      } else if (isArray(job)) {
-        await this.#sendTasks(job, types, answer)
-      } else {
-        void this.#awaitExit(job, answer.signal)
-        await send(answer, types, (type) => this.#follow(job, type, answer.signal))
-      }
-      if (!answer.signal.aborted) await answer.complete()
-    } finally {
-      this.#open.delete(requestId)
+    // A job may write both outputs to the same file, which is read only once.
+    const types = outputTypes(request).slice(0, job.stdout === job.stderr ? 1 : 2)
+    if (request.tailBytes !== undefined) {
+      const which = `--bytes=${Math.ceil(request.tailBytes / types.length)}`
+      await send(answer, types, (type) => this.#read(job, type, which, answer))
+    } else if (isArray(job)) {
+      await this.#sendTasks(job, types, answer)
+    } else {
+      void this.#awaitExit(job, answer.signal)
+      await send(answer, types, (type) => this.#follow(job, type, answer.signal))
     }
-  }
-
-  /** Closes all streams. */
-  stop(): void {
-    for (const answer of this.#open.values()) answer.close()
+    await answer.complete()
   }
 
   /** Sends one task after the other, because a node that reconnects skips as many bytes as it has stored. */
@@ -253,11 +237,4 @@ function stateOf({ status, tasks }: BatchRecord, task: number | undefined): JobS
   if (task === undefined) return status
   const state = tasks?.find(({ index }) => index === task)?.state ?? 'Pending'
   return isFinalStatus(status) && !isFinalStatus(state) ? 'Canceled' : state
-}
-
-/** Returns the requested outputs. A job may write both to the same file, which is read only once. */
-function outputTypes({ outputType }: OutputRequest, job: BatchRecord): OutputType[] {
-  if (outputType === 0) return ['stdout']
-  if (outputType === 1) return ['stderr']
-  return job.stdout === job.stderr ? ['stdout'] : ['stdout', 'stderr']
 }

@@ -3,56 +3,34 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { systemCode } from '../../../errors.ts'
 import { fromWholeCharacter } from '../../service/frames.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
-import type { RequestOf } from '../../service/plugin-requests.ts'
-import type { Answers } from '../kit/answers.ts'
 import { OutputDecoder } from '../kit/output-decoder.ts'
 import { type OutputFile, readAt } from './job-files.ts'
 import type { LocalJob } from './job.ts'
 import type { LocalJobs } from './jobs.ts'
-import { type OutputType, OutputAnswer } from '../kit/output-answer.ts'
-
-type OutputRequest = RequestOf<6>
+import {
+  type OutputAnswer,
+  type OutputSource,
+  type OutputType,
+  outputTypes,
+} from '../kit/output-answer.ts'
 
 /** The time between two checks for new output, in ms. */
 const CHECK_EVERY = 100
-/** Streams the output of jobs: from beginning to end, or only the last bytes. */
-export class OutputStream {
-  readonly #jobs: LocalJobs
-  readonly #answers: Answers
-  readonly #open = new Map<number, OutputAnswer>()
 
-  constructor({ jobs, answers }: { jobs: LocalJobs; answers: Answers }) {
-    this.#jobs = jobs
-    this.#answers = answers
-  }
-
-  /** Sends the output, which may take as long as the job runs, or closes the stream. Throws PluginError. */
-  async handle(request: OutputRequest): Promise<void> {
-    const { requestId, acknowledged } = request
-    if (request.cancel) return this.#open.get(requestId)?.close()
-    if (acknowledged) return this.#open.get(requestId)?.acknowledge(acknowledged)
-    const job = this.#jobs.find(request)
-    const isPaced = acknowledged !== undefined
-    const answer = new OutputAnswer({ answers: this.#answers, requestId, isPaced })
-    this.#open.set(requestId, answer)
-    try {
-      if (request.tailBytes === undefined) {
-        await follow(job, outputTypes(request), answer)
-      } else {
-        await sendTail(job, request.tailBytes, answer)
+/** Sends the output of jobs: from beginning to end, or only the last bytes. */
+export function jobOutput(jobs: LocalJobs): OutputSource {
+  return {
+    async send(request, answer) {
+      const job = jobs.find(request)
+      try {
+        if (request.tailBytes === undefined) await follow(job, outputTypes(request), answer)
+        else await sendTail(job, request.tailBytes, answer)
+      } catch (error) {
+        if (systemCode(error) !== 'ENOENT') throw error
+        throw new PluginError(PLUGIN_ERROR.outputNotFound, 'The output is not available.')
       }
-      if (!answer.signal.aborted) await answer.complete()
-    } catch (error) {
-      if (systemCode(error) !== 'ENOENT') throw error
-      throw new PluginError(PLUGIN_ERROR.outputNotFound, 'The output is not available.')
-    } finally {
-      this.#open.delete(requestId)
-    }
-  }
-
-  /** Closes all streams. */
-  stop(): void {
-    for (const answer of this.#open.values()) answer.close()
+      await answer.complete()
+    },
   }
 }
 
@@ -97,10 +75,6 @@ async function sendTail(job: LocalJob, bytes: number, answer: OutputAnswer): Pro
   const share = shareTail(sizes, bytes)
   await answer.send('stdout', await readTail(job.stdout, share.stdout))
   await answer.send('stderr', await readTail(job.stderr, share.stderr))
-}
-
-function outputTypes({ outputType }: OutputRequest): OutputType[] {
-  return outputType === 0 ? ['stdout'] : outputType === 1 ? ['stderr'] : ['stdout', 'stderr']
 }
 
 /** Replaces trimmed output in a stream. */
