@@ -8,19 +8,25 @@ export interface Compared {
   readonly figures: (series: readonly Series[]) => readonly Figure[]
 }
 
-/** Compares one node with two nodes in a row, and with a node of an earlier commit if its worktree exists. */
+/** Compares one node with two nodes in a row, with JupyterHub's proxy, and with a node of an earlier commit if its worktree exists. */
 export function hops(earlier: string | undefined): Compared {
-  const contenders: readonly ContenderName[] = ['atelier', 'two-hops']
+  const contenders: readonly ContenderName[] = ['atelier', 'two-hops', 'configurable-http-proxy']
   return {
     contenders: earlier === undefined ? contenders : [...contenders, 'earlier'],
     figures: hopFigures,
   }
 }
 
-/** The throughput and CPU cost of two nodes relative to one node, and of one node relative to an earlier commit. */
+/** The throughput and CPU cost of two nodes relative to one node and to JupyterHub's proxy, and of one node relative to an earlier commit. */
 export function hopFigures(series: readonly Series[]): readonly Figure[] {
   return [
     ...comparison(series, 'two hops compared with one', 'two-hops', 'atelier'),
+    ...comparison(
+      series,
+      'two hops compared with configurable-http-proxy',
+      'two-hops',
+      'configurable-http-proxy',
+    ),
     ...comparison(series, 'one hop compared with earlier', 'atelier', 'earlier'),
   ]
 }

@@ -20,8 +20,9 @@ t.test('two hops are compared with one hop within each round', async (t) => {
 })
 
 t.test('one hop is compared with an earlier commit only if one is given', async (t) => {
-  t.same(hops(undefined).contenders, ['atelier', 'two-hops'])
-  t.same(hops('/a/worktree').contenders, ['atelier', 'two-hops', 'earlier'])
+  const always = ['atelier', 'two-hops', 'configurable-http-proxy']
+  t.same(hops(undefined).contenders, always)
+  t.same(hops('/a/worktree').contenders, [...always, 'earlier'])
   const measured = [series('atelier', [1000], 50), series('earlier', [800], 100)]
   t.same(hopFigures(measured), [
     { name: 'one hop compared with earlier: rate', value: 1.25, unit: 'x' },
