@@ -167,17 +167,17 @@ function acceptPlainHttp(server: TlsServer, silentMs: number): void {
   }
 }
 
-/** Responses that come from another node. */
-const forwarded = new WeakSet<ServerResponse>()
+/** Marks the responses that come from another node. With a WeakSet, V8 would keep each of them until a full collection. */
+const FORWARDED = Symbol('forwarded')
 
 /** Records that another node gives this response. */
-export function markForwarded(response: ServerResponse): void {
-  forwarded.add(response)
+export function markForwarded(response: ServerResponse & { [FORWARDED]?: true }): void {
+  response[FORWARDED] = true
 }
 
 /** True if another node gives this response. */
 export function isForwarded(response: ServerResponse): boolean {
-  return forwarded.has(response)
+  return FORWARDED in response
 }
 
 /** Calls `listener` for every response of a server created by this module. */

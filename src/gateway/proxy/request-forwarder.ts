@@ -15,6 +15,7 @@ import {
 } from './route.ts'
 import { AttemptError, type WaitTimes, withRetries } from '../../nodes/peers/known-peers.ts'
 import { passes, type Target } from './target.ts'
+import { BriefSet } from '../../system/brief-set.ts'
 
 /**
  * Methods that neither browsers nor IDEs need: CONNECT opens tunnels, and TRACE returns all headers
@@ -38,7 +39,7 @@ interface RequestForwarderParts extends RouteParts {
 export class RequestForwarder {
   readonly #parts: RequestForwarderParts
   /** Responses from other nodes that are not complete, with the id of their session. */
-  readonly #open = new Map<ServerResponse, { readonly id: string; readonly exchange: Exchange }>()
+  readonly #open = new BriefSet<{ id: string; response: ServerResponse; exchange: Exchange }>()
   #app: FastifyInstance | undefined
   #handler: ((request: IncomingMessage, response: ServerResponse) => void) | undefined
 
@@ -90,12 +91,12 @@ export class RequestForwarder {
    * access.
    */
   close(sessionId: string): void {
-    for (const [response, { id }] of this.#open) if (id === sessionId) response.destroy()
+    for (const { id, response } of this.#open.values()) if (id === sessionId) response.destroy()
   }
 
   /** Aborts the requests that pass through a node to which this one cannot connect. */
   closeNode(node: string): void {
-    for (const [response, { exchange }] of this.#open) {
+    for (const { response, exchange } of this.#open.values()) {
       if (!passes(exchange.target, node)) continue
       // The request may have reached the IDE, so use the error that prevents retries.
       if (exchange.isEnded) response.destroy()
@@ -184,18 +185,18 @@ export class RequestForwarder {
         response.off('close', onClosed)
         // Remove it before a retry: an event that causes the retry, such as a moved session, may
         // close the connections to the old node.
-        this.#open.delete(response)
+        leave()
         stopChecks()
         reject(attemptError(error, exchange))
       }
       const exchange = this.#exchange(request, response, destination, onFailed, { body })
       const stopChecks = abortIfUnreachable(exchange)
       const onClosed = (): void => {
-        this.#open.delete(response)
+        leave()
         stopChecks()
         resolve()
       }
-      this.#open.set(response, { id: destination.session.id, exchange })
+      const leave = this.#open.add({ id: destination.session.id, response, exchange })
       response.once('close', onClosed)
       exchange.start()
     })

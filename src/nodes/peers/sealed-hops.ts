@@ -56,8 +56,8 @@ export class SealedHops {
   readonly #key: Buffer
   readonly #node: string
   readonly #now: () => number
-  /** Caches the result per request, so that each request is verified once. */
-  readonly #opened = new WeakMap<IncomingMessage, Hop | AtelierError>()
+  /** The property in which a request keeps its result. With a WeakMap, V8 would keep each request until a full collection. */
+  readonly #opened = Symbol('hop')
 
   constructor(parts: {
     /** The cluster's key for forwarded requests. */
@@ -87,11 +87,8 @@ export class SealedHops {
   open(request: IncomingMessage): Hop | undefined {
     const header = request.headers[HOP_HEADER]
     if (header === undefined) return undefined
-    let opened = this.#opened.get(request)
-    if (opened === undefined) {
-      opened = this.#check(request, String(header))
-      this.#opened.set(request, opened)
-    }
+    const results = request as unknown as Record<symbol, Hop | AtelierError | undefined>
+    const opened = (results[this.#opened] ??= this.#check(request, String(header)))
     if (opened instanceof AtelierError) throw opened
     return opened
   }
