@@ -3,6 +3,7 @@
 # agent opens (launcher/agent/ssh-socket.ts).
 
 # Becomes the SSH front, with these arguments.
+# shellcheck disable=SC2120,SC2154 # ssh-only.sh passes an argument, and session.sh sets $folder.
 become_ssh_front() {
   if [ ! -f "$ATELIER_DIRECTORY/bashrc" ]; then write_terminal_files; fi
   export ATELIER_FOLDER="$folder"
@@ -20,6 +21,7 @@ offer_ssh() {
   (wait_for_ssh "${1:-:}" </dev/null >/dev/null 2>&1 &)
 }
 
+# shellcheck disable=SC2119 # The front of an IDE has no arguments.
 wait_for_ssh() {
   # The job would wait for its pipes.
   exec 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
