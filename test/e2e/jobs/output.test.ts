@@ -13,7 +13,8 @@ const { cluster, one, two, scripts, at } = await jobCluster()
 /** Drains this node until the test ends, so that new jobs run on the other node. */
 async function close(t: Test, node: TestNode): Promise<void> {
   const path = `/api/v1/nodes/${node.name}`
-  t.equal((await at(node).ask('POST', `${path}/drain`)).status, 200)
+  // On a busy machine, a node that has just returned may respond with 503.
+  await until(async () => (await at(node).ask('POST', `${path}/drain`)).status === 200)
   t.teardown(() => at(node).ask('POST', `${path}/undrain`))
 }
 
