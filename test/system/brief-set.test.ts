@@ -3,7 +3,7 @@ import { BriefSet } from '../../src/system/brief-set.ts'
 import { fc } from '../fixtures/properties.ts'
 
 t.test('holds what was added and not removed, also if a value is removed twice', async (t) => {
-  fc.assert(
+  const { counterexample } = fc.check(
     fc.property(fc.array(fc.option(fc.nat(20)), { size: 'medium' }), (steps) => {
       const [set, expected] = [new BriefSet<number>(), new Set<number>()]
       const removers: (() => void)[] = []
@@ -21,5 +21,5 @@ t.test('holds what was added and not removed, also if a value is removed twice',
         })
     }),
   )
-  t.pass()
+  t.equal(counterexample, null)
 })

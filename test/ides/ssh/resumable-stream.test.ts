@@ -48,7 +48,7 @@ t.test('all bytes arrive once and in order, wherever WebSockets break', async (t
     fc.boolean(),
     fc.nat(300),
   )
-  await fc.assert(
+  const { counterexample } = await fc.check(
     fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
       const [a, b] = [newEnd(), newEnd()]
       const arrived = Promise.all([b, a].map(({ output }) => buffer(output as PassThrough)))
@@ -74,7 +74,7 @@ t.test('all bytes arrive once and in order, wherever WebSockets break', async (t
     }),
     { numRuns: runs(40) },
   )
-  t.pass()
+  t.equal(counterexample, null)
 })
 
 t.test('stops reading while the other end confirms nothing', async (t) => {

@@ -14,7 +14,7 @@ const exitSoon = () => setTimeout(() => process.exit(0), LAST_DATA_MS)
 process.stderr.on('error', () => {})
 process.stdout.on('error', exitSoon)
 process.stdin.on('end', exitSoon).on('error', exitSoon)
-// ssh sends SIGHUP right after its last data. A terminal sends SIGINT also to the ssh of sftp, which goes on.
+// ssh sends SIGHUP right after its last data. Ctrl-C in sftp also sends SIGINT here, and must only cancel the transfer.
 process.on('SIGHUP', exitSoon).on('SIGINT', () => {})
 // While it waits for a session, the proxy does not read, and so would not notice that ssh has ended.
 const { ppid } = process

@@ -4,7 +4,7 @@ import { type Server, Unavailable } from './server.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 
 const POLL_MS = 500
-/** How long the wait for a session goes on without an answer, in ms. */
+/** How long the client keeps waiting for a session while the server does not answer, in ms. */
 const OUTAGE_MS = 60_000
 
 interface Host {
