@@ -28,7 +28,10 @@ export function upstreamFile(nodes: readonly string[]): string {
   ]
   return `${HEAD}upstream atelier {
   zone atelier 128k;
-${lines.map((line) => `  ${line}\n`).join('')}  keepalive 64;
+${lines.map((line) => `  ${line}\n`).join('')}  # Sends a request to the node that has answered its probe (snippets/atelier-probe.conf). nginx accepts backup entries
+  # only above this line.
+  hash $request_id;
+  keepalive 64;
 }
 `
 }

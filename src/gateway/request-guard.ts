@@ -30,6 +30,11 @@ export function isSessionTraffic(url: string | undefined): boolean {
   return url !== undefined && /^\/s(\/|$|\?)/.test(url)
 }
 
+/** True for the probe that nginx sends before each request. It must cost little, and must not count as a request. */
+function isProbe({ method, url }: IncomingMessage): boolean {
+  return method === 'HEAD' && url === '/health'
+}
+
 /** Checks requests before they reach a plane. */
 interface RequestGuard {
   /** Checks a request, and returns the error if it is refused. */
@@ -64,6 +69,7 @@ export function connectPlanes(
     if (elsewhere !== undefined) sendRedirect(elsewhere, request, response)
     else if (apps?.handle(request, response) === true) return
     else if (isSessionTraffic(request.url)) dataPlane.handle(request, response)
+    else if (isProbe(request)) response.end()
     else control(request, response)
   })
   server.on('upgrade', (request, socket, head) => {
@@ -93,6 +99,7 @@ export interface AnswerTimer {
 /** Measures how long the responses of a server take to begin, by plane and by the node that answers. */
 export function measureAnswers(server: Server, times: AnswerTimer): void {
   onResponses(server, (response, status, ms) => {
+    if (isProbe(response.req)) return
     const plane = isSessionTraffic(response.req.url) ? 'sessions' : 'control'
     times.add(plane, isForwarded(response) ? 'other-node' : 'here', status, ms)
   })

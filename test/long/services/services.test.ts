@@ -115,11 +115,14 @@ t.test('a node that runs as a service', async (t) => {
       needs('nginx'),
       async (t) => {
         for (const path of paths) {
-          // Each nginx asks the first node first, and then avoids it for a while.
+          // Each nginx avoids the node that cannot serve once it has asked it.
           const nginx = await startNginx(t, { host: '127.0.0.1', nodes })
-          t.equal(await (await fetch(`${nginx.address}${path}`)).text(), 'served', path)
-          const [line] = await until(async () => (await nginx.log()).length > 0 && nginx.log())
-          t.equal(line?.tries.length, 2, `${path}: the node that cannot serve was asked first`)
+          const answers = new Set<string>()
+          await until(async () => {
+            answers.add(await (await fetch(`${nginx.address}${path}`)).text())
+            return (await nginx.log()).some(({ tries }) => tries.length === 2)
+          })
+          t.strictSame([...answers], ['served'], path)
         }
       },
     )
