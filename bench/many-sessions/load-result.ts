@@ -78,6 +78,12 @@ export function loadResult(measured: LoadMeasurements): Result {
     { name: 'requests repeated after a 503', value: measured.refusals, unit: '' },
     { name: 'vanished WebSockets closed after', value: sockets.seconds, unit: 's' },
     { name: 'memory of a WebSocket', value: added(all('residentBytes')) / KIB, unit: 'KiB' },
+    {
+      name: 'starting getent and id, while sessions start',
+      value: lookups(large.starts),
+      unit: '%',
+    },
+    { name: 'starting getent and id, at rest', value: lookups(large.rest), unit: '%' },
     { name: 'class started after', value: classSeconds, unit: 's' },
   ]
   return {
@@ -92,6 +98,11 @@ export function loadResult(measured: LoadMeasurements): Result {
 
 function used({ from, to }: Span, meter: Meter): number {
   return meter(to) - meter(from)
+}
+
+/** Returns the part of the nodes' working time in which they have started getent and id, in %. */
+function lookups(span: Span): number {
+  return (100 * used(span, ({ node }) => node.lookupMs)) / used(span, ({ node }) => node.busyMs)
 }
 
 function perSecond(span: Span, meter: Meter): number {

@@ -1,4 +1,5 @@
 // Loaded into each node, Launcher and plugin with --import. Answers each connection with a reading of its process.
+import { ChildProcess } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
@@ -8,11 +9,26 @@ import { parseStat } from '../../src/system/proc-stat.ts'
 import { probeAddress, type ProcessReading } from './process-reading.ts'
 
 const RESOLUTION_MS = 20
+/** The programs that look up accounts, and the shell that starts them. */
+const LOOKUPS = new Set(['getent', 'id', 'atelier-lookups'])
 
 setFlagsFromString('--expose-gc')
 const collectGarbage = runInNewContext('gc') as () => void
 const delays = monitorEventLoopDelay({ resolution: RESOLUTION_MS })
 delays.enable()
+
+// Starting a program blocks the event loop. Node has no public hook for its end.
+let lookupMs = 0
+const children = ChildProcess.prototype as unknown as {
+  spawn(options: { args: string[] }): unknown
+}
+const { spawn } = children
+children.spawn = function (options) {
+  const begin = performance.now()
+  const result = spawn.call(this, options)
+  if (options.args.some((word) => LOOKUPS.has(word))) lookupMs += performance.now() - begin
+  return result
+}
 
 createServer((socket) => {
   socket.once('data', (question) => {
@@ -20,6 +36,8 @@ createServer((socket) => {
     const { rss, heapUsed, external } = process.memoryUsage()
     const reading: ProcessReading = {
       cpuMs: 10 * (parseStat(readFileSync('/proc/self/stat', 'latin1'))?.cpuTicks ?? NaN),
+      busyMs: performance.eventLoopUtilization().active,
+      lookupMs,
       residentBytes: rss,
       heapBytes: heapUsed + external,
       descriptors: readdirSync('/proc/self/fd').length,

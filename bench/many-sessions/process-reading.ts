@@ -11,6 +11,10 @@ export type Service = (typeof SERVICES)[number]
 export interface ProcessReading {
   /** Since the start, with the programs that it has run. */
   readonly cpuMs: number
+  /** How long the event loop has worked since the start. */
+  readonly busyMs: number
+  /** The part of `busyMs` in which the process has started getent and id. */
+  readonly lookupMs: number
   readonly residentBytes: number
   /** JavaScript objects and buffers. */
   readonly heapBytes: number

@@ -40,6 +40,8 @@ export async function sumOfMetric({ servers }: ThreeNodes, name: string): Promis
 function together(readings: readonly ProcessReading[]): ProcessReading {
   return readings.reduce((all, one) => ({
     cpuMs: all.cpuMs + one.cpuMs,
+    busyMs: all.busyMs + one.busyMs,
+    lookupMs: all.lookupMs + one.lookupMs,
     residentBytes: all.residentBytes + one.residentBytes,
     heapBytes: all.heapBytes + one.heapBytes,
     descriptors: all.descriptors + one.descriptors,

@@ -5,8 +5,8 @@ const GATHER_MS = 10
 export type LookUpMany = (keys: readonly string[]) => Promise<ReadonlyMap<string, string>>
 
 /**
- * Lets simultaneous lookups share one program. A node checks each connected user twice a minute, and each program that it
- * starts blocks it for several milliseconds. A lookup that is alone does not wait.
+ * Lets simultaneous lookups share one program. A node checks each connected user twice a minute.
+ * A lookup that is alone does not wait.
  */
 export class GatheredLookups {
   readonly #many: LookUpMany

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
-import { execa } from 'execa'
 import { AtelierError } from '../errors.ts'
 import { GatheredLookups } from './gathered-lookups.ts'
+import { runDirectly, type RunLookup } from './lookup-shells.ts'
 import { SSSD_CURE } from './sssd.ts'
 
 const LOOKUP_MS = 10_000
@@ -35,12 +35,14 @@ function isId(text: string | undefined): text is string {
  * answer within 10 s, or if an outage of the directory may have falsified the answer.
  */
 export class NameService {
+  /** Starts getent and id. */
+  run: RunLookup = runDirectly
   readonly #outage: () => Promise<string | undefined>
   readonly #isLocal: typeof isInFile
   /** The accounts that were found in /etc/passwd, with their last groups. They do not depend on the directory. */
   readonly #local = new Map<string, readonly string[]>()
-  readonly #accounts = new GatheredLookups(accountsOfMany)
-  readonly #groups = new GatheredLookups(groupsOfMany)
+  readonly #accounts = new GatheredLookups((names) => accountsOfMany(this.run, names))
+  readonly #groups = new GatheredLookups((names) => groupsOfMany(this.run, names))
 
   constructor(parts: {
     /** Returns why the directory does not answer, or undefined. */
@@ -77,7 +79,7 @@ export class NameService {
   /** Returns the names of the account's groups, or undefined if there is no such account. */
   async groupsOf(name: string): Promise<readonly string[] | undefined> {
     const earlier = await this.#outage()
-    const stdout = await this.#groups.get(name, () => groupsOfOne(name))
+    const stdout = await this.#groups.get(name, () => groupsOfOne(this.run, name))
     const groups = stdout.split('\0').filter((each) => each !== '')
     // id(1) also fails if one of the groups has no name, so only an empty list is a failure.
     if (groups.length === 0) {
@@ -101,10 +103,7 @@ export class NameService {
 
   async #entry(database: 'passwd' | 'group', key: string): Promise<string | undefined> {
     const earlier = await this.#outage()
-    const { stdout, exitCode } = await execa('getent', [database, '--', key], {
-      timeout: LOOKUP_MS,
-      reject: false,
-    })
+    const { stdout, exitCode } = await this.run(['getent', database, '--', key], LOOKUP_MS)
     if (exitCode === 0) return stdout
     // Exit code 2: a key was not found (getent(1)).
     if (exitCode !== 2) throw unavailable(`"getent ${database}" has failed or did not end.`)
@@ -116,25 +115,28 @@ export class NameService {
   }
 }
 
-async function groupsOfOne(name: string): Promise<string> {
-  const options = { timeout: LOOKUP_MS, reject: false }
-  const { stdout, exitCode } = await execa('id', [...GROUP_NAMES, name], options)
+async function groupsOfOne(run: RunLookup, name: string): Promise<string> {
+  const { stdout, exitCode } = await run(['id', ...GROUP_NAMES, name], LOOKUP_MS)
   if (exitCode !== undefined) return stdout
   throw unavailable(`The lookup of the groups of ${name} did not end.`)
 }
 
 /** id(1) ends the groups of each name with two zeros. The lists belong to the names only if it has found all of them. */
-async function groupsOfMany(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
-  const options = { timeout: SHARED_MS, reject: false }
-  const { stdout, exitCode } = await execa('id', [...GROUP_NAMES, ...names], options)
+async function groupsOfMany(
+  run: RunLookup,
+  names: readonly string[],
+): Promise<ReadonlyMap<string, string>> {
+  const { stdout, exitCode } = await run(['id', ...GROUP_NAMES, ...names], SHARED_MS)
   const lists = stdout.split('\0\0').slice(0, -1)
   if (exitCode !== 0 || lists.length !== names.length) return new Map()
   return new Map(names.map((name, place) => [name, lists[place] ?? '']))
 }
 
-async function accountsOfMany(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
-  const options = { timeout: SHARED_MS, reject: false }
-  const { stdout, exitCode } = await execa('getent', ['passwd', '--', ...names], options)
+async function accountsOfMany(
+  run: RunLookup,
+  names: readonly string[],
+): Promise<ReadonlyMap<string, string>> {
+  const { stdout, exitCode } = await run(['getent', 'passwd', '--', ...names], SHARED_MS)
   // After a timeout, the last line may be incomplete.
   const lines = exitCode === undefined ? [] : stdout.split('\n')
   return new Map(lines.map((line) => [line.slice(0, line.indexOf(':')), line]))

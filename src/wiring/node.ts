@@ -24,6 +24,8 @@ import { buildServices, type NodeServices } from './build-services.ts'
 import type { NodeFiles } from './files.ts'
 import { joinCluster, type OpenedNode } from './joined-cluster.ts'
 import type { UnavailableServer } from './unavailable-server.ts'
+import { nameService } from '../system/accounts.ts'
+import { lookupShells } from '../system/lookup-shells.ts'
 
 const STOP_GRACE_MS = 10_000
 
@@ -92,6 +94,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { live, log, signal, version, files } = options
   const { config } = live
   const { node, clusterKey } = files
+  nameService.run = lookupShells()
   const user = singleUser(config)
   const source = requireDatabase(config)
   const onWait = () => {
