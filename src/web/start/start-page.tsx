@@ -17,7 +17,7 @@ import { Announcement, usePageHeading } from '../shell/page.tsx'
 import { MissingView, OpenAnyway, ReadyView, StoppedView, StoppingView } from './ended-view.tsx'
 import { FailedView } from './failed-view.tsx'
 import { outputAsText, plainText, type OutputText } from './output-text.ts'
-import { usePrefetchedIde } from './prefetch-ide.ts'
+import { finishPrefetch, usePrefetchedIde } from './prefetch-ide.ts'
 import styles from './start.module.css'
 import { StartingView } from './starting-view.tsx'
 import { clusterWords } from '../resources/outlook-words.ts'
@@ -43,10 +43,14 @@ export function StartPage({ id }: { id: string }): ReactNode {
   const isReady = session?.state === 'Active' || session?.state === 'Idle'
   // The user must read a warning before the IDE covers it.
   const readyUrl = isReady && warning === undefined && !mayGetWarning ? session.url : null
+  const ide = session?.ide ?? ''
   useEffect(() => {
+    if (readyUrl === null) return
+    let isWanted = true
     // Replaces this page in the history, so that Back skips it.
-    if (readyUrl !== null) window.location.replace(readyUrl)
-  }, [readyUrl])
+    void finishPrefetch(ide).then(() => isWanted && window.location.replace(readyUrl))
+    return () => void (isWanted = false)
+  }, [readyUrl, ide])
 
   return (
     <div className={styles['page']}>
