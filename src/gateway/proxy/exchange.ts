@@ -180,7 +180,6 @@ export class Exchange implements Dispatcher.DispatchHandler {
     this.#bytesLeft -= chunk.length
     if (response.destroyed || response.writableEnded) return
     const callback = target.afterWrite?.(chunk)
-    if (callback === undefined) noteSpent(chunk)
     if (callback === undefined ? response.write(chunk) : response.write(chunk, callback)) return
     // If the other side closes its connection during a pause after the last byte, undici reports the response as failed.
     if (this.#bytesLeft === 0) return

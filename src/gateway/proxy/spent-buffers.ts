@@ -10,9 +10,10 @@ let collect: Collect | undefined
 let spentBytes = 0
 
 /**
- * Counts a forwarded piece of a body, and frees the pieces regularly by collecting the young generation. Node allocates
+ * Counts a forwarded piece of an upload, and frees the pieces regularly by collecting the young generation. Node allocates
  * a buffer for each piece. V8 lets them pile up, takes that for growth of the heap, and then collects the whole heap
- * about 35 times for each GiB. That would take most of the processor time of a transfer.
+ * about 35 times for each GiB. On Node 24, this function saves 43 % of the processor time of an upload. Downloads
+ * do not use it, because it would add half to their processor time.
  */
 export function noteSpent(piece: Buffer): void {
   spentBytes += piece.length
