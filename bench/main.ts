@@ -7,6 +7,7 @@ import { Workplace } from './workplace.ts'
 
 const FULL: Effort = {
   rounds: 3,
+  visits: 7,
   seconds: 4,
   shortRounds: 13,
   warmUpSeconds: 2,
@@ -22,6 +23,7 @@ const FULL: Effort = {
 }
 const QUICK: Effort = {
   rounds: 2,
+  visits: 2,
   seconds: 1,
   shortRounds: 2,
   warmUpSeconds: 1,

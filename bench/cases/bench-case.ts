@@ -7,6 +7,8 @@ import type { Workplace } from '../workplace.ts'
 export interface Effort {
   /** Number of measured rounds. */
   readonly rounds: number
+  /** Number of visits of each kind to JupyterLab, for each contender. */
+  readonly visits: number
   /** Seconds per contender and round. */
   readonly seconds: number
   /** Number of rounds of requests, messages or transfers. They are short, because the speed of shared processors changes within seconds. */

@@ -50,7 +50,8 @@ async function measureAll(context: BenchContext, choices: Choices): Promise<Visi
   const atelier = await startAtelierHost(workplace, ides)
   const series: VisitSeries[] = []
   for (const ide of choices.ides) {
-    const peers = choices.hasPeers ? [await startPeer(ide)] : []
+    const floor = ide === 'jupyterlab' ? [atelier.floor] : []
+    const peers = choices.hasPeers ? [await startPeer(ide), ...floor] : []
     series.push(...(await inTurns(context, choices, ide, [atelier, ...peers])))
     for (const peer of peers) await peer.stop()
   }
@@ -65,7 +66,7 @@ async function inTurns(
   hosts: readonly Host[],
 ): Promise<readonly VisitSeries[]> {
   // A round takes more than a minute, and only the times of JupyterLab have targets.
-  const rounds = chosen ?? (ide === 'jupyterlab' ? effort.rounds : 1)
+  const rounds = chosen ?? (ide === 'jupyterlab' ? effort.visits : 1)
   const visitOnce = (host: Host, kind: Kind, round: number): Promise<Visit> => {
     say(`${ide}, round ${round} of ${rounds}: ${host.name}, ${kind}`)
     // The returning user keeps the profile of the first round, because Chromium reuses compiled scripts from the third visit on.

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import type { SessionAnswer } from '../../test/fixtures/api.ts'
 import { startWholeAtelier } from '../session-start/started-atelier.ts'
 import type { Workplace } from '../workplace.ts'
@@ -6,14 +7,23 @@ import { clickOn } from './screen.ts'
 import { SlowLine } from './slow-line.ts'
 import { Visitor } from './visitor.ts'
 
-/** Starts a complete Atelier with its default settings and the real IDEs in the folder `ides`. */
-export async function startAtelierHost(workplace: Workplace, ides: string): Promise<Host> {
+/** How long the floor lets a new session come to rest, in ms. */
+const REST_MS = 3000
+
+/**
+ * Starts a complete Atelier with its default settings and the real IDEs in the folder `ides`. In its `floor`, the session
+ * already runs, and the click opens it.
+ */
+export async function startAtelierHost(
+  workplace: Workplace,
+  ides: string,
+): Promise<Host & { readonly floor: Host }> {
   const visitor = Visitor.create(workplace)
   const settings = [`ides.directory="${ides}"`, `launcher.user="${visitor.name}"`]
   const atelier = await startWholeAtelier(workplace, undefined, settings)
   const { user } = atelier
   const line = await SlowLine.to({ host: '127.0.0.1', port: Number(new URL(user.address).port) })
-  return {
+  const host: Host = {
     name: 'atelier',
     line,
     visitor,
@@ -44,4 +54,11 @@ export async function startAtelierHost(workplace: Workplace, ides: string): Prom
       await atelier.stop()
     },
   }
+  const prepare: Host['prepare'] = async (page, ide) => {
+    const { body } = await user.ask<SessionAnswer>('POST', '/api/v1/sessions', { ide })
+    await user.untilState(body.id, 'Active')
+    await delay(REST_MS)
+    return async () => void (await page.goto(line.origin + body.url, { waitUntil: 'commit' }))
+  }
+  return { ...host, floor: { ...host, name: 'floor', prepare, stop: async () => undefined } }
 }

@@ -20,17 +20,20 @@ export interface VisitSeries {
 
 const MB = 1e6
 
-/** Returns Atelier's times relative to those of its peers, and its downloads. */
+/** Returns Atelier's times and downloads relative to those of its peers, and its downloads. */
 export function visitFigures(all: readonly VisitSeries[]): readonly Figure[] {
   const ours = all.filter(({ host }) => host === 'atelier')
+  const meters = { time: total, download: (visit?: Visit) => visit?.ideBytes ?? NaN }
   const ratios = ours.flatMap(({ ide, kind, visits }) =>
     all
       .filter((peer) => peer.ide === ide && peer.kind === kind && peer.host !== 'atelier')
-      .map((peer) => ({
-        name: `${TITLES[ide]}, ${kind}: time compared with ${peer.host}`,
-        value: median(visits.map((each, round) => total(each) / total(peer.visits[round]))),
-        unit: 'x',
-      })),
+      .flatMap((peer) =>
+        Object.entries(meters).map(([what, meter]) => ({
+          name: `${TITLES[ide]}, ${kind}: ${what} compared with ${peer.host}`,
+          value: median(visits.map((each, round) => meter(each) / meter(peer.visits[round]))),
+          unit: 'x',
+        })),
+      ),
   )
   const firstVisits = ours.filter(({ kind }) => kind === 'first visit').flatMap((s) => s.visits)
   const megabytes = (name: string, bytes: readonly number[]) => ({
