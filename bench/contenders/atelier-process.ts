@@ -13,7 +13,6 @@ import { listen } from '../../src/gateway/listen.ts'
 import { browserAddress, connectPlanes } from '../../src/gateway/request-guard.ts'
 import { Ides } from '../../src/ides/ides.ts'
 import { createLog } from '../../src/log.ts'
-import { NO_PEERS } from '../../src/nodes/peers/known-peers.ts'
 import { SealedHops } from '../../src/nodes/peers/sealed-hops.ts'
 import { PeerTargets } from '../../src/gateway/proxy/targets.ts'
 import { SessionProxy } from '../../src/gateway/proxy/session-proxy.ts'
@@ -56,7 +55,7 @@ const sessionProxy = new SessionProxy({
   facts: { node, ides, secretOf: sessionSecrets(clusterKey), agentKeyOf: agentKey(clusterKey) },
   hops,
   peerTargets: new PeerTargets({ hops }),
-  peers: holder === undefined ? NO_PEERS : peersOf(holder),
+  peers: peersOf(holder),
 })
 const owner = { user: USER, node: holder?.name ?? node }
 sessionCache.apply(sessionsFor(owner, JSON.parse(places) as Locations, Number(others)))

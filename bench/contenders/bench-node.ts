@@ -10,11 +10,11 @@ export interface BenchNode {
   readonly holder?: { readonly name: string; readonly url: string }
 }
 
-/** Creates a peer list with one other node that never moves or fails. */
-export function peersOf(holder: { readonly name: string; readonly url: string }): Peers {
-  const peer = { ...holder, failed: false }
+/** Creates a peer list that is empty, or has one other node that never moves or fails. */
+export function peersOf(holder?: BenchNode['holder']): Peers {
+  const peer = holder && { ...holder, failed: false }
   return {
-    get: (name) => (name === peer.name ? peer : undefined),
+    get: (name) => (name === peer?.name ? peer : undefined),
     refresh: () => Promise.reject(new Error('no session moves in a benchmark')),
   }
 }

@@ -11,7 +11,7 @@ import { benchSignIns } from '../bench-sign-ins.ts'
 import { SessionAccess } from '../../src/auth/session-access.ts'
 import { Ides } from '../../src/ides/ides.ts'
 import { createLog } from '../../src/log.ts'
-import { NO_PEERS } from '../../src/nodes/peers/known-peers.ts'
+import { peersOf } from '../contenders/bench-node.ts'
 import { SealedHops } from '../../src/nodes/peers/sealed-hops.ts'
 import type { SessionFacts } from '../../src/gateway/proxy/target.ts'
 import { parseRoute, type RouteParts, resolveTarget } from '../../src/gateway/proxy/route.ts'
@@ -67,7 +67,7 @@ export class RoutingTimer {
     const targets = new SessionTargets({ facts, apps: NO_APPS })
     const peerTargets = new PeerTargets({ hops })
     const activity = { used: () => undefined }
-    const peers = NO_PEERS
+    const peers = peersOf()
     const parts = { access, facts, hops, peers, apps: NO_APPS, targets, peerTargets, activity }
     return new RoutingTimer({ ...parts, sshAccess: NO_SSH }, requests)
   }

@@ -15,7 +15,6 @@ const CHECK_MS = 10_000
 export class LiveCertificate {
   readonly #files: CertificateFiles
   readonly #log: Log
-  readonly #checkMs: number
   readonly #listeners: ((pair: CertificatePair) => void)[] = []
   #pair: CertificatePair
   #timer: NodeJS.Timeout | undefined
@@ -27,13 +26,10 @@ export class LiveCertificate {
     readonly files: CertificateFiles
     readonly pair: CertificatePair
     readonly log: Log
-    /** Interval between checks of the files, in ms. */
-    readonly checkMs?: number
   }) {
     this.#files = parts.files
     this.#pair = parts.pair
     this.#log = parts.log
-    this.#checkMs = parts.checkMs ?? CHECK_MS
   }
 
   /** The certificate in use. */
@@ -54,7 +50,7 @@ export class LiveCertificate {
   /** Starts checking the files. */
   start(): void {
     this.#logExpired()
-    this.#timer = setInterval(() => this.check(), this.#checkMs).unref()
+    this.#timer = setInterval(() => this.check(), CHECK_MS).unref()
   }
 
   /** Stops checking the files. */

@@ -21,7 +21,7 @@ import { clientOf } from '../../../src/auth/clients.ts'
 import { createHttpServer, createPeerServer } from '../../../src/gateway/http-server.ts'
 import { isSessionTraffic } from '../../../src/gateway/request-guard.ts'
 import type { PeerTls } from '../../../src/nodes/peers/peer-tls.ts'
-import { NO_PEERS, type Peers, type WaitTimes } from '../../../src/nodes/peers/known-peers.ts'
+import type { Peers, WaitTimes } from '../../../src/nodes/peers/known-peers.ts'
 import { SealedHops } from '../../../src/nodes/peers/sealed-hops.ts'
 import { ApiForwarder } from '../../../src/gateway/proxy/api-forwarder.ts'
 import type { Apps } from '../../../src/gateway/proxy/target.ts'
@@ -183,7 +183,7 @@ export async function stage(
     isUse: ({ path }) => !path.startsWith('/poll'),
     isUseFrame: ({ start }) => start.toString() !== 'by itself',
   })
-  const peers = parts.peers ?? NO_PEERS
+  const peers = parts.peers ?? { get: () => undefined, refresh: async () => undefined }
   const trust = parts.peerTls && createSecureContext({ ...parts.peerTls })
   const peerTargets = new PeerTargets({ hops, trust })
   const log = {

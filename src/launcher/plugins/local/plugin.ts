@@ -33,8 +33,6 @@ export interface LocalPluginOptions extends ServerOptions {
   readonly login?: Login | undefined
   /** How many hours ended jobs are kept. Default 24. */
   readonly jobExpiryHours?: number | undefined
-  /** The time between two reports on a job's resource usage, in seconds. Default 5. */
-  readonly usageIntervalSeconds?: number | undefined
   /** A copy of /proc/self/cgroup from the systemd unit for jobs. By default, jobs stay in our own cgroups. */
   readonly unitCgroupFile?: string | undefined
   /** The plugin's own configuration file, read at the start and on request of the Launcher. */
@@ -42,6 +40,8 @@ export interface LocalPluginOptions extends ServerOptions {
 }
 
 const HOUR = 3_600_000
+/** The time between two reports on a job's resource usage, in ms. */
+const USAGE_MS = 5000
 
 /** Runs jobs on this server for a Launcher until its requests end. Throws a ProtocolError for an invalid request. */
 export async function runLocalPlugin(options: LocalPluginOptions): Promise<void> {
@@ -50,7 +50,6 @@ export async function runLocalPlugin(options: LocalPluginOptions): Promise<void>
     // The configuration file overrides the flag.
     (readPluginConfig(configFile).jobExpiryHours ?? jobExpiryHours ?? 24) * HOUR
   const jobs = localJobs(options, expiryMs())
-  const interval = (options.usageIntervalSeconds ?? 5) * 1000
   await servePlugin(options, {
     start: () => jobs.start(),
     stop: () => jobs.stop(),
@@ -60,7 +59,7 @@ export async function runLocalPlugin(options: LocalPluginOptions): Promise<void>
     control: (request, operation) => jobs.find(request).control(operation),
     find: (request) => jobs.find(request).record,
     output: jobOutput(jobs),
-    usage: new JobUsage({ jobs, interval, log }),
+    usage: new JobUsage({ jobs, interval: USAGE_MS, log }),
     network: (request) => network(jobs, request),
     clusterInfo: () => CLUSTER_INFO,
     reload: () => jobs.keepFor(expiryMs()),
