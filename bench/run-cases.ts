@@ -7,7 +7,9 @@ import { type Verdict, verdicts } from './report/targets.ts'
 import { startUpstreams } from './upstream/upstream.ts'
 import type { Workplace } from './workplace.ts'
 
-/** Runs benchmarks one after another and prints their results. Returns true if all targets are met. */
+const VERDICTS = { true: 'kept', false: 'MISSED' } as const
+
+/** Runs benchmarks one after another and prints their results. Returns true unless a measured figure misses its target. */
 export async function runCases(options: {
   readonly cases: readonly BenchCase[]
   readonly workplace: Workplace
@@ -36,7 +38,7 @@ export async function runCases(options: {
   }
   const judged = verdicts(results)
   print(json ? verdictLines(judged) : verdictTable(judged))
-  return judged.every(({ holds }) => holds)
+  return judged.every(({ holds }) => holds !== false)
 }
 
 function verdictLines(judged: readonly Verdict[]): string {
@@ -48,7 +50,7 @@ function verdictTable(judged: readonly Verdict[]): string {
   const rows = judged.map(({ target, value, unit, holds }) => [
     target,
     `${short(value ?? NaN)} ${unit}`,
-    holds ? 'kept' : 'MISSED',
+    holds === undefined ? 'not measured' : VERDICTS[`${holds}`],
   ])
   return `Targets\n${columns(rows).join('\n')}\n`
 }

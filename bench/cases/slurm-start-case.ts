@@ -12,11 +12,18 @@ import { BareStarts } from '../slurm-start/bare-start.ts'
 import { type Submission, TimedSbatch } from '../slurm-start/timed-sbatch.ts'
 import type { BenchCase } from './bench-case.ts'
 import { startOne } from './session-start-case.ts'
+import type { Workplace } from '../workplace.ts'
 
-/** The start of a session with its submission, and two starts without Atelier. */
-interface Round {
+/** The start of a session with its submission. */
+interface SlurmStart {
   readonly start: Start
   readonly submission: Submission
+}
+
+/** The start of a session, and those that take turns with it. */
+interface Round extends SlurmStart {
+  /** The same with an earlier commit. */
+  readonly before: SlurmStart | undefined
   /** From a bare sbatch until its script starts, in ms. */
   readonly bare: number
   /** From the start of a login shell until the IDE in it can answer, in ms. */
@@ -40,6 +47,7 @@ export const slurmStartCase: BenchCase = {
     const clusters = `launcher.clusters.Slurm={ type = "slurm", config_file = "${file}" }`
     const atelier = await startWholeAtelier(workplace, undefined, [clusters])
     const events = await SessionEvents.open(atelier.user)
+    const earlier = await earlierAtelier(workplace, clusters)
     const bareStarts = new BareStarts(slurm, await jobAccount(), atelier.moments)
     const round = async (): Promise<Round> => {
       // Slurm starts jobs at regular moments, which must not meet the same step of each round.
@@ -48,7 +56,9 @@ export const slurmStartCase: BenchCase = {
       await delay(Math.random() * 1000)
       const { user, moments } = atelier
       const start = await startOne(user, events, moments, { cluster: 'Slurm' })
-      return { bare, start, submission: sbatch.last(), bareIde: await timeBareIde(moments) }
+      const own = { start, submission: sbatch.last() }
+      const before = earlier && { start: await earlier.startOne(), submission: sbatch.last() }
+      return { ...own, before, bare, bareIde: await timeBareIde(moments) }
     }
     // Warm up caches and the compiler.
     await round()
@@ -59,16 +69,34 @@ export const slurmStartCase: BenchCase = {
     }
     events.close()
     await atelier.stop()
+    await earlier?.stop()
     await stopSlurm()
     const figure = (name: string, valueOf: (round: Round) => number, percent = 50) => ({
       name: `${name}, p${percent}`,
       value: percentile(rounds.map(valueOf), percent),
       unit: 'ms',
     })
-    const slurmTime = ({ submission: { called, began } }: Round) => began - called
-    const total = (each: Round) => overhead(each.start).total - slurmTime(each)
+    const slurmTime = ({ submission: { called, began } }: SlurmStart) => began - called
+    const total = (each: SlurmStart) => overhead(each.start).total - slurmTime(each)
     const compared = (each: Round) =>
       (each.start.active - each.start.clicked - slurmTime(each)) / each.bareIde
+    const steps = (name: string, of: (round: Round) => SlurmStart) => {
+      const step = (what: string, valueOf: (each: SlurmStart) => number, percent?: number) =>
+        figure(what, (each) => valueOf(of(each)), percent)
+      return [
+        step(name, total),
+        step(name, total, 99),
+        step(
+          '  click until Atelier calls sbatch',
+          (each) => each.submission.called - each.start.clicked,
+        ),
+        step(
+          "  the job's script starts until the IDE runs",
+          (each) => each.start.executed - each.submission.began,
+        ),
+        step('  IDE can answer until the browser knows', ({ start }) => overhead(start).after),
+      ]
+    }
     return {
       benchmark: 'slurm-start',
       title: `slurm-start: ${rounds.length} starts on Slurm of an IDE that is ready at once`,
@@ -81,21 +109,33 @@ export const slurmStartCase: BenchCase = {
           unit: 'x',
         },
         figure('the bare IDE in a login shell', ({ bareIde }) => bareIde),
-        figure('overhead', total),
-        figure('overhead', total, 99),
-        figure(
-          '  click until Atelier calls sbatch',
-          ({ start, submission }) => submission.called - start.clicked,
-        ),
-        figure(
-          "  the job's script starts until the IDE runs",
-          ({ start, submission }) => start.executed - submission.began,
-        ),
-        figure('  IDE can answer until the browser knows', ({ start }) => overhead(start).after),
+        ...steps('overhead', (each) => each),
+        ...(earlier === undefined
+          ? []
+          : steps('overhead of the earlier commit', ({ before }) => before as SlurmStart)),
         figure("Slurm's own time: sbatch until the script runs", slurmTime),
         figure('  a bare sbatch until its script runs', ({ bare }) => bare),
         figure("the IDE's own time", ({ start }) => start.answering - start.executed),
       ],
     }
   },
+}
+
+/** Starts the Atelier of the built worktree that BENCH_EARLIER names, if there is one. */
+async function earlierAtelier(workplace: Workplace, clusters: string) {
+  const worktree = process.env['BENCH_EARLIER']
+  if (worktree === undefined) return undefined
+  const main = join(worktree, 'dist/src/main.js')
+  const atelier = await startWholeAtelier(workplace, undefined, [clusters], main)
+  const events = await SessionEvents.open(atelier.user)
+  return {
+    async startOne() {
+      await delay(Math.random() * 1000)
+      return startOne(atelier.user, events, atelier.moments, { cluster: 'Slurm' })
+    },
+    async stop() {
+      events.close()
+      await atelier.stop()
+    },
+  }
 }

@@ -20,7 +20,7 @@ delays.enable()
 // Starting a program blocks the event loop. Node has no public hook for its end.
 let lookupMs = 0
 const children = ChildProcess.prototype as unknown as {
-  spawn(options: { args: string[] }): unknown
+  spawn: (options: { args: string[] }) => unknown
 }
 const { spawn } = children
 children.spawn = function (options) {

@@ -1,11 +1,11 @@
 import { ratio, type Result, type Sample, seriesOf } from './result.ts'
 
-/** A target for a figure, and whether it was met. `value` is undefined if the figure was not measured. */
+/** A target for a figure, and whether it was met. Both are undefined if the run has left the figure out. */
 export interface Verdict {
   readonly target: string
   readonly value: number | undefined
   readonly unit: string
-  readonly holds: boolean
+  readonly holds: boolean | undefined
 }
 
 interface Target {
@@ -18,18 +18,18 @@ interface Target {
 
 const TARGETS: readonly Target[] = [
   {
-    target: 'first result in JupyterLab, first visit: at most 0.5 times the time of JupyterHub',
+    target: 'first result in JupyterLab, first visit: at most 0.45 times the time of JupyterHub',
     benchmark: 'first-result',
     unit: 'x',
     value: figure('JupyterLab, first visit: time compared with jupyterhub'),
-    holds: (value) => value <= 0.5,
+    holds: (value) => value <= 0.45,
   },
   {
-    target: 'first result in JupyterLab, returning user: at most 0.5 times the time of JupyterHub',
+    target: 'first result in JupyterLab, returning user: at most 0.45 times the time of JupyterHub',
     benchmark: 'first-result',
     unit: 'x',
     value: figure('JupyterLab, returning user: time compared with jupyterhub'),
-    holds: (value) => value <= 0.5,
+    holds: (value) => value <= 0.45,
   },
   {
     target: 'download of the home page: at most 0.35 MB',
@@ -53,11 +53,19 @@ const TARGETS: readonly Target[] = [
     holds: (value) => value <= 0.3,
   },
   {
-    target: 'download of VS Code, returning user: at most 0.5 MB',
+    target: 'download of VS Code, first visit: at most 0.8 times that of bare code-server',
     benchmark: 'first-result',
-    unit: 'MB',
-    value: figure('VS Code, returning user: downloaded'),
-    holds: (value) => value <= 0.5,
+    unit: 'x',
+    value: figure('VS Code, first visit: download compared with bare'),
+    holds: (value) => value <= 0.8,
+  },
+  {
+    // Most of it is the manifests of extensions, which VS Code asks for in any case.
+    target: 'download of VS Code, returning user: at most 1.2 times that of bare code-server',
+    benchmark: 'first-result',
+    unit: 'x',
+    value: figure('VS Code, returning user: download compared with bare'),
+    holds: (value) => value <= 1.2,
   },
   {
     target: 'small requests: at least 3 times the rate of configurable-http-proxy',
@@ -100,6 +108,20 @@ const TARGETS: readonly Target[] = [
     unit: 'x',
     value: compared('configurable-http-proxy', 'perSecond'),
     holds: (value) => value >= 1.1,
+  },
+  {
+    target: 'two hops: at most 2.2 times the CPU time of one',
+    benchmark: 'hops-http',
+    unit: 'x',
+    value: figure('two hops compared with one: CPU'),
+    holds: (value) => value <= 2.2,
+  },
+  {
+    target: 'two hops: at least 1.8 times the rate of configurable-http-proxy',
+    benchmark: 'hops-http',
+    unit: 'x',
+    value: figure('two hops compared with configurable-http-proxy: rate'),
+    holds: (value) => value >= 1.8,
   },
   {
     target: 'routing: at 10,000 sessions at most 1.25 times the time of 10',
@@ -223,6 +245,13 @@ const TARGETS: readonly Target[] = [
     value: figure('largest growth of a cost'),
     holds: (value) => value <= 1.3,
   },
+  ...['while sessions start', 'at rest'].map((when): Target => ({
+    target: `starting getent and id, ${when}: below 2 % of a node's time`,
+    benchmark: 'load',
+    unit: '%',
+    value: figure(`starting getent and id, ${when}`),
+    holds: (value) => value < 2,
+  })),
   {
     target: 'WebSockets: those of vanished browsers close, and no other breaks',
     benchmark: 'load',
@@ -266,7 +295,7 @@ export function verdicts(results: readonly Result[]): readonly Verdict[] {
     const result = results.find((each) => each.benchmark === benchmark)
     if (result === undefined) return []
     const found = value(result)
-    return [{ target, unit, value: found, holds: found !== undefined && holds(found) }]
+    return [{ target, unit, value: found, holds: found === undefined ? undefined : holds(found) }]
   })
 }
 

@@ -25,17 +25,19 @@ export function standInScript(moments: string): string {
   return `exec '${process.execPath}' '${STAND_IN}' '${moments}' "$@"`
 }
 
-/** Starts an Atelier with a separate database and signs in. The sh script `standIn` replaces JupyterLab. */
+/** Starts an Atelier with a separate database and signs in. The sh script `standIn` replaces JupyterLab. `main` may be the program of another commit. */
 export async function startWholeAtelier(
   workplace: Workplace,
   standIn = standInScript,
   more: readonly string[] = [],
+  main = MAIN,
 ): Promise<StartedAtelier> {
-  const [data, moments] = [workplace.folder('atelier'), workplace.folder('moments')]
+  const folder = (name: string) => workplace.folder(main === MAIN ? name : `earlier-${name}`)
+  const [data, moments] = [folder('atelier'), folder('moments')]
   // The accounts of the database and of sessions need access to this folder.
   chmodSync(workplace.directory, 0o755)
   chmodSync(moments, 0o777)
-  const ide = await misbehavingIde(workplace.folder('ides'))
+  const ide = await misbehavingIde(folder('ides'))
   await ide.change(standIn(moments))
   const settings = [
     `data.directory="${data}"`,
@@ -45,7 +47,7 @@ export async function startWholeAtelier(
     ...more,
   ]
   const program = workplace.processes.start(
-    [process.execPath, MAIN, 'start', ...settings.flatMap((setting) => ['--set', setting])],
+    [process.execPath, main, 'start', ...settings.flatMap((setting) => ['--set', setting])],
     { env: { HOME: homedir() }, output: true },
   )
   let output = ''

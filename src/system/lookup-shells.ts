@@ -1,6 +1,7 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
+import { kill } from 'node:process'
 import { execa } from 'execa'
 import { programText } from './program-text.ts'
 
@@ -82,7 +83,7 @@ class LookupShell {
   end(): void {
     const { pid } = this.#child
     try {
-      if (!this.hasEnded && pid !== undefined) process.kill(-pid, 'SIGKILL')
+      if (!this.hasEnded && pid !== undefined) kill(-pid, 'SIGKILL')
     } catch {
       // The shell has just ended.
     }

@@ -6,9 +6,17 @@ import { verdicts } from '../../bench/report/targets.ts'
 
 /** A reading in which only the nodes use anything. */
 function reading(seconds: number, cpuMs: number, sessions: number, leaked = 0): Reading {
-  const none = { cpuMs: 0, residentBytes: 0, heapBytes: 0, descriptors: 0, delayMs: 1 }
+  const none = {
+    cpuMs: 0,
+    busyMs: 0,
+    lookupMs: 0,
+    residentBytes: 0,
+    heapBytes: 0,
+    descriptors: 0,
+    delayMs: 1,
+  }
   const heapBytes = 1024 * (10_000 + 20 * sessions)
-  const node = { ...none, cpuMs, heapBytes, descriptors: 100 + leaked }
+  const node = { ...none, cpuMs, busyMs: cpuMs, heapBytes, descriptors: 100 + leaked }
   const statements = cpuMs / 10
   return { at: 1000 * seconds, node, launcher: none, plugin: none, postgresCpuMs: 0, statements }
 }

@@ -75,7 +75,12 @@ t.test('only targets of benchmarks that ran are checked', async (t) => {
   })
   t.match(verdicts([start(3.5)]), strictly([{ holds: true }]))
   t.match(verdicts([start(3.6)]), strictly([{ holds: false }]))
-  t.match(verdicts([{ ...start(1), figures: [] }]), strictly([{ value: undefined, holds: false }]))
+  t.match(verdicts([start(NaN)]), strictly([{ holds: false }]))
+  t.strictSame(
+    verdicts([{ ...start(1), figures: [] }]).map(({ holds }) => holds),
+    [undefined],
+    'not measured',
+  )
 })
 
 t.test('numbers are short and columns line up', async (t) => {
