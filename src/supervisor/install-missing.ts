@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { dataPaths, type Config } from '../config.ts'
 import { needsInstallation } from '../ides/ide.ts'
 import { Ides } from '../ides/ides.ts'
+import type { InstallOptions } from '../ides/install/options.ts'
 import { installInTerminal, type Terminal } from '../ides/install/terminal.ts'
 import type { Log } from '../log.ts'
 import { IDE_NAMES, type BuiltInIde } from '../config/ide-names.ts'
@@ -52,11 +53,16 @@ function install(
   context: InstallContext & { readonly update?: boolean },
 ): Promise<boolean> {
   const { config, ...rest } = context
+  return installInTerminal(names, { ...rest, ...installSettings(config) })
+}
+
+/** Returns the options of an installation that come from the configuration. */
+export function installSettings(
+  config: Config,
+): Pick<InstallOptions, 'directory' | 'extensions' | 'jupyter' | 'newestR' | 'account'> {
   const { user } = config.launcher
-  const directory = dataPaths(config).ides
-  return installInTerminal(names, {
-    ...rest,
-    directory,
+  return {
+    directory: dataPaths(config).ides,
     extensions: {
       names: config.ides.vscode_extensions,
       gallery: config.ides.vscode_gallery,
@@ -65,5 +71,5 @@ function install(
     jupyter: { packages: config.ides.jupyter_packages, versions: config.ides.jupyter_versions },
     newestR: config.ides.newest_r,
     ...(user !== undefined && { account: user }),
-  })
+  }
 }

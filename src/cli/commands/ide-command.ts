@@ -8,6 +8,7 @@ import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 import { print, textTable } from '../print.ts'
+import { ideFileCommands } from './ide-file-commands.ts'
 
 type InstallingOptions = ConfigOptions & JsonOption & { readonly missing?: boolean }
 
@@ -45,12 +46,11 @@ export function ideCommand(context: CliContext): Command {
     .action((name: BuiltInIde, options: ConfigOptions & JsonOption) =>
       rollBackIde(context, name, options),
     )
-  return new Command('ide')
-    .summary('list, install and roll back IDEs')
+  const ide = new Command('ide')
+    .summary('list, install, roll back and pack IDEs')
     .description('Commands for the IDEs that sessions run.')
-    .addCommand(list)
-    .addCommand(install)
-    .addCommand(rollback)
+  for (const each of [list, install, rollback, ...ideFileCommands(context)]) ide.addCommand(each)
+  return ide
 }
 
 async function listIdes(context: CliContext, options: ConfigOptions & JsonOption): Promise<void> {

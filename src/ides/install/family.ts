@@ -105,7 +105,7 @@ async function rescue(
 /** Returns what commands in a build's folder need, for these options. */
 export function buildIn(
   directory: string,
-  options: InstallOptions,
+  options: Omit<InstallOptions, 'ide'>,
   paths: FamilyPaths,
 ): InstallBuild {
   const environment = installEnvironment(options.environment)

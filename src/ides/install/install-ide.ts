@@ -25,6 +25,15 @@ import { CommandFailed } from './command.ts'
 /** The plan for each family. */
 export type InstallPlans = Readonly<Record<IdeFamily, InstallPlan>>
 
+/** Returns the plans for these settings. */
+export function plansFor(options: Pick<InstallOptions, 'jupyter' | 'newestR'>): InstallPlans {
+  return {
+    jupyter: jupyterPlan(options.jupyter),
+    vscode: vscodePlan,
+    rstudio: rstudioPlan(options),
+  }
+}
+
 /** How often a waiting installer checks the progress of the other one, in ms. */
 const FOLLOW_MS = 300
 
@@ -35,11 +44,7 @@ const FOLLOW_MS = 300
  */
 export async function installIde(
   options: InstallOptions,
-  plans: InstallPlans = {
-    jupyter: jupyterPlan(options.jupyter),
-    vscode: vscodePlan,
-    rstudio: rstudioPlan(options),
-  },
+  plans: InstallPlans = plansFor(options),
 ): Promise<string> {
   try {
     const plan = plans[familyOf(options.ide)]

@@ -89,7 +89,7 @@ async function versionsIn(directory: string): Promise<ReadonlyMap<string, string
 }
 
 /** The prefix differs from that of code-server's builds, whose installer removes all others with its prefix. */
-function extensionPaths(directory: string): FamilyPaths {
+export function extensionPaths(directory: string): FamilyPaths {
   const link = join(directory, 'vscode-extensions')
   const buildPrefix = join(directory, '.extensions-')
   return {
