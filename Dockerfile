@@ -1,4 +1,4 @@
-# Two images of Atelier, for a cluster of containers or Kubernetes. Build them in this folder:
+# Two images of Atelier, for a cluster of containers or Kubernetes. packaging/images.sh builds and pushes both. By hand:
 #   VERSION=$(packaging/version.sh)
 #   docker build --build-arg BUILD_VERSION=$VERSION --target atelier --tag atelier:$VERSION .
 #   docker build --build-arg BUILD_VERSION=$VERSION --target sessions --tag atelier-sessions:$VERSION .

@@ -2,8 +2,9 @@
 # Builds the images for the tests of the Helm chart, and loads them into the Kubernetes for tests. Needs root. The arguments are:
 #   atelier, sessions  a target of the Dockerfile, as localhost/atelier-test/TARGET:1. It is built each time, with cached layers.
 #                      The image atelier also gets the version of the build as a tag.
+#   HOST:PORT          runs packaging/images.sh for this registry without TLS. To save time, its image for sessions lacks the IDEs.
 #   a commit           the target atelier of that release, as localhost/atelier-test/atelier:COMMIT. It is built once.
-# The script uses no image registry. It makes stand-ins for three published images once: Debian, Node and Postgres.
+# The script pulls from no image registry. It makes stand-ins for three published images once: Debian, Node and Postgres.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 image=$PWD/test/fixtures/kubernetes/image.sh
@@ -129,6 +130,14 @@ for wanted; do
     sessions)
       have "$ides" || build "$ides" --target ides .
       build "$name" --target sessions --build-arg "IDES_IMAGE=$ides" --build-arg "BUILD_VERSION=$version" .
+      ;;
+    *:*)
+      printf '[storage]\ndriver = "overlay"\ngraphroot = "%s"\nrunroot = "%s"\n' "$cache/buildah" "$cache/buildah/run" >"$work/storage.conf"
+      printf '[[registry]]\nlocation = "%s"\ninsecure = true\n' "$wanted" >"$work/registries.conf"
+      CONTAINER_TOOL=buildah CONTAINERS_STORAGE_CONF=$work/storage.conf CONTAINERS_REGISTRIES_CONF=$work/registries.conf \
+        packaging/images.sh "$wanted" --isolation chroot --pull-never "${options[@]}" --build-arg "IDES_IMAGE=$debian"
+      own rmi "$wanted/atelier:$version" "$wanted/atelier-sessions:$version" >/dev/null
+      continue
       ;;
     *)
       name=localhost/atelier-test/atelier:$wanted

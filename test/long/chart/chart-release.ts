@@ -66,7 +66,7 @@ export class Release {
     return join(this.#folder, 'helm/atelier')
   }
 
-  /** Packages the chart with the version of this build, as the manual says, and returns its file. */
+  /** Packages the chart with the version of this build, as a release does, and returns its file. */
   async packagedChart(): Promise<string> {
     const version = builtVersion()
     const versions = ['--version', version, '--app-version', version]

@@ -1,0 +1,52 @@
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { execa } from 'execa'
+import t from 'tap'
+import { parse } from 'yaml'
+import { dataDirectory } from '../../fixtures/atelier.ts'
+import { builtVersion } from '../../fixtures/hosts/built-package.ts'
+import { until } from '../../fixtures/until.ts'
+import { Release } from './chart-release.ts'
+import { freePort } from './traefik.ts'
+
+t.test(
+  'one command pushes the images, and the chart runs with the values that it prints',
+  async (t) => {
+    const folder = await dataDirectory(t)
+    const registry = `127.0.0.1:${await freePort()}`
+    const config = join(folder, 'registry.yaml')
+    await writeFile(
+      config,
+      JSON.stringify({
+        version: 0.1,
+        storage: { filesystem: { rootdirectory: folder } },
+        http: { addr: registry },
+      }),
+    )
+    const server = execa('docker-registry', ['serve', config], { stdio: 'ignore', reject: false })
+    t.teardown(() => void server.kill())
+    await until(() => fetch(`http://${registry}/v2/`).catch(() => undefined))
+
+    const { stdout } = await execa(join(import.meta.dirname, 'chart-images.sh'), [registry])
+    const values = parse(stdout) as object
+    t.strictSame(values, { image: { repository: `${registry}/atelier`, tag: builtVersion() } })
+    for (const name of ['atelier', 'atelier-sessions']) {
+      const tags = await fetch(`http://${registry}/v2/${name}/tags/list`)
+      t.strictSame(await tags.json(), { name, tags: [builtVersion()] })
+    }
+
+    const release = await Release.create(t)
+    const unstored = { size: '' }
+    await release.install({
+      ...values,
+      replicas: 1,
+      homes: unstored,
+      jobOutput: unstored,
+      postgres: unstored,
+    })
+    t.equal(
+      (await release.kubectl('exec', 'atelier-0', '--', 'atelier', '--version')).trim(),
+      builtVersion(),
+    )
+  },
+)
