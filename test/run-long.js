@@ -1,11 +1,11 @@
 // Runs the long tests. See `npm run test:long -- --help`.
-import { execFileSync } from 'node:child_process'
-import { createHash, randomInt } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { randomInt } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { InvalidArgumentError, program } from 'commander'
 import { importSource, PROJECT } from './runner/compile.js'
+import { git, keepResult, keptResult, projectFiles } from './runner/proofs.js'
 import {
   conclude,
   runScript,
@@ -17,7 +17,6 @@ import {
   testsIn,
 } from './runner/run-files.js'
 
-const { TEST_CACHE } = await importSource('test/fixtures/cache.ts')
 const { byLastChange, partsIn } = await importSource('test/runner/choose-parts.ts')
 const { preparationsFor } = await importSource('test/runner/preparations.ts')
 const { runParts, verdictOf } = await importSource('test/runner/run-parts.ts')
@@ -26,7 +25,6 @@ const { runParts, verdictOf } = await importSource('test/runner/run-parts.ts')
 const MINUTES_OF_A_PART = 12
 /** How many commits decide the order of the parts. */
 const HISTORY = 200
-const PASSED = join(TEST_CACHE, 'passed')
 
 const options = program
   .name('npm run test:long --')
@@ -51,7 +49,6 @@ if (chosen.size === 0 && options.fill === undefined) {
 const seed = process.env.ATELIER_TEST_SEED ?? String(randomInt(2 ** 31))
 say(`Properties use the seed ${seed}. To repeat this run, set ATELIER_TEST_SEED=${seed}.`)
 setUp()
-mkdirSync(PASSED, { recursive: true })
 
 /** Whether each preparation of this run has succeeded, by its command. */
 const prepared = new Map()
@@ -91,18 +88,11 @@ async function run(testsOfParts) {
   say(`\n${testsOfParts.map(([{ name }]) => name).join(', ')}`)
   const plans = testsOfParts.map(([part, tests]) => {
     const { runnable, skipped } = sortOut(tests)
-    const code = `${process.version} ${part.fingerprint()}`
+    const code = part.fingerprint()
     return { name: part.name, runnable, skipped, code }
   })
   const processes = plans.flatMap(({ runnable }) => testProcesses(runnable))
   const planOf = (name) => plans.find((plan) => plan.name === name.split('/')[2])
-  const record = (name) =>
-    join(
-      PASSED,
-      createHash('sha256')
-        .update(`${planOf(name).code} ${name}`)
-        .digest('hex'),
-    )
   const all = await runParts(
     processes.map(({ name }) => name),
     {
@@ -117,14 +107,8 @@ async function run(testsOfParts) {
             onEnd,
           },
         ),
-      kept: (name) =>
-        options.again || !existsSync(record(name))
-          ? undefined
-          : JSON.parse(readFileSync(record(name), 'utf8')),
-      keep: (name, result) =>
-        result === undefined
-          ? rmSync(record(name), { force: true })
-          : writeFileSync(record(name), JSON.stringify(result)),
+      kept: (name) => (options.again ? undefined : keptResult(planOf(name).code, name)),
+      keep: (name, result) => keepResult(planOf(name).code, name, result),
     },
   )
   return plans.map((plan) => {
@@ -157,14 +141,6 @@ function report() {
   )
 }
 
-function projectFiles() {
-  const isFile = (file) => statSync(join(PROJECT, file), { throwIfNoEntry: false })?.isFile()
-  const names = git('ls-files', '--cached', '--others', '--exclude-standard').filter(isFile)
-  return new Map(
-    names.toSorted().map((file) => [file, readFileSync(join(PROJECT, file), 'latin1')]),
-  )
-}
-
 /** Returns the files that differ from a commit, committed or not. */
 function changesSince(commit) {
   try {
@@ -184,13 +160,6 @@ function commits() {
     .join('\n')
     .split(/^\/$/m)
     .map((each) => each.split('\n').filter(Boolean))
-}
-
-function git(...args) {
-  const how = { cwd: PROJECT, encoding: 'utf8', stdio: 'pipe', maxBuffer: 2 ** 26 }
-  return execFileSync('git', ['-c', 'core.quotePath=false', ...args], how)
-    .split('\n')
-    .filter(Boolean)
 }
 
 function minutes(text) {

@@ -1,7 +1,9 @@
 // Runs the quick tests. `npm test` runs all of them, and `npm test -- PATH…` some files or folders.
+import { existsSync } from 'node:fs'
 import { availableParallelism, cpus } from 'node:os'
-import { relative, resolve } from 'node:path'
+import { join, relative, resolve } from 'node:path'
 import { PROJECT } from './runner/compile.js'
+import { fingerprintOfAll, keepResult, QUICK_TESTS } from './runner/proofs.js'
 import {
   conclude,
   runTests,
@@ -23,6 +25,9 @@ const wanted =
     ? asked.flatMap((path) => testsIn(relative(PROJECT, resolve(path))))
     : testsIn('test').filter((file) => !file.startsWith('test/long/'))
 
+// Only a whole run in a clone counts for a release.
+const code =
+  asked.length === 0 && existsSync(join(PROJECT, '.git')) ? fingerprintOfAll() : undefined
 const began = performance.now()
 if (wanted.some((file) => !NEEDS_NOTHING.test(file))) setUp()
 const { runnable, skipped } = sortOut(wanted)
@@ -39,6 +44,11 @@ const results = await runTests(processes, {
 })
 if (results.length > 1) showSlowest()
 conclude(results, skipped)
+if (code !== undefined) {
+  const isWhole =
+    skipped.length === 0 && results.every(({ outcome }) => outcome.skipped.length === 0)
+  keepResult(code, QUICK_TESTS, isWhole && process.exitCode === 0 ? { passed: true } : undefined)
+}
 
 function showSlowest() {
   const slowest = results.toSorted((a, b) => b.seconds - a.seconds).slice(0, SLOWEST)

@@ -1,0 +1,78 @@
+import { existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { execa } from 'execa'
+import t from 'tap'
+import { dataDirectory } from '../../fixtures/atelier.ts'
+import { TEST_CACHE } from '../../fixtures/cache.ts'
+import { helm } from '../../helm/fixtures/chart.ts'
+import { PROJECT } from '../../packages/tarball-contents.ts'
+import { LONG_PARTS } from '../../runner/long-parts.ts'
+
+/** Records in the test's own cache that all tests have passed, but one. The test cannot run them all. */
+const PRETEND = `
+  import { importSource } from './test/runner/compile.js'
+  import * as proofs from './test/runner/proofs.js'
+  import { testProcesses, testsIn } from './test/runner/run-files.js'
+  const keep = (code, name) => proofs.keepResult(code, name, name === process.argv[1] ? undefined : {})
+  const { partsIn } = await importSource('test/runner/choose-parts.ts')
+  for (const part of partsIn(proofs.projectFiles())) {
+    const code = part.fingerprint()
+    for (const { name } of testProcesses(testsIn('test/long/' + part.name))) keep(code, name)
+  }
+  keep(proofs.fingerprintOfAll(), proofs.QUICK_TESTS)`
+
+const [clone, cache] = [await dataDirectory(t), await dataDirectory(t)]
+const inClone = execa({ cwd: clone, env: { ATELIER_TEST_CACHE: cache } })
+const commit = () =>
+  inClone`sh -c ${'git add -A && git -c user.name=A -c user.email=a@example.org commit -qm A'}`
+const pretend = (missing: string) => inClone`node --input-type=module -e ${PRETEND} ${missing}`
+const release = () => inClone({ reject: false })`npm run --silent release`
+const folder = join(clone, 'release')
+const { version } = JSON.parse(readFileSync(join(PROJECT, 'package.json'), 'utf8')) as {
+  version: string
+}
+
+const copy =
+  'git ls-files -zco --exclude-standard | tar -c --null -T - | tar -xC "$0" && cp -a node_modules "$0"'
+await execa({ cwd: PROJECT })`sh -c ${copy} ${clone}`
+await inClone`git init -q`
+await commit()
+symlinkSync(join(TEST_CACHE, 'helm-4'), join(cache, 'helm-4'))
+
+t.test('without results, the release names all tests', async (t) => {
+  const { exitCode, stderr } = await release()
+  t.equal(exitCode, 1)
+  t.match(stderr, /Run as root: npm test$/m)
+  t.match(stderr, `npm run test:long -- ${Object.keys(LONG_PARTS).join(' ')}`)
+})
+
+t.test('one missing test file prevents the release', async (t) => {
+  await pretend('test/long/cluster/network.test.ts')
+  t.match(await release(), { exitCode: 1, stderr: /^[^\n]*\n[^\n]*npm run test:long -- cluster$/ })
+})
+
+t.test('results for other code do not count', async (t) => {
+  await pretend('none')
+  await inClone`sh -c ${'echo >>src/errors.ts'}`
+  t.match((await release()).stderr, 'Commit or remove your changes')
+  await commit()
+  t.match(await release(), { exitCode: 1, stderr: /npm test\n.*test:long -- apps browser / })
+  t.notOk(existsSync(folder))
+})
+
+t.test('with all results, one folder has the files of the release', async (t) => {
+  await pretend('none')
+  t.match(await release(), { exitCode: 0 })
+  const [npm, chart] = [`atelier-${version}.tgz`, `atelier-chart-${version}.tgz`]
+  const deb = `atelier_${version}_${process.arch.replace('x64', 'amd64')}.deb`
+  const files = [`atelier-${version}.cdx.json`, npm, chart, deb]
+  t.strictSame(readdirSync(folder).toSorted(), ['SHA256SUMS', ...files])
+  const there = execa({ cwd: folder })
+  t.equal(
+    (await there`sha256sum --check SHA256SUMS`).stdout,
+    files.map((file) => `${file}: OK`).join('\n'),
+  )
+  t.equal((await there`tar -xOf ${npm} package/dist/src/version.txt`).stdout, version)
+  t.equal((await there`dpkg-deb --field ${deb} Version`).stdout, version)
+  t.match(helm('template', join(folder, chart)).text, `atelier:${version}`)
+})
