@@ -1,4 +1,4 @@
-// Builds dist/ from the sources: the server with esbuild, the pages with vite. With --if-stale, builds only parts that are older than
+// Builds dist/ from the sources: the server with esbuild, the pages with vite, the manual with Eleventy. With --if-stale, builds only parts that are older than
 // their sources. Does not check types; npm run check does.
 import { execFileSync, spawnSync } from 'node:child_process'
 import {
@@ -145,12 +145,15 @@ const withoutLocalServer = {
 }
 
 /** The licenses of the bundled packages, which this file and vite write with one heading for each package. */
-const licenseFiles = ['dist/src/licenses.md', 'dist/web/licenses.md']
+const licenseFiles = ['dist/src/licenses.md', 'dist/web/licenses.md', 'dist/web/manual/licenses.md']
 
 const versionFile = join(root, 'dist/src/version.txt')
 const version = execFileSync('sh', [join(root, 'packaging/version.sh')], {
   encoding: 'utf8',
 }).trim()
+
+const hasNewVersion = () =>
+  !existsSync(versionFile) || readFileSync(versionFile, 'utf8') !== `${version}\n`
 
 const parts = [
   {
@@ -233,11 +236,23 @@ const parts = [
     },
   },
   {
+    name: 'manual',
+    sources: () => [...filesBelow('docs'), 'CHANGELOG.md', ...shared],
+    // A build of the pages empties their folder, and so removes this file too.
+    stamp: 'dist/web/manual/.built',
+    hasChanged: hasNewVersion,
+    async build() {
+      const { buildManual } = await import('./docs/site/build.js')
+      process.chdir(root)
+      await buildManual('dist/web/manual', version)
+      writeFileSync('dist/web/manual/licenses.md', licenses(['node_modules/pagefind']))
+    },
+  },
+  {
     name: 'version and the list of bundled packages',
     sources: () => licenseFiles,
     stamp: 'dist/.list-built',
-    hasChanged: () =>
-      !existsSync(versionFile) || readFileSync(versionFile, 'utf8') !== `${version}\n`,
+    hasChanged: hasNewVersion,
     async build() {
       writeFileSync(versionFile, `${version}\n`)
       const text = JSON.stringify(billOfMaterials(), undefined, 2)
@@ -283,8 +298,12 @@ function licenses(files) {
       const { name, version, license } = JSON.parse(
         readFileSync(join(root, folder, 'package.json')),
       )
-      const file = readdirSync(join(root, folder)).find((entry) => /^licen[cs]e/i.test(entry))
-      const text = file === undefined ? '' : readFileSync(join(root, folder, file), 'utf8').trim()
+      const entry = readdirSync(join(root, folder), { withFileTypes: true }).find((each) =>
+        /^licen[cs]e/i.test(each.name),
+      )
+      const path = entry && join(folder, entry.name)
+      const texts = entry?.isDirectory() ? filesBelow(path) : [path ?? []].flat()
+      const text = texts.map((file) => readFileSync(join(root, file), 'utf8').trim()).join('\n\n')
       return `## ${name} ${version} (${license})\n\n${text}\n`
     })
     .join('\n')

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A Launcher plugin that runs jobs as processes of its own account. Needs Python 3.9 and no packages. See docs/plugins.md."""
+"""A Launcher plugin that runs jobs as processes of its own account. Needs Python 3.9 and no packages. See docs/reference/plugins.md."""
 import codecs, datetime, getpass, json, os, select, signal, socket, subprocess, sys, uuid
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-// A Launcher plugin that runs jobs as processes of its own account. Needs no packages. See docs/plugins.md.
+// A Launcher plugin that runs jobs as processes of its own account. Needs no packages. See docs/reference/plugins.md.
 import { spawn } from 'node:child_process'
 import * as fs from 'node:fs'
 import { hostname, userInfo } from 'node:os'

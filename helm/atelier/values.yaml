@@ -1,4 +1,4 @@
-# The settings of the chart. docs/kubernetes-install.md explains how to choose them.
+# The settings of the chart. docs/administrators/kubernetes-install.md explains how to choose them.
 # helm refuses unknown names and wrong types, and says where they are.
 
 # For the `condition` of a parent chart. This chart itself ignores it.
@@ -15,7 +15,7 @@ image:
 # The names of secrets with which pods can pull images.
 imagePullSecrets: []
 
-# Atelier's own configuration, with the tables and keys of docs/configuration.md. For example:
+# Atelier's own configuration, with the tables and keys of docs/reference/configuration.md. For example:
 #   config:
 #     auth: { method: openid, ... }
 #     limits: { '*': { sessions: 5 } }
@@ -64,7 +64,7 @@ sessionPods:
   ides: [jupyterlab, jupyter-notebook, vscode, rstudio]
   # The namespace of these pods. It must exist. Empty means that of the release.
   namespace: ''
-  # More settings of the Kubernetes plugin, with the tables and keys of docs/kubernetes.md. For example:
+  # More settings of the Kubernetes plugin, with the tables and keys of docs/administrators/kubernetes.md. For example:
   #   plugin: { pods: { '*': { max_cpus: 8, max_memory_mib: 32768 } }, gpu_types: { a100: { max: 4 } } }
   plugin: {}
 

@@ -54,6 +54,7 @@ import { noticeRoutes } from './admin/notices.ts'
 import { OpenStreams, STREAMS_MOST } from './event-stream.ts'
 import { peerRoutes } from './nodes/peer.ts'
 import { portRoutes } from './sessions/ports.ts'
+import { manual } from './manual.ts'
 import { pages } from './pages.ts'
 import { profileRoutes } from './sessions/profiles.ts'
 import { projectRoutes } from './files/projects.ts'
@@ -98,6 +99,7 @@ export function controlApp(parts: ControlParts): Koa {
   app.use(ownOrigin())
   for (const middleware of apiOf(parts).middleware()) app.use(middleware)
   app.use(assetsElsewhere({ ...cluster, isFromPeer, clientOf }))
+  app.use(manual(cluster))
   app.use(pages(cluster))
   return app
 }

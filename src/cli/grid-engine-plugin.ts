@@ -7,7 +7,7 @@ export function gridEnginePlugin(): Command {
   return describe(withPluginFlags(new Command('grid-engine')), {
     summary: 'run the plugin for jobs on a Grid Engine cluster',
     description:
-      "Implements Posit's Launcher Plugin API 3.7 on standard input and output. It submits jobs to Grid Engine as their users, with qsub. See docs/grid-engine.md.",
+      "Implements Posit's Launcher Plugin API 3.7 on standard input and output. It submits jobs to Grid Engine as their users, with qsub. See docs/administrators/grid-engine.md.",
     examples: [
       [
         'atelier plugin grid-engine --plugin-name=Grid --scratch-path=/var/lib/atelier/jobs-Grid',

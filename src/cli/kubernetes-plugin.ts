@@ -23,7 +23,7 @@ export function kubernetesPlugin(
   return describe(withPluginFlags(new Command('kubernetes')), {
     summary: 'run the plugin for jobs on a Kubernetes cluster',
     description:
-      "Implements Posit's Launcher Plugin API 3.7 on standard input and output. It runs jobs and sessions as pods. See docs/kubernetes.md.",
+      "Implements Posit's Launcher Plugin API 3.7 on standard input and output. It runs jobs and sessions as pods. See docs/administrators/kubernetes.md.",
     examples: [
       [
         'atelier plugin kubernetes --plugin-name=Kubernetes --config-file=/etc/atelier/kubernetes.toml',

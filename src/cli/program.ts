@@ -50,6 +50,8 @@ Environment variables:
   ATELIER_CONFIG                  the configuration file, like --config
   ATELIER_ADDRESS, ATELIER_TOKEN  the address of another server, and an API token for it
 
+The manual is below /manual/ of every server. Its files are in docs/ of Atelier's folder.
+
 Exit codes: 0 success, 1 failure, 2 invalid command line.`
 
 /** Returns the command line of Atelier: every command with its help. */

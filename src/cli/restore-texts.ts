@@ -17,6 +17,6 @@ export function carriedOverLines(carried: CarriedOver): readonly string[] {
   return [
     ...kept,
     'The replaced database does not tell all that changed after the backup. Repeat later locks, releases, revocations of tokens and drains.',
-    'Sign-ins that ended after the backup are valid again. To end all sign-ins, change the cluster key (docs/keys.md).',
+    'Sign-ins that ended after the backup are valid again. To end all sign-ins, change the cluster key (docs/administrators/keys.md).',
   ]
 }

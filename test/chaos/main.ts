@@ -12,7 +12,7 @@ const MOST_MINUTES = 120
 
 const options = new Command('npm run chaos --')
   .description(
-    'Runs three nodes with simulated users through random faults, and checks the promises of docs/failures.md.',
+    'Runs three nodes with simulated users through random faults, and checks the promises of docs/how-it-works/failures.md.',
   )
   .option(
     '--minutes <number>',

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { PAGES } from '../../docs/reference/pages.ts'
+import { PAGES } from '../../docs/generators/pages.ts'
 import { ROOT } from './fixtures/pages.ts'
 
 for (const [file, page] of Object.entries(PAGES)) {

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { ROOT, withoutBlocks } from './fixtures/pages.ts'
 
-const page = readFileSync(join(ROOT, 'docs/troubleshooting.md'), 'utf8')
+const page = readFileSync(join(ROOT, 'docs/administrators/troubleshooting.md'), 'utf8')
 
 /** The source code of the program, which contains all its messages. */
 const sources = ['src', 'cluster']

@@ -17,7 +17,7 @@ t.test('each metric on the pages exists', (t) => {
 t.test('the monitoring page lists exactly the existing alerts', (t) => {
   const rules = readFileSync(join(ROOT, 'prometheus/alerts.yml'), 'utf8')
   const alerts = [...rules.matchAll(/- alert: (\w+)/g)].map(([, name = '']) => name)
-  const page = pages().find(({ file }) => file === 'docs/monitoring.md')?.text ?? ''
+  const page = pages().find(({ file }) => file === 'docs/administrators/monitoring.md')?.text ?? ''
   const told = [...page.matchAll(/^\| `(\w+)`/gm)].map(([, name = '']) => name)
   t.ok(alerts.length > 5)
   t.strictSame(told.toSorted(), alerts.toSorted())

@@ -14,7 +14,7 @@ const CHECKS = ['1.30', '1.31', '1.32', '1.33', '1.34', '1.35'].map(
 
 /** The settings that the manual shows for a site. */
 const [site, ...examples] = blocksOf(
-  readFileSync(join(ROOT, 'docs/kubernetes-install.md'), 'utf8'),
+  readFileSync(join(ROOT, 'docs/administrators/kubernetes-install.md'), 'utf8'),
 ).filter(({ language }) => language === 'yaml')
 
 /** The values of different installations. */

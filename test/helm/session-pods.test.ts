@@ -65,7 +65,7 @@ t.test('the settings for the pods of sessions', (t) => {
     const pod = podOf(named(all, 'DaemonSet', 'atelier-image-puller'))
     t.strictSame(
       pod.containers.map(({ image }) => image),
-      ['atelier-sessions:0.1.0', 'course:1', 'atelier:0.1.0', 'extra:1'],
+      ['atelier-sessions:0.2.0', 'course:1', 'atelier:0.2.0', 'extra:1'],
     )
     const imagePullSecrets = ['site', 'more', 'lab'].map((name) => ({ name }))
     t.match(pod, strictly({ nodeSelector: { pool: 'users' }, imagePullSecrets }))

@@ -1,9 +1,9 @@
 // Checks the format of the pages whose steps the long tests run on real servers.
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { stepsOf } from '../fixtures/clients/follow-page.ts'
 import { INSTALLATION_PAGES } from '../fixtures/hosts/installation.ts'
+import { pageNamed } from '../docs/fixtures/pages.ts'
 
 /** The pages for running a cluster, with the servers that each names. */
 const OPERATION_PAGES = {
@@ -15,8 +15,7 @@ const OPERATION_PAGES = {
 
 for (const [page, servers] of Object.entries({ ...INSTALLATION_PAGES, ...OPERATION_PAGES })) {
   t.test(`${page}: each block names its servers and is a valid shell script`, async (t) => {
-    const text = readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8')
-    const steps = stepsOf(text)
+    const steps = stepsOf(pageNamed(page))
     t.ok(steps.length > (page in INSTALLATION_PAGES ? 5 : 2))
     t.same(
       new Set(steps.flatMap((step) => step.servers)),

@@ -50,7 +50,7 @@ t.test('the tarball depends only on packages with native binaries', async (t) =>
     'it has the manual, and all files of the program that the manual names',
     async (t) => {
       const paths = pathsInManual().filter((path) => !path.startsWith('/'))
-      t.ok(paths.includes('prometheus/') && paths.includes('docs/slurm.md'))
+      t.ok(paths.includes('prometheus/') && paths.includes('docs/administrators/slurm.md'))
       t.strictSame(
         paths.filter((path) => !existsSync(join(place, 'package', path))),
         [],

@@ -4,7 +4,7 @@
  */
 export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
   apps: [
-    'docs/apps.md',
+    'docs/administrators/apps.md',
     'src/api/site/',
     'src/auth/terms.ts',
     'src/cli/app-check/',
@@ -14,12 +14,13 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/web/new-session/',
     'src/web/site/',
   ],
-  browser: ['src/gateway/web-apps', 'src/notices/', 'src/web/'],
+  browser: ['docs/site/', 'src/gateway/web-apps', 'src/notices/', 'src/web/'],
   chaos: ['test/chaos/'],
   chart: [
     '.dockerignore',
     'Dockerfile',
     'compose.yaml',
+    'packaging/images.sh',
     'packaging/version.sh',
     'docker/',
     'helm/',
@@ -42,6 +43,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'package.json',
     'packaging/',
     'prometheus/',
+    'src/cli/commands/ide-',
     'src/ides/install/',
     'src/ides/jupyter/install-',
     'src/ides/jupyter/jupyter-packages.ts',
@@ -61,7 +63,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/sessions/external/',
     'test/fixtures/kubernetes/',
   ],
-  'kubernetes-helper': ['docs/kubernetes.md', 'src/sessions/helper/'],
+  'kubernetes-helper': ['docs/administrators/kubernetes.md', 'src/sessions/helper/'],
   'kubernetes-jobs': [
     'src/launcher/plugins/kubernetes/job',
     'src/launcher/plugins/kubernetes/start-pod.sh',

@@ -22,6 +22,9 @@ interface DoctorOptions extends ConfigOptions, JsonOption {
   readonly skip?: readonly string[]
 }
 
+const MORE_HELP =
+  'The manual has more help: /manual/administrators/troubleshooting.html on this server, or docs/administrators/troubleshooting.md.'
+
 /** `atelier doctor` */
 export function doctorCommand(context: CliContext): Command {
   return describe(withJson(withConfig(new Command('doctor'))), {
@@ -54,7 +57,9 @@ async function runDoctor(context: CliContext, options: DoctorOptions): Promise<v
   const counts = countResults(examined)
   const answer = { version: context.version, ok: counts.failed === 0, counts, checks: examined }
   context.stdout.write(`${options.json ? JSON.stringify(answer) : reportText(examined)}\n`)
-  if (counts.failed > 0) throw new ExitWith(EXIT.error)
+  if (counts.failed === 0) return
+  if (!options.json) context.stdout.write(`${MORE_HELP}\n`)
+  throw new ExitWith(EXIT.error)
 }
 
 async function examinedBy(

@@ -15,7 +15,7 @@ export function pluginCheckCommand(context: CliContext): Command {
   const command = describe(withJson(new Command('check')), {
     summary: 'check whether a Launcher plugin follows the protocol',
     description:
-      'Starts a plugin, written in any language, like the Launcher does: with its flags, its own scratch directory, and the protocol on standard input and output. It submits, controls and watches small shell jobs and restarts the plugin. Then it reports which checks passed, which failed, what the plugin does not support, and whether it can run sessions. See docs/plugins.md.',
+      'Starts a plugin, written in any language, like the Launcher does: with its flags, its own scratch directory, and the protocol on standard input and output. It submits, controls and watches small shell jobs and restarts the plugin. Then it reports which checks passed, which failed, what the plugin does not support, and whether it can run sessions. See docs/reference/plugins.md.',
     examples: [
       ['atelier plugin check ./my-plugin', 'with jobs of your own account'],
       ['atelier plugin check ./my-plugin --user alice', 'as root, with jobs of alice'],

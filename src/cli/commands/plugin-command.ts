@@ -39,7 +39,7 @@ export function pluginCommand(context: CliContext): Command {
   const slurm = describe(withPluginFlags(new Command('slurm')), {
     summary: 'run the plugin for jobs on a Slurm cluster',
     description:
-      "Implements Posit's Launcher Plugin API 3.7 on standard input and output. It submits jobs to Slurm as their users, with Slurm's own commands. See docs/slurm.md.",
+      "Implements Posit's Launcher Plugin API 3.7 on standard input and output. It submits jobs to Slurm as their users, with Slurm's own commands. See docs/administrators/slurm.md.",
     examples: [
       [
         'atelier plugin slurm --plugin-name=Slurm --scratch-path=/var/lib/atelier/jobs-Slurm',

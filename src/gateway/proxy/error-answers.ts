@@ -20,6 +20,14 @@ const APP_NOT_FOUND =
 const OTHER_ADVICE =
   'Wait a moment and try again. If the problem persists, contact your administrator.'
 const PERMANENT: readonly ErrorCode[] = ['SESSION_NOT_FOUND', 'NOT_FOUND', 'NOT_SIGNED_IN']
+/** The sections of the manual that explain an error. */
+const EXPLAINED: Partial<Record<ErrorCode, string>> = {
+  IDE_UNREACHABLE: '/manual/administrators/troubleshooting.html#the-session-does-not-answer',
+  NODE_UNREACHABLE:
+    '/manual/administrators/troubleshooting.html#the-server-that-runs-this-session-or-job-does-not-answer',
+  SESSION_LOST: '/manual/administrators/troubleshooting.html#the-server-of-this-session-is-lost',
+  PORT_NOT_SERVED: '/manual/users/web-apps.html',
+}
 /** Temporary errors; the page reloads automatically. */
 const TEMPORARY: readonly ErrorCode[] = [
   'NODE_UNREACHABLE',
@@ -152,6 +160,8 @@ function sessionPage(url: string): string {
  */
 function errorPage({ code, status, message }: AtelierError, home: string | undefined): string {
   const sessions = home === undefined ? '' : `<a href="${escapeHtml(home)}/">My sessions</a>`
+  const section = home === undefined ? undefined : EXPLAINED[code]
+  const manual = section ? `<a href="${escapeHtml(home + section)}">Manual</a>` : ''
   // An empty link target reloads the page. The first sentence of the message becomes the heading,
   // and the rest explains what to do next.
   const [heading = message, next = ADVICE[code] ?? OTHER_ADVICE] = message.split(/(?<=[.!?]) (.+)/s)
@@ -191,7 +201,7 @@ function errorPage({ code, status, message }: AtelierError, home: string | undef
 <main>
   <h1>${escapeHtml(heading)}</h1>
   <p>${escapeHtml(next)}</p>${waiting}
-  <nav aria-label="What to do next">${retry}${sessions}</nav>
+  <nav aria-label="What to do next">${retry}${sessions}${manual}</nav>
   <small>Atelier · ${status} ${code}</small>
 </main>
 </body>

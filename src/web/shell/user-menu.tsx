@@ -1,5 +1,6 @@
 import { Button, Menu } from '@mantine/core'
 import {
+  IconBook,
   IconChevronDown,
   IconDashboard,
   IconDevices,
@@ -14,16 +15,18 @@ import {
   IconUser,
 } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
-import { Link } from 'wouter'
+import { Link, useLocation } from 'wouter'
 import type { Me } from '../api/session-view.ts'
 import { useSignOut } from '../api/use-sign-out.ts'
 import { useSite } from '../site/use-site.ts'
+import { manualPage } from './manual-page.ts'
 import styles from './shell.module.css'
 
 /** The user menu, with the pages that are not on the home page and the sign-out. */
 export function UserMenu({ me, onShortcuts }: { me: Me; onShortcuts: () => void }): ReactNode {
   const signOut = useSignOut()
   const { helpUrl, hasTerms } = useSite()
+  const [path] = useLocation()
   return (
     <Menu position="bottom-end" width={220}>
       <Menu.Target>
@@ -65,6 +68,14 @@ export function UserMenu({ me, onShortcuts }: { me: Me; onShortcuts: () => void 
         )}
         <Menu.Item leftSection={<IconKeyboard size={16} />} onClick={onShortcuts}>
           Keyboard shortcuts
+        </Menu.Item>
+        <Menu.Item
+          component="a"
+          href={manualPage(path)}
+          target="_blank"
+          leftSection={<IconBook size={16} />}
+        >
+          Manual
         </Menu.Item>
         {helpUrl !== null && (
           <Menu.Item

@@ -6,7 +6,7 @@ import type { Finding } from './facts.ts'
 import { checkJobs } from './jobs.ts'
 import { checkSessions } from './sessions.ts'
 
-/** The promises of docs/failures.md, each as a pure function of a history. */
+/** The promises of docs/how-it-works/failures.md, each as a pure function of a history. */
 export const RULES = {
   sessions: checkSessions,
   answers: checkAnswers,

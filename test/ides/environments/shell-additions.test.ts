@@ -9,8 +9,8 @@ import { makeFolder, uv, write } from '../fixtures/home-jobs.ts'
 import { openKernel, runInTerminal } from '../fixtures/kernel-socket.ts'
 import { asUser, CACHE, makeHome, PREFIX, startIde } from '../fixtures/running-ide.ts'
 
-const [, section = ''] = readFileSync('docs/sessions-and-jobs.md', 'utf8').split(
-  '### What Atelier adds to your shell',
+const [, section = ''] = readFileSync('docs/reference/job-environment.md', 'utf8').split(
+  '## What Atelier adds to your shell',
 )
 /** The variables and commands in the first column of the manual's table. */
 const LISTED = (section.split('\n#')[0]?.match(/^\|[^|]+/gm) ?? []).flatMap(

@@ -10,7 +10,7 @@ import {
 } from '../../../src/launcher/service/protocol.ts'
 import { blocks } from './fixtures/document.ts'
 
-t.test('every JSON example in docs/plugins.md is a valid message', async (t) => {
+t.test('every JSON example in docs/reference/plugins.md is a valid message', async (t) => {
   const schemas = [...Object.values(RESPONSES), metricsResponse]
   let requests = 0
   let answers = 0
@@ -29,7 +29,7 @@ t.test('every JSON example in docs/plugins.md is a valid message', async (t) => 
   t.ok(requests >= 10 && answers >= 10)
 })
 
-t.test('the configuration example in docs/plugins.md is valid', async (t) => {
+t.test('the configuration example in docs/reference/plugins.md is valid', async (t) => {
   const [block = ''] = blocks('toml')
   t.match(parse(block), { launcher: { clusters: { Mine: { type: 'plugin' } } } })
 })

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs the programs of the examples in docs/apps.md into one conda environment.
+# Installs the programs of the examples in docs/administrators/apps.md into one conda environment.
 set -euo pipefail
 fixtures=$(dirname "$0")/../../fixtures
 prefix=$(sh "$fixtures/cache.sh")/apps

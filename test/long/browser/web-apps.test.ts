@@ -52,7 +52,7 @@ const USES: Readonly<Record<string, (app: Page, framework: string) => Promise<vo
 
 /** The commands on the page about web apps, by framework. */
 async function documentedCommands(): Promise<ReadonlyMap<string, string>> {
-  const page = await readFile(new URL('docs/web-apps.md', project), 'utf8')
+  const page = await readFile(new URL('docs/users/web-apps.md', project), 'utf8')
   const [, table = ''] = /^## Frameworks$(.*?)^## /ms.exec(page) ?? []
   return new Map(
     [...table.matchAll(/^\| (\w+) +\| `(.+?)` +\|$/gm)].map(([, name = '', command = '']) => [

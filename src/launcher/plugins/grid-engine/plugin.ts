@@ -1,5 +1,5 @@
 // The plugin for Grid Engine. It uses only what the package exports as `atelier/plugin-kit`, so it is also the example
-// for other batch systems. docs/grid-engine.md has its settings.
+// for other batch systems. docs/administrators/grid-engine.md has its settings.
 import type { BatchJob, BatchSystem, ListedJob, Operation, PluginContext } from '../kit/index.ts'
 import { Commands } from './commands.ts'
 import { Offers } from './offers.ts'

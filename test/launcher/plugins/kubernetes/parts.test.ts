@@ -35,7 +35,10 @@ t.test("the user's own table wins, then the last group, then everybody's", async
 })
 
 t.test('the settings in the manual are valid', async (t) => {
-  const page = readFileSync(new URL('../../../../docs/kubernetes.md', import.meta.url), 'utf8')
+  const page = readFileSync(
+    new URL('../../../../docs/administrators/kubernetes.md', import.meta.url),
+    'utf8',
+  )
   const blocks = [...page.matchAll(/^ *```\n([^`]+)```/gm)].map(([, text = '']) => text)
   const settings = blocks.filter((text) => text.includes('[pods.'))
   t.ok(settings.length >= 2)

@@ -1,0 +1,24 @@
+import { join } from 'node:path'
+import { send } from '@koa/send'
+import type { Middleware } from 'koa'
+import type { PageParts } from './pages.ts'
+
+const PREFIX = '/manual'
+
+/** Serves the manual of this version. It has no data of the site, so it needs no sign-in. */
+export function manual({ webDirectory }: PageParts): Middleware {
+  return async (ctx, next) => {
+    const isRead = ctx.method === 'GET' || ctx.method === 'HEAD'
+    if (!isRead || !`${ctx.path}/`.startsWith(`${PREFIX}/`)) return next()
+    // The search is a WebAssembly program.
+    const policy = String(ctx.response.get('Content-Security-Policy'))
+    ctx.set('Content-Security-Policy', `${policy};script-src 'self' 'wasm-unsafe-eval'`)
+    await send(ctx, ctx.path.slice(PREFIX.length) || '/', {
+      root: join(webDirectory, 'manual'),
+      index: 'index.html',
+      setHeaders: (response) => response.setHeader('Cache-Control', 'no-cache'),
+    })
+    // Browsers would download these files instead of showing them.
+    if (ctx.path.startsWith(`${PREFIX}/examples/`)) ctx.type = 'text/plain'
+  }
+}
