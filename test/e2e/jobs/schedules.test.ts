@@ -34,11 +34,11 @@ const ticksOf = async (schedule: string): Promise<readonly number[]> =>
 /** Kills a node after it has inserted a scheduled job, but before it gets the result of the insert. */
 function killAtTick(node: TestNode): Promise<TestNode> {
   return new Promise((resolve) => {
-    node.database.trap(
-      /insert into atelier\.jobs/,
-      'after',
-      () => void node.kill().then(() => resolve(node)),
-    )
+    node.database.trap(/insert into atelier\.jobs/, 'after', () => {
+      // At once, because the other node may insert the next job before this one has ended.
+      for (const each of [one, two]) each.database.disarm()
+      void node.kill().then(() => resolve(node))
+    })
   })
 }
 
@@ -55,7 +55,6 @@ t.test('each scheduled time runs one job, even if a node is killed at that time'
   const { id } = await create({ name: 'Every other second' })
   await until(async () => (await ticksOf(id)).length >= 2)
   const killed = await Promise.race([killAtTick(one), killAtTick(two)])
-  for (const node of [one, two]) node.database.disarm()
   const before = (await ticksOf(id)).length
   await until(async () => (await ticksOf(id)).length >= before + 2)
   await killed.start()
