@@ -36,12 +36,13 @@ t.test('compares the visits of each round, and takes the median', async (t) => {
     visits: totals.map((total) => ({
       seconds: { 'server ready': 1, 'page usable': 1, 'kernel ready': 1, 'first output': total },
       homeBytes: host === 'atelier' ? 250_000 : 1,
-      ideBytes: host === 'atelier' ? 2_000_000 : 1,
+      ideBytes: host === 'atelier' ? 2_000_000 : 8e6,
       cpuSeconds: { browser: 1, ide: 1 },
     })),
   })
   t.strictSame(visitFigures([series('atelier', [2, 9, 4]), series('jupyterhub', [8, 10, 10])]), [
     { name: 'JupyterLab, first visit: time compared with jupyterhub', value: 0.4, unit: 'x' },
+    { name: 'JupyterLab, first visit: download compared with jupyterhub', value: 0.25, unit: 'x' },
     { name: 'home page: downloaded', value: 0.25, unit: 'MB' },
     { name: 'JupyterLab, first visit: downloaded', value: 2, unit: 'MB' },
   ])
