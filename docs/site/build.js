@@ -49,7 +49,10 @@ function configure(eleventy, version) {
       text: text.replaceAll(/<[^>]*>/g, ''),
     })),
   )
-  eleventy.addFilter('served', (html, page) => scrollable(withAddresses(html, sourceOf(page))))
+  // With an anchor on the title, the search would list each page twice.
+  eleventy.addFilter('served', (html, page) =>
+    scrollable(withAddresses(html.replace(/<h1 [^>]*>/, '<h1>'), sourceOf(page))),
+  )
 }
 
 /** Returns the sections of the table of contents, each with its pages. */
