@@ -8,6 +8,7 @@ import { builtVersion } from '../../fixtures/hosts/built-package.ts'
 import { until } from '../../fixtures/until.ts'
 import { Release } from './chart-release.ts'
 import { freePort } from './traefik.ts'
+import { TEST_CACHE } from '../../fixtures/cache.ts'
 
 t.test(
   'one command pushes the images, and the chart runs with the values that it prints',
@@ -35,6 +36,18 @@ t.test(
       t.strictSame(await tags.json(), { name, tags: [builtVersion()] })
     }
 
+    // The cluster has its own loopback interface, so the client of containerd pulls for it.
+    const containerd = [
+      '--address',
+      join(TEST_CACHE, 'kubernetes/run/containerd.sock'),
+      '--namespace',
+      'k8s.io',
+    ]
+    const image = `${registry}/atelier:${builtVersion()}`
+    await execa('ctr', [...containerd, 'images', 'pull', '--plain-http', image], {
+      stdout: 'ignore',
+    })
+    t.teardown(async () => void (await execa('ctr', [...containerd, 'images', 'remove', image])))
     const release = await Release.create(t)
     const unstored = { size: '' }
     await release.install({
