@@ -55,6 +55,7 @@ async function packInto(
 
 async function unpackFrom(context: CliContext, file: string, options: Options): Promise<void> {
   const { unpackIdes } = await import('../../ides/install/unpack-ides.ts')
+  const { InstallError } = await import('../../ides/install/error.ts')
   const { installSettings } = await import('../../supervisor/install-missing.ts')
   const unpacked = await unpackIdes(file, {
     ...installSettings(readConfig(context, options)),
@@ -65,7 +66,7 @@ async function unpackFrom(context: CliContext, file: string, options: Options): 
     report: ({ step }) => void (options.json || context.stdout.write(`${step}\n`)),
     warn: (text) => void context.stderr.write(`${text}\n`),
   }).catch((cause: unknown) => {
-    const fix = cause instanceof Error && 'mend' in cause ? ` ${String(cause.mend)}` : ''
+    const fix = cause instanceof InstallError ? ` ${cause.mend}` : ''
     throw new CommandFailure('INSTALL_FAILED', reasonOf(cause) + fix, { cause })
   })
   const text = `New sessions get ${await titlesOf(unpacked)} from ${file}.`
