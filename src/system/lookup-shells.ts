@@ -7,7 +7,9 @@ import { programText } from './program-text.ts'
 
 const PROGRAM = programText(new URL('lookup-shell.sh', import.meta.url))
 /** How many idle shells stay. A lookup that finds none starts another one. */
-const KEPT = 2
+export const IDLE_SHELLS = 2
+/** The name of the shells in the list of processes. */
+export const SHELL_NAME = 'atelier-lookups'
 /** From this exit code on, the shell reports that it could not run the program, or that a signal has ended it. */
 const NOT_RUN = 126
 
@@ -36,7 +38,7 @@ export function lookupShells(): RunLookup {
     idle = idle.filter(({ hasEnded }) => !hasEnded)
     const shell = idle.pop() ?? new LookupShell()
     const result = await shell.run(words, timeout)
-    if (result.exitCode !== undefined && idle.length < KEPT) idle.push(shell)
+    if (result.exitCode !== undefined && idle.length < IDLE_SHELLS) idle.push(shell)
     else shell.end()
     return result
   }
@@ -53,7 +55,7 @@ class LookupShell {
 
   constructor() {
     // With its own process group, so that a lookup that hangs can be killed with it.
-    this.#child = spawn('/bin/sh', ['-c', PROGRAM, 'atelier-lookups', this.#mark], {
+    this.#child = spawn('/bin/sh', ['-c', PROGRAM, SHELL_NAME, this.#mark], {
       stdio: ['pipe', 'pipe', 'ignore'],
       detached: true,
     }) as ChildProcessByStdio<Socket, Socket, null>

@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
 import { execa } from 'execa'
 import { NODE_CONNECTIONS } from '../../src/database/connect.ts'
+import { IDLE_SHELLS, SHELL_NAME } from '../../src/system/lookup-shells.ts'
 import { jobCgroups } from '../fixtures/hosts/cgroups.ts'
 import { commandOn } from '../fixtures/network/network.ts'
 import { sql } from '../fixtures/postgres/replicated-database.ts'
@@ -47,7 +48,12 @@ function jobOf(pid: number): string {
 
 function processesOf(server: Server): readonly string[] {
   const [plugin] = server.plugins()
-  const wanted = [server.node.pid, server.launcher.pid, plugin]
+  const shells = server
+    .processes()
+    .filter(({ parent, command }) => parent === server.node.pid && command[3] === SHELL_NAME)
+    .slice(0, IDLE_SHELLS)
+    .map(({ pid }) => pid)
+  const wanted = [server.node.pid, server.launcher.pid, plugin, ...shells]
   return server
     .processes()
     .filter(({ pid }) => !wanted.includes(pid))
