@@ -23,12 +23,14 @@ interface Listing {
   readonly omitted: string[]
 }
 
-const COMPRESS: Readonly<Record<Encoding, (content: Buffer) => Promise<Buffer>>> = {
-  // The highest quality saves another tenth of the bytes, but adds minutes to an installation.
-  br: (content) =>
+type Compress = (content: Buffer, isForStart: boolean) => Promise<Buffer>
+
+const COMPRESS: Readonly<Record<Encoding, Compress>> = {
+  // Quality 10 saves another tenth of the bytes. For all files, it would add minutes to an installation.
+  br: (content, isForStart) =>
     promisify(brotliCompress)(content, {
       params: {
-        [constants.BROTLI_PARAM_QUALITY]: 9,
+        [constants.BROTLI_PARAM_QUALITY]: isForStart ? 10 : 9,
         [constants.BROTLI_PARAM_LGWIN]: Math.min(
           24,
           Math.max(16, Math.ceil(Math.log2(content.length))),
@@ -95,6 +97,8 @@ async function pack(
   const packed = join(build, PACKED_FOLDER)
   if ((await mkdir(packed, { recursive: true })) !== undefined) await chmod(packed, 0o755)
   const present = new Set((await readdir(packed)).map((name) => join(packed, name)))
+  const start = await folder.start(join(build, path), [...found.files.keys()])
+  const startNames = new Set(start.map((address) => address.split('?', 1)[0]))
   const files = new Map<string, [number, number, string]>()
   for (const [name, { size, mtimeMs }] of found.files) {
     signal.throwIfAborted()
@@ -104,7 +108,8 @@ async function pack(
     await Promise.all(
       ENCODINGS.map(async (encoding) => {
         const copy = copyPath(build, hash, encoding)
-        if (!present.has(copy)) await writeWhole(copy, await COMPRESS[encoding](content))
+        if (present.has(copy)) return
+        await writeWhole(copy, await COMPRESS[encoding](content, startNames.has(name)))
         present.add(copy)
       }),
     )
@@ -115,7 +120,7 @@ async function pack(
     files: Object.fromEntries(files),
     omitted,
     ides: [...ides],
-    start: [...(await folder.start(join(build, path), [...files.keys()]))],
+    start: [...start],
   }
 }
 
