@@ -29,7 +29,7 @@ const PROFILES: NamedTable = {
 
 const CLUSTERS: NamedTable = {
   introduction:
-    'Launcher clusters, one table each with a name of your choice. Each one is a place that runs sessions and jobs. Those without a choice run in the cluster named Local, else in the first one that is not of type "slurm". The default is a single cluster, Local, of type "local".',
+    'Launcher clusters, one table each with a name of your choice. Each one is a place that runs sessions and jobs. Those without a choice run in launcher.default_cluster. The default is a single cluster, Local, of type "local".',
   example: 'Slurm',
   dots: true,
   badName:

@@ -166,7 +166,7 @@ export interface UserLimits {
   readonly customResources: boolean | null
   /** GPUs per session or job. */
   readonly gpus: number | null
-  /** In clusters other than the default one. */
+  /** In clusters on other hosts. */
   readonly timeLimitSeconds: number | null
   /** Names of Launcher clusters; the first is the default. */
   readonly clusters: readonly string[] | null

@@ -56,7 +56,7 @@ export function sessionCommand(context: CliContext): Command {
       ],
     ],
   })
-  const ide = new Argument('<ide>', 'the IDE to run, or an app of the site')
+  const ide = new Argument('<ide>', 'the IDE to run, an app of the site, or ssh for no IDE')
   // Without a check, because only the server knows the apps.
   ide.argChoices = [...IDE_NAMES]
   const start = withFields(withResources(startLeaf, 'session'))

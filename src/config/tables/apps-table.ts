@@ -57,7 +57,8 @@ function key<S extends z.ZodType>(schema: S, facts: KeyFacts): S {
 
 const least = (what: string, example: number, amount: z.ZodNumber) =>
   key(amount.positive().optional(), {
-    description: `The least ${what} with which the app starts.`,
+    description: `The smallest ${what} with which the app starts.`,
+    right: amount.format === 'safeint' ? 'a whole number above 0' : 'a number above 0',
     otherwise: 'any',
     example,
   })
@@ -166,9 +167,9 @@ const app = z.strictObject({
     example: ['Slurm'],
     right: 'a list of names of Launcher clusters',
   }),
-  least_cpus: least('processors', 2, z.number()),
+  least_cpus: least('number of processors', 2, z.number()),
   least_memory_mib: least('memory in MiB', 4096, z.int()),
-  least_gpus: least('GPUs', 1, z.int()),
+  least_gpus: least('number of GPUs', 1, z.int()),
   fields: key(
     z
       .array(appField)

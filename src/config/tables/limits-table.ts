@@ -116,7 +116,7 @@ export const limitsTable = z
         description:
           'Whether a user may choose processors, memory and GPUs freely instead of a resource profile, up to the limits of this table.',
         otherwise:
-          "the value of the user's other tables, else true only where no resource profile applies in a Launcher cluster other than the default one",
+          "the value of the user's other tables, else true only in Launcher clusters on other hosts, and only where no resource profile applies",
         example: true,
         reloadable: true,
       }),
@@ -129,7 +129,7 @@ export const limitsTable = z
       }),
       time_limit_seconds: z.int().min(60).max(YEAR_SECONDS).optional().register(KEY_FACTS, {
         description:
-          'How long a session or job may run in a Launcher cluster other than the default one. Users can choose less.',
+          'How long a session or job may run in a Launcher cluster on other hosts, such as Slurm. Users can choose less.',
         unit: 'seconds',
         least: 300,
         otherwise: "the value of the user's other tables, else the cluster's own limit",
