@@ -137,8 +137,9 @@ for (const receiver of ['wrapper', 'group', 'program'] as const) {
       process.kill(id, signal)
       await until(() => got().includes(signal))
     }
-    // The wrapper forwards signals in their order, so a repeated one would arrive before this one.
-    process.kill(pid, 'SIGURG')
+    // The wrapper forwards signals in their order, so a repeated one would arrive before this one. If the wrapper
+    // has not yet handled the last signal for the group, bash loses this one, so it is sent again.
+    await until(() => read('exit-code') !== '' || !process.kill(pid, 'SIGURG'))
     t.equal((await ended)[2], '7\n')
     t.strictSame(got(), ENDING_SIGNALS)
   })
