@@ -15,6 +15,8 @@ import t, { type Test } from 'tap'
 import { ensureAccount } from '../../src/system/accounts.ts'
 import { LauncherClient } from '../../src/launcher/service/client.ts'
 import type { JobSpec } from '../../src/launcher/service/job.ts'
+import { SHELL_NAME } from '../../src/system/lookup-shells.ts'
+import { listProcesses } from '../chaos/site/processes.ts'
 import { makeAccount, runAs } from '../fixtures/identity/accounts.ts'
 import { signIn } from '../fixtures/api.ts'
 import { dataDirectory, killJobs, startTestAtelier } from '../fixtures/atelier.ts'
@@ -86,6 +88,14 @@ t.test('the node process runs without privileges', async (t) => {
   const user = await signIn(atelier.signInLink)
   const session = await user.start('jupyterlab')
   const { pid } = await told(user, session, 'remember')
+  await t.test('shells without privileges look up accounts for the node', async (t) => {
+    const node = await atelier.pid('node')
+    const shells = listProcesses().filter(
+      ({ parent, command }) => parent === node && command.includes(SHELL_NAME),
+    )
+    t.not(shells.length, 0)
+    for (const shell of shells) t.same(statusOf(shell.pid)['Uid'], [uid, uid, uid, uid])
+  })
   await t.test('a restarted node has no privileges either', async (t) => {
     await atelier.kill('node')
     await until(() =>
