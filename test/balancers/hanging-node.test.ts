@@ -1,4 +1,5 @@
 import { type AddressInfo, createServer, type Socket } from 'node:net'
+import { execa } from 'execa'
 import t from 'tap'
 import { needs } from '../fixtures/needs.ts'
 import { startNginx } from '../fixtures/network/nginx.ts'
@@ -31,6 +32,20 @@ t.test('nginx sends no request to a node that hangs', needs('nginx'), async (t) 
   await until(() => answers ?? heard.some((line) => line !== 'HEAD /health'))
   t.strictSame([...new Set(heard)], ['HEAD /health'], 'the node gets only probes')
   t.strictSame(answers, paths, 'the other node answers, and gets each body')
+})
+
+t.test('nginx watches connections that a probe has opened', needs('nginx', 'ss'), async (t) => {
+  const node = await fakeNode(t)
+  const { address } = await startNginx(t, { host: '127.0.0.1', nodes: [node.address] })
+  await (await fetch(`${address}/s/x/`)).text()
+  const list = async () =>
+    (await execa('ss', ['-Htno', 'state', 'established', 'dst', node.address])).stdout
+  // While data is under way, ss shows the timer of retransmissions instead.
+  const connections = await until(async () => {
+    const text = await list()
+    return !text.includes('timer:(on') && text.split('\n')
+  })
+  for (const connection of connections) t.match(connection, /timer:\(keepalive/)
 })
 
 t.test('nginx reports the error of the request if no node answers', needs('nginx'), async (t) => {
