@@ -48,7 +48,7 @@ export const CASES: readonly BenchCase[] = [
     file: 'small',
     bodyBytes: SMALL_BYTES,
     connections: 50,
-    compared: HOPS,
+    compared: { ...HOPS, contenders: [...HOPS.contenders, 'floor', 'two-floors'] },
   }),
   echoCase({
     name: 'hops-echo',

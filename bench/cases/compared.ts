@@ -17,7 +17,7 @@ export function hops(earlier: string | undefined): Compared {
   }
 }
 
-/** The throughput and CPU cost of two nodes relative to one node and to JupyterHub's proxy, and of one node relative to an earlier commit. */
+/** Returns the ratios of throughput and CPU cost for each pair of contenders that the run has measured. */
 export function hopFigures(series: readonly Series[]): readonly Figure[] {
   return [
     ...comparison(series, 'two hops compared with one', 'two-hops', 'atelier'),
@@ -27,6 +27,7 @@ export function hopFigures(series: readonly Series[]): readonly Figure[] {
       'two-hops',
       'configurable-http-proxy',
     ),
+    ...comparison(series, 'two floors compared with one', 'two-floors', 'floor'),
     ...comparison(series, 'one hop compared with earlier', 'atelier', 'earlier'),
   ]
 }

@@ -2,13 +2,12 @@ import type { Program } from '../processes.ts'
 import type { Upstreams } from '../upstream/upstream.ts'
 import type { Workplace } from '../workplace.ts'
 
-/**
- * The names of the contenders. `direct` is the upstream without a proxy, `two-hops` two Atelier nodes in a row, `remote`
- * one node whose sessions are behind agents, and `earlier` one node of an earlier commit.
- */
+/** The names of the contenders, which bench/README.md describes. */
 export type ContenderName =
   | 'atelier'
   | 'two-hops'
+  | 'floor'
+  | 'two-floors'
   | 'remote'
   | 'earlier'
   | 'configurable-http-proxy'

@@ -3,6 +3,7 @@ import type { Workplace } from '../workplace.ts'
 import { startAtelier, startEarlier } from './atelier.ts'
 import { startConfigurableHttpProxy } from './configurable-http-proxy.ts'
 import type { Contender, ContenderName, StartContender } from './contender.ts'
+import { startFloor, startTwoFloors } from './floor.ts'
 import { startNginx } from './nginx.ts'
 import { startPlugin } from './plugin.ts'
 import { startRemote } from './remote.ts'
@@ -11,6 +12,8 @@ import { startTwoHops } from './two-hops.ts'
 const START: Readonly<Record<ContenderName, StartContender>> = {
   atelier: startAtelier,
   'two-hops': startTwoHops,
+  floor: startFloor,
+  'two-floors': startTwoFloors,
   remote: startRemote,
   earlier: startEarlier,
   'configurable-http-proxy': startConfigurableHttpProxy,

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import type { Program } from '../processes.ts'
 import type { Upstreams } from '../upstream/upstream.ts'
 import type { Workplace } from '../workplace.ts'
 import { startProcess } from './atelier.ts'
@@ -12,18 +13,22 @@ export async function startTwoHops(workplace: Workplace, upstreams: Upstreams): 
   const entry = await startProcess(workplace, upstreams, {
     place: { node: 'entry', key, holder: { name: 'holder', url } },
   })
-  const { program } = entry
   return {
     name: 'two-hops',
     portOf: () => entry.port,
     headers: { cookie: entry.cookie },
-    program: {
-      cpuMicroseconds: () => program.cpuMicroseconds() + holder.program.cpuMicroseconds(),
-      residentBytes: () => program.residentBytes() + holder.program.residentBytes(),
-      stop: () => {
-        program.stop()
-        holder.program.stop()
-      },
+    program: together(entry.program, holder.program),
+  }
+}
+
+/** Measures and stops two programs as one. */
+export function together(first: Program, second: Program): Contender['program'] {
+  return {
+    cpuMicroseconds: () => first.cpuMicroseconds() + second.cpuMicroseconds(),
+    residentBytes: () => first.residentBytes() + second.residentBytes(),
+    stop: () => {
+      first.stop()
+      second.stop()
     },
   }
 }

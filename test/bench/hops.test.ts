@@ -19,6 +19,13 @@ t.test('two hops are compared with one hop within each round', async (t) => {
   ])
 })
 
+t.test('two proxies that only forward are compared with one of them', async (t) => {
+  t.same(hopFigures([series('floor', [1000], 40), series('two-floors', [600], 100)]), [
+    { name: 'two floors compared with one: rate', value: 0.6, unit: 'x' },
+    { name: 'two floors compared with one: CPU', value: 2.5, unit: 'x' },
+  ])
+})
+
 t.test('one hop is compared with an earlier commit only if one is given', async (t) => {
   const always = ['atelier', 'two-hops', 'configurable-http-proxy']
   t.same(hops(undefined).contenders, always)
