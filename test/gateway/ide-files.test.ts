@@ -111,6 +111,19 @@ t.test('everybody gets the files of an installation, compressed and immutable', 
   t.equal((await get(file)).text, 'loaded later')
 })
 
+t.test('the files of the start are compressed more than the others', async (t) => {
+  const { get, install } = await start(t)
+  const text = Array.from(
+    { length: 2000 },
+    (_, at) => `function f${at * at}(){return ${at}}`,
+  ).join()
+  const { address } = await install('a', { '7.1b.js': `${text}7`, '8.2c.js': `${text}8` })
+  const bytes = async (name: string) =>
+    (await get(`${address}/${name}`, { 'accept-encoding': 'br' })).body.length
+  const [ofStart, other] = [await bytes('7.1b.js'), await bytes('8.2c.js')]
+  t.ok(ofStart < 0.95 * other, `${ofStart} and ${other} bytes`)
+})
+
 t.test('the address changes with the content, and an old build stays available', async (t) => {
   const { get, install } = await start(t)
   const first = await install('a')
