@@ -13,10 +13,10 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t, { type Test } from 'tap'
 import { ensureAccount } from '../../src/system/accounts.ts'
+import { listProcesses, readProcessFacts } from '../../src/launcher/plugins/kit/processes.ts'
 import { LauncherClient } from '../../src/launcher/service/client.ts'
 import type { JobSpec } from '../../src/launcher/service/job.ts'
 import { SHELL_NAME } from '../../src/system/lookup-shells.ts'
-import { listProcesses } from '../chaos/site/processes.ts'
 import { makeAccount, runAs } from '../fixtures/identity/accounts.ts'
 import { signIn } from '../fixtures/api.ts'
 import { dataDirectory, killJobs, startTestAtelier } from '../fixtures/atelier.ts'
@@ -91,7 +91,7 @@ t.test('the node process runs without privileges', async (t) => {
   await t.test('shells without privileges look up accounts for the node', async (t) => {
     const node = await atelier.pid('node')
     const shells = listProcesses().filter(
-      ({ parent, command }) => parent === node && command.includes(SHELL_NAME),
+      (each) => each.parent === node && readProcessFacts(each.pid).words.includes(SHELL_NAME),
     )
     t.not(shells.length, 0)
     for (const shell of shells) t.same(statusOf(shell.pid)['Uid'], [uid, uid, uid, uid])
