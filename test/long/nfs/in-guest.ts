@@ -42,7 +42,12 @@ const keys = {
 }
 const settings = Object.entries(keys).map(([key, value]) => `${key}=${JSON.stringify(value)}`)
 const atelier = await startTestAtelier(t, settings)
-const ann = await signInByPassword(atelier.address, annsAccount)
+// On a busy machine, the guest is so slow that its first sign-in may miss the Launcher's time limit.
+const ann = await until(() =>
+  signInByPassword(atelier.address, annsAccount).catch((error: Error) => {
+    if (!error.message.startsWith('sign-in: 503')) throw error
+  }),
+)
 
 const listed = (user: ApiUser) => user.ask<{ entries: { name: string }[] }>('GET', '/api/v1/files')
 /** The guest is so slow that a file server may miss the time limit of its start. */
