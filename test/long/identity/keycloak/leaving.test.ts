@@ -20,7 +20,7 @@ import { placePlainIde } from '../../../fixtures/sessions/plain-ide.ts'
 import { until, WAIT_LIMIT_MS } from '../../../fixtures/until.ts'
 
 /** Starts two nodes behind nginx, and a realm as the manual describes it. */
-async function startSite(t: Test, scopes: readonly string[]) {
+async function startSite(t: Test, scopes: readonly string[], renewSeconds: number) {
   const realm = await createRealm()
   const place = await dataDirectory(t)
   const { nodes, db } = await startTestCluster(t, {
@@ -32,7 +32,7 @@ async function startSite(t: Test, scopes: readonly string[]) {
         openid_client_id: CLIENT.id,
         openid_client_secret_file: await clientSecretFile(t),
         openid_scopes: ['openid', 'profile', ...scopes],
-        openid_renew_seconds: 1,
+        openid_renew_seconds: renewSeconds,
         required_group: 'workbench',
         admin_group: 'atelier-admins',
       },
@@ -95,7 +95,9 @@ async function startSite(t: Test, scopes: readonly string[]) {
   }
   const rowOf = async (name: string) =>
     (await db.query('select * from atelier.users where user_name = $1', [name]))[0] ?? {}
-  return { realm, addresses, address, browser, visit, enter, hire, schedule, tick, rowOf }
+  const renewNow = (name: string) =>
+    db.query(`update atelier.users set renewal_tried_at = '-infinity' where user_name = $1`, [name])
+  return { realm, addresses, address, browser, visit, enter, hire, schedule, tick, rowOf, renewNow }
 }
 
 const menuOf = (page: Page) => page.getByRole('button', { name: /: menu$/ })
@@ -107,7 +109,7 @@ async function signOut(page: Page): Promise<void> {
 }
 
 t.test('with offline_access, Atelier follows Keycloak while users are away', async (t) => {
-  const site = await startSite(t, ['offline_access'])
+  const site = await startSite(t, ['offline_access'], 1)
   const { realm, addresses, address, browser, hire, schedule, tick, rowOf } = site
 
   await t.test('schedules run after a sign-out, and stop when the user is disabled', async (t) => {
@@ -213,7 +215,9 @@ t.test('with offline_access, Atelier follows Keycloak while users are away', asy
 })
 
 t.test("without offline_access, Atelier follows the user's session at Keycloak", async (t) => {
-  const { realm, addresses, browser, hire, schedule, tick, rowOf } = await startSite(t, [])
+  // Only the sign-out causes a renewal. If another one overlapped it, the refusal would count as that of a used token.
+  const site = await startSite(t, [], 3600)
+  const { realm, addresses, browser, hire, schedule, tick, rowOf, renewNow } = site
 
   await t.test('Keycloak signs a user out of Atelier', async (t) => {
     const { name, page, cookie, token } = await hire()
@@ -247,7 +251,11 @@ t.test("without offline_access, Atelier follows the user's session at Keycloak",
   await t.test('the end of the session at Keycloak ends no access', async (t) => {
     await realm.change({ ssoSessionMaxLifespan: 30 })
     const { name, token } = await hire()
-    await until(async () => (await rowOf(name))['refresh_token'] === null)
+    await until(async () => Number((await rowOf(name))['refresh_ends_at']) < Date.now())
+    await until(async () => {
+      await renewNow(name)
+      return (await rowOf(name))['refresh_token'] === null
+    })
     t.strictSame(await statusEverywhere(addresses, token), [200, 200])
   })
 })
