@@ -7,6 +7,7 @@ import { systemCode } from '../errors.ts'
 const HEAD = `# The nodes of the cluster, for /etc/nginx/conf.d/. "atelier nginx upstreams --watch" updates this file automatically.
 # Each node is listed twice. nginx avoids a failed node for a while. If all nodes have failed, the backup entries make
 # nginx try each of them again, so that no request is refused while one node responds.
+# Sessions have their own list. One error of the API can make all nodes count as failed, and nginx then ignores the probes.
 `
 
 const LIMIT_MS = 60_000
@@ -17,7 +18,7 @@ const LIMIT_MS = 60_000
 const FRESH_MS = 6000
 
 /**
- * Returns the nginx configuration of the upstream "atelier" with these nodes (`host:port`). Throws
+ * Returns the nginx configuration of the upstreams with these nodes (`host:port`). Throws
  * if there are none, because nginx rejects an empty upstream.
  */
 export function upstreamFile(nodes: readonly string[]): string {
@@ -26,14 +27,15 @@ export function upstreamFile(nodes: readonly string[]): string {
     ...nodes.map((node) => `server ${node} max_fails=1 fail_timeout=30s;`),
     ...nodes.map((node) => `server ${node} max_fails=0 backup;`),
   ]
-  return `${HEAD}upstream atelier {
-  zone atelier 128k;
+  const upstream = (name: string) => `upstream ${name} {
+  zone ${name} 128k;
 ${lines.map((line) => `  ${line}\n`).join('')}  # Sends a request to the node that has answered its probe (snippets/atelier-probe.conf). nginx accepts backup entries
   # only above this line.
   hash $request_id;
   keepalive 64;
 }
 `
+  return `${HEAD}${upstream('atelier')}\n${upstream('atelier-sessions')}`
 }
 
 /**

@@ -1,38 +1,58 @@
-import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { execa } from 'execa'
-import t from 'tap'
+import t, { type Test } from 'tap'
+import { request } from 'undici'
 import { needs } from '../fixtures/needs.ts'
 import { startNginx } from '../fixtures/network/nginx.ts'
 import { until } from '../fixtures/until.ts'
 import { fakeNode } from './fake-node.ts'
 
-t.test('nginx sends no request to a node that hangs', needs('nginx'), async (t) => {
-  const well = await fakeNode(t)
-  well.does = (request, response) => void request.pipe(response)
-  // The kernel of a node that hangs still accepts connections and data.
-  const heard: string[] = []
-  const sockets: Socket[] = []
-  const hanging = createServer((socket) => {
-    sockets.push(socket.on('error', () => {}))
-    socket.once('data', (head) => heard.push(String(head).split(' HTTP/')[0] ?? ''))
-  })
-  await new Promise<void>((resolve) => hanging.listen(0, '127.0.0.1', resolve))
-  t.teardown(() => {
-    for (const socket of sockets) socket.destroy()
-    hanging.close()
-  })
-  const nodes = [`127.0.0.1:${(hanging.address() as AddressInfo).port}`, well.address]
+/** Starts nginx before two nodes that echo each body, and refuse /api/away. After `hang`, one of them only listens. */
+async function startSite(t: Test) {
+  const [sick, well] = [await fakeNode(t), await fakeNode(t)]
+  sick.does = well.does = (asked, response) => {
+    if (asked.url === '/api/away') response.statusCode = 503
+    asked.pipe(response)
+  }
+  const nodes = [sick.address, well.address]
   const { address } = await startNginx(t, { host: '127.0.0.1', nodes })
+  const heard = new Set<string>()
+  const hang = () => {
+    sick.server.removeAllListeners('request')
+    sick.server.on('request', ({ method, url }) => heard.add(`${method} ${url}`))
+  }
+  /** Sends a request with each path as its body, and checks that only the other node gets them. */
+  const avoids = async (paths: readonly string[], headers: Record<string, string> = {}) => {
+    let answers: string[] | undefined
+    const send = async (path: string) =>
+      (await request(address + path, { method: 'POST', body: path, headers })).body.text()
+    void Promise.all(paths.map(send)).then(
+      (all) => (answers = all),
+      () => (answers = []),
+    )
+    await until(() => answers ?? [...heard].some((line) => line !== 'HEAD /health'))
+    t.strictSame([...heard], ['HEAD /health'], 'the node gets only probes')
+    t.strictSame(answers, paths, 'the other node answers, and gets each body')
+  }
+  return { address, hang, avoids }
+}
 
-  const paths = Array.from({ length: 40 }, (_, at) => (at % 2 ? '/s/x/run' : '/api/v1/jobs'))
-  let answers: string[] | undefined
-  void Promise.all(
-    paths.map(async (path) => (await fetch(address + path, { method: 'POST', body: path })).text()),
-  ).then((all) => (answers = all))
-  await until(() => answers ?? heard.some((line) => line !== 'HEAD /health'))
-  t.strictSame([...new Set(heard)], ['HEAD /health'], 'the node gets only probes')
-  t.strictSame(answers, paths, 'the other node answers, and gets each body')
+t.test('nginx sends no request to a node that hangs', needs('nginx'), async (t) => {
+  const { hang, avoids } = await startSite(t)
+  hang()
+  await avoids(Array.from({ length: 40 }, (_, at) => (at % 2 ? '/s/x/run' : '/api/v1/jobs')))
 })
+
+for (const [what, path, host] of [
+  ['sessions', '/s/x/run', 'atelier.example.org'],
+  ['web apps', '/run', 'x.apps.example.org'],
+] as const) {
+  t.test(`${what} avoid that node after an error of all nodes`, needs('nginx'), async (t) => {
+    const { address, hang, avoids } = await startSite(t)
+    t.equal((await fetch(`${address}/api/away`)).status, 503)
+    hang()
+    await avoids(Array<string>(40).fill(path), { host })
+  })
+}
 
 t.test('nginx watches connections that a probe has opened', needs('nginx', 'ss'), async (t) => {
   const node = await fakeNode(t)

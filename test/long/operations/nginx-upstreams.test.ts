@@ -42,7 +42,8 @@ t.test('the nginx upstreams follow the online nodes', async (t) => {
   const knows = async (...expected: readonly string[]) => {
     const text = await readFile(file, 'utf8')
     const found = [...text.matchAll(/server (\S+) max_fails=1/g)].map(([, host]) => host)
-    return found.join() === [...expected].sort().join()
+    const once = [...expected].sort()
+    return found.join() === [...once, ...once].join()
   }
   // nginx is reloaded slightly after the file was written.
   const answers = () => until(async () => (await fetch(`${nginx.address}/health`)).ok)
