@@ -45,7 +45,8 @@ const atelier = await startTestAtelier(t, settings)
 // On a busy machine, the guest is so slow that its first sign-in may miss the Launcher's time limit.
 const ann = await until(() =>
   signInByPassword(atelier.address, annsAccount).catch((error: Error) => {
-    if (!error.message.startsWith('sign-in: 503')) throw error
+    if (error.message.startsWith('sign-in: 503')) return undefined
+    throw error
   }),
 )
 
