@@ -4,7 +4,7 @@
 # string, and the command. Until this point, all variables have harmless names, because LD_PRELOAD must not affect
 # processes of root.
 #
-# Descriptor 3 takes the reason why the job cannot start. job-command.ts sets the numbered variables.
+# Descriptor 3 takes the reason why the job cannot start, unless the disk is full. job-command.ts sets the numbered variables.
 . ../kit/start/start.sh
 
 each() {
@@ -24,10 +24,10 @@ each unset ATELIER_LOGIN_
 atelier_variables
 case "$1/" in
   "$HOME"/*)
-    echo "Your home directory $HOME does not respond. Please tell an administrator." >&3
+    echo "Your home directory $HOME does not respond. Please tell an administrator." >&3 2>/dev/null
     # A lost file server never responds.
     timeout -s KILL 20 /bin/sh -c "$GIVEN_CHECK_HOME" home "$2" "$HOME" || exit 126
-    echo >&3
+    echo >&3 2>/dev/null
     ;;
 esac
 if [ ! -x "$ATELIER_DIRECTORY/." ]; then

@@ -48,6 +48,8 @@ const TROUBLE_BYTES = 4096
 /** The leader overwrites this file with the exit code and renames it. */
 const ENDING = 'ending'
 const BLANK = '   \n'
+/** A disk with less free space counts as full, because other jobs keep freeing a few blocks. */
+const LEAST_FREE_BYTES = 1024 * 1024
 
 /** The files of one job in `<scratch>/<id>/`, accessible only to us. Methods throw the errors of node:fs. */
 export class JobDirectory {
@@ -105,9 +107,10 @@ export class JobDirectory {
     return jobRecord.parse(JSON.parse(readFileSync(file, 'utf8')))
   }
 
-  /** Returns whether the file system of this directory has no space left for users. */
+  /** Returns whether the file system of this directory has next to no space left for users. */
   isDiskFull(): boolean {
-    return statfsSync(dirname(this.path)).bavail === 0
+    const { bavail, bsize } = statfsSync(dirname(this.path))
+    return bavail * bsize < LEAST_FREE_BYTES
   }
 
   /** Saves the limits that the leader applies to the job. */

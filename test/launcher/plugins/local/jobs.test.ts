@@ -6,11 +6,15 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs'
 import { getPriority, userInfo } from 'node:os'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import t, { type Test } from 'tap'
 import {
@@ -303,8 +307,34 @@ t.test(
   },
 )
 
-/** Runs a job's leader as the plugin does. */
-async function runLeader(directory: string, script: string): Promise<void> {
+t.test(
+  'a failed job names the full disk, also if others have just freed a little space',
+  needs('mounts'),
+  async (t) => {
+    const scratch = shortDirectory(t)
+    mountSmall(t, scratch, '4m')
+    const jobs = await startJobs(t, scratch)
+    const fail = async () => {
+      const job = await jobs.submit(shell('exit 1'))
+      await until(() => job.hasEnded || undefined)
+      return job.record.statusMessage
+    }
+    t.equal(await fail(), '')
+    const ballast = join(scratch, 'ballast')
+    truncateSync(ballast, fill(ballast) - 200_000)
+    t.equal(await fail(), "The server's disk was full.")
+  },
+)
+
+t.test('a disk that fills while a job starts adds nothing to its output', async (t) => {
+  const { path } = JobDirectory.create(shortDirectory(t), record(), null)
+  rmSync(join(path, 'trouble'))
+  symlinkSync('/dev/full', join(path, 'trouble'))
+  t.equal(await runLeader(path, 'echo own >&2', shortDirectory(t)), 'own\n')
+})
+
+/** Runs a job's leader as the plugin does, and returns its standard error. With a `home`, the job works there. */
+async function runLeader(directory: string, script: string, home?: string): Promise<string> {
   const command = {
     exe: '/bin/sh',
     args: ['-c', script],
@@ -312,17 +342,17 @@ async function runLeader(directory: string, script: string): Promise<void> {
   }
   const { exe, args, environment } = jobCommand({
     directory,
-    account: { name: ACCOUNT, uid: 0, gid: 0, home: '/nowhere', shell: '/bin/sh' },
+    account: { name: ACCOUNT, uid: 0, gid: 0, home: home ?? '/nowhere', shell: '/bin/sh' },
     become: false,
     login: PLAIN_LOGIN,
-    workingDirectory: '/',
+    workingDirectory: home ?? '/',
     command,
   })
-  await once(spawn(exe, args, { env: environment, stdio: 'ignore' }), 'exit')
+  return text(spawn(exe, args, { env: environment, stdio: ['ignore', 'ignore', 'pipe'] }).stderr)
 }
 
-function mountSmall(t: Test, path: string): void {
-  execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=256k,mode=711', 'none', path])
+function mountSmall(t: Test, path: string, size = '256k'): void {
+  execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${size},mode=711`, 'none', path])
   t.teardown(() => execFileSync('umount', ['-l', path]))
 }
 
