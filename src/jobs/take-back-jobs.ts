@@ -18,6 +18,8 @@ export interface Checks {
 /** Stores which nodes have compared the database with their Launcher. Every method throws DATABASE_UNAVAILABLE. */
 export interface CheckStore {
   checks(): Promise<Checks>
+  /** Returns the nodes that have checked the incarnation of the database. */
+  checked(): Promise<readonly string[]>
   /** Returns the incarnation of the database if this node has a row and has not checked the incarnation. */
   unchecked(node: string): Promise<string | undefined>
   markChecked(node: string, incarnation: string): Promise<void>
@@ -29,33 +31,46 @@ interface TakeBackJobsParts {
   readonly checks: Pick<CheckStore, 'unchecked' | 'markChecked'>
   readonly runs: Pick<JobRuns, 'all'>
   readonly orphans: Pick<JobOrphans, 'check'>
+  readonly reader: { readAll(): Promise<void> }
+  /** The reconcilers of sessions, one for each Launcher cluster. */
+  readonly reconcilers: readonly { readonly name: string; takeBack(): Promise<boolean> }[]
 }
 
-/** Compares all jobs of the Launcher with their rows, also ended jobs, once for each incarnation of the database. */
+/**
+ * Compares all jobs of the Launcher with their rows, also ended jobs, once for each incarnation of the database. The check
+ * includes the node's sessions, because other nodes rely on it to stop waiting for them (`GiveUpSessions`).
+ */
 export class TakeBackJobs implements Task {
   readonly name = 'take-back-jobs'
   readonly period = 2000
   readonly #parts: TakeBackJobsParts
-  /** The Launcher clusters that are done, by incarnation and name. */
+  /** The parts of the check that are done, by incarnation and name. */
   #done = new Set<string>()
 
   constructor(parts: TakeBackJobsParts) {
     this.#parts = parts
   }
 
-  /** Checks the Launcher clusters that are not done yet. Throws DATABASE_UNAVAILABLE and LAUNCHER_UNAVAILABLE. */
+  /** Checks what is not done yet. Throws DATABASE_UNAVAILABLE and LAUNCHER_UNAVAILABLE. */
   async activate(): Promise<void> {
-    const { node, checks, runs, orphans } = this.#parts
+    const { node, checks, runs, orphans, reader, reconcilers } = this.#parts
     const incarnation = await checks.unchecked(node)
     if (incarnation === undefined) return
     let isComplete = true
-    for (const { cluster, list } of await runs.all()) {
-      const key = `${incarnation}/${cluster}`
-      if (this.#done.has(key)) continue
-      const found = await list().catch(() => undefined)
-      if (found !== undefined && (await orphans.check(found))) this.#done.add(key)
+    const once = async (part: string, check: () => Promise<boolean>) => {
+      const key = `${incarnation}/${part}`
+      if (this.#done.has(key) || (await check())) this.#done.add(key)
       else isComplete = false
     }
+    for (const { cluster, list } of await runs.all()) {
+      await once(`jobs/${cluster}`, async () => {
+        const found = await list().catch(() => undefined)
+        return found !== undefined && orphans.check(found)
+      })
+    }
+    // Only a read shows which of the sessions in memory the database has forgotten.
+    await once('read', () => reader.readAll().then(() => true))
+    for (const each of reconcilers) await once(each.name, () => each.takeBack().catch(() => false))
     if (!isComplete) return
     await checks.markChecked(node, incarnation)
     this.#done = new Set()

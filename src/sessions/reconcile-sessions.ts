@@ -110,6 +110,11 @@ export class ReconcileSessions implements Task {
     if (ids === undefined) await this.#orphans.check(jobs)
   }
 
+  /** Takes back the sessions that the database has forgotten. Returns false if one is left. Throws like `activate`. */
+  async takeBack(): Promise<boolean> {
+    return (await this.#orphans.writeBack()) && this.#orphans.check(await this.#parts.jobs.list())
+  }
+
   async #take(session: Session, step: Step, signal: AbortSignal): Promise<void> {
     this.#busy.add(session.id)
     let goesOn = false

@@ -15,7 +15,7 @@ interface SessionCacheEvents {
 
 /** The maximum delay of late news, in ms. */
 const TOMBSTONE_MS = 10 * 60_000
-/** How long a session that the database has forgotten waits for its node to take it back, in ms. */
+/** How long a session that the database has forgotten waits at most for its node to take it back, in ms. */
 const TAKE_BACK_MS = 45_000
 
 /**
@@ -32,7 +32,7 @@ export class SessionCache extends EventEmitter<SessionCacheEvents> {
   /** Ids of removed sessions with the time of removal in ms. Late news must not restore them. */
   readonly #tombstones = new Map<string, number>()
 
-  /** When a read first showed that the table has forgotten a session, in ms. */
+  /** Until when each session that the table has forgotten waits to be taken back, in ms. */
   readonly #forgotten = new Map<string, number>()
 
   /** Returns the session with this id from memory. */
@@ -65,11 +65,16 @@ export class SessionCache extends EventEmitter<SessionCacheEvents> {
     return [...this.#forgotten.keys()].flatMap((id) => this.#sessions.get(id) ?? [])
   }
 
-  /** Notes that the table has forgotten a session. Returns false if it has waited too long to be taken back. */
-  awaitTakeBack(id: string): boolean {
-    const since = this.#forgotten.get(id) ?? performance.now()
-    this.#forgotten.set(id, since)
-    return performance.now() - since < TAKE_BACK_MS
+  /** Notes that the table has forgotten a session. Returns false if its wait had ended when the read began. */
+  awaitTakeBack(id: string, readSince = performance.now()): boolean {
+    const until = this.#forgotten.get(id) ?? performance.now() + TAKE_BACK_MS
+    this.#forgotten.set(id, until)
+    return readSince < until
+  }
+
+  /** Ends the wait of a forgotten session, so that the next read decides. */
+  stopWaiting(id: string): void {
+    if (this.#forgotten.has(id)) this.#forgotten.set(id, performance.now())
   }
 
   /**
@@ -84,7 +89,7 @@ export class SessionCache extends EventEmitter<SessionCacheEvents> {
       const known = this.#sessions.get(row.id)
       const isLost = (this.#learnt.get(row.id) ?? Infinity) < readSince
       if (known !== undefined && isLost) {
-        if (isBehind(row, known) && this.awaitTakeBack(row.id)) continue
+        if (isBehind(row, known) && this.awaitTakeBack(row.id, readSince)) continue
         this.#forgotten.delete(row.id)
       }
       if (known !== undefined && !(isLost ? isOther(known, row) : known.version < row.version)) {
@@ -149,13 +154,14 @@ export async function readSome(
   const since = performance.now()
   const rows = await store.some(ids)
   sessionCache.apply(rows, since)
-  await removeMissing(ids, rows, { store, sessionCache })
+  await removeMissing(ids, rows, since, { store, sessionCache })
 }
 
 /** Removes the sessions that a read has not found, except running ones whose removal the database has not recorded. */
 async function removeMissing(
   ids: readonly string[],
   rows: readonly Session[],
+  readSince: number,
   { store, sessionCache }: CacheReading,
 ): Promise<void> {
   const present = new Set(rows.map((row) => row.id))
@@ -169,7 +175,7 @@ async function removeMissing(
   const removals = await store.removals(running.map(({ id }) => id))
   for (const { id, epoch } of running) {
     const isRemoved = (removals.get(id) ?? 0) >= epoch
-    if (isRemoved || !sessionCache.awaitTakeBack(id)) sessionCache.remove(id)
+    if (isRemoved || !sessionCache.awaitTakeBack(id, readSince)) sessionCache.remove(id)
   }
 }
 
@@ -198,7 +204,7 @@ export class SessionCacheSync extends HintedReader implements SessionHints {
     const since = performance.now()
     const rows = await store.all()
     sessionCache.apply(rows, since)
-    await removeMissing(before, rows, this.#parts)
+    await removeMissing(before, rows, since, this.#parts)
   }
 
   /** Reads this session now. Throws DATABASE_UNAVAILABLE. */

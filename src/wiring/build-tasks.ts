@@ -23,6 +23,7 @@ import { LoseNodes, RenewLease } from '../nodes/node-lease.ts'
 import type { PeerLinks } from '../nodes/peers/peer-links.ts'
 import { MarkIdle, StopIdle } from '../sessions/idle/idle-sessions.ts'
 import { ReportUnsavedOutput } from '../sessions/unsaved-output.ts'
+import { GiveUpSessions } from '../sessions/take-back/give-up-sessions.ts'
 import { NoteUsage } from '../sessions/usage.ts'
 import { reconcilerOf, ReconcileSessions } from '../sessions/reconcile-sessions.ts'
 import { isFinal } from '../sessions/session.ts'
@@ -81,19 +82,23 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
     keptFor: () => keptDays(live.config).history * DAY_MS,
     log,
   })
+  const sessionTasks = [
+    new ReconcileSessions({
+      ...sessionServices,
+      node,
+      cluster: null,
+      isOwn: (session) => session.node === node && !externalClusters.has(session.cluster),
+      log,
+      limits,
+      again: (id) => driver.hint('reconcile-sessions', id),
+    }),
+    ...externalTasks(opened, { ...parts, limits, hint: (task) => driver.hint(task) }),
+  ]
+  const reconcilers = sessionTasks.filter((task) => task instanceof ReconcileSessions)
   const driver: TaskDriver = new TaskDriver({
     log,
     tasks: [
-      new ReconcileSessions({
-        ...sessionServices,
-        node,
-        cluster: null,
-        isOwn: (session) => session.node === node && !externalClusters.has(session.cluster),
-        log,
-        limits,
-        again: (id) => driver.hint('reconcile-sessions', id),
-      }),
-      ...externalTasks(opened, { ...parts, limits, hint: (task) => driver.hint(task) }),
+      ...sessionTasks,
       new ReconcileJobs({
         ...jobServices,
         node,
@@ -113,7 +118,8 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
         log,
         again: () => driver.hint('reconcile-jobs'),
       }),
-      new TakeBackJobs({ ...jobServices, node, orphans }),
+      new TakeBackJobs({ ...jobServices, node, orphans, reader, reconcilers }),
+      new GiveUpSessions({ node, checks: jobServices.checks, store, sessionCache, log }),
       new MarkIdle(idle),
       new StopIdle(idle),
       new ReportUnsavedOutput({ ...sessionServices, node }),

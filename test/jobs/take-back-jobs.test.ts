@@ -5,9 +5,10 @@ import { logFields } from '../fixtures/log-fields.ts'
 import { stoppedClock } from '../fixtures/stopped-clock.ts'
 
 /** Returns a node whose Launcher has the clusters Local and hpc, each with one job. */
-function checkingNode() {
+function checkingNode(takeBack = async (_isRead: boolean) => true) {
   const state = { incarnation: 'first', checked: '', silent: '', unwritten: '' }
   const compared: string[] = []
+  let isRead = false
   const task = new TakeBackJobs({
     node: 'n1',
     checks: {
@@ -30,6 +31,8 @@ function checkingNode() {
         return found[0]?.id !== state.unwritten
       },
     },
+    reader: { readAll: async () => void (isRead = true) },
+    reconcilers: [{ name: 'Local', takeBack: () => takeBack(isRead) }],
   })
   /** Runs the task with these changes. Returns the clusters that it has compared, and the last incarnation that it has marked. */
   return async (changes: Partial<typeof state> = {}) => {
@@ -56,6 +59,13 @@ t.test(
     t.strictSame(await run(), ['Local', 'first'])
   },
 )
+
+t.test('a node has checked only when it has read and taken back its sessions', async (t) => {
+  t.strictSame(await checkingNode(async (isRead) => isRead)(), ['Local,hpc', 'first'])
+  for (const takeBack of [async () => false, () => Promise.reject(new Error('away'))]) {
+    t.strictSame(await checkingNode(takeBack)(), ['Local,hpc', ''])
+  }
+})
 
 t.test('a failover during a check begins it anew', async (t) => {
   const run = checkingNode()

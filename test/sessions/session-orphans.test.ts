@@ -91,13 +91,14 @@ t.test(
   'a job without a valid copy keeps running, and administrators get one warning',
   async (t) => {
     for (const copy of [undefined, copyOfSession({ ...SECOND_RUN, cluster: 'other' })]) {
-      const { jobs, launcher, logged, row, run } = secondRun([])
+      const { jobs, launcher, logged, row, run, task } = secondRun([])
       const { copyOf } = jobs
       jobs.copyOf = async () => copy
       await run()
       await run()
       t.strictSame([row(), launcher.requests], [undefined, []])
       t.strictSame(logged.warn, [{ session: ID, user: 'alice', job: 'job-1' }])
+      t.equal(await task.takeBack(), true, 'nothing waits for it')
       const { found } = launcher
       launcher.found = []
       await run()
@@ -137,10 +138,13 @@ t.test('a session that cannot be written keeps running, and is taken back later'
     const fromMemory = nodeWith([session(ACTIVE)], [listed()])
     fromMemory.store.rows.clear()
     fromMemory.sessionCache.awaitTakeBack(ID)
-    for (const { store, launcher, logged, run } of [fromMemory, secondRun([])]) {
+    for (const { store, launcher, logged, task } of [fromMemory, secondRun([])]) {
+      const { takeBack } = store
       store.takeBack = failure
-      await run()
+      t.equal(await task.takeBack(), false)
       t.strictSame([logged.warn, launcher.requests], [warnings, []])
+      store.takeBack = takeBack
+      t.equal(await task.takeBack(), true)
     }
   }
 })

@@ -21,6 +21,13 @@ export class PostgresCheckStore implements CheckStore {
     return row
   }
 
+  async checked(): Promise<readonly string[]> {
+    const rows = await this.#database.query<{ name: string }>(
+      'select name from atelier.nodes where checked_in = atelier.incarnation()',
+    )
+    return rows.map(({ name }) => name)
+  }
+
   async unchecked(node: string): Promise<string | undefined> {
     const [row] = await this.#database.query<{ incarnation: string }>(
       `select atelier.incarnation() as incarnation from atelier.nodes

@@ -4,7 +4,7 @@ import { AGENT_TAG, isFinalStatus, type Job } from '../../launcher/service/job.t
 import type { Log } from '../../log.ts'
 import { runningTime } from '../../system/running-time.ts'
 import type { StepLimits } from '../next-step.ts'
-import { type OrphanFacts, orphanStep, type OrphanStep } from './orphan-step.ts'
+import { type OrphanFacts, orphanStep } from './orphan-step.ts'
 import { readSome, type SessionCache } from '../session-cache.ts'
 import { copyOfSession, runKey, type SessionCopy, sessionOfCopy } from './session-copy.ts'
 import type { SessionJob } from '../session-jobs.ts'
@@ -47,18 +47,19 @@ export class SessionOrphans {
     this.#parts = parts
   }
 
-  /** Writes the sessions of this node that the database has forgotten, from memory. Never rejects. */
-  async writeBack(): Promise<void> {
+  /** Writes the sessions of this node that the database has forgotten, from memory. Returns false if one is left. Never rejects. */
+  async writeBack(): Promise<boolean> {
     const { sessionCache, isOwn } = this.#parts
     for (const session of sessionCache.forgotten().filter(isOwn)) {
       await this.#write(session, 'memory').catch((error: unknown) =>
         this.#failed(session.id, error),
       )
     }
+    return !sessionCache.forgotten().some(isOwn)
   }
 
-  /** Compares all jobs of the Launcher cluster with their rows. Throws DATABASE_UNAVAILABLE. */
-  async check(all: readonly SessionJob[]): Promise<void> {
+  /** Compares all jobs of the Launcher cluster with their rows. Returns false if one is still to be taken back. Throws DATABASE_UNAVAILABLE. */
+  async check(all: readonly SessionJob[]): Promise<boolean> {
     const { cluster, store, sessionCache, isOwn } = this.#parts
     // The Launcher's default cluster may be an external one, which has its own reconciler.
     const jobs = all.filter(({ job }) => cluster !== null || !job.tags.includes(AGENT_TAG))
@@ -77,7 +78,7 @@ export class SessionOrphans {
       (found) =>
         orphanStep(found, factsOf(found, sessionCache.get(found.session))).do !== 'nothing',
     )
-    if (doubtful.length === 0) return
+    if (doubtful.length === 0) return true
     // The cache may be out of date. Read the rows first, so that a removal in between is not missed.
     const ids = doubtful.map(({ session }) => session)
     const rows = new Map((await store.some(ids)).map((row) => [row.id, row]))
@@ -85,30 +86,34 @@ export class SessionOrphans {
     const steps = doubtful.map(async (found) => {
       const row = rows.get(found.session)
       const step = orphanStep(found, factsOf(found, row, removals.get(found.session)))
-      await this.#do(step, found, row).catch((error: unknown) => this.#failed(found.session, error))
+      try {
+        if (step.do === 'stop') await this.#stop(found, step.why)
+        return step.do !== 'take-back' || (await this.#takeBack(found, row))
+      } catch (error) {
+        this.#failed(found.session, error)
+        return step.do === 'stop'
+      }
     })
-    await Promise.all(steps)
+    return (await Promise.all(steps)).every(Boolean)
   }
 
-  async #do(step: OrphanStep, found: SessionJob, row: Session | undefined): Promise<void> {
-    if (step.do === 'take-back') return this.#takeBack(found, row)
-    if (step.do !== 'stop') return
+  async #stop({ job, session, epoch }: SessionJob, why: string): Promise<void> {
     const { jobs, limits, log } = this.#parts
-    const { job, session, epoch } = found
     const since = this.#stoppedAt.get(job.id)
     if (since === undefined) {
       this.#stoppedAt.set(job.id, runningTime())
-      log.warn({ session, job: job.id, epoch }, `stopping the job of a ${step.why} session`)
+      log.warn({ session, job: job.id, epoch }, `stopping the job of a ${why} session`)
     }
     const waited = since === undefined ? 0 : runningTime() - since
     await jobs.end(job, waited > limits().stopTimeout ? 'kill' : 'stop')
   }
 
-  async #takeBack(found: SessionJob, row: Session | undefined): Promise<void> {
+  /** Returns false if the row could not be written yet. */
+  async #takeBack(found: SessionJob, row: Session | undefined): Promise<boolean> {
     const { node, jobs, limits } = this.#parts
     const { job } = found
     const copy = (await this.#copyOf(found)) ?? this.#copyOfOlderRun(found, row)
-    if (copy === undefined) return
+    if (copy === undefined) return true
     const { clusterJobId } = job
     const session: Session = {
       ...sessionOfCopy(copy, node, row),
@@ -124,7 +129,7 @@ export class SessionOrphans {
       job.status === 'Running' &&
       Date.now() - Date.parse(job.lastUpdateTime) > limits().startTimeout
     const location = hasStarted ? await jobs.location(job, session) : undefined
-    await this.#write({ ...session, ...(location && { state: 'Active', location }) }, 'launcher')
+    return this.#write({ ...session, ...(location && { state: 'Active', location }) }, 'launcher')
   }
 
   async #copyOf(found: SessionJob): Promise<SessionCopy | undefined> {
@@ -147,7 +152,7 @@ export class SessionOrphans {
     return { ...copyOfSession(row), epoch, cluster: this.#parts.cluster, startedAt }
   }
 
-  async #write(session: Session, from: 'memory' | 'launcher'): Promise<void> {
+  async #write(session: Session, from: 'memory' | 'launcher'): Promise<boolean> {
     const { store, log } = this.#parts
     const written = await store.takeBack(session)
     if (written !== undefined) {
@@ -156,6 +161,7 @@ export class SessionOrphans {
       log.warn(about, 'took back a session that the database had forgotten')
     }
     await readSome([session.id], this.#parts)
+    return written !== undefined
   }
 
   #failed(session: string, error: unknown): void {

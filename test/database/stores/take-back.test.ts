@@ -130,6 +130,7 @@ t.test('jobs wait for the nodes that have checked only an earlier incarnation', 
   t.equal(await gate.isOpen(), false)
   await checks.markChecked('n1', (await checks.unchecked('n1')) ?? '')
   t.equal(await checks.unchecked('n1'), undefined)
+  t.strictSame(await checks.checked(), ['n1'])
   t.equal(await gate.isOpen(), true, 'and not for lost nodes')
   t.strictSame(await gate.behind(), ['lost'])
 })
