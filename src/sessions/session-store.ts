@@ -136,6 +136,8 @@ export interface SessionStore {
    * not behind it, if this run was removed, or if its node is not registered.
    */
   takeBack(session: Session): Promise<Session | undefined>
+  /** Raises the version of a row above one that the database has lost, so that open pages accept the row. */
+  skipVersion(id: string, lost: number): Promise<void>
   /** Deletes sessions that ended more than `days` days ago, oldest first and in batches. Returns them. */
   prune(days: number): Promise<readonly Session[]>
   /**

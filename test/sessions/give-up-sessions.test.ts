@@ -28,11 +28,13 @@ async function afterFailover(node: string) {
 }
 
 t.test('follows the database once the node of a session has checked it', async (t) => {
-  const { sessionCache, logged, run } = await afterFailover('other')
+  const { store, sessionCache, logged, run } = await afterFailover('other')
   await run('other', 'third')
   t.strictSame([sessionCache.all(), logged.warn], [KNOWN, []], 'and not before')
   await run(NODE)
   t.strictSame([sessionCache.all(), sessionCache.forgotten()], [ROWS, []])
+  const versions = [...store.rows.values()].map(({ version }) => version)
+  t.strictSame(versions, [1006, 1004], 'above those that open pages have seen')
   t.strictSame(
     new Set(logged.warn),
     new Set(KNOWN.map(({ id, user, epoch, state }) => ({ session: id, user, epoch, state }))),

@@ -33,6 +33,10 @@ function memoryStore(sessions: readonly Session[]) {
       new Map([...removed].filter(([id]) => ids.includes(id))),
     takeBack: async (row: Session): Promise<Session | undefined> =>
       put({ ...row, version: row.version + 1000 }),
+    skipVersion: async (id: string, lost: number) => {
+      const row = rows.get(id)
+      if (row !== undefined && row.version <= lost) put({ ...row, version: lost + 1000 })
+    },
     update: async (id: string, version: number, changes: SessionChanges) => {
       const row = rows.get(id)
       if (row?.version !== version) return undefined

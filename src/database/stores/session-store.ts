@@ -16,7 +16,7 @@ import type { Session } from '../../sessions/session.ts'
 import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 import { assignments, type SessionRow, storable, storedIde, toSession } from './session-row.ts'
-import { takeBackSession } from './session-take-back.ts'
+import { SKIPPED_VERSIONS, takeBackSession } from './session-take-back.ts'
 import { originSetting, originValue } from './origin-setting.ts'
 import { storableText } from '../storable-text.ts'
 
@@ -227,6 +227,14 @@ export class PostgresSessionStore implements SessionStore {
 
   async takeBack(session: Session): Promise<Session | undefined> {
     return this.#hint(await takeBackSession(this.#database, session))[0]
+  }
+
+  async skipVersion(id: string, lost: number): Promise<void> {
+    const rows = await this.#database.query<SessionRow>(
+      `update atelier.sessions set version = $2::int + ${SKIPPED_VERSIONS} where id = $1 and version <= $2 returning *`,
+      [storableText(id), lost],
+    )
+    this.#hint(rows)
   }
 
   /** Deletes up to 200 rows. Several nodes can do it at once, with different rows. */

@@ -8,7 +8,7 @@ import { isBehind } from './orphan-step.ts'
 interface GiveUpSessionsParts {
   readonly node: string
   readonly checks: { checked(): Promise<readonly string[]> }
-  readonly store: Pick<SessionStore, 'some' | 'removals'>
+  readonly store: Pick<SessionStore, 'some' | 'removals' | 'skipVersion'>
   readonly sessionCache: SessionCache
   readonly log: Log
 }
@@ -28,7 +28,7 @@ export class GiveUpSessions implements Task {
 
   /** Throws DATABASE_UNAVAILABLE. */
   async activate(): Promise<void> {
-    const { node, checks, sessionCache, log } = this.#parts
+    const { node, checks, store, sessionCache, log } = this.#parts
     const waiting = sessionCache.forgotten().filter((session) => session.node !== node)
     if (waiting.length === 0) return
     const checked = await checks.checked()
@@ -40,9 +40,10 @@ export class GiveUpSessions implements Task {
     for (const known of due) {
       const row = sessionCache.get(known.id)
       if (row !== undefined && !isBehind(row, known)) continue
-      const { id, user, epoch, state } = known
+      const { id, user, epoch, state, version } = known
       const about = { session: id, user, epoch, state }
       log.warn(about, 'the database has lost a change of a session that its node does not know')
+      await store.skipVersion(id, version)
     }
   }
 }

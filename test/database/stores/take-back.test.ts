@@ -70,6 +70,15 @@ t.test(
   },
 )
 
+t.test('a row skips a lost version, unless it is already newer', async (t) => {
+  const row = await sessions.takeBack(active({ id: 'skips' }))
+  const version = row?.version ?? 0
+  await sessions.skipVersion('skips', version - 1)
+  t.strictSame(await sessions.some(['skips']), [row])
+  await sessions.skipVersion('skips', version)
+  t.strictSame(await sessions.some(['skips']), [{ ...row, version: version + 1000 }])
+})
+
 t.test('writes nothing for a node that is lost or not registered', async (t) => {
   for (const node of ['lost', 'unknown']) {
     t.equal(await sessions.takeBack(active({ id: node, node })), undefined)
