@@ -45,6 +45,11 @@ export class SessionCache extends EventEmitter<SessionCacheEvents> {
     return this.#tombstones.has(id)
   }
 
+  /** True while the row of the session is missing or behind. */
+  isForgotten(id: string): boolean {
+    return this.#forgotten.has(id)
+  }
+
   /** Returns all sessions in no particular order. */
   all(): readonly Session[] {
     return [...this.#sessions.values()]

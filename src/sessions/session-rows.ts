@@ -53,7 +53,8 @@ export class SessionRows {
       if (changed !== undefined) return changed
       await this.readAgain(session.id)
       // Only the table can confirm that nothing needs to change, because the cache may have missed a restart.
-      if (wanted === undefined && changes(get()) === undefined) return get()
+      const isConfirmed = wanted === undefined && !this.#sessionCache.isForgotten(session.id)
+      if (isConfirmed && changes(get()) === undefined) return get()
       await delay(Math.random() * 10 * attempt)
     }
     throw new AtelierError('VERSION_CONFLICT')

@@ -134,6 +134,17 @@ t.test('a node that has missed a restart does not take a new stop for the old on
   t.equal((await store.some([id]))[0]?.desired, 'stopped')
 })
 
+t.test('a stop that the database has lost does not confirm its repetition', async (t) => {
+  const { sessions, sessionCache } = node()
+  const { session } = await sessions.startSession('lea', wanted)
+  const stop = () => sessions.stopSession('lea', session.id, { force: false })
+  sessionCache.apply([{ ...session, desired: 'stopped', state: 'Stopping', version: 2 }])
+  await t.rejects(stop(), { code: 'VERSION_CONFLICT' })
+  sessionCache.stopWaiting(session.id)
+  await stop()
+  t.equal((await store.some([session.id]))[0]?.desired, 'stopped')
+})
+
 t.test('changes a session only if its version matches the precondition', async (t) => {
   const { sessions } = node()
   const { session } = await sessions.startSession('fay', wanted)
