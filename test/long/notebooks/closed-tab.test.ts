@@ -9,6 +9,7 @@ import {
   prompts,
   runAll,
   storedCells,
+  untilFinished,
   untilStored,
   waitFor,
 } from './kept-output.ts'
@@ -42,7 +43,7 @@ t.test('output that arrives while no tab is open', async (t) => {
       await first.page.close()
       await atelier.kill('node')
       await write('go', '')
-      await untilStored(home, 'train.ipynb', 'ZeroDivisionError')
+      await untilFinished(home, 'train.ipynb', 'ZeroDivisionError')
       t.strictSame(
         storedCells(home, 'train.ipynb').map(({ text, count }) => [count, text]),
         [
@@ -106,7 +107,7 @@ t.test('output that arrives while no tab is open', async (t) => {
       { source: 'x = 10', text: '', count: 1 },
       { source: code, text: 'first\nname? Ada\nhello Ada\n', count: 2 },
     ]
-    t.strictSame(await untilStored(home, 'ask.ipynb', 'hello Ada'), expected)
+    t.strictSame(await untilFinished(home, 'ask.ipynb', 'hello Ada'), expected)
     t.equal(await dialogAtSave(second), undefined)
     t.strictSame(storedCells(home, 'ask.ipynb'), expected, 'the page has the same')
     await second.page.close()
@@ -121,7 +122,7 @@ t.test('output that arrives while no tab is open', async (t) => {
     await runAll(notebook, 'begun')
     await notebook.page.close()
     await write('first', '')
-    t.strictSame(await untilStored(home, 'Untitled.ipynb', 'ended'), [
+    t.strictSame(await untilFinished(home, 'Untitled.ipynb', 'ended'), [
       { source, text: 'begun\nended\n', count: 1 },
     ])
   })
@@ -136,7 +137,7 @@ t.test('output that arrives while no tab is open', async (t) => {
     await first.page.close()
     await untilStored(home, 'repo/n.ipynb', 'begun')
     await shell('cd repo && git checkout -q . && touch go')
-    const [copy] = await untilStored(home, 'repo/n-output.ipynb', 'result')
+    const [copy] = await untilFinished(home, 'repo/n-output.ipynb', 'result')
     t.equal(copy?.text, 'begun\nresult\n')
     t.equal(readFileSync(join(home, 'repo/n.ipynb'), 'utf8'), committed)
 
@@ -160,7 +161,7 @@ t.test('output that arrives while no tab is open', async (t) => {
     await first.page.close()
     await user.ask('PATCH', `${classic.url}api/contents/r.ipynb`, { path: 'renamed.ipynb' })
     await write('r', '')
-    const cells = await untilStored(home, 'renamed.ipynb', 'ERROR')
+    const cells = await untilFinished(home, 'renamed.ipynb', 'ERROR')
     t.strictSame(
       cells.map(({ text }) => text),
       ['begun\nresult\n', 'ERROR', ''],

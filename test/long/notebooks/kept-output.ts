@@ -51,6 +51,19 @@ export function untilStored(home: string, path: string, text: string): Promise<S
   })
 }
 
+/** Waits until the file holds this text as the output of a finished cell, and returns all cells. */
+export function untilFinished(home: string, path: string, text: string): Promise<StoredCell[]> {
+  return until(() => {
+    const cells = storedCells(home, path)
+    return cells.some((cell) => isFinishedWith(cell.text, text)) && cells
+  })
+}
+
+/** The server may write a cell between its last output and its end. It then adds that the cell is still running. */
+function isFinishedWith(output: string, text: string): boolean {
+  return output.includes(text) && !output.includes('still running')
+}
+
 /** Runs all cells, and waits until the page shows this text. */
 export async function runAll({ page }: NotebookPage, text: string): Promise<void> {
   // The page ignores the command until the kernel is ready.
@@ -96,7 +109,7 @@ export async function keepsOutput(
   const outputs = await until(async () => {
     const { body } = await user.ask<{ content?: { cells: FileCell[] } }>('GET', `${url}/n.ipynb`)
     const found = body.content?.cells[0]?.outputs
-    return JSON.stringify(found ?? []).includes('42') && found
+    return isFinishedWith(JSON.stringify(found ?? []), '42') && found
   })
   t.strictSame(outputs, [{ output_type: 'stream', name: 'stdout', text: 'begun\n42\n' }])
   await user.ask('DELETE', url)

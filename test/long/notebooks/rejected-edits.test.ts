@@ -3,7 +3,14 @@ import { join } from 'node:path'
 import t from 'tap'
 import { tcpRelay } from '../../fixtures/network/tcp-relay.ts'
 import { until } from '../../fixtures/until.ts'
-import { dialogAtSave, runAll, storedCells, untilStored, waitFor } from './kept-output.ts'
+import {
+  dialogAtSave,
+  runAll,
+  storedCells,
+  untilFinished,
+  untilStored,
+  waitFor,
+} from './kept-output.ts'
 import { NotebookPage } from './notebook-page.ts'
 import { startNotebookUser } from './notebook-user.ts'
 
@@ -46,7 +53,7 @@ t.test('a user edits a cell, runs all cells, and then', async (t) => {
   }
   const resultIn = async (folder: string, name: string) => {
     await write(`${folder}/go`, '')
-    return untilStored(home, `${folder}/${name}.ipynb`, 'result')
+    return untilFinished(home, `${folder}/${name}.ipynb`, 'result')
   }
 
   await t.test('closes the notebook with "Discard"', async (t) => {

@@ -1,7 +1,15 @@
 import t from 'tap'
 import { tcpRelay } from '../../fixtures/network/tcp-relay.ts'
 import { until } from '../../fixtures/until.ts'
-import { dialogAtSave, prompts, runAll, storedCells, untilStored, waitFor } from './kept-output.ts'
+import {
+  dialogAtSave,
+  prompts,
+  runAll,
+  storedCells,
+  untilFinished,
+  untilStored,
+  waitFor,
+} from './kept-output.ts'
 import { NotebookPage } from './notebook-page.ts'
 import { startNotebookUser } from './notebook-user.ts'
 
@@ -54,7 +62,7 @@ t.test('a tab on a laptop that sleeps', async (t) => {
     t.match(await notebook.run(2), '42')
     await page.waitForResponse(/atelier\/runs/)
     network.cut()
-    const cells = await untilStored(home, 'n.ipynb', '42')
+    const cells = await untilFinished(home, 'n.ipynb', '42')
     t.strictSame(cells[2], { source: '# unsaved\n6 * 7', text: '42', count: 3 })
     network.heal()
     t.equal(await dialogAtSave(notebook), undefined)
