@@ -3,12 +3,12 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
-import { RELEASES } from '../../fixtures/releases/releases.ts'
+import { programOf } from '../../fixtures/releases/releases.ts'
 import { echoOf, placeEchoApp } from '../../fixtures/sessions/apps.ts'
 import { until } from '../../fixtures/until.ts'
 
 t.test('a node of release 17db7533 works beside sessions of apps', async (t) => {
-  const { program = '' } = RELEASES.find(({ commit }) => commit === '17db7533') ?? {}
+  const program = programOf('17db7533')
   const cluster = await startTestCluster(t, { nodes: 1, inheriting: true, program })
   const [old] = cluster.nodes
   if (old === undefined) throw new Error('there is no node')

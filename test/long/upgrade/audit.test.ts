@@ -4,11 +4,11 @@ import t from 'tap'
 import { auditEntries } from '../../fixtures/audit.ts'
 import { BUILT_PROGRAM, startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { newToken } from '../../fixtures/identity/user-access.ts'
-import { RELEASES } from '../../fixtures/releases/releases.ts'
+import { programOf } from '../../fixtures/releases/releases.ts'
 
-const released = RELEASES.at(-1)?.program ?? ''
+const released = programOf('17db7533')
 
-t.test('nodes of this and the last release keep one audit log, which both verify', async (t) => {
+t.test('this version and release 17db7533 keep one audit log, which both verify', async (t) => {
   const cluster = await startTestCluster(t, { nodes: 2, program: released })
   const [old, next] = cluster.nodes as [TestNode, TestNode]
   const user = await cluster.signIn(old)

@@ -3,12 +3,12 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { BUILT_PROGRAM } from '../../fixtures/cluster.ts'
 import { JobScripts, jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
-import { RELEASES } from '../../fixtures/releases/releases.ts'
+import { programOf } from '../../fixtures/releases/releases.ts'
 import { startKernel } from '../../fixtures/sessions/kernel.ts'
 import { until } from '../../fixtures/until.ts'
 import { HPC, startSlurmNodes } from '../slurm/slurm-nodes.ts'
 
-const { program = '' } = RELEASES.find(({ commit }) => commit === 'b05062c4') ?? {}
+const program = programOf('b05062c4')
 
 t.test('sessions and jobs that release b05062c4 has started on Slurm keep running', async (t) => {
   const { slurm, cluster, one, two, user } = await startSlurmNodes(t, {}, program)

@@ -1,12 +1,12 @@
 import t from 'tap'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { BUILT_PROGRAM, startTestCluster } from '../../fixtures/cluster.ts'
-import { RELEASES } from '../../fixtures/releases/releases.ts'
+import { programOf } from '../../fixtures/releases/releases.ts'
 import { until } from '../../fixtures/until.ts'
 import { LAB_SCRIPT, scriptOfPage } from '../static-files/page-script.ts'
 
 t.test('pages get the shared address of their files only after the last node', async (t) => {
-  const { program = '' } = RELEASES.find(({ commit }) => commit === 'b05062c4') ?? {}
+  const program = programOf('b05062c4')
   const cluster = await startTestCluster(t, { nodes: 1, inheriting: true, program })
   const [old] = cluster.nodes
   if (old === undefined) throw new Error('there is no node')
