@@ -93,6 +93,25 @@ t.test('a user signs in, and sees the new version on all nodes', async (t) => {
   t.match(await on('node-1', 'atelier node list --user ada'), version)
 })
 
+t.test("the load balancer's list of nodes comes from the new version", async (t) => {
+  const create = 'atelier token create --user ada --name balancer --scope admin --expires never'
+  await site.follow('nodes.md', {
+    section: 'Update nginx automatically',
+    folder: '/srv/old',
+    docs: LAST_RELEASE.docs,
+    values: { ATELIER_TOKEN: (await on('node-1', create)).trim() },
+  })
+  const watcher = () => on('balancer', 'systemctl show -P InvocationID atelier-upstreams')
+  const old = await watcher()
+  await site.follow('upgrade.md', { section: 'The load balancer', folder: '/srv/new' })
+  t.equal((await on('balancer', 'atelier --version')).trim(), builtVersion())
+  t.not(await watcher(), old, 'the service has restarted')
+  const log = `journalctl -o cat _SYSTEMD_INVOCATION_ID=${await watcher()}`
+  await until(async () => (await on('balancer', log)).includes('updated the nodes in nginx'))
+  // The next test chooses the nodes itself.
+  await on('balancer', 'systemctl stop atelier-upstreams')
+})
+
 t.test('a notebook computes through two nodes, and survives the end of each', async (t) => {
   const session = await ada.start('jupyterlab')
   const other = session.node === 'node-1' ? 'node-2' : 'node-1'
