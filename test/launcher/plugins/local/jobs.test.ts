@@ -422,14 +422,16 @@ t.test(
   async (t) => {
     const places = ownCgroupPlaces()
     const jobs = await startJobs(t, shortDirectory(t), DAY, places)
-    const script = 'for each in 1 2 3 4 5 6 7 8 9; do sleep 1000 & done; wait'
+    // The login shell counts towards the limit too, and must stay well below it.
+    const script = 'for each in $(seq 60); do sleep 1000 & done; wait'
     const job = await jobs.submit(
-      shell(`sh -c '${script}'; exec sleep 1000`, limited('processes', '5')),
+      shell(`sh -c '${script}'; exec sleep 1000`, limited('processes', '50')),
     )
     await until(() => job.record.statusMessage !== '')
-    t.match(job.record, { status: 'Running', statusMessage: /limit of 5 processes and threads/ })
-    t.match(readFileSync(job.stderr.path, 'utf8'), /[Cc]annot fork|Resource temporarily/)
-    t.ok(job.processes().length <= 5)
+    t.match(job.record, { status: 'Running', statusMessage: /limit of 50 processes and threads/ })
+    const errors = await until(() => readFileSync(job.stderr.path, 'utf8') || undefined)
+    t.match(errors, /^sh: .*fork/, 'the script has reached the limit, not the login')
+    t.ok(job.processes().length <= 50)
     await job.control('kill')
     t.notOk(
       existsSync(join(places?.pids ?? '', 'atelier-jobs', job.record.id)),
