@@ -18,7 +18,7 @@ COPY . .
 # The build sees no Git history. Without this argument, the version ends in "unknown" instead of the commit.
 ARG BUILD_VERSION=
 # The Debian package has the program at the same paths as on servers, with its own Node.
-RUN node build.js && node deb/build.js / && dpkg-deb --extract /atelier_*.deb /program
+RUN node build.js && node packaging/deb/build.js / && dpkg-deb --extract /atelier_*.deb /program
 
 FROM ${DEBIAN_IMAGE} AS base
 RUN groupadd --gid 1000 atelier \
@@ -27,7 +27,7 @@ RUN groupadd --gid 1000 atelier \
 # In a pod, the node writes the accounts of its users to /var/lib/extrausers, and the Launcher finds them there.
 RUN apt-get update && apt-get install --yes --no-install-recommends libnss-extrausers && rm -rf /var/lib/apt/lists/* /var/cache/apt/* \
   && sed -i -E 's/^(passwd|group):.*/& extrausers/' /etc/nsswitch.conf
-COPY docker/atelier.toml /etc/atelier/atelier.toml
+COPY packaging/docker/atelier.toml /etc/atelier/atelier.toml
 WORKDIR /home/atelier
 EXPOSE 8787/tcp 7946/udp
 VOLUME /var/lib/atelier
@@ -65,7 +65,7 @@ RUN --mount=type=bind,from=build,source=/program/usr/lib/atelier,target=/usr/lib
 FROM ${IDES_IMAGE} AS sessions
 COPY --from=build /program/usr/lib/atelier /usr/lib/atelier
 COPY --from=build /program/usr/bin/atelier /usr/bin/atelier
-COPY docker/code-server /usr/local/bin/code-server
+COPY packaging/docker/code-server /usr/local/bin/code-server
 # Personal Python environments are made from the template in this folder.
 ENV ATELIER_KIT=/opt/atelier/ides/jupyter PATH=/usr/local/bin:/usr/bin:/bin LANG=C.UTF-8
 USER 1000:1000

@@ -22,7 +22,7 @@ services:
     <<: *node
     hostname: node-1
     volumes:
-      - ./docker/compose.toml:/etc/atelier/atelier.toml:ro
+      - ./packaging/docker/compose.toml:/etc/atelier/atelier.toml:ro
       - node-1:/var/lib/atelier
       - shared:/var/lib/atelier-shared
       - homes:/home/atelier
@@ -30,7 +30,7 @@ services:
     <<: *node
     hostname: node-2
     volumes:
-      - ./docker/compose.toml:/etc/atelier/atelier.toml:ro
+      - ./packaging/docker/compose.toml:/etc/atelier/atelier.toml:ro
       - node-2:/var/lib/atelier
       - shared:/var/lib/atelier-shared
       - homes:/home/atelier
@@ -39,7 +39,7 @@ services:
     image: docker.io/library/nginx:1
     ports: ['127.0.0.1:8080:80']
     volumes:
-      - ./docker/nginx.conf:/etc/nginx/conf.d/default.conf:ro
+      - ./packaging/docker/nginx.conf:/etc/nginx/conf.d/default.conf:ro
       - ./nginx/snippets:/etc/nginx/snippets:ro
     depends_on: [node-1, node-2]
 

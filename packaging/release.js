@@ -41,7 +41,7 @@ mkdirSync(draft, { recursive: true })
 try {
   run(process.execPath, ['build.js'])
   run(process.execPath, ['packaging/tarball.js', draft])
-  run(process.execPath, ['deb/build.js', draft])
+  run(process.execPath, ['packaging/deb/build.js', draft])
   packChart()
   copyFileSync(
     join(PROJECT, 'dist/src/atelier.cdx.json'),

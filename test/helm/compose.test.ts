@@ -28,8 +28,8 @@ t.test('the files and volumes that compose.yaml mounts exist', (t) => {
 })
 
 for (const name of ['atelier.toml', 'compose.toml']) {
-  t.test(`Atelier accepts docker/${name}`, (t) => {
-    const file = join(project, 'docker', name)
+  t.test(`Atelier accepts packaging/docker/${name}`, (t) => {
+    const file = join(project, 'packaging/docker', name)
     t.match(loadConfig({ file, dataDirectory: '/d' }), {
       server: { host: '0.0.0.0' },
       log: { output: 'terminal' },

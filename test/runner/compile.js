@@ -15,7 +15,7 @@ import {
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 
-const SOURCES = ['cluster', 'src', 'test', 'bench', 'docs', 'deb']
+const SOURCES = ['cluster', 'src', 'test', 'bench', 'docs']
 
 export const PROJECT = resolve(fileURLToPath(new URL('../..', import.meta.url)))
 let compiling

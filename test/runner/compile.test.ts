@@ -6,7 +6,7 @@ import t from 'tap'
 t.test('the compiled tests of a moved project use the files of its new folder', async (t) => {
   const place = t.testdir({
     old: {
-      ...Object.fromEntries(['bench', 'cluster', 'deb', 'docs'].map((folder) => [folder, {}])),
+      ...Object.fromEntries(['bench', 'cluster', 'docs'].map((folder) => [folder, {}])),
       'package.json': '{ "type": "module" }',
       'print.js': `import { importSource } from './test/runner/compile.js'
         process.stdout.write((await importSource('src/here.ts')).HERE)`,

@@ -6,7 +6,7 @@ import t from 'tap'
 import { IN_EVERY_PART, LONG_PARTS } from './long-parts.ts'
 
 const PROJECT = fileURLToPath(new URL('../..', import.meta.url))
-const PRODUCT = 'cluster deb docker helm nginx packaging prometheus src systemd'.split(' ')
+const PRODUCT = 'cluster helm nginx packaging prometheus src systemd'.split(' ')
 const paths = [...Object.values(LONG_PARTS).flat(), ...IN_EVERY_PART]
 
 t.test('the table has all folders of the long tests, and no path that is gone', async (t) => {

@@ -22,7 +22,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'compose.yaml',
     'packaging/images.sh',
     'packaging/version.sh',
-    'docker/',
+    'packaging/docker/',
     'helm/',
     'test/fixtures/kubernetes/',
   ],
@@ -38,7 +38,6 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
   identity: ['src/audit/', 'src/auth/', 'src/web/users/', 'test/fixtures/identity/'],
   installation: [
     'atelier.example.toml',
-    'deb/',
     'nginx/',
     'package.json',
     'packaging/',
@@ -150,7 +149,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/launcher/row-copies.ts',
     'src/sessions/take-back/',
   ],
-  tour: ['deb/', 'nginx/', 'packaging/', 'systemd/'],
+  tour: ['nginx/', 'packaging/', 'systemd/'],
   upgrade: ['src/database/', 'src/supervisor/', 'test/fixtures/releases/'],
 }
 

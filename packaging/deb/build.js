@@ -15,13 +15,14 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { PROJECT as project, putPackage } from '../packaging/npm-package.js'
-import { putNode } from '../packaging/shipped-node.js'
+import { PROJECT as project, putPackage } from '../npm-package.js'
+import { putNode } from '../shipped-node.js'
 
 /** Files of koffi that no program loads: its sources, its manual, and the library for musl. */
 const SUPERFLUOUS =
   /\/(doc|lib|vendor|abi|musl_\w+|cnoke\.cjs|trampolines\.cjs|CMakeLists\.txt|[^/]+\.(md|cc|hh|inc|def|d\.ts))$/
 const ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' }
+const here = import.meta.dirname
 
 const architecture = ARCHITECTURES[process.arch]
 if (architecture === undefined)
@@ -69,7 +70,6 @@ function putSystemFiles(root, program, version) {
     cpSync(from, join(root, to), { recursive: true })
     chmodSync(join(root, to), mode)
   }
-  const here = join(project, 'deb')
   put(join(here, 'atelier'), 'usr/bin/atelier', 0o755)
   put(join(here, 'atelier.toml'), 'etc/atelier/atelier.toml')
   put(join(here, 'pam'), 'etc/pam.d/atelier')
@@ -109,7 +109,7 @@ function putSystemFiles(root, program, version) {
 /** Returns the changelog in the format of Debian, which names only the version. */
 function changelog(version) {
   const [, maintainer] = /^Maintainer: (.*)$/m.exec(
-    readFileSync(join(project, 'deb/control'), 'utf8'),
+    readFileSync(join(here, 'control'), 'utf8'),
   )
   const date = new Date(time * 1000).toUTCString().replace('GMT', '+0000')
   return `atelier (${version}) unstable; urgency=medium
@@ -125,7 +125,7 @@ function putControl(root, version) {
   run('chmod', ['-R', 'u=rwX,go=rX', root])
   const control = join(root, 'DEBIAN')
   mkdirSync(control)
-  const text = readFileSync(join(project, 'deb/control'), 'utf8')
+  const text = readFileSync(join(here, 'control'), 'utf8')
   writeFileSync(
     join(control, 'control'),
     text.replace('{version}', version).replace('{architecture}', architecture),
@@ -138,7 +138,7 @@ function putControl(root, version) {
   })
   writeFileSync(join(control, 'md5sums'), sums)
   for (const name of ['postinst', 'prerm', 'postrm']) {
-    cpSync(join(project, 'deb', name), join(control, name))
+    cpSync(join(here, name), join(control, name))
     chmodSync(join(control, name), 0o755)
   }
   run('chmod', ['go=rX', control])
