@@ -14,7 +14,6 @@ const AT_ONCE = 6
 /** How long the benchmark waits for WebSockets to close and for jobs to expire, in ms. */
 const PATIENCE_MS = 150_000
 
-/** What `Scenario` needs. */
 interface ScenarioParts {
   readonly cluster: ThreeNodes
   readonly plan: LoadPlan

@@ -31,7 +31,6 @@ interface AppAudience {
   follow(session: Session, port: number, user: string, end: () => void): () => void
 }
 
-/** What `SessionAccess` needs. */
 interface SessionAccessParts {
   readonly signIns: Pick<
     SignIns,

@@ -33,7 +33,6 @@ interface ConnectionAccess extends Omit<Visitor, 'signIn'> {
   readonly signIn: SignIn | undefined
 }
 
-/** What `SignIns` needs. */
 interface SignInsParts {
   readonly cookie: SignInCookie
   readonly signOuts: SignOuts

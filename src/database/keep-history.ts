@@ -7,7 +7,6 @@ import type { Task } from '../system/task.ts'
 /** How many days an ended session stays in its owner's list. */
 const ENDED_DAYS = 30
 
-/** What `KeepHistory` needs. */
 interface KeepHistoryParts {
   readonly samples: Pick<SampleStore, 'thin' | 'prune'>
   readonly history: Pick<HistoryStore, 'prune'>

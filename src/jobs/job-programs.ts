@@ -9,7 +9,6 @@ import type { WorkbenchJob } from './workbench-job.ts'
 /** How much of a day's file is read, from its end: enough for a job every five seconds. */
 const MOST_BYTES = 4 * 1_048_576
 
-/** What `readJobPrograms` needs. */
 export interface JobProgramsParts {
   readonly homeOf: (user: string) => Promise<string>
   /** Opens files with the permissions of a user. */

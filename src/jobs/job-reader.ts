@@ -3,7 +3,6 @@ import { HintedReader } from '../system/hinted-reader.ts'
 import type { JobHints, JobStore } from './job-store.ts'
 import type { RunningJobs } from './running-jobs.ts'
 
-/** What `JobReader` needs. */
 interface JobReaderParts {
   readonly store: Pick<JobStore, 'unfinished' | 'some'>
   readonly unfinished: RunningJobs

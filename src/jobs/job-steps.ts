@@ -25,7 +25,6 @@ const PASSING: readonly ErrorCode[] = [
   'INTERNAL',
 ]
 
-/** What `JobSteps` needs. */
 interface JobStepsParts {
   readonly store: Pick<JobStore, 'update' | 'move'>
   readonly unfinished: RunningJobs

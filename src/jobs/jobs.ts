@@ -36,7 +36,6 @@ export interface SubmittedJob {
   readonly replayed: boolean
 }
 
-/** What `Jobs` needs. */
 interface JobsParts {
   readonly store: JobStore
   readonly unfinished: RunningJobs

@@ -10,7 +10,6 @@ import type { Log } from '../log.ts'
 import type { UserLimits } from '../sessions/limits.ts'
 import type { Task } from '../system/task.ts'
 
-/** What `ReconcileJobs` needs. */
 interface ReconcileJobsParts {
   readonly node: string
   readonly store: Pick<JobStore, 'unfinished' | 'handOver'>

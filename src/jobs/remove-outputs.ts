@@ -6,7 +6,6 @@ import type { Task } from '../system/task.ts'
 
 const DAY_MS = 24 * 60 * 60_000
 
-/** What `RemoveOutputs` needs. */
 interface RemoveOutputsParts {
   /** The node whose disk contains the output; null for shared storage. */
   readonly node: string | null

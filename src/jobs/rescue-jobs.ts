@@ -8,7 +8,6 @@ import type { Log } from '../log.ts'
 import type { Placement } from '../sessions/placement.ts'
 import type { Task } from '../system/task.ts'
 
-/** What `RescueJobs` needs. */
 interface RescueJobsParts {
   readonly store: Pick<JobStore, 'lose' | 'move' | 'handOver'>
   readonly gate: Pick<TakeBackGate, 'behind'>

@@ -1,6 +1,5 @@
 import type { Task } from '../system/task.ts'
 
-/** What `ReportMissedHints` needs. */
 interface ReportMissedHintsParts {
   /** Returns how many statements of this node have failed so far. */
   readonly failures: () => number

@@ -8,7 +8,6 @@ import type { SessionCache } from '../sessions/session-cache.ts'
 import { isFinal, type Session } from '../sessions/session.ts'
 import type { NodeRow, NodeState, NodeStore, NodeView } from './cluster-node.ts'
 
-/** What `Nodes` needs. */
 interface NodesParts {
   readonly store: NodeStore
   readonly membership: Membership

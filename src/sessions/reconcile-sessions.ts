@@ -42,7 +42,6 @@ export function reconcilerOf(cluster: string | null): string {
   return cluster === null ? 'reconcile-sessions' : `reconcile-sessions-${cluster}`
 }
 
-/** What `ReconcileSessions` needs. */
 interface ReconcileSessionsParts {
   readonly node: string
   /** The Launcher cluster; null for the default one. */

@@ -184,7 +184,6 @@ async function removeMissing(
   }
 }
 
-/** What `SessionCacheSync` needs. */
 interface SessionCacheSyncParts {
   readonly store: Pick<SessionStore, 'all' | 'some' | 'removals'>
   readonly sessionCache: SessionCache

@@ -27,7 +27,6 @@ interface StartedSession {
   readonly replayed: boolean
 }
 
-/** What `Sessions` needs. */
 interface SessionsParts extends RunGrantParts {
   readonly store: SessionStore
   readonly sessionCache: SessionCache

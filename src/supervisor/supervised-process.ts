@@ -14,7 +14,6 @@ const STEADY_MS = 10_000
 const LOG_LIMIT_BYTES = 20 * 1024 * 1024
 const STDERR = 2
 
-/** What `SupervisedProcess` needs. */
 interface SupervisedProcessParts {
   readonly name: string
   readonly script: string

@@ -11,7 +11,6 @@ const outputEvent = z.object({
 })
 const sizeEvent = z.object({ bytes: z.int(), complete: z.boolean() })
 
-/** What `followJob` needs. */
 interface JobFollower {
   readonly client: Pick<ApiClient, 'events'>
   readonly id: string

@@ -13,7 +13,6 @@ const nodesEvent = z.object({
 })
 const problemEvent = z.object({ error: z.object({ code: z.string(), message: z.string() }) })
 
-/** What `followNodes` needs. */
 export interface NodeFollower {
   /** The addresses of nodes or of their load balancer. The nodes found there are asked too. */
   readonly addresses: readonly string[]

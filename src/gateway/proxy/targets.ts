@@ -54,7 +54,6 @@ const SEND_BUFFER_BYTES = 512 * 1024
 /** Names by which an app may refer to its own host in redirects. */
 const LOOPBACK_NAMES = ['localhost', '127.0.0.1', '[::1]', '0.0.0.0']
 
-/** What `SessionTargets` needs. */
 export interface SessionTargetsParts {
   readonly facts: SessionFacts
   readonly apps: Apps

@@ -62,7 +62,6 @@ interface Followed {
   readonly kept: Promise<void>
 }
 
-/** What `JobOutputs` needs. */
 interface JobOutputsParts {
   readonly filesOf: (id: string) => OutputFiles
   /**

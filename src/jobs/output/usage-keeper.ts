@@ -8,7 +8,6 @@ import { UsageWriter, type UsageTotals } from './usage-writer.ts'
 /** Delay before asking again about a job that is not running yet or has no measurements, in ms. */
 const AGAIN_MS = 2000
 
-/** What `UsageKeeper` needs. */
 interface UsageKeeperParts {
   readonly launcherJob: string
   readonly files: OutputFiles

@@ -37,7 +37,6 @@ const LONGEST_PERIOD_MS = 2000
 /** Minimum interval between checks while something is due. */
 const SHORTEST_PERIOD_MS = 20
 
-/** What `RunSchedules` needs. */
 interface RunSchedulesParts {
   readonly store: Pick<ScheduleStore, 'now' | 'claim' | 'untilDue' | 'run' | 'pass' | 'postpone'>
   readonly jobs: Pick<Jobs, 'prepare'>

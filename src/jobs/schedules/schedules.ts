@@ -35,7 +35,6 @@ type ScheduleEdit = {
 /** Default limit of schedules per user, because their list has only one page. */
 const SCHEDULES_MOST = 100
 
-/** What `Schedules` needs. */
 interface SchedulesParts {
   readonly store: ScheduleStore
   readonly jobs: Pick<Jobs, 'prepare' | 'submitJob'>

@@ -46,7 +46,6 @@ const LOOK_AGAIN_MS = 500
 /** The receiver does not want this webhook any more (RFC 9110, 15.5.11). */
 const GONE = 410
 
-/** What `DeliverWebhooks` needs. */
 interface DeliverWebhooksParts {
   readonly store: DeliveryStore
   readonly jobs: Pick<JobStore, 'get'>

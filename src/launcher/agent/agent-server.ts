@@ -30,7 +30,6 @@ const ATTEMPTS = 3
 /** How long the last data of an IDE that has ended may take to reach the nodes, in ms. */
 const LAST_DATA_MS = 2_000
 
-/** What the agent's server needs. */
 interface AgentServerParts {
   readonly key: Buffer
   /** The path of the IDE's socket. */

@@ -18,7 +18,6 @@ import { servedPorts } from '../plugins/kit/served-ports.ts'
 /** Reading all of /proc is slow, and the usage of a shorter time says little, in ms. */
 const USAGE_APART_MS = 1_000
 
-/** What `SessionProcesses` needs. */
 interface SessionProcessesParts {
   /** The id in the environment of these processes. */
   readonly id: string

@@ -47,7 +47,6 @@ class AnswerStream<S extends z.ZodType> {
   }
 }
 
-/** What streams need. */
 export interface StreamParts {
   readonly plugin: Conversation
   readonly jobs: Jobs

@@ -146,7 +146,6 @@ function jobStreamRoutes({ router, jobs, log }: RouteParts): void {
   })
 }
 
-/** What the sign-in routes need. */
 interface SignInRouteParts {
   /** Undefined if users do not sign in with a password. */
   readonly signIn: Pick<SignIn, 'authenticate' | 'answerPrompt'> | undefined

@@ -28,7 +28,6 @@ import { RESPONSES } from './protocol.ts'
 /** The fields that are needed to filter jobs and to check access. */
 const NEEDED_FIELDS = ['id', 'user', 'status', 'tags', 'submissionTime'] as const
 
-/** What `ClusterJobs` needs. */
 interface ClusterJobsParts {
   readonly plugin: PluginProcess
   /** The names of this Launcher cluster and of the default one. */

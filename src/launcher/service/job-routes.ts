@@ -135,7 +135,6 @@ function withFields(job: Job, fields: readonly string[] = []): Partial<Job> {
   return Object.fromEntries(wanted)
 }
 
-/** What the routes of the Launcher's API need. */
 export interface RouteParts {
   readonly router: Router
   readonly jobs: LauncherJobs

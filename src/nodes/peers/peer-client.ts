@@ -157,7 +157,6 @@ export async function resolvedByPeers(
   return answers.flat()
 }
 
-/** What `FallbackNode` needs. */
 interface FallbackNodeParts {
   readonly needs: Needs
   readonly membership: Pick<Membership, 'members' | 'local'>

@@ -12,7 +12,6 @@ const PATIENCE_MS = 200
 const LANGUAGE_SERVER =
   /^(?:language.?server|pylsp|pyls|gopls|jdtls|clangd|rust-analyzer|solargraph|metals)/
 
-/** What `WebAppPorts` needs. */
 interface WebAppPortsParts {
   readonly ports: Pick<SessionPorts, 'list'>
   /** Connects to a port of a session. Throws if that fails. */

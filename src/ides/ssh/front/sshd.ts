@@ -12,7 +12,6 @@ const ENTER = programText(new URL('enter.sh', import.meta.url))
 const NOT_INHERITED = /^(SSH_.*|TERM|COLORTERM|COLUMNS|LINES|PWD|OLDPWD|SHLVL|_)$/
 const REASON_CHARACTERS = 2000
 
-/** What the sshd of one connection needs. */
 interface SshdSettings extends Sshd {
   /** A folder that does not exist yet. It is removed after the connection. */
   readonly folder: string

@@ -31,7 +31,6 @@ const AT_ONCE = 8
 /** Seconds after which Kubernetes itself removes an ended job, beyond the time for which we list it. */
 const SPARE_SECONDS = 86_400
 
-/** What `Submission` needs. */
 export interface SubmissionParts {
   readonly api: KubernetesApi
   readonly accounts: Pick<JobAccounts, 'find'>

@@ -96,7 +96,7 @@ export class JobCgroups {
     return undefined
   }
 
-  /** Returns the processes in these cgroups, even if they have remaining the job's session. */
+  /** Returns the processes in these cgroups, even if they have left the job's session. */
   pids(folders: readonly string[]): number[] {
     const lines = folders.flatMap((folder) => readOr(join(folder, 'cgroup.procs'), '').split('\n'))
     // 0 stands for a process outside our pid namespace.

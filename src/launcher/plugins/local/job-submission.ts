@@ -25,7 +25,6 @@ import type { PamSessions } from './pam-sessions.ts'
 /** A short id in lower case, because it is part of a socket's path. */
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
 
-/** What `JobSubmission` needs. */
 interface JobSubmissionParts {
   readonly scratchPath: string
   readonly ownUid: number

@@ -26,7 +26,6 @@ const USERS_MOST = 1000
 
 const NOTHING: ClusterOffers = { queues: [], accounts: [], qos: [] }
 
-/** What `ClusterFeatures` needs. */
 interface ClusterFeaturesParts {
   readonly accounts: Pick<JobAccounts, 'find'>
   readonly commands: SlurmCommands
