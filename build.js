@@ -8,12 +8,12 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
-  statSync,
   writeFileSync,
 } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
+import { hasChangedInputs, writeInputs } from './packaging/build-inputs.js'
 
 const root = dirname(fileURLToPath(import.meta.url))
 const ifStale = process.argv.includes('--if-stale')
@@ -155,13 +155,13 @@ const version = execFileSync('sh', [join(root, 'packaging/version.sh')], {
 const hasNewVersion = () =>
   !existsSync(versionFile) || readFileSync(versionFile, 'utf8') !== `${version}\n`
 
+/** `sources` lists the inputs that are known in advance. `build` returns those that a bundler has found. */
 const parts = [
   {
     name: 'server',
     sources: () => [
       ...filesBelow('cluster'),
       ...filesBelow('src').filter((file) => !file.startsWith('src/web/')),
-      'docs/examples/plugin.ts',
       ...shared,
     ],
     stamp: 'dist/.server-built',
@@ -212,27 +212,22 @@ const parts = [
       )) {
         cpSync(join(root, file), join(root, 'dist', file))
       }
+      return bundled
     },
   },
   {
     name: 'pages',
-    sources: () => [
-      ...filesBelow('src/web'),
-      'src/config/ide-names.ts',
-      'src/sessions/session.ts',
-      'src/system/shell-quote.ts',
-      'src/ides/ide.ts',
-      'src/ides/ssh/host-name.ts',
-      'src/ides/apps/field-values.ts',
-      'src/ides/environments/language-version.ts',
-      ...shared,
-    ],
+    sources: () => [...filesBelow('src/web'), ...shared],
     stamp: 'dist/.pages-built',
     async build() {
-      run('vite', ['build', 'src/web', '--logLevel', 'warn'])
+      const { build } = await import('vite')
+      const bundled = []
+      const listInputs = { name: 'list-inputs', moduleParsed: ({ id }) => void bundled.push(id) }
+      await build({ root: join(root, 'src/web'), logLevel: 'warn', plugins: [listInputs] })
       for (const file of filesBelow('dist/web/assets')) {
         if (/\.(js|css)$/.test(file)) writeCompressed(join(root, file))
       }
+      return bundled
     },
   },
   {
@@ -266,7 +261,8 @@ for (const part of parts) {
   const start = performance.now()
   process.stdout.write(`Building the ${part.name} … `)
   rmSync(join(root, part.stamp), { force: true })
-  await part.build()
+  const bundled = (await part.build()) ?? []
+  writeInputs(root, part.name, [...part.sources(), ...bundled])
   writeFileSync(join(root, part.stamp), '')
   process.stdout.write(`done in ${((performance.now() - start) / 1000).toFixed(1)} s\n`)
 }
@@ -331,10 +327,8 @@ function billOfMaterials() {
   }
 }
 
-function isStale({ sources, stamp, hasChanged }) {
-  if (hasChanged?.()) return true
-  const built = statSync(join(root, stamp), { throwIfNoEntry: false })?.mtimeMs
-  return built === undefined || sources().some((file) => statSync(join(root, file)).mtimeMs > built)
+function isStale(part) {
+  return part.hasChanged?.() || hasChangedInputs(root, part, part.sources())
 }
 
 function run(program, args) {
