@@ -43,7 +43,8 @@ t.test('the doctor checks the identity provider', async (t) => {
   await chmod(file, 0o644)
   t.match(await look(publicUrl), /^failed: .* Every user of this server can read/)
   await provider.stop()
-  t.match(await look(publicUrl), /^failed: Nobody can sign in at http:.* ECONNREFUSED/)
+  // The check may still use a connection that the provider has just closed.
+  t.match(await look(publicUrl), /^failed: Nobody can sign in at http:.* (ECONN|UND_ERR_SOCKET)/)
 })
 
 t.test('the doctor checks the metadata of a SAML provider', async (t) => {
