@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core'
 import t from 'tap'
-import { until } from '../../fixtures/until.ts'
+import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 import { sharedBrowser } from '../shared-browser.ts'
 import { stopSeveral } from '../stop-several.ts'
 
@@ -107,7 +107,7 @@ async function pressUntil(page: Page, key: string, name: string | RegExp): Promi
 }
 
 async function focused(page: Page, name: string): Promise<void> {
-  await until(async () => (await focusedName(page)) === name, 180_000, `the focus on ${name}`)
+  await until(async () => (await focusedName(page)) === name, WAIT_LIMIT_MS, `the focus on ${name}`)
 }
 
 function focusedName(page: Page): Promise<string> {
