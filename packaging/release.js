@@ -1,5 +1,5 @@
-// Builds all files of a release into one folder, by default release/. Refuses unless all tests have passed on this code.
-import { execFileSync } from 'node:child_process'
+// Builds all files of a release into one folder, by default release/. Refuses unless all tests have a valid result.
+import { execFileSync, spawnSync } from 'node:child_process'
 import {
   copyFileSync,
   existsSync,
@@ -25,9 +25,10 @@ const obstacles = [
   run('git', ['status', '--porcelain']) !== '' && 'Commit or remove your changes: git status',
   !read('CHANGELOG.md').includes(`\n## ${version}\n`) &&
     `Give CHANGELOG.md the heading "## ${version}".`,
+  !isFormatted() && 'Format the files: npm run format',
   existsSync(folder) && `Remove ${folder}, or name another folder.`,
   ...missingProofs().map(
-    (command) => `These tests have not passed on this code. Run as root: ${command}`,
+    (command) => `These tests have not passed since their files changed. Run as root: ${command}`,
   ),
 ].filter(Boolean)
 if (obstacles.length > 0) {
@@ -70,6 +71,13 @@ function packChart() {
   ])
   renameSync(join(own, `atelier-${version}.tgz`), join(draft, `atelier-chart-${version}.tgz`))
   rmSync(own, { recursive: true })
+}
+
+/** Checks the format here, because a change of documents alone does not repeat `npm run check`. */
+function isFormatted() {
+  return (
+    spawnSync(join(PROJECT, 'node_modules/.bin/oxfmt'), ['--check'], { cwd: PROJECT }).status === 0
+  )
 }
 
 function read(file) {

@@ -5,7 +5,14 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { InvalidArgumentError, program } from 'commander'
 import { importSource, PROJECT } from './runner/compile.js'
-import { git, keepResult, keptResult, projectFiles } from './runner/proofs.js'
+import {
+  changesSince,
+  git,
+  keepResult,
+  keptResult,
+  neededParts,
+  projectFiles,
+} from './runner/proofs.js'
 import {
   conclude,
   runScript,
@@ -29,12 +36,12 @@ const HISTORY = 200
 const options = program
   .name('npm run test:long --')
   .description(
-    'Runs parts of the long tests, by default all. Skips tests that have passed on the same code.',
+    'Runs parts of the long tests, by default all. Skips tests that have passed since the files of their part last changed.',
   )
   .argument('[parts...]', 'folders or files below test/long/')
   .option('--changed <commit>', 'add the parts that the changes since this commit touch')
   .option('--fill <minutes>', 'fill this time with the parts whose code changed last', minutes)
-  .option('--again', 'also run tests that have passed on the same code')
+  .option('--again', 'also run tests that have passed before')
   .parse()
   .opts()
 
@@ -48,14 +55,13 @@ if (chosen.size === 0 && options.fill === undefined) {
 // Unlike the quick tests, these look for new examples.
 const seed = process.env.ATELIER_TEST_SEED ?? String(randomInt(2 ** 31))
 say(`Properties use the seed ${seed}. To repeat this run, set ATELIER_TEST_SEED=${seed}.`)
-setUp()
 
 /** Whether each preparation of this run has succeeded, by its command. */
 const prepared = new Map()
 const ended = await run([...chosen])
 const left = []
 if (options.fill !== undefined) {
-  const others = parts.filter((part) => !chosen.has(part))
+  const others = neededParts(parts).filter((part) => !chosen.has(part))
   for (const part of byLastChange(others, commits())) {
     const hasTime = performance.now() / 60_000 + MINUTES_OF_A_PART <= options.fill
     if (hasTime) ended.push(...(await run([[part, testsIn(`test/long/${part.name}`)]])))
@@ -68,8 +74,13 @@ report()
 function chosenTests() {
   const { changed, fill } = options
   const changes = changed === undefined ? [] : changesSince(changed)
+  if (changes === undefined) {
+    program.error(`--changed needs a commit of this repository, and ${changed} is none.`)
+  }
   const isAll = program.args.length === 0 && changed === undefined && fill === undefined
-  const touched = parts.filter((part) => isAll || changes.some(part.isTouchedBy))
+  const touched = isAll
+    ? neededParts(parts)
+    : parts.filter((part) => changes.some(part.isTouchedBy))
   const tests = [...program.args, ...touched.map(({ name }) => name)].flatMap((path) => {
     if (existsSync(join(PROJECT, 'test/long', path))) return testsIn(join('test/long', path))
     const names = parts.map(({ name }) => name).join(', ')
@@ -86,6 +97,7 @@ function chosenTests() {
 /** Runs the tests of these parts side by side, so that no processor waits for the last test of a part. */
 async function run(testsOfParts) {
   say(`\n${testsOfParts.map(([{ name }]) => name).join(', ')}`)
+  setUp(testsOfParts.flatMap(([, tests]) => tests))
   const plans = testsOfParts.map(([part, tests]) => {
     const { runnable, skipped } = sortOut(tests)
     const code = part.fingerprint()
@@ -93,6 +105,8 @@ async function run(testsOfParts) {
   })
   const processes = plans.flatMap(({ runnable }) => testProcesses(runnable))
   const planOf = (name) => plans.find((plan) => plan.name === name.split('/')[2])
+  // The name of a shared process does not say which of its files ran.
+  const keyOf = (name) => processes.find((each) => each.name === name).files.join()
   const all = await runParts(
     processes.map(({ name }) => name),
     {
@@ -104,11 +118,12 @@ async function run(testsOfParts) {
           {
             atOnce: Number(process.env.ATELIER_TEST_PROCESSES ?? availableParallelism() + 1),
             seed,
+            isPatient: true,
             onEnd,
           },
         ),
-      kept: (name) => (options.again ? undefined : keptResult(planOf(name).code, name)),
-      keep: (name, result) => keepResult(planOf(name).code, name, result),
+      kept: (name) => (options.again ? undefined : keptResult(planOf(name).code, keyOf(name))),
+      keep: (name, result) => keepResult(planOf(name).code, keyOf(name), result),
     },
   )
   return plans.map((plan) => {
@@ -139,18 +154,6 @@ function report() {
     results,
     ended.flatMap(({ skipped }) => skipped),
   )
-}
-
-/** Returns the files that differ from a commit, committed or not. */
-function changesSince(commit) {
-  try {
-    return [
-      ...git('diff', '--name-only', '--no-renames', commit, '--'),
-      ...git('ls-files', '--others', '--exclude-standard'),
-    ]
-  } catch {
-    return program.error(`--changed needs a commit of this repository, and ${commit} is none.`)
-  }
 }
 
 /** Returns the files of the last commits, newest first. */

@@ -3,9 +3,10 @@ import { existsSync } from 'node:fs'
 import { availableParallelism, cpus } from 'node:os'
 import { join, relative, resolve } from 'node:path'
 import { PROJECT } from './runner/compile.js'
-import { fingerprintOfAll, keepResult, QUICK_TESTS } from './runner/proofs.js'
+import { keepResult, quickProofs } from './runner/proofs.js'
 import {
   conclude,
+  quickTests,
   runTests,
   say,
   setUp,
@@ -23,13 +24,15 @@ const asked = process.argv.slice(2)
 const wanted =
   asked.length > 0
     ? asked.flatMap((path) => testsIn(relative(PROJECT, resolve(path))))
-    : testsIn('test').filter((file) => !file.startsWith('test/long/'))
+    : quickTests()
 
-// Only a whole run in a clone counts for a release.
-const code =
-  asked.length === 0 && existsSync(join(PROJECT, '.git')) ? fingerprintOfAll() : undefined
+// Only a run in a clone counts for a release. Finding out what it proves takes longer than a few unit tests.
+const canProve = existsSync(join(PROJECT, '.git')) && wanted.some((f) => f.startsWith('test/docs/'))
+const proofs = (canProve ? quickProofs() : []).filter(({ tests }) =>
+  tests.every((file) => wanted.includes(file)),
+)
 const began = performance.now()
-if (wanted.some((file) => !NEEDS_NOTHING.test(file))) setUp()
+if (wanted.some((file) => !NEEDS_NOTHING.test(file))) setUp(wanted)
 const { runnable, skipped } = sortOut(wanted)
 const processes = testProcesses(runnable)
 if (asked.length === 0) {
@@ -41,13 +44,13 @@ const results = await runTests(processes, {
   atOnce: Number(process.env.ATELIER_TEST_PROCESSES ?? availableParallelism() + 2),
   // Quick tests always check properties with the same examples.
   seed: process.env.ATELIER_TEST_SEED ?? '1',
+  isPatient: process.env.CI === 'true' || wanted.some((file) => file.startsWith('test/long/')),
 })
 if (results.length > 1) showSlowest()
 conclude(results, skipped)
-if (code !== undefined) {
-  const isWhole =
-    skipped.length === 0 && results.every(({ outcome }) => outcome.skipped.length === 0)
-  keepResult(code, QUICK_TESTS, isWhole && process.exitCode === 0 ? { passed: true } : undefined)
+const isWhole = skipped.length === 0 && results.every(({ outcome }) => outcome.skipped.length === 0)
+for (const { code, command } of proofs) {
+  keepResult(code, command, isWhole && process.exitCode === 0 ? { passed: true } : undefined)
 }
 
 function showSlowest() {

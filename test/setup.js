@@ -1,7 +1,7 @@
-// Installs what the tests need besides npm packages: Chromium, R, load balancers and more from Debian, and JupyterLab, code-server
-// and RStudio with Atelier's own installer. Skips what is already installed, and installs independent parts at the same time.
+// Installs what tests need besides npm packages: Chromium and R from Debian, and the IDEs with Atelier's own installer. The arguments
+// name further needs of test/fixtures/needs.ts. Skips what is already installed, and installs independent parts at the same time.
 // Only root can install Debian packages. Other users get a copy of Chromium in their cache folder, and the runner skips the tests
-// whose packages are missing. test/fixtures/needs.ts lists the packages.
+// whose packages are missing.
 import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -11,15 +11,14 @@ import { importSource } from './runner/compile.js'
 
 const root = process.getuid() === 0
 const { TEST_CACHE: cache } = await importSource('test/fixtures/cache.ts')
-const { missingPackages, NEEDS } = await importSource('test/fixtures/needs.ts')
+const { missingPackages, NEEDS, QUICK_NEEDS } = await importSource('test/fixtures/needs.ts')
 const project = dirname(dirname(fileURLToPath(import.meta.url)))
 
-/** The extra packages of each small Debian in which `npm test` starts systemd units. */
-const DEBIANS = [['postgresql']]
+const needs = new Set([...QUICK_NEEDS, ...process.argv.slice(2)])
 
 const debian = fromDebian()
 const outcomes = await Promise.allSettled([
-  debian.then(() => Promise.all([makeDebians(), makeKubernetes(), makeHelm()])),
+  debian.then(() => Promise.all([makeDebian(), makeKubernetes(), makeHelm()])),
   installIdes('JupyterLab and code-server', { jupyter: 'jupyterlab', vscode: 'vscode' }),
   // Waits for Debian's R, because RStudio's installer would otherwise download another one.
   debian.then(() => installIdes('RStudio', { rstudio: 'rstudio' })),
@@ -30,10 +29,10 @@ for (const { reason } of failed) {
 }
 process.exitCode = failed.length > 0 ? 1 : 0
 
-/** Installs all missing packages as root. Installs only Chromium for other users. */
+/** Installs the missing packages as root. Installs only Chromium for other users. */
 async function fromDebian() {
   if (root) {
-    const names = [...missingPackages(Object.values(NEEDS))]
+    const names = [...missingPackages([...needs].map((name) => NEEDS[name]))]
     if (!findChromium()) names.push('chromium', 'fonts-dejavu-core')
     if (names.length === 0) return
     say(`installing from Debian: ${names.join(' ')}`)
@@ -50,26 +49,27 @@ async function fromDebian() {
   }
 }
 
-async function makeDebians() {
-  if (!root) return
+async function makeDebian() {
+  if (!root || !needs.has('systemd')) return
   const isMade = existsSync(cache) && readdirSync(cache).some((name) => /^debian-\w+$/.test(name))
   if (!isMade)
     say('creating a small Debian for the tests of systemd units, which takes some minutes')
   const recipe = join(project, 'test/fixtures/hosts/debian-root.sh')
-  for (const packages of DEBIANS) await run('sh', [recipe, cache, packages.join(' ')])
+  await run('sh', [recipe, cache, 'postgresql'])
 }
 
 async function makeKubernetes() {
-  if (!root) return
+  if (!root || !needs.has('kubernetes')) return
   const isMade = existsSync(join(cache, 'kubernetes', 'programs', 'specs'))
   if (!isMade) say('installing Kubernetes from conda-forge')
   await run('bash', [join(project, 'test/fixtures/kubernetes/install.sh')])
 }
 
 async function makeHelm() {
+  if (!needs.has('helm')) return
   if (!existsSync(join(cache, 'helm-4')))
     say("fetching helm and the schemas of Kubernetes' objects")
-  await run('bash', [join(project, 'test/helm/install.sh'), cache])
+  await run('bash', [join(project, 'test/long/helm/install.sh'), cache])
 }
 
 /** `ides` names one IDE of each family. */

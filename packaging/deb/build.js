@@ -108,9 +108,7 @@ function putSystemFiles(root, program, version) {
 
 /** Returns the changelog in the format of Debian, which names only the version. */
 function changelog(version) {
-  const [, maintainer] = /^Maintainer: (.*)$/m.exec(
-    readFileSync(join(here, 'control'), 'utf8'),
-  )
+  const [, maintainer] = /^Maintainer: (.*)$/m.exec(readFileSync(join(here, 'control'), 'utf8'))
   const date = new Date(time * 1000).toUTCString().replace('GMT', '+0000')
   return `atelier (${version}) unstable; urgency=medium
 

@@ -464,19 +464,19 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     sets: /stop_timeout_seconds = 1/,
   },
   'sessions.idle_after_seconds': {
-    file: 'idle.test.ts',
+    file: 'idle-policy.test.ts',
     sets: /nidle_after_seconds = 1/,
   },
   'sessions.stop_idle_after_seconds': {
-    file: 'idle.test.ts',
+    file: 'idle-policy.test.ts',
     sets: /stop_idle_after_seconds = /,
   },
   'sessions.maximum_age_seconds': {
-    file: 'idle.test.ts',
+    file: 'idle-policy.test.ts',
     sets: /maximum_age_seconds = /,
   },
   'sessions.keep_at_most_seconds': {
-    file: 'idle.test.ts',
+    file: 'idle-policy.test.ts',
     sets: /keep_at_most_seconds = 3700/,
   },
   'sessions.site_limit': { file: 'limits.test.ts', sets: /site_limit = 1/ },

@@ -4,8 +4,6 @@ import t from 'tap'
 import { connectDatabase } from '../../src/database/connect.ts'
 import { migrate, missingMigrations } from '../../src/database/migrate.ts'
 import { database } from '../fixtures/database.ts'
-import { needs } from '../fixtures/needs.ts'
-import { overTcp, pgbouncer } from '../fixtures/postgres/pgbouncer.ts'
 import { silent } from '../fixtures/silent-log.ts'
 
 const server = await database(t, 'empty')
@@ -55,24 +53,6 @@ t.test('a node can start if a newer Atelier has only added to the schema', async
   )
   await applied('9999_contract-9997_no-old-future')
   await t.rejects(migrate({ database: db, log: silent }), /newer Atelier \(with 9999_contract/)
-})
-
-t.test('the first start works through PgBouncer in session mode', needs('pgbouncer'), async (t) => {
-  await (await node()).query('create database pooled')
-  const url = new URL(await pgbouncer(t, new URL(await overTcp(t, server)), 'session'))
-  url.pathname = '/pooled'
-  const connect = (source: URL) =>
-    connectDatabase({ source: source.href, applicationName: 'atelier test', log: silent })
-  const db = await connect(url)
-  t.teardown(() => db.close())
-  await migrate({ database: db, log: silent })
-  t.same(await db.query('select * from atelier.sessions'), [])
-
-  url.searchParams.set('lock_timeout', '5000')
-  await t.rejects(connect(url), {
-    name: 'ConfigError',
-    message: /refuses a parameter .*lock_timeout.* ignore_startup_parameters/,
-  })
 })
 
 t.test('lists the missing migrations by name', async (t) => {

@@ -2,7 +2,6 @@ import { chmod, mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
 import { Debounced, liveNodes, Nginx, upstreamFile, Upstreams } from '../../src/gateway/nginx.ts'
-import { needs } from '../fixtures/needs.ts'
 
 const TWO = ['node-1.example.org:8787', 'node-2.example.org:8787']
 
@@ -71,13 +70,6 @@ t.test(
     t.strictSame(await readdir(directory), ['upstreams.conf'])
   },
 )
-
-t.test('the real nginx reports errors in an upstream file', needs('nginx'), async (t) => {
-  const nginx = new Nginx({ program: '/usr/sbin/nginx' })
-  await nginx.check(upstreamFile(['127.0.0.1:8787', '[::1]:8787']))
-  await t.rejects(nginx.check(upstreamFile(['no-such-host.invalid:1'])), /host not found/)
-  await t.rejects(nginx.check('upstream {}'), /invalid number of arguments/)
-})
 
 t.test('the error contains the nginx command that failed', async (t) => {
   const directory = t.testdir()

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { byLastChange, partsIn } from './choose-parts.ts'
+import { byLastChange, partsIn, testsOfDocuments } from './choose-parts.ts'
 import { LONG_PARTS } from './long-parts.ts'
 
 // Not written out, because the compiler of the tests would change such paths.
@@ -24,7 +24,9 @@ t.test('a change touches the parts that test or use the file', async (t) => {
   const cases = {
     'src/launcher/plugins/grid-engine/qsub.ts': ['grid-engine', 'jobs'],
     'src/errors.ts': ['server'],
-    'package-lock.json': Object.keys(LONG_PARTS),
+    'package-lock.json': Object.keys(LONG_PARTS).filter((name) => name !== 'chaos-checker'),
+    'test/chaos/rules/jobs.ts': ['chaos', 'chaos-checker'],
+    'test/chaos/faults.ts': ['chaos'],
     'test/long/nfs/deleted.test.ts': ['nfs'],
     'test/fixtures/b.ts': ['files'],
     'test/fixtures/boot.sh': ['files'],
@@ -39,19 +41,54 @@ t.test('a change touches the parts that test or use the file', async (t) => {
   }
 })
 
+const fingerprint = (part: string, changes = {}) =>
+  partsWith(changes)
+    .find(({ name }) => name === part)
+    ?.fingerprint()
+const outlasts = (part: string, file: string) =>
+  fingerprint(part, { [file]: 'changed' }) === fingerprint(part)
+
+t.test('a result counts until a file of its part changes, or until the next release', async (t) => {
+  const own = ['src/files/new.ts', 'test/fixtures/boot.sh', 'docs/keys.md']
+  for (const file of [...own, 'test/fixtures/releases/commits.txt'])
+    t.notOk(outlasts('files', file), file)
+  for (const file of ['README.md', 'src/errors.ts', 'test/long/upgrade/a.test.ts']) {
+    t.ok(outlasts('files', file), file)
+  }
+})
+
+t.test('the result of the tour ends with any change of the product', async (t) => {
+  t.notOk(outlasts('tour', 'src/errors.ts'))
+  t.ok(outlasts('tour', 'docs/backup.md'))
+})
+
+t.test('a new version of Atelier ends no result, but one of a package does', async (t) => {
+  const lock = (own: string, other: string) => ({
+    'package-lock.json': JSON.stringify(
+      { name: 'atelier', version: own, pg: { version: other } },
+      null,
+      2,
+    ),
+  })
+  t.equal(
+    fingerprint('files', lock('1.0.0', '8.0.0')),
+    fingerprint('files', lock('2.0.0', '8.0.0')),
+  )
+  t.not(fingerprint('files', lock('1.0.0', '8.0.0')), fingerprint('files', lock('1.0.0', '9.0.0')))
+})
+
 t.test(
-  'a result counts until the product, the tests of the part or their files change',
+  'a change of documents concerns their checks, and the quick tests that name one',
   async (t) => {
-    const fingerprint = (changes = {}) =>
-      partsWith(changes)
-        .find(({ name }) => name === 'files')
-        ?.fingerprint()
-    for (const file of ['src/errors.ts', 'src/new.ts', 'test/fixtures/boot.sh', 'docs/keys.md']) {
-      t.not(fingerprint({ [file]: 'changed' }), fingerprint(), file)
+    const files = {
+      ...FILES,
+      'test/cli/a.test.ts': `import { page } ${from('./page')}`,
+      'test/cli/page.ts': `read('backup.md')`,
     }
-    for (const file of ['README.md', 'test/api/api.test.ts', 'test/long/upgrade/a.test.ts']) {
-      t.equal(fingerprint({ [file]: 'changed' }), fingerprint(), file)
-    }
+    t.strictSame(testsOfDocuments(new Map(Object.entries(files))), [
+      'test/docs',
+      'test/cli/a.test.ts',
+    ])
   },
 )
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { basename } from 'node:path'
 import { importsOf } from './imports.ts'
-import { IN_EVERY_PART, LONG_PARTS } from './long-parts.ts'
+import { IN_EVERY_PART, LONG_PARTS, OF_TOOLS, ON_FINAL_CODE } from './long-parts.ts'
 import { preparationsFor } from './preparations.ts'
 
 /** The contents of all files of the project, by their path. */
@@ -10,33 +10,69 @@ export type Files = ReadonlyMap<string, string>
 /** Files that no test runs unless it imports or names them. */
 const NOT_PRODUCT = /^(?:(?:\.ci|bench|docs\/images|lint|test)\/|\.ox|.*\.md$)/
 
+/** The version in package.json, package-lock.json and the chart. */
+const OWN_VERSION = /(?<="name": "atelier",\s+"version": ")[^"]+|(?<=^(?:appV|v)ersion: )\S+/gm
+
 /** A part of the long tests. */
 export interface Part {
   readonly name: string
   /** Returns whether a change of this file is a reason to run the part. The file may have been deleted. */
   readonly isTouchedBy: (file: string) => boolean
-  /** Returns a hash of all that can change the part's result: the whole product, the part's tests, and what they use. */
+  /** Returns a hash of the files that touch the part. A stored result holds while this hash stays the same. */
   readonly fingerprint: () => string
 }
 
 /** Returns all parts, in alphabetical order. */
 export function partsIn(files: Files): readonly Part[] {
   return Object.entries(LONG_PARTS).map(([name, tested]) => {
-    const paths = [`test/long/${name}/`, ...tested, ...IN_EVERY_PART]
-    const used = usedBy(`test/long/${name}/`, files)
+    const folder = `test/long/${name}/`
+    const isOfTool = OF_TOOLS.includes(name)
+    const paths = [folder, ...tested, ...(isOfTool ? [] : IN_EVERY_PART)]
+    const own = [...files.keys()].filter((file) => file.startsWith(folder))
+    const used = usedBy(isOfTool ? [] : own, files)
     const isTouchedBy = (file: string) =>
       used.has(file) || paths.some((path) => file.startsWith(path))
-    const fingerprint = () => {
-      const inputs = [...files].filter(([file]) => !NOT_PRODUCT.test(file) || isTouchedBy(file))
-      return createHash('sha256').update(JSON.stringify(inputs)).digest('hex')
-    }
-    return { name, isTouchedBy, fingerprint }
+    const counts = (file: string) =>
+      isTouchedBy(file) || (ON_FINAL_CODE.includes(name) && !NOT_PRODUCT.test(file))
+    return { name, isTouchedBy, fingerprint: () => fingerprintOf(files, counts) }
   })
 }
 
-/** Returns the fixtures, scripts and pages that the tests of a folder import or name, directly or not. */
-function usedBy(folder: string, files: Files): ReadonlySet<string> {
-  const own = [...files.keys()].filter((file) => file.startsWith(folder))
+/** Returns a hash of the files that count. It ignores Atelier's own version, because a release changes that last. */
+export function fingerprintOf(files: Files, counts: (file: string) => boolean): string {
+  const inputs = [...files]
+    .filter(([file]) => counts(file))
+    .map(([file, text]) => [file, text.replaceAll(OWN_VERSION, '')])
+  return createHash('sha256').update(JSON.stringify(inputs)).digest('hex')
+}
+
+/** Returns whether a file is a document or one of its pictures. */
+export function isDocument(file: string): boolean {
+  return /^docs\/images\/|^(?!src\/|test\/).*\.md$/.test(file)
+}
+
+/** Returns the quick tests that may read documents: the folder of their checks, and the files elsewhere that name one. */
+export function testsOfDocuments(files: Files): readonly string[] {
+  const names = new Set([...files.keys()].filter(isDocument).map((file) => basename(file)))
+  const namesOne = (file: string) =>
+    (files.get(file)?.match(/[\w.-]+\.md\b/g) ?? []).some((name) => names.has(name))
+  const readsOne = (test: string) => {
+    const loaded = new Set([test])
+    for (const file of loaded) {
+      for (const other of importsOf(file, files.get(file) ?? '')) {
+        if (NOT_PRODUCT.test(other)) loaded.add(other)
+      }
+    }
+    return [...loaded].some(namesOne)
+  }
+  const others = [...files.keys()].filter((file) =>
+    /^test\/(?!long\/|docs\/).*\.test\.ts$/.test(file),
+  )
+  return ['test/docs', ...others.filter(readsOne)]
+}
+
+/** Returns the fixtures, scripts and pages that these files import or name, directly or not. */
+function usedBy(own: readonly string[], files: Files): ReadonlySet<string> {
   const used = new Set([...own, ...preparationsFor(own).map(([script = '']) => script)])
   const named = [...files.keys()].filter(
     (file) => /^(?:docs|test)\//.test(file) && !file.endsWith('.ts'),

@@ -1,15 +1,12 @@
-import type { NeedName } from '../fixtures/needs.ts'
+import { type NeedName, NEEDS } from '../fixtures/needs.ts'
 
 /**
  * What all tests of a file or folder need. A path below test/ counts for all files that begin with it. If the machine lacks
  * a need, the runner skips these files and reports why. A single test of another file uses `needs()` instead.
  */
 export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
-  'balancers/': ['balancers'],
   'e2e/access/': ['accounts'],
-  'e2e/cluster/partition': ['network'],
   'e2e/configuration/limits': ['cgroups'],
-  'e2e/configuration/ssh': ['ssh'],
   'e2e/full-disk': ['mounts'],
   'e2e/ides/jupyterlab': ['r'],
   'e2e/other-users': ['accounts'],
@@ -17,14 +14,14 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'e2e/shared-apps': ['accounts'],
   'e2e/sign-in': ['accounts'],
   'fixtures/identity/accounts': ['accounts'],
-  'launcher/plugins/slurm/choices': ['slurm'],
   'long/apps/check': ['desktop'],
   'long/apps/desktop': ['desktop', 'accounts', 'ss'],
   'long/apps/slurm': ['desktop', 'slurm'],
+  'long/balancers/': ['balancers'],
   'long/browser/first-steps': ['accounts'],
   'long/browser/shiny': ['r', 'webApps'],
   'long/browser/web-apps': ['webApps'],
-  'long/chaos/': ['network', 'balancers', 'faketime', 'bindfs'],
+  'long/chaos': ['network', 'balancers', 'faketime', 'bindfs'],
   'long/chart/': ['kubernetes'],
   'long/chart/registry': ['registry'],
   'long/cluster/balancers': ['network', 'balancers'],
@@ -34,9 +31,11 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/cluster/rolling-': ['network', 'nginx'],
   'long/grid-engine/': ['gridEngine', 'accounts'],
   'long/grid-engine/same-job': ['r'],
+  'long/helm/': ['helm'],
   'long/identity/': ['accounts', 'nginx'],
   'long/identity/directory': ['systemd', 'network'],
-  'long/installation/': ['systemd'],
+  'long/installation/': ['systemd', 'network'],
+  'long/installation/release': ['helm'],
   'long/jobs/same-job': ['accounts', 'r'],
   'long/kubernetes-jobs/same-job': ['accounts', 'r'],
   'long/kubernetes': ['kubernetes'],
@@ -51,10 +50,10 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/operations/nginx-upstreams': ['network', 'nginx'],
   'long/operations/prometheus': ['prometheus'],
   'long/rstudio/cluster': ['slurm'],
-  'long/rstudio/everyday': ['knitting'],
+  'long/rstudio/everyday': ['knitting', 'webApps'],
   'long/rstudio/open-ports': ['accounts', 'ss'],
   'long/server/many-': ['accounts'],
-  'long/server/units': ['systemd'],
+  'long/server/unit': ['systemd'],
   'long/services/tls': ['network'],
   'long/sessions/vscode-extensions': ['accounts'],
   'long/sign-in/first-accounts': ['accounts'],
@@ -75,13 +74,20 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/ssh/login': ['nginx'],
   'long/ssh/slurm': ['slurm'],
   'long/static-files/jupyter': ['accounts'],
+  'long/tour/': ['systemd', 'network'],
   'long/upgrade/slurm': ['slurm'],
   'long/slurm/same-job': ['accounts', 'r'],
   'long/upgrade/users': ['accounts'],
   'monitoring/doctor/identity-provider': ['accounts'],
   'monitoring/doctor/user-faults': ['accounts'],
   'system/leave-root': ['accounts'],
-  'systemd/': ['systemd'],
+}
+
+/** Returns the needs of a test file together with those of its single tests, whose calls of `needs()` are in its text. */
+export function needsIn(file: string, text: string): readonly NeedName[] {
+  const calls = text.match(/\bneeds\('[^)]*\)/g) ?? []
+  const named = calls.flatMap((call) => call.match(/\w+(?=')/g) ?? [])
+  return [...needsOf(file), ...named.filter((name): name is NeedName => name in NEEDS)]
 }
 
 /** Returns the needs of a test file, whose path begins with test/. */

@@ -14,8 +14,19 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/web/new-session/',
     'src/web/site/',
   ],
+  balancers: ['nginx/', 'src/gateway/nginx.ts'],
   browser: ['docs/site/', 'src/gateway/web-apps', 'src/notices/', 'src/web/'],
-  chaos: ['test/chaos/'],
+  chaos: [
+    'cluster/',
+    'src/jobs/next-job-step.ts',
+    'src/jobs/reconcile-jobs.ts',
+    'src/nodes/',
+    'src/sessions/next-step.ts',
+    'src/sessions/reconcile-sessions.ts',
+    'src/sessions/take-back/',
+    'test/chaos/',
+  ],
+  'chaos-checker': ['test/chaos/defects.ts', 'test/chaos/history.ts', 'test/chaos/rules/'],
   chart: [
     '.dockerignore',
     'Dockerfile',
@@ -35,6 +46,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
   ],
   files: ['src/api/files/', 'src/files/', 'src/web/files/'],
   'grid-engine': ['src/launcher/plugins/grid-engine/'],
+  helm: ['helm/'],
   identity: ['src/audit/', 'src/auth/', 'src/web/users/', 'test/fixtures/identity/'],
   installation: [
     'atelier.example.toml',
@@ -84,6 +96,12 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/monitoring/doctor/users/home',
     'test/fixtures/nfs/',
   ],
+  nodes: [
+    'src/api/files/file-servers.ts',
+    'src/nodes/',
+    'src/sessions/placement.ts',
+    'src/wiring/',
+  ],
   notebooks: ['src/ides/environments/', 'src/ides/jupyter/', 'src/web/git-link/'],
   operations: [
     'prometheus/',
@@ -105,6 +123,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/launcher/conformance/',
     'src/log',
     'src/system/',
+    'systemd/',
   ],
   services: [
     'src/gateway/certificate-pair.ts',
@@ -153,5 +172,16 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
   upgrade: ['src/database/', 'src/supervisor/', 'test/fixtures/releases/'],
 }
 
-/** Files whose change touches every part. */
-export const IN_EVERY_PART: readonly string[] = ['build.js', 'package-lock.json', 'src/main.ts']
+/** Files whose change touches every part. The list of releases is one, so that no result outlasts a release. */
+export const IN_EVERY_PART: readonly string[] = [
+  'build.js',
+  'package-lock.json',
+  'src/main.ts',
+  'test/fixtures/releases/commits.txt',
+]
+
+/** Parts whose stored result ends with any change of the product. */
+export const ON_FINAL_CODE: readonly string[] = ['tour']
+
+/** Parts that test a tool and not the product. Only the listed files touch them, and a release needs them only after such a change. */
+export const OF_TOOLS: readonly string[] = ['chaos-checker']

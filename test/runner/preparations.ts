@@ -11,7 +11,7 @@ const IMAGES = 'test/long/chart/chart-images.sh'
 const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] = [
   [/^(apps\/(examples|slurm)|kubernetes\/apps)\./, 'test/long/apps/install.sh'],
   [/^browser\/web-apps\./, 'test/long/browser/install-frameworks.js'],
-  [/^(chaos\/|installation\/deb\.|tour\/|upgrade\/)/, 'test/fixtures/releases/build.sh'],
+  [/^(chaos|installation\/deb\.|tour\/|upgrade\/)/, 'test/fixtures/releases/build.sh'],
   [/^chart\//, IMAGES, 'atelier'],
   [/^grid-engine\//, 'test/long/grid-engine/fixtures/install.sh'],
   [

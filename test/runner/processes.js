@@ -8,19 +8,38 @@ const { LOADING_TEST } = await importSource('test/runner/outcome.ts')
 
 /** Test files with a process of their own, because they take long or change settings of the whole process. */
 const SEPARATE =
-  /^test\/((browser|e2e)\/[^/]*$|(cluster|long|monitoring\/doctor|systemd)\/|database\/embedded\/embedded)/
-/** Long tests that share a process nevertheless, and with it one Keycloak. */
-const TOGETHER = /^test\/long\/identity\/keycloak\//
+  /^test\/(e2e\/[^/]*$|(cluster|long|monitoring\/doctor)\/|database\/embedded\/embedded)/
+/** Long tests that share one process for each part nevertheless, and with it their Atelier, browser, cluster or Keycloak. */
+const TOGETHER = [
+  'balancers/',
+  'browser/admin-pages.',
+  'browser/app-list.',
+  'browser/cluster-pages.',
+  'browser/session-pages.',
+  'browser/widths.',
+  'cluster/network.',
+  'cluster/sick-listeners.',
+  'files/browse.',
+  'files/views.',
+  'helm/',
+  'identity/keycloak/',
+  'job-pages/',
+  'jobs/output.',
+  'jobs/schedules.',
+  'jobs/webhooks.',
+  'nodes/',
+  'operations/cluster-doctor.',
+  'operations/nginx-upstreams.',
+  'sessions/broken-ides.',
+  'sessions/idle-policy.',
+]
 /** The slowest processes by the start of their names, longest first. They start first, so that no processor is idle at the end. */
 const SLOW = [
   'e2e/configuration',
-  'e2e/cluster',
-  'e2e/jobs',
-  'browser/first-session',
-  'browser/pages',
-  'launcher/plugins',
   'browser/',
+  'e2e/jobs',
   'e2e/server',
+  'launcher/plugins',
   'ides',
   'launcher/',
   'e2e/',
@@ -28,12 +47,11 @@ const SLOW = [
   'cluster/udp',
   'database',
   'jobs',
-  'packages',
 ]
 
-/** Returns the processes for these test files. Each has a name for reports and the script that it runs. */
+/** Returns the processes for these test files. Each has a name for reports, its files and the script that it runs. */
 export function processesFor(project, files) {
-  const alone = files.filter((file) => SEPARATE.test(file) && !TOGETHER.test(file))
+  const alone = files.filter((file) => SEPARATE.test(file) && !isTogether(file))
   const folders = new Map()
   for (const file of files.filter((each) => !alone.includes(each))) {
     const folder = dirname(file)
@@ -42,12 +60,17 @@ export function processesFor(project, files) {
     folders.set(folder, [...(folders.get(folder) ?? []), file])
   }
   return [
-    ...alone.map((file) => ({ name: file, script: compiled(project, file) })),
+    ...alone.map((file) => ({ name: file, files: [file], script: compiled(project, file) })),
     ...[...folders].map(([folder, inside]) => ({
       name: inside.length === 1 ? inside[0] : folder,
+      files: inside,
       script: inside.length === 1 ? compiled(project, inside[0]) : group(project, folder, inside),
     })),
   ].toSorted((a, b) => rank(a.name) - rank(b.name))
+}
+
+function isTogether(file) {
+  return TOGETHER.some((start) => file.startsWith(`test/long/${start}`))
 }
 
 function rank(name) {

@@ -4,14 +4,16 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { importSource, PROJECT } from './compile.js'
-import { testProcesses, testsIn } from './run-files.js'
+import { quickTests, testProcesses, testsIn } from './run-files.js'
 
 const { TEST_CACHE } = await importSource('test/fixtures/cache.ts')
-const { partsIn } = await importSource('test/runner/choose-parts.ts')
+const { RELEASES } = await importSource('test/fixtures/releases/releases.ts')
+const { fingerprintOf, isDocument, partsIn, testsOfDocuments } = await importSource(
+  'test/runner/choose-parts.ts',
+)
+const { OF_TOOLS } = await importSource('test/runner/long-parts.ts')
 
 const PASSED = join(TEST_CACHE, 'passed')
-/** The name under which a whole run of the quick tests is kept. */
-export const QUICK_TESTS = 'npm test'
 
 /** Returns the result of a test that has passed on the code with this fingerprint, or undefined. */
 export function keptResult(fingerprint, name) {
@@ -26,25 +28,62 @@ export function keepResult(fingerprint, name, result) {
   else writeFileSync(recordOf(fingerprint, name), JSON.stringify(result))
 }
 
-/** Returns the commands of the tests that have not passed on the present code. */
+/**
+ * Returns the two runs of quick tests that a release needs, each with its command, its test files and the hash of its code.
+ * After a change of documents alone, only the second must pass again.
+ */
+export function quickProofs(files = projectFiles()) {
+  const ofDocuments = testsOfDocuments(files)
+  return [
+    {
+      command: 'npm test',
+      tests: quickTests(),
+      code: fingerprintOf(files, (file) => !isDocument(file)),
+    },
+    {
+      command: `npm test -- ${ofDocuments.join(' ')}`,
+      tests: ofDocuments.flatMap(testsIn),
+      code: fingerprintOf(files, () => true),
+    },
+  ]
+}
+
+/** Returns the parts that a release needs. Those of tools are among them only if they have changed since the last release. */
+export function neededParts(parts) {
+  const changes = changesSince(RELEASES.at(-1).commit)
+  const isNeeded = ({ name, isTouchedBy }) =>
+    !OF_TOOLS.includes(name) || (changes?.some(isTouchedBy) ?? true)
+  return parts.filter(isNeeded)
+}
+
+/** Returns the files that differ from a commit, committed or not. Returns undefined if the repository lacks this commit. */
+export function changesSince(commit) {
+  try {
+    return [
+      ...git('diff', '--name-only', '--no-renames', commit, '--'),
+      ...git('ls-files', '--others', '--exclude-standard'),
+    ]
+  } catch {
+    return undefined
+  }
+}
+
+/** Returns the commands of the tests that a release needs, and that have no valid result. */
 export function missingProofs() {
   const files = projectFiles()
-  const parts = partsIn(files).filter((part) => {
+  const parts = neededParts(partsIn(files)).filter((part) => {
     const fingerprint = part.fingerprint()
     const processes = testProcesses(testsIn(`test/long/${part.name}`))
-    return processes.some(({ name }) => keptResult(fingerprint, name) === undefined)
+    return processes.some(({ files }) => keptResult(fingerprint, files.join()) === undefined)
   })
+  // The first run includes the second.
+  const quick = quickProofs(files).find(({ code, command }) => !keptResult(code, command))
   return [
-    ...(keptResult(fingerprintOfAll(files), QUICK_TESTS) === undefined ? [QUICK_TESTS] : []),
+    ...(quick === undefined ? [] : [quick.command]),
     ...(parts.length > 0
       ? [`npm run test:long -- ${parts.map(({ name }) => name).join(' ')}`]
       : []),
   ]
-}
-
-/** Returns a hash of all files, because the quick tests also check documents and formats. */
-export function fingerprintOfAll(files = projectFiles()) {
-  return hashOf(JSON.stringify([...files]))
 }
 
 /** Returns the contents of all files of the project, committed or not, by their path. */

@@ -1,6 +1,6 @@
 // What the quick and the long tests share: they find test files, install what these need, and run them.
 import { spawnSync } from 'node:child_process'
-import { existsSync, readdirSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { importSource, PROJECT } from './compile.js'
 import { processesFor } from './processes.js'
@@ -9,7 +9,7 @@ import { temporaryHome } from './temporary-home.js'
 
 const { TEST_CACHE } = await importSource('test/fixtures/cache.ts')
 const { whyUnmet } = await importSource('test/fixtures/needs.ts')
-const { needsOf } = await importSource('test/runner/file-needs.ts')
+const { needsIn, needsOf } = await importSource('test/runner/file-needs.ts')
 const { conclusion, outcomeOf } = await importSource('test/runner/outcome.ts')
 
 // Debian installs servers such as HAProxy in folders that only root has in PATH.
@@ -26,10 +26,20 @@ export function testsIn(path) {
     .toSorted()
 }
 
-/** Builds Atelier, and installs what most tests need. Exits if that fails. */
-export function setUp() {
+/** Returns the files of `npm test`. */
+export function quickTests() {
+  return testsIn('test').filter((file) => !file.startsWith('test/long/'))
+}
+
+/** Builds Atelier, and installs the IDEs, the browser and what these test files need in addition. Exits if that fails. */
+export function setUp(files) {
+  const needs = files.flatMap((file) => needsIn(file, readFileSync(join(PROJECT, file), 'utf8')))
   // The linters are not left to npm run check, which runs without a network.
-  const steps = [['build.js', '--if-stale'], ['test/setup.js'], ['lint/install-linters.sh']]
+  const steps = [
+    ['build.js', '--if-stale'],
+    ['test/setup.js', ...new Set(needs)],
+    ['lint/install-linters.sh'],
+  ]
   if (!steps.every(runScript)) process.exit(1)
 }
 
@@ -48,21 +58,32 @@ export function sortOut(files) {
   }
 }
 
-/** Returns the processes that run these test files, each with its name and command. */
+/** Returns the processes that run these test files, each with its name, files and command. */
 export function testProcesses(files) {
-  return processesFor(PROJECT, files).map(({ name, script }) => ({
-    name,
+  return processesFor(PROJECT, files).map(({ script, ...others }) => ({
+    ...others,
     command: [process.execPath, '--enable-source-maps', script],
   }))
 }
 
-/** Runs processes, and prints a line for each. Returns their results with the counts of their tests. `onEnd` gets each at once. */
-export async function runTests(processes, { atOnce, seed, onEnd }) {
+/**
+ * Runs processes, and prints a line for each. Returns their results with the counts of their tests. `onEnd` gets each at once.
+ * Unless `isPatient` is set, a wait fails after a minute.
+ */
+export async function runTests(processes, { atOnce, seed, isPatient, onEnd }) {
   const results = []
   await runProcesses(processes, {
     project: PROJECT,
     atOnce,
-    environment: { ATELIER_TEST_SEED: seed, ATELIER_TEST_CACHE: TEST_CACHE, ...account },
+    secondsAtMost: isPatient ? 1800 : 600,
+    environment: {
+      ATELIER_TEST_SEED: seed,
+      ATELIER_TEST_CACHE: TEST_CACHE,
+      ...(!isPatient && {
+        ATELIER_TEST_WAIT_SECONDS: process.env.ATELIER_TEST_WAIT_SECONDS ?? '60',
+      }),
+      ...account,
+    },
     onEnd: ({ text, failures, ...ended }) => {
       const { name, passed, seconds, output } = ended
       say(`${passed ? 'passed' : 'FAILED'} ${seconds.toFixed(1).padStart(6)} s  ${name}`)

@@ -6,17 +6,17 @@ import { importSource } from './compile.js'
 const { nextToStart, usesMachineNetwork } = await importSource('test/runner/side-by-side.ts')
 const { needsOf } = await importSource('test/runner/file-needs.ts')
 
-/** The time limit of a process, because a test may hang. It is several times what the slowest one needs. */
-const SECONDS_AT_MOST = 1800
-
-/** Runs the processes, `atOnce` of them at the same time. Calls `onEnd` with the result of each. */
-export async function runProcesses(processes, { project, atOnce, environment, onEnd }) {
+/**
+ * Runs the processes, `atOnce` of them at the same time. Calls `onEnd` with the result of each. Ends a process after
+ * `secondsAtMost`, because a test may hang.
+ */
+export async function runProcesses(processes, { atOnce, onEnd, ...how }) {
   const waiting = new Map(processes.map((each) => [each.name, each]))
   const running = new Map()
   while (waiting.size + running.size > 0) {
     const name = running.size < atOnce && nextToStart([...waiting.keys()], [...running.keys()])
     if (name) {
-      running.set(name, run(waiting.get(name), { project, environment }))
+      running.set(name, run(waiting.get(name), how))
       waiting.delete(name)
     } else {
       const result = await Promise.race(running.values())
@@ -44,19 +44,19 @@ const withTerminals = (name, command) =>
     : command
 
 /** Reports the processor time with `times`, the shell's command for the time of its children and of all their awaited children. */
-const MEASURED = `timeout -k 20 ${SECONDS_AT_MOST} "$@"; code=$?; times >&3; exit $code`
+const MEASURED = `timeout -k 20 "$@"; code=$?; times >&3; exit $code`
 
-async function run({ name, command }, { project, environment }) {
+async function run({ name, command }, { project, secondsAtMost, environment }) {
   const output = join(project, '.tap', 'results', `${name.replaceAll('/', '-')}.tap`)
   mkdirSync(dirname(output), { recursive: true })
   const file = openSync(output, 'w')
   const began = performance.now()
   const child = spawn(
     'sh',
-    ['-c', MEASURED, 'sh', ...isolated(name, withTerminals(name, command))],
+    ['-c', MEASURED, 'sh', String(secondsAtMost), ...isolated(name, withTerminals(name, command))],
     {
       cwd: project,
-      env: { ...process.env, ...environment, TAP_TIMEOUT: String(SECONDS_AT_MOST - 10) },
+      env: { ...process.env, ...environment, TAP_TIMEOUT: String(secondsAtMost - 10) },
       stdio: ['ignore', file, file, 'pipe'],
     },
   )

@@ -13,6 +13,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
+import { unzipSync } from 'fflate'
 import t from 'tap'
 import { partOf } from '../../../src/files/file-content.ts'
 import { problemWith } from '../../../src/files/problems.ts'
@@ -168,47 +169,36 @@ t.test('ranges follow RFC 9110', async (t) => {
   }
 })
 
-t.test(
-  'a folder is downloaded as a ZIP archive that other programs can read',
-  needs('unzip'),
-  async (t) => {
-    const { home, open } = await testFiles(t)
-    const folder = join(home, 'data')
-    mkdirSync(join(folder, 'empty'), { recursive: true })
-    const large = Buffer.alloc(3 * MIB, 'measured, ')
-    writeFileSync(join(folder, 'large.csv'), large)
-    writeFileSync(join(folder, 'ünï.txt'), 'text')
-    writeFileSync(join(folder, 'run.sh'), 'true', { mode: 0o755 })
-    utimesSync(join(folder, 'run.sh'), 1_000_000_000, 1_000_000_000)
-    symlinkSync('large.csv', join(folder, 'link.csv'))
-    symlinkSync('..', join(folder, 'circle'))
-    writeFileSync(Buffer.concat([Buffer.from(`${folder}/odd`), Buffer.from([0xff])]), 'odd')
-    execFileSync('mkfifo', [join(folder, 'pipe')])
-    const { body } = await open('ada', { operation: 'archive', ask: { path: folder } })
-    const archive = join(home, 'data.zip')
-    writeFileSync(archive, await bytesOf(body))
-    const target = join(home, 'unpacked')
-    execFileSync('unzip', ['-q', archive, '-d', target])
-    const names = readdirSync(join(target, 'data'), 'latin1')
-    t.equal(names.length, 7)
-    t.ok(readFileSync(join(target, 'data/link.csv')).equals(large))
-    t.equal(statSync(join(target, 'data/run.sh')).mode & 0o777, 0o755)
-    t.equal(statSync(join(target, 'data/run.sh')).mtimeMs, 1_000_000_000_000)
-    const test =
-      'import sys, zipfile; z = zipfile.ZipFile(sys.argv[1]); assert z.testzip() is None; print(len(z.namelist()))'
-    t.equal(execFileSync('python3', ['-c', test, archive], { encoding: 'utf8' }).trim(), '8')
-    t.ok(statSync(archive).size < MIB)
-  },
-)
+t.test('a folder is downloaded as a ZIP archive that other programs can read', async (t) => {
+  const { home, open } = await testFiles(t)
+  const folder = join(home, 'data')
+  mkdirSync(join(folder, 'empty'), { recursive: true })
+  const large = Buffer.alloc(3 * MIB, 'measured, ')
+  writeFileSync(join(folder, 'large.csv'), large)
+  writeFileSync(join(folder, 'ünï.txt'), 'text')
+  writeFileSync(join(folder, 'run.sh'), 'true', { mode: 0o755 })
+  symlinkSync('large.csv', join(folder, 'link.csv'))
+  symlinkSync('..', join(folder, 'circle'))
+  writeFileSync(Buffer.concat([Buffer.from(`${folder}/odd`), Buffer.from([0xff])]), 'odd')
+  execFileSync('mkfifo', [join(folder, 'pipe')])
+  const { body } = await open('ada', { operation: 'archive', ask: { path: folder } })
+  const archive = join(home, 'data.zip')
+  writeFileSync(archive, await bytesOf(body))
+  t.ok(large.equals(unzipSync(readFileSync(archive))['data/link.csv'] ?? Buffer.alloc(0)))
+  const test =
+    'import sys, zipfile; z = zipfile.ZipFile(sys.argv[1]); assert z.testzip() is None; print(len(z.namelist()), oct(z.getinfo("data/run.sh").external_attr >> 16))'
+  t.equal(execFileSync('python3', ['-c', test, archive], { encoding: 'utf8' }).trim(), '8 0o100755')
+  t.ok(statSync(archive).size < MIB)
+})
 
-t.test('an archive says which files it lacks', needs('unzip'), async (t) => {
+t.test('an archive says which files it lacks', async (t) => {
   actAsOrdinaryUser(t)
   const { home, open } = await testFiles(t)
   mkdirSync(join(home, 'data'))
   writeFileSync(join(home, 'data/secret'), '')
   chmodSync(join(home, 'data/secret'), 0)
   const { body } = await open('ada', { operation: 'archive', ask: { path: join(home, 'data') } })
-  writeFileSync(join(home, 'x.zip'), await bytesOf(body))
-  const text = execFileSync('unzip', ['-p', join(home, 'x.zip'), 'data/NOT*'], { encoding: 'utf8' })
-  t.match(text, /not allowed to do this with .*secret/)
+  const files = Object.entries(unzipSync(await bytesOf(body)))
+  const [, note = []] = files.find(([name]) => name.startsWith('data/NOT')) ?? []
+  t.match(Buffer.from(note).toString(), /not allowed to do this with .*secret/)
 })

@@ -1,9 +1,9 @@
 import t from 'tap'
-import { databaseAway } from '../../e2e/cluster/stories/database-away.ts'
-import { hostileDatagrams } from '../../e2e/cluster/stories/hostile-datagrams.ts'
+import { databaseAway } from './stories/database-away.ts'
+import { hostileDatagrams } from './stories/hostile-datagrams.ts'
 import { lostDatagrams } from './stories/lost-datagrams.ts'
 import { lostNode } from './stories/lost-node.ts'
-import { partition } from '../../e2e/cluster/stories/partition.ts'
+import { partition } from './stories/partition.ts'
 
 t.test('the cluster recovers from a partition of 30 s', (t) => partition(t, 30_000))
 

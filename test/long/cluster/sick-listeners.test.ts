@@ -1,5 +1,5 @@
 import t from 'tap'
-import { sickListeners } from '../../e2e/cluster/stories/sick-listeners.ts'
+import { sickListeners } from './stories/sick-listeners.ts'
 
 t.test('all nodes know 1000 sessions although their listeners fail in turn', (t) =>
   sickListeners(t, 3, 1000),

@@ -4,7 +4,7 @@ import { execa } from 'execa'
 import t from 'tap'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { TEST_CACHE } from '../../fixtures/cache.ts'
-import { helm } from '../../helm/fixtures/chart.ts'
+import { helm } from '../helm/fixtures/chart.ts'
 import { PROJECT } from '../../packages/tarball-contents.ts'
 import { LONG_PARTS } from '../../runner/long-parts.ts'
 
@@ -17,9 +17,9 @@ const PRETEND = `
   const { partsIn } = await importSource('test/runner/choose-parts.ts')
   for (const part of partsIn(proofs.projectFiles())) {
     const code = part.fingerprint()
-    for (const { name } of testProcesses(testsIn('test/long/' + part.name))) keep(code, name)
+    for (const { files } of testProcesses(testsIn('test/long/' + part.name))) keep(code, files.join())
   }
-  keep(proofs.fingerprintOfAll(), proofs.QUICK_TESTS)`
+  for (const { code, command } of proofs.quickProofs()) keep(code, command)`
 
 const [clone, cache] = [await dataDirectory(t), await dataDirectory(t)]
 const inClone = execa({ cwd: clone, env: { ATELIER_TEST_CACHE: cache } })
@@ -47,16 +47,23 @@ t.test('without results, the release names all tests', async (t) => {
 })
 
 t.test('one missing test file prevents the release', async (t) => {
-  await pretend('test/long/cluster/network.test.ts')
+  await pretend('test/long/cluster/balancers.test.ts')
   t.match(await release(), { exitCode: 1, stderr: /^[^\n]*\n[^\n]*npm run test:long -- cluster$/ })
 })
 
-t.test('results for other code do not count', async (t) => {
+t.test('after a change of the manual, only the tests that read it must run again', async (t) => {
   await pretend('none')
-  await inClone`sh -c ${'echo >>src/errors.ts'}`
+  await inClone`sh -c ${'printf "\\nMore.\\n" >>docs/reference/glossary.md'}`
+  await commit()
+  t.match(await release(), { exitCode: 1, stderr: /^[^\n]*\n[^\n]*npm test -- test\/docs [^\n]*$/ })
+})
+
+t.test('a change of the code ends the results of its parts, the tour and npm test', async (t) => {
+  await pretend('none')
+  await inClone`sh -c ${'echo // More. >>src/errors.ts'}`
   t.match((await release()).stderr, 'Commit or remove your changes')
   await commit()
-  t.match(await release(), { exitCode: 1, stderr: /npm test\n.*test:long -- apps browser / })
+  t.match(await release(), { exitCode: 1, stderr: /npm test\n.*test:long -- server tour$/ })
   t.notOk(existsSync(folder))
 })
 

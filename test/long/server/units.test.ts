@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { steadyLoad } from '../../fixtures/clients/steady-load.ts'
 import { until } from '../../fixtures/until.ts'
-import { runningUnits } from '../../systemd/fixtures/running-units.ts'
+import { runningUnits } from './running-units.ts'
 
 t.test('sessions keep running while systemd restarts or stops the units', async (t) => {
   const { host, address, ann, session, run, property, goesOn } = await runningUnits(t)

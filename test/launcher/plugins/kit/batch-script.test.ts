@@ -1,46 +1,15 @@
-import { spawn, spawnSync } from 'node:child_process'
-import { once } from 'node:events'
-import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import {
   batchScript,
-  type BatchScriptOptions,
   NO_PERMIT,
   quoteForBatch,
 } from '../../../../src/launcher/plugins/kit/start/batch-script.ts'
 import { ENDING_SIGNALS } from '../../../fixtures/jobs/signals.ts'
-import { needs } from '../../../fixtures/needs.ts'
 import { until } from '../../../fixtures/until.ts'
-
-/** Starts a job's script as a batch system does: in its own process group, with files for its output. */
-function start(
-  t: Test,
-  code: string,
-  more: { profile?: string; files?: object; to?: string } & Partial<BatchScriptOptions> = {},
-) {
-  const home = t.testdir({
-    '.bash_profile': more.profile ?? '',
-    ...more.files,
-    job: { permit: {} },
-  })
-  const folder = join(home, 'job')
-  const program = ['/bin/bash', '-c', code]
-  const script = batchScript(
-    { environment: [{ name: 'SUBMITTED', value: 'job' }], stdin: '', workingDirectory: '' },
-    { folder, permit: 'permit', idVariable: 'JOB_ID', home, program, ...more },
-  )
-  const files = [more.to ?? join(folder, 'stdout'), join(folder, 'stderr')]
-  const outputs = files.map((file) => openSync(file, 'a'))
-  const env = { JOB_ID: '7' }
-  const job = spawn('/bin/bash', { env, detached: true, stdio: ['pipe', ...outputs] })
-  for (const output of outputs) closeSync(output)
-  job.stdin?.end(script)
-  const read = (name: string) =>
-    existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8') : ''
-  const ended = once(job, 'exit').then(() => ['stdout', 'stderr', 'exit-code'].map(read))
-  return { pid: job.pid ?? NaN, read, ended }
-}
+import { startScript } from './started-script.ts'
 
 t.test(
   'a job runs with the settings and limits of a profile that replaces its shell',
@@ -48,33 +17,21 @@ t.test(
     const profile = 'export EARLY=1 SUBMITTED=profile; ulimit -Sn 99; echo hello; exec cat'
     const setup = 'export LATE=$((EARLY + 1))'
     const code = 'echo "$EARLY $LATE $SUBMITTED $(ulimit -n)"; exit 3'
-    t.strictSame(await start(t, code, { profile, setup }).ended, ['1 2 job 99\n', 'hello\n', '3\n'])
+    t.strictSame(await startScript(t, code, { profile, setup }).ended, [
+      '1 2 job 99\n',
+      'hello\n',
+      '3\n',
+    ])
   },
 )
 
-for (const [shell, files] of Object.entries({
-  tcsh: {
-    '.tcshrc': 'setenv LAB "$EARLY b"\nset path = (/lab $path)\n',
-    '.login': 'limit descriptors 99\nsleep 1000 >& /dev/null &\n',
-    '.logout': 'echo ran > ~/job/stderr\n',
-  },
-  zsh: { '.zshenv': 'export LAB="$EARLY b"', '.zprofile': 'path=(/lab $path); ulimit -Sn 99' },
-})) {
-  t.test(`a user of ${shell} also gets the settings of that shell`, needs('shells'), async (t) => {
-    const code = 'pkill -s 0 -x sleep; echo "$LAB ${PATH%%:*} $(ulimit -n) $LATE"'
-    const login = { profile: 'export EARLY=a', setup: 'export LATE=$LAB', files }
-    const { ended } = start(t, code, { ...login, prelude: `export SHELL=/usr/bin/${shell}` })
-    t.strictSame(await ended, ['a b /lab 99 a b\n', '', '0\n'])
-  })
-}
-
 t.test('a job finds the programs of modules that the batch system has loaded', async (t) => {
   const prelude = 'export LOADEDMODULES=lab PATH=/lab:/usr/bin'
-  t.match((await start(t, 'echo "$PATH"', { prelude }).ended)[0], /(^|:)\/lab:/)
+  t.match((await startScript(t, 'echo "$PATH"', { prelude }).ended)[0], /(^|:)\/lab:/)
 })
 
 t.test('a job without an id in its variables notes its attempt', async (t) => {
-  const { ended } = start(t, 'cd job; echo run-*', { idVariable: undefined })
+  const { ended } = startScript(t, 'cd job; echo run-*', { idVariable: undefined })
   t.match((await ended)[0], /^run-permit\..+\.\d+\n$/)
 })
 
@@ -99,11 +56,11 @@ t.test('each task of the job that has the permit begins once in each round', asy
 
 t.test('a job has the functions that its profile exports', async (t) => {
   const profile = `spack() { echo "it's $1"; }; export -f spack`
-  t.strictSame(await start(t, 'spack here', { profile }).ended, ["it's here\n", '', '0\n'])
+  t.strictSame(await startScript(t, 'spack here', { profile }).ended, ["it's here\n", '', '0\n'])
 })
 
 t.test('a job does not run if the setup of the site fails', async (t) => {
-  const { ended } = start(t, 'echo ran', { setup: 'echo No such module.; exit 1' })
+  const { ended } = startScript(t, 'echo ran', { setup: 'echo No such module.; exit 1' })
   t.strictSame(await ended, ['', 'No such module.\n', '126\n'])
 })
 
@@ -111,7 +68,7 @@ t.test('a job keeps all output if it opens /dev/stderr, and after SIGTERM', asyn
   const code = `trap 'echo last > /dev/stdout; exit 5' TERM
     echo one > /dev/stderr; echo two > /dev/stderr
     (echo up; exec sleep 1000) & wait`
-  const { pid, read, ended } = start(t, code)
+  const { pid, read, ended } = startScript(t, code)
   await until(() => read('stdout') !== '')
   process.kill(-pid, 'SIGTERM')
   t.strictSame(await ended, ['up\nlast\n', 'one\ntwo\n', '5\n'])
@@ -120,7 +77,7 @@ t.test('a job keeps all output if it opens /dev/stderr, and after SIGTERM', asyn
 for (const receiver of ['wrapper', 'group', 'program'] as const) {
   /** Starts a job that first prints its pid, and returns it with the receiver's id. */
   const startReceiver = async (t: Test, code: string) => {
-    const job = start(t, code)
+    const job = startScript(t, code)
     await until(() => job.read('stdout') !== '')
     const ids = { wrapper: job.pid, group: -job.pid, program: Number(job.read('stdout')) }
     return { ...job, id: ids[receiver] }
@@ -163,14 +120,14 @@ t.test('a burst of signals for the group reaches the program once', async (t) =>
   // Whether the wrapper gets several of them at the same moment is a matter of chance.
   for (let round = 1; round <= 16; round++) {
     t.test(`round ${round}`, async (t) => {
-      t.strictSame(await start(t, code).ended, [`${ENDING_SIGNALS.join('\n')}\n`, '', '0\n'])
+      t.strictSame(await startScript(t, code).ended, [`${ENDING_SIGNALS.join('\n')}\n`, '', '0\n'])
     })
   }
 })
 
 t.test('a signal during the login ends a job without success', async (t) => {
   const profile = 'echo up; until [ -e ~/go ]; do sleep 0.05; done'
-  const { pid, read, ended } = start(t, 'echo ran', { profile })
+  const { pid, read, ended } = startScript(t, 'echo ran', { profile })
   await until(() => read('stderr') !== '')
   process.kill(pid, 'SIGUSR1')
   writeFileSync(join(t.testdirName, 'go'), '')
@@ -178,7 +135,7 @@ t.test('a signal during the login ends a job without success', async (t) => {
 })
 
 t.test('a job continues on a full disk', async (t) => {
-  const { ended } = start(t, 'head -c 1000000 /dev/zero && echo on >&2', { to: '/dev/full' })
+  const { ended } = startScript(t, 'head -c 1000000 /dev/zero && echo on >&2', { to: '/dev/full' })
   t.strictSame(await ended, ['', 'on\n', '0\n'])
 })
 
@@ -188,7 +145,7 @@ t.test('no text of a job begins a line that a batch system reads as an option', 
 
 t.test('a measured job writes its processor time and memory to its folder', async (t) => {
   const code = 'until read -r _ ticks _ <job/usage && ((ticks > 0)); do :; done 2>/dev/null'
-  const { read, ended } = start(t, code, { isMeasured: true })
+  const { read, ended } = startScript(t, code, { isMeasured: true })
   t.strictSame(await ended, ['', '', '0\n'])
   t.match(read('usage'), /^\d+\.\d+ [1-9]\d* [1-9]\d{6,} [1-9]\d{6,}\n$/)
 })

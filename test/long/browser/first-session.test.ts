@@ -2,11 +2,11 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import t from 'tap'
-import { ApiUser, type SessionAnswer } from '../fixtures/api.ts'
-import { dataDirectory, jobProcesses, startTestAtelier } from '../fixtures/atelier.ts'
-import { openBrowser } from '../fixtures/browser.ts'
-import { until } from '../fixtures/until.ts'
-import { isThere, openTerminal } from './vscode-terminal.ts'
+import { ApiUser, type SessionAnswer } from '../../fixtures/api.ts'
+import { dataDirectory, jobProcesses, startTestAtelier } from '../../fixtures/atelier.ts'
+import { openBrowser } from '../../fixtures/browser.ts'
+import { until } from '../../fixtures/until.ts'
+import { isThere, openTerminal } from '../../browser/vscode-terminal.ts'
 
 t.test(
   'a user signs in, runs a cell in Jupyter and a command in VS Code, and signs out',

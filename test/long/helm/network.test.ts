@@ -1,6 +1,6 @@
 import t from 'tap'
-import { addressesIn } from '../../src/config/networks.ts'
-import { strictly } from '../fixtures/strictly.ts'
+import { addressesIn } from '../../../src/config/networks.ts'
+import { strictly } from '../../fixtures/strictly.ts'
 import { manifests } from './fixtures/chart.ts'
 import { configOf, named } from './fixtures/objects.ts'
 

@@ -3,12 +3,12 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { type SessionAnswer, signIn } from '../fixtures/api.ts'
-import { dataDirectory, startTestAtelier } from '../fixtures/atelier.ts'
-import { placePlainIde, told } from '../fixtures/sessions/plain-ide.ts'
-import { placePreparedServer } from '../fixtures/hosts/prepared-server.ts'
-import { pathsInManual } from './paths-in-manual.ts'
-import { PROJECT, tarballName } from './tarball-contents.ts'
+import { type SessionAnswer, signIn } from '../../fixtures/api.ts'
+import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
+import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
+import { placePreparedServer } from '../../fixtures/hosts/prepared-server.ts'
+import { pathsInManual } from '../../packages/paths-in-manual.ts'
+import { PROJECT, tarballName } from '../../packages/tarball-contents.ts'
 
 const { dependencies, optionalDependencies } = JSON.parse(
   readFileSync(join(PROJECT, 'package.json'), 'utf8'),

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { settingsFor } from '../../src/launcher/plugins/kubernetes/plugin-config.ts'
-import { userLimits } from '../../src/sessions/limits.ts'
-import { strictly } from '../fixtures/strictly.ts'
-import { launcherObjects } from '../fixtures/kubernetes/launcher-objects.ts'
+import { settingsFor } from '../../../src/launcher/plugins/kubernetes/plugin-config.ts'
+import { userLimits } from '../../../src/sessions/limits.ts'
+import { strictly } from '../../fixtures/strictly.ts'
+import { launcherObjects } from '../../fixtures/kubernetes/launcher-objects.ts'
 import { manifests } from './fixtures/chart.ts'
 import { configOf, named, pluginConfigOf, podOf } from './fixtures/objects.ts'
 

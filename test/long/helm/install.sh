@@ -3,7 +3,7 @@
 # objects from a Python package. Skips what is already installed. Needs no root.
 set -euo pipefail
 cache=$1
-"$(dirname "$0")/../fixtures/conda.sh" "$cache/helm-4" kubernetes-helm=4.2
+"$(dirname "$0")/../../fixtures/conda.sh" "$cache/helm-4" kubernetes-helm=4.2
 
 schemas=$cache/kubernetes-schemas
 exec 9>"$schemas.lock"

@@ -1,6 +1,6 @@
 import t from 'tap'
-import { until } from '../fixtures/until.ts'
-import { runningUnits } from './fixtures/running-units.ts'
+import { until } from '../../fixtures/until.ts'
+import { runningUnits } from './running-units.ts'
 
 t.test('the systemd units work on a real host', async (t) => {
   const { host, address, ann, run, property, goesOn } = await runningUnits(t)

@@ -1,6 +1,12 @@
 import t from 'tap'
 import { isRoot, makeAccount } from '../../fixtures/identity/accounts.ts'
-import { conformance, LOCAL, LOCAL_LACKS, passes, PROJECT } from './fixtures/conformance.ts'
+import {
+  conformance,
+  LOCAL,
+  LOCAL_LACKS,
+  passes,
+  PROJECT,
+} from '../../launcher/conformance/fixtures/conformance.ts'
 
 t.test('the local plugin passes the conformance suite', async (t) => {
   const options = isRoot ? ['--user', (await makeAccount(t)).name] : []

@@ -6,7 +6,6 @@ import { ClusterKey } from '../../../src/auth/cluster-key.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import type { TestCluster } from '../../fixtures/cluster.ts'
 import { nodeStates, startOnEach, untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
-import { needs } from '../../fixtures/needs.ts'
 import { told } from '../../fixtures/sessions/plain-ide.ts'
 import { sharedCluster } from '../../fixtures/shared-cluster.ts'
 import { until } from '../../fixtures/until.ts'
@@ -40,15 +39,6 @@ t.test(
       )
       t.match(said, String(row?.key))
       t.match(said, file)
-      await leavesNothing(t)
-    })
-
-    await t.test('with a clock that is 40 s ahead', needs('faketime'), async (t) => {
-      const early = await cluster.add('early', {}, { secondsAhead: 40 })
-      t.match(
-        await early.startInVain(),
-        /The clock of this server is (39|4\d) s ahead of the database's/,
-      )
       await leavesNothing(t)
     })
 

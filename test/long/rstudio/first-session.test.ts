@@ -1,13 +1,13 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
-import { type SessionAnswer, signIn } from '../fixtures/api.ts'
-import { dataDirectory, jobProcesses, startTestAtelier } from '../fixtures/atelier.ts'
-import { openBrowser } from '../fixtures/browser.ts'
-import { jobFromSession } from '../fixtures/jobs/job-from-session.ts'
-import { listenersOf } from '../fixtures/sessions/listeners.ts'
-import { RStudioPage } from '../fixtures/sessions/rstudio-page.ts'
-import { until } from '../fixtures/until.ts'
+import { type SessionAnswer, signIn } from '../../fixtures/api.ts'
+import { dataDirectory, jobProcesses, startTestAtelier } from '../../fixtures/atelier.ts'
+import { openBrowser } from '../../fixtures/browser.ts'
+import { jobFromSession } from '../../fixtures/jobs/job-from-session.ts'
+import { listenersOf } from '../../fixtures/sessions/listeners.ts'
+import { RStudioPage } from '../../fixtures/sessions/rstudio-page.ts'
+import { until } from '../../fixtures/until.ts'
 
 t.test('a user works in the real RStudio', async (t) => {
   const atelier = await startTestAtelier(t)

@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { type IncomingMessage, request, type ServerResponse } from 'node:http'
 import t from 'tap'
 import { WebSocket, WebSocketServer } from 'ws'
-import { BALANCERS, startBalancer } from '../fixtures/network/balancers.ts'
-import { until } from '../fixtures/until.ts'
+import { BALANCERS, startBalancer } from '../../fixtures/network/balancers.ts'
+import { until } from '../../fixtures/until.ts'
 import { fakeNode } from './fake-node.ts'
 
 const MIB = 1024 * 1024

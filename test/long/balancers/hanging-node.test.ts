@@ -1,9 +1,9 @@
 import { execa } from 'execa'
 import t, { type Test } from 'tap'
 import { request } from 'undici'
-import { needs } from '../fixtures/needs.ts'
-import { startNginx } from '../fixtures/network/nginx.ts'
-import { until } from '../fixtures/until.ts'
+import { needs } from '../../fixtures/needs.ts'
+import { startNginx } from '../../fixtures/network/nginx.ts'
+import { until } from '../../fixtures/until.ts'
 import { fakeNode } from './fake-node.ts'
 
 /** Starts nginx before two nodes that echo each body, and refuse /api/away. After `hang`, one of them only listens. */

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { request } from 'undici'
 import { WebSocket, WebSocketServer } from 'ws'
-import { startNginx } from '../fixtures/network/nginx.ts'
+import { startNginx } from '../../fixtures/network/nginx.ts'
 import { fakeNode } from './fake-node.ts'
 
 for (const site of ['atelier', 'atelier-single-node'] as const) {

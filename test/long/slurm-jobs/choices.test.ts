@@ -1,11 +1,21 @@
 import { appendFileSync, copyFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
-import type { BatchJobs } from '../../../../src/launcher/plugins/kit/batch/jobs.ts'
-import { isFinalStatus } from '../../../../src/launcher/service/job.ts'
-import { until } from '../../../fixtures/until.ts'
-import { startSlurm, type SlurmCluster } from './fixtures/slurm-cluster.ts'
-import { job, jobsOn, outputOf, type Owner, ownerOfJobs, SITE } from './fixtures/slurm-jobs.ts'
+import type { BatchJobs } from '../../../src/launcher/plugins/kit/batch/jobs.ts'
+import { isFinalStatus } from '../../../src/launcher/service/job.ts'
+import { until } from '../../fixtures/until.ts'
+import {
+  startSlurm,
+  type SlurmCluster,
+} from '../../launcher/plugins/slurm/fixtures/slurm-cluster.ts'
+import {
+  job,
+  jobsOn,
+  outputOf,
+  type Owner,
+  ownerOfJobs,
+  SITE,
+} from '../../launcher/plugins/slurm/fixtures/slurm-jobs.ts'
 
 t.test('what people choose for jobs on Slurm', async (t) => {
   const slurm = await startSlurm(t)

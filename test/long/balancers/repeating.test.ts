@@ -1,6 +1,6 @@
 import t from 'tap'
 import { Agent, request } from 'undici'
-import { BALANCERS, startBalancer } from '../fixtures/network/balancers.ts'
+import { BALANCERS, startBalancer } from '../../fixtures/network/balancers.ts'
 import { type Doing, fakeNode } from './fake-node.ts'
 
 const dies: Doing = (request) => void request.socket.destroy()
