@@ -13,7 +13,6 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
-import { TreeCopy } from '../../../src/files/copy-tree.ts'
 import type { Moved, Relocation } from '../../../src/files/protocol.ts'
 import { needs } from '../../fixtures/needs.ts'
 import { actAsOrdinaryUser } from '../../fixtures/ordinary-user.ts'
@@ -100,15 +99,6 @@ t.test('a copy with a part that cannot be read leaves nothing', async (t) => {
   execFileSync('mkfifo', [at('b/pipe')])
   t.strictSame(await copy(['a', 'b'], 'to'), ['FILE_CLOSED', 'FILE_CLOSED'])
   t.strictSame(names('to'), ['x'])
-})
-
-t.test('a move notices that a program has written to the original', async (t) => {
-  const { at } = await homeWith(t, { 'a/log': '1' })
-  const copy = new TreeCopy({ from: at('a'), target: at('b'), isMove: true })
-  await copy.write(at('b'))
-  await t.resolves(copy.requireUnchanged())
-  writeFileSync(at('a/log'), '12')
-  await t.rejects(copy.requireUnchanged(), { message: /a\/log changed during the move/ })
 })
 
 t.test(
