@@ -51,9 +51,10 @@ t.test('the bin is private, and notes the path and the local time of a removal',
     text?.replace(/=\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\n$/, '=TIME'),
     `[Trash Info]\nPath=${home.path}/100%20%25%09%C3%BC~.csv\nDeletionDate=TIME`,
   )
-  const [{ removedAt = '', ...entry } = {}] = await bin.list({})
+  const [entry] = await bin.list({})
+  const removedAt = entry?.removedAt ?? ''
   const path = home.at(`${BIN}/files/${name}`)
-  t.strictSame(entry, { name, path, kind: 'file', size: 1, from: home.at(name) })
+  t.strictSame(entry, { name, path, kind: 'file', size: 1, from: home.at(name), removedAt })
   t.ok(before <= Date.parse(removedAt) && Date.parse(removedAt) <= Date.now(), removedAt)
   for (const each of ['files', `info/${name}.trashinfo`])
     t.equal(lstatSync(home.at(`${BIN}/${each}`)).mode & 0o077, 0, each)

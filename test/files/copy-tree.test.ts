@@ -7,6 +7,7 @@ import {
   renameSync,
   rmSync,
   type Stats,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import type { FileHandle } from 'node:fs/promises'
@@ -47,8 +48,9 @@ t.test('names and links keep bytes that are not UTF-8', async (t) => {
   const home = new TestHome(t, { 'a/': '' })
   const odd = (folder: string) => Buffer.from(`${home.at(folder)}/\xff`, 'latin1')
   writeFileSync(odd('a'), 'x')
+  symlinkSync(Buffer.of(0xff), home.at('a/link'))
   await copyOf(home, 'a')
-  t.equal(readFileSync(odd('draft'), 'utf8'), 'x')
+  for (const path of [odd('draft'), home.at('draft/link')]) t.equal(readFileSync(path, 'utf8'), 'x')
 })
 
 t.test('a program loses setuid, and a folder keeps the group that it inherits', async (t) => {
