@@ -32,7 +32,6 @@ interface Control {
 export class ResumableStream extends EventEmitter<{ detached: []; closed: [reason: string] }> {
   readonly #input: Readable
   readonly #output: Writable
-  readonly #heartbeatMs: number
   #socket: WebSocket | undefined
   /** True once the other end has said where to continue on this WebSocket. */
   #isSending = false
@@ -46,11 +45,10 @@ export class ResumableStream extends EventEmitter<{ detached: []; closed: [reaso
   #ending: string | undefined
   #isClosed = false
 
-  constructor(parts: { input: Readable; output: Writable; heartbeatMs?: number }) {
+  constructor(parts: { input: Readable; output: Writable }) {
     super()
     this.#input = parts.input.on('data', (piece: Buffer) => this.#send(piece))
     this.#output = parts.output
-    this.#heartbeatMs = parts.heartbeatMs ?? HEARTBEAT_MS
   }
 
   /** Continues on this open WebSocket, and drops the previous one. */
@@ -62,7 +60,7 @@ export class ResumableStream extends EventEmitter<{ detached: []; closed: [reaso
     const heartbeat = setInterval(() => {
       if (silentBeats++ === SILENT_BEATS) socket.terminate()
       else if (socket === this.#socket) this.#confirm()
-    }, this.#heartbeatMs)
+    }, HEARTBEAT_MS)
     // Every error is followed by 'close'.
     socket.on('error', () => {})
     socket.on('message', (data: Buffer, isBinary) => {
