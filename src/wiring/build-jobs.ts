@@ -13,7 +13,6 @@ import { PostgresSampleStore } from '../database/stores/sample-store.ts'
 import { PostgresUsageStore } from '../database/stores/usage-store.ts'
 import { PostgresScheduleStore } from '../database/stores/schedule-store.ts'
 import { PostgresWebhookSecrets } from '../database/stores/webhook-secrets.ts'
-import { AtelierError } from '../errors.ts'
 import { CommandResolver } from '../jobs/command-resolver.ts'
 import { JobReader } from '../jobs/job-reader.ts'
 import { JobRuns } from '../jobs/job-runs.ts'
@@ -132,10 +131,7 @@ export function buildSchedules(
     jobs: workbenchJobs,
     gate: jobServices.gate,
     placement: parts.jobPlacement,
-    requireUser: async (user) => {
-      const standing = await parts.accounts.check(user)
-      if (!standing.admitted) throw new AtelierError('ACCOUNT_REFUSED', standing.why)
-    },
+    accounts: parts.accounts,
     // The reconciler acts on the cached jobs.
     started: (job) => jobServices.unfinished.apply([job]),
     log,

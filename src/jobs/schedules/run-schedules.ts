@@ -1,4 +1,4 @@
-import { asAtelierError } from '../../errors.ts'
+import { asAtelierError, AtelierError } from '../../errors.ts'
 import type { Jobs } from '../jobs.ts'
 import type { TakeBackGate } from '../take-back-jobs.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
@@ -43,8 +43,10 @@ interface RunSchedulesParts {
   readonly jobs: Pick<Jobs, 'prepare'>
   readonly placement: Pick<Placement, 'place'>
   readonly gate: Pick<TakeBackGate, 'isOpen'>
-  /** Throws if the account does not exist or has lost access. */
-  readonly requireUser: (user: string) => Promise<void>
+  readonly accounts: {
+    /** Returns whether a user has access, and else the reason. */
+    check(user: string): Promise<{ readonly admitted: boolean; readonly why?: string }>
+  }
   /** Called for each new job. */
   readonly started: (job: WorkbenchJob) => void
   readonly log: Log
@@ -98,7 +100,8 @@ export class RunSchedules implements Task {
   async #run({ schedule }: DueSchedule, step: TickStep & { readonly do: 'run' }): Promise<void> {
     const { id, user, request } = schedule
     const { tick, next } = step
-    await this.#parts.requireUser(user)
+    const standing = await this.#parts.accounts.check(user)
+    if (!standing.admitted) throw new AtelierError('ACCOUNT_REFUSED', standing.why)
     const { job, maxUnfinished } = await this.#parts.jobs.prepare(user, request, {
       schedule: id,
       tick,

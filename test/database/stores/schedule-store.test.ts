@@ -1,9 +1,9 @@
 import t from 'tap'
 import { PostgresJobStore } from '../../../src/database/stores/job-store.ts'
 import { PostgresScheduleStore } from '../../../src/database/stores/schedule-store.ts'
+import { PostgresUserChanges } from '../../../src/database/stores/user-changes.ts'
 import type { Schedule } from '../../../src/jobs/schedules/schedule.ts'
 import { databaseAway, sharedDatabase } from '../../fixtures/database.ts'
-import { until } from '../../fixtures/until.ts'
 import { newJob, newSchedule, request } from '../../jobs/schedules/fixtures/schedules.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 
@@ -14,6 +14,7 @@ const jobs = new PostgresJobStore({ database: db })
 const DUE = new Date('2026-01-01T10:00:00Z')
 const NEXT = new Date('2026-01-01T11:00:00Z')
 const AHEAD = new Date('2999-01-01T00:00:00Z')
+const HOUR_MS = 3_600_000
 
 let count = 0
 const newId = (): string => `id-${count++}`
@@ -96,17 +97,15 @@ t.test(
     await store.insert(newSchedule({ id: 'ahead', nextAt: AHEAD }), null)
     await store.insert(newSchedule({ id: 'never', nextAt: null }), null)
     t.ok(((await store.untilDue()) ?? 0) < 0)
-    const taken = await Promise.all(Array.from({ length: 5 }, () => store.claim(2, 5000)))
+    const taken = await Promise.all(Array.from({ length: 5 }, () => store.claim(2, HOUR_MS)))
     const names = taken.flat().map(({ schedule }) => schedule.id)
     t.strictSame(names.toSorted(), ids, 'each schedule is claimed once')
     t.ok(taken.every((some) => some.length <= 2))
     for (const { now } of taken.flat()) t.ok(Math.abs(now.getTime() - Date.now()) < 60_000)
     const wait = (await store.untilDue()) ?? 0
-    t.ok(wait <= 5000, `${wait} ms`)
-    const again = await until(async () => {
-      const due = await store.claim(10, 60_000)
-      return due.length > 0 ? due : undefined
-    })
+    t.ok(wait > 0 && wait <= HOUR_MS, `${wait} ms`)
+    await db.query(`update atelier.schedules set held_until = held_until - interval '1 hour'`)
+    const again = await store.claim(10, HOUR_MS)
     t.strictSame(again.map(({ schedule }) => schedule.id).toSorted(), ids)
     await db.query('delete from atelier.schedules')
     t.equal(await store.untilDue(), null)
@@ -158,7 +157,7 @@ t.test('does not create a second job for the same scheduled time', async (t) => 
   t.match(await run(schedule), { did: 'run' })
   await db.query('update atelier.schedules set next_at = $1 where id = $2', [DUE, 'again'])
   const back = await present('again')
-  t.match(await run(back), { did: 'exists' })
+  for (const limit of [null, 100]) t.match(await run(back, {}, limit), { did: 'exists' })
   t.equal(await store.pass(back, NEXT, null), true)
   t.match(await present('again'), strictly({ nextAt: NEXT, lastProblem: null }))
 })
@@ -282,4 +281,19 @@ t.test('the audit entry of a scheduled job names the owner and the schedule', as
     `select action, actor, details ->> 'means' as means from atelier.audit_inbox where details ->> 'schedule' = 'audited'`,
   )
   t.strictSame(entries, [{ action: 'job.submitted', actor: 'ann', means: 'schedule' }])
+})
+
+t.test('a lock pauses the schedules of its user, also one that a node has just read', async (t) => {
+  const own = await store.insert(newSchedule({ id: newId(), user: 'locked' }), null)
+  const other = await store.insert(newSchedule({ id: newId(), user: 'free' }), null)
+  const users = new PostgresUserChanges({ database: db })
+  await users.lock('locked', 'boss', null)
+  t.strictSame(await run(own, { user: 'locked' }), { did: 'nothing' })
+  await users.unlock('locked')
+  t.has(await present(own.id), {
+    enabled: false,
+    nextAt: null,
+    lastProblem: 'This schedule was paused because an administrator locked its owner.',
+  })
+  t.strictSame(await present(other.id), other)
 })

@@ -115,3 +115,21 @@ t.test('with "once", retries for several hours', async (t) => {
   t.ok(hours > 5 && hours < 10, `${hours} hours`)
   t.ok(GRACE_MS < 3_600_000)
 })
+
+t.test('retries each kind of outage', async (t) => {
+  for (const code of ['LAUNCHER_UNAVAILABLE', 'NAME_SERVICE_UNAVAILABLE', 'INTERNAL'] as const)
+    t.strictSame(afterRefusal(schedule, code, at('10:00:00')), { do: 'again', wait: 5000 }, code)
+})
+
+t.test('the last retry is at the end of the minute, or with "once" the 16th attempt', async (t) => {
+  const steps = [
+    afterRefusal(schedule, 'NO_NODE', at('10:00:55')),
+    afterRefusal(schedule, 'NO_NODE', at('10:00:55.001')),
+    afterRefusal({ ...once, attempts: 14 }, 'NO_NODE', at('15:00:00')),
+    afterRefusal({ ...once, attempts: 15 }, 'NO_NODE', at('16:00:00')),
+  ]
+  t.strictSame(
+    steps.map((step) => step.do),
+    ['again', 'pass', 'again', 'pass'],
+  )
+})

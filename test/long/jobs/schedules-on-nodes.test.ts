@@ -10,7 +10,7 @@ import { TaskDriver } from '../../../src/system/task.ts'
 import { database, migrated } from '../../fixtures/database.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'
-import { newJob, newSchedule } from './fixtures/schedules.ts'
+import { newJob, newSchedule } from '../../jobs/schedules/fixtures/schedules.ts'
 
 const server = await database(t)
 const db = await migrated(t, server)
@@ -51,7 +51,7 @@ function runner(changes: {
       },
     },
     gate: { isOpen: async () => true },
-    requireUser: async () => undefined,
+    accounts: { check: async () => ({ admitted: true, role: 'user' }) },
     started: ({ id }) => void started.push(id),
     log: silent,
   })
