@@ -32,4 +32,17 @@ export const DECIDING_CODE: Readonly<Record<string, readonly string[]>> = {
     'src/launcher/row-copies.ts',
     'src/nodes/take-over.ts',
   ],
+  'ssh-resumption': [
+    ...inside(
+      'src/ides/ssh/',
+      'protocol.ts resumable-stream.ts front/connections.ts front/front.ts',
+    ),
+    ...inside('src/cli/ssh/proxy/', 'proxy.ts server.ts'),
+    'src/auth/ssh-access.ts',
+  ],
+  'file-moves': inside('src/files/', 'bin.ts changes.ts copy-tree.ts drafts.ts relocation.ts'),
+  schedules: [
+    'src/jobs/schedules/',
+    ...inside('src/database/stores/', 'tick-statement.ts end-credentials.ts'),
+  ],
 }
