@@ -102,6 +102,15 @@ t.test('closes if the other end lies, or ignores the window', async (t) => {
   }
 })
 
+t.test('closes if the other end wants a piece again that it has confirmed', async (t) => {
+  const { pass } = fakeTimers(t)
+  const { input, socket, events } = newEnd()
+  for (const piece of ['a', 'b', 'c']) input.write(piece)
+  await pass()
+  socket.receive('{"received":0,"written":1}')
+  t.strictSame([events.length, socket.pieces], [1, []])
+})
+
 t.test('asks for another WebSocket after three heartbeats without an answer', async (t) => {
   const { pass, count } = fakeTimers(t)
   const { socket, events } = newEnd()
