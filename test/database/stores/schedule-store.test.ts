@@ -202,6 +202,16 @@ t.test('if the node is draining or the limit is reached, the run stays due', asy
   await t.rejects(run(other, { user: 'cat' }, 1), { code: 'LIMIT_REACHED', message: /1 job/ })
 })
 
+t.test('each task of an array counts for the limit', async (t) => {
+  const schedule = await store.insert(newSchedule({ id: newId(), user: 'dan' }), null)
+  const job = {
+    user: 'dan',
+    batch: { directives: [], applied: { array: { tasks: 4, atOnce: 2 } } },
+  }
+  await t.rejects(run(schedule, job, 3), { code: 'LIMIT_REACHED', message: /these 4 tasks/ })
+  t.match(await run(schedule, job, 4), { did: 'run' })
+})
+
 t.test('stores the last problem, and clears it after a successful run', async (t) => {
   const schedule = await store.insert(newSchedule({ id: 'noted' }), null)
   t.equal(await store.postpone({ ...schedule, version: 9 }, 1, 'x'), false)
@@ -296,4 +306,12 @@ t.test('a lock pauses the schedules of its user, also one that a node has just r
     lastProblem: 'This schedule was paused because an administrator locked its owner.',
   })
   t.strictSame(await present(other.id), other)
+})
+
+t.test('a new identity of the name pauses its schedules, and says so', async (t) => {
+  const users = new PostgresUserChanges({ database: db })
+  await db.query(`insert into atelier.users (user_name) values ('rebound')`)
+  const { id } = await store.insert(newSchedule({ id: newId(), user: 'rebound' }), null)
+  await users.unbind('rebound')
+  t.match(await present(id), { enabled: false, lastProblem: /the user name got a new identity/ })
 })

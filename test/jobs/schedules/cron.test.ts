@@ -21,7 +21,7 @@ t.test('replaces a name with its five fields, in any case', async (t) => {
 })
 
 t.test('an expression has five or six fields, with any space between them', async (t) => {
-  const crons = ['* * * *', '*  *\t* * *', '* * * * * *', '* * * * * * *']
+  const crons = ['* * * *', '*   *\t* * *', '* * * * * *', '* * * * * * *']
   t.strictSame(crons.map(hasCronFields), [false, true, true, false])
   t.throws(() => parseCron({ cron: '* * * * * * *', timeZone: 'UTC' }))
 })
