@@ -1,253 +1,173 @@
-import t, { type Test } from 'tap'
+import t from 'tap'
+import type { AccountStanding } from '../../../src/auth/account-access.ts'
 import { AtelierError } from '../../../src/errors.ts'
-import { PostgresJobStore } from '../../../src/database/stores/job-store.ts'
-import { PostgresScheduleStore } from '../../../src/database/stores/schedule-store.ts'
-import type { ScheduleStore } from '../../../src/jobs/schedules/schedule-store.ts'
-import type { Schedule } from '../../../src/jobs/schedules/schedule.ts'
-import { tickAfter } from '../../../src/jobs/schedules/ticks.ts'
 import { RunSchedules } from '../../../src/jobs/schedules/run-schedules.ts'
-import { TaskDriver } from '../../../src/system/task.ts'
-import { database, migrated } from '../../fixtures/database.ts'
-import { silent } from '../../fixtures/silent-log.ts'
-import { until } from '../../fixtures/until.ts'
-import { newJob, newSchedule } from './fixtures/schedules.ts'
+import type { TickOutcome } from '../../../src/jobs/schedules/schedule-store.ts'
+import type { Schedule } from '../../../src/jobs/schedules/schedule.ts'
+import type { WorkbenchJob } from '../../../src/jobs/workbench-job.ts'
+import { logFields } from '../../fixtures/log-fields.ts'
+import { newJob, storedSchedule } from './fixtures/schedules.ts'
 
-const server = await database(t)
-const db = await migrated(t, server)
-const jobs = new PostgresJobStore({ database: db })
-const store = new PostgresScheduleStore({ database: db })
-const { signal } = new AbortController()
+// test/long/jobs/schedules-on-nodes.test.ts runs the task on several nodes with a real database.
 
-let count = 0
+const at = (time: string) => new Date(`2026-01-01T${time}Z`)
+const [TICK, NEXT] = [at('10:00:00'), at('11:00:00')]
+const NO_TICKS = { run: 0, passed: 0, refused: 0 }
 
-/** Creates the task of a node that runs the schedules, with these changes. */
-function runner(changes: {
-  store?: ScheduleStore
-  refuse?: () => void
-  closed?: readonly string[]
-  started?: string[]
-}): RunSchedules {
-  const { refuse = () => undefined, closed = [], started = [] } = changes
-  return new RunSchedules({
-    store: changes.store ?? store,
+/** Returns a node at which these schedules are due. Tests change its fields. `written` has its changes of schedules. */
+function nodeWith(due: readonly Schedule[] = [storedSchedule()]) {
+  const { log, logged } = logFields()
+  const node = {
+    due: [...due],
+    now: at('10:00:01'),
+    standings: {} as Record<string, AccountStanding>,
+    isOpen: true,
+    /** The error with which the submission of jobs fails. */
+    refusal: undefined as Error | undefined,
+    /** The error with which changes of schedules fail. */
+    outage: undefined as Error | undefined,
+    outcome: 'run' as TickOutcome['did'],
+    untilDue: null as number | null,
+    placed: [] as object[],
+    written: [] as unknown[][],
+    started: [] as WorkbenchJob[],
+  }
+  const write =
+    (what: string) =>
+    async ({ id }: Schedule, ...values: unknown[]) => {
+      if (node.outage !== undefined) throw node.outage
+      return node.written.push([what, id, ...values]) > 0
+    }
+  const task = new RunSchedules({
+    store: {
+      now: async () => node.now,
+      claim: async (most) =>
+        node.due.splice(0, most).map((schedule) => ({ schedule, now: node.now })),
+      untilDue: async () => node.untilDue,
+      pass: write('pass'),
+      postpone: write('postpone'),
+      async run(schedule, next, job, maxUnfinished) {
+        if (node.outcome !== 'run') return { did: node.outcome }
+        await write('run')(schedule, next, maxUnfinished)
+        return { did: 'run', job: job as WorkbenchJob }
+      },
+    },
     jobs: {
-      prepare: async (user, _wish, from) => {
-        refuse()
-        const { node: _, ...job } = newJob({
-          id: `job-${count++}`,
-          user,
-          schedule: from?.schedule ?? null,
-          tick: from?.tick ?? null,
-        })
-        return { job, maxUnfinished: null }
+      async prepare(user, { name = '' }, { schedule = null, tick = null } = {}) {
+        if (node.refusal !== undefined) throw node.refusal
+        return { job: newJob({ user, name, schedule, tick }), maxUnfinished: 5 }
       },
     },
-    placement: {
-      async place(_wish, put) {
-        for (const node of ['n1', 'n2', 'n3'].filter((name) => !closed.includes(name))) {
-          return put(node)
-        }
-        throw new AtelierError('NO_NODE')
-      },
-    },
-    gate: { isOpen: async () => true },
-    requireUser: async () => undefined,
-    started: ({ id }) => void started.push(id),
-    log: silent,
+    placement: { place: (wish, put) => (node.placed.push(wish), put('n2')) },
+    gate: { isOpen: async () => node.isOpen },
+    accounts: { check: async (user) => node.standings[user] ?? { admitted: true, role: 'user' } },
+    started: (job) => node.started.push(job),
+    log,
   })
+  const activate = (signal = new AbortController().signal) => task.activate(signal)
+  return Object.assign(node, { task, logged, activate })
 }
 
-/** Sets the next run of a schedule, in ms from now. */
-async function setDue(id: string, from: number): Promise<void> {
-  await db.query(
-    `update atelier.schedules set next_at = date_trunc('second', now() + $2 * interval '1 ms') where id = $1`,
-    [id, from],
+t.test('starts the job of a due tick on the chosen node, within the limit of jobs', async (t) => {
+  const node = nodeWith()
+  await node.activate()
+  t.strictSame(node.written, [['run', 's1', NEXT, 5]])
+  t.strictSame(node.started, [newJob({ node: 'n2', schedule: 's1', tick: TICK })])
+  t.strictSame(node.placed, [{ user: 'ann', seed: 'j1' }])
+  t.strictSame(node.logged.info, [{ schedule: 's1', tick: TICK, job: 'j1', node: 'n2' }])
+  t.strictSame(node.task.ticks.counts, { ...NO_TICKS, run: 1 })
+})
+
+t.test('starts no job for a user who is locked or has lost access', async (t) => {
+  const node = nodeWith([
+    storedSchedule({ missed: 'once' }),
+    storedSchedule({ id: 's2', user: 'bob' }),
+  ])
+  node.standings['ann'] = { admitted: false, why: 'An administrator has locked this user.' }
+  await node.activate()
+  t.strictSame(
+    node.started.map(({ user }) => user),
+    ['bob'],
   )
-}
+  t.strictSame(
+    node.written.filter(([, id]) => id === 's1'),
+    [['pass', 's1', NEXT, 'A run could not start: An administrator has locked this user.']],
+  )
+  t.match(node.logged.warn[0], { schedule: 's1', err: { code: 'ACCOUNT_REFUSED' } })
+  t.strictSame(node.task.ticks.counts, { ...NO_TICKS, run: 1, refused: 1 })
+})
 
-async function present(id: string): Promise<Schedule> {
-  const schedule = await store.get(id)
-  if (schedule === undefined) throw new Error(`there is no ${id}`)
-  return schedule
-}
+t.test('handles all due schedules, however many there are', async (t) => {
+  const node = nodeWith(Array.from({ length: 25 }, (_, n) => storedSchedule({ id: `s${n}` })))
+  await node.activate()
+  t.equal(new Set(node.started.map(({ schedule }) => schedule)).size, 25)
+})
 
-/** Returns the sorted scheduled times of the jobs of a schedule. A time with two jobs appears twice. */
-async function ticksOf(schedule: string): Promise<readonly number[]> {
-  const found = await jobs.list({ schedule, limit: 500 })
-  return found.map(({ tick }) => tick?.getTime() ?? 0).toSorted((a, b) => a - b)
-}
+t.test('starts nothing while the node stops, or while jobs are taken back', async (t) => {
+  const node = nodeWith()
+  await node.activate(AbortSignal.abort())
+  t.equal(node.due.length, 1, 'a node that stops reserves nothing')
+  await Object.assign(node, { isOpen: false }).activate()
+  t.strictSame([node.written, node.task.ticks.counts], [[], NO_TICKS])
+})
 
-/** Returns every scheduled time from the first to the last of `ticks`. */
-function everyTick(cron: string, ticks: readonly number[]): readonly number[] {
-  const [first = 0] = ticks
-  const wanted = [first]
-  while ((wanted.at(-1) ?? Infinity) < (ticks.at(-1) ?? 0)) {
-    const next = tickAfter({ cron, timeZone: 'UTC' }, new Date(wanted.at(-1) ?? 0))
-    wanted.push(next?.getTime() ?? Infinity)
-  }
-  return wanted
-}
+t.test('does nothing for a paused schedule', async (t) => {
+  const node = nodeWith([storedSchedule({ enabled: false })])
+  await node.activate()
+  t.strictSame([node.written, node.task.ticks.counts], [[], NO_TICKS])
+})
 
-function drive(t: Test, tasks: readonly RunSchedules[]): void {
-  const drivers = tasks.map((task) => new TaskDriver({ tasks: [task], log: silent }))
-  for (const driver of drivers) driver.start()
-  t.teardown(async () => void (await Promise.all(drivers.map((driver) => driver.stop()))))
-}
+t.test('skips a missed run, and says so', async (t) => {
+  const node = Object.assign(nodeWith(), { now: at('10:30:00') })
+  await node.activate()
+  const problem = 'A run was missed because no server could start it in time.'
+  t.strictSame(node.written, [['pass', 's1', NEXT, problem]])
+  t.strictSame(node.task.ticks.counts, { ...NO_TICKS, passed: 1 })
+})
 
-t.test('several nodes create one job per scheduled time, even if some of them hang', async (t) => {
-  const cron = '* * * * * *'
-  const ids = ['second-1', 'second-2', 'second-3']
-  const dying: Promise<never> = new Promise(() => undefined)
-  const dead = new Set<string>()
-  // Two nodes hang forever: one just before it creates a job, one just after.
-  const mortal = (when: 'before' | 'after'): ScheduleStore => {
-    return Object.assign(new PostgresScheduleStore({ database: db }), {
-      async run(...args: Parameters<ScheduleStore['run']>) {
-        if (dead.has(when)) return dying
-        const made = when === 'after' ? await store.run(...args) : undefined
-        if (made?.did === 'nothing') return made
-        dead.add(when)
-        return dying
-      },
-    })
-  }
-  const mortals = [mortal('before'), mortal('after')]
-  const well = Array.from({ length: 6 }, () => runner({}))
-  // The test does not stop the hanging nodes, because they would never end.
-  for (const each of mortals) {
-    new TaskDriver({ tasks: [runner({ store: each })], log: silent }).start()
-  }
-  for (const id of ids) {
-    await store.insert(newSchedule({ id, cron }), null)
-    await setDue(id, 1000)
-  }
-  await until(() => dead.size === 2)
-  drive(t, well)
-  await until(async () => {
-    const ticks = await Promise.all(ids.map(ticksOf))
-    return ticks.every(({ length }) => length >= 12)
-  })
-  for (const id of ids) await store.remove(id)
-  for (const id of ids) {
-    const ticks = await ticksOf(id)
-    t.strictSame(ticks, everyTick(cron, ticks), id)
+t.test('continues without a job after an overlap, or if the tick has one', async (t) => {
+  const problem = 'A run was skipped because the previous one was still going.'
+  for (const [outcome, written, passed] of [
+    ['overlap', [['pass', 's1', NEXT, problem]], 1],
+    ['exists', [['pass', 's1', NEXT, null]], 0],
+    ['nothing', [], 0],
+  ] as const) {
+    const node = Object.assign(nodeWith(), { outcome })
+    await node.activate()
+    t.strictSame([node.written, node.started], [written, []], outcome)
+    t.strictSame(node.task.ticks.counts, { ...NO_TICKS, passed })
   }
 })
 
-t.test('stores the reason if a run cannot start, and retries only temporary errors', async (t) => {
-  const cases = {
-    gone: new AtelierError('PROFILE_UNKNOWN', 'There is no profile large.'),
-    full: new AtelierError('LIMIT_REACHED', 'You have 5 jobs.'),
-    odd: new Error('a bug in Atelier'),
-  } as const
-  for (const [name, error] of Object.entries(cases)) {
-    const id = `refused-${name}`
-    await store.insert(newSchedule({ id, cron: '0 0 * * * *' }), null)
-    await setDue(id, -1000)
-    const refusing = runner({
-      refuse: () => {
-        throw error
-      },
-    })
-    await refusing.activate(signal)
-    const schedule = await present(id)
-    t.strictSame(await ticksOf(id), [])
-    if (name === 'gone') {
-      t.match(schedule, {
-        attempts: 0,
-        lastProblem: /A run could not start: There is no profile large/,
-      })
-      t.ok(schedule.nextAt && schedule.nextAt.getTime() > Date.now())
-    } else {
-      const said = name === 'full' ? /yet: You have 5 jobs/ : /yet: Something went wrong/
-      t.match(schedule, { attempts: 1, lastProblem: said })
-    }
-    await store.remove(id)
+t.test('retries a tick after a temporary error, and says so', async (t) => {
+  const node = Object.assign(nodeWith(), { refusal: new AtelierError('LIMIT_REACHED', 'Full.') })
+  await node.activate()
+  t.strictSame(node.written, [['postpone', 's1', 5000, 'A run could not start yet: Full.']])
+})
+
+t.test('leaves a tick due if the database is unavailable', async (t) => {
+  const node = Object.assign(nodeWith(), { refusal: new AtelierError('DATABASE_UNAVAILABLE') })
+  await node.activate()
+  t.strictSame([node.written, node.task.ticks.counts], [[], { ...NO_TICKS, refused: 1 }])
+})
+
+t.test('logs a problem that it cannot store', async (t) => {
+  const [refusal, outage] = [new AtelierError('NO_NODE'), new AtelierError('DATABASE_UNAVAILABLE')]
+  const node = Object.assign(nodeWith(), { refusal, outage })
+  await node.activate()
+  t.strictSame(
+    node.logged.warn,
+    [refusal, outage].map((err) => ({ err, schedule: 's1' })),
+  )
+})
+
+t.test('checks again when the next run is due, after 20 ms to 2 s', async (t) => {
+  const node = nodeWith([])
+  const periods: number[] = []
+  for (const untilDue of [null, -5, 700, 60_000]) {
+    await Object.assign(node, { untilDue }).activate()
+    periods.push(node.task.period)
   }
-})
-
-t.test('starts a run later if no node accepted it at first', async (t) => {
-  const id = 'patient'
-  await store.insert(newSchedule({ id, cron: '0 0 * * * *' }), null)
-  await setDue(id, -1000)
-  const started: string[] = []
-  const closed = ['n1', 'n2', 'n3']
-  const node = runner({ started, closed })
-  await node.activate(signal)
-  t.match(await present(id), { attempts: 1, lastProblem: /No server/ })
-  closed.length = 0
-  await until(async () => {
-    await node.activate(signal)
-    return (await ticksOf(id)).length === 1
-  })
-  t.equal(started.length, 1)
-  t.match(await present(id), { attempts: 0, lastProblem: null })
-  await store.remove(id)
-})
-
-t.test('after an outage, "skip" starts no missed run and "once" starts one', async (t) => {
-  const cron = '0 */10 * * * *'
-  for (const missed of ['skip', 'once'] as const) {
-    await store.insert(newSchedule({ id: missed, cron, missed }), null)
-    await db.query(
-      `update atelier.schedules set next_at = date_trunc('hour', now()) - interval '5 hours' where id = $1`,
-      [missed],
-    )
-  }
-  await runner({}).activate(signal)
-  const now = await store.now()
-  for (const missed of ['skip', 'once'] as const) {
-    const { nextAt, lastProblem } = await present(missed)
-    t.ok(nextAt && nextAt > new Date(now.getTime() - 60_000), `${missed} has a next run`)
-    const ticks = await ticksOf(missed)
-    if (missed === 'once') {
-      t.equal(ticks.length, 1)
-      t.ok(now.getTime() - (ticks[0] ?? 0) <= 600_000, 'the run is for the latest missed time')
-    } else if (ticks.length === 0) {
-      t.match(lastProblem, /missed/)
-    }
-    // If the test runs just after a scheduled time, that run is not missed.
-    t.ok(ticks.length <= 1)
-    await store.remove(missed)
-  }
-})
-
-t.test('skips a run while the previous one is running, and stores the reason', async (t) => {
-  const id = 'overlapping'
-  await store.insert(newSchedule({ id, cron: '* * * * * *', overlap: 'skip' }), null)
-  await setDue(id, -500)
-  await runner({}).activate(signal)
-  await until(async () => {
-    await runner({}).activate(signal)
-    return (await present(id)).lastProblem !== null
-  })
-  t.match(await present(id), {
-    lastProblem: /was skipped because the previous one was still going/,
-  })
-  t.equal((await ticksOf(id)).length, 1)
-  await store.remove(id)
-})
-
-t.test('checks the schedules when the next run is due, and at least every 2 seconds', async (t) => {
-  const node = runner({})
-  await node.activate(signal)
-  t.equal(node.period, 2000)
-  await store.insert(newSchedule({ id: 'soon', cron: '0 0 * * * *' }), null)
-  await setDue('soon', 1900)
-  await node.activate(signal)
-  t.ok(node.period <= 1900, `${node.period} ms`)
-  await store.remove('soon')
-})
-
-t.test('fails during a database outage, and continues afterwards', async (t) => {
-  const node = runner({})
-  await store.insert(newSchedule({ id: 'outage', cron: '0 0 * * * *' }), null)
-  await setDue('outage', 0)
-  await server.kill()
-  await t.rejects(node.activate(signal), { code: 'DATABASE_UNAVAILABLE' })
-  await server.start()
-  await until(async () => {
-    await node.activate(signal).catch(() => undefined)
-    return (await ticksOf('outage').catch(() => [])).length === 1
-  })
+  t.strictSame(periods, [2000, 20, 700, 2000])
+  t.equal(node.task.name, 'run-schedules', 'hints find the task by this name')
 })
