@@ -17,7 +17,7 @@ import {
 
 /** Folders whose tests need no built or installed programs, so that they can start at once. */
 const NEEDS_NOTHING =
-  /^test\/((api|auth|bench|chaos|cluster|config|mutation|nodes|runner|web)\/|(gateway\/proxy|sessions)\/[^/]*$)/
+  /^test\/((api|auth|bench|chaos|cluster|config|files|jobs\/schedules|mutation|nodes|runner|web)\/|(gateway\/proxy|sessions)\/[^/]*$)/
 const SLOWEST = 15
 
 const asked = process.argv.slice(2)
