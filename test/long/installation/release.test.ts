@@ -53,7 +53,7 @@ t.test('one missing test file prevents the release', async (t) => {
 
 t.test('after a change of the manual, only the tests that read it must run again', async (t) => {
   await pretend('none')
-  await inClone`sh -c ${'printf "\\nMore.\\n" >>docs/reference/glossary.md'}`
+  await inClone`sh -c ${'printf "\\nMore.\\n" | tee -a docs/reference/gloss*'}`
   await commit()
   t.match(await release(), { exitCode: 1, stderr: /^[^\n]*\n[^\n]*npm test -- test\/docs [^\n]*$/ })
 })

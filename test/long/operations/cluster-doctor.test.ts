@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import t from 'tap'
 import { SESSION_ACCOUNT } from '../../../src/system/accounts.ts'
@@ -12,12 +11,6 @@ function doctorOn(node: TestNode, ...args: readonly string[]) {
   const file = join(node.directory, 'atelier.toml')
   const within = ['nsenter', `--net=/run/netns/${node.host?.namespace}`]
   return doctor(['--config', file, ...args], {}, within)
-}
-
-/** Drops incoming packets that match `what` on the host of a node. */
-function drop({ host }: TestNode, what: string): void {
-  const rule = `add rule inet test in ${what} drop`.split(' ')
-  execFileSync('ip', ['netns', 'exec', host?.namespace ?? '', 'nft', ...rule])
 }
 
 t.test('the doctor finds problems between the nodes of a cluster', async (t) => {
@@ -35,7 +28,7 @@ t.test('the doctor finds problems between the nodes of a cluster', async (t) => 
   t.match(well.of('shared-home'), /^ok: All nodes share /)
 
   t.comment('a firewall that lets UDP through one way only')
-  drop(one, 'udp dport 7946')
+  one.host?.drop('udp dport 7946')
   const deaf = await doctorOn(one, '--only', 'gossip', 'peers-http')
   t.match(
     deaf.of('gossip'),
@@ -45,7 +38,7 @@ t.test('the doctor finds problems between the nodes of a cluster', async (t) => 
   one.host?.heal()
 
   t.comment('a firewall that blocks connections to this node')
-  drop(one, 'tcp dport 8787 ct state new')
+  one.host?.drop('tcp dport 8787 ct state new')
   await until(async () => {
     const closed = await doctorOn(one, '--only', 'peers-http')
     return /^failed: node-\d cannot reach this node .* the server does not answer\. Open TCP port 8787/.test(

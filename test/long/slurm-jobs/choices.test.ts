@@ -66,7 +66,7 @@ async function onlyPartition(t: Test, slurm: SlurmCluster, owner: Owner): Promis
 
 async function strictSite(t: Test, slurm: SlurmCluster, owner: Owner): Promise<void> {
   await slurm.stopController()
-  const rules = new URL('fixtures/strict-site.lua', import.meta.url)
+  const rules = new URL('strict-site.lua', import.meta.url)
   copyFileSync(rules, join(dirname(slurm.conf), 'job_submit.lua'))
   appendFileSync(slurm.conf, 'JobSubmitPlugins=lua\n')
   await slurm.startController()
