@@ -101,7 +101,11 @@ async function rollBackIde(
   const outcome = await rollBack(dataPaths(readConfig(context, options)).ides, name)
   if ('refusal' in outcome) throw new CommandFailure('INSTALL_FAILED', outcome.refusal)
   const { from, to } = outcome
-  const text = `New sessions get the previous build of ${name}: version ${to} instead of ${from}.`
+  const change =
+    from === to
+      ? `. Both builds have version ${to}, but their other packages may differ`
+      : `: version ${to} instead of ${from}`
+  const text = `New sessions get the previous build of ${name}${change}.`
   print(context, options, { text, json: { name, from, to } })
 }
 

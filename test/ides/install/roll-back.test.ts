@@ -27,6 +27,19 @@ t.test('a rollback returns to the previous build, and a second one undoes that',
   t.equal((await readdir(directory)).filter((name) => name.startsWith('.vscode-')).length, 2)
 })
 
+t.test('a rollback between builds of one version says that the version stays', async (t) => {
+  const directory = t.testdir()
+  for (const recipe of ['without pandas', 'with pandas']) {
+    const plan = { ...plans('true', '4.7.0').vscode, recipe }
+    await installIde(options(directory), { jupyter: plan, vscode: plan, rstudio: plan })
+  }
+  const { stdout } = await run('ide', 'rollback', 'vscode', '--set', `ides.directory=${directory}`)
+  t.equal(
+    stdout,
+    'New sessions get the previous build of vscode. Both builds have version 4.7.0, but their other packages may differ.\n',
+  )
+})
+
 t.test('the previous build survives failed updates', async (t) => {
   const directory = t.testdir()
   for (const version of ['1', '2']) await install(directory, version)
