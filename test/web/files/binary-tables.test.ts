@@ -3,6 +3,7 @@ import { strFromU8, strToU8, unzipSync, zipSync } from 'fflate'
 import t from 'tap'
 import { readParquet } from '../../../src/web/files/view/parquet/read-parquet.ts'
 import { MIB, openRanged, type RangedFile } from '../../../src/web/files/view/ranged-file.ts'
+import { formatNumber, numberFormat } from '../../../src/web/files/view/workbook/cell-values.ts'
 import { openWorkbook } from '../../../src/web/files/view/workbook/open-workbook.ts'
 import { readSheet } from '../../../src/web/files/view/workbook/read-sheet.ts'
 
@@ -24,7 +25,7 @@ async function sheetOf(bytes: Uint8Array, name: string, limit?: number) {
 }
 
 /** Returns the sample workbook with other XML for its sheet "Long" and for its shared texts. */
-function workbookWith(rows: string, strings = ''): Uint8Array {
+function workbookWith(rows: string, strings = '', { before = '', after = '' } = {}): Uint8Array {
   const files = unzipSync(sample('openpyxl.xlsx'))
   const relations = 'xl/_rels/workbook.xml.rels'
   const shared = '<Relationship Id="s" Type="/sharedStrings" Target="sharedStrings.xml"/>'
@@ -35,7 +36,7 @@ function workbookWith(rows: string, strings = ''): Uint8Array {
         strFromU8(files[relations] ?? new Uint8Array()).replace('</', `${shared}</`),
       ),
       'xl/worksheets/sheet3.xml': strToU8(
-        `<x:worksheet><x:sheetData>${rows}</x:sheetData></x:worksheet>`,
+        `<x:worksheet>${before}<x:sheetData>${rows}</x:sheetData>${after}</x:worksheet>`,
       ),
       'xl/sharedStrings.xml': strToU8(`<sst>${strings}</sst>`),
     },
@@ -189,6 +190,71 @@ t.test('formatted texts, computed formulas and distant cells are read', async (t
   const { rows, columns, columnCount } = await sheetOf(bytes, 'Long')
   t.strictSame(rows[0]?.cells.slice(0, 4), ['東 京', '2', '', 'a\nb 😀'])
   t.strictSame([columns.length, columns.at(-1)?.name, columnCount], [200, 'GR', 16_384])
+})
+
+// LibreOffice 7.4 wrote this sample. Column C of its first sheet has the text that LibreOffice shows in column B.
+t.test('a workbook of LibreOffice has the values that LibreOffice shows', async (t) => {
+  const { rows } = await sheetOf(sample('libreoffice.xlsx'), 'Sheet1')
+  const different = rows.slice(1).filter(({ cells: [, shown, wanted] }) => shown !== wanted)
+  t.strictSame(Object.fromEntries(different.map(({ cells }) => cells)), {
+    // LibreOffice cuts off 55.99998 seconds.
+    stamp: '2024-02-29 12:34:56',
+    'iso T': '2024-02-29T12:34:56',
+    quarter: '2024-02-29',
+    week: '2024-02-29',
+    // The file gives this cell the format of a truth value.
+    'bool formula': 'TRUE',
+    japan: '2024年2月29日',
+    thai: '29/2/2024',
+    lakh: '12,345,678',
+  })
+})
+
+t.test("a slash in a date format is the separator of the format's language", async (t) => {
+  for (const [code, wanted] of [
+    ['[$-de-CH]d/m/yy', '29.2.24'],
+    ['[$-413]d/m/yy', '29-2-24'],
+    ['[$-407]d\\/m"/"yy', '29/2/24'],
+    ['[$-7777]d/m/yy', '29/2/24'],
+    ['d/m/yy', '29/2/24'],
+    ['[$-407]# ?/2', '45351'],
+    ['"Q"0', 'Q45351'],
+  ]) {
+    t.equal(formatNumber('45351', numberFormat(164, code), 1900), wanted, code)
+  }
+  t.equal(formatNumber('16', 'yyyy-mm-dd', 1900), '1900-01-16', "Excel's days stay as they are")
+})
+
+t.test('merged cells cover their other values, and hidden cells are marked', async (t) => {
+  t.strictSame((await sheetOf(sample('libreoffice.xlsx'), 'Report')).rows.slice(2), [
+    { number: 3, cells: ['North', '10', '20'] },
+    { number: 4, cells: ['', '11', '21'] },
+    { number: 5, cells: ['South', '999', '999'], isHidden: true },
+    { number: 6, cells: ['East', '5', '6'] },
+  ])
+  const row = `<row>${'<c><v>1</v></c>'.repeat(3)}</row>`
+  const parts = {
+    before: '<cols><col min="1" max="1" hidden="0"/><col min="2" max="16384" hidden="1"/></cols>',
+    after: '<mergeCells><mergeCell ref="B1:C2"/></mergeCells>',
+  }
+  const { rows, columns, notes } = await sheetOf(workbookWith(row.repeat(1100), '', parts), 'Long')
+  t.strictSame(
+    rows.slice(0, 3).map(({ cells }) => cells.join()),
+    ['1,1,', '1,,', '1,1,1'],
+  )
+  t.strictSame([columns.map(({ isHidden }) => isHidden), notes], [[undefined, true, true], []])
+})
+
+t.test('a sheet that is too large to find its merged cells has its rows and a note', async (t) => {
+  const start = '<row><c><v>1</v></c></row>'.repeat(1001)
+  for (const [rest, limit] of [
+    ['<row/>'.repeat(300_001), undefined],
+    [`<row>${' '.repeat(6 * MIB)}</row>`, 5 * MIB],
+  ] as const) {
+    const { rows, notes } = await sheetOf(workbookWith(start + rest), 'Long', limit)
+    t.equal(rows.length, 1000)
+    t.match(notes.join(), /cannot check such a large sheet for merged cells/)
+  }
 })
 
 t.test('a workbook that unpacks to too much is refused', async (t) => {

@@ -1,4 +1,4 @@
-"""Writes the Parquet and xlsx files in this folder. Run it here, with pyarrow, pandas, duckdb and openpyxl."""
+"""Writes all samples here but libreoffice.xlsx. Run it in this folder, with pyarrow, pandas, duckdb and openpyxl."""
 
 import datetime as dt
 from decimal import Decimal

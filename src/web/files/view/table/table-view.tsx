@@ -22,7 +22,7 @@ export function TableView({ table }: { table: Table }): ReactNode {
             <thead>
               <tr>
                 <th scope="col">Row</th>
-                {columns.map(({ name, type }, n) => (
+                {columns.map(({ name, type, isHidden }, n) => (
                   <th key={n} scope="col">
                     {name.trim() === '' ? (
                       <VisuallyHidden>No name</VisuallyHidden>
@@ -30,16 +30,20 @@ export function TableView({ table }: { table: Table }): ReactNode {
                       <Value value={name} />
                     )}
                     {type !== undefined && <small>{type}</small>}
+                    {isHidden && <small>hidden</small>}
                   </th>
                 ))}
               </tr>
             </thead>
             <tbody>
-              {rows.map(({ number, cells }, n) => (
+              {rows.map(({ number, cells, isHidden }, n) => (
                 <tr key={n}>
-                  <th scope="row">{number}</th>
-                  {columns.map((_, column) => (
-                    <td key={column}>
+                  <th scope="row">
+                    {number}
+                    {isHidden && <small>hidden</small>}
+                  </th>
+                  {columns.map((each, column) => (
+                    <td key={column} data-hidden={isHidden ?? each.isHidden}>
                       <Value value={cells[column]} />
                     </td>
                   ))}

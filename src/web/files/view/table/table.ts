@@ -19,10 +19,14 @@ export interface Table {
 export interface Column {
   readonly name: string
   readonly type?: string
+  /** True if a spreadsheet hides the column. */
+  readonly isHidden?: boolean
 }
 
 export interface Row {
   readonly number: number
+  /** True if a spreadsheet hides the row, also by a filter. */
+  readonly isHidden?: boolean
   /** Null is a missing value in a format that distinguishes it from empty text. */
   readonly cells: readonly (string | null)[]
 }

@@ -1,11 +1,23 @@
-import { format, getFormatFromId, isDateFormat, isValidFormat } from 'numfmt'
+import {
+  format,
+  getFormatFromId,
+  getLocale,
+  isDateFormat,
+  isValidFormat,
+  type Token,
+  TOKEN_CHAR,
+  TOKEN_LOCALE,
+  TOKEN_SLASH,
+  tokenize,
+} from 'numfmt'
 
 /** Excel allows no longer number format, and each cell would repeat the text in it. */
 const MAX_FORMAT_LENGTH = 255
 /** The days between day 0 of the two date systems. */
 const DAYS_BEFORE_1904 = 1462
 
-export type DateSystem = 1900 | 1904
+/** How a workbook counts days. LibreOffice counts from 1899-12-30, and lacks Excel's 29 February 1900. */
+export type DateSystem = 1899 | 1900 | 1904
 
 /**
  * Returns the number format of a style: its code, or else that of its built-in id (ECMA-376, 18.8.30). Returns undefined
@@ -13,7 +25,28 @@ export type DateSystem = 1900 | 1904
  */
 export function numberFormat(id: number, code = builtInFormat(id)): string | undefined {
   if (code === undefined || code.length > MAX_FORMAT_LENGTH) return undefined
-  return /^(?:general|@)?$/i.test(code) || !isValidFormat(code) ? undefined : code
+  if (/^(?:general|@)?$/i.test(code) || !isValidFormat(code)) return undefined
+  const tokens = tokenize(code)
+  if (hasQuarterOrWeek(tokens)) return 'yyyy-mm-dd'
+  return isDateFormat(code) ? withDateSeparators(tokens) : code
+}
+
+/** Only LibreOffice has these codes, and numfmt would print their letters. */
+function hasQuarterOrWeek(tokens: readonly Token[]): boolean {
+  return /Q|WW/.test(tokens.map(({ type, raw }) => (type === TOKEN_CHAR ? raw : ' ')).join(''))
+}
+
+/** In a date format that names a language, such as `[$-407]dd/mm`, a slash stands for the separator of that language. */
+function withDateSeparators(tokens: readonly Token[]): string {
+  const separator = dateSeparatorOf(tokens.find(({ type }) => type === TOKEN_LOCALE)?.raw ?? '')
+  return tokens.map(({ type, raw }) => (type === TOKEN_SLASH ? `"${separator}"` : raw)).join('')
+}
+
+/** The language is a tag such as `de-DE`, or the last four digits of a hexadecimal number. */
+function dateSeparatorOf(locale: string): string {
+  const [, number, tag] = /-(?:([\da-f]{1,8})|([a-z]{2,3}-[a-z]{2}))[,\]]/i.exec(locale) ?? []
+  const language = number === undefined ? tag : Number.parseInt(number.slice(-4), 16)
+  return (language === undefined ? undefined : getLocale(language))?.format?.dateSep ?? '/'
 }
 
 /** Spreadsheets show these dates and times as the reader's country does. ISO 8601 is clear in all countries. */
@@ -31,8 +64,9 @@ export function formatNumber(stored: string, code: string | undefined, system: D
   if (code === undefined)
     return /^-?\d+$/.test(stored) ? stored : String(Number(value.toPrecision(15)))
   const isShifted = system === 1904 && isDateFormat(code) && !/\[(?:h+|m+|s+)\]/i.test(code)
+  const days = isShifted ? value + DAYS_BEFORE_1904 : value
   // Formats add spaces to align the cells of a column.
-  return format(code, isShifted ? value + DAYS_BEFORE_1904 : value).trim()
+  return format(code, days, { leap1900: system === 1900 }).trim()
 }
 
 /** Decodes the characters that XML cannot contain, such as `_x000D_`. */

@@ -1,6 +1,6 @@
 import { type RangedFile, UnreadableFile } from '../ranged-file.ts'
 import { type DateSystem, numberFormat } from './cell-values.ts'
-import { readXml } from './read-xml.ts'
+import { isTrue, readXml } from './read-xml.ts'
 import { type Archive, openArchive } from './zip-archive.ts'
 
 const MAX_SHEETS = 1000
@@ -36,8 +36,8 @@ export async function openWorkbook(file: RangedFile, limit?: number): Promise<Wo
   let dateSystem: DateSystem = 1900
   await readXml(archive, main, {
     open(element, attribute) {
-      if (element === 'workbookPr' && /^(?:1|true)$/.test(attribute('date1904') ?? ''))
-        dateSystem = 1904
+      if (element === 'fileVersion' && attribute('appName') === 'Calc') dateSystem = 1899
+      if (element === 'workbookPr' && isTrue(attribute('date1904'))) dateSystem = 1904
       if (element !== 'sheet') return
       const path = relations.get(attribute('id') ?? '')?.path ?? ''
       const isHidden = (attribute('state') ?? 'visible') !== 'visible'

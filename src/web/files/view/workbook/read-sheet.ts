@@ -1,84 +1,43 @@
 import { MAX_COLUMNS, MAX_ROWS, type Table } from '../table/table.ts'
-import { columnIndex, columnName, formatNumber, unescaped } from './cell-values.ts'
+import { columnName, formatNumber, unescaped } from './cell-values.ts'
 import type { Sheet, Workbook } from './open-workbook.ts'
-import { readXml } from './read-xml.ts'
+import { isTrue, readXml } from './read-xml.ts'
+import { lacksResult, readStoredSheet, type StoredCell } from './stored-sheet.ts'
 
-/** A cell as the file has it. */
-interface StoredCell {
-  readonly column: number
-  readonly type: string
-  readonly style: number
-  value?: string
-  formula?: string
-}
-
-interface StoredRow {
-  readonly number: number
-  readonly cells: StoredCell[]
-}
+const LACKS_RESULTS = 'The file has no results for some formulas, so these cells show the formula.'
+const UNKNOWN_MERGES =
+  'This page cannot check such a large sheet for merged cells, so it may show values that they cover.'
 
 /** Reads the first rows of a sheet, with the letters and numbers that a spreadsheet gives them. Skips empty rows. */
 export async function readSheet(workbook: Workbook, sheet: Sheet): Promise<Table> {
-  const { rows, columnCount } = await readRows(workbook, sheet)
+  const { rows, columnCount, hiddenColumns, merged } = await readStoredSheet(workbook, sheet)
   const shown = rows.slice(0, MAX_ROWS)
   const stored = shown.flatMap(({ cells }) => cells)
   const wanted = stored.filter(({ type }) => type === 's').map(({ value }) => Number(value))
   const strings = await readStrings(workbook, new Set(wanted))
   const width = Math.min(columnCount, MAX_COLUMNS)
   return {
-    columns: Array.from({ length: width }, (_, n) => ({ name: columnName(n) })),
-    rows: shown.map(({ number, cells }) => {
+    columns: Array.from({ length: width }, (_, n) => ({
+      name: columnName(n),
+      ...(hiddenColumns.has(n) && { isHidden: true }),
+    })),
+    rows: shown.map(({ number, cells, isHidden }) => {
       const texts = Array.from({ length: width }, () => '')
       for (const cell of cells)
         if (cell.column < width) texts[cell.column] = textOf(cell, workbook, strings)
-      return { number, cells: texts }
+      // A merged cell shows its first value. The file may still have the values that it covers.
+      for (const { top, left, bottom, right } of merged ?? [])
+        if (top <= number && number <= bottom)
+          texts.fill('', number === top ? left + 1 : left, right + 1)
+      return { number, cells: texts, ...(isHidden && { isHidden }) }
     }),
     rowCount: rows.length > MAX_ROWS ? 'more' : rows.length,
     columnCount,
-    notes: stored.some(lacksResult)
-      ? ['The file has no results for some formulas, so these cells show the formula.']
-      : [],
+    notes: [
+      ...(stored.some(lacksResult) ? [LACKS_RESULTS] : []),
+      ...(merged === undefined ? [UNKNOWN_MERGES] : []),
+    ],
   }
-}
-
-async function readRows(
-  { archive }: Workbook,
-  { path }: Sheet,
-): Promise<{ rows: readonly StoredRow[]; columnCount: number }> {
-  const rows: StoredRow[] = []
-  let row: StoredRow = { number: 0, cells: [] }
-  let cell: StoredCell = { column: -1, type: 'n', style: 0 }
-  let columnCount = 0
-  let isPhonetic = false
-  let isAtEnd = false
-  await readXml(archive, path, {
-    open(element, attribute) {
-      if (element === 'rPh') isPhonetic = true
-      if (element === 'row') {
-        row = { number: Number(attribute('r') ?? row.number + 1), cells: [] }
-        cell = { column: -1, type: 'n', style: 0 }
-      }
-      if (element === 'c') {
-        const reference = attribute('r')
-        const column = reference === undefined ? cell.column + 1 : columnIndex(reference)
-        cell = { column, type: attribute('t') ?? 'n', style: Number(attribute('s') ?? 0) }
-      }
-    },
-    close(element, text) {
-      if (element === 'rPh') isPhonetic = false
-      if (element === 'v') cell.value = text
-      if (element === 'f') cell.formula = text
-      if (element === 't' && !isPhonetic) cell.value = (cell.value ?? '') + text
-      if (element === 'c' && ((cell.value ?? '') !== '' || lacksResult(cell))) {
-        columnCount = Math.max(columnCount, cell.column + 1)
-        if (row.cells.length < MAX_COLUMNS) row.cells.push(cell)
-      }
-      if (element === 'row' && row.cells.length > 0) rows.push(row)
-      if (element === 'sheetData') isAtEnd = true
-    },
-    isDone: () => isAtEnd || rows.length > MAX_ROWS,
-  })
-  return { rows, columnCount }
 }
 
 /** Reads the shared texts with these indexes. */
@@ -108,11 +67,6 @@ async function readStrings(
   return strings
 }
 
-/** Libraries such as openpyxl write formulas without computing them. */
-function lacksResult({ formula, value, type }: StoredCell): boolean {
-  return formula !== undefined && (value === undefined || (value === '' && type !== 'str'))
-}
-
 function textOf(
   cell: StoredCell,
   workbook: Workbook,
@@ -120,7 +74,7 @@ function textOf(
 ): string {
   const { type, style, value = '', formula } = cell
   if (lacksResult(cell)) return `=${formula}`
-  if (type === 'b') return value === '1' || value === 'true' ? 'TRUE' : 'FALSE'
+  if (type === 'b') return isTrue(value) ? 'TRUE' : 'FALSE'
   if (type === 'n') return formatNumber(value, workbook.formats[style], workbook.dateSystem)
   if (type !== 's') return unescaped(value)
   const text = strings.get(Number(value))

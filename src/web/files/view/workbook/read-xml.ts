@@ -49,6 +49,11 @@ export async function readXml(archive: Archive, path: string, reader: XmlReader)
   parser.end()
 }
 
+/** Returns whether an attribute has one of XML's two spellings of true. */
+export function isTrue(value: string | undefined): boolean {
+  return value === '1' || value === 'true'
+}
+
 /** saxen's own `decode` truncates characters beyond U+FFFF, such as emoji. */
 function withoutEntities(text: string, decode: (text: string) => string): string {
   return text.replaceAll(/&(?:#(x[\da-f]+|\d+)|\w+);/gi, (entity, code: string | undefined) =>
