@@ -5,7 +5,7 @@ export interface Source {
 }
 
 /** The options of a ReconnectingSource; times in ms. */
-interface ReconnectingSourceOptions {
+export interface ReconnectingSourceOptions {
   readonly open: () => Source
   /** The handler of each named event; its data is parsed from JSON. */
   readonly events: Readonly<Record<string, (data: unknown) => void>>

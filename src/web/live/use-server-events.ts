@@ -7,15 +7,17 @@ import type { JobView } from '../api/job-view.ts'
 import { useServices } from '../api/services.tsx'
 import type { Items, SessionUsage, SessionView } from '../api/session-view.ts'
 import { labelOf } from '../ides/ide-title.ts'
-import { useSettings } from '../settings/use-settings.ts'
 import { notifyByBrowser } from './browser-notifications.ts'
-import { doublingPause, ReconnectingSource } from './reconnecting-source.ts'
+import { doublingPause } from './reconnecting-source.ts'
 import { jobNewsOf } from './job-news.ts'
 import { notifyJobNews } from './notify-job-news.tsx'
+import { canShare, SharedSource, tabsNamed } from './shared-source.ts'
 
 const LOST_AFTER_MS = 3000
-// With HTTP/1.1, all tabs share six connections to a server, so hidden tabs close theirs.
-const HIDDEN_AFTER_MS = 30_000
+// Tabs that cannot share a connection close theirs when they are hidden.
+const HIDDEN_AFTER_MS = 3000
+// A new kind of event needs a new name, because tabs from before an upgrade would not forward it.
+const TABS_NAME = 'atelier-events-1'
 
 /** A notification about a session. */
 interface SessionNews {
@@ -40,10 +42,14 @@ export function useServerEvents(): { readonly lost: boolean; readonly retry: () 
     const waiting = (): void => {
       timer ??= setTimeout(() => setLost(true), LOST_AFTER_MS)
     }
-    const source = new ReconnectingSource({
+    const source = new SharedSource({
+      tabs: canShare() ? tabsNamed(TABS_NAME) : undefined,
       open: () => new EventSource('/api/v1/events'),
       pause: (n) => doublingPause(n, Math.random()),
+      onTurn: waiting,
       onOpen: () => {
+        // The connection moves at each change of tabs. Hidden tabs read again only if they have waited for it.
+        if (document.hidden && timer === undefined) return
         clearTimeout(timer)
         timer = undefined
         setLost(false)
@@ -81,9 +87,14 @@ export function useServerEvents(): { readonly lost: boolean; readonly retry: () 
         ides: (data) => cache.ides((data as Items<IdeStatus>).items),
       },
     })
-    waiting()
+    const takeOver = (): void => {
+      if (!document.hidden) source.takeOver()
+    }
     source.start()
+    takeOver()
+    document.addEventListener('visibilitychange', takeOver)
     return () => {
+      document.removeEventListener('visibilitychange', takeOver)
       clearTimeout(timer)
       source.stop()
     }
@@ -98,9 +109,7 @@ function unfinished(job: JobView | undefined): JobView | undefined {
 }
 
 function useListening(): boolean {
-  const [{ notify }] = useSettings()
-  // Notifications need the connection in hidden tabs too.
-  const visible = useDocumentVisibility() === 'visible' || notify
+  const visible = useDocumentVisibility() === 'visible' || canShare()
   const [listening, setListening] = useState(true)
   if (visible && !listening) setListening(true)
   useEffect(() => {

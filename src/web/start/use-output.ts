@@ -1,3 +1,4 @@
+import { useDocumentVisibility } from '@mantine/hooks'
 import { useEffect, useState } from 'react'
 import { doublingPause, ReconnectingSource } from '../live/reconnecting-source.ts'
 import { NO_OUTPUT, withOutput, type OutputText } from './output-text.ts'
@@ -5,9 +6,11 @@ import { NO_OUTPUT, withOutput, type OutputText } from './output-text.ts'
 const RENDER_EVERY_MS = 150
 const MAX_PENDING = 1_000_000
 
-/** Returns the output of a session's IDE, and follows it while `follow` is true. */
-export function useOutput(sessionId: string, follow: boolean): OutputText {
+/** Returns the output of a session's IDE, and follows it while `wanted` is true and the tab is visible. */
+export function useOutput(sessionId: string, wanted: boolean): OutputText {
   const [output, setOutput] = useState(NO_OUTPUT)
+  // A session may wait for hours, and all tabs share six connections.
+  const follow = useDocumentVisibility() === 'visible' && wanted
 
   useEffect(() => {
     if (!follow) return undefined
