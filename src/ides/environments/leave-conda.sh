@@ -5,6 +5,7 @@
 leave_other_conda() {
   if [ -z "$1" ] || [ -z "${CONDA_PREFIX:-}" ]; then return 0; fi
   case "${2:-}:${ATELIER_CHOSEN_IN:-}:$1" in terminal::*/.pixi/envs/*) ;; *:"$CONDA_PREFIX") return 0 ;; esac
-  unset CONDA_PREFIX CONDA_DEFAULT_ENV
+  # With its own variables, pixi would act on their project from any folder.
+  unset CONDA_PREFIX CONDA_DEFAULT_ENV PIXI_IN_SHELL PIXI_PROJECT_MANIFEST PIXI_ENVIRONMENT_NAME
   export CONDA_SHLVL=0
 }
