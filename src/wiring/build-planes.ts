@@ -256,6 +256,7 @@ function signInGroup(
     signInLinks,
     sessionTokens: sessionServices.sessionTokens,
     host: node,
+    homeOf,
     terms: new Terms({ live, store: new PostgresAcceptedTerms(common) }),
     limits: {
       requests: () => live.config.api.requests_per_minute,

@@ -145,6 +145,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await call('listProfiles')
     await call('getSessionChoices')
     await call('getLimits')
+    await call('getHome')
     await call('getDashboard')
     await call('listWork', { query: '?limit=1' })
     await call('getDashboardHistory', {

@@ -1,18 +1,24 @@
+import { z } from 'zod'
 import type { UserAccess } from '../../auth/users/user-access.ts'
 import type { Api } from '../api.ts'
 import { meAnswer } from './me-json.ts'
 import { type SignInWays, withProvider } from './sign-in-ways.ts'
 
-/** Dependencies of the route for the signed-in user. */
+/** Dependencies of the routes for the signed-in user. */
 export interface MeParts {
   readonly host: string
   readonly version: string
   readonly ways: () => SignInWays
   readonly accounts: Pick<UserAccess, 'accessEnd'>
+  readonly homeOf: (user: string) => Promise<string>
 }
 
-/** Returns the signed-in user with role and sign-in method, and the server. */
-export function meRoutes(api: Api, { host, version, ways, accounts }: MeParts): void {
+const homeAnswer = z.object({
+  path: z.string().describe('The absolute path for which `~` stands.'),
+})
+
+/** Returns the signed-in user with role and sign-in method, and the server; and the user's home directory. */
+export function meRoutes(api: Api, { host, version, ways, accounts, homeOf }: MeParts): void {
   api.add(
     'read',
     {
@@ -33,5 +39,18 @@ export function meRoutes(api: Api, { host, version, ways, accounts }: MeParts): 
         accessEndsAt: accounts.accessEnd(user)?.toISOString() ?? null,
       },
     }),
+  )
+
+  // Not a field of /me, which must respond while the name service does not.
+  api.add(
+    'read',
+    {
+      id: 'getHome',
+      method: 'get',
+      path: '/me/home',
+      summary: 'Get the path of your home directory',
+      answers: { 200: { description: 'The home directory.', body: homeAnswer } },
+    },
+    async ({ user }) => ({ status: 200, body: { path: await homeOf(user) } }),
   )
 }

@@ -41,6 +41,13 @@ export function useMe(): UseQueryResult<Me> {
   })
 }
 
+/** Reads the path of the user's home directory; null while it is unknown. */
+export function useHome(): string | null {
+  return (
+    useRead<{ path: string }>(KEYS.home, '/me/home', { staleTime: Infinity }).data?.path ?? null
+  )
+}
+
 /** Reads the IDEs of the server, every two seconds during an installation. */
 export function useIdes(): UseQueryResult<readonly IdeStatus[]> {
   return useItems(KEYS.ides, '/ides', {

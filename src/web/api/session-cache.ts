@@ -7,6 +7,7 @@ import type { SessionUsage, SessionView } from './session-view.ts'
 /** The cache keys of API responses. */
 export const KEYS = {
   me: ['me'],
+  home: ['home'],
   ides: ['ides'],
   versions: ['versions'],
   profiles: ['profiles'],

@@ -2,11 +2,15 @@ import { NativeSelect, TextInput } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
 import type { AppJson } from '../../api/sessions/app-json.ts'
 import { type FieldValues, fieldValues } from '../../ides/apps/field-values.ts'
+import { useHome } from '../api/queries.ts'
+import { fullPath } from '../files/home-paths.ts'
 import { PathField } from '../jobs/new/path-field.tsx'
 
 /** What the user has entered for the chosen app. */
 interface AppEntries extends ReturnType<typeof fieldValues> {
   readonly fields: AppJson['fields']
+  /** The values as typed, in which paths may begin with `~`. */
+  readonly typed: FieldValues
   readonly change: (field: string, value: string) => void
 }
 
@@ -15,8 +19,15 @@ export function useAppEntries(app: AppJson | undefined): AppEntries {
   const [entered, setEntered] = useState<ReadonlyMap<string, FieldValues>>(new Map())
   const { name = '', fields = [] } = app ?? {}
   const own = entered.get(name) ?? {}
+  const home = useHome()
+  const typed = fieldValues(fields, own).values
+  const meant = fields.map(({ name, type }) => {
+    const value = typed[name] ?? ''
+    return [name, type === 'file' || type === 'folder' ? fullPath(value, home) : value] as const
+  })
   return {
-    ...fieldValues(fields, own),
+    ...fieldValues(fields, Object.fromEntries(meant)),
+    typed,
     fields,
     change: (field, value) => setEntered(new Map(entered).set(name, { ...own, [field]: value })),
   }
@@ -30,7 +41,7 @@ export function AppFields({ entries, tried }: { entries: AppEntries; tried: bool
     const shown = {
       label: required || type === 'choice' ? label : `${label} (optional)`,
       ...(description !== undefined && { description }),
-      value: entries.values[name] ?? '',
+      value: entries.typed[name] ?? '',
       error: problems.has(name) ? `${label} ${problems.get(name)}.` : undefined,
     }
     if (type === 'file' || type === 'folder') {

@@ -3,7 +3,8 @@ import { IconInfoCircle } from '@tabler/icons-react'
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react'
 import type { IdeName } from '../../config/ide-names.ts'
 import { useCreateSession } from '../api/actions.ts'
-import { useIdes, useLimits, useSessionChoices, useSessions } from '../api/queries.ts'
+import { useHome, useIdes, useLimits, useSessionChoices, useSessions } from '../api/queries.ts'
+import { fullPath, pathProblem } from '../files/home-paths.ts'
 import { nameProblem } from '../home/name-problem.ts'
 import { useApps } from '../ides/use-apps.ts'
 import dialog from '../jobs/new/new-job.module.css'
@@ -32,7 +33,8 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
   const [settings] = useSettings()
   const [chosen, setChosen] = useState<IdeName | null>(null)
   const [name, setName] = useState('')
-  const [folder, setFolder] = useState('')
+  const [typedFolder, setFolder] = useState('')
+  const folder = fullPath(typedFolder, useHome())
   const apps = useApps()
   const app = apps.data?.find((each) => each.name === chosen)
   const entries = useAppEntries(app)
@@ -76,6 +78,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
     if (chosen === null || left.isReached || create.isPending) return
     setTried(true)
     const problems = { ...resources.problems, ...entries.problems }
+    if (pathProblem(folder) !== undefined) return
     if (nameProblem(name) !== null || Object.keys(problems).length > 0) return
     rememberIde(chosen)
     versions.remember()
@@ -102,10 +105,10 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
           label="Folder (optional)"
           description="The IDE opens this folder. It remembers the chosen Python and R."
           placeholder="your home directory"
-          value={folder}
+          value={typedFolder}
           start={null}
           onChange={setFolder}
-          error={undefined}
+          error={tried ? pathProblem(folder) : undefined}
         />
         <VersionChoice choice={versions} />
         {needs && (

@@ -25,18 +25,3 @@ export function idesFor(
   const first = kind === 'git' && usual !== null ? [usual] : []
   return [...new Set([...first, ...USUAL[kind]])].filter((ide) => usable.includes(ide))
 }
-
-/** Shortens a path by writing `~` for the home folder. */
-export function shortPath(path: string, home: string | null): string {
-  return home !== null && path.startsWith(`${home}/`) ? `~${path.slice(home.length)}` : path
-}
-
-/** Finds the home folder of a user in the paths of the projects; null if they do not agree. */
-export function homeIn(paths: readonly string[], user: string): string | null {
-  const homes = paths.flatMap((path) => {
-    const at = path.indexOf(`/${user}/`)
-    return at < 0 ? [] : [path.slice(0, at + user.length + 1)]
-  })
-  const [first] = homes
-  return first !== undefined && homes.every((home) => home === first) ? first : null
-}

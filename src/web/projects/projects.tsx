@@ -4,7 +4,7 @@ import { useState, type ReactNode } from 'react'
 import type { ProjectJson } from '../../api/files/project-json.ts'
 import type { BuiltInIde } from '../../config/ide-names.ts'
 import { useCreateSession } from '../api/actions.ts'
-import { useIdes, useLimits, useMe, useSessions, useVersions } from '../api/queries.ts'
+import { useIdes, useLimits, useHome, useSessions, useVersions } from '../api/queries.ts'
 import { KEYS } from '../api/session-cache.ts'
 import { nameProblem } from '../home/name-problem.ts'
 import { useNow } from '../live/use-now.ts'
@@ -13,10 +13,11 @@ import { firstVersion } from '../new-session/remembered-version.ts'
 import { usualVersions } from '../new-session/usual-versions.ts'
 import { useSettings } from '../settings/use-settings.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
+import { shortPath } from '../files/home-paths.ts'
 import { PendingNote } from '../shell/pending-note.tsx'
 import { showProblem } from '../shell/show-problem.ts'
 import { ProjectRow } from './project-row.tsx'
-import { homeIn, idesFor, shortPath } from './project-words.ts'
+import { idesFor } from './project-words.ts'
 import styles from './projects.module.css'
 import { useRead } from '../api/use-read.ts'
 
@@ -66,7 +67,7 @@ function Found({ list: { items, complete } }: { list: ProjectList }): ReactNode 
 }
 
 function Rows({ items }: { items: ProjectList['items'] }): ReactNode {
-  const me = useMe().data
+  const home = useHome()
   const ides = useIdes().data ?? []
   const limits = useLimits()
   const versions = useVersions()
@@ -77,10 +78,6 @@ function Rows({ items }: { items: ProjectList['items'] }): ReactNode {
   const usable = allowedIdes(ides, limits.data?.ides ?? null)
     .filter(({ state }) => state === 'installed')
     .map(({ name }) => name)
-  const home = homeIn(
-    items.map(({ path }) => path),
-    me?.user ?? '',
-  )
   const open = (name: string, folder: string, ide: BuiltInIde): void => {
     if (create.isPending) return
     const chosen = usualVersions(ide, versions, (language) => firstVersion(language, settings))

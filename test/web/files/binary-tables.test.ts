@@ -219,7 +219,7 @@ t.test("a slash in a date format is the separator of the format's language", asy
     ['d/m/yy', '29/2/24'],
     ['[$-407]# ?/2', '45351'],
     ['"Q"0', 'Q45351'],
-  ]) {
+  ] as const) {
     t.equal(formatNumber('45351', numberFormat(164, code), 1900), wanted, code)
   }
   t.equal(formatNumber('16', 'yyyy-mm-dd', 1900), '1900-01-16', "Excel's days stay as they are")

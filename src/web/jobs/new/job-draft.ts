@@ -1,6 +1,7 @@
 import type { JobKind } from '../../../jobs/workbench-job.ts'
 import type { ResourceOptions } from '../../../sessions/resource-options.ts'
 import { kindOfFile } from '../../../jobs/file-kinds.ts'
+import { fullPath, pathProblem } from '../../files/home-paths.ts'
 import { RESOURCE_FIELDS, type WantedResources } from '../../resources/resource-draft.ts'
 import { argumentsText, parseArguments } from './arguments.ts'
 
@@ -107,6 +108,16 @@ export function draftLike(known: KnownRequest): JobDraft {
   }
 }
 
+/** Returns a draft whose paths have the home folder in place of `~`. */
+export function withFullPaths(draft: JobDraft, home: string | null): JobDraft {
+  const { script, workingDirectory } = draft
+  return {
+    ...draft,
+    script: fullPath(script, home),
+    workingDirectory: fullPath(workingDirectory, home),
+  }
+}
+
 /** Returns the kind of a job; null until it is known. */
 export function kindOf(draft: Pick<JobDraft, 'what' | 'script' | 'kind'>): JobKind | null {
   if (draft.what === 'command') return 'command'
@@ -118,8 +129,9 @@ export function problemsOf(draft: JobDraft): Partial<Record<JobField, string>> {
   const { what, script, command, args, environment, workingDirectory, webhook } = draft
   const problems: Partial<Record<JobField, string>> = {}
   if (what === 'file') {
+    const wrongPath = pathProblem(script)
     if (script.trim() === '') problems.script = 'Choose a file or type its path.'
-    else if (!script.trim().startsWith('/')) problems.script = 'Enter a path that starts with /.'
+    else if (wrongPath !== undefined) problems.script = wrongPath
     else if (script.trim().endsWith('/')) problems.script = 'This is a folder. Choose a file.'
     else if (kindOf(draft) === null) problems.kind = 'Choose the file type.'
   } else if (command === '') problems.command = 'Choose a command.'
@@ -131,9 +143,8 @@ export function problemsOf(draft: JobDraft): Partial<Record<JobField, string>> {
   if (wrong !== undefined) {
     problems.environment = `“${wrong.name}” is not a valid name. Use letters, digits and _, and do not start with a digit.`
   } else if (double !== undefined) problems.environment = `${double} is set twice.`
-  if (workingDirectory.trim() !== '' && !workingDirectory.trim().startsWith('/')) {
-    problems.workingDirectory = 'Enter a path that starts with /.'
-  }
+  const wrongFolder = pathProblem(workingDirectory)
+  if (wrongFolder !== undefined) problems.workingDirectory = wrongFolder
   if (webhook.trim() !== '' && !/^https?:\/\/[^\s/]/i.test(webhook.trim())) {
     problems.webhook = 'Enter a URL that starts with https:// or http://.'
   }

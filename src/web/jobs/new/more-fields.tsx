@@ -16,6 +16,7 @@ export function MoreFields({
 }): ReactNode {
   const { what, script, command, workingDirectory } = draft
   const runs = what === 'file' ? script.trim() : command
+  const scriptFolder = /^~?\//.test(script) ? folderOf(script.trim()) : null
   return (
     <>
       <TextInput
@@ -30,17 +31,9 @@ export function MoreFields({
         wanted="folder"
         label="Working directory"
         description="The job starts here, and relative paths are resolved from here."
-        placeholder={
-          what === 'file' && script.startsWith('/') ? folderOf(script.trim()) : 'Your home folder'
-        }
+        placeholder={(what === 'file' && scriptFolder) || 'Your home folder'}
         value={workingDirectory}
-        start={
-          workingDirectory.startsWith('/')
-            ? workingDirectory
-            : script.startsWith('/')
-              ? folderOf(script)
-              : null
-        }
+        start={workingDirectory || scriptFolder}
         onChange={(path) => onChange({ workingDirectory: path })}
         error={problems.workingDirectory}
       />

@@ -1,7 +1,9 @@
 import { Button, Group, TextInput } from '@mantine/core'
 import { IconFolderOpen, IconFolderSearch } from '@tabler/icons-react'
 import { useId, useRef, useState, type ReactNode } from 'react'
+import { useHome } from '../../api/queries.ts'
 import { FileBrowser } from '../../files/file-browser.tsx'
+import { fullPath } from '../../files/home-paths.ts'
 import type { Wanted } from '../../files/shown-entries.ts'
 import styles from './new-job.module.css'
 
@@ -22,7 +24,7 @@ export function PathField({
   description?: string
   placeholder: string
   value: string
-  /** The folder where browsing starts; null for the last one. */
+  /** The folder where browsing starts, as typed; null for the last one. */
   start: string | null
   onChange: (path: string) => void
   error: string | undefined
@@ -30,6 +32,7 @@ export function PathField({
   openedFirst?: boolean
 }): ReactNode {
   const [browsing, setBrowsing] = useState(openedFirst)
+  const first = fullPath(start ?? '', useHome())
   const problem = useId()
   const field = useRef<HTMLInputElement>(null)
   return (
@@ -76,7 +79,7 @@ export function PathField({
       {browsing && (
         <FileBrowser
           wanted={wanted}
-          start={start}
+          start={first.startsWith('/') ? first : null}
           onPick={(path) => {
             onChange(path)
             setBrowsing(false)

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import type { DirectivesJson } from '../../../api/jobs/job-directives.ts'
+import { useHome } from '../../api/queries.ts'
 import { jobVersions } from './job-versions.ts'
 import { useVersionChoice, type VersionsChoice } from '../../new-session/version-choice.tsx'
 import {
@@ -10,6 +11,7 @@ import {
   JOB_FIELDS,
   kindOf,
   problemsOf,
+  withFullPaths,
   type JobBody,
   type JobChanges,
   type JobDraft,
@@ -50,9 +52,10 @@ export function useJobForm(
   clusters: readonly ClusterView[] | undefined,
   start: Partial<JobDraft> = {},
 ): JobForm {
-  const [draft, setDraft] = useState(() =>
+  const [typed, setDraft] = useState(() =>
     like === null ? { ...EMPTY_DRAFT, ...start } : draftLike(like),
   )
+  const draft = withFullPaths(typed, useHome())
   const [tried, setTried] = useState(false)
   const kind = kindOf(draft)
   const resources = useResources(clusters, like === null ? NO_CHOICE : resourcesLike(like))
@@ -72,7 +75,7 @@ export function useJobForm(
   const found = { ...(leavesCpus ? others : resources.problems), ...problemsOf(draft) }
   const reported = problemsByField(error, JOB_FIELDS).fields
   return {
-    draft,
+    draft: typed,
     change: (changes) => setDraft((before) => ({ ...before, ...changes })),
     versions,
     resources: { ...resources, view: { ...resources.view, fields } },

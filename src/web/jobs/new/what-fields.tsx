@@ -41,9 +41,9 @@ export function WhatFields({
         <PathField
           wanted="script"
           label="Script or notebook"
-          placeholder="/home/…/analysis.R"
+          placeholder="~/…/analysis.R"
           value={script}
-          start={script.startsWith('/') ? folderOf(script) : null}
+          start={script.includes('/') ? folderOf(script) : null}
           openedFirst={script === ''}
           onChange={(path) => onChange({ script: path })}
           error={problems.script}
