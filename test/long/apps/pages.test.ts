@@ -95,13 +95,16 @@ t.test('a site with its own name, terms and 30 apps', async (t) => {
     await dialog.getByText('Threads must be at most 16.').waitFor()
     await dialog.getByText('Data set needs a value.').waitFor()
     t.strictSame(await problemsOf('fields'), [])
-    await dialog.getByRole('textbox', { name: 'Data set' }).fill(logo)
+    await dialog.getByRole('textbox', { name: 'Data set' }).fill('~/data.csv')
     await dialog.getByLabel('mode').selectOption('exact')
     await dialog.getByLabel('Threads').fill('8')
     await page.keyboard.press('Enter')
     await page.waitForURL(/\/s\//)
+    const { path: home } = await (
+      await page.request.get(new URL('/api/v1/files?limit=1', page.url()).href)
+    ).json()
     t.match(JSON.parse(await page.locator('pre').innerText()).variables, {
-      ATELIER_FIELD_DATA: logo,
+      ATELIER_FIELD_DATA: `${home}/data.csv`,
       ATELIER_FIELD_MODE: 'exact',
       ATELIER_FIELD_THREADS: '8',
     })
