@@ -112,6 +112,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/supervisor/backup',
     'src/supervisor/restore.ts',
   ],
+  'other-browsers': ['docs/first-steps/first-session.md', 'src/web/live/'],
   rstudio: ['src/ides/rstudio/', 'src/sessions/workspace-saves.ts'],
   server: [
     'docs/examples/plugin',

@@ -26,6 +26,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^notebooks\//, 'test/long/notebooks/download-wheels.js'],
   [/^notebooks\/server-extensions\./, 'test/long/notebooks/install-extensions.js'],
   [/^notebooks\/(kernels|which-python)\./, 'test/long/notebooks/install-conda.sh'],
+  [/^notebooks\/pixi\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'pixi'), 'pixi=0.69'],
   [/^notebooks\/project-tools\./, 'test/long/notebooks/install-project-tools.sh'],
   [/^rstudio\/everyday\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'r-4.4'), 'r-base=4.4'],
   [/^rstudio\/(newest-r|reports)\./, 'test/long/rstudio/install-newest-r.js'],
