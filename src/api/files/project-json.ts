@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { PROJECT_KINDS, type Project } from '../projects/project.ts'
+import { PROJECT_KINDS, type Project, type UnsavedNotebook } from '../projects/project.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
 /** A project in the API. */
@@ -26,4 +26,25 @@ export type ProjectJson = DeepReadonly<z.input<typeof projectAnswer>>
 /** Converts a project to `projectAnswer`. */
 export function projectJson({ path, name, kind, lastUsedAt, branch }: Project): ProjectJson {
   return { path, name, kind, lastUsedAt: lastUsedAt?.toISOString() ?? null, branch }
+}
+
+/** An unsaved version of a notebook in the API. */
+export const unsavedNotebookAnswer = z
+  .object({
+    path: z.string().describe('The absolute path of the notebook.'),
+    versionPath: z.string().describe('The absolute path of the version, which is a notebook too.'),
+    keptAt: z.iso.datetime(),
+    missing: z.boolean().describe('True if the notebook was moved or deleted.'),
+  })
+  .meta({
+    id: 'UnsavedNotebook',
+    description: 'A version of a notebook that a tab of Jupyter has left unsaved.',
+  })
+
+/** `unsavedNotebookAnswer` as a type. */
+export type UnsavedNotebookJson = DeepReadonly<z.input<typeof unsavedNotebookAnswer>>
+
+/** Converts an unsaved version to `unsavedNotebookAnswer`. */
+export function unsavedNotebookJson(notebook: UnsavedNotebook): UnsavedNotebookJson {
+  return { ...notebook, keptAt: notebook.keptAt.toISOString() }
 }

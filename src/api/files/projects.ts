@@ -1,7 +1,12 @@
 import { z } from 'zod'
 import type { Projects } from '../projects/projects.ts'
 import type { Api } from '../api.ts'
-import { projectAnswer, projectJson } from './project-json.ts'
+import {
+  projectAnswer,
+  projectJson,
+  unsavedNotebookAnswer,
+  unsavedNotebookJson,
+} from './project-json.ts'
 
 /** Dependencies of the project list. */
 export interface ProjectParts {
@@ -12,13 +17,17 @@ const listProjects = {
   id: 'listProjects',
   method: 'get',
   path: '/projects',
-  summary: 'List your recent project folders, last used first',
+  summary: 'List your recent project folders, last used first, and your unsaved notebooks',
   errors: ['LAUNCHER_UNAVAILABLE'],
   answers: {
     200: {
       description:
         'Up to one minute old. `complete` is false if your home directory did not respond in time.',
-      body: z.object({ items: z.array(projectAnswer), complete: z.boolean() }),
+      body: z.object({
+        items: z.array(projectAnswer),
+        unsavedNotebooks: z.array(unsavedNotebookAnswer).describe('Newest first, at most 200.'),
+        complete: z.boolean(),
+      }),
     },
   },
 } as const
@@ -26,7 +35,8 @@ const listProjects = {
 /** `GET /projects`: the user's recent project folders. */
 export function projectRoutes(api: Api, { projects }: ProjectParts): void {
   api.add('read', listProjects, async ({ user }) => {
-    const { projects: found, complete } = await projects.list(user)
-    return { status: 200, body: { items: found.map(projectJson), complete } }
+    const { projects: found, unsavedNotebooks: unsaved, complete } = await projects.list(user)
+    const unsavedNotebooks = unsaved.map(unsavedNotebookJson)
+    return { status: 200, body: { items: found.map(projectJson), unsavedNotebooks, complete } }
   })
 }

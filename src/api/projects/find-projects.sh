@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Prints a line for each project of the user who runs it. It searches the home
+# Prints a line for each project and each unsaved notebook of the user who runs it. It searches the home
 # directory first, because other paths may be on a file system that does not respond.
 LC_ALL=C
 export LC_ALL
@@ -43,6 +43,15 @@ vscode_folder() {
   case "$2" in *%*) return 0 ;; /*) ;; *) return 0 ;; esac
   if [ -d "$2" ]; then with_git vscode "$2" "$(newest "$1")"; fi
 }
+# src/ides/jupyter/kept-output/unsaved.py writes <folder>/<page>/<path of the notebook>.
+unsaved=.local/share/atelier/jupyter/unsaved
+find "$unsaved" -mindepth 2 -type f 2>/dev/null | head -n 200 | while IFS= read -r version; do
+  if [ ! -f "$version" ]; then continue; fi
+  notebook=/${version#"$unsaved"/*/}
+  status=0
+  timeout 1 test -e "$notebook" || status=$?
+  printf 'ATELIER-UNSAVED\t%s\t%s\t%s\n' "$(newest "$version")" "$status" "${version#"$unsaved"/}"
+done
 timeout 8 find . -xdev -maxdepth 4 \
   \( -type d \( -name '.?*' ! -name .git -o -name node_modules -o -name __pycache__ -o -name site-packages -o -name venv \) -prune \) \
   -o \( -name .git -prune -print \) -o \( -name '*.Rproj' -type f -print \) 2>/dev/null | head -n 200 |

@@ -1,7 +1,14 @@
 import { posix } from 'node:path'
 import { z } from 'zod'
-import { PROJECT_KINDS, type FoundProjects, type Project, type ProjectKind } from './project.ts'
-import { END_MARK, JUPYTER_MARK, PROJECT_MARK } from './projects-script.ts'
+import {
+  PROJECT_KINDS,
+  type FoundProjects,
+  type Project,
+  type ProjectKind,
+  UNSAVED_FOLDER,
+  type UnsavedNotebook,
+} from './project.ts'
+import { END_MARK, JUPYTER_MARK, PROJECT_MARK, UNSAVED_MARK } from './projects-script.ts'
 
 const MOST = 100
 
@@ -35,7 +42,18 @@ export function parseProjects(printed: string, home: string): FoundProjects {
   const projects = [...byPath.values()].toSorted(
     (a, b) => timeOf(b) - timeOf(a) || (a.path < b.path ? -1 : 1),
   )
-  return { projects: projects.slice(0, MOST), complete: lines.includes(END_MARK) }
+  const unsavedNotebooks = lines
+    .flatMap((line) => unsavedNotebookOf(line, home))
+    .toSorted((a, b) => b.keptAt.getTime() - a.keptAt.getTime())
+  return { projects: projects.slice(0, MOST), unsavedNotebooks, complete: lines.includes(END_MARK) }
+}
+
+function unsavedNotebookOf(line: string, home: string): readonly UnsavedNotebook[] {
+  const [, mark, seconds, status, page, path] =
+    /^(\S+)\t(\d{1,11})\t(\d+)\t([a-z0-9]+)(\/.+)$/.exec(line) ?? []
+  if (mark !== UNSAVED_MARK || path === undefined || path !== posix.normalize(path)) return []
+  const versionPath = `${home}${UNSAVED_FOLDER}${page}${path}`
+  return [{ path, versionPath, keptAt: new Date(Number(seconds) * 1000), missing: status === '1' }]
 }
 
 function projectOf([kind, time, path, branch]: readonly string[]): readonly Project[] {

@@ -21,10 +21,26 @@ export interface Project {
   readonly branch: string | null
 }
 
+/** Where Jupyter keeps the unsaved versions of notebooks, below the home directory. */
+export const UNSAVED_FOLDER = '/.local/share/atelier/jupyter/unsaved/'
+
+/** A version of a notebook that a closed tab has left unsaved. */
+export interface UnsavedNotebook {
+  /** Absolute path of the notebook. */
+  readonly path: string
+  /** Absolute path of the version, which is a notebook too. */
+  readonly versionPath: string
+  readonly keptAt: Date
+  /** True if the notebook was moved or deleted. */
+  readonly missing: boolean
+}
+
 /** The projects found in a home directory. */
 export interface FoundProjects {
   /** Last used first. */
   readonly projects: readonly Project[]
+  /** Newest first. */
+  readonly unsavedNotebooks: readonly UnsavedNotebook[]
   /** False if the search ran out of time. */
   readonly complete: boolean
 }

@@ -6,6 +6,9 @@ export const PROJECT_MARK = 'ATELIER-PROJECT'
 /** The prefix of a line with a JupyterLab workspace in JSON. */
 export const JUPYTER_MARK = 'ATELIER-JUPYTER'
 
+/** The prefix of each line that describes an unsaved version of a notebook. */
+export const UNSAVED_MARK = 'ATELIER-UNSAVED'
+
 /** The last line of a complete search. */
 export const END_MARK = 'ATELIER-PROJECTS-END'
 

@@ -50,8 +50,10 @@ export class Projects {
     // Run one search at a time; simultaneous callers share its result.
     this.#known.set(user, { until: Infinity, found })
     try {
-      const { complete } = await found
-      this.#known.set(user, { until: this.#now() + (complete ? FRESH_MS : REST_MS), found })
+      const { complete, unsavedNotebooks } = await found
+      // The user is about to decide about these notebooks, and must not be asked again afterwards.
+      const freshMs = unsavedNotebooks.length > 0 ? 0 : FRESH_MS
+      this.#known.set(user, { until: this.#now() + (complete ? freshMs : REST_MS), found })
     } catch (error) {
       this.#known.delete(user)
       throw error

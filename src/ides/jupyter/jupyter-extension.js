@@ -179,6 +179,23 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
     Notification.success('The session runs again. You can save your changes now.')
   }
 
+  /** Shows JupyterLab's own dialog, which would stay after the connection is back. */
+  const showLostConnection = async (lost) => {
+    const others = new Set(Dialog.tracker.filter(() => true))
+    // It opens the dialog at once, unless that is open already.
+    void ConnectionLost(...lost)
+    const dialog = Dialog.tracker.find((each) => !others.has(each))
+    if (dialog === undefined) return
+    while (!dialog.isDisposed) {
+      await new Promise((resolve) => setTimeout(resolve, 2000))
+      const url = `${app.serviceManager.serverSettings.baseUrl}api/status`
+      const response = await fetch(url, { signal: AbortSignal.timeout(10_000) }).catch(
+        () => undefined,
+      )
+      if (response?.ok) dialog.reject()
+    }
+  }
+
   /** Gives the open notebooks and consoles new kernels. */
   const startKernels = async () => {
     const { kernels, sessions } = app.serviceManager
@@ -203,7 +220,7 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
       return async (...lost) => {
         if (isAsking) return
         const session = await look()
-        if (session === undefined) await ConnectionLost(...lost)
+        if (session === undefined) await showLostConnection(lost)
       }
     },
   }

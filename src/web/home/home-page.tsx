@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react'
 import { JobsSection } from '../jobs/list/jobs-section.tsx'
 import { Projects } from '../projects/projects.tsx'
+import { UnsavedNotebooks } from '../projects/unsaved-notebooks.tsx'
 import { SchedulesSection } from '../schedules/schedules-section.tsx'
 import { SharedApps } from '../web-apps/shared-apps.tsx'
 import type { HomeSection } from './home-head.tsx'
@@ -13,6 +14,7 @@ export function HomePage({ section }: { section: Exclude<HomeSection, 'files'> }
       {section === 'sessions' && (
         <>
           <SessionsSection />
+          <UnsavedNotebooks />
           <SharedApps />
           <Projects />
         </>

@@ -1,11 +1,8 @@
 import { Button, Skeleton, Text, Title } from '@mantine/core'
-import { type UseQueryResult } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
-import type { ProjectJson } from '../../api/files/project-json.ts'
 import type { BuiltInIde } from '../../config/ide-names.ts'
 import { useCreateSession } from '../api/actions.ts'
 import { useIdes, useLimits, useMe, useSessions, useVersions } from '../api/queries.ts'
-import { KEYS } from '../api/session-cache.ts'
 import { nameProblem } from '../home/name-problem.ts'
 import { useNow } from '../live/use-now.ts'
 import { allowedIdes } from '../new-session/allowed-ides.ts'
@@ -18,7 +15,7 @@ import { showProblem } from '../shell/show-problem.ts'
 import { ProjectRow } from './project-row.tsx'
 import { homeIn, idesFor, shortPath } from './project-words.ts'
 import styles from './projects.module.css'
-import { useRead } from '../api/use-read.ts'
+import { type ProjectList, useProjects } from './use-projects.ts'
 
 const FEW = 5
 
@@ -104,19 +101,4 @@ function Rows({ items }: { items: ProjectList['items'] }): ReactNode {
       ))}
     </ul>
   )
-}
-
-// The server searches at most once a minute.
-const FRESH_MS = 60_000
-
-/** The projects in the user's home folder. */
-interface ProjectList {
-  readonly items: readonly ProjectJson[]
-  /** False if the home folder did not respond in time. */
-  readonly complete: boolean
-}
-
-/** Reads the user's recent projects. */
-function useProjects(): UseQueryResult<ProjectList> {
-  return useRead(KEYS.projects, '/projects', { staleTime: FRESH_MS })
 }

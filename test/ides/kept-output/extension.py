@@ -7,6 +7,6 @@ from pathlib import Path
 package = sys.modules["atelier_output"] = types.ModuleType("atelier_output")
 package.__path__ = [str(Path(__file__).resolve().parents[3] / "src/ides/jupyter/kept-output")]
 
-connection, keeper, notebooks, outputs, runs = (
-    importlib.import_module(f"atelier_output.{name}") for name in ("connection", "keeper", "notebooks", "outputs", "runs")
+connection, handlers, keeper, notebooks, outputs, runs, unsaved = (
+    importlib.import_module(f"atelier_output.{name}") for name in ("connection", "handlers", "keeper", "notebooks", "outputs", "runs", "unsaved")
 )

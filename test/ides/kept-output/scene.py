@@ -1,4 +1,5 @@
 """The extension with Jupyter's real contents manager. The kernel, the WebSockets and the clock are fakes."""
+import json
 import os
 import tempfile
 import unittest
@@ -13,7 +14,6 @@ from extension import keeper, outputs
 from page import Page, notebook_of, signed, text_of
 
 NOTEBOOK = "a.ipynb"
-COPY = "a-output.ipynb"
 UNCHANGED = [("first()", ""), ("second()", "")]
 
 
@@ -32,9 +32,9 @@ class Server:
         with mock.patch.object(keeper.ioloop, "PeriodicCallback") as timer:
             self.keeper = keeper.Keeper(SimpleNamespace(contents_manager=self.contents, kernel_manager=Kernels(kernel=self.kernel), log=log))
         self.tick = timer.call_args[0][0]
-        self.contents.register_pre_save_hook(self.keeper.before_save)
+        self.contents.save = self.keeper.remembering_marks(self.contents.save)
         self.contents.register_post_save_hook(self.keeper.after_save)
-        # The last text of each request that has ended.
+        # The last text of each request that has ended, or None if it was skipped.
         self.results = {}
 
     def publish(self, request, kind, **content):
@@ -47,6 +47,10 @@ class Server:
         self.print(request, text)
         self.publish(request, "status", execution_state="idle")
         self.results[request] = text
+
+    def skip(self, request):
+        self.publish(request, "status", execution_state="idle")
+        self.results[request] = None
 
     def cells(self, name):
         return nbformat.v4.reads((self.folder / name).read_text()).cells
@@ -91,6 +95,17 @@ class Scene(unittest.TestCase):
     def shown(self, name=NOTEBOOK):
         """Returns the source and the text of the outputs of each cell."""
         return [(cell.source, text_of(cell.outputs)) for cell in self.server.cells(name)]
+
+    def versions(self, name=NOTEBOOK):
+        """Returns the unsaved versions of a notebook, each like `shown`."""
+        files = self.keeper.files.unsaved.find(str(self.folder / name)).values()
+        return [[(cell["source"], text_of(cell.get("outputs", []))) for cell in json.loads(file.read_bytes())["cells"]] for file in files]
+
+    def restart(self):
+        """Stops the session and starts it again. The page stays open."""
+        self.keeper.write_all()
+        results, self.server = self.server.results, Server(self.folder, self.log)
+        self.keeper, self.server.results, self.page.server = self.server.keeper, results, self.server
 
     def files(self):
         return sorted(path.name for path in self.folder.glob("*.ipynb"))

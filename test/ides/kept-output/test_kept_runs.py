@@ -31,7 +31,7 @@ class KeptRuns(Scene):
     def test_output_that_was_cleared_before_a_save_does_not_come_back(self):
         self.finish(self.page.run("a"), "seen")
         self.page.ask()
-        self.page.texts.clear()
+        self.page.cell("a").text = ""
         self.page.save_as(NOTEBOOK)
         self.assertFalse(self.page.ask()["isUnsaved"])
         self.page.close()
@@ -86,10 +86,10 @@ class KeptRuns(Scene):
 
     def test_only_the_last_run_of_a_cell_is_written(self):
         self.finish(self.page.run("a"), "old")
-        self.finish(self.page.run("a", "edited()"), "new")
+        self.finish(self.page.run("a"), "new")
         self.page.close()
         self.wait()
-        self.assertEqual(self.shown()[0], ("edited()", "new"))
+        self.assertEqual(self.shown()[0], ("first()", "new"))
 
     def test_a_running_cell_is_written_at_once_then_every_30_seconds_and_at_its_end(self):
         run = self.page.run("a")
@@ -115,13 +115,25 @@ class KeptRuns(Scene):
         self.keeper.write_all()
         self.assertRegex(self.shown()[0][1], "^so far\nThe kernel or its session was stopped")
 
-    def test_output_does_not_come_back_after_a_restart_of_the_kernel(self):
+    def test_output_does_not_come_back_after_a_restart_of_the_kernel_that_clears_it(self):
         self.print(self.page.run("a"), "cleared")
         self.kernel.provisioner.pid = 2
         self.wait()
+        self.page.shown["a"].has_ended = True
         self.page.close()
         self.wait(100)
-        self.assertEqual(self.shown(), UNCHANGED)
+        self.assertEqual((self.shown(), self.versions()), (UNCHANGED, []))
+
+    def test_a_cell_that_starts_while_its_page_saves_counts_as_saved(self):
+        before = self.page.saved.hash
+        self.page.save(a="edited()")
+        after, self.page.saved.hash = self.page.saved.hash, before
+        request = self.page.run("a")
+        self.page.saved.hash = after
+        self.page.close()
+        self.finish(request, "result")
+        self.wait()
+        self.assertEqual(self.shown(), [("edited()", "result")])
 
     def test_if_the_kernel_dies_the_running_cell_says_so(self):
         self.print(self.page.run("a"), "so far")
@@ -153,6 +165,66 @@ class KeptRuns(Scene):
         self.finish(run, "in the cell")
         self.wait()
         self.assertEqual(self.shown()[0][1], "in the cell")
+
+
+class SavedResults(Scene):
+    """Begins with a saved result in both cells."""
+
+    SAVED = (("first()", "one"), ("second()", "a week of training"))
+
+    def setUp(self):
+        super().setUp()
+        for cell, (_, text) in zip("ab", self.SAVED):
+            self.finish(self.page.run(cell), text)
+        self.page.save()
+
+    def test_a_cell_that_is_skipped_after_an_error_keeps_its_result(self):
+        first, second = self.page.run("a"), self.page.queue("b")
+        self.finish(first, "error")
+        self.server.skip(second)
+        self.page.ask()
+        self.page.close()
+        self.assertEqual((self.shown(), self.versions()), ([("first()", "error"), self.SAVED[1]], []))
+
+    def test_a_skipped_cell_keeps_its_result_in_the_unsaved_version_too(self):
+        first, second = self.page.run("a", "edited()"), self.page.queue("b")
+        self.finish(first, "error")
+        self.server.skip(second)
+        self.page.ask()
+        self.page.close()
+        self.assertEqual(self.versions(), [[("edited()", "error"), self.SAVED[1]]])
+
+    def test_a_skipped_cell_keeps_a_result_that_was_not_saved_yet(self):
+        self.finish(self.page.run("b"), "newer")
+        self.page.ask()
+        self.server.skip(self.page.queue("b"))
+        self.page.close()
+        self.assertEqual(self.shown()[1], ("second()", "newer"))
+
+    def test_a_cell_that_never_began_keeps_its_result_when_the_session_stops(self):
+        self.page.queue("b")
+        self.keeper.write_all()
+        self.assertEqual((self.shown(), self.versions()), (list(self.SAVED), []))
+
+    def test_a_cell_that_is_cut_off_goes_into_the_unsaved_version(self):
+        self.print(self.page.run("b"), "so far")
+        self.keeper.write_all()
+        self.assertEqual((self.shown(), self.versions()), (list(self.SAVED), [[self.SAVED[0], ("second()", "so far" + runs.STOPPED)]]))
+
+    def test_an_interrupted_cell_leaves_the_result(self):
+        request = self.page.run("b")
+        self.publish(request, "error", ename="KeyboardInterrupt", evalue="", traceback=[])
+        self.publish(request, "status", execution_state="idle")
+        self.page.close()
+        self.assertEqual(self.shown(), list(self.SAVED))
+
+    def test_a_running_cell_replaces_the_result_at_its_end_and_needs_no_decision(self):
+        request = self.page.run("b")
+        self.page.close()
+        self.assertEqual((self.shown(), Page(self.server).offers()), (list(self.SAVED), []))
+        self.finish(request, "new")
+        self.wait()
+        self.assertEqual((self.shown()[1], self.versions()), (("second()", "new"), []))
 
 
 class Prompts(Scene):

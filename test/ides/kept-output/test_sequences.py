@@ -1,17 +1,18 @@
-"""Plays random sequences of what users do, and checks after each step that no file has rejected code or lacks a result."""
+"""Plays random sequences of what users do. Checks after each step that Atelier has added nothing but output to a file, and
+at the end that every result is in a file or in an unsaved version."""
 import json
 import os
 import random
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from unittest import mock
 
 import nbformat
 
-from page import Page, notebook_of
+from page import Cell, Page, cells_of, code_of, notebook_of
 from scene import Scene, Server
 
-SEQUENCES = int(os.environ.get("SEQUENCES", "50"))
-STEPS = 30
+SEQUENCES = int(os.environ.get("SEQUENCES", "40"))
+STEPS = 40
 
 
 @dataclass(eq=False)
@@ -20,151 +21,214 @@ class Ran:
 
     request: str
     tab: Page
-    path: str
+    server: Server
     cell: str
     code: str
     result: str
+    # The page had no unsaved change at the start, or the user has saved the run since.
+    may_be_in_file: bool
     is_running: bool = True
-    is_rejected: bool = False
     # The user has knowingly thrown the result away, or replaced it.
     may_vanish: bool = False
 
 
 class Model:
-    WEIGHTS = {"edit": 2, "run": 8, "finish": 5, "wait": 4, "save": 2, "save_as": 1, "discard": 2, "reload": 2}
-    WEIGHTS |= {"sleep": 5, "wake": 1, "close": 2, "outside_change": 1, "second_tab": 2, "second_session": 1}
+    EDITS = ("edit", "add", "split", "merge", "cut", "paste", "move", "delete", "undo", "change_type", "clear")
+    WEIGHTS = dict.fromkeys(EDITS, 1) | {"run": 9, "run_all": 2, "finish": 7, "fail": 2, "wait": 4, "save": 4, "save_as": 1}
+    WEIGHTS |= {"discard": 1, "reload": 1, "sleep": 3, "wake": 1, "leave": 4, "outside_change": 1, "second_tab": 1, "second_session": 1}
 
     def __init__(self, scene, seed):
         self.scene, self.random, self.steps = scene, random.Random(seed), []
         self.folder = scene.folder / str(seed)
         self.folder.mkdir()
+        os.environ["HOME"] = str(self.folder)
         self.servers = [Server(self.folder, scene.log) for _ in range(2)]
-        self.awake, self.asleep, self.runs = [], [], []
-        # By notebook: the saved cells, the code that counts as saved by cell, and the sessions that have written since.
-        self.saved_cells, self.saved, self.writers = {}, {}, {}
-        # By file: the source and the output of each cell.
+        self.awake, self.asleep, self.runs, self.clipboard, self.history = [], [], [], None, {}
         self.files = {}
         self.outside_change(path="a.ipynb")
 
     def play(self):
         for _ in range(STEPS):
             if not self.awake:
-                self.open(self.servers[0])
+                self.open(self.servers[0], self.random.choice(list(self.files)))
             [action] = self.random.choices(list(self.WEIGHTS), list(self.WEIGHTS.values()))
             tab = self.random.choice(self.awake + self.awake[-1:] * 3)
             self.steps.append(f"{action} {tab.id} {tab.path}")
-            getattr(self, action)(tab)
+            if action in self.EDITS:
+                self.change(tab, action)
+            else:
+                getattr(self, action)(tab)
+            self.check()
         while any(run.is_running for run in self.runs):
             self.finish()
         self.awake = []
         self.wait(seconds=100)
-        lost = [run for run in self.runs if not run.may_vanish and not any(self.has(path, run) for path in self.files)]
-        self.scene.assertEqual(lost, [], "every result is in a notebook or a copy")
+        self.check()
+        kept = "".join(path.read_text() for path in self.folder.rglob("*.ipynb") if ".ipynb_checkpoints" not in path.parts)
+        lost = [(run.result, run.tab.id, run.cell) for run in self.runs if not run.may_vanish and run.result not in kept]
+        self.scene.assertEqual(lost, [], "every result is in a file or an unsaved version")
 
     def name(self, kind):
         return f"{kind}-{len(self.steps)}"
 
-    def has(self, path, run):
-        return any(run.result in text for _, text in self.files.get(path, {}).values())
-
     def read(self):
-        def cells(path):
-            return {cell["id"]: ("".join(cell["source"]), json.dumps(cell["outputs"])) for cell in json.loads(path.read_bytes())["cells"]}
+        return {path.name: cells_of(nbformat.v4.rwbase.rejoin_lines(nbformat.from_dict(json.loads(path.read_bytes()))).cells) for path in sorted(self.folder.glob("*.ipynb"))}
 
-        self.files = {path.name: cells(path) for path in self.folder.glob("*.ipynb")}
+    def check(self):
+        before, self.files = self.files, self.read()
+        self.scene.assertEqual({path: code_of(cells) for path, cells in self.files.items()}, {path: code_of(cells) for path, cells in before.items()}, "only a save changes code")
+        for old, new in [pair for path in before for pair in zip(before[path], self.files[path]) if pair[0].text != pair[1].text]:
+            [run] = [run for run in self.runs if new.text.startswith(run.result[:-1] + ":")]
+            self.scene.assertEqual((run.code, run.may_be_in_file), (new.source, True), "output is below the saved code that ran")
+            self.scene.assertTrue(not run.is_running or not old.text.endswith(">"), "a part does not replace a result")
 
-    def check(self, server):
-        """Checks what this session has just written."""
-        before = self.files
-        self.read()
-        for path, saved in self.saved.items():
-            cells = self.files[path]
-            if cells != before[path]:
-                # A session cannot take code back after another one has built on it.
-                if self.writers[path] - {server}:
-                    saved |= {cell: saved.get(cell, set()) | {source} for cell, (source, _) in before[path].items()}
-                self.writers[path].add(server)
-            for cell, (source, text) in cells.items():
-                ran = [run for run in self.runs if (run.path, run.cell) == (path, cell)]
-                allowed = saved.get(cell, set()) | {run.code for run in ran if not run.is_rejected}
-                self.scene.assertIn(source, allowed, f"{path} has only code that was saved, or ran and was not rejected")
-                # The output of a later run replaces that of an earlier one.
-                for run in self.runs[: self.runs.index(ran[-1])] if ran else []:
-                    run.may_vanish |= run.result in before[path].get(cell, ("", ""))[1] and run.result not in text
-            self.scene.assertLessEqual(self.saved_cells[path], set(cells), "saved cells stay")
+    def give_up(self, texts):
+        for run in self.runs:
+            run.may_vanish |= any(run.result in text for text in texts)
 
-    def note_save(self, path, sources):
+    def note_write(self, path):
         """Notes that the user or git has written a notebook, and has replaced what was in it."""
+        former, self.files = self.files.get(path, []), self.read()
+        self.give_up([cell.text for cell in former if all(cell.text != each.text for each in self.files[path])])
+
+    def note_saved_runs(self, tab):
         for run in self.runs:
-            run.may_vanish |= self.has(path, run)
-        self.saved[path], self.writers[path] = {cell: {source} for cell, source in sources.items()}, set()
-        self.saved_cells[path] = set(sources)
-        self.read()
+            run.may_be_in_file |= any(run.request == each.id for each in tab.shown.values())
 
-    def reject(self, tab):
+    def reject(self, page):
         for run in self.runs:
-            if run.tab is tab and run.path == tab.path:
-                run.is_rejected = True
-                run.may_vanish |= tab.texts.get(run.cell) == run.result and not self.has(run.path, run)
+            run.may_vanish |= run.tab is page
 
-    def open(self, server, path=None):
-        self.awake.append(Page(server, path or self.random.choice(list(self.saved))))
-        self.awake[-1].ask("return")
-
-    def edit(self, tab):
-        tab.sources[self.random.choice(list(tab.sources))] = self.name("edited")
-
-    def run(self, tab):
-        cell = self.random.choice([*tab.sources, self.name("cell")])
-        code = self.name("code") if cell not in tab.sources or self.random.random() < 0.6 else tab.sources[cell]
+    def open(self, server, path):
+        tab = Page(server, path)
+        self.awake.append(tab)
+        tab.ask("return")
+        choice = self.random.choice(["later", "saved", "unsaved", "unsaved", "both"])
+        if choice == "later" or not tab.offers():
+            return
+        owner = tab.offers()[0]["id"]
+        self.steps.append(f"choose {choice} of {owner} in {tab.id}")
+        version = server.keeper.files.unsaved.read(str(self.folder / path), owner)
+        tab.choose(choice)
         for run in self.runs:
-            run.may_vanish |= run.tab is tab and run.request == tab.shown.get(cell)
-        self.runs.append(Ran(tab.run(cell, code), tab, tab.path, cell, code, f"<{self.name('result')}>"))
+            if run.tab.id == owner and choice == "saved":
+                run.may_vanish = True
+            elif run.tab.id == owner and choice == "both":
+                run.may_be_in_file = True
+            elif run.tab.id == owner and (run.server is server or not run.is_running):
+                run.tab = tab
+        if choice == "saved":
+            self.give_up([cell.text for cell in cells_of(version["cells"])])
+        self.files = {**self.read(), **self.files}
 
-    def finish(self, _tab=None):
-        run = next((run for run in self.runs if run.is_running), None)
-        if run:
+    def change(self, tab, action):
+        cells, before = tab.cells, [replace(cell) for cell in tab.cells]
+        at = self.random.randrange(len(cells))
+        cell, new = cells[at], self.name("cell")
+        if action == "edit":
+            cell.source = self.name("edited")
+        elif action == "add":
+            cells.insert(at, Cell(new, self.name("added")))
+        elif action == "split":
+            cells[at : at + 1] = [Cell(f"{new}a", cell.source[:3], type=cell.type), replace(cell, id=f"{new}b", source=cell.source[3:] or "rest")]
+        elif action == "merge":
+            cells[at : at + 2] = [Cell(new, "\n".join(each.source for each in cells[at : at + 2]))]
+        elif action in ("cut", "delete") and len(cells) > 1:
+            self.clipboard = cells.pop(at)
+        elif action == "paste" and self.clipboard:
+            cells.insert(at, replace(self.clipboard, id=new))
+        elif action == "move":
+            cells.insert(self.random.randrange(len(cells)), cells.pop(at))
+        elif action == "change_type":
+            cells[at] = Cell(cell.id, cell.source, type="markdown" if cell.type == "code" else "code")
+        elif action == "clear":
+            cell.text = ""
+        elif action == "undo" and tab.id in self.history:
+            texts = {each.id: each.text for each in cells if each.type == "code"}
+            tab.cells = [replace(each, text=texts.get(each.id, each.text) if each.type == "code" else "") for each in self.history.pop(tab.id)]
+        if action != "undo":
+            self.history[tab.id] = before
+        self.give_up([each.text for each in before if not tab.cell(each.id) or tab.cell(each.id).text != each.text])
+        tab.send_draft()
+
+    def run(self, tab, cell=None):
+        cell = cell or self.random.choice(tab.cells)
+        if cell.type != "code":
+            return
+        self.give_up([cell.text])
+        for run in self.runs:
+            run.may_vanish |= run.tab is tab and run.cell == cell.id
+        is_saved = not tab.is_edited()
+        self.runs.append(Ran(tab.queue(cell.id), tab, tab.server, cell.id, cell.source, f"<result{len(self.runs)}>", is_saved))
+        if self.queue(tab.server)[0] is self.runs[-1]:
+            self.begin(tab.server)
+
+    def run_all(self, tab):
+        for cell in tab.cells:
+            self.run(tab, cell)
+
+    def queue(self, server):
+        return [run for run in self.runs if run.is_running and run.server is server]
+
+    def begin(self, server):
+        for run in self.queue(server)[:1]:
+            server.publish(run.request, "execute_input", execution_count=1)
+            server.print(run.request, run.result[:-1] + ":")
+
+    def finish(self, _tab=None, skips=False):
+        for run in [run for run in self.runs if run.is_running][:1]:
             run.is_running = False
-            run.tab.server.finish(run.request, run.result)
+            run.server.finish(run.request, run.result)
+            run.server.results[run.request] = f"{run.result[:-1]}:{run.result}"
+            for skipped in self.queue(run.server) if skips else []:
+                skipped.is_running, skipped.may_vanish = False, True
+                run.server.skip(skipped.request)
+            self.begin(run.server)
+
+    def fail(self, _tab):
+        self.finish(skips=True)
 
     def wait(self, _tab=None, seconds=None):
-        self.scene.now += (seconds or self.random.choice([1, 11, 31])) * 10**9
+        self.scene.now += (seconds or self.random.choice([1, 11, 31, 400])) * 10**9
         for tab in self.awake:
             tab.ask()
         for server in self.servers:
             server.tick()
-            self.check(server)
 
     def save(self, tab):
-        answer = self.random.choice(["overwrite", "reload", "cancel"]) if tab.has_conflict() else "overwrite"
+        answer = self.random.choice(["overwrite", "reload", "cancel"]) if tab.has_conflict() else "save"
         self.steps[-1] += f" {answer}"
-        if answer == "overwrite":
-            tab.save()
-            self.note_save(tab.path, tab.sources)
-        elif answer == "reload":
+        if answer == "reload":
             self.reload(tab)
+        elif answer != "cancel":
+            tab.save()
+            self.note_saved_runs(tab)
+            if answer == "overwrite":
+                self.note_write(tab.path)
+            self.files = self.read()
 
     def save_as(self, tab):
         path = f"{self.name('saved')}.ipynb"
         tab.save_as(path)
-        self.note_save(path, tab.sources)
-        self.reject(tab)
-        self.close(tab, "discard")
+        self.note_saved_runs(tab)
+        self.note_write(path)
+        for run in self.runs:
+            run.may_vanish |= run.tab is tab and not (tab.cell(run.cell) and tab.cell(run.cell).type == "code")
+        self.leave(tab, "discard")
+        self.check()
         self.open(tab.server, path)
 
     def discard(self, tab):
         self.reject(tab)
-        self.close(tab, "discard")
+        self.leave(tab, "discard")
 
     def reload(self, tab):
         self.reject(tab)
         tab.reload()
-        self.check(tab.server)
 
-    def close(self, tab, reason="leave"):
+    def leave(self, tab, reason="leave"):
         self.awake.remove(tab)
         tab.close(reason)
-        self.check(tab.server)
 
     def sleep(self, tab):
         self.awake.remove(tab)
@@ -172,18 +236,16 @@ class Model:
         if self.random.random() < 0.5:
             tab.socket.disconnect()
         self.wait(seconds=11)
-        if self.random.random() < 0.6:
-            self.wake(tab)
 
     def wake(self, _tab):
         if self.asleep:
             self.awake.append(self.asleep.pop())
             self.awake[-1].socket.connect()
+            self.awake[-1].ask("return")
 
     def outside_change(self, tab=None, path=None):
-        sources = {"a": "first()", "b": self.name("git")}
-        nbformat.write(notebook_of(sources), self.folder / (path or tab.path))
-        self.note_save(path or tab.path, sources)
+        nbformat.write(notebook_of({"a": "first()", "b": self.name("git")}, {"b": "<saved>"}), self.folder / (path or tab.path))
+        self.note_write(path or tab.path)
 
     def second_tab(self, tab):
         self.open(tab.server, tab.path)
@@ -193,10 +255,11 @@ class Model:
 
 
 class Sequences(Scene):
-    def test_files_have_no_rejected_code_and_every_result(self):
-        # Signatures take most of the time.
+    def test_files_get_only_output_and_no_result_is_lost(self):
+        # Signatures and validation take most of the time.
         self.patch(mock.patch.object(nbformat.sign.NotebookNotary, "compute_signature", lambda *_: ""))
-        for seed in range(SEQUENCES):
+        self.patch(mock.patch.object(nbformat, "validate", lambda *_, **__: None))
+        for seed in range(int(os.environ.get("FIRST_SEED", "0")), SEQUENCES):
             model = Model(self, seed)
             try:
                 model.play()

@@ -7,10 +7,13 @@ import {
   dialogAtSave,
   keepsOutput,
   prompts,
+  recoveryDialog,
   runAll,
   storedCells,
   untilFinished,
   untilStored,
+  untilUnsaved,
+  unsavedVersions,
   waitFor,
 } from './kept-output.ts'
 import { NotebookPage } from './notebook-page.ts'
@@ -97,6 +100,7 @@ t.test('output that arrives while no tab is open', async (t) => {
     // A page does not learn the state of a busy kernel, for which `open` waits.
     const second = new NotebookPage(await browser.context.newPage())
     await second.page.goto(`${user.address}${classic.url}notebooks/ask.ipynb`)
+    await recoveryDialog(second.page).getByText('Open unsaved version').click()
     await second.cell(1).getByText('[*]:').waitFor()
     await write('ask', '')
     await second.page.locator('.jp-Stdin-input').fill('Ada')
@@ -107,13 +111,14 @@ t.test('output that arrives while no tab is open', async (t) => {
       { source: 'x = 10', text: '', count: 1 },
       { source: code, text: 'first\nname? Ada\nhello Ada\n', count: 2 },
     ]
-    t.strictSame(await untilFinished(home, 'ask.ipynb', 'hello Ada'), expected)
+    t.strictSame(storedCells(home, 'ask.ipynb'), [{ source: 'x = 1', text: '', count: null }])
     t.equal(await dialogAtSave(second), undefined)
-    t.strictSame(storedCells(home, 'ask.ipynb'), expected, 'the page has the same')
+    t.strictSame(storedCells(home, 'ask.ipynb'), expected)
+    t.strictSame(unsavedVersions(home, 'ask.ipynb'), [])
     await second.page.close()
   })
 
-  await t.test('is in a new notebook that was never saved', async (t) => {
+  await t.test('is in the unsaved version of a new notebook', async (t) => {
     // The file has no cell. The page adds an empty one.
     await writeNotebook('Untitled.ipynb', [])
     const notebook = await open(lab, 'Untitled.ipynb')
@@ -122,12 +127,13 @@ t.test('output that arrives while no tab is open', async (t) => {
     await runAll(notebook, 'begun')
     await notebook.page.close()
     await write('first', '')
-    t.strictSame(await untilFinished(home, 'Untitled.ipynb', 'ended'), [
+    t.strictSame(await untilUnsaved(home, 'Untitled.ipynb', 'ended'), [
       { source, text: 'begun\nended\n', count: 1 },
     ])
+    t.strictSame(storedCells(home, 'Untitled.ipynb'), [])
   })
 
-  await t.test('goes into a copy if git has changed the notebook', async (t) => {
+  await t.test('goes into an unsaved version if git has changed the notebook', async (t) => {
     const git = 'git -c user.name=a -c user.email=a@example.org'
     await writeNotebook('repo/n.ipynb', [`print('begun')\n${waitFor('go')}\nprint('result')`])
     await shell(`cd repo && git init -q && git add . && ${git} commit -qm first`)
@@ -137,12 +143,13 @@ t.test('output that arrives while no tab is open', async (t) => {
     await first.page.close()
     await untilStored(home, 'repo/n.ipynb', 'begun')
     await shell('cd repo && git checkout -q . && touch go')
-    const [copy] = await untilFinished(home, 'repo/n-output.ipynb', 'result')
+    const [copy] = await untilUnsaved(home, 'repo/n.ipynb', 'result')
     t.equal(copy?.text, 'begun\nresult\n')
     t.equal(readFileSync(join(home, 'repo/n.ipynb'), 'utf8'), committed)
 
     const second = await open(classic, 'repo/n.ipynb')
-    await second.page.getByText('The output is in repo/n-output.ipynb, because').waitFor()
+    await recoveryDialog(second.page).getByText('Discard unsaved version').click()
+    await until(() => unsavedVersions(home, 'repo/n.ipynb').length === 0)
     t.equal(await second.output(0).innerText(), '')
     t.equal(await dialogAtSave(second), undefined)
     await second.page.close()
@@ -167,7 +174,7 @@ t.test('output that arrives while no tab is open', async (t) => {
       ['begun\nresult\n', 'ERROR', ''],
     )
     await until(async () => {
-      const query = 'path=renamed.ipynb&hash=&page=&since=0&reason=routine'
+      const query = 'path=renamed.ipynb&hash=&page=test&since=0&reason=routine'
       const { body } = await user.ask<{ running: string[] }>(
         'GET',
         `${classic.url}api/atelier/runs?${query}`,

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
 import { until } from '../../fixtures/until.ts'
-import { runAll, storedCells, untilStored, waitFor } from './kept-output.ts'
+import { runAll, storedCells, untilStored, untilUnsaved, waitFor } from './kept-output.ts'
 import { NotebookPage } from './notebook-page.ts'
 import { startNotebookUser } from './notebook-user.ts'
 
@@ -23,15 +23,16 @@ t.test('output for a full volume waits with a warning until the home can take it
   await notebook.page.close()
   const before = await untilStored(home, 'volume/n.ipynb', 'begun')
 
-  await chmod(home, 0o500)
+  const data = join(home, '.local/share/atelier/jupyter')
+  await chmod(data, 0o500)
   await shell('touch volume/go')
   await browser.page.goto(user.address)
   const warning = browser.page.getByText('The output of a notebook cannot be saved.')
   await until(() => warning.isVisible())
   await browser.screenshot(browser.page, 'notebook-unsaved-output')
 
-  await chmod(home, 0o700)
-  await untilStored(home, 'n-output.ipynb', 'result')
+  await chmod(data, 0o700)
+  await untilUnsaved(home, 'volume/n.ipynb', 'result')
   t.strictSame(storedCells(home, 'volume/n.ipynb'), before)
   t.equal(await shell('ls -A volume'), '.ipynb_checkpoints\ngo\nn.ipynb')
   await until(async () => (await user.session(session.id)).reason === null)

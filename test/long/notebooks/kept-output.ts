@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
-import { readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { BrowserContext, Page } from 'playwright-core'
+import type { BrowserContext, Locator, Page } from 'playwright-core'
 import type { Test } from 'tap'
 import { isThere } from '../../browser/vscode-terminal.ts'
 import type { ApiUser, SessionAnswer } from '../../fixtures/api.ts'
@@ -41,6 +41,28 @@ export function storedCells(home: string, path: string): StoredCell[] {
   } catch {
     return []
   }
+}
+
+/** Returns the paths below the home of a notebook's unsaved versions. */
+export function unsavedVersions(home: string, path: string): string[] {
+  const folder = '.local/share/atelier/jupyter/unsaved'
+  const pages = existsSync(join(home, folder)) ? readdirSync(join(home, folder)) : []
+  const paths = pages.map((page) => join(folder, page, home, path))
+  return paths.filter((each) => existsSync(join(home, each)))
+}
+
+/** Waits until an unsaved version has a finished cell with this output, and returns its cells. */
+export function untilUnsaved(home: string, path: string, text: string): Promise<StoredCell[]> {
+  return until(() =>
+    unsavedVersions(home, path)
+      .map((each) => storedCells(home, each))
+      .find((cells) => cells.some((cell) => isFinishedWith(cell.text, text))),
+  )
+}
+
+/** Returns the dialog that offers an unsaved version. */
+export function recoveryDialog(page: Page): Locator {
+  return page.getByRole('dialog').filter({ hasText: 'This notebook has an unsaved version' })
 }
 
 /** Waits until the output of a cell in the file contains this text, and returns all cells. */

@@ -6,13 +6,18 @@ import { until } from '../../fixtures/until.ts'
 import {
   dialogAtSave,
   runAll,
-  storedCells,
   untilFinished,
-  untilStored,
+  untilUnsaved,
+  unsavedVersions,
   waitFor,
 } from './kept-output.ts'
 import { NotebookPage } from './notebook-page.ts'
 import { startNotebookUser } from './notebook-user.ts'
+
+interface JupyterSession {
+  readonly path: string
+  readonly kernel: { readonly execution_state: string }
+}
 
 const SAVED = `print(rate)\nprint('begun')\n${waitFor('go')}\nprint('result')`
 const RESULT = [
@@ -56,21 +61,33 @@ t.test('a user edits a cell, runs all cells, and then', async (t) => {
     return untilFinished(home, `${folder}/${name}.ipynb`, 'result')
   }
 
+  /** Lets the cell end, makes the server write what is due, and returns whether no unsaved version exists. */
+  const leavesNothing = async (name: string) => {
+    await write(`${name}/go`, '')
+    const path = `${name}/${name}.ipynb`
+    await until(async () => {
+      const { body } = await user.ask<JupyterSession[]>('GET', `${session.url}api/sessions`)
+      return body.find((each) => each.path === path)?.kernel.execution_state === 'idle'
+    })
+    await user.ask(
+      'GET',
+      `${session.url}api/atelier/runs?path=${path}&hash=&page=test&since=0&reason=leave`,
+    )
+    return unsavedVersions(home, path).length === 0
+  }
+
   await t.test('closes the notebook with "Discard"', async (t) => {
     const isUntouched = await editAndRun('discard')
     await choose('File', 'Close Tab')
     await answer('Discard')
-    await untilStored(home, 'discard/discard-output.ipynb', 'still running')
-    t.strictSame(await resultIn('discard', 'discard-output'), RESULT)
+    t.ok(await leavesNothing('discard'))
     t.ok(isUntouched())
   })
 
   await t.test('reloads it from disk', async (t) => {
     const isUntouched = await editAndRun('reload')
     await reload()
-    await page.getByText('The output is in reload/reload-output.ipynb, because').waitFor()
-    await browser.screenshot(page, 'notebook-reloaded-from-disk')
-    t.strictSame(await resultIn('reload', 'reload-output'), RESULT)
+    t.ok(await leavesNothing('reload'))
     t.ok(isUntouched())
     t.equal(await dialogAtSave(notebook), undefined)
     await choose('File', 'Close Tab')
@@ -79,12 +96,13 @@ t.test('a user edits a cell, runs all cells, and then', async (t) => {
   await t.test('reloads it after the laptop has slept', async (t) => {
     const isUntouched = await editAndRun('sleep')
     network.cut()
-    t.strictSame(await resultIn('sleep', 'sleep'), RESULT)
+    await write('sleep/go', '')
+    t.strictSame(await untilUnsaved(home, 'sleep/sleep.ipynb', 'result'), RESULT)
     network.heal()
     await notebook.output(1).getByText('result').waitFor()
     await reload()
     t.ok(isUntouched())
-    t.strictSame(storedCells(home, 'sleep/sleep-output.ipynb'), RESULT)
+    t.strictSame(unsavedVersions(home, 'sleep/sleep.ipynb'), [])
     await choose('File', 'Close Tab')
   })
 
@@ -111,16 +129,16 @@ t.test('a user edits a cell, runs all cells, and then', async (t) => {
     await editAndRun('clear')
     await write('clear/go', '')
     await notebook.cell(1).getByText('[2]:').waitFor()
-    const asks = (pattern: RegExp) => page.waitForResponse(pattern)
-    await asks(/atelier\/runs/)
-    await asks(/atelier\/runs/)
     await notebook.cell(1).locator('.cm-content').click()
-    await Promise.all([asks(/withdrawn=./), choose('Edit', 'Clear Cell Output')])
+    const sent = page.waitForResponse(
+      (response) =>
+        response.url().includes('atelier/draft') &&
+        response.request().postDataBuffer()?.includes('"withdrawn":["') === true,
+    )
+    await choose('Edit', 'Clear Cell Output')
+    await sent
     network.cut()
-    const [first, second] = await until(() => {
-      const cells = storedCells(home, 'clear/clear.ipynb')
-      return cells[0]?.count === 1 && cells
-    })
+    const [first, second] = await untilUnsaved(home, 'clear/clear.ipynb', '')
     t.strictSame([first, second?.text], [RESULT[0], ''])
     network.heal()
   })

@@ -9,7 +9,7 @@ import type { SessionAnswer } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
 import { doctor } from '../../monitoring/doctor/doctor.ts'
 import { EXTENSION_SETTINGS } from './extension-settings.ts'
-import { waitFor } from './kept-output.ts'
+import { untilUnsaved, waitFor } from './kept-output.ts'
 import { NotebookPage } from './notebook-page.ts'
 import { startNotebookUser } from './notebook-user.ts'
 
@@ -139,7 +139,8 @@ await t.test('unsaved code does not part a paired notebook from its script', asy
     await notebook.cell(1).locator('.cm-content').fill('print(7 * 9)')
     await notebook.start(1)
   })
-  t.equal(await fileWith('edited', 63), 'edited-output.ipynb')
+  const [, edited] = await untilUnsaved(home, 'edited/edited.ipynb', '63')
+  t.equal(edited?.source, 'print(7 * 9)')
   t.notMatch(await shell('cat edited/edited.ipynb'), '7 * 9')
 })
 

@@ -6,8 +6,9 @@ import {
   prompts,
   runAll,
   storedCells,
-  untilFinished,
   untilStored,
+  untilUnsaved,
+  unsavedVersions,
   waitFor,
 } from './kept-output.ts'
 import { NotebookPage } from './notebook-page.ts'
@@ -62,10 +63,12 @@ t.test('a tab on a laptop that sleeps', async (t) => {
     t.match(await notebook.run(2), '42')
     await page.waitForResponse(/atelier\/runs/)
     network.cut()
-    const cells = await untilFinished(home, 'n.ipynb', '42')
+    const cells = await untilUnsaved(home, 'n.ipynb', '42')
     t.strictSame(cells[2], { source: '# unsaved\n6 * 7', text: '42', count: 3 })
+    t.equal(stored()[2]?.source, '# unsaved')
     network.heal()
     t.equal(await dialogAtSave(notebook), undefined)
+    t.strictSame(unsavedVersions(home, 'n.ipynb'), [], 'the save ends the unsaved version')
   })
 
   await t.test('gets the output also if the session was stopped meanwhile', async (t) => {
@@ -83,7 +86,12 @@ t.test('a tab on a laptop that sleeps', async (t) => {
     })
     await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
     await user.untilState(session.id, 'Stopped')
-    t.equal(stored()[2]?.text, 'evening\nmorning\n', 'the server writes before it exits')
+    const [version = ''] = unsavedVersions(home, 'n.ipynb')
+    t.equal(
+      storedCells(home, version)[2]?.text,
+      'evening\nmorning\n',
+      'the server writes before it exits',
+    )
 
     network.heal()
     await page.getByRole('button', { name: 'Start again' }).click()
@@ -97,10 +105,12 @@ t.test('a tab on a laptop that sleeps', async (t) => {
     await page.locator('.jp-Stdin-input').waitFor()
   })
 
-  await t.test('marks the cell that a stop cuts off', async (t) => {
+  await t.test('marks the cell that a stop cuts off, and keeps its saved result', async (t) => {
     await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
     await user.untilState(session.id, 'Stopped')
-    t.match(stored()[1]?.text, /^second\n.*was stopped while this cell was running/s)
+    t.equal(stored()[1]?.text, 'second\nname? Ada\nAda\n')
+    const [, cutOff] = await untilUnsaved(home, 'n.ipynb', 'was stopped')
+    t.match(cutOff?.text, /^second\n.*was stopped while this cell was running/s)
     await page.getByRole('button', { name: 'Start again' }).click()
     await page.getByRole('dialog').waitFor({ state: 'detached' })
   })

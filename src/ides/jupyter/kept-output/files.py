@@ -11,22 +11,24 @@ from contextlib import suppress
 import nbformat
 from jupyter_server.services.contents.fileio import path_to_intermediate
 
+from .unsaved import UnsavedVersions
+
 RECEIPT_DAYS = 30
 
 
 class Files:
     def __init__(self, contents) -> None:
+        self.unsaved = UnsavedVersions()
         self._contents = contents
         self._receipts = os.path.expanduser("~/.local/share/atelier/jupyter/kept-output")
 
-    # Paths are relative to Jupyter's top folder. Only a copy outside that folder has an absolute path.
-    def _os_path(self, path: str) -> str:
-        return path if os.path.isabs(path) else self._contents._get_os_path(path)
+    def os_path(self, path: str) -> str:
+        return os.path.abspath(self._contents._get_os_path(path))
 
     # Returns the bytes of a file and the hash by which pages know this version, or two times None.
     def read(self, path: str) -> tuple[bytes | None, str | None]:
         try:
-            with open(self._os_path(path), "rb") as file:
+            with open(self.os_path(path), "rb") as file:
                 data = file.read()
         except OSError:
             return None, None
@@ -37,24 +39,27 @@ class Files:
         self._contents.mark_trusted_cells(notebook, path)
         return notebook
 
-    # jupytext refuses to open a paired notebook that has newer code than its script.
-    def is_paired(self, path: str) -> bool:
-        return path in getattr(self._contents, "paired_notebooks", {})
+    # A notebook can be missing, have the marks of a merge conflict, or be a script that jupytext opens.
+    def parse_or_empty(self, path: str, data: bytes | None) -> dict:
+        with suppress(Exception):
+            return self.parse(path, data)
+        return {"nbformat_minor": 5, "metadata": {}, "cells": []}
 
     def is_writable(self, path: str) -> bool:
-        return os.access(self._os_path(path), os.W_OK)
+        return os.access(self.os_path(path), os.W_OK)
 
     # Saves as Jupyter does, with the user's hooks and signature. Returns the hash, or None if the file's hash is not
-    # `expected` any more.
+    # `expected` any more, or if a hook would change the code in it.
     def write(self, path: str, notebook: dict, expected: str | None) -> str | None:
         contents = self._contents
-        os_path = self._os_path(path)
+        os_path = self.os_path(path)
         model = {"type": "notebook", "path": path, "content": notebook}
+        code = [cell["source"] for cell in notebook["cells"]]
         contents.run_pre_save_hooks(model=model, path=path)
         signed = nbformat.from_dict(model["content"])
         contents.check_and_sign(signed, path)
         data = (nbformat.writes(signed, version=nbformat.NO_CONVERT) + "\n").encode(errors="replace")
-        if self.read(path)[1] != expected:
+        if self.read(path)[1] != expected or (expected and code != [cell.source for cell in signed.cells]):
             return None
         try:
             # On a full disk, Jupyter restores the old file only if the error comes inside this block, and if its own file
@@ -76,16 +81,10 @@ class Files:
             contents.run_post_save_hooks(model=model, os_path=os_path)
         return hashlib.new(contents.hash_algorithm, data).hexdigest()
 
-    # Returns free paths for a copy: beside its notebook, in the top folder, and in the home directory.
-    def paths_of_copy(self, path: str) -> list[str]:
-        stem = os.path.splitext(path)[0]
-        name = os.path.basename(stem)
-        stems = dict.fromkeys([stem, name, os.path.join(os.path.expanduser("~"), name)])
-        return [self._free_path(each) for each in stems]
-
-    def _free_path(self, stem: str) -> str:
-        paths = (f"{stem}-output{number if number > 1 else ''}.ipynb" for number in itertools.count(1))
-        return next(each for each in paths if not os.path.lexists(self._os_path(each)))
+    # Saves a notebook under a free name beside this path, and returns its path.
+    def write_beside(self, path: str, notebook: dict) -> str:
+        paths = (f"{os.path.splitext(path)[0]}-unsaved{number if number > 1 else ''}.ipynb" for number in itertools.count(1))
+        return next(each for each in paths if not os.path.lexists(self.os_path(each)) and self.write(each, nbformat.from_dict(notebook), None))
 
     # A receipt says from which versions a file was made, and by which runs. A page that slept while its session was
     # stopped needs it to tell these changes from those of other programs.

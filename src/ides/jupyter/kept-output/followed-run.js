@@ -3,6 +3,8 @@ class FollowedRun {
   /** The version of the run that the cell shows. */
   version = 0
   isRunning = true
+  hasEnded = false
+  hasBegun = false
   /** The user has restarted the kernel, so the cell belongs to the user again. */
   isClosed = false
   #pieces = new Map()
@@ -35,6 +37,8 @@ class FollowedRun {
     this.#showOutputs(outputs)
     this.version = run.version
     this.isRunning = run.isRunning
+    this.hasEnded = !run.isRunning
+    this.hasBegun = run.count !== null
     this.cell.executionCount = run.isRunning ? null : run.count
     this.cell.executionState = run.isRunning ? 'running' : 'idle'
     if (isNewPrompt && run.prompt && kernel) {

@@ -1,23 +1,16 @@
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { programText, shellWords } from '../../../system/program-text.ts'
 import type { Probe } from '../../ide.ts'
 
 const PACKAGE = 'atelier_output'
-const MODULES = [
-  'connection',
-  'copies',
-  'edits',
-  'files',
-  'keeper',
-  'kernels',
-  'notebooks',
-  'outputs',
-  'runs',
-]
+const MODULES = readdirSync(new URL('.', import.meta.url)).filter(
+  (name) => name.endsWith('.py') && name !== 'jupyter_server_config.py',
+)
+const SCRIPTS = ['followed-run.js', 'draft.js', 'recovery-dialog.js', 'page.js']
 const EXTENSION = 'atelier-output'
 
-const python = (name: string) => programText(new URL(`${name}.py`, import.meta.url))
+const python = (name: string) => programText(new URL(name, import.meta.url))
 
 /** Returns a script without its comment lines and indentation. */
 const script = (name: string) =>
@@ -25,8 +18,8 @@ const script = (name: string) =>
 
 /** The extensions of the server and of its pages, by their paths in a folder that Jupyter searches for both. */
 const FILES: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(MODULES.map((name) => [`python/${PACKAGE}/${name}.py`, python(name)])),
-  'jupyter_server_config.py': python('jupyter_server_config'),
+  ...Object.fromEntries(MODULES.map((name) => [`python/${PACKAGE}/${name}`, python(name)])),
+  'jupyter_server_config.py': python('jupyter_server_config.py'),
   [`jupyter_server_config.d/${EXTENSION}.json`]: JSON.stringify({
     ServerApp: { jpserver_extensions: { [`${PACKAGE}.keeper`]: true } },
   }),
@@ -36,7 +29,7 @@ const FILES: Readonly<Record<string, string>> = {
     description: 'Shows the output that arrived while the page was closed',
     jupyterlab: { extension: true, _build: { load: 'static/page.js', extension: './extension' } },
   }),
-  [`labextensions/${EXTENSION}/static/page.js`]: `(() => {${script('followed-run.js')}${script('page.js')}})()`,
+  [`labextensions/${EXTENSION}/static/page.js`]: `(() => {${SCRIPTS.map(script).join('')}})()`,
 }
 
 /**

@@ -3,12 +3,10 @@ from __future__ import annotations
 
 import json
 
-from .outputs import display_id_of
-from .runs import Run
+from .outputs import display_id_of, stamp
+from .runs import DIED, STOPPED, Run
 
 OUTPUTS = ("stream", "display_data", "execute_result", "error", "clear_output")
-DIED = "\nThe kernel died while this cell was running. It may have run out of memory.\n"
-STOPPED = "\nThe kernel or its session was stopped while this cell was running.\n"
 
 
 # Returns the header and the parent's header of a signed message from ZeroMQ, and its content as JSON text.
@@ -54,7 +52,6 @@ class KernelWatch:
         self._prompts: set[str] = set()
         self._iopub = None
         self._process = None
-        self._has_died = False
         manager.add_restart_callback(self._on_death)
 
     def start(self, run: Run) -> None:
@@ -67,8 +64,7 @@ class KernelWatch:
     def orphan(self, client: str) -> None:
         for run in self._runs.values():
             if run.client == client and not run.is_orphan:
-                run.is_orphan = True
-                run.note()
+                run.is_orphan, run.noted = True, stamp()
                 if run.is_running:
                     run.change()
 
@@ -76,13 +72,8 @@ class KernelWatch:
     def check(self) -> None:
         process = getattr(self.manager.provisioner, "pid", 0)
         if self._iopub is None or process != self._process:
-            for run in self._runs.values():
-                # The user has restarted the kernel, perhaps to clear all output, which must then not come back.
-                if not self._has_died and run.is_running:
-                    run.end()
-                    run.seen = run.settled = run.version
             self.close()
-            self._process, self._has_died = process, False
+            self._process = process
             self._iopub = self.manager.connect_iopub()
             self._iopub.on_recv(self._on_iopub)
         for client, streams in list(self.held.items()):
@@ -101,7 +92,6 @@ class KernelWatch:
             self._iopub.close()
 
     def _on_death(self) -> None:
-        self._has_died = True
         self._iopub.flush()
         for run in self._runs.values():
             run.cut_off(DIED)

@@ -1,40 +1,28 @@
-# Keeps the runs of one notebook, and writes those that no page will save: into its file, or else into a copy.
+# Keeps the tabs of one notebook. If a tab will not save, its output goes into the file, and the rest into an unsaved version.
 from __future__ import annotations
 
 from contextlib import suppress
 
-from .copies import Copy
-from .edits import Edit, undo_edits
 from .files import Files
 from .outputs import stamp
-from .runs import Run, find_cell, place_runs
+from .runs import Run, place_runs
+from .tabs import SECOND, Tab
+from .unsaved import differences
 
-SECOND = 1_000_000
-# Pages with unsaved runs ask every second. After this silence, the laptop sleeps or has no network.
-SILENCE = 10 * SECOND
 # The pause between writes while cells run, and after a write has failed.
 PAUSE = 30 * SECOND
 # The time that a page gets to save, after it has announced that.
 SAVING = 20 * SECOND
-
-# Why output goes into the copy.
-CHANGED = "the notebook changed while cells ran"
-PAIRED = "the paired script lacks the code that ran"
-READ_ONLY = "the notebook is read-only"
-REJECTED = "its cells were discarded or ran again"
+# How long a tab is remembered after its kernel is gone and its work is on the disk.
+MEMORY = 300 * SECOND
 
 
 class Notebook:
     def __init__(self, path: str, files: Files) -> None:
         self.path = path
-        # The last run of each cell, in the order in which the cells first ran.
-        self.runs: dict[str, Run] = {}
-        # The runs that can only go into the copy.
-        self._strays: list[Run] = []
-        self._edits: list[Edit] = []
+        self.tabs: dict[str, Tab] = {}
         self._files = files
-        self._copy = Copy(files)
-        # The hashes of the version that a page loaded or saved, and of those that were made from it here. Each has the
+        # The hashes of the file that a page loaded or saved, and of those that were made from it here. Each has the
         # stamp up to which it contains kept output. Only the last of them, the head, is ever overwritten.
         self._versions: dict[str, int] = {}
         self._held_by_pages: set[str] = set()
@@ -44,253 +32,201 @@ class Notebook:
         self._has_failed = False
         self._notice: str | None = None
 
-    def start(self, run: Run, file_hash: str) -> None:
-        if file_hash != self._head and self._files.read(self.path)[1] == file_hash:
-            self._start_from(file_hash)
-        former = self.runs.get(run.cell)
-        if former and former.page == run.page and not former.is_outdated:
-            run.source, run.index = former.source, former.index
-        self._put(run)
+    @property
+    def place(self) -> str:
+        return self._files.os_path(self.path)
 
-    def _put(self, run: Run) -> None:
-        former = self.runs.get(run.cell)
-        if former and (former.page != run.page or former.is_outdated):
-            del self.runs[run.cell]
-            if former.page != run.page:
-                self._strays.append(former)
-        self.runs[run.cell] = run
+    def runs(self) -> dict[str, Run]:
+        return {run.id: run for tab in self.tabs.values() for run in tab.runs}
+
+    # Returns the tab of a page that has just made a request, and has the news up to `since`.
+    def tab(self, page: str, since: int) -> Tab:
+        if page not in self.tabs:
+            self.tabs[page] = Tab(page)
+            if version := self._files.unsaved.read(self.place, page):
+                self.tabs[page].restore(version, since)
+        self.tabs[page].heard = stamp()
+        return self.tabs[page]
+
+    # Notes which file a page has, and keeps that file, because another program may replace it.
+    def note_file(self, tab: Tab, file_hash: str) -> None:
+        if file_hash != tab.hash or file_hash not in self._versions:
+            data, current = self._files.read(self.path)
+            if current == file_hash != self._head:
+                self._start_from(current, [])
+            if file_hash != tab.hash:
+                tab.hash, tab.base = file_hash, data if current == self._head and file_hash in self._versions else None
+
+    def start(self, tab: Tab, run: Run, file_hash: str) -> None:
+        file_hash = tab.saved_over.get(file_hash, file_hash)
+        self.note_file(tab, file_hash)
+        run.is_for_file &= file_hash in self._versions
+        # The file has room for one result. Another tab's result that this page has not loaded goes into that tab's version.
+        for other in self.tabs.values() if run.is_for_file else []:
+            for each in other.runs if other is not tab else []:
+                is_unknown = each.is_running or each.version > each.settled or each.written > self._versions[file_hash]
+                if each.is_for_file and each.index == run.index and is_unknown:
+                    each.is_for_file, each.settled, other.changed = False, 0, stamp()
+        tab.start(run)
 
     def before_save(self) -> None:
         self._blocked_until = stamp() + SAVING
 
-    # `shown` has the ids of the runs that the saving page shows, and whether they have ended there. The page has the
-    # news up to `since`.
-    def after_save(self, cells: list[dict], shown: dict[str, bool], since: int) -> None:
-        saved = {run: find_cell(run, cells, []) for run in self._all_runs() if run.id in shown}
-        self._start_from(self._files.read(self.path)[1])
+    # A page has saved. The mark names the runs that it shows, whether they have ended there, and their positions.
+    def after_save(self, tab: Tab, mark: dict) -> None:
+        shown, runs = mark["shown"], self.runs()
+        tab.base, tab.hash = self._files.read(self.path)
+        tab.saved_over = {mark.get("hash"): tab.hash}
+        self._start_from(tab.hash, tab.runs)
         self._blocked_until = 0
-        for run, cell in saved.items():
-            run.is_saved = True
-            if cell:
-                run.source = "".join(cell["source"])
-            if shown[run.id] and run.version <= since:
+        cells = {run.cell for run in tab.runs if run.id in shown}
+        for run in runs.values():
+            if run.id in shown:
+                run.is_for_file = run.is_in_file = True
+                run.index = mark.get("places", {}).get(run.id, run.index)
+            is_given_up = run in tab.runs and not run.is_running and (run.cell in cells or not run.is_complete)
+            if shown.get(run.id, is_given_up) and run.version <= mark["since"]:
                 run.settled = run.version
+        if mark.get("number", 0) >= tab.number:
+            tab.number, tab.draft = mark.get("number", 0), None
+        for other in self.tabs.values():
+            if other.kept and any(run.id in shown for run in other.runs):
+                other.changed = stamp()
+        if all(run.is_running for run in tab.unsaved_runs()):
+            self._files.unsaved.remove(self.place, tab.page)
+            tab.kept = 0
 
-    def _start_from(self, file_hash: str | None) -> None:
-        self._head = file_hash
-        self._versions = {file_hash: self._written_at}
-        self._held_by_pages = {file_hash}
-        self._edits = []
-        for run in self.runs.values():
-            run.is_outdated, run.source = True, run.code
+    # Begins with a file that Atelier has not written. It knows nothing of the runs that went before, except for these.
+    def _start_from(self, file_hash: str | None, known: list[Run]) -> None:
+        self._head, self._versions, self._held_by_pages = file_hash, {file_hash: stamp()}, {file_hash}
+        for run in self.runs().values():
+            run.is_for_file &= run in known
 
-    # A page has saved the notebook under another name. Its runs move there, and this file loses its unsaved code.
-    def hand_over(self, other: Notebook, page: str, shown: dict[str, bool]) -> None:
-        for run in list(self.runs.values()):
-            if run.page == page or (run.id in shown and is_unattended(run)):
-                del self.runs[run.cell]
-                run.written = 0
-                run.leave()
-                other._put(run)
-        self._reject_edits(page)
-
-    def leave(self, page: str) -> None:
-        for run in self._all_runs():
-            if run.page == page:
-                run.leave()
-
-    # The user has discarded what a page had not saved. Runs that the file has go with their edits.
-    def discard(self, page: str, since: int) -> None:
-        self.leave(page)
-        self._reject([run for run in self._all_runs() if run.page == page and not run.is_saved and not run.written], since)
-        self._reject_edits(page)
-
-    # The user has deleted these cells, or cleared their output.
-    def withdraw(self, ids: list[str], since: int) -> None:
-        for run in self._all_runs():
-            if run.id in ids:
-                self._reject([run], since)
-
-    # Forgets runs whose end the user has seen. If one of them has more to show, the copy gets them all.
-    def _reject(self, runs: list[Run], since: int) -> None:
-        self.runs = {cell: run for cell, run in self.runs.items() if run not in runs}
-        self._strays = [run for run in self._strays if run not in runs]
-        if any(run.is_running or run.version > since for run in runs):
-            for run in runs:
-                run.leave()
-            self._strays += runs
-
-    # Output of saved code may depend on the rejected code, so it goes too. Without such code, it stays.
-    def _reject_edits(self, page: str) -> None:
-        edits = [edit for edit in self._edits if edit.page == page]
-        if any(edit.changes_code for edit in edits):
-            self._blocked_until = 0
-            for edit in edits:
-                edit.is_rejected = True
+    # Takes these runs from their tabs, and returns them.
+    def release(self, ids) -> list[Run]:
+        runs = [run for run in self.runs().values() if run.id in ids]
+        for tab in self.tabs.values():
+            if any(run in runs for run in tab.runs):
+                tab.runs, tab.changed = [run for run in tab.runs if run not in runs], stamp()
+        return runs
 
     # Answers a page that has the file with this hash. The question confirms the output of the page's own runs.
-    def news(self, page: str, file_hash: str, since: int, is_saving: bool) -> dict:
-        now = stamp()
-        if is_saving:
-            self._blocked_until = now + SAVING
+    def news(self, tab: Tab, file_hash: str, since: int, reason: str) -> dict:
+        if reason == "save":
+            self.before_save()
+        if reason != "routine" and file_hash not in self._versions:
+            self._recall(file_hash)
         has = self._versions.get(file_hash)
         # git may have restored the very version that the page has.
         if has is not None and file_hash != self._head and self._files.read(self.path)[1] != self._head:
             has = None
         if has is not None:
             self._held_by_pages.add(file_hash)
-        own = [run for run in self._all_runs() if run.page == page]
-        for run in own:
-            run.heard = now
+        for run in tab.runs:
             if not run.is_orphan:
                 run.seen = run.version
         runs = []
-        for run in self.runs.values():
-            is_missed = has is not None and (run.version if run.is_away else run.written) > has
-            if is_missed or run.noted > since:
-                runs.append({**describe(run), "isMissed": is_missed})
+        for owner in self.tabs.values():
+            for run in {run.cell: run for run in owner.runs if run.is_running or run.has_begun or owner is tab}.values():
+                is_coming = run.is_away and run.is_for_file and (run.is_running or run.version > run.settled)
+                is_missed = has is not None and (is_coming or run.written > has)
+                if not run.is_withdrawn and (is_missed or run.noted > since):
+                    runs.append({**describe(run), "page": owner.page, "isMissed": is_missed})
         notice, self._notice = self._notice, None
         return {
-            "stamp": now,
-            "runs": runs,
-            "running": [run.id for run in self.runs.values() if run.is_running],
+            "stamp": stamp(),
+            "runs": sorted(runs, key=lambda run: run["version"]),
+            "running": [run.id for run in self.runs().values() if run.is_running],
             "hash": None if has is None else self._head,
-            "isUnsaved": any(run.version > run.settled for run in own),
+            "isUnsaved": tab.has_unsaved(),
+            "number": tab.number,
             "notice": notice,
         }
 
-    def _all_runs(self) -> list[Run]:
-        return [*self._strays, *self.runs.values()]
+    # Learns from the receipt what an earlier server has added to the file that a sleeping page had.
+    def _recall(self, file_hash: str) -> None:
+        data, head = self._files.read(self.path)
+        receipt = self._files.read_receipt(head) if head not in (None, file_hash) else None
+        if receipt and file_hash in receipt["versions"]:
+            if head != self._head:
+                self._start_from(head, [])
+            self._versions = receipt["versions"]
+            cells, known, tab = self._files.parse(self.path, data)["cells"], self.runs(), self.tab(f"receipt{stamp()}", 0)
+            tab.runs = [Run.restored(record, cells) for record in receipt["runs"] if record["id"] not in known]
+            for run in tab.runs:
+                run.settled = run.version
 
-    def unkept_runs(self) -> list[Run]:
-        return [run for run in self._all_runs() if run.version > run.settled]
-
-    # Whether output exists only here, because no file can be written.
+    # Whether work exists only here, because no file can be written.
     def is_stuck(self) -> bool:
-        return self._has_failed and bool(self.unkept_runs())
+        return self._has_failed and any(tab.is_due() for tab in self.tabs.values())
 
-    def is_needed(self, kernels) -> bool:
-        can_undo = any(edit.changes_code for edit in self._edits)
-        return can_undo or bool(self.unkept_runs()) or any(run.kernel in kernels for run in self._all_runs())
-
-    def must_undo(self) -> bool:
-        return any(edit.is_rejected for edit in self._edits)
+    def forget_old_tabs(self, kernels) -> None:
+        for page, tab in list(self.tabs.items()):
+            if not (tab.is_due() or stamp() - tab.heard < MEMORY or any(run.kernel in kernels for run in tab.runs)):
+                del self.tabs[page]
 
     def write_if_due(self) -> None:
         now = stamp()
-        due = [run for run in self.unkept_runs() if is_unattended(run)]
-        # A run that goes on waits for the pause, unless no file has it at all.
-        is_urgent = self.must_undo() or any(not run.is_running or not run.settled for run in due)
-        if now > self._blocked_until and (is_urgent or (due and now - self._written_at > PAUSE)):
+        for tab in self.tabs.values():
+            # Such a page has no reason to ask, and more output may come from a thread.
+            if not tab.has_unsaved() and not tab.kept:
+                tab.calm, tab.changed = now, 0
+        due = [tab for tab in self.tabs.values() if tab.is_unattended() and tab.is_due(now - self._written_at > PAUSE)]
+        if due and now > self._blocked_until:
             self._blocked_until = now + PAUSE
             self.write(due)
-            if not self.must_undo():
-                # Big notebooks must leave the server time for its pages.
-                self._blocked_until = now + 10 * (stamp() - now)
+            # Big notebooks must leave the server time for its pages.
+            self._blocked_until = now + 10 * (stamp() - now)
 
-    def write(self, due: list[Run]) -> None:
+    def write(self, tabs: list[Tab]) -> None:
+        # Output that the file cannot take goes into the unsaved version.
+        with suppress(Exception):
+            self._write_output([run for tab in tabs for run in tab.unsaved_runs() if run.is_for_file])
         try:
-            hindrance = self._write_notebook(due)
-        except Exception as error:
-            hindrance = f"the notebook cannot be written ({text_of(error)})"
-        rest = [run for run in self.unkept_runs() if run in due or is_unattended(run)]
-        if rest:
-            self._write_copy(rest, REJECTED if all(run in self._strays for run in rest) else hindrance or CHANGED)
-        self._strays = [run for run in self._strays if run.is_running or run.version > run.settled]
-        self._has_failed, self._written_at = False, stamp()
-
-    # Takes rejected code out of the file, and puts runs into it. Returns what keeps it from doing so, if anything.
-    def _write_notebook(self, due: list[Run]) -> str | None:
-        data, former = self._files.read(self.path)
-        if data is None or former != self._head:
-            self._edits = [edit for edit in self._edits if not edit.is_rejected]
-            return CHANGED
-        if not self._files.is_writable(self.path):
-            return READ_ONLY
-        notebook = self._files.parse(self.path, data)
-        cells = notebook["cells"]
-        undone = undo_edits(cells, self._edits)
-        for run in list(self.runs.values()):
-            if run.written and any(edit.source == run.source and edit.id in (None, run.cell) for edit in undone):
-                run.settled = 0
-                self._strays.append(self.runs.pop(run.cell))
-        before = {id(cell): dict(cell) for cell in cells}
-        placed = place_runs(notebook, [run for run in self.runs.values() if run in due])
-        if self._files.is_paired(self.path) and [cell["source"] for cell in cells] != [cell["source"] for cell in before.values()]:
-            return PAIRED
-        head = self._files.write(self.path, notebook, former) if placed or undone else former
-        if head is None:
-            return CHANGED
-        self._edits = [edit for edit in self._edits if not edit.is_rejected]
-        for run, at in placed.items():
-            cell = cells[at]
-            if not run.written and not run.is_saved:
-                self._edits.append(Edit(run.page, cell.get("id"), cell["source"], at, before.get(id(cell))))
-            run.written = run.settled = run.version
-            run.index, run.source = at, cell["source"]
-        if placed or undone:
-            self._add_version(head)
-        return None
-
-    def _add_version(self, head: str) -> None:
-        recent, former = list(self._versions)[-20:], self._head
-        self._versions = {each: at for each, at in self._versions.items() if each in recent or each in self._held_by_pages}
-        self._head, self._versions[head] = head, stamp()
-        written = [{**describe(run), "written": run.written} for run in self.runs.values() if run.written]
-        # Without the receipt, a page only asks before it saves.
-        with suppress(OSError):
-            self._files.write_receipt(head, {"versions": self._versions, "runs": written}, former)
-
-    def _write_copy(self, runs: list[Run], hindrance: str) -> None:
-        former = self._copy.path
-        try:
-            self._copy.write(self.path, runs)
+            for tab in tabs:
+                self.write_version(tab)
+                tab.kept = stamp()
         except Exception as error:
             if not self._has_failed:
-                self._notice = f"The output of {self.path} cannot be saved ({text_of(error)}). The session retries until it stops."
+                reason = getattr(error, "strerror", None) or error
+                self._notice = f"The output of {self.path} cannot be saved ({reason}). The session retries until it stops."
             self._has_failed = True
             raise
-        for run in runs:
-            run.settled = run.version
-        if self._copy.path != former or self._has_failed:
-            # JupyterLab shows the first 140 characters.
-            self._notice = f"The output is in {self._copy.path}, because {hindrance}."
+        self._has_failed, self._written_at = False, stamp()
 
+    def _write_output(self, runs: list[Run]) -> None:
+        data, former = self._files.read(self.path) if runs else (None, None)
+        if data is None or former != self._head or not self._files.is_writable(self.path):
+            return
+        notebook = self._files.parse(self.path, data)
+        placed = place_runs(notebook["cells"], runs)
+        if not placed or not (head := self._files.write(self.path, notebook, former)):
+            return
+        for at, run in placed.items():
+            run.index, run.is_in_file, run.written, run.settled = at, True, stamp(), run.version
+        recent = list(self._versions)[-20:]
+        self._versions = {each: at for each, at in self._versions.items() if each in recent or each in self._held_by_pages}
+        self._head, self._versions[head] = head, stamp()
+        written = {run.index: run.record() for run in sorted(self.runs().values(), key=lambda run: run.written) if run.written}
+        self._files.write_receipt(head, {"versions": self._versions, "runs": list(written.values())}, former)
 
-def is_unattended(run: Run) -> bool:
-    return run.is_left or stamp() - run.heard > SILENCE
+    # Writes the unsaved version of a tab, or removes it if the file has everything.
+    def write_version(self, tab: Tab) -> None:
+        version = tab.has_unsaved() and tab.version(self._files.parse_or_empty(self.path, tab.base))
+        if version and differences(self.saved_cells(), version["cells"]):
+            self._files.unsaved.write(self.place, tab.page, version)
+        else:
+            self._files.unsaved.remove(self.place, tab.page)
 
+    def saved_cells(self) -> list[dict]:
+        return self._files.parse_or_empty(self.path, self._files.read(self.path)[0])["cells"]
 
-def text_of(error: Exception) -> str:
-    return getattr(error, "strerror", None) or str(error)
+    # Whether a tab's version is only there until its running cells end, and their output goes into the file.
+    def will_take_all(self, tab: Tab) -> bool:
+        is_running = all(run.is_running and run.is_for_file for run in tab.unsaved_runs())
+        return is_running and not tab.is_edited() and self._files.read(self.path)[1] == self._head
 
 
 def describe(run: Run) -> dict:
-    plain = ("id", "cell", "code", "index", "kernel", "page", "version", "count", "prompt")
-    return {
-        **{name: getattr(run, name) for name in plain},
-        "source": run.source if run.is_outdated else run.code,
-        "isRunning": run.is_running,
-        "isOrphan": run.is_orphan,
-        "isAway": run.is_away,
-        "isEmpty": not run.outputs.pieces,
-    }
-
-
-# Returns what a page lacks of a file that an earlier server wrote, in the form of `Notebook.news`, or nothing.
-def news_from_receipt(files: Files, path: str, file_hash: str) -> dict:
-    data, head = files.read(path)
-    receipt = files.read_receipt(head) if head not in (None, file_hash) else None
-    if receipt is None or file_hash not in receipt["versions"]:
-        return {}
-    cells = files.parse(path, data)["cells"]
-    runs = []
-    for run in receipt["runs"]:
-        if run["written"] > receipt["versions"][file_hash]:
-            by_id = [cell for cell in cells if cell.get("id") == run["cell"]]
-            alike = [cell for cell in cells[run["index"] :] if cell["source"] == run["source"]]
-            if not by_id + alike:
-                return {}
-            outputs = (by_id + alike)[0].get("outputs", [])
-            runs.append({**run, "outputs": outputs, "isMissed": True, "isOrphan": True, "isRunning": False, "prompt": None})
-    return {"runs": runs, "hash": head}
+    flags = {"isRunning": run.is_running, "isOrphan": run.is_orphan, "isAway": run.is_away, "isForFile": run.is_for_file}
+    return {**run.record(), **flags, "kernel": run.kernel, "count": run.count, "prompt": run.prompt, "isEmpty": not run.outputs.pieces}

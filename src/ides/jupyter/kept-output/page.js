@@ -1,11 +1,14 @@
-// Runs in the pages of JupyterLab 4 and Jupyter Notebook 7 as a prebuilt extension, with followed-run.js. It is the other
-// half of keeper.py, which explains the design.
+// Runs in the pages of JupyterLab 4 and Jupyter Notebook 7 as a prebuilt extension, with the scripts beside it. It is the
+// other half of keeper.py, which explains the design.
 
 const ASK_EVERY_MS = 1000
+const DRAFT_EVERY_MS = 300
+/** The server takes a page for gone after 10 s of silence. */
+const SILENCE_MS = 12_000
 /** A request that started before the laptop slept may never end, and saving waits for it. */
-const TIMEOUT_MS = { runs: 15_000, outputs: 120_000 }
-/** Keeps the URL of a question short. The next question names the rest. */
-const MOST_WITHDRAWN = 50
+const TIMEOUT_MS = { runs: 15_000, other: 120_000 }
+/** Browsers finish only requests of up to 64 KiB after a page has closed. */
+const KEEPALIVE_BYTES = 60_000
 const OUTPUT_MESSAGE = /^(stream|(update_)?display_data|execute_result|error|clear_output)$/
 
 /** Keeps one open notebook up to date with the runs that the server has recorded. */
@@ -15,15 +18,12 @@ class NotebookRuns {
   #parts
   /** Names this page until it loads the file again. */
   #page
-  /** The cells of the file with their sources, and the unsaved cells that this page has run. */
-  #saved = []
-  /** The last run that this page has started, and the run that it follows, by cell. */
-  #own = new Map()
-  #followed = new Map()
+  #draft
   #since = 0
   /** Why the server must be asked next, if at all. */
   #reason
   #isAsking = false
+  #isSending = false
   #queue = Promise.resolve()
 
   constructor(parts) {
@@ -37,24 +37,26 @@ class NotebookRuns {
     const revert = context.revert.bind(context)
     context.save = async () => {
       await this.#catchUp('save').catch(() => undefined)
-      const [page, cells] = [this.#page, this.#cells()]
-      await save()
-      // The user may have chosen to load the file instead.
-      if (page === this.#page) this.#saved = cells
+      await this.#draft.whileSaving(save, () => context.contentsModel.hash)
+      this.#onChange()
     }
     // The server's hooks get these options, also those of "Save As".
     const createSaveOptions = context._createSaveOptions.bind(context)
     context._createSaveOptions = () => ({ ...createSaveOptions(), atelier: this.#markSave() })
     context.revert = async () => {
-      // The server first takes the page's unsaved code out of the file.
       await Promise.race([this.#leave('discard'), pause(TIMEOUT_MS.runs)])
       await revert()
       this.#onLoad()
     }
-    const onHide = () => void this.#tell('leave').catch(() => undefined)
+    const onHide = () => void this.#sendDraft(true).catch(() => undefined)
+    // The browser may ask whether to leave, which gives a large draft time.
+    const onLeaving = () => void this.#sendDraft().catch(() => undefined)
     window.addEventListener('pagehide', onHide)
+    window.addEventListener('beforeunload', onLeaving)
+    context.model.contentChanged.connect(() => this.#onChange())
     context.disposed.connect(() => {
       window.removeEventListener('pagehide', onHide)
+      window.removeEventListener('beforeunload', onLeaving)
       void this.#leave(context.model.dirty ? 'discard' : 'leave')
     })
     this.#markRuns(sessionContext.session?.kernel)
@@ -64,75 +66,103 @@ class NotebookRuns {
     })
     sessionContext.connectionStatusChanged.connect(() => this.#ask('return'))
     sessionContext.iopubMessage.connect((_, { header }) => {
-      if (this.#own.size > 0 && OUTPUT_MESSAGE.test(header.msg_type)) this.#ask('routine')
+      if (this.#draft.runs.size > 0 && OUTPUT_MESSAGE.test(header.msg_type)) this.#ask('routine')
     })
     sessionContext.statusChanged.connect((_, status) => {
       // If the kernel has died, the second status follows the first one.
       if (status !== 'restarting' && status !== 'autorestarting') return
-      for (const followed of this.#followed.values()) {
-        followed.isClosed = status === 'restarting'
-        followed.end(this.#kernel)
+      for (const run of this.#draft.runs.values()) {
+        run.isClosed = status === 'restarting'
+        run.hasEnded ||= run.isClosed
+        run.end?.(this.#kernel)
       }
     })
     this.#onLoad()
+    void this.#offerVersions()
   }
 
   get #kernel() {
     return this.#parts.context.sessionContext.session?.kernel
   }
 
-  #cells() {
-    const { cells } = this.#parts.context.model
-    return Array.from(cells, (cell) => ({ id: cell.id, source: cell.sharedModel.getSource() }))
+  #onLoad() {
+    const { model, contentsModel } = this.#parts.context
+    this.#page = newName()
+    this.#draft = new Draft(model, contentsModel.hash)
+    this.#since = 0
+    this.#ask('return')
   }
 
-  #onLoad() {
-    this.#page = newName()
-    this.#saved = this.#cells()
-    this.#own.clear()
-    this.#followed.clear()
+  /** Lets the user decide about the unsaved versions that other pages have left. */
+  async #offerVersions(mayWait = true) {
+    const { context, request, notify, open, askUser } = this.#parts
+    const ask = (body) => request('unsaved', { path: context.path, page: this.#page }, body)
+    try {
+      const { versions = [], isPending } = (await ask()) ?? {}
+      for (const version of versions) {
+        if (context.isDisposed) return
+        const choice = await askUser(context.path, version, this.#draft.isUntouched())
+        const { path, notebook } = (choice && (await ask({ version: version.id, choice }))) ?? {}
+        if (path) open(path)
+        if (notebook) return this.#recover(notebook)
+      }
+      if (isPending && mayWait && versions.length === 0) {
+        setTimeout(() => context.isDisposed || void this.#offerVersions(false), SILENCE_MS)
+      }
+    } catch (error) {
+      notify(`Atelier cannot recover unsaved work of ${context.path} now: ${error.message}`)
+    }
+  }
+
+  #recover(notebook) {
+    this.#draft.recover(notebook)
     this.#since = 0
     this.#ask('return')
   }
 
   /** Tells the server that this page will not save its runs. Retries until the server knows it. */
   async #leave(reason) {
-    const tell = this.#tell.bind(this, reason, this.#page, this.#since)
+    const { context, request } = this.#parts
+    const query = { path: context.path, hash: '', page: this.#page, since: this.#since, reason }
     this.#page = newName()
+    this.#draft.isClosed = true
     for (;;) {
       try {
-        return await tell()
+        return await request('runs', query)
       } catch {
         await pause(4 * ASK_EVERY_MS)
       }
     }
   }
 
-  #tell(reason, page = this.#page, since = this.#since) {
-    const { context, get } = this.#parts
-    return get('runs', { path: context.path, hash: '', page, since, reason }, { keepalive: true })
-  }
-
-  /** Names the runs that a save contains, and whether they have ended. */
   #markSave() {
-    const runs = [...this.#own.values(), ...this.#followed.values()]
-    const shown = Object.fromEntries(runs.map(({ id, isRunning }) => [id, !isRunning]))
-    return { path: this.#parts.context.path, page: this.#page, since: this.#since, shown }
+    const { path } = this.#parts.context
+    return { ...this.#draft.markOfSave(), path, page: this.#page, since: this.#since }
   }
 
-  /** Returns the runs of this page whose cells the user has deleted or cleared. */
-  #withdrawnRuns() {
-    const cells = new Map(Array.from(this.#parts.context.model.cells, (cell) => [cell.id, cell]))
-    const withdrawn = []
-    for (const [id, own] of this.#own) {
-      const cell = cells.get(id)
-      const hasEnded = !own.isRunning && !this.#followed.get(id)?.isRunning
-      const hasResult = cell?.type === 'code' && (cell.executionCount || cell.outputs.length > 0)
-      own.hadResult ||= hasResult
-      const isGone = cell?.type !== 'code' || (hasEnded && own.hadResult && !hasResult)
-      if (isGone && !own.isWithdrawn) withdrawn.push(own)
-    }
-    return withdrawn.slice(0, MOST_WITHDRAWN)
+  /** Sends the draft soon, and one at a time. */
+  #onChange() {
+    if (this.#isSending) return
+    this.#isSending = true
+    void pause(DRAFT_EVERY_MS)
+      .then(() => this.#sendDraft())
+      .catch(() => undefined)
+      .then((isSent) => {
+        this.#isSending = false
+        if (isSent !== false) this.#ask('routine')
+        if (isSent) this.#onChange()
+      })
+  }
+
+  /** Returns whether there was a new draft. A page that leaves says so with its last draft, which must not come later. */
+  async #sendDraft(isLeaving = false) {
+    const { context, request } = this.#parts
+    const query = { path: context.path, page: this.#page, since: this.#since }
+    const send = (draft) => request('draft', query, { draft, isLeaving })
+    const sending = this.#draft.send(send)
+    if (!sending && isLeaving) await request('runs', { ...query, hash: '', reason: 'leave' })
+    await sending
+    return sending !== undefined
   }
 
   /** Adds to each run of a cell what the server needs to find that cell in the file. */
@@ -141,33 +171,23 @@ class NotebookRuns {
     const { context } = this.#parts
     const execute = kernel.requestExecute.bind(kernel)
     kernel.requestExecute = (content, disposeOnDone, metadata) => {
-      const place = metadata?.cellId && this.#placeOf(metadata.cellId)
-      if (!place) return execute(content, disposeOnDone, metadata)
-      const { path, contentsModel } = context
-      const atelier = { ...place, path, hash: contentsModel.hash, page: this.#page }
+      const mark = metadata?.cellId && this.#draft.markOfRun(metadata.cellId)
+      if (!mark) return execute(content, disposeOnDone, metadata)
+      const atelier = { ...mark, path: context.path, page: this.#page, since: this.#since }
       const future = execute(content, disposeOnDone, { ...metadata, atelier })
-      const own = { id: future.msg.header.msg_id, isRunning: true }
-      const onEnd = () => {
-        own.isRunning = false
+      const run = { id: future.msg.header.msg_id, isRunning: true, hasBegun: true }
+      // Without a reply, the cell was removed or its kernel is gone.
+      const onEnd = (reply) => {
+        run.isRunning = false
+        if (reply)
+          Object.assign(run, { hasEnded: true, hasBegun: !/^abort/.test(reply.content.status) })
         this.#ask('routine')
       }
-      future.done.then(onEnd, onEnd)
-      this.#own.set(metadata.cellId, own)
-      this.#followed.delete(metadata.cellId)
-      this.#ask('routine')
+      future.done.then(onEnd, () => onEnd())
+      this.#draft.show(metadata.cellId, run)
+      this.#onChange()
       return future
     }
-  }
-
-  #placeOf(id) {
-    const ids = Array.from(this.#parts.context.model.cells, (cell) => cell.id)
-    if (!ids.includes(id)) return undefined
-    this.#saved = this.#saved.filter((cell) => cell.source !== null || ids.includes(cell.id))
-    const positions = new Map(this.#saved.map((cell, at) => [cell.id, at]))
-    const above = ids.slice(0, ids.indexOf(id)).findLast((each) => positions.has(each))
-    const index = positions.get(id) ?? (positions.get(above) ?? -1) + 1
-    if (!positions.has(id)) this.#saved.splice(index, 0, { id, source: null })
-    return { index, source: this.#saved[index].source }
   }
 
   #ask(reason) {
@@ -182,7 +202,7 @@ class NotebookRuns {
       this.#reason = undefined
       try {
         const isUnsaved = await this.#catchUp(reason)
-        const runs = [...this.#own.values(), ...this.#followed.values()]
+        const runs = [...this.#draft.runs.values()]
         if (isUnsaved || runs.some(({ isRunning }) => isRunning)) this.#reason ??= 'routine'
       } catch {
         this.#reason = 'return'
@@ -199,40 +219,39 @@ class NotebookRuns {
     return done
   }
 
-  /** Returns true if the server has runs of this page that no file has. It writes them if the page stops asking. */
+  /** Returns true if the server has work of this page that the file lacks. It writes that if the page stops asking. */
   async #applyNews(reason) {
-    const { context, get, notify } = this.#parts
+    const { context, request, notify } = this.#parts
     if (context.isDisposed) return false
     const { hash } = context.contentsModel
-    const [page, since] = [this.#page, this.#since]
-    const own = new Map(this.#own)
-    const gone = this.#withdrawnRuns()
-    const withdrawn = gone.map(({ id }) => id).join(' ')
-    const news = await get('runs', { path: context.path, hash, page, since, reason, withdrawn })
+    const [page, since, draft] = [this.#page, this.#since, this.#draft]
+    const [before, sent] = [new Map(draft.runs), draft.sent]
+    const news = await request('runs', { path: context.path, hash, page, since, reason })
     if (news === undefined) return false
-    for (const run of gone) run.isWithdrawn = true
     if (news.notice) notify(news.notice)
     let hasAll = true
     for (const run of news.runs) {
-      // The answer may be older than the page's last start of this cell.
-      const isCurrent = () => page === this.#page && own.get(run.cell) === this.#own.get(run.cell)
-      const has = !isCurrent() || (await this.#apply(run, since === 0, isCurrent))
+      // The answer may be older than the page's last start of a cell, or than a recovery.
+      const isCurrent = (id) =>
+        page === this.#page &&
+        since === this.#since &&
+        (draft.runs.get(id) === before.get(id) || draft.runs.get(id) instanceof FollowedRun)
+      const has = await this.#apply(run, since === 0, isCurrent)
       if (run.isMissed && !has) hasAll = false
     }
-    if (page !== this.#page) return false
+    if (page !== this.#page || since !== this.#since) return false
     this.#since = news.stamp
-    for (const followed of this.#followed.values()) {
-      if (!news.running.includes(followed.id)) followed.end(this.#kernel)
+    for (const run of draft.runs.values()) {
+      if (!news.running.includes(run.id)) run.end?.(this.#kernel)
     }
     // The file has changed only by output that this page shows now, so saving must not ask whether to overwrite it.
     if (hasAll && news.hash && news.hash !== hash && context.contentsModel.hash === hash) {
       context._updateContentsModel({ ...context.contentsModel, hash: news.hash })
-      for (const { cell, source, outputs } of news.runs) {
-        // A restarted server does not know the code that its predecessor has written.
-        const saved = outputs && this.#saved.find(({ id }) => id === cell)
-        if (saved) saved.source = source
-      }
+      draft.saved.hash = news.hash
     }
+    // The server has restarted, or has forgotten this page.
+    if (sent === draft.sent && news.number < sent?.number) draft.sent = { number: 0 }
+    this.#onChange()
     // JupyterLab gives up after two minutes without a network.
     if (this.#kernel?.connectionStatus === 'disconnected' && news.running.length > 0) {
       this.#kernel.reconnect().catch(() => undefined)
@@ -242,49 +261,55 @@ class NotebookRuns {
 
   /** Shows a run if the page lacks some of it. Returns false if the run fits no cell of this page. */
   async #apply(run, isFirst, isCurrent) {
-    const { context, get } = this.#parts
+    const { context, request } = this.#parts
+    const { runs } = this.#draft
     const isOwn = run.page === this.#page
-    let followed = [...this.#followed.values()].find(({ id }) => id === run.id)
-    if (followed === undefined) {
-      const own = this.#own.get(run.cell)
-      const isLacking = isOwn
-        ? own?.id === run.id && run.isOrphan && (own.isRunning || run.isAway)
-        : run.isMissed || (isFirst && run.isRunning)
+    const [cellId, known] = [...runs].find(([, { id }]) => id === run.id) ?? []
+    let followed = known
+    if (!(known instanceof FollowedRun) || known.cell.isDisposed) {
+      // The page has recovered a run that is its own and that it does not know.
+      const isLacking = known
+        ? run.isOrphan && (!known.hasEnded || run.isAway) && !known.isClosed && !known.isWithdrawn
+        : isOwn || run.isMissed || (isFirst && run.isRunning && run.isForFile)
       if (!isLacking) return true
-      const cell = this.#cellOf(run, isOwn)
-      if (cell === undefined || (!isOwn && this.#own.get(cell.id)?.isRunning)) return isOwn
+      const cell = this.#cellOf(run, cellId, isOwn)
+      if (cell === undefined) return isOwn || known !== undefined
+      if (!isCurrent(cell.id)) return true
+      const other = known ? undefined : runs.get(cell.id)
+      // The page's own result has no other place, unless the file has it.
+      if (other && (isOwn || other.isRunning || !(other.isSaved || other instanceof FollowedRun)))
+        return isOwn
       followed = new FollowedRun(run.id, cell, () => this.#viewsOf(cell))
-      this.#followed.set(cell.id, followed)
+      followed.isForeign = !isOwn && !known
+      runs.set(cell.id, followed)
       const futures = followed.views().flatMap(({ outputArea }) => outputArea.future ?? [])
       for (const future of futures) future.dispose()
       // JupyterLab then marks the cell as idle, which must come before its new state.
       if (futures.length > 0) await nextTask()
     }
     if (followed.isClosed || followed.version >= run.version) return true
-    const query = { path: context.path, cell: run.cell, run: run.id, since: followed.version }
-    const pieces = run.outputs || run.isEmpty ? [] : await get('outputs', query)
+    const query = { path: context.path, run: run.id, since: followed.version }
+    const pieces = run.isEmpty ? [] : await request('outputs', query)
     if (pieces === undefined) return false
     const { cell } = followed
-    const isFollowed = !cell.isDisposed && this.#followed.get(cell.id) === followed
-    if (!isCurrent() || !isFollowed || followed.isClosed) return true
+    const isFollowed = !cell.isDisposed && runs.get(cell.id) === followed
+    if (!isFollowed || !isCurrent(cell.id) || followed.isClosed) return true
     const { dirty } = context.model
     const kernel = this.#kernel?.id === run.kernel ? this.#kernel : undefined
-    followed.show(run, run.outputs ?? followed.join(pieces), kernel)
+    followed.show(run, followed.join(pieces), kernel)
     // The server saves the runs of other pages. If both pages saved them, one would find the file changed.
-    if (!isOwn) context.model.dirty = dirty
+    if (followed.isForeign) context.model.dirty = dirty
     return true
   }
 
-  /** Finds the cell of a run. Notebooks before format 4.5 get new ids in each page. */
-  #cellOf(run, isOwn) {
+  /** Finds the cell of a run, whose id the page may know. Notebooks before format 4.5 get new ids in each page. */
+  #cellOf(run, knownId, isOwn) {
     const { cells, nbformatMinor } = this.#parts.context.model
-    const fits = (cell) => {
-      const source = cell.sharedModel.getSource()
-      return cell.type === 'code' && (isOwn || source === run.code || source === run.source)
-    }
     const all = [...cells]
-    const same = all.find(({ id }) => id === run.cell)
-    if (same || isOwn || nbformatMinor >= 5) return same && fits(same) ? same : undefined
+    const same = all.find(({ id, type }) => id === (knownId ?? run.cell) && type === 'code')
+    const fits = (cell) => cell.type === 'code' && cell.sharedModel.getSource() === run.code
+    if (knownId || nbformatMinor >= 5 || same)
+      return same && (knownId || isOwn || fits(same)) ? same : undefined
     const distance = (cell) => Math.abs(all.indexOf(cell) - run.index)
     return all.filter(fits).toSorted((a, b) => distance(a) - distance(b))[0]
   }
@@ -311,19 +336,27 @@ function pause(ms) {
   return new Promise((resolve) => setTimeout(resolve, ms))
 }
 
-/** Asks the server. Returns undefined if it does not know the run, or does not keep output at all. */
-async function getFrom({ baseUrl, init }, what, query, options) {
+/** Asks the server. Returns undefined if it does not know the run or version, or does not keep output at all. */
+async function requestFrom({ baseUrl, init }, what, query, content) {
   const url = `${baseUrl}api/atelier/${what}?${new URLSearchParams(query).toString()}`
-  const signal = AbortSignal.timeout(TIMEOUT_MS[what])
-  const response = await fetch(url, { ...init, ...options, signal })
+  const body = content && new TextEncoder().encode(JSON.stringify(content))
+  const response = await fetch(url, {
+    ...init,
+    ...(body && { method: 'POST', body }),
+    keepalive: content?.isLeaving ? body.length < KEEPALIVE_BYTES : query.reason === 'leave',
+    signal: AbortSignal.timeout(TIMEOUT_MS[what] ?? TIMEOUT_MS.other),
+  })
   if (response.status === 404) return undefined
-  if (!response.ok) throw new Error(`${url} answered ${response.status}.`)
-  return response.json()
+  const answer = await response.json()
+  if (!response.ok) throw new Error(answer.message ?? `${url} answered ${response.status}.`)
+  return answer
 }
 
 function activate({ commands, docRegistry, serviceManager }) {
   const notebooks = new WeakMap()
-  const get = (...request) => getFrom(serviceManager.serverSettings, ...request)
+  const request = (...parts) => requestFrom(serviceManager.serverSettings, ...parts)
+  const open = (path) => void commands.execute('docmanager:open', { path })
+  const askUser = (...question) => askAboutVersion(shared, ...question)
   const notify = (message) => {
     const notice = { message, type: 'warning', options: { autoClose: false } }
     void commands.execute('apputils:notify', notice)
@@ -331,7 +364,7 @@ function activate({ commands, docRegistry, serviceManager }) {
   docRegistry.addWidgetExtension('Notebook', {
     createNew(panel, context) {
       if (!notebooks.has(context)) {
-        const runs = new NotebookRuns({ context, get, notify })
+        const runs = new NotebookRuns({ context, request, notify, open, askUser })
         notebooks.set(context, runs)
         void context.ready.then(() => {
           const isFileOfServer = context.path === context.localPath && context.contentsModel.hash
@@ -347,9 +380,12 @@ function activate({ commands, docRegistry, serviceManager }) {
   })
 }
 
+/** The modules that JupyterLab shares with its extensions. */
+let shared = {}
+
 window._JUPYTERLAB ??= {}
 window._JUPYTERLAB['atelier-output'] = {
-  init: async () => undefined,
+  init: async (scope) => void (shared = scope),
   get: async () => () => ({
     __esModule: true,
     default: [{ id: 'atelier-output:plugin', autoStart: true, activate }],

@@ -7,6 +7,8 @@ from .outputs import Outputs, stamp, stream
 
 # A killed session writes nothing more, so each write of a running cell says that it is incomplete.
 UNFINISHED = "\nThis cell was still running when this output was saved.\n"
+DIED = "\nThe kernel died while this cell was running. It may have run out of memory.\n"
+STOPPED = "\nThe kernel or its session was stopped while this cell was running.\n"
 
 
 @dataclass(eq=False)
@@ -15,14 +17,13 @@ class Run:
     id: str
     cell: str
     code: str
-    kernel: str
-    kernel_name: str
-    # The id of the WebSocket's session, to which the kernel addresses replies and prompts.
-    client: str
-    page: str
-    # The cell's position and source in the file, as far as the page knows. A cell that was never saved has no source.
+    # The cell's position in the file, as far as the page knows.
     index: int
-    source: str | None
+    kernel: str = ""
+    # The id of the WebSocket's session, to which the kernel addresses replies and prompts.
+    client: str = ""
+    # The output may go into the file: the page had no unsaved change of its cells at the start, or has saved since.
+    is_for_file: bool = False
     outputs: Outputs = field(default_factory=Outputs)
     count: int | None = None
     is_running: bool = True
@@ -30,30 +31,33 @@ class Run:
     prompt: dict | None = None
     # The WebSocket that started the run is gone, so its page may lack output.
     is_orphan: bool = False
-    # The file was saved or replaced after the start of the run, so the run must not change its code.
-    is_outdated: bool = False
-    # A page has saved the cell after the start of the run.
-    is_saved: bool = False
-    # The run's page was closed or shows another file, so it will not save the run.
-    is_left: bool = False
-    # Stamps: the last change, the last news for pages, the last question of the run's page, and the versions that the
-    # page has confirmed, that need no more writing, and that were written into the notebook itself.
+    # The file has this run, at least its beginning.
+    is_in_file: bool = False
+    # The user has seen the result, and has cleared it or deleted its cell.
+    is_withdrawn: bool = False
+    # Stamps: the last change, the last news for pages, and the versions that the page has confirmed, that need no more
+    # writing, and that the server has written into the file.
     version: int = field(default_factory=stamp)
     noted: int = field(default_factory=stamp)
-    heard: int = field(default_factory=stamp)
     seen: int = 0
     settled: int = 0
     written: int = 0
 
-    def note(self) -> None:
-        self.noted = stamp()
+    # Returns a run of an earlier server from its `record` and the notebook that has its output.
+    @staticmethod
+    def restored(record: dict, cells: list[dict]) -> Run:
+        cell = cells[record["index"]]
+        run = Run(record["id"], record["cell"], record["code"], record["index"], count=cell["execution_count"], is_running=False, is_orphan=True)
+        run.version, run.noted, run.written = record["version"], record["version"], record["written"]
+        for output in cell["outputs"]:
+            run.outputs.add(output["output_type"], output)
+        return run
+
+    def record(self) -> dict:
+        return {name: getattr(self, name) for name in ("id", "cell", "code", "index", "version", "written")}
 
     def change(self) -> None:
-        now = stamp()
-        # The page had no reason to ask until now.
-        if self.version <= min(self.seen, self.settled):
-            self.heard = now
-        self.version = self.noted = now
+        self.version = self.noted = stamp()
 
     def add(self, kind: str, content: dict, widget: str | None = None) -> None:
         self.outputs.add(kind, content, widget)
@@ -66,57 +70,51 @@ class Run:
 
     # Ends the run, and says why if it had begun.
     def cut_off(self, text: str) -> None:
-        if self.is_running and self.count is not None:
+        if self.is_running and self.has_begun:
             self.add("stream", {"name": "stderr", "text": text})
         self.end()
 
-    def leave(self) -> None:
-        self.is_left = self.is_orphan = True
+    @property
+    def has_begun(self) -> bool:
+        return self.count is not None or bool(self.outputs.pieces)
+
+    @property
+    def is_complete(self) -> bool:
+        return not self.is_running and not is_cut_off([piece.output for piece in self.outputs.pieces[-1:]])
 
     # Whether the run has output that only the server has.
     @property
     def is_away(self) -> bool:
         return self.version > self.seen and (self.is_orphan or self.written > 0)
 
-    def as_cell(self) -> dict:
-        outputs = self.outputs.joined()
-        if self.is_running and self.count is not None:
-            outputs.append(stream("stderr", UNFINISHED))
-        return {"cell_type": "code", "source": self.code, "metadata": {"trusted": True}, "outputs": outputs, "execution_count": self.count}
+    def put_into(self, cell: dict) -> None:
+        outputs = self.outputs.joined() + ([stream("stderr", UNFINISHED)] if self.is_running else [])
+        cell.update(outputs=outputs, execution_count=self.count, metadata={**cell["metadata"], "trusted": True})
 
 
-# Returns the cell of a run. Notebooks before format 4.5 have no ids, so their cells are recognized by their source.
-def find_cell(run: Run, cells: list[dict], taken: list[dict]) -> dict | None:
-    alike = []
-    for at, cell in enumerate(cells):
-        if cell.get("id") == run.cell:
-            return cell
-        is_same = cell["source"] == run.source or (run.is_outdated and cell["source"] == run.code)
-        if "id" not in cell and cell["cell_type"] == "code" and is_same and not any(cell is other for other in taken):
-            alike.append(at)
-    return cells[min(alike, key=lambda at: abs(at - run.index))] if alike else None
+def is_cut_off(outputs: list[dict]) -> bool:
+    return any(last.get("ename") == "KeyboardInterrupt" or last.get("text", "").endswith((UNFINISHED, DIED, STOPPED)) for last in outputs[-1:])
 
 
-# Puts runs into a notebook, with the code that they ran. Returns the position of each run that found its cell.
-def place_runs(notebook: dict, runs: list[Run]) -> dict[Run, int]:
-    cells = notebook["cells"]
-    placed: dict[Run, dict] = {}
+# Returns the position of the run's cell if that has exactly the code that ran. Notebooks before format 4.5 have no ids.
+def find_cell(run: Run, cells: list[dict], taken) -> int | None:
+    fitting = [
+        at
+        for at, cell in enumerate(cells)
+        if cell["cell_type"] == "code" and cell["source"] == run.code and cell.get("id", run.cell) == run.cell and at not in taken
+    ]
+    return min(fitting, key=lambda at: abs(at - run.index), default=None)
+
+
+# Puts the output of runs into the cells of a file, and changes nothing else. Returns the runs that it took, by position.
+def place_runs(cells: list[dict], runs: list[Run]) -> dict[int, Run]:
+    placed: dict[int, Run] = {}
     for run in runs:
-        cell = find_cell(run, cells, list(placed.values()))
-        # The empty cell that a page shows in a new notebook is not in the file either.
-        if cell is None and not run.source and not run.is_outdated:
-            cell = run.as_cell()
-            if notebook["nbformat_minor"] >= 5:
-                cell["id"] = run.cell
-            cells.insert(run.index, cell)
-        if cell is None or cell["source"] not in (run.code, run.source):
+        at = find_cell(run, cells, placed)
+        if at is None:
             continue
-        if cell["cell_type"] != "code":
-            if run.is_outdated:
-                continue
-            cell.pop("attachments", None)
-        source = cell["source"] if run.is_outdated else run.code
-        cell.update(run.as_cell(), source=source, metadata={**cell["metadata"], "trusted": True})
-        placed[run] = cell
-    positions = {id(cell): at for at, cell in enumerate(cells)}
-    return {run: positions[id(cell)] for run, cell in placed.items()}
+        saved = cells[at]["outputs"]
+        if run.is_complete or run.is_in_file or not saved or is_cut_off(saved):
+            run.put_into(cells[at])
+            placed[at] = run
+    return placed
