@@ -120,7 +120,7 @@ t.test('ignores invalid lines in the output of the script', (t) => {
 
 t.test('returns at most 100 projects, and none for an empty home directory', (t) => {
   const { write, found } = homeOf(t)
-  t.strictSame(found(), { projects: [], complete: true })
+  t.strictSame(found(), { projects: [], unsavedNotebooks: [], complete: true })
   for (let n = 0; n < 230; n++) write(`p${n}/.git/HEAD`, 'ref: refs/heads/main\n')
   t.equal(found().projects.length, 100)
   t.end()
@@ -175,4 +175,31 @@ t.test('a named pipe without a writer does not block the scan', (t) => {
   }
   t.match(found(), strictly({ complete: true, projects: [{ name: 'a' }] }))
   t.end()
+})
+
+t.test('finds unsaved versions of notebooks, the newest first', async (t) => {
+  const { home, write, found } = homeOf(t)
+  const folder = '.local/share/atelier/jupyter/unsaved'
+  write('a study/n.ipynb')
+  write(`${folder}/page1${home}/a study/n.ipynb`, '{}', 10)
+  write(`${folder}/page2/nowhere/$(gone).ipynb`, '{}', 5)
+  write(`${folder}/.page3`, 'a write that is under way')
+  t.strictSame(
+    found().unsavedNotebooks.map(({ path, versionPath, missing }) => [path, versionPath, missing]),
+    [
+      ['/nowhere/$(gone).ipynb', `${home}/${folder}/page2/nowhere/$(gone).ipynb`, true],
+      [`${home}/a study/n.ipynb`, `${home}/${folder}/page1${home}/a study/n.ipynb`, false],
+    ],
+  )
+})
+
+t.test('a search that has found an unsaved notebook is not cached', async (t) => {
+  const outputs = [
+    'ATELIER-UNSAVED\t1\t0\tpage/n.ipynb\nATELIER-PROJECTS-END',
+    'ATELIER-PROJECTS-END',
+  ]
+  const runAs = async () => outputs.shift() ?? ''
+  const projects = new Projects({ runAs, homeOf: async () => '/home/a', log: silent, now: () => 0 })
+  t.equal((await projects.list('a')).unsavedNotebooks.length, 1)
+  t.equal((await projects.list('a')).unsavedNotebooks.length, 0)
 })

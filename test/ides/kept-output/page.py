@@ -17,6 +17,7 @@ def notebook_of(sources, texts=None):
     for cell in cells:
         if (texts or {}).get(cell.id):
             cell.outputs.append(nbformat.v4.new_output("stream", text=texts[cell.id]))
+            cell.execution_count = 1
     return nbformat.v4.new_notebook(cells=cells)
 
 
@@ -57,7 +58,7 @@ class Cell:
         if self.type != "code":
             return nbformat.v4.new_markdown_cell(self.source, id=self.id)
         outputs = [{"output_type": "stream", "name": "stdout", "text": self.text}] if self.text else []
-        return {"id": self.id, "cell_type": "code", "source": self.source, "metadata": {}, "outputs": outputs, "execution_count": None}
+        return {"id": self.id, "cell_type": "code", "source": self.source, "metadata": {}, "outputs": outputs, "execution_count": 1 if self.text else None}
 
 
 @dataclass
@@ -186,7 +187,7 @@ class Page:
             cell = self.cell(id)
             if not run.has_ended and run.id in self.server.results and cell and cell.type == "code":
                 result = self.server.results[run.id]
-                cell.text, run.has_ended, run.has_begun = result or "", True, result is not None
+                cell.text, run.has_ended, run.has_begun = result or cell.text, True, result is not None
         self.since = news["stamp"]
         if has_all and news["hash"]:
             self.saved.hash = news["hash"]

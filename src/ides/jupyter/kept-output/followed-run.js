@@ -34,12 +34,15 @@ class FollowedRun {
   show(run, outputs, kernel) {
     const isNewPrompt = this.#shown === undefined || run.prompt?.header.msg_id !== this.#prompt
     if (isNewPrompt) this.#removePrompts(kernel)
-    this.#showOutputs(outputs)
     this.version = run.version
     this.isRunning = run.isRunning
     this.hasEnded = !run.isRunning
-    this.hasBegun = run.count !== null
-    this.cell.executionCount = run.isRunning ? null : run.count
+    this.hasBegun = run.count !== null || outputs.length > 0
+    // A cell keeps its saved result while it waits, because the kernel may skip it.
+    if (this.hasBegun) {
+      this.#showOutputs(outputs)
+      this.cell.executionCount = run.isRunning ? null : run.count
+    }
     this.cell.executionState = run.isRunning ? 'running' : 'idle'
     if (isNewPrompt && run.prompt && kernel) {
       this.#prompt = run.prompt.header.msg_id

@@ -14,7 +14,10 @@ const python = (name: string) => programText(new URL(name, import.meta.url))
 
 /** Returns a script without its comment lines and indentation. */
 const script = (name: string) =>
-  readFileSync(new URL(name, import.meta.url), 'utf8').replaceAll(/^ *(?:\/[/*].*\n)?/gm, '')
+  readFileSync(new URL(name, import.meta.url), 'utf8').replaceAll(
+    /^ *(?:(?:\/[/*]|\*[ /]).*\n)?/gm,
+    '',
+  )
 
 /** The extensions of the server and of its pages, by their paths in a folder that Jupyter searches for both. */
 const FILES: Readonly<Record<string, string>> = {

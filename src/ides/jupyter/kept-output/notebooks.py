@@ -100,7 +100,7 @@ class Notebook:
     def _start_from(self, file_hash: str | None, known: list[Run]) -> None:
         self._head, self._versions, self._held_by_pages = file_hash, {file_hash: stamp()}, {file_hash}
         for run in self.runs().values():
-            run.is_for_file &= run in known
+            run.is_for_file, run.written = run.is_for_file and run in known, 0
 
     # Takes these runs from their tabs, and returns them.
     def release(self, ids) -> list[Run]:

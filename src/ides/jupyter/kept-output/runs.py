@@ -114,7 +114,9 @@ def place_runs(cells: list[dict], runs: list[Run]) -> dict[int, Run]:
         if at is None:
             continue
         saved = cells[at]["outputs"]
-        if run.is_complete or run.is_in_file or not saved or is_cut_off(saved):
+        # A page saves a running cell without its number.
+        is_own_part = run.is_in_file and cells[at].get("execution_count") is None
+        if run.is_complete or is_own_part or not saved or is_cut_off(saved):
             run.put_into(cells[at])
             placed[at] = run
     return placed

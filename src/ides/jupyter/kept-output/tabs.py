@@ -98,7 +98,7 @@ class Tab:
                 placed[len(cells)] = run
             cells.append({**empty, **bulk_of(saved, cell), **cell})
         # The draft lacks a run if its cell was removed while it ran, or if the page could not send the draft any more.
-        for run in self.unsaved_runs():
+        for run in [run for run in results.values() if run.version > run.settled or run.written]:
             at = find_cell(run, cells, placed)
             if run in placed.values() or (at is None and not run.outputs.pieces):
                 continue
