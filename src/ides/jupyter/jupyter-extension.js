@@ -179,23 +179,6 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
     Notification.success('The session runs again. You can save your changes now.')
   }
 
-  /** Shows JupyterLab's own dialog, which would stay after the connection is back. */
-  const showLostConnection = async (lost) => {
-    const others = new Set(Dialog.tracker.filter(() => true))
-    // It opens the dialog at once, unless that is open already.
-    void ConnectionLost(...lost)
-    const dialog = Dialog.tracker.find((each) => !others.has(each))
-    if (dialog === undefined) return
-    while (!dialog.isDisposed) {
-      await new Promise((resolve) => setTimeout(resolve, 2000))
-      const url = `${app.serviceManager.serverSettings.baseUrl}api/status`
-      const response = await fetch(url, { signal: AbortSignal.timeout(10_000) }).catch(
-        () => undefined,
-      )
-      if (response?.ok) dialog.reject()
-    }
-  }
-
   /** Gives the open notebooks and consoles new kernels. */
   const startKernels = async () => {
     const { kernels, sessions } = app.serviceManager
@@ -220,9 +203,26 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
       return async (...lost) => {
         if (isAsking) return
         const session = await look()
-        if (session === undefined) await showLostConnection(lost)
+        const { baseUrl } = app.serviceManager.serverSettings
+        if (session === undefined)
+          await showWhileOffline(() => ConnectionLost(...lost), Dialog, baseUrl)
       }
     },
+  }
+}
+
+/** Calls `show`, and closes the dialog that it opens when the server responds again. JupyterLab would leave it open. */
+async function showWhileOffline(show, { tracker }, baseUrl) {
+  const others = new Set(tracker.filter(() => true))
+  // It opens its dialog at once, unless that is open already.
+  void show()
+  const dialog = tracker.find((each) => !others.has(each))
+  if (dialog === undefined) return
+  while (!dialog.isDisposed) {
+    await new Promise((resolve) => setTimeout(resolve, 2000))
+    const signal = AbortSignal.timeout(10_000)
+    const response = await fetch(`${baseUrl}api/status`, { signal }).catch(() => undefined)
+    if (response?.ok) dialog.reject()
   }
 }
 

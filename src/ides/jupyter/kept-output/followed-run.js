@@ -90,3 +90,79 @@ class FollowedRun {
 }
 
 const PROMPT = 'jp-OutputArea-stdin-item'
+
+/** Decides which of the server's runs a page lacks, and shows them. */
+class Follower {
+  #parts
+
+  constructor(parts) {
+    this.#parts = parts
+  }
+
+  /** Shows a run if the page lacks some of it. Returns false if the run fits no cell of this page. */
+  async apply(run, { page, runs, isFirst, isCurrent }) {
+    const { context, request } = this.#parts
+    const isOwn = run.page === page
+    const [cellId, known] = [...runs].find(([, { id }]) => id === run.id) ?? []
+    let followed = known
+    if (!(known instanceof FollowedRun) || known.cell.isDisposed) {
+      // The page has recovered a run that is its own and that it does not know.
+      const isLacking = known
+        ? run.isOrphan && (!known.hasEnded || run.isAway) && !known.isClosed && !known.isWithdrawn
+        : isOwn || run.isMissed || (isFirst && run.isRunning && run.isForFile)
+      if (!isLacking) return true
+      const cell = this.#cellOf(run, cellId, isOwn)
+      if (cell === undefined) return isOwn || known !== undefined
+      if (!isCurrent(cell.id)) return true
+      const other = known ? undefined : runs.get(cell.id)
+      // The page's own result has no other place, unless the file has it.
+      if (other && (isOwn || other.isRunning || !(other.isSaved || other instanceof FollowedRun)))
+        return isOwn
+      followed = new FollowedRun(run.id, cell, () => this.#viewsOf(cell))
+      followed.isForeign = !isOwn && !known
+      runs.set(cell.id, followed)
+      const futures = followed.views().flatMap(({ outputArea }) => outputArea.future ?? [])
+      for (const future of futures) future.dispose()
+      // JupyterLab then marks the cell as idle, which must come before its new state.
+      if (futures.length > 0) await nextTask()
+    }
+    if (followed.isClosed || followed.version >= run.version) return true
+    const query = { path: context.path, run: run.id, since: followed.version }
+    const pieces = run.isEmpty ? [] : await request('outputs', query)
+    if (pieces === undefined) return false
+    const { cell } = followed
+    const isFollowed = !cell.isDisposed && runs.get(cell.id) === followed
+    if (!isFollowed || !isCurrent(cell.id) || followed.isClosed) return true
+    const { dirty } = context.model
+    const kernel = context.sessionContext.session?.kernel
+    followed.show(run, followed.join(pieces), kernel?.id === run.kernel ? kernel : undefined)
+    // The server saves the runs of other pages. If both pages saved them, one would find the file changed.
+    if (followed.isForeign) context.model.dirty = dirty
+    return true
+  }
+
+  /** Finds the cell of a run, whose id the page may know. Notebooks before format 4.5 get new ids in each page. */
+  #cellOf(run, knownId, isOwn) {
+    const { cells, nbformatMinor } = this.#parts.context.model
+    const all = [...cells]
+    const same = all.find(({ id, type }) => id === (knownId ?? run.cell) && type === 'code')
+    const fits = (cell) => cell.type === 'code' && cell.sharedModel.getSource() === run.code
+    if (knownId || nbformatMinor >= 5 || same)
+      return same && (knownId || isOwn || fits(same)) ? same : undefined
+    const distance = (cell) => Math.abs(all.indexOf(cell) - run.index)
+    return all.filter(fits).toSorted((a, b) => distance(a) - distance(b))[0]
+  }
+
+  #viewsOf(cell) {
+    const views = [...this.#parts.panels].flatMap((panel) => panel.content?.widgets ?? [])
+    return views.filter(({ model }) => model === cell)
+  }
+}
+
+/** Waits until all settled promises are handled. A timer would take a second in a hidden tab. */
+function nextTask() {
+  const { port1, port2 } = new MessageChannel()
+  port2.postMessage('')
+  port1.start()
+  return new Promise((resolve) => port1.addEventListener('message', resolve))
+}

@@ -7,7 +7,7 @@ const PACKAGE = 'atelier_output'
 const MODULES = readdirSync(new URL('.', import.meta.url)).filter(
   (name) => name.endsWith('.py') && name !== 'jupyter_server_config.py',
 )
-const SCRIPTS = ['followed-run.js', 'draft.js', 'recovery-dialog.js', 'page.js']
+const SCRIPTS = ['followed-run.js', 'draft.js', 'recovery-dialog.js', 'page.js', 'plugin.js']
 const EXTENSION = 'atelier-output'
 
 const python = (name: string) => programText(new URL(name, import.meta.url))

@@ -1,17 +1,8 @@
-// Runs in the pages of JupyterLab 4 and Jupyter Notebook 7 as a prebuilt extension, with the scripts beside it. It is the
-// other half of keeper.py, which explains the design.
-
 const ASK_EVERY_MS = 1000
 const DRAFT_EVERY_MS = 300
-/** The server takes a page for gone after 10 s of silence. */
-const SILENCE_MS = 12_000
-/** A request that started before the laptop slept may never end, and saving waits for it. */
-const TIMEOUT_MS = { runs: 15_000, other: 120_000 }
-/** Browsers finish only requests of up to 64 KiB after a page has closed. */
-const KEEPALIVE_BYTES = 60_000
 const OUTPUT_MESSAGE = /^(stream|(update_)?display_data|execute_result|error|clear_output)$/
 
-/** Keeps one open notebook up to date with the runs that the server has recorded. */
+/** Tells the server what one open notebook runs and has not saved, and gets the output that the page has missed. */
 class NotebookRuns {
   /** The panels that show the notebook. */
   panels = new Set()
@@ -19,15 +10,18 @@ class NotebookRuns {
   /** Names this page until it loads the file again. */
   #page
   #draft
+  #follower
   #since = 0
   /** Why the server must be asked next, if at all. */
   #reason
   #isAsking = false
   #isSending = false
+  #sendMs = 0
   #queue = Promise.resolve()
 
   constructor(parts) {
     this.#parts = parts
+    this.#follower = new Follower({ ...parts, panels: this.panels })
   }
 
   start() {
@@ -38,7 +32,7 @@ class NotebookRuns {
     context.save = async () => {
       await this.#catchUp('save').catch(() => undefined)
       await this.#draft.whileSaving(save, () => context.contentsModel.hash)
-      this.#onChange()
+      void this.#onChange()
     }
     // The server's hooks get these options, also those of "Save As".
     const createSaveOptions = context._createSaveOptions.bind(context)
@@ -53,7 +47,7 @@ class NotebookRuns {
     const onLeaving = () => void this.#sendDraft().catch(() => undefined)
     window.addEventListener('pagehide', onHide)
     window.addEventListener('beforeunload', onLeaving)
-    context.model.contentChanged.connect(() => this.#onChange())
+    context.model.contentChanged.connect(() => void this.#onChange())
     context.disposed.connect(() => {
       window.removeEventListener('pagehide', onHide)
       window.removeEventListener('beforeunload', onLeaving)
@@ -65,7 +59,10 @@ class NotebookRuns {
       this.#ask('return')
     })
     sessionContext.connectionStatusChanged.connect(() => this.#ask('return'))
-    sessionContext.iopubMessage.connect((_, { header }) => {
+    sessionContext.iopubMessage.connect((_, { header, parent_header: parent }) => {
+      if (header.msg_type === 'execute_input') {
+        for (const run of this.#draft.runs.values()) run.hasBegun ||= run.id === parent.msg_id
+      }
       if (this.#draft.runs.size > 0 && OUTPUT_MESSAGE.test(header.msg_type)) this.#ask('routine')
     })
     sessionContext.statusChanged.connect((_, status) => {
@@ -78,7 +75,28 @@ class NotebookRuns {
       }
     })
     this.#onLoad()
-    void this.#offerVersions()
+    void offerVersions(this.#parts, this)
+  }
+
+  get page() {
+    return this.#page
+  }
+
+  get isUntouched() {
+    return this.#draft.isUntouched()
+  }
+
+  /** Shows the unsaved version that the server gives to this page. */
+  async recover(answer) {
+    try {
+      this.#draft.recover((await answer).notebook)
+    } catch (error) {
+      // The server may have given the version to this page, whose drafts must then not replace it.
+      this.#page = newName()
+      throw error
+    }
+    this.#since = 0
+    this.#ask('return')
   }
 
   get #kernel() {
@@ -89,33 +107,6 @@ class NotebookRuns {
     const { model, contentsModel } = this.#parts.context
     this.#page = newName()
     this.#draft = new Draft(model, contentsModel.hash)
-    this.#since = 0
-    this.#ask('return')
-  }
-
-  /** Lets the user decide about the unsaved versions that other pages have left. */
-  async #offerVersions(mayWait = true) {
-    const { context, request, notify, open, askUser } = this.#parts
-    const ask = (body) => request('unsaved', { path: context.path, page: this.#page }, body)
-    try {
-      const { versions = [], isPending } = (await ask()) ?? {}
-      for (const version of versions) {
-        if (context.isDisposed) return
-        const choice = await askUser(context.path, version, this.#draft.isUntouched())
-        const { path, notebook } = (choice && (await ask({ version: version.id, choice }))) ?? {}
-        if (path) open(path)
-        if (notebook) return this.#recover(notebook)
-      }
-      if (isPending && mayWait && versions.length === 0) {
-        setTimeout(() => context.isDisposed || void this.#offerVersions(false), SILENCE_MS)
-      }
-    } catch (error) {
-      notify(`Atelier cannot recover unsaved work of ${context.path} now: ${error.message}`)
-    }
-  }
-
-  #recover(notebook) {
-    this.#draft.recover(notebook)
     this.#since = 0
     this.#ask('return')
   }
@@ -140,18 +131,18 @@ class NotebookRuns {
     return { ...this.#draft.markOfSave(), path, page: this.#page, since: this.#since }
   }
 
-  /** Sends the draft soon, and one at a time. */
-  #onChange() {
+  /** Sends the draft soon, and one at a time. Large drafts leave the network mostly free. */
+  async #onChange() {
     if (this.#isSending) return
     this.#isSending = true
-    void pause(DRAFT_EVERY_MS)
-      .then(() => this.#sendDraft())
-      .catch(() => undefined)
-      .then((isSent) => {
-        this.#isSending = false
-        if (isSent !== false) this.#ask('routine')
-        if (isSent) this.#onChange()
-      })
+    await pause(Math.min(Math.max(DRAFT_EVERY_MS, 3 * this.#sendMs), 10 * ASK_EVERY_MS))
+    const began = performance.now()
+    const isSent = await this.#sendDraft().catch(() => undefined)
+    this.#isSending = false
+    if (isSent === false) return
+    this.#sendMs = performance.now() - began
+    // The answer leads here again.
+    this.#ask('routine')
   }
 
   /** Returns whether there was a new draft. A page that leaves says so with its last draft, which must not come later. */
@@ -175,17 +166,16 @@ class NotebookRuns {
       if (!mark) return execute(content, disposeOnDone, metadata)
       const atelier = { ...mark, path: context.path, page: this.#page, since: this.#since }
       const future = execute(content, disposeOnDone, { ...metadata, atelier })
-      const run = { id: future.msg.header.msg_id, isRunning: true, hasBegun: true }
+      const run = { id: future.msg.header.msg_id, isRunning: true }
       // Without a reply, the cell was removed or its kernel is gone.
       const onEnd = (reply) => {
         run.isRunning = false
-        if (reply)
-          Object.assign(run, { hasEnded: true, hasBegun: !/^abort/.test(reply.content.status) })
+        if (reply) run.hasEnded = true
         this.#ask('routine')
       }
       future.done.then(onEnd, () => onEnd())
       this.#draft.show(metadata.cellId, run)
-      this.#onChange()
+      void this.#onChange()
       return future
     }
   }
@@ -236,7 +226,12 @@ class NotebookRuns {
         page === this.#page &&
         since === this.#since &&
         (draft.runs.get(id) === before.get(id) || draft.runs.get(id) instanceof FollowedRun)
-      const has = await this.#apply(run, since === 0, isCurrent)
+      const has = await this.#follower.apply(run, {
+        page,
+        runs: draft.runs,
+        isFirst: since === 0,
+        isCurrent,
+      })
       if (run.isMissed && !has) hasAll = false
     }
     if (page !== this.#page || since !== this.#since) return false
@@ -251,143 +246,11 @@ class NotebookRuns {
     }
     // The server has restarted, or has forgotten this page.
     if (sent === draft.sent && news.number < sent?.number) draft.sent = { number: 0 }
-    this.#onChange()
+    void this.#onChange()
     // JupyterLab gives up after two minutes without a network.
     if (this.#kernel?.connectionStatus === 'disconnected' && news.running.length > 0) {
       this.#kernel.reconnect().catch(() => undefined)
     }
     return news.isUnsaved
   }
-
-  /** Shows a run if the page lacks some of it. Returns false if the run fits no cell of this page. */
-  async #apply(run, isFirst, isCurrent) {
-    const { context, request } = this.#parts
-    const { runs } = this.#draft
-    const isOwn = run.page === this.#page
-    const [cellId, known] = [...runs].find(([, { id }]) => id === run.id) ?? []
-    let followed = known
-    if (!(known instanceof FollowedRun) || known.cell.isDisposed) {
-      // The page has recovered a run that is its own and that it does not know.
-      const isLacking = known
-        ? run.isOrphan && (!known.hasEnded || run.isAway) && !known.isClosed && !known.isWithdrawn
-        : isOwn || run.isMissed || (isFirst && run.isRunning && run.isForFile)
-      if (!isLacking) return true
-      const cell = this.#cellOf(run, cellId, isOwn)
-      if (cell === undefined) return isOwn || known !== undefined
-      if (!isCurrent(cell.id)) return true
-      const other = known ? undefined : runs.get(cell.id)
-      // The page's own result has no other place, unless the file has it.
-      if (other && (isOwn || other.isRunning || !(other.isSaved || other instanceof FollowedRun)))
-        return isOwn
-      followed = new FollowedRun(run.id, cell, () => this.#viewsOf(cell))
-      followed.isForeign = !isOwn && !known
-      runs.set(cell.id, followed)
-      const futures = followed.views().flatMap(({ outputArea }) => outputArea.future ?? [])
-      for (const future of futures) future.dispose()
-      // JupyterLab then marks the cell as idle, which must come before its new state.
-      if (futures.length > 0) await nextTask()
-    }
-    if (followed.isClosed || followed.version >= run.version) return true
-    const query = { path: context.path, run: run.id, since: followed.version }
-    const pieces = run.isEmpty ? [] : await request('outputs', query)
-    if (pieces === undefined) return false
-    const { cell } = followed
-    const isFollowed = !cell.isDisposed && runs.get(cell.id) === followed
-    if (!isFollowed || !isCurrent(cell.id) || followed.isClosed) return true
-    const { dirty } = context.model
-    const kernel = this.#kernel?.id === run.kernel ? this.#kernel : undefined
-    followed.show(run, followed.join(pieces), kernel)
-    // The server saves the runs of other pages. If both pages saved them, one would find the file changed.
-    if (followed.isForeign) context.model.dirty = dirty
-    return true
-  }
-
-  /** Finds the cell of a run, whose id the page may know. Notebooks before format 4.5 get new ids in each page. */
-  #cellOf(run, knownId, isOwn) {
-    const { cells, nbformatMinor } = this.#parts.context.model
-    const all = [...cells]
-    const same = all.find(({ id, type }) => id === (knownId ?? run.cell) && type === 'code')
-    const fits = (cell) => cell.type === 'code' && cell.sharedModel.getSource() === run.code
-    if (knownId || nbformatMinor >= 5 || same)
-      return same && (knownId || isOwn || fits(same)) ? same : undefined
-    const distance = (cell) => Math.abs(all.indexOf(cell) - run.index)
-    return all.filter(fits).toSorted((a, b) => distance(a) - distance(b))[0]
-  }
-
-  #viewsOf(cell) {
-    const views = [...this.panels].flatMap((panel) => panel.content?.widgets ?? [])
-    return views.filter(({ model }) => model === cell)
-  }
-}
-
-/** Waits until all settled promises are handled. A timer would take a second in a hidden tab. */
-function nextTask() {
-  const { port1, port2 } = new MessageChannel()
-  port2.postMessage('')
-  port1.start()
-  return new Promise((resolve) => port1.addEventListener('message', resolve))
-}
-
-function newName() {
-  return Math.random().toString(36).slice(2)
-}
-
-function pause(ms) {
-  return new Promise((resolve) => setTimeout(resolve, ms))
-}
-
-/** Asks the server. Returns undefined if it does not know the run or version, or does not keep output at all. */
-async function requestFrom({ baseUrl, init }, what, query, content) {
-  const url = `${baseUrl}api/atelier/${what}?${new URLSearchParams(query).toString()}`
-  const body = content && new TextEncoder().encode(JSON.stringify(content))
-  const response = await fetch(url, {
-    ...init,
-    ...(body && { method: 'POST', body }),
-    keepalive: content?.isLeaving ? body.length < KEEPALIVE_BYTES : query.reason === 'leave',
-    signal: AbortSignal.timeout(TIMEOUT_MS[what] ?? TIMEOUT_MS.other),
-  })
-  if (response.status === 404) return undefined
-  const answer = await response.json()
-  if (!response.ok) throw new Error(answer.message ?? `${url} answered ${response.status}.`)
-  return answer
-}
-
-function activate({ commands, docRegistry, serviceManager }) {
-  const notebooks = new WeakMap()
-  const request = (...parts) => requestFrom(serviceManager.serverSettings, ...parts)
-  const open = (path) => void commands.execute('docmanager:open', { path })
-  const askUser = (...question) => askAboutVersion(shared, ...question)
-  const notify = (message) => {
-    const notice = { message, type: 'warning', options: { autoClose: false } }
-    void commands.execute('apputils:notify', notice)
-  }
-  docRegistry.addWidgetExtension('Notebook', {
-    createNew(panel, context) {
-      if (!notebooks.has(context)) {
-        const runs = new NotebookRuns({ context, request, notify, open, askUser })
-        notebooks.set(context, runs)
-        void context.ready.then(() => {
-          const isFileOfServer = context.path === context.localPath && context.contentsModel.hash
-          // With other internals, the server could not tell which runs were saved. It then records none.
-          const fits = context._createSaveOptions && context._updateContentsModel
-          if (isFileOfServer && fits && !context.model.collaborative) runs.start()
-        })
-      }
-      const { panels } = notebooks.get(context)
-      panels.add(panel)
-      panel.disposed.connect(() => panels.delete(panel))
-    },
-  })
-}
-
-/** The modules that JupyterLab shares with its extensions. */
-let shared = {}
-
-window._JUPYTERLAB ??= {}
-window._JUPYTERLAB['atelier-output'] = {
-  init: async (scope) => void (shared = scope),
-  get: async () => () => ({
-    __esModule: true,
-    default: [{ id: 'atelier-output:plugin', autoStart: true, activate }],
-  }),
 }

@@ -1,6 +1,9 @@
+/** The server takes a page for gone after 10 s of silence. */
+const SILENCE_MS = 12_000
 const DIALOG_STYLE = `
   .atelier-recovery .jp-Dialog-content { width: min(46rem, 96vw); max-width: 96vw; max-height: 90vh }
-  .atelier-recovery .jp-Dialog-footer { flex-wrap: wrap; gap: 8px 0 }
+  .atelier-recovery .jp-Dialog-footerButtons { flex-wrap: wrap; justify-content: flex-end; gap: 8px }
+  .atelier-recovery .jp-Dialog-footerButtons button.jp-Dialog-button { margin: 0 }
   .atelier-recovery section { overflow: auto; min-height: 4em; padding: 0 8px 8px; border: 1px solid var(--jp-border-color1) }
   .atelier-recovery p { margin: 0 0 8px; overflow-wrap: anywhere }
   .atelier-recovery h3 { margin: 12px 0 4px; font-size: inherit }
@@ -8,6 +11,30 @@ const DIALOG_STYLE = `
   .atelier-recovery pre { margin: 0; white-space: pre-wrap; overflow-wrap: anywhere; font: var(--jp-code-font-size) var(--jp-code-font-family) }
   .atelier-recovery [data-sign="+"] { background: #2ea04333 }
   .atelier-recovery [data-sign="-"] { background: #f8514933 }`
+
+/** Lets the user decide about the unsaved versions that other pages have left. `tab` is the `NotebookRuns` of this page. */
+async function offerVersions(parts, tab, mayWait = true) {
+  const { context, request, notify, open, askUser } = parts
+  const ask = (body) => request('unsaved', { path: context.path, page: tab.page }, body)
+  try {
+    const { versions = [], isPending } = (await ask()) ?? {}
+    for (const version of versions) {
+      if (context.isDisposed) return
+      const choice = await askUser(context.path, version, tab.isUntouched)
+      if (choice === undefined || context.isDisposed) continue
+      const answer = ask({ version: version.id, choice })
+      if (choice === 'unsaved') return await tab.recover(answer)
+      const { path } = await answer
+      if (path) open(path)
+    }
+    if (isPending && mayWait && versions.length === 0) {
+      await pause(SILENCE_MS)
+      if (!context.isDisposed) await offerVersions(parts, tab, false)
+    }
+  } catch (error) {
+    notify(`Atelier cannot recover unsaved work of ${context.path} now: ${error.message}`)
+  }
+}
 
 /**
  * Shows how an unsaved version differs from its file. Returns "saved", "unsaved" or "both", or undefined if the user
