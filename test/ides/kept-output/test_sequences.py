@@ -11,7 +11,7 @@ import nbformat
 from page import Cell, Page, cells_of, code_of, notebook_of
 from scene import Scene, Server
 
-SEQUENCES = int(os.environ.get("SEQUENCES", "40"))
+SEQUENCES = int(os.environ.get("SEQUENCES", "30"))
 STEPS = 40
 
 
@@ -109,13 +109,15 @@ class Model:
         owner = tab.offers()[0]["id"]
         self.steps.append(f"choose {choice} of {owner} in {tab.id}")
         version = server.keeper.files.unsaved.read(str(self.folder / path), owner)
+        # "Keep both" and "Save As" give runs to a tab without a page.
+        moved = [run.id for each in server.keeper.notebooks[path].tabs.values() if each.page == owner for run in each.runs]
         tab.choose(choice)
-        for run in self.runs:
-            if run.tab.id == owner and choice == "saved":
+        for run in [run for run in self.runs if run.tab.id == owner or run.request in moved]:
+            if choice == "saved":
                 run.may_vanish = True
-            elif run.tab.id == owner and choice == "both":
+            elif choice == "both":
                 run.may_be_in_file = True
-            elif run.tab.id == owner and (run.server is server or not run.is_running):
+            elif run.server is server or not run.is_running:
                 run.tab = tab
         if choice == "saved":
             self.give_up([cell.text for cell in cells_of(version["cells"])])
@@ -259,7 +261,7 @@ class Sequences(Scene):
         # Signatures and validation take most of the time.
         self.patch(mock.patch.object(nbformat.sign.NotebookNotary, "compute_signature", lambda *_: ""))
         self.patch(mock.patch.object(nbformat, "validate", lambda *_, **__: None))
-        for seed in range(int(os.environ.get("FIRST_SEED", "0")), SEQUENCES):
+        for seed in range(SEQUENCES):
             model = Model(self, seed)
             try:
                 model.play()

@@ -132,6 +132,12 @@ class WhileEditedCodeRuns(UnsavedScene):
         self.page.save()
         self.assertEqual((self.shown(), self.versions()), (RESULT, []))
 
+    def test_a_save_succeeds_although_the_version_cannot_be_removed(self):
+        with mock.patch.object(unsaved.UnsavedVersions, "remove", side_effect=PermissionError):
+            self.page.save()
+        self.log.error.assert_called_once()
+        self.log.reset_mock()
+
     def test_a_run_that_was_saved_continues_into_the_file(self):
         self.page.save()
         self.page.close("discard")

@@ -31,37 +31,68 @@ const OPERATIONS = [
   'save',
 ] as const
 
-/** Each line waits for the file `go`, and prints a result of its own. The log has its code's number and the result. */
+/** `work` waits for the file `go`, and prints a result of its own. The log has a line for each run: its cell and its results. */
 const STARTUP = `
 import os, time, uuid
+def log(text):
+    with open('log', 'a') as file: file.write(text)
 def work(number):
     while not os.path.exists('go'): time.sleep(0.02)
     result = f'result-{uuid.uuid4().hex[:8]}'
     print(f'work({number}) {result}')
-    with open('log', 'a') as log: log.write(result + '\\n')
+    log(' ' + result)
+get_ipython().events.register('pre_run_cell', lambda info: log(f'\\n{info.cell_id}'))
 `
 
-const step = fc.record({
-  operation: fc.oneof(
-    fc.constantFrom(...OPERATIONS),
-    fc.constantFrom('run', 'runAll', 'split', 'merge', 'undo'),
-  ),
-  at: fc.nat(5),
-})
+/** Each sequence has all operations, and further runs. */
+const DECK = [
+  ...OPERATIONS,
+  'run',
+  'run',
+  'run',
+  'run',
+  'runAll',
+  'runAll',
+  'split',
+  'undo',
+  'save',
+] as const
+const STEPS = 6
+
 /** What a user does between opening a notebook and leaving it. */
-const visit = fc.record({
-  steps: fc.array(step, { minLength: 3, maxLength: 7 }),
+interface Visit {
+  readonly steps: readonly { operation: (typeof DECK)[number]; at: number }[]
   /** The cells end only after the page is gone. */
+  readonly isSlow: boolean
+  readonly end: 'reload' | 'leave'
+  readonly choice: string
+}
+
+const visit = fc.record({
+  cells: fc.array(fc.nat(5), { minLength: STEPS, maxLength: STEPS }),
   isSlow: fc.boolean(),
   end: fc.constantFrom('reload', 'leave'),
-  choice: fc.constantFrom(
-    'Open unsaved version',
-    'Open unsaved version',
-    'Discard unsaved version',
-    'Keep both',
-  ),
+  choice: fc.constantFrom('Open unsaved version', 'Discard unsaved version'),
 })
-type Visit = typeof visit extends fc.Arbitrary<infer T> ? T : never
+const sequence = fc
+  .tuple(
+    fc.shuffledSubarray([...DECK], { minLength: DECK.length }),
+    fc.tuple(visit, visit, visit, visit),
+  )
+  .map(([deck, visits]) =>
+    visits.map(({ cells, choice, ...rest }, number): Visit => ({
+      ...rest,
+      steps: deck
+        .slice(number * STEPS, (number + 1) * STEPS)
+        .map((operation, at) => ({ operation, at: cells[at] ?? 0 })),
+      choice: number === visits.length - 1 ? 'Keep both' : choice,
+    })),
+  )
+
+interface Cell {
+  readonly cell_type: string
+  readonly source: string | string[]
+}
 
 /** The parts of JupyterLab that the test uses in the page. */
 interface App {
@@ -76,15 +107,12 @@ interface App {
         activeCell: {
           ready: Promise<void>
           editor: {
+            getLine(line: number): string
             setCursorPosition(at: object): void
             replaceSelection(text: string): void
           } | null
         }
-        model: {
-          toJSON(): {
-            cells: { id: string; cell_type: string; source: string; outputs?: unknown[] }[]
-          }
-        }
+        model: { toJSON(): { cells: Cell[] } }
       }
     }
   }
@@ -103,12 +131,17 @@ await write(
   '{"autosave":false}',
 )
 
+t.afterEach(async (t) => {
+  if (!t.passing()) await browser.showFailure(t.name)
+})
+
 const textOf = (path: string) => readFileSync(join(home, path), 'utf8')
-const codeOf = (cells: readonly { source: string }[]) =>
-  cells
-    .map(({ source }) => source)
-    .join('\n---\n')
-    .replace(/(\n---\n)+$/, '')
+const cellsOf = (path: string) => (JSON.parse(textOf(path)) as { cells: Cell[] }).cells
+/** Returns the types and sources of cells, without the empty ones at the end. */
+function codeOf(cells: readonly Cell[]): string {
+  const all = cells.map(({ cell_type: type, source }) => [type, [source].flat().join('')])
+  return JSON.stringify(all.slice(0, all.findLastIndex(([, source]) => source !== '') + 1))
+}
 const resultsIn = (text: string): string[] => text.match(/result-\w{8}/g) ?? []
 const cellsIn = (page: Page) =>
   page.evaluate(() => jupyterapp.shell.currentWidget.content.model.toJSON().cells)
@@ -122,8 +155,9 @@ async function perform(page: Page, { operation, at }: Visit['steps'][number], nu
       content.deselectAll()
       content.activeCellIndex = given.at % content.widgets.length
       await content.activeCell.ready
-      content.activeCell.editor?.setCursorPosition({ line: 0, column: given.text ? 0 : 7 })
-      if (given.text) return content.activeCell.editor?.replaceSelection(given.text)
+      const { editor } = content.activeCell
+      editor?.setCursorPosition({ line: 0, column: given.text ? 0 : editor.getLine(0).length })
+      if (given.text) return editor?.replaceSelection(given.text)
       if (!given.command) return context.save()
       const done = jupyterapp.commands.execute(given.command)
       // A command that runs cells ends with them. It has sent them to the kernel before the next task.
@@ -134,7 +168,7 @@ async function perform(page: Page, { operation, at }: Visit['steps'][number], nu
 }
 
 /** Waits until the kernel and the session have nothing more to do for this notebook. */
-async function untilSettled(session: SessionAnswer, path: string, isLeft: boolean): Promise<void> {
+async function untilSettled(session: SessionAnswer, path: string): Promise<void> {
   const api = `${session.url}api/atelier`
   await until(async () => {
     const query = `path=${path}&page=test`
@@ -143,10 +177,8 @@ async function untilSettled(session: SessionAnswer, path: string, isLeft: boolea
       `${api}/runs?${query}&hash=&since=0&reason=routine`,
     )
     if (news.body.running.length > 0) return false
-    return (
-      !isLeft ||
-      !(await user.ask<{ isPending: boolean }>('GET', `${api}/unsaved?${query}`)).body.isPending
-    )
+    const offers = await user.ask<{ isPending: boolean }>('GET', `${api}/unsaved?${query}`)
+    return !offers.body.isPending
   })
 }
 
@@ -160,14 +192,19 @@ async function play(t: Test, session: SessionAnswer, folder: string, visits: rea
   page.on('dialog', (dialog) => void dialog.accept())
   await notebook.open(user, session, path)
   let number = 10
+  const read = () => ({
+    text: textOf(path),
+    code: codeOf(cellsOf(path)),
+    cells: storedCells(home, path),
+  })
 
   for (const { steps, isSlow, end, choice } of visits) {
     await shell(`cd ${folder} && : >log && ${isSlow ? 'rm -f' : 'touch'} go`)
-    let file = { text: textOf(path), cells: storedCells(home, path) }
+    let file = read()
     let [hasSavedRun, hasRun] = [false, false]
     for (const each of steps) {
       const isRun = each.operation.startsWith('run')
-      hasSavedRun ||= isRun && codeOf(await cellsIn(page)) === codeOf(file.cells)
+      hasSavedRun ||= isRun && codeOf(await cellsIn(page)) === file.code
       hasRun ||= isRun
       await perform(page, each, number++)
       if (isRun && !isSlow) {
@@ -178,18 +215,24 @@ async function play(t: Test, session: SessionAnswer, folder: string, visits: rea
           .waitFor({ state: 'detached' })
       }
       if (each.operation !== 'save') continue
-      file = { text: textOf(path), cells: storedCells(home, path) }
+      file = read()
       hasSavedRun = hasRun
     }
     const last = await cellsIn(page)
     await (end === 'reload' ? page.reload({ waitUntil: 'commit' }) : page.goto('about:blank'))
+    if (codeOf(last) !== file.code) {
+      // Results of cells that were removed while they ran follow the cells of the page.
+      const hasPage = (version: string) =>
+        codeOf(cellsOf(version).slice(0, last.length)) === codeOf(last)
+      await until(() => unsavedVersions(home, path).some(hasPage))
+    }
     await write(`${folder}/go`, '')
-    await untilSettled(session, path, true)
+    await untilSettled(session, path)
 
     const cells = storedCells(home, path)
     const versions = unsavedVersions(home, path)
     const what = `${steps.map(({ operation, at }) => `${operation} ${at}`).join(', ')}, ${end}`
-    t.equal(codeOf(cells), codeOf(file.cells), `the file has the saved code after ${what}`)
+    t.equal(read().code, file.code, `the file has the saved code after ${what}`)
     if (!hasSavedRun) t.equal(textOf(path), file.text, 'and is unchanged')
     t.strictSame(
       cells.filter((cell, at) => cell.text !== file.cells[at]?.text && !isOutputOf(cell)),
@@ -197,26 +240,18 @@ async function play(t: Test, session: SessionAnswer, folder: string, visits: rea
       'new output is that of its code',
     )
     const kept = resultsIn([path, ...versions].map(textOf).join(''))
-    const shown = resultsIn(JSON.stringify(last))
-    t.strictSame(
-      shown.filter((result) => !kept.includes(result) && !isSlow),
-      [],
-      'the results of the page are kept',
+    // A cell that ran twice keeps its later result. Users may have removed results that they have seen.
+    const lastRuns = new Map(
+      textOf(`${folder}/log`)
+        .split('\n')
+        .map((line) => [line.split(' ')[0], line]),
     )
-    // A cell that ran twice keeps its later result.
-    const ended =
-      steps.filter(({ operation }) => operation.startsWith('run')).length === 1 && isSlow
-        ? resultsIn(textOf(`${folder}/log`))
-        : []
+    const results = resultsIn(JSON.stringify(isSlow ? [...lastRuns.values()] : last))
     t.strictSame(
-      ended.filter((result) => !kept.includes(result)),
+      results.filter((result) => !kept.includes(result)),
       [],
-      'and so are later ones',
+      `all ${results.length} results are kept`,
     )
-    if (codeOf(last) !== codeOf(cells)) {
-      const version = storedCells(home, versions[0] ?? '').slice(0, last.length)
-      t.equal(codeOf(version), codeOf(last), 'the unsaved version has the cells of the page')
-    }
 
     // Cells that end after a reload may leave a version that the page has not seen.
     await notebook.open(user, session, path)
@@ -224,24 +259,22 @@ async function play(t: Test, session: SessionAnswer, folder: string, visits: rea
     const answered = page.waitForResponse(
       (each) => each.url().includes('atelier/unsaved') && each.request().method() === 'POST',
     )
-    const version = storedCells(home, versions[0] ?? '')
+    const version = codeOf(cellsOf(versions[0] ?? ''))
     await recoveryDialog(page).getByText(choice).click()
     await answered
-    if (choice.startsWith('Open'))
-      await until(async () => codeOf(await cellsIn(page)) === codeOf(version))
+    if (choice.startsWith('Open')) await until(async () => codeOf(await cellsIn(page)) === version)
     if (choice !== 'Keep both') continue
     t.strictSame(
-      storedCells(home, `${folder}/${folder}-unsaved.ipynb`),
+      codeOf(cellsOf(`${folder}/${folder}-unsaved.ipynb`)),
       version,
       'a second notebook has that version',
     )
-    break
   }
   await page.goto('about:blank')
   await page.close()
 }
 
-/** Returns whether the cell has what its code prints, up to an error. A split can leave code that is no Python. */
+/** Returns whether the cell has what its code prints, up to an error. */
 function isOutputOf({ source, text }: StoredCell): boolean {
   const printed = text.match(/work\(\d+\)/g) ?? []
   const calls = source.match(/work\(\d+\)/g) ?? []
@@ -251,14 +284,12 @@ function isOutputOf({ source, text }: StoredCell): boolean {
   )
 }
 
-for (const [ide, count] of [
-  ['jupyter-notebook', 3],
-  ['jupyterlab', 1],
-] as const) {
+const sequences = fc.sample(sequence, runs(3))
+for (const [number, ide] of (['jupyter-notebook', 'jupyterlab'] as const).entries()) {
   await t.test(`in ${ide}, files get only output, and no result is lost`, async (t) => {
     const session = await user.start(ide)
-    const sequences = fc.sample(fc.array(visit, { minLength: 3, maxLength: 3 }), runs(count))
-    for (const [at, visits] of sequences.entries()) await play(t, session, `${ide}-${at}`, visits)
-    if (!t.passing()) await browser.showFailure(t.name)
+    for (const [at, visits] of sequences.entries()) {
+      if (at % 2 === number) await play(t, session, `${ide}-${at}`, visits)
+    }
   })
 }

@@ -112,11 +112,15 @@ class Keeper:
         path = model["path"]
         if self._is_writing or not (mark := self._marks.pop(path, None)):
             return
-        notebook = self.notebook(mark["path"])
-        if mark["path"] == path:
-            notebook.after_save(notebook.tab(page_name(mark["page"]), mark["since"]), mark)
-        else:
-            hand_over(notebook.release(mark["shown"]), self.notebook(path), mark)
+        # The file is saved, so the page must not get an error.
+        try:
+            notebook = self.notebook(mark["path"])
+            if mark["path"] == path:
+                notebook.after_save(notebook.tab(page_name(mark["page"]), mark["since"]), mark)
+            else:
+                hand_over(notebook.release(mark["shown"]), self.notebook(path), mark)
+        except Exception as error:
+            self._server.log.error("Atelier cannot update the unsaved version of %s: %r", path, error)
 
     async def on_file_event(self, logger, schema_id: str, data: dict) -> None:
         if data["action"] == "rename":

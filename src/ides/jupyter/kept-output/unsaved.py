@@ -9,9 +9,9 @@ from contextlib import suppress
 from itertools import zip_longest
 from pathlib import Path
 
-# How much a comparison shows of a cell: lines of code, and characters at the end of its output.
+# How much a comparison shows of a cell: lines of code, and characters of a line or at the end of its output.
 MOST_LINES = 60
-MOST_OUTPUT = 400
+MOST_TEXT = 400
 
 
 class UnsavedVersions:
@@ -86,8 +86,8 @@ def described(number: int, saved: dict, unsaved: dict) -> dict:
     texts = ["".join(map(text_of, each)) for each in outputs] if outputs[0] != outputs[1] else []
     return {
         "title": f"Cell {number}: {change}",
-        "lines": lines[:MOST_LINES] + [" …"] * (len(lines) > MOST_LINES),
-        "outputs": ["…" * (len(text) > MOST_OUTPUT) + text[-MOST_OUTPUT:] for text in texts],
+        "lines": [line[:MOST_TEXT] + "…" * (len(line) > MOST_TEXT) for line in lines[:MOST_LINES]] + [" …"] * (len(lines) > MOST_LINES),
+        "outputs": ["…" * (len(text) > MOST_TEXT) + text[-MOST_TEXT:] for text in texts],
     }
 
 
