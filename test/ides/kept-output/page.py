@@ -124,6 +124,7 @@ class Page:
             self.saved.replaced.append(former.id)
         cell.text = ""
         mark = {"path": self.path, "hash": self.saved.hash, "page": self.id, "index": self.cells.index(cell), "isSaved": not self.is_edited(), "since": self.since}
+        mark["number"] = self.number
         request = self.send("execute_request", {"code": cell.source}, {"cellId": id, **({"atelier": mark} if is_marked else {})})
         if is_marked:
             self.shown[id] = Shown(request)
@@ -159,6 +160,7 @@ class Page:
             is_whole = (not run or run.has_ended) if self.saved.is_unknown else not run and not is_as_saved
             content = cell.as_json() if is_whole else {"id": cell.id, "cell_type": cell.type, "source": cell.source, "metadata": {}}
             entries.append({"cell": content, "run": run and run.id, "savedAt": None if is_whole else at, "isAsSaved": is_as_saved, "isWhole": is_whole})
+            entries[-1]["isRunning"] = run and not run.has_ended and run.id not in self.server.results
         withdrawn = [*self.saved.replaced, *(run.id for id, run in self.shown.items() if self._is_withdrawn(id))]
         text = json.dumps({"cells": entries, "metadata": {}, "nbformat_minor": 5, "hash": self.saved.hash, "isEdited": self.is_edited(), "withdrawn": withdrawn})
         if text == self._sent or not (self._sent or self.shown or self.is_edited()):

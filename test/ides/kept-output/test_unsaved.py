@@ -61,8 +61,19 @@ class Edits(UnsavedScene):
     def test_a_run_is_kept_if_its_draft_never_arrives(self):
         with mock.patch.object(Page, "send_draft"):
             self.finish(self.page.run("a", "edited()"), "result")
+            self.finish(self.page.run("new", "added()"), "more")
             self.page.close()
-        self.assert_untouched([*UNCHANGED, ("edited()", "result")])
+        self.assert_untouched([*RESULT, ("added()", "more")])
+
+    def test_a_draft_may_arrive_before_its_run(self):
+        with mock.patch.object(self.page.socket, "handle_incoming_message") as held:
+            request = self.page.queue("a")
+        self.assertFalse(self.page.saved.is_unknown)
+        self.page.socket.handle_incoming_message(*held.call_args[0])
+        self.replace(a="from_git()")
+        self.finish(request, "result")
+        self.page.close()
+        self.assertEqual(self.versions(), [[("first()", "result"), UNCHANGED[1]]])
 
     def test_a_draft_that_a_newer_one_has_overtaken_is_ignored(self):
         self.page.edit("a", "newer()")

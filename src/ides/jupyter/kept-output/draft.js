@@ -66,7 +66,7 @@ class Draft {
   markOfRun(cellId) {
     const index = [...this.#model.cells].findIndex(({ id }) => id === cellId)
     const isSaved = this.#code() === (this.#saving ?? this.saved).code
-    return index < 0 ? undefined : { index, isSaved, hash: this.saved.hash }
+    return index < 0 ? undefined : { index, isSaved, hash: this.saved.hash, number: this.#number }
   }
 
   /** Names the runs that a save contains, with their positions and whether they have ended. */
@@ -123,7 +123,15 @@ class Draft {
         metadata: sharedModel.getMetadata(),
       }
       const savedAt = isWhole ? undefined : places.get(id)?.at
-      return { cell, run: run?.id, savedAt, isAsSaved, isWhole, ...(isWhole && { revision }) }
+      return {
+        cell,
+        run: run?.id,
+        isRunning: run?.isRunning,
+        savedAt,
+        isAsSaved,
+        isWhole,
+        ...(isWhole && { revision }),
+      }
     })
     // The state of widgets can be large, and changes only with a save.
     const metadata = { ...this.#model.metadata, widgets: undefined }

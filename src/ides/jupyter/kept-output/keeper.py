@@ -61,7 +61,9 @@ class Keeper:
         mark, page = metadata["atelier"], page_name(metadata["atelier"]["page"])
         # After a network outage, the WebSocket can be later than the page's last request.
         if page not in self._discarded:
-            run = Run(message["header"]["msg_id"], metadata["cellId"], message["content"]["code"], mark["index"], kernel, client, mark.get("isSaved", False))
+            run = Run(message["header"]["msg_id"], metadata["cellId"], message["content"]["code"], mark["index"], kernel, client)
+            # A page of release 0.2.0 that has stayed open sends neither, so its output goes into an unsaved version.
+            run.is_for_file, run.after_draft = mark.get("isSaved", False), mark.get("number", 0)
             self.watch(kernel).start(run)
             notebook = self.notebook(mark["path"])
             notebook.start(notebook.tab(page, mark.get("since", 0)), run, mark["hash"])

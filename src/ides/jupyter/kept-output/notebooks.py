@@ -108,6 +108,8 @@ class Notebook:
         for tab in self.tabs.values():
             if any(run in runs for run in tab.runs):
                 tab.runs, tab.changed = [run for run in tab.runs if run not in runs], stamp()
+        for run in runs:
+            run.after_draft = -1
         return runs
 
     # Answers a page that has the file with this hash. The question confirms the output of the page's own runs.

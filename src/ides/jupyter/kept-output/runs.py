@@ -24,6 +24,8 @@ class Run:
     client: str = ""
     # The output may go into the file: the page had no unsaved change of its cells at the start, or has saved since.
     is_for_file: bool = False
+    # The number of the page's last draft before the start.
+    after_draft: int = -1
     outputs: Outputs = field(default_factory=Outputs)
     count: int | None = None
     is_running: bool = True

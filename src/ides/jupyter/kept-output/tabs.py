@@ -44,10 +44,11 @@ class Tab:
         former = {entry["cell"].get("id"): entry["cell"] for entry in (self.draft or {}).get("cells", [])}
         has_all = True
         for entry in draft["cells"]:
-            cell, run = entry["cell"], entry.get("run")
-            entry["run"] = runs.get(run)
-            draft["isEdited"] |= bool(run and run not in runs and not entry["isAsSaved"])
-            if not (entry["isWhole"] or entry["run"] or (entry["isAsSaved"] and self.base)):
+            cell, entry["known"] = entry["cell"], runs.get(entry.get("run"))
+            # The draft can be faster than the WebSocket that brings a run.
+            has_run = entry["known"] or entry.get("isRunning")
+            draft["isEdited"] |= bool(entry.get("run") and not has_run and not entry["isAsSaved"])
+            if not (entry["isWhole"] or has_run or (entry["isAsSaved"] and self.base)):
                 cell.update(bulk_of(former.get(cell["id"], {}), cell))
                 has_all = False
         for run in runs.values():
@@ -89,14 +90,18 @@ class Tab:
     # Returns the notebook as the page last had it, with all output. `base` is the parsed `self.base`.
     def version(self, base: dict) -> dict:
         draft = self.draft or {**base, "cells": [{"cell": cell} for cell in base["cells"]]}
-        cells, placed, results = [], {}, self.results()
+        cells, placed, results, own = [], {}, self.results(), {run.id: run for run in self.runs}
         for entry in draft["cells"]:
-            cell, run, at = entry["cell"], entry.get("run"), entry.get("savedAt")
+            cell, at = entry["cell"], entry.get("savedAt")
+            run = entry.get("known") or own.get(entry.get("run"))
             saved = base["cells"][at] if at is not None and at < len(base["cells"]) else {}
             empty = {"outputs": [], "execution_count": None} if cell["cell_type"] == "code" else {}
             if run := run and (run if run.has_begun else results.get(run.cell)):
                 placed[len(cells)] = run
             cells.append({**empty, **bulk_of(saved, cell), **cell})
+            # The page has edited and run this cell, and has lost the network before its next draft.
+            if empty and (run := results.get(cell.get("id"))) and run.after_draft >= self.number:
+                placed[len(cells) - 1], cells[-1]["source"] = run, run.code
         # The draft lacks a run if its cell was removed while it ran, or if the page could not send the draft any more.
         for run in [run for run in results.values() if run.version > run.settled or run.written]:
             at = find_cell(run, cells, placed)
