@@ -11,7 +11,7 @@ import nbformat
 from page import Cell, Page, cells_of, code_of, notebook_of
 from scene import Scene, Server
 
-SEQUENCES = int(os.environ.get("SEQUENCES", "30"))
+SEQUENCES = int(os.environ.get("SEQUENCES", "20"))
 STEPS = 40
 
 

@@ -58,10 +58,16 @@ await t.test(
     const notebook = await open(classic, 'fails.ipynb')
     await runAll(notebook, 'begun')
     await leave(notebook.page)
+    const later = new NotebookPage(await browser.context.newPage())
+    await later.page.goto(`${user.address}${classic.url}notebooks/fails.ipynb`)
+    await later.cell(1).getByText('[*]:').waitFor()
     await write('fail', '')
     const cells = await untilFinished(home, 'fails.ipynb', 'ZeroDivisionError')
     t.equal(cells[1]?.text, TRAINING)
     t.strictSame(unsavedVersions(home, 'fails.ipynb'), [])
+    await later.cell(1).getByText('[*]:').waitFor({ state: 'detached' })
+    t.match(await later.output(1).innerText(), TRAINING.trim(), 'also in a page that has watched')
+    await later.page.close()
   },
 )
 
@@ -100,9 +106,13 @@ await t.test(
 
     const page = await browser.context.newPage()
     await page.setViewportSize({ width: 390, height: 760 })
+    const themes =
+      '.jupyter/lab/user-settings/@jupyterlab/apputils-extension/themes.jupyterlab-settings'
+    await write(themes, '{"theme":"JupyterLab Dark"}')
     await page.goto(`${user.address}${classic.url}notebooks/merge.ipynb`)
     await recoveryDialog(page).waitFor()
     await screenshot(page, 'notebook-recovery-phone')
+    await shell(`rm ${themes}`)
     await recoveryDialog(page).getByText('Keep both').click()
     await until(() => sourcesOf('merge-unsaved.ipynb').length === 2)
     await write('merged', '')
@@ -153,7 +163,7 @@ await t.test(
     await section.getByText('The notebook was moved or deleted.').waitFor()
     await screenshot(page, 'notebook-unsaved-home')
     await page.emulateMedia({ colorScheme: 'dark' })
-    await page.setViewportSize({ width: 390, height: 1100 })
+    await page.setViewportSize({ width: 390, height: 1500 })
     await screenshot(page, 'notebook-unsaved-home-phone')
     await page.setViewportSize({ width: 1280, height: 800 })
     await section.getByRole('button', { name: 'Restore: ~/secret.ipynb' }).click()
