@@ -9,7 +9,7 @@ import type { SessionAnswer } from '../../fixtures/api.ts'
 import { until } from '../../fixtures/until.ts'
 import { doctor } from '../../monitoring/doctor/doctor.ts'
 import { EXTENSION_SETTINGS } from './extension-settings.ts'
-import { untilUnsaved, waitFor } from './kept-output.ts'
+import { recoveryDialog, unsavedVersions, untilUnsaved, waitFor } from './kept-output.ts'
 import { NotebookPage } from './notebook-page.ts'
 import { startNotebookUser } from './notebook-user.ts'
 
@@ -142,6 +142,9 @@ await t.test('unsaved code does not part a paired notebook from its script', asy
   const [, edited] = await untilUnsaved(home, 'edited/edited.ipynb', '63')
   t.equal(edited?.source, 'print(7 * 9)')
   t.notMatch(await shell('cat edited/edited.ipynb'), '7 * 9')
+  await notebook.open(user, await lab(), 'edited/edited.ipynb')
+  await recoveryDialog(page).getByText('Discard unsaved version').click()
+  await until(() => unsavedVersions(home, 'edited/edited.ipynb').length === 0)
 })
 
 await t.test('with jupytext, output without a tab still follows "Save As"', async (t) => {
