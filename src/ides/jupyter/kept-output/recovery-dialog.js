@@ -2,7 +2,7 @@
 const SILENCE_MS = 12_000
 const DIALOG_STYLE = `
   .atelier-recovery .jp-Dialog-content { width: min(46rem, 96vw); max-width: 96vw; max-height: 90vh }
-  .atelier-recovery .jp-Dialog-footerButtons { flex-wrap: wrap; justify-content: flex-end; gap: 8px }
+  .atelier-recovery .jp-Dialog-footerButtons { display: flex; flex-wrap: wrap; justify-content: flex-end; gap: 8px }
   .atelier-recovery .jp-Dialog-footerButtons button.jp-Dialog-button { margin: 0 }
   .atelier-recovery section { overflow: auto; min-height: 4em; padding: 0 8px 8px; border: 1px solid var(--jp-border-color1) }
   .atelier-recovery p { margin: 0 0 8px; overflow-wrap: anywhere }
