@@ -203,9 +203,26 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
       return async (...lost) => {
         if (isAsking) return
         const session = await look()
-        if (session === undefined) await ConnectionLost(...lost)
+        const { baseUrl } = app.serviceManager.serverSettings
+        if (session === undefined)
+          await showWhileOffline(() => ConnectionLost(...lost), Dialog, baseUrl)
       }
     },
+  }
+}
+
+/** Calls `show`, and closes the dialog that it opens when the server responds again. JupyterLab would leave it open. */
+async function showWhileOffline(show, { tracker }, baseUrl) {
+  const others = new Set(tracker.filter(() => true))
+  // It opens its dialog at once, unless that is open already.
+  void show()
+  const dialog = tracker.find((each) => !others.has(each))
+  if (dialog === undefined) return
+  while (!dialog.isDisposed) {
+    await new Promise((resolve) => setTimeout(resolve, 2000))
+    const signal = AbortSignal.timeout(10_000)
+    const response = await fetch(`${baseUrl}api/status`, { signal }).catch(() => undefined)
+    if (response?.ok) dialog.reject()
   }
 }
 

@@ -1,11 +1,9 @@
 import { Button, Skeleton, Text, Title } from '@mantine/core'
-import { type UseQueryResult } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
-import type { ProjectJson } from '../../api/files/project-json.ts'
 import type { BuiltInIde } from '../../config/ide-names.ts'
 import { useCreateSession } from '../api/actions.ts'
-import { useIdes, useLimits, useHome, useSessions, useVersions } from '../api/queries.ts'
-import { KEYS } from '../api/session-cache.ts'
+import { useHome, useIdes, useLimits, useSessions, useVersions } from '../api/queries.ts'
+import { shortPath } from '../files/home-paths.ts'
 import { nameProblem } from '../home/name-problem.ts'
 import { useNow } from '../live/use-now.ts'
 import { allowedIdes } from '../new-session/allowed-ides.ts'
@@ -13,13 +11,12 @@ import { firstVersion } from '../new-session/remembered-version.ts'
 import { usualVersions } from '../new-session/usual-versions.ts'
 import { useSettings } from '../settings/use-settings.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
-import { shortPath } from '../files/home-paths.ts'
 import { PendingNote } from '../shell/pending-note.tsx'
 import { showProblem } from '../shell/show-problem.ts'
 import { ProjectRow } from './project-row.tsx'
 import { idesFor } from './project-words.ts'
 import styles from './projects.module.css'
-import { useRead } from '../api/use-read.ts'
+import { type ProjectList, useProjects } from './use-projects.ts'
 
 const FEW = 5
 
@@ -101,19 +98,4 @@ function Rows({ items }: { items: ProjectList['items'] }): ReactNode {
       ))}
     </ul>
   )
-}
-
-// The server searches at most once a minute.
-const FRESH_MS = 60_000
-
-/** The projects in the user's home folder. */
-interface ProjectList {
-  readonly items: readonly ProjectJson[]
-  /** False if the home folder did not respond in time. */
-  readonly complete: boolean
-}
-
-/** Reads the user's recent projects. */
-function useProjects(): UseQueryResult<ProjectList> {
-  return useRead(KEYS.projects, '/projects', { staleTime: FRESH_MS })
 }
