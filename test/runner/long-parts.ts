@@ -102,7 +102,13 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/sessions/placement.ts',
     'src/wiring/',
   ],
-  notebooks: ['src/ides/environments/', 'src/ides/jupyter/', 'src/web/git-link/'],
+  notebooks: [
+    'src/api/projects/',
+    'src/ides/environments/',
+    'src/ides/jupyter/',
+    'src/web/git-link/',
+    'src/web/projects/',
+  ],
   operations: [
     'prometheus/',
     'src/cli/watch-upstreams.ts',
