@@ -220,7 +220,8 @@ const parts = [
     sources: () => [...filesBelow('src/web'), ...shared],
     stamp: 'dist/.pages-built',
     async build() {
-      const { build } = await import('vite')
+      // With a plain name, the linter would apply Node's types to the scripts of browsers too.
+      const { build } = await import(import.meta.resolve('vite'))
       const bundled = []
       const listInputs = { name: 'list-inputs', moduleParsed: ({ id }) => void bundled.push(id) }
       await build({ root: join(root, 'src/web'), logLevel: 'warn', plugins: [listInputs] })
