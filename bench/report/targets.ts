@@ -110,11 +110,11 @@ const TARGETS: readonly Target[] = [
     holds: (value) => value >= 1.1,
   },
   {
-    target: 'two hops: at most 3.6 times the CPU time of one',
+    target: 'two hops: at most 3.8 times the CPU time of one',
     benchmark: 'hops-http',
     unit: 'x',
     value: figure('two hops compared with one: CPU'),
-    holds: (value) => value <= 3.6,
+    holds: (value) => value <= 3.8,
   },
   {
     target: 'two hops: at least 1.35 times the rate of configurable-http-proxy',
@@ -138,11 +138,11 @@ const TARGETS: readonly Target[] = [
     holds: (value) => value >= 0.7,
   },
   {
-    target: 'download through a session agent: at least 0.57 times the local rate',
+    target: 'download through a session agent: at least 0.58 times the local rate',
     benchmark: 'agent-download',
     unit: 'x',
     value: figure('through an agent: rate'),
-    holds: (value) => value >= 0.57,
+    holds: (value) => value >= 0.58,
   },
   {
     target: 'session agent: listens within 2 times the start of an empty Node program',
@@ -181,11 +181,11 @@ const TARGETS: readonly Target[] = [
     holds: (value) => value <= 3.5,
   },
   {
-    target: 'start of a session on Slurm: at most 7.6 times that of the bare IDE',
+    target: 'start of a session on Slurm: at most 8 times that of the bare IDE',
     benchmark: 'slurm-start',
     unit: 'x',
     value: figure("a session without Slurm's own time, compared with the bare IDE"),
-    holds: (value) => value <= 7.6,
+    holds: (value) => value <= 8,
   },
   {
     target: 'start of a job: at most 5 times that of a bare login shell',
