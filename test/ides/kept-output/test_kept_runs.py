@@ -15,6 +15,19 @@ class KeptRuns(Scene):
         self.assertEqual(self.shown(), [("first()", ""), ("second()", "early late")])
         self.assertEqual(self.files(), [NOTEBOOK])
 
+    def test_a_run_in_the_file_is_completed_although_its_cell_ran_again_with_unsaved_changes(self):
+        first = self.page.run("a")
+        self.page.edit("b", "edited()")
+        second = self.page.queue("a")
+        self.page.close()
+        self.assertEqual(self.shown()[0], ("first()", runs.UNFINISHED))
+        self.finish(first, "one")
+        self.publish(second, "execute_input", execution_count=2)
+        self.finish(second, "two")
+        self.wait(2)
+        self.assertEqual(self.shown(), [("first()", "one"), ("second()", "")])
+        self.assertEqual(self.versions(), [[("first()", "two"), ("edited()", "")]])
+
     def test_only_the_page_saves_as_long_as_it_asks(self):
         self.finish(self.page.run("a"), "seen")
         for _ in range(5):

@@ -183,7 +183,7 @@ class Notebook:
     def write(self, tabs: list[Tab]) -> None:
         # Output that the file cannot take goes into the unsaved version.
         with suppress(Exception):
-            self._write_output([run for tab in tabs for run in tab.unsaved_runs() if run.is_for_file])
+            self._write_output([run for tab in tabs for run in tab.runs_for_file()])
         try:
             for tab in tabs:
                 self.write_version(tab)

@@ -64,6 +64,12 @@ class Tab:
     def unsaved_runs(self) -> list[Run]:
         return [run for run in self.results().values() if run.version > run.settled]
 
+    # Returns the runs whose output the file lacks. A run that the file has in part counts even after its cell has run again.
+    def runs_for_file(self) -> list[Run]:
+        results = self.results().values()
+        last = {run.cell: run for run in self.runs if run.is_for_file and run.has_begun and (run.is_in_file or run in results)}
+        return [run for run in last.values() if run.version > run.settled and not run.is_withdrawn]
+
     def is_edited(self) -> bool:
         return bool(self.draft and self.draft["isEdited"])
 
