@@ -13,6 +13,7 @@ import { Person } from './person.ts'
 
 const WORKBOOK = fileURLToPath(new URL('../../web/files/samples/libreoffice.xlsx', import.meta.url))
 const [CODE = '', COMMANDS = ''] = blocksOf(pageNamed('first-session.md')).map(({ text }) => text)
+const EDITOR = '.jp-CodeCell .cm-content'
 const OUTPUT = '.jp-OutputArea-output'
 const PICTURE = '<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"/>'
 const FILES = {
@@ -80,10 +81,15 @@ export async function takeFirstSteps({ person, address, study, step }: Visit): P
   }
   const runLastCell = async (code: string, printed: string) => {
     await person.waitFor('.jp-Notebook-ExecutionIndicator[data-status="idle"]')
-    await person.click('.jp-CodeCell .cm-content')
-    await person.type(code)
-    await person.repeat(() => person.press('Shift', '\n'), OUTPUT, printed)
+    const run = async () => {
+      await person.click(EDITOR)
+      await person.press('Control', 'a')
+      await person.type(code)
+      await person.press('Shift', '\n')
+    }
+    await person.repeat(run, OUTPUT, printed)
   }
+  const saved = () => readFile(join(study, 'Untitled.ipynb'), 'utf8')
 
   await step('a notebook in ~/study keeps its variables after its tab was closed', async (t) => {
     await startSession('JupyterLab', 'thesis')
@@ -91,12 +97,22 @@ export async function takeFirstSteps({ person, address, study, step }: Visit): P
     await runLastCell(CODE.trim(), '42')
     await person.press('Control', 's')
     await person.click('button', 'Rename and Save')
-    const saved = () => readFile(join(study, 'Untitled.ipynb'), 'utf8')
     await until(async () => (await saved()).includes('"42\\n"'))
     await person.keepOnly(await person.openTab(address))
     await person.follow(() => person.click('a', 'Open thesis'))
+    await person.until(`document.querySelectorAll('${EDITOR}').length > 1`)
     await runLastCell('answer + 1', '43')
     t.ok(await person.sees(OUTPUT, '42'))
+  })
+
+  await step('the cell that was not saved comes back as an unsaved version', async (t) => {
+    await person.follow(() => person.click('a', 'Open thesis'))
+    await person.waitFor('.atelier-recovery', 'answer + 1')
+    t.notMatch(await saved(), 'answer + 1')
+    await person.click('button', 'Open unsaved version')
+    await person.waitFor(OUTPUT, '43')
+    await person.click('.jp-NotebookPanel-toolbar [data-command="docmanager:save"]')
+    await until(async () => (await saved()).includes('answer + 1'))
   })
 
   await step('a job from a terminal of JupyterLab shows its output', async (t) => {
