@@ -5,6 +5,7 @@ import { nanoid } from 'nanoid'
 import { makeFolder } from '../../system/make-folder.ts'
 import { type FamilyPaths, readBuild } from './installed.ts'
 import { InstallError } from './error.ts'
+import { foldersOfR, inheritLibraries, isLinkToCurrent } from './r-libraries.ts'
 import { reachableByAll } from '../system-programs.ts'
 
 /**
@@ -59,6 +60,7 @@ export async function makeBuild(paths: FamilyPaths): Promise<string> {
 
 /** Makes this build the current installation of the family, atomically. The build that it replaces becomes the previous one. */
 export async function publishBuild(paths: FamilyPaths, build: string): Promise<void> {
+  await inheritLibraries(paths, build)
   const replaced = await readBuild(paths.link)
   if (replaced !== undefined) await link(paths, { from: paths.previous, to: replaced.build })
   await link(paths, { from: paths.link, to: build })
@@ -89,11 +91,19 @@ export async function removeOldBuilds(paths: FamilyPaths): Promise<void> {
   )
   const used = await buildsInUse(directory, old)
   const unused = old.filter((name) => !used.has(name))
-  await Promise.all(
-    unused.map((name) =>
-      rm(join(directory, name), { recursive: true, force: true, maxRetries: 3 }),
-    ),
-  )
+  await Promise.all(unused.map((name) => removeBuild(paths, join(directory, name))))
+}
+
+async function removeBuild(paths: FamilyPaths, build: string): Promise<void> {
+  if (await isLinkToCurrent(paths, build)) return
+  const hasR = (await foldersOfR(build)).length > 0
+  // With another name, a build that is removed only in part cannot hide the link.
+  const doomed = hasR ? `${paths.buildPrefix}${nanoid(8)}` : build
+  if (hasR) {
+    await rename(build, doomed)
+    await symlink(basename(paths.link), build)
+  }
+  await rm(doomed, { recursive: true, force: true, maxRetries: 3 })
 }
 
 /** Returns the names of the builds that a process of this server uses, by its command line or the files it has mapped. */

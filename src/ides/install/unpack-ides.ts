@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs'
-import { appendFile, readlink, realpath, rm, writeFile } from 'node:fs/promises'
+import { appendFile, readlink, realpath, rm, symlink, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { type HeldLock, tryLock } from '../../system/process-lock.ts'
 import { prepareIdesDirectory, publishBuild, removeOldBuilds } from './directory.ts'
+import { isLinkToCurrent } from './r-libraries.ts'
 import { buildIn } from './family.ts'
 import {
   type Description,
@@ -88,6 +89,12 @@ async function install(
   const buildOf = ({ folder }: Part) => join(directory, folder)
   // A build that stays after this is complete, while a killed command may have left a part of one.
   for (const { name } of parts) await removeOldBuilds(partPaths(directory, name))
+  // An old file may bring a removed build back.
+  const links = new Set<Part>()
+  for (const part of parts) {
+    if (await isLinkToCurrent(partPaths(directory, part.name), buildOf(part))) links.add(part)
+  }
+  for (const part of links) await rm(buildOf(part))
   const fresh = parts.filter((part) => !existsSync(buildOf(part)))
   try {
     if (fresh.length > 0) {
@@ -103,6 +110,7 @@ async function install(
   } catch (error) {
     for (const part of fresh)
       await rm(buildOf(part), { recursive: true, force: true, maxRetries: 3 })
+    for (const part of links) await symlink(part.name, buildOf(part))
     throw error
   }
   for (const part of parts) {

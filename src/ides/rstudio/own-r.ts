@@ -1,5 +1,5 @@
 import { appendFile, copyFile, readdir, readlink } from 'node:fs/promises'
-import { dirname, isAbsolute, join } from 'node:path'
+import { basename, dirname, isAbsolute, join } from 'node:path'
 import { shellQuote } from '../../system/shell-quote.ts'
 import type { Conda } from '../install/conda.ts'
 import { defaultRIn, familyPaths } from '../install/installed.ts'
@@ -43,6 +43,12 @@ export async function installOwnR(conda: Conda, build: string, series: string): 
   await appendFile(join(home, 'etc', 'Renviron'), `PATH="\${PATH}:${bin}"\n`)
   // Packages must find pkg-config and xml2-config of this R, because its compilers cannot use the system's libraries.
   await insertLines(join(home, 'bin', 'INSTALL'), [`export PATH=${shellQuote(bin)}:"$PATH"`])
+  // Compiled packages must also find their libraries in a new container image, which has no trace of this build.
+  const lasting = join(familyPaths(dirname(build), 'rstudio').link, basename(prefix), 'lib')
+  await appendFile(
+    join(home, 'etc', 'Makeconf'),
+    `LDFLAGS += ${shellQuote(`-Wl,-rpath,${lasting}`)}\n`,
+  )
   await trustLikeSystem(prefix)
 }
 

@@ -1,6 +1,15 @@
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { cp, mkdir, readdir, readFile, readlink, symlink, writeFile } from 'node:fs/promises'
+import {
+  cp,
+  mkdir,
+  readdir,
+  readFile,
+  readlink,
+  realpath,
+  symlink,
+  writeFile,
+} from 'node:fs/promises'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
@@ -15,6 +24,7 @@ import { makeAccount } from '../../fixtures/identity/accounts.ts'
 import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { authority } from '../../fixtures/network/authority.ts'
 import { startKernel } from '../../fixtures/sessions/kernel.ts'
+import { rstudioUser } from '../rstudio/rstudio-user.ts'
 
 const project = fileURLToPath(new URL('../../..', import.meta.url))
 const place = await dataDirectory(t)
@@ -112,6 +122,7 @@ const LIBRARIES = [
   ['fribidi', 'fribidi.h', 'fribidi_log2vis'],
   ['libpng', 'png.h', 'png_access_version_number'],
   ['libtiff-4', 'tiffio.h', 'TIFFGetVersion'],
+  ['libwebpmux', 'webp/mux.h', 'WebPGetMuxVersion'],
   ['libwebp', 'webp/encode.h', 'WebPGetEncoderVersion'],
 ] as const
 
@@ -185,4 +196,31 @@ t.test('another account uses that R in a job and as a kernel', async (t) => {
   const { url } = await user.start('jupyterlab', 'Active', { r: ownR })
   const kernel = await startKernel(user, url, 'ir')
   t.match(await kernel.run('cat(R.home())'), /\/\.rstudio-\w+\/r-4\.5\/lib\/R$/)
+})
+
+t.test('compiled packages load in RStudio after updates have removed their build', async (t) => {
+  // Without the second R and with the linker flags of release 7eaffde9.
+  const first = await realpath(build)
+  await execa('rm', ['-r', join(first, 'r')])
+  await execa('ln', ['-sfn', 'r-4.5/bin/R', join(first, 'default-r')])
+  const library = `${ada.home}/R/x86_64-conda-linux-gnu-library/4.5/answer/libs/answer.so`
+  t.ok(
+    (await readFile(library)).includes(`${build}/r-4.5/lib`),
+    'new packages name a lasting folder',
+  )
+  await asAda('sed', '-i', '/^LDFLAGS += /d', join(first, 'r-4.5/lib/R/etc/Makeconf'))
+  await asAda('cp', '-r', join(place, 'answer'), '.')
+  await asAda(ownR, 'CMD', 'INSTALL', 'answer')
+  t.notOk((await readFile(library)).includes(`${build}/r-4.5/lib`))
+
+  for (let update = 0; update < 2; update++) {
+    await asAda('sed', '-i', 's/"recipe":"/&earlier /', join(build, 'installed.json'))
+    t.match(await atelierAsAda('ide', 'install', 'rstudio'), /^RStudio: installed$/m)
+  }
+  t.equal(await readlink(first), 'rstudio')
+  const copy = join(place, 'answer.so')
+  await cp(library, copy)
+  // R's own program would lend its folder of libraries to the package, which rsession does not.
+  const { rstudio } = await (await rstudioUser(t, [`ides.directory="${ides}"`])).start({ r: ownR })
+  t.equal(await rstudio.value(`try({dyn.load("${copy}"); .C("answer", 0L)[[1]]})`), '42')
 })
