@@ -36,6 +36,7 @@ import { jobLineRoutes } from './jobs/job-lines.ts'
 import { jobOutputRoutes } from './jobs/job-output.ts'
 import { jobOutputEventRoutes } from './jobs/job-output-events.ts'
 import { jobProgramRoutes } from './jobs/job-programs.ts'
+import { jobTextRoutes } from './jobs/job-text.ts'
 import { jobTaskRoutes } from './jobs/job-tasks.ts'
 import { jobUsageRoutes } from './jobs/job-usage.ts'
 import { metricsRoutes } from './nodes/metrics.ts'
@@ -148,6 +149,7 @@ export function apiOf(parts: ControlParts): Api {
   jobOutputEventRoutes(api, jobs)
   jobUsageRoutes(api, jobs)
   jobProgramRoutes(api, jobs)
+  jobTextRoutes(api, jobs)
   jobTaskRoutes(api, jobs)
   jobChoiceRoutes(api, jobs)
   jobDirectiveRoutes(api, jobs)

@@ -50,6 +50,7 @@ import type { TokenParts } from './sign-in/tokens.ts'
 import type { UserChangeParts } from './users/user-changes.ts'
 import type { WebhookParts } from './jobs/webhooks.ts'
 import type { JobProgramRouteParts } from './jobs/job-programs.ts'
+import type { JobTextParts } from './jobs/job-text.ts'
 import type { VersionParts } from './sessions/versions.ts'
 
 /** Rate limits of users and clients. */
@@ -102,6 +103,7 @@ export interface ControlParts {
     JobOutputAccess &
     JobProgramRouteParts &
     JobTaskParts &
+    JobTextParts &
     JobHolderParts &
     WebhookParts &
     Pick<EventParts, 'runningJobs'>

@@ -37,6 +37,10 @@ export interface IdeContext {
   readonly idesDirectory?: string
   /** The configured places of R, among which a project finds its version. */
   readonly rPlaces?: LanguagePlaces | undefined
+  /** The URLs of the site's package repositories. */
+  readonly repositories?:
+    | { readonly r?: string | undefined; readonly python?: string | undefined }
+    | undefined
   /** The app of the site that the session runs. */
   readonly app?: ChosenApp | undefined
   /** The URL at which browsers reach the cluster, if configured. */
@@ -169,7 +173,10 @@ type FindProgram = () => Promise<Program>
 export interface IdeParts {
   readonly find: FindProgram
   /** What the node's installation adds to the context of each session. */
-  readonly installation?: Pick<IdeContext, 'jupyterBuild' | 'idesDirectory' | 'rPlaces'>
+  readonly installation?: Pick<
+    IdeContext,
+    'jupyterBuild' | 'idesDirectory' | 'rPlaces' | 'repositories'
+  >
   /** Whether Jupyter keeps the output that arrives while no page is open. */
   readonly keepsOutput?: boolean | undefined
 }

@@ -49,6 +49,7 @@ export class Ides {
   readonly jupyterBuild: string
   /** See `IdeContext.rPlaces`. */
   readonly rPlaces: IdeContext['rPlaces']
+  readonly repositories: IdeContext['repositories']
 
   /**
    * `directory` is where Atelier installs IDEs. `path` lists the folders with the system's programs, like $PATH.
@@ -66,6 +67,7 @@ export class Ides {
     /** The gallery of VS Code's extensions. */
     gallery?: string | undefined
     rPlaces?: IdeContext['rPlaces']
+    repositories?: IdeContext['repositories']
     /** Like `process.arch`, which is the default. */
     processor?: string
     log: Log
@@ -83,8 +85,9 @@ export class Ides {
     })
     this.jupyterBuild = familyPaths(options.directory, 'jupyter').link
     this.rPlaces = options.rPlaces
-    const { jupyterBuild, rPlaces } = this
-    const installation = { jupyterBuild, rPlaces, idesDirectory: options.directory }
+    this.repositories = options.repositories
+    const { jupyterBuild, rPlaces, repositories } = this
+    const installation = { jupyterBuild, rPlaces, repositories, idesDirectory: options.directory }
     this.#app = new App({ installation })
     const { keepsOutput, gallery } = options
     const idesWith = (
@@ -220,6 +223,7 @@ export function configuredIdes(config: Config, log: Log): Ides {
     keepsOutput,
     gallery,
     rPlaces: config.r,
+    repositories: { r: config.r.repository, python: config.python.index },
     log,
   })
 }

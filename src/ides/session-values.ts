@@ -4,7 +4,7 @@ import {
   type ShellValues,
   withValues,
 } from '../system/program-text.ts'
-import { environmentValues } from './environments/environment-values.ts'
+import { environmentValues, repositoryValues } from './environments/environment-values.ts'
 import type { IdeContext, OwnProgram } from './ide.ts'
 
 const ATELIER_COMMAND = programText(new URL('atelier-command.sh', import.meta.url))
@@ -17,6 +17,7 @@ export function sessionValues(context: IdeContext): ShellValues {
   const ssh = context.offersSsh ? program : undefined
   return {
     ...environmentValues(context),
+    ...repositoryValues(context),
     GIVEN_IDES: idesDirectory ?? '',
     GIVEN_HOME: home,
     GIVEN_FOLDER: folder ?? home,

@@ -11,6 +11,7 @@ set -eu
 . ./environments/remembered-environments.sh
 . ./environments/used-programs.sh
 . ./environments/r-library.sh
+. ./environments/repositories.sh
 . ./environments/lent-quarto.sh
 . ./ssh/offer-ssh.sh
 
@@ -62,6 +63,7 @@ enter_session_environment() {
   add_chosen_commands
   choose_session_r "$1"
   add_quarto
+  offer_repositories
   choose_session_environment
   prepare_beside
   export ATELIER_CHOSEN_IN ATELIER_SHELL_VENV="${VIRTUAL_ENV:-}"

@@ -3,13 +3,15 @@ import type { Ides } from '../ides/ides.ts'
 import type { Versions } from '../ides/environments/versions.ts'
 import type { AllowedCommands } from './allowed-commands.ts'
 import { type CommandedJob, jobCommand, type JobCommand } from './job-command.ts'
+import type { JobTexts } from './submitted-text.ts'
 
 const RUNNER = new URL('run-notebook.py', import.meta.url)
 
 interface CommandResolverParts {
   readonly homeOf: (user: string) => Promise<string>
   readonly versions: Pick<Versions, 'choose'>
-  readonly ides: Pick<Ides, 'jupyter' | 'jupyterBuild' | 'rPlaces'>
+  readonly ides: Pick<Ides, 'jupyter' | 'jupyterBuild' | 'rPlaces' | 'repositories'>
+  readonly texts: Pick<JobTexts, 'get'>
   /** Returns the commands that are currently allowed. */
   readonly commands: () => AllowedCommands
 }
@@ -38,6 +40,8 @@ export class CommandResolver {
       commands: this.#parts.commands(),
       jupyterBuild: this.#parts.ides.jupyterBuild,
       rPlaces: this.#parts.ides.rPlaces,
+      repositories: this.#parts.ides.repositories,
+      text: await this.#parts.texts.get(job.textDigest),
       ...(job.kind === 'notebook' && {
         notebooks: {
           jupyter: await this.#parts.ides.jupyter(job.cluster),

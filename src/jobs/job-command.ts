@@ -26,12 +26,14 @@ export interface JobCommand {
   readonly environment: Readonly<Record<string, string>>
   /** Absolute path. */
   readonly workingDirectory: string
+  /** The submitted text in base64. */
+  readonly stdin?: string
 }
 
 /** What a command needs to know about its job. */
 export type CommandedJob = JobRequest &
   Pick<WorkbenchJob, 'id'> &
-  Partial<Pick<WorkbenchJob, 'schedule' | 'createdAt' | 'batch'>>
+  Partial<Pick<WorkbenchJob, 'schedule' | 'createdAt' | 'batch' | 'textDigest'>>
 
 /** The data that a job's command needs in addition to the request. */
 export interface JobContext {
@@ -44,6 +46,9 @@ export interface JobContext {
   /** Jupyter's build, which has the template of personal Python environments. */
   readonly jupyterBuild?: string
   readonly rPlaces?: EnvironmentContext['rPlaces']
+  readonly repositories?: EnvironmentContext['repositories']
+  /** The text of the job's file as it was submitted. */
+  readonly text?: Buffer | undefined
   /** For notebooks only: Jupyter, and the Python program that runs a notebook with it. */
   readonly notebooks?: {
     readonly jupyter: Pick<Program, 'words' | 'binDirectory'>
@@ -58,7 +63,7 @@ export interface JobContext {
  */
 export function jobCommand(
   job: CommandedJob,
-  { home, versions, commands, jupyterBuild, rPlaces, notebooks }: JobContext,
+  { home, versions, commands, jupyterBuild, rPlaces, repositories, text, notebooks }: JobContext,
 ): JobCommand {
   const { id, kind, script, args, batch } = job
   const environment = { ...batch?.applied?.environment, ...job.environment, [JOB_ID_VARIABLE]: id }
@@ -70,6 +75,10 @@ export function jobCommand(
   const environments = {
     versions,
     rPlaces,
+    repositories,
+    textBytes: text?.length,
+    submittedAt: job.createdAt,
+    isExternal: job.cluster !== null,
     findsR: job.schedule == null && kind !== 'python',
     batch,
     kept: job.keptEnvironment ?? '',
@@ -78,9 +87,10 @@ export function jobCommand(
     record: job.createdAt && { file: programsFile(home, job.createdAt), mark: programsMark(id) },
     ...(jupyterBuild !== undefined && { jupyterBuild }),
   }
-  const byShell = (text: string, ...words: readonly string[]) => ({
+  const byShell = (program: string, ...words: readonly string[]) => ({
     exe: '/bin/sh',
-    args: ['-c', text, 'job', script, ...words],
+    args: ['-c', program, 'job', script, ...words],
+    ...(text && { stdin: text.toString('base64') }),
   })
   if (kind === 'notebook') {
     if (notebooks === undefined) throw new AtelierError('IDE_MISSING')

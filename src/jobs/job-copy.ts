@@ -7,7 +7,16 @@ export interface JobCopy
     JobRequest,
     Pick<
       WorkbenchJob,
-      'id' | 'user' | 'limits' | 'batch' | 'schedule' | 'session' | 'node' | 'epoch' | 'once'
+      | 'id'
+      | 'user'
+      | 'limits'
+      | 'batch'
+      | 'schedule'
+      | 'session'
+      | 'node'
+      | 'epoch'
+      | 'once'
+      | 'textDigest'
     > {
   /** In ms since 1970. */
   readonly createdAt: number
@@ -21,9 +30,13 @@ export function jobKey({ id, epoch }: Pick<WorkbenchJob, 'id' | 'epoch'>): strin
 
 /** Returns what is needed to write the row of a job again. */
 export function copyOfJob(job: WorkbenchJob): JobCopy {
-  const { id, user, limits, batch, schedule, session, node, epoch, once } = job
+  const { id, user, limits, batch, schedule, session, node, epoch, once, textDigest } = job
   const times = { createdAt: job.createdAt.getTime(), tick: job.tick?.getTime() ?? null }
-  const optional = { ...(batch && { batch }), ...(once && { once }) }
+  const optional = {
+    ...(batch && { batch }),
+    ...(once && { once }),
+    ...(textDigest && { textDigest }),
+  }
   const origin = { schedule, session, node, epoch }
   return { ...jobRequest(job), id, user, limits, ...origin, ...times, ...optional }
 }

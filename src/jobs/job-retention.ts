@@ -20,6 +20,8 @@ export interface JobRetention {
    * Deletes the rows of a batch of jobs that ended more than `days` days ago. Returns their number.
    */
   removeRows(days: number): Promise<number>
+  /** Deletes the submitted texts that no job names. */
+  removeTexts(): Promise<void>
   /** Returns which of these jobs exist. */
   known(ids: readonly string[]): Promise<ReadonlySet<string>>
 }

@@ -2,6 +2,7 @@ import { basename, dirname, join } from 'node:path'
 import {
   type EnvironmentContext,
   environmentValues,
+  repositoryValues,
   rscriptOf,
 } from '../ides/environments/environment-values.ts'
 import type { Program } from '../ides/ide.ts'
@@ -16,7 +17,13 @@ const SCRIPTS = {
   report: programText(new URL('scripts/report-job.sh', import.meta.url)),
   shell: programText(new URL('scripts/shell-job.sh', import.meta.url)),
 } as const
-const RENDER = programText(new URL('scripts/render-report.R', import.meta.url))
+/** The programs in other languages that these scripts run. */
+const PROGRAMS = {
+  r: { GIVEN_R_PRELUDE: programText(new URL('scripts/r-prelude.R', import.meta.url)) },
+  python: { GIVEN_RUN_PYTHON: programText(new URL('scripts/run-python.py', import.meta.url)) },
+  report: { GIVEN_RENDER: programText(new URL('scripts/render-report.R', import.meta.url)) },
+  shell: { GIVEN_BASH_PRELUDE: programText(new URL('scripts/bash-prelude.sh', import.meta.url)) },
+} as const
 const BATCH_FILES = programText(new URL('scripts/batch-files.sh', import.meta.url))
 const NOTEBOOK = programText(new URL('scripts/notebook-job.sh', import.meta.url))
 
@@ -28,6 +35,11 @@ export interface JobEnvironment extends EnvironmentContext {
   readonly isReleasedSchedule?: boolean
   /** True if the folder decides about R. A schedule keeps its R instead, and Python scripts need none. */
   readonly findsR?: boolean
+  /** The size of the submitted text, if the job has one. */
+  readonly textBytes?: number | undefined
+  readonly submittedAt?: Date | undefined
+  /** True on a Launcher cluster, which may have other files than the node has read. */
+  readonly isExternal?: boolean
   readonly batch?: JobBatch | undefined
   /** Where the job notes its Python and R, and how its lines there begin. */
   readonly record?: { readonly file: string; readonly mark: string } | undefined
@@ -35,10 +47,7 @@ export interface JobEnvironment extends EnvironmentContext {
 
 /** Returns the sh script that runs a file of this kind. $1 is the file, followed by its arguments. */
 export function fileScript(kind: keyof typeof SCRIPTS, context: JobEnvironment): string {
-  return withValues(SCRIPTS[kind], {
-    ...jobValues(context),
-    ...(kind === 'report' && { GIVEN_RENDER: RENDER }),
-  })
+  return withValues(SCRIPTS[kind], { ...jobValues(context), ...PROGRAMS[kind], GIVEN_KIND: kind })
 }
 
 /** Returns the sh script that runs the notebook $1 with this Jupyter. */
@@ -48,6 +57,7 @@ export function notebookScript(
 ): string {
   return withValues(NOTEBOOK, {
     ...jobValues(context),
+    GIVEN_KIND: 'notebook',
     // An update may remove the build in `words` while the job waits.
     GIVEN_JUPYTER: join(binDirectory ?? dirname(words[0]), basename(words[0])),
     GIVEN_JUPYTER_PYTHON: binDirectory === null ? '' : join(binDirectory, 'python3'),
@@ -69,12 +79,17 @@ export function batchFilesScript({ input, output, error, append }: BatchFiles): 
 
 function jobValues(context: JobEnvironment): ShellValues {
   const { python, r } = context.versions ?? {}
+  const { submittedAt } = context
   return {
     ...environmentValues(context),
+    ...repositoryValues(context),
     GIVEN_KEPT_ENVIRONMENT: context.kept ?? '',
     GIVEN_RELEASED_RULE: context.isReleasedSchedule ? 'yes' : '',
     GIVEN_FINDS_R: context.findsR ? 'yes' : '',
     GIVEN_DIRECTIVES: context.batch?.isUnread ? 'unread' : (context.batch?.applied?.digest ?? ''),
+    GIVEN_TEXT_BYTES: String(context.textBytes ?? ''),
+    GIVEN_SUBMITTED_AT: submittedAt ? String(Math.floor(submittedAt.getTime() / 1000)) : '',
+    GIVEN_IS_EXTERNAL: context.isExternal ? 'yes' : '',
     GIVEN_HEAD_BYTES: String(HEAD_BYTES),
     GIVEN_RECORD: context.record?.file ?? '',
     GIVEN_RECORD_MARK: context.record?.mark ?? '',

@@ -8,12 +8,12 @@ import { checkWebhook } from './webhooks/webhook-url.ts'
 import type { Idempotency } from '../sessions/session-store.ts'
 import type { AllowedCommands } from './allowed-commands.ts'
 import type { BatchPlan } from './batch/batch-plan.ts'
-import type { BatchScripts } from './batch/batch-scripts.ts'
 import { checkRequest } from './check-request.ts'
 import { jobRequest, requestOf, type JobWish } from './job-request.ts'
 import { stoppedBy, type Stopper, stoppedWhileLost } from '../sessions/lost-sentences.ts'
 import type { JobChanges, JobListQuery, JobStore, NewJob } from './job-store.ts'
 import type { RunningJobs } from './running-jobs.ts'
+import type { SubmittedScripts, Submitter } from './submitted-scripts.ts'
 import type { TakeBackGate } from './take-back-jobs.ts'
 import { isFinalJob, type WorkbenchJob } from './workbench-job.ts'
 
@@ -49,7 +49,7 @@ interface JobsParts {
   readonly defaultCluster: string | null
   /** Returns private hosts to which webhooks may be sent. */
   readonly webhookHosts: () => readonly string[]
-  readonly batchScripts: BatchScripts
+  readonly scripts: SubmittedScripts
   readonly gate: Pick<TakeBackGate, 'wait'>
   readonly reconcile: () => void
 }
@@ -79,8 +79,7 @@ export class Jobs {
   ): Promise<SubmittedJob> {
     const replayed = await this.#replay(user, once)
     if (replayed !== undefined) return { job: replayed, replayed: true }
-    const { job: prepared, maxUnfinished } = await this.prepare(user, wish, from)
-    const job = { ...prepared, ...(await this.#parts.batchScripts.changesHere(prepared)) }
+    const { job, maxUnfinished } = await this.prepare(user, wish, from, 'user')
     const inserted = await this.#parts.placement.place({ user, seed: job.id }, async (node) => {
       const placed = { ...job, node }
       return this.#known(
@@ -104,16 +103,17 @@ export class Jobs {
     user: string,
     wish: JobWish,
     { session = null, schedule = null, tick = null, origin }: JobSource = {},
+    by: Submitter = 'schedule',
   ): Promise<{ readonly job: Omit<NewJob, 'node'>; readonly maxUnfinished: number | null }> {
     const { request, granted, maxUnfinished } = await this.#grant(user, wish)
-    const ofScript = await this.#parts.batchScripts.changesOnSlurm(request)
+    const ofScript = await this.#parts.scripts.take(request, by)
     const job = { ...request, ...granted, ...ofScript, id: newId(), session, schedule, tick }
     return { job: { ...job, origin }, maxUnfinished }
   }
 
   /** Returns what the `#SBATCH` lines of a request's script would do; undefined if it has none. Throws like `prepare`. */
   async planScript(user: string, wish: JobWish): Promise<BatchPlan | undefined> {
-    return this.#parts.batchScripts.plan((await this.#grant(user, wish)).request)
+    return this.#parts.scripts.plan((await this.#grant(user, wish)).request)
   }
 
   /** Returns the matching jobs, newest first. */

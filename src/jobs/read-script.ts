@@ -1,17 +1,18 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { asAtelierError } from '../errors.ts'
+import type { Need } from '../sessions/helper/next-helper-step.ts'
 
 /** Access to files with the permissions of a user. */
 export interface UserFiles {
   /** Opens a file for reading. Throws FILE_NOT_FOUND, FILE_CLOSED, and LAUNCHER_UNAVAILABLE. */
   open(
     user: string,
-    request: { readonly operation: string; readonly ask: object },
+    request: { readonly operation: string; readonly ask: object; readonly need: Need },
   ): Promise<{ readonly body: AsyncIterable<Buffer> }>
 }
 
 /** The beginning of a file, or why it is not known. `unknown` means that the user's files did not respond. */
-type Head =
+export type Head =
   | { readonly kind: 'read'; readonly head: Buffer }
   | { readonly kind: 'missing' | 'closed'; readonly message: string }
   | { readonly kind: 'unknown' }
@@ -22,6 +23,7 @@ interface WantedHead {
   readonly bytes: number
   /** How long to wait, in ms. */
   readonly patience: number
+  readonly need: Need
 }
 
 /** Reads the first bytes of a script through its user's file server. Never throws. */
@@ -41,11 +43,11 @@ export async function readHead(files: UserFiles, wanted: WantedHead): Promise<He
   }
 }
 
-async function read(files: UserFiles, { user, path, bytes }: WantedHead): Promise<Buffer> {
+async function read(files: UserFiles, { user, path, bytes, need }: WantedHead): Promise<Buffer> {
   const ask = { path, range: `bytes=0-${bytes - 1}` }
   const chunks: Buffer[] = []
   let size = 0
-  for await (const chunk of (await files.open(user, { operation: 'read', ask })).body) {
+  for await (const chunk of (await files.open(user, { operation: 'read', ask, need })).body) {
     chunks.push(chunk)
     size += chunk.length
     // The user can change what the file server sends.

@@ -34,6 +34,7 @@ export class RemoveOutputs implements Task {
     const outputs = await this.#removeOutputs(signal)
     const rows = await this.#removeRows(signal)
     const unknown = await this.#removeUnknown(signal)
+    await this.#parts.retention.removeTexts()
     if (outputs + rows + unknown === 0) return
     this.#parts.log.info({ outputs, rows, unknown }, 'deleted expired jobs and output')
   }

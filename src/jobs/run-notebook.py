@@ -1,4 +1,4 @@
-"""Executes a notebook from its first to its last cell: sys.argv[1] is its path.
+"""Executes a notebook from its first to its last cell: sys.argv[1] is its path, and sys.argv[2] that of its submitted text.
 
 Prints the output of cells as it arrives. Writes the executed notebook beside the original as <name>.<job id>.ipynb, even
 if a cell fails. Exits with 0, or with 1 and a message on stderr.
@@ -199,17 +199,17 @@ def config_of():
     return Config({"KernelManager": {"transport": "ipc"}})
 
 
-def read(path):
+def read(path, text):
     try:
         # Some editors on Windows put a byte-order mark before the text.
-        with open(path, encoding="utf-8-sig") as file:
+        with open(text, encoding="utf-8-sig") as file:
             return nbformat.read(file, as_version=4)
     except Exception as error:
         fail(f"{path} is not a valid notebook: {error}")
 
 
-def execute(path):
-    notebook = read(path)
+def execute(path, text):
+    notebook = read(path, text)
     config = config_of()
     kernels = Kernels(config=config)
     kernel_name = kernels.choose(notebook)
@@ -248,6 +248,6 @@ if __name__ == "__main__":
     for stream in (sys.stdout, sys.stderr):
         stream.reconfigure(encoding="utf-8", errors="replace")
     try:
-        execute(sys.argv[1])
+        execute(*sys.argv[1:])
     except OSError as error:
         fail(f"{error}")

@@ -67,6 +67,8 @@ export interface WorkbenchJob extends JobRequest {
   readonly limits: SessionLimits | null
   /** What the `#SBATCH` lines of its script meant at the submission; missing if it has none. */
   readonly batch?: JobBatch
+  /** Names the text of its file as it was submitted; missing if the file was too large or could not be read. */
+  readonly textDigest?: string
   /** The schedule that submitted the job, and the scheduled time; null for other jobs. */
   readonly schedule: string | null
   readonly tick: Date | null

@@ -8,6 +8,7 @@ import { PostgresCheckStore } from '../database/stores/check-store.ts'
 import { PostgresDeliveryStore } from '../database/stores/delivery-store.ts'
 import { PostgresHistoryStore } from '../database/stores/history-store.ts'
 import { PostgresJobStore } from '../database/stores/job-store.ts'
+import { PostgresJobTexts } from '../database/stores/job-texts.ts'
 import { PostgresRunningWorkStore } from '../database/stores/running-work-store.ts'
 import { PostgresSampleStore } from '../database/stores/sample-store.ts'
 import { PostgresUsageStore } from '../database/stores/usage-store.ts'
@@ -66,10 +67,12 @@ export function buildJobs(
   const filesOf = (id: string) => outputFiles(directory, id)
   const outputLimit = () => live.config.jobs.output_limit_mib * MIB
   const commands = () => live.config.jobs.commands
-  const resolver = new CommandResolver({ homeOf, versions, ides, commands })
+  const texts = new PostgresJobTexts({ database })
+  const resolver = new CommandResolver({ homeOf, versions, ides, commands, texts })
   const checks = new PostgresCheckStore({ database })
   return {
     store,
+    texts,
     unfinished,
     checks,
     gate: new TakeBackGate({ checks, log }),

@@ -305,6 +305,7 @@ function jobsGroup(
     jobFor: (asking, id) => jobFor(workbenchJobs, asking, id),
     stopTask: (id, task) => common.launcher.stopTask(id, task),
     jobsShared: live.config.jobs.shared,
+    jobTexts: jobServices.texts,
     jobFiles: jobServices.filesOf,
     homeOf,
     fileServers: sessionServices.fileServers,

@@ -8,7 +8,7 @@ import { PostgresSessionStore } from '../database/stores/session-store.ts'
 import { SignInLinks } from '../database/stores/sign-in-links.ts'
 import { ApiForwarder } from '../gateway/proxy/api-forwarder.ts'
 import { PeerTargets } from '../gateway/proxy/targets.ts'
-import { BatchScripts } from '../jobs/batch/batch-scripts.ts'
+import { SubmittedScripts } from '../jobs/submitted-scripts.ts'
 import { Jobs } from '../jobs/jobs.ts'
 import { LauncherClient } from '../launcher/service/client.ts'
 import { browserRedirects } from '../gateway/request-guard.ts'
@@ -105,7 +105,8 @@ export function buildServices(opened: OpenedNode) {
     grants: sessionServices.grants,
     placement: jobPlacement,
     webhookHosts: () => live.config.jobs.webhook_hosts,
-    batchScripts: new BatchScripts({
+    scripts: new SubmittedScripts({
+      texts: jobServices.texts,
       userFiles: sessionServices.fileServers,
       userLimits,
       profiles: sessionServices.profiles,

@@ -449,6 +449,8 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'python.modules': (t) => {
     t.match(scanOf('python.modules=["py/3.99"]'), /py\/3\.99/)
   },
+  'python.index': { file: 'repositories.test.ts', sets: /python\.index=/ },
+  'r.repository': { file: 'repositories.test.ts', sets: /r\.repository=/ },
   'r.paths': (t) => {
     t.match(scanOf('r.paths=["/my/rs/*"]'), /\/my\/rs/)
   },

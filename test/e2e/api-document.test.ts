@@ -87,6 +87,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await call('searchJobOutput', { ...ofJob, query: '?text=runs' })
     await call('readJobUsage', ofJob)
     await call('listJobPrograms', ofJob)
+    await call('getJobText', ofJob)
     await call('listJobTasks', ofJob)
     t.equal((await call('getJob', { id: 'none' })).status, 404)
     await call('getJobChoices')

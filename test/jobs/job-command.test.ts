@@ -81,6 +81,7 @@ async function run(
   const script = join(directory, file.name)
   if (file.text !== undefined) writeFileSync(script, file.text)
   const commands = new CommandResolver({
+    texts: { get: async () => undefined },
     homeOf: async () => '/home/ada',
     versions: { choose: async () => more.versions ?? {} },
     ides: new Ides({ directory: join(TEST_CACHE, 'ides'), path: '', log: silent }),

@@ -5,6 +5,7 @@ import { OutputDirectories } from '../../src/jobs/output/output-directories.ts'
 import { outputFiles } from '../../src/jobs/output/output-files.ts'
 import { PostgresJobRetention } from '../../src/database/stores/job-retention.ts'
 import { PostgresJobStore } from '../../src/database/stores/job-store.ts'
+import { PostgresJobTexts } from '../../src/database/stores/job-texts.ts'
 import { RemoveOutputs } from '../../src/jobs/remove-outputs.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
 import { newJob } from '../fixtures/jobs/job.ts'
@@ -79,4 +80,17 @@ t.test('removes files of unknown jobs after the retention period', async (t) => 
   t.ok(existsSync(fresh), 'the row may come back')
   t.notOk(existsSync(stale))
   t.ok(existsSync(`${root}/odd/file`), 'keeps files that do not belong to Atelier')
+})
+
+t.test('removes a submitted text unless a job names it, or may soon', async (t) => {
+  const texts = new PostgresJobTexts({ database: db })
+  const digests = await Promise.all(
+    ['named', 'again', 'unused'].map((text) => texts.store(Buffer.from(text))),
+  )
+  await store.insert(newJob({ id: 'hh-text', textDigest: digests[0] ?? '' }))
+  await db.query("update atelier.job_texts set stored_at = now() - interval '1 day'")
+  await texts.store(Buffer.from('again'))
+  await task(t.testdir(), 'n1').activate(signal)
+  const kept = await Promise.all(digests.map(async (each) => (await texts.get(each))?.toString()))
+  t.strictSame(kept, ['named', 'again', undefined])
 })

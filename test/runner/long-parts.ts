@@ -119,7 +119,12 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/supervisor/restore.ts',
   ],
   'other-browsers': ['docs/first-steps/first-session.md', 'src/web/live/'],
-  rstudio: ['src/ides/rstudio/', 'src/sessions/workspace-saves.ts'],
+  reports: ['src/jobs/scripts/'],
+  rstudio: [
+    'src/ides/environments/repositor',
+    'src/ides/rstudio/',
+    'src/sessions/workspace-saves.ts',
+  ],
   server: [
     'docs/examples/plugin',
     'src/api/',

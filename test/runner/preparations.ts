@@ -29,7 +29,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^notebooks\/pixi\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'pixi'), 'pixi=0.69'],
   [/^notebooks\/project-tools\./, 'test/long/notebooks/install-project-tools.sh'],
   [/^rstudio\/everyday\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'r-4.4'), 'r-base=4.4'],
-  [/^rstudio\/(newest-r|reports)\./, 'test/long/rstudio/install-newest-r.js'],
+  [/^(reports\/|rstudio\/(newest-r|reports)\.)/, 'test/long/rstudio/install-newest-r.js'],
   [/^slurm-site\//, 'test/long/slurm-site/install.sh'],
 ]
 

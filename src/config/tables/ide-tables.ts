@@ -6,28 +6,39 @@ import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
 const REQUIREMENT = /^[A-Za-z\d][\w.-]*(?:\[[\w,. -]+\])?(?: ?[<>=!~][\w<>=!~.*+, ]+)?$/
 
 const languagePlaces = (language: string, example: string) =>
+  z.strictObject({
+    paths: z
+      .array(z.string().regex(/^(~\/|\/)/))
+      .default([])
+      .register(KEY_FACTS, {
+        description: `More places to search for ${language} versions: paths or patterns of programs and environments.`,
+        otherwise: 'only the standard places',
+        example: [example],
+        right: 'a list of paths that begin with / or ~/',
+      }),
+    modules: z
+      .array(z.string().min(1))
+      .default([])
+      .register(KEY_FACTS, {
+        description: `Environment modules that provide ${language}.`,
+        otherwise: 'none',
+        example: [`${language.toLowerCase()}/latest`],
+        right: 'a list of module names',
+      }),
+  })
+
+const repository = (description: string, example: string) =>
   z
-    .strictObject({
-      paths: z
-        .array(z.string().regex(/^(~\/|\/)/))
-        .default([])
-        .register(KEY_FACTS, {
-          description: `More places to search for ${language} versions: paths or patterns of programs and environments.`,
-          otherwise: 'only the standard places',
-          example: [example],
-          right: 'a list of paths that begin with / or ~/',
-        }),
-      modules: z
-        .array(z.string().min(1))
-        .default([])
-        .register(KEY_FACTS, {
-          description: `Environment modules that provide ${language}.`,
-          otherwise: 'none',
-          example: [`${language.toLowerCase()}/latest`],
-          right: 'a list of module names',
-        }),
+    .string()
+    .regex(/^(https?:\/\/[\w.:[\]-]+|file:\/\/)(\/[\w.~%+/-]*)?$/)
+    .optional()
+    .register(KEY_FACTS, {
+      description: `${description} The settings of users override it.`,
+      otherwise: 'the default of each program',
+      example,
+      right:
+        'a URL that begins with https://, http:// or file:// and has no password, because users can read it',
     })
-    .prefault({})
 
 /** `[ides]`: which IDEs are available. */
 export const idesTable = z
@@ -112,6 +123,20 @@ export const idesTable = z
 
 /** `[python]`: where to find Python versions. */
 export const pythonTable = languagePlaces('Python', '~/venvs/*')
+  .extend({
+    index: repository(
+      'The package index of pip and uv in sessions and jobs.',
+      'https://packages.example.org/pypi/simple',
+    ),
+  })
+  .prefault({})
 
 /** `[r]`: where to find R versions. */
 export const rTable = languagePlaces('R', '/opt/R/*')
+  .extend({
+    repository: repository(
+      'The repository that R uses as CRAN in sessions and jobs.',
+      'https://packages.example.org/cran/latest',
+    ),
+  })
+  .prefault({})

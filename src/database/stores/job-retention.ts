@@ -33,6 +33,14 @@ export class PostgresJobRetention implements JobRetention {
     return removed.length
   }
 
+  /** Keeps new texts, because a text is stored before its job. */
+  async removeTexts(): Promise<void> {
+    await this.#database.query(
+      `delete from atelier.job_texts where stored_at < now() - interval '10 minutes'
+         and not exists (select from atelier.jobs where text_digest = digest)`,
+    )
+  }
+
   /** Uses a single statement. */
   async known(ids: readonly string[]): Promise<ReadonlySet<string>> {
     const rows = await this.#database.query<{ readonly id: string }>(

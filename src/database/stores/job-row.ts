@@ -23,6 +23,7 @@ export type JobRow = {
   readonly profile: string | null
   readonly limits: SessionLimits | null
   readonly batch: JobBatch | null
+  readonly text_digest: string | null
   readonly webhook: string | null
   readonly schedule: string | null
   readonly tick: Date | null
@@ -71,6 +72,7 @@ export function toJob(row: JobRow): WorkbenchJob {
     profile: row.profile,
     limits: row.limits,
     ...(row.batch != null && { batch: row.batch }),
+    ...(row.text_digest != null && { textDigest: row.text_digest }),
     webhook: row.webhook,
     schedule: row.schedule,
     tick: row.tick,
@@ -171,6 +173,7 @@ export function newJobColumns(
     r: job.r,
     cluster: job.cluster,
     profile: job.profile,
+    text_digest: job.textDigest ?? null,
     webhook: job.webhook,
     schedule: job.schedule,
     session: job.session,

@@ -3,9 +3,11 @@
 exec 2>&1
 . ./chosen-programs.sh
 . ./python-environment.sh
+. ./repositories.sh
 tell() { printf '%s\n' "$1"; }
 home=$HOME
 environment=$GIVEN_ENVIRONMENT
+offer_repositories
 load_chosen_modules
 if [ -n "$environment" ]; then enter_environment; fi
 lend_pip_module

@@ -10,10 +10,14 @@ const LENT_PIP = programText(new URL('lent-pip.py', import.meta.url))
 const ACTIVATE_CONDA = withValues(programText(new URL('activate-conda.sh', import.meta.url)), {
   GIVEN_CONDA_VARIABLES: programText(new URL('conda-variables.py', import.meta.url)),
 })
+const R_REPOSITORY = programText(new URL('repository.R', import.meta.url))
 const SYSTEM_FOLDERS = new Set(['/usr/local/bin', '/usr/bin', '/bin'])
 
 /** What the environment of a session or job depends on. */
-export type EnvironmentContext = Pick<IdeContext, 'versions' | 'jupyterBuild' | 'rPlaces'>
+export type EnvironmentContext = Pick<
+  IdeContext,
+  'versions' | 'jupyterBuild' | 'rPlaces' | 'repositories'
+>
 
 /** Returns the values for chosen-programs.sh, python-environment.sh and project-r.sh. A value is empty if there is no such thing. */
 export function environmentValues({
@@ -53,6 +57,17 @@ export function environmentValues({
     // The folders of the chosen programs as the beginning of PATH, with and without those of the system.
     GIVEN_FOLDERS: folders.map((folder) => `${folder}:`).join(''),
     GIVEN_OWN_FOLDERS: own.map((folder) => `${folder}:`).join(''),
+  }
+}
+
+/** Returns the values for repositories.sh. */
+export function repositoryValues({ repositories = {} }: EnvironmentContext): ShellValues {
+  const { r, python = '' } = repositories
+  return {
+    GIVEN_PYTHON_INDEX: python,
+    GIVEN_R_PROFILE: r
+      ? R_REPOSITORY.replace('REPOSITORY', () => JSON.stringify(r.replace(/\/$/, '')))
+      : '',
   }
 }
 

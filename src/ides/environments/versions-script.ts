@@ -1,5 +1,5 @@
 import { programText, shellWords, withValues } from '../../system/program-text.ts'
-import { environmentValues, placeWords } from './environment-values.ts'
+import { environmentValues, placeWords, repositoryValues } from './environment-values.ts'
 import type { LanguagePlaces, LanguageVersion } from './language-version.ts'
 
 /** Where to search for versions. */
@@ -10,6 +10,8 @@ export interface VersionPlaces {
   readonly rstudio?: string
   readonly python: LanguagePlaces
   readonly r: LanguagePlaces
+  /** The site's index of Python packages. */
+  readonly index?: string | undefined
 }
 
 const SCRIPT = programText(new URL('list-versions.sh', import.meta.url))
@@ -39,9 +41,12 @@ export function versionsScript(
 }
 
 /** Returns a script that installs ipykernel for this Python, and prints why if that fails. */
-export function addKernelScript(python: LanguageVersion, { jupyterBuild }: VersionPlaces): string {
-  return withValues(
-    ADD_KERNEL,
-    environmentValues({ versions: { python }, ...(jupyterBuild && { jupyterBuild }) }),
-  )
+export function addKernelScript(
+  python: LanguageVersion,
+  { jupyterBuild, index }: VersionPlaces,
+): string {
+  return withValues(ADD_KERNEL, {
+    ...environmentValues({ versions: { python }, ...(jupyterBuild && { jupyterBuild }) }),
+    ...repositoryValues({ repositories: { python: index } }),
+  })
 }

@@ -193,5 +193,6 @@ export function versionPlaces(config: Config): VersionPlaces {
     rstudio: familyPaths(dataPaths(config).ides, 'rstudio').link,
     python: { paths: config.python.paths, modules: config.python.modules },
     r: { paths: config.r.paths, modules: config.r.modules },
+    index: config.python.index,
   }
 }

@@ -59,7 +59,8 @@ if [ "$ATELIER_ERROR" != "$ATELIER_OUTPUT" ]; then
   follow "$ATELIER_ERROR" >&2 || give_up "Cannot write $ATELIER_ERROR, the file of #SBATCH --error."
 fi
 
-[ -z "$ATELIER_INPUT" ] || exec <"$ATELIER_INPUT"
+# The command first reads the submitted text from standard input.
+export ATELIER_INPUT
 [ -z "$ATELIER_OUTPUT" ] || exec >>"$ATELIER_OUTPUT"
 [ -z "$ATELIER_ERROR" ] || exec 2>>"$ATELIER_ERROR"
 exec "$@"

@@ -9,9 +9,7 @@ give_up() { printf 'atelier: %s\n' "$2" >&2; exit "$1"; }
 
 tell() { printf 'atelier: %s\n' "$1" >&2; }
 
-[ -e "$1" ] || give_up 127 "There is no file $1 on this server, or you may not enter its folder."
-[ ! -d "$1" ] || give_up 126 "$1 is a folder, not a file."
-[ -r "$1" ] || give_up 126 "You may not read the file $1."
+. ./submitted-text.sh
 . ./check-directives.sh
 
 . ../../ides/environments/login-shell.sh
@@ -21,6 +19,7 @@ tell() { printf 'atelier: %s\n' "$1" >&2; }
 . ../../ides/environments/known-environments.sh
 . ../../ides/environments/used-programs.sh
 . ../../ides/environments/lent-quarto.sh
+. ../../ides/environments/repositories.sh
 . ./released-environment.sh
 
 # Creates the folder of the file in which jobs note their programs, once a day, and removes the files of past years.
@@ -90,6 +89,7 @@ find_job_environment() {
 # Sets up the chosen programs, and enters the environment of the current folder for the job's file $1. $2 is `kernel` for a
 # notebook, else `any`. A job without an environment runs the Python in PATH.
 enter_job_environment() {
+  offer_repositories
   if [ -n "${ATELIER_DIRECTORY:-}" ]; then
     # Jupyter's own Python runs a notebook, so only the commands of its kernels load modules.
     if [ "$2" != kernel ]; then load_chosen_modules; fi

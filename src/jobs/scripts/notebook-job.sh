@@ -3,6 +3,7 @@
 # replace the kernels that notebooks name. ATELIER_RUN_NOTEBOOK contains run-notebook.py, which reads the exported variables.
 . ./job.sh
 . ./first-line.sh
+. ./prepare-r.sh
 
 [ -x "$GIVEN_JUPYTER" ] || give_up 127 "Jupyter is not installed on this server: there is no $GIVEN_JUPYTER"
 python=${jupyter_python:-$GIVEN_JUPYTER_PYTHON}
@@ -10,8 +11,8 @@ if [ -z "$python" ]; then
   read_first_line "$GIVEN_JUPYTER"
   python=${program:-python3}
 fi
-enter_job_environment "$1" kernel
-. ./prepare-r.sh
+enter_job_environment "$text" kernel
+prepare_r
 
 # Looks the programs up in PATH, where the job's own commands load their modules.
 if [ -n "$GIVEN_PYTHON" ]; then
@@ -29,4 +30,4 @@ fi
 if prepare_record; then export ATELIER_RECORD="$GIVEN_RECORD" ATELIER_CHOSEN_PYTHON="$GIVEN_PYTHON" ATELIER_CHOSEN_R="${GIVEN_R:-$r_program}"; fi
 export ATELIER_START_KERNEL="$GIVEN_START_KERNEL" ATELIER_R_KERNEL="$GIVEN_R_KERNEL"
 export ATELIER_KERNELS="$jupyter_build/environments"
-become "$python" -I -c 'import os; exec(os.environ.pop("ATELIER_RUN_NOTEBOOK"))' "$1"
+become "$python" -I -c 'import os; exec(os.environ.pop("ATELIER_RUN_NOTEBOOK"))' "$1" "$text"

@@ -4,9 +4,9 @@
 . ./job.sh
 . ./first-line.sh
 
-enter_job_environment "$1" any
+enter_job_environment "$text" any
 record_programs python r
-read_first_line "$1"
+read_first_line "$text"
 if [ -n "$program" ]; then
   case "$program" in
     /*) [ -x "$program" ] || give_up 127 "The first line of $1 names $program, which is not on this server." ;;
@@ -17,14 +17,48 @@ else
   done
   [ -n "$program" ] || give_up 127 "There is no shell on this server: bash and sh are not in the path $PATH"
 fi
-# A shell would take carriage returns for parts of the commands, so it evaluates the text without them. BASH_SOURCE would
-# then be empty. Bash lets a program set it only if its environment had a variable of that name.
-case "$windows: ${program##*/} ${argument##*/} " in
-  yes:*' sh '* | yes:*' bash '* | yes:*' dash '* | yes:*' ksh '* | yes:*' zsh '*)
-    # shellcheck disable=SC2016 # For the other shell.
+file=$1
+shift
+runs=$file
+if has_changed "$file"; then
+  tell_of_change "$file"
+  runs=$text
+fi
+
+shell=$program options=$argument
+if [ "${program##*/}" = env ]; then
+  options=${options#-S }
+  shell=${options%% *}
+  options=${options#"$shell"}
+fi
+case "$options" in - | --) options= ;; esac
+# An interactive bash reads ~/.bashrc before the prelude.
+case "$windows:${options# }" in :-i* | :-[!-\ ]i*) shell= ;; esac
+# A shell would take carriage returns for parts of the commands.
+filter='cat'
+if [ -n "$windows" ]; then filter="LC_ALL=C sed -e '1s/^$byte_order_mark//' -e 's/$carriage_return\$//'"; fi
+# shellcheck disable=SC2016 # For the other shell.
+prelude='{ eval "$ATELIER_PRELUDE"; } 2>/dev/null; '
+print_for_bash() { printf %s "$prelude" && eval "$filter" <"$text"; }
+# shellcheck disable=SC2016
+if [ "$text" = "$file" ]; then source='"$0"'; else source=$text; fi
+
+# Shells read their file piece by piece, so they always get a copy, under the name of the file.
+# shellcheck disable=SC2016,SC2086 # The options are several words.
+case "${shell##*/}" in
+  bash)
+    export ATELIER_PRELUDE="$GIVEN_BASH_PRELUDE" ATELIER_BASH_ENV="${BASH_ENV:-}"
+    unset BASH_ENV
+    # Bash 5 can change $0, and so runs the copy as a script. With eval, traces and some exit codes differ.
+    if "$shell" --norc -c 'BASH_ARGV0=a; [ "$0" = a ]' 2>/dev/null && hold_text print_for_bash; then
+      become env BASH_SOURCE= "$shell" --noprofile $options "$text" "$file" "$@"
+    fi
+    become env BASH_SOURCE= "$shell" --noprofile $options -c "eval '$prelude'\"\$($filter <$source)\"" "$file" "$file" "$@"
+    ;;
+  sh | dash | ksh | zsh)
+    # On some systems, sh is bash.
     name_source='unset BASH_SOURCE; [ -z "${BASH_VERSION:-}" ] || eval '\''BASH_SOURCE=("$0")'\'
-    convert="LC_ALL=C sed -e '1s/^$byte_order_mark//' -e 's/$carriage_return\$//' <\"\$0\""
-    become env BASH_SOURCE= "$program" ${argument:+"$argument"} -c "$name_source; eval \"\$($convert)\"" "$@"
+    become env BASH_SOURCE= "$shell" $options -c "$name_source; eval \"exec 9<&-; \$($filter <$source)\"" "$file" "$@"
     ;;
 esac
-become "$program" ${argument:+"$argument"} "$@"
+become "$program" ${argument:+"$argument"} "$runs" "$@"

@@ -83,6 +83,7 @@ async function submitNotebook({ ides, home, own }: { ides: string; home: string;
     JSON.stringify({ nbformat: 4, nbformat_minor: 5, metadata: { kernelspec }, cells }),
   )
   const commands = new CommandResolver({
+    texts: { get: async () => undefined },
     homeOf: async () => home,
     versions: { choose: async () => ({}) },
     ides: new Ides({ directory: ides, path: '', log: silent }),

@@ -23,6 +23,11 @@ t.test('a user stops a job and runs it again', async (t) => {
   await page.getByText('Stopped by its owner.').waitFor()
   await page.getByText('Stopped', { exact: true }).waitFor()
   await page.getByText('143: stopped on request').waitFor()
+  await page.getByText('Submitted text').click()
+  await page
+    .getByRole('region', { name: /^Text of / })
+    .getByText('held.sh.go')
+    .waitFor()
   await screenshot(page, 'job-stopped')
 
   await page.getByRole('button', { name: 'Run again' }).click()

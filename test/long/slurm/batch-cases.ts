@@ -184,7 +184,7 @@ async function changed(t: Test, owner: BatchUser): Promise<void> {
   })
   await write('-c 16')
   await slurm.run('scontrol', 'release', clusterJobId)
-  t.match(await logs(await ended(id)), { stdout: /^2\n$/, stderr: /have changed since/ })
+  t.match(await logs(await ended(id)), { stdout: /^2\n$/, stderr: /runs the submitted text/ })
   const again = [`/api/v1/jobs/${id}/run-again`, `/api/v1/schedules/${schedule.id}/run`]
   for (const path of again) {
     const { status, body } = await user.ask('POST', path)

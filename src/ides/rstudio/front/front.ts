@@ -66,6 +66,10 @@ export async function runFront(context: FrontContext): Promise<number> {
     savedBytes: isEnding ? savedBytes() : null,
     lost,
     crash,
+    folders: {
+      working: state.property('working-dir') || folder,
+      start: /^[~/].*/.exec(state.property('project') ?? '')?.[0] ?? folder,
+    },
   })
   const script = pageScript(settings)
   const respond: RequestListener = (request, response) => {

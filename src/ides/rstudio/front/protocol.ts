@@ -34,6 +34,8 @@ export interface FrontStatus {
   readonly lost: LostWorkspace | null
   /** The last unexpected end of R in this run of the session; null if there was none. */
   readonly crash: Crash | null
+  /** R's working directory, and the folder whose startup files R has read. Either may begin with `~`. */
+  readonly folders: { readonly working: string; readonly start: string }
 }
 
 /** An unexpected end of R. Times are in ms since 1970. */

@@ -20,6 +20,7 @@ import { KindIcon } from '../kind-icon.tsx'
 import { JobButtons } from './job-buttons.tsx'
 import { JobFacts } from './job-facts.tsx'
 import { JobTasks } from './job-tasks.tsx'
+import { JobText } from './job-text.tsx'
 import styles from './job.module.css'
 import { nothingWords, removedWords } from './nothing-words.ts'
 import { usagePoints } from './usage-points.ts'
@@ -62,6 +63,7 @@ function JobParts({ job }: { job: JobView }): ReactNode {
       {reason !== null && <Text>{reason}</Text>}
       <TimeLimit work={job} now={now} />
       <JobFacts job={job} />
+      <JobText job={job} />
       {job.taskCount !== undefined && <JobTasks job={job} />}
       <div>
         <Group justify="space-between" mb="xs" gap="xs">

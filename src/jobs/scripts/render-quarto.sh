@@ -1,0 +1,65 @@
+# shellcheck shell=sh
+# The part of report-job.sh for Quarto. `stem` is the path of `document` without its ending.
+# shellcheck disable=SC2154
+
+# Renders the document with the parameters in the arguments, and keeps a copy of each format as the job's report.
+render_quarto() {
+  project=$(cd -- "${stem%/*}/" && { find_above _quarto.yml || find_above _quarto.yaml; } && printf %s "$at") || :
+  # Quarto starts R in the folder of its project, whose own .Rprofile must not be replaced.
+  folder=$PWD
+  cd -- "${project:-$folder}" && prepare_r
+  take_turn "${project:-$stem}"
+  check_document
+  if [ $# != 0 ] && grep -q '^params:' -- "$document" && grep -qiE '`\{?r[ ,}]' -- "$document" && command -v Rscript >/dev/null; then
+    run Rscript "$scratch/render.R" "$document" "$scratch/params.yml" "$@" 8<&-
+    set -- --execute-params "$scratch/params.yml"
+  else
+    for parameter; do
+      shift
+      set -- "$@" -P "${parameter%%=*}:${parameter#*=}"
+    done
+  fi
+  cd -- "$folder" || return
+  if [ -z "$project" ]; then set -- "$@" --metadata embed-resources:true; fi
+  # knitr's cache ignores changed parameters and data, so each job has an empty one. The user's cache needs its figures back.
+  if [ -d "${stem}_cache" ] && [ -d "${stem}_files" ]; then cp -Rp -- "${stem}_files" "$scratch/new" && mv -- "$scratch/new" "$scratch/figures"; fi
+  : >"$scratch/began"
+  run quarto render "$document" --no-cache --metadata "knitr:{opts_chunk: {cache.path: '$scratch/cache/'}}" --log "$scratch/log" "$@" 8<&-
+  keep_reports
+}
+
+restore_figures() {
+  if [ -d "$scratch/figures" ]; then cp -Rp -- "$scratch/figures/." "${stem}_files"; fi
+}
+
+# Copies what Quarto has created to <name>.<job id>.<ending>. Its log names only the first format.
+keep_reports() {
+  first=$(sed -n 's/^Output created: //p' "$scratch/log" | tail -n 1)
+  if [ -z "$first" ]; then return 0; fi
+  case "$first" in /*) ;; *) first=${document%/*}/$first ;; esac
+  for output in "${first%.*}".*; do
+    ending=${output#"${first%.*}".}
+    if [ "$output" != "$first" ]; then
+      # A project would take a copy in Markdown for another of its documents.
+      case "$ending:$project" in html:* | pdf:* | docx:* | pptx:* | odt:* | rtf:* | epub:* | md:) ;; *) continue ;; esac
+      [ -n "$(find "$output" -newer "$scratch/began")" ] || continue
+    fi
+    report=${document%.*}.$ATELIER_WORKBENCH_JOB_ID.$ending
+    if [ -z "$project" ] || [ "$ending" != html ] || ! embed_resources "$output" "$report"; then cat -- "$output" >"$report"; fi
+    tell "The report is $report"
+  done
+}
+
+# Writes the page $1 of a project to $2, with its local pictures, styles and scripts inside. On standard output, Quarto would
+# cut long lines.
+embed_resources() (
+  fence='``````````````````'
+  # shellcheck disable=SC2016 # For pandoc.
+  echo '$body$' >"$scratch/page.html"
+  cd -- "${1%/*}" || exit
+  {
+    echo "$fence{=html}"
+    sed -E 's#<(script|link|img|iframe|video|source|embed)( [^>]*(src|href)="(https?:)?//)#<\1 data-external="1"\2#g' "$1"
+    printf '\n%s\n' "$fence"
+  } | quarto pandoc --quiet --from markdown --to html --preserve-tabs --embed-resources --template "$scratch/page.html" --output "$2"
+)
