@@ -167,6 +167,7 @@ export const reportedJob = z
     endsAt: text,
     clusterJobId: text,
     tasks: z.array(jobTask).max(TASKS_MOST).catch([]),
+    cpuSeconds: z.number().min(0).max(1e12).optional().catch(undefined),
   })
   .transform((reported): Job => {
     const { id, cluster, name, user, status, statusMessage, exitCode, pid, host, tags } = reported

@@ -103,6 +103,9 @@ export interface JobSpec extends JobChoices {
 /** The `statusCode` of a job that its cluster ends or has ended at its time limit. */
 export const TIME_LIMIT_CODE = 'TimeLimit'
 
+/** The `statusCode` of a job that got a request to stop, or of which the system has killed a process. */
+export const INTERRUPTED_CODE = 'Interrupted'
+
 /** One task of a job array. */
 export interface JobTask {
   readonly index: number
@@ -143,6 +146,8 @@ interface JobDetails {
   readonly clusterJobId?: string
   /** Atelier's extension: the tasks of a job array. */
   readonly tasks?: readonly JobTask[]
+  /** Atelier's extension: the processor time of all processes of a job that has ended. */
+  readonly cpuSeconds?: number
 }
 
 /** A job as the Launcher reports it, always without environment and standard input. */
