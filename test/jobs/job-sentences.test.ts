@@ -51,6 +51,20 @@ t.test('finds the line that says what went wrong', async (t) => {
     lineOf('\u001b[31mboom\u001b[0m', 'atelier: Cell 4 failed. The rest was not run.'),
     'boom',
   )
+  const halted = 'Execution halted'
+  t.equal(lineOf('Error: no', 'In addition: Warning message:', 'NAs', halted), 'Error: no')
+  t.equal(
+    lineOf('Error in `f()`:', '! no', 'Backtrace:', ' 1. f()', halted),
+    'Error in `f()`: ! no',
+  )
+  t.equal(lineOf('Error: caught', 'fine', 'boom'), 'boom')
+  t.equal(lineOf('boom', 'srun: error: n1: task 0: Exited with exit code 1'), 'boom')
+  const round = {
+    text: '[… Round 2 begins on n1 at 2026-01-01 10:00:00 …]',
+    type: 'stderr',
+  } as const
+  t.equal(lineOf('saving', round.text, 'Slurm ends this job at 10:01:00, because'), undefined)
+  t.equal(chooseErrorLine([{ text: 'boom', type: 'stdout' }, round], true), 'boom')
   t.equal(lineOf(), undefined)
   t.equal(chooseErrorLine([{ text: 'fine', type: 'stdout' }]), undefined)
 })

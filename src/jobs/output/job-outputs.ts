@@ -4,6 +4,7 @@ import type { JobUsage } from '../../launcher/service/job.ts'
 import type { LauncherClusters } from '../../launcher/service/launcher.ts'
 import type { Log } from '../../log.ts'
 import { type HeldLock, tryLock } from '../../system/process-lock.ts'
+import type { JobBatch } from '../batch/job-batch.ts'
 import { lastErrorLine } from './last-error-line.ts'
 import type { OutputFiles } from './output-files.ts'
 import { OutputKeeper } from './output-keeper.ts'
@@ -53,6 +54,7 @@ interface FollowedJob {
   /** The id of its Launcher job; null while unknown. */
   readonly jobId: string | null
   readonly exitCode?: number | null
+  readonly batch?: JobBatch
 }
 
 interface Followed {
@@ -130,7 +132,7 @@ export class JobOutputs {
     await usage.stop()
     const ended = this.ended(job.id)
     if (output.isComplete) await ended
-    const lastError = job.exitCode ? await this.#lastError(job.id) : undefined
+    const lastError = job.exitCode ? await this.#lastError(job) : undefined
     return { ...usage.totals, outputBytes: output.size, lastError }
   }
 
@@ -177,9 +179,12 @@ export class JobOutputs {
     }
   }
 
-  async #lastError(id: string): Promise<string | undefined> {
+  async #lastError({ id, batch }: FollowedJob): Promise<string | undefined> {
+    const { files, array } = batch?.applied ?? {}
+    // The output of an array ends with its last task, which may have succeeded.
+    const isJoined = !array && !!files?.output && ['', files.output].includes(files.error)
     try {
-      return await lastErrorLine(this.#parts.filesOf(id))
+      return await lastErrorLine(this.#parts.filesOf(id), isJoined)
     } catch (error) {
       this.#parts.log.warn({ err: error, job: id }, 'cannot read the last error line of a job')
       return undefined
