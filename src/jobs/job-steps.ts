@@ -119,7 +119,8 @@ export class JobSteps {
     const isKept = job.jobId !== null || changes.jobId != null
     const { lastError, ...totals } = isKept ? await this.#totals({ ...job, ...changes }) : {}
     const told = ended && { reason: endSentence(ended, lastError) }
-    await this.write(job, { ...changes, ...totals, ...told })
+    // The plugin's own total replaces the last measurement, which is some seconds old.
+    await this.write(job, { ...totals, ...changes, ...told })
   }
 
   async #totals(job: WorkbenchJob): Promise<Partial<JobTotals>> {

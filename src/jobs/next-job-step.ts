@@ -1,5 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
-import { isFinalStatus, type Job, newClusterJobId } from '../launcher/service/job.ts'
+import {
+  INTERRUPTED_CODE,
+  isFinalStatus,
+  type Job,
+  newClusterJobId,
+} from '../launcher/service/job.ts'
 import { noAnswerSentence } from '../sessions/lost-sentences.ts'
 import { endSentence, FORGOTTEN, NOT_KNOWN } from './job-sentences.ts'
 import type { JobChanges } from './job-store.ts'
@@ -50,8 +55,9 @@ export function nextJobStep(job: WorkbenchJob, seen: SeenJob, facts: JobFacts): 
   if (seen === 'unknown') return sayNoAnswer(job)
   if (seen === 'none') return stepOfMissing(job, facts)
   if (isFinalStatus(seen.status)) {
-    const changes = endChanges(job, seen, facts.now)
-    return { do: 'end', changes, ...(job.desired === 'running' && { ended: seen }) }
+    const ended = withoutFalseSuccess(job, seen)
+    const changes = { ...endChanges(job, ended), ...endTimes(job, seen, facts.now) }
+    return { do: 'end', changes, ...(job.desired === 'running' && { ended }) }
   }
   const changes = newsOf(job, seen, facts.now)
   if (Object.keys(changes).length > 0) return { do: 'set', changes }
@@ -116,9 +122,27 @@ function newsOf(job: WorkbenchJob, seen: Job, now: number): JobChanges {
   }
 }
 
-function endChanges(job: WorkbenchJob, seen: Job, now: number): JobChanges {
+/** A script that saves a checkpoint on SIGTERM exits with 0. Clients must not see that code, because they take it for success. */
+function withoutFalseSuccess({ desired }: WorkbenchJob, seen: Job): Job {
+  if (seen.exitCode !== 0) return seen
+  if (seen.status !== 'Finished') return { ...seen, exitCode: null }
+  if (desired === 'running' && seen.statusCode !== INTERRUPTED_CODE) return seen
+  const statusMessage = seen.statusMessage || 'It was stopped before it had finished.'
+  return { ...seen, status: 'Killed', statusMessage, exitCode: null }
+}
+
+function endTimes(job: WorkbenchJob, seen: Job, now: number): JobChanges {
+  const hasRun = seen.exitCode !== null || seen.status === 'Killed'
+  const startedAt = job.startedAt ?? (hasRun ? timeOf(seen.submissionTime, now) : null)
   const endedAt = timeOf(seen.lastUpdateTime, now)
-  const hasRun = seen.exitCode !== null
+  return {
+    ...(startedAt !== job.startedAt && { startedAt }),
+    // The two times may come from different clocks.
+    endedAt: startedAt !== null && startedAt > endedAt ? startedAt : endedAt,
+  }
+}
+
+function endChanges(job: WorkbenchJob, seen: Job): JobChanges {
   return {
     state: seen.status,
     jobId: seen.id,
@@ -127,8 +151,7 @@ function endChanges(job: WorkbenchJob, seen: Job, now: number): JobChanges {
     host: seen.host === '' ? null : seen.host,
     exitCode: seen.exitCode,
     reason: job.desired === 'running' ? endSentence(seen) : job.reason,
-    ...(hasRun && job.startedAt === null && { startedAt: timeOf(seen.submissionTime, now) }),
-    endedAt,
+    ...(seen.cpuSeconds !== undefined && { cpuSeconds: seen.cpuSeconds }),
   }
 }
 

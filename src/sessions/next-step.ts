@@ -75,7 +75,7 @@ function stepToReclaim({ location }: Session, job: Job | undefined): Step {
     return { do: 'set', state: wasReady ? 'Active' : 'Starting', reason: null }
   }
   if (!wasReady) return { do: 'set', state: 'Starting', reason: null }
-  const reason = 'It ended while its server was lost.'
+  const reason = `It ended while its server was lost. ${job?.statusMessage ?? ''}`.trim()
   return { do: 'set', state: 'Failed', reason, ...(job && { withLog: job }) }
 }
 

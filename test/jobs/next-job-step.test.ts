@@ -162,14 +162,14 @@ const TABLE: readonly Row[] = [
   [
     'has ended successfully',
     RUNNING,
-    launcherJob({ status: 'Finished', exitCode: 0, lastUpdateTime: '2026-01-01T12:30:00Z' }),
+    launcherJob({ status: 'Finished', exitCode: 0, lastUpdateTime: '2026-01-01T12:59:30Z' }),
     {
       do: 'end',
       changes: {
         state: 'Finished',
         exitCode: 0,
         reason: null,
-        endedAt: new Date('2026-01-01T12:30:00Z'),
+        endedAt: new Date('2026-01-01T12:59:30Z'),
       },
     },
   ],
@@ -284,4 +284,18 @@ t.test('does not update a job that has not changed', async (t) => {
   t.same(nextJobStep(job, launcherJob({ statusMessage: 'Low on memory.' }), facts), {
     do: 'nothing',
   })
+})
+
+t.test('a job that was ended is no success, although it exits with 0', async (t) => {
+  const end = (job: Partial<WorkbenchJob>, ended: Partial<Job>) => {
+    const final = launcherJob({ status: 'Finished', exitCode: 0, ...ended })
+    const step = nextJobStep(workbenchJob({ ...RUNNING, ...job }), final, facts)
+    return 'changes' in step && [step.changes.state, step.changes.exitCode, step.changes.reason]
+  }
+  const full = { statusCode: 'Interrupted', statusMessage: 'Out of memory.' }
+  t.strictSame(end({}, {}), ['Finished', 0, null])
+  t.strictSame(end(STOPPED, {}), ['Killed', null, STOPPED.reason])
+  t.strictSame(end({}, full), ['Killed', null, 'Out of memory.'])
+  t.strictSame(end({}, { ...full, exitCode: 137 }), ['Finished', 137, 'Out of memory.'])
+  t.strictSame(end({}, { status: 'Killed', statusMessage: 'Gone.' }), ['Killed', null, 'Gone.'])
 })

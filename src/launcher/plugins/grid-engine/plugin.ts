@@ -9,6 +9,9 @@ import { qsubOptions } from './qsub.ts'
 /** Grid Engine would run a job again after exit code 99, and keep it in the queue after 100. */
 const RESERVED_EXIT_CODES = [99, 100]
 
+/** With `-notify` or a queue's `terminate_method`, a job can handle its removal. The job's shepherd logs the request first. */
+const END_CAUSE = `grep -q 'mapped signal .* to signal KILL' "$SGE_JOB_SPOOL_DIR/trace" && echo removal`
+
 /** Grid Engine has no command that sends SIGTERM, so jobs notice `stop` themselves. */
 const CONTROLS: Readonly<Record<Exclude<Operation, 'stop'>, readonly string[]>> = {
   suspend: ['qmod', '-sj'],
@@ -41,6 +44,7 @@ export function gridEngine(context: PluginContext): BatchSystem {
       // A submitted script would be readable for all users in the spool, and start in a login shell.
       const script = await job.scriptFile({
         pollsForStop: true,
+        endCause: END_CAUSE,
         reservedExitCodes: RESERVED_EXIT_CODES,
       })
       const words = ['qsub', ...options, '-b', 'y', '-shell', 'no', '/bin/bash', script]
@@ -77,6 +81,7 @@ export function gridEngine(context: PluginContext): BatchSystem {
           message: 'The job reached its time limit.',
           statusCode: 'TimeLimit',
           interruption: 'removal',
+          endsAt: deadlines.get(id),
         }))
     },
 

@@ -169,7 +169,7 @@ function statusAnswer({ id, name, status, statusMessage }: JobRecord): Answer {
 
 /** Converts a job for a response to the Launcher. `cluster` is the name of the plugin. */
 function reportJob(record: JobRecord, cluster: string, host: string): object {
-  const { uid: _, killRequested: __, details, exitCode, pid, ...fields } = record
+  const { uid: _, killRequested: __, noticedAt: ___, details, exitCode, pid, ...fields } = record
   return {
     ...details,
     host,

@@ -113,6 +113,11 @@ export interface ScriptOptions {
   readonly setup?: string | undefined
   /** Lines of bash that run beside the program, and get SIGTERM when it ends. They print to the job's standard error. */
   readonly companion?: string | undefined
+  /**
+   * Lines of bash that run after the program. If the batch system has ended the job, they print why: `removal`, `time-limit`,
+   * `memory`, `preemption` or `node-failure`. The job is then no success, whatever its exit code is.
+   */
+  readonly endCause?: string | undefined
   /** Whether the job looks for `stop` in its folder once a second, because the batch system cannot send SIGTERM. */
   readonly pollsForStop?: boolean | undefined
   /** Exit codes to which the batch system would react. It gets 1 instead, and users see the program's own code. */

@@ -1,7 +1,12 @@
 import { constants } from 'node:os'
 import { z } from 'zod'
 import type { Account } from '../../../system/accounts.ts'
-import { JOB_STATUSES, type JobStatus, type ResourceLimit } from '../../service/job.ts'
+import {
+  isFinalStatus,
+  JOB_STATUSES,
+  type JobStatus,
+  type ResourceLimit,
+} from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { RequestOf, SubmittedJob } from '../../service/plugin-requests.ts'
 
@@ -58,6 +63,11 @@ export const jobRecord = z.object({
   lastUpdateTime: z.string(),
   /** Whether a client has requested SIGKILL, which explains an end without an exit code. */
   killRequested: z.boolean(),
+  statusCode: z.string().nullish(),
+  /** The processor time of a job that has ended, if a cgroup has counted it. */
+  cpuSeconds: z.number().optional(),
+  /** When the plugin noticed the last change, in ms since 1970. After an outage, that is long after `lastUpdateTime`. */
+  noticedAt: z.number().optional(),
 })
 
 /** The record of a job on disk. It contains neither environment nor standard input, because they may contain secrets. */
@@ -84,6 +94,12 @@ export function newRecord(id: string, submitted: SubmittedJob, account: Account)
     lastUpdateTime: now,
     killRequested: false,
   }
+}
+
+/** Returns whether clients have had `expiryMs` to learn that a job has ended. */
+export function hasExpired(job: JobRecord, expiryMs: number): boolean {
+  const knownSince = job.noticedAt ?? Date.parse(job.lastUpdateTime)
+  return isFinalStatus(job.status) && Date.now() - knownSince >= expiryMs
 }
 
 /** The limits of a job; null means no limit. */
@@ -173,6 +189,8 @@ const KILLED = 128 + constants.signals.SIGKILL
 /** The exit codes if the command could not start: refused, or too slow. */
 const NOT_STARTED = [126, 128 + constants.signals.SIGALRM]
 
+const RESTARTED = 'The server restarted while the job was running.'
+
 /** Determines the result of a job after its leader has exited. */
 export function endingOf(facts: {
   /** The exit code that the leader recorded, if it could. */
@@ -180,6 +198,8 @@ export function endingOf(facts: {
   readonly killRequested: boolean
   /** Whether the system has restarted since the job started. */
   readonly rebooted: boolean
+  /** Whether the system or an administrator has sent SIGTERM to the whole job. */
+  readonly isTerminated?: boolean
   /** Why the command could not start; empty if it did. */
   readonly trouble: string
   /** Whether the disk with the job's own files is full, so that its output may lack the reason. */
@@ -189,6 +209,10 @@ export function endingOf(facts: {
   if (killRequested && (exitCode === undefined || exitCode === KILLED)) {
     return { status: 'Killed', statusMessage: '', exitCode: KILLED }
   }
+  if (facts.isTerminated) {
+    const statusMessage = rebooted ? RESTARTED : 'The job was stopped from outside Atelier.'
+    return { status: 'Killed', statusMessage, exitCode: null }
+  }
   if (trouble !== '' && exitCode !== undefined && NOT_STARTED.includes(exitCode)) {
     return { status: 'Failed', statusMessage: trouble, exitCode: null }
   }
@@ -197,7 +221,7 @@ export function endingOf(facts: {
     return { status: 'Finished', statusMessage: signalSentence(exitCode) || hint, exitCode }
   }
   const statusMessage = rebooted
-    ? 'The server restarted while the job was running.'
+    ? RESTARTED
     : 'The job was killed from outside Atelier, so its exit code is unknown.'
   return { status: 'Failed', statusMessage, exitCode: null }
 }

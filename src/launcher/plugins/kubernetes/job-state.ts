@@ -1,5 +1,10 @@
 import { z } from 'zod'
-import { JOB_STATUSES, type JobStatus, TIME_LIMIT_CODE } from '../../service/job.ts'
+import {
+  INTERRUPTED_CODE,
+  JOB_STATUSES,
+  type JobStatus,
+  TIME_LIMIT_CODE,
+} from '../../service/job.ts'
 import { signalSentence, memoryMessage } from '../kit/job-record.ts'
 import { MARKS } from './labels.ts'
 import type { ApiEvent, ApiJob, ApiPod, ContainerStatus } from './objects.ts'
@@ -113,6 +118,10 @@ const STOPPED = 143
 const REFUSED = 126
 /** The reasons of containers whose program could not start. */
 const NOT_STARTED = ['StartError', 'ContainerCannotRun', 'CreateContainerError']
+/** The reasons of containers whose end the node did not see, and whose exit code it has made up. */
+const VANISHED = ['Unknown', 'ContainerStatusUnknown']
+/** The reasons of pods that their node has ended: for lack of resources, for a critical pod, or to shut down. */
+const ENDED_BY_NODE = ['Evicted', 'Preempting', 'Terminated']
 
 function podEnd({ pod, isGone }: SeenPod, memoryMib: number | null): JobState | undefined {
   const { metadata, spec, status } = pod
@@ -121,6 +130,10 @@ function podEnd({ pod, isGone }: SeenPod, memoryMib: number | null): JobState | 
     ...ended(state, message, exitCode),
     host: spec.nodeName,
     since: terminated?.finishedAt ?? '',
+  })
+  const interrupted = (message: string, exitCode: number) => ({
+    ...end('Finished', message, exitCode),
+    statusCode: INTERRUPTED_CODE,
   })
   if (!terminated && !isGone && (running || status.phase !== 'Failed')) return undefined
   const ending = metadata.annotations[MARKS.ending]
@@ -131,27 +144,37 @@ function podEnd({ pod, isGone }: SeenPod, memoryMib: number | null): JobState | 
   if (terminated?.exitCode === REFUSED && terminated.message !== '') {
     return end('Failed', short(terminated.message))
   }
-  if (terminated && ending === 'stop') {
-    return end('Finished', signalSentence(terminated.exitCode), terminated.exitCode)
+  if (ending === 'stop') {
+    const exitCode = terminated?.exitCode ?? STOPPED
+    return interrupted(signalSentence(exitCode), exitCode)
   }
-  if (ending === 'stop') return end('Finished', signalSentence(STOPPED), STOPPED)
   if (status.reason === 'DeadlineExceeded') {
     const message = 'Kubernetes stopped the job, because it reached its time limit.'
     return { ...end('Killed', message), statusCode: TIME_LIMIT_CODE }
   }
   // These come before OOMKilled, which a container also reports if it has outlived a killed process.
-  if (status.reason === 'Evicted') {
-    return end('Killed', `The node ${spec.nodeName} removed the job: ${short(status.message)}`)
+  const byNode = nodeRemovalOf(pod)
+  if (byNode !== undefined) {
+    return end('Killed', `The node ${spec.nodeName} removed the job: ${short(byNode)}`)
   }
   if (isGone || metadata.deletionTimestamp) return end('Killed', removalSentence(pod))
   if (terminated?.reason === 'OOMKilled') {
-    return end('Finished', memorySentence(memoryMib, terminated.exitCode), terminated.exitCode)
+    return interrupted(memorySentence(memoryMib, terminated.exitCode), terminated.exitCode)
+  }
+  if (terminated && VANISHED.includes(terminated.reason)) {
+    return end('Failed', `The node ${spec.nodeName} has lost the job. It may have restarted.`)
   }
   if (terminated) return end('Finished', signalSentence(terminated.exitCode), terminated.exitCode)
   const failed = failedInitContainer(pod)
   if (failed !== undefined) return end('Failed', initSentence(failed))
   const reason = short(status.message || status.reason || 'it gives no reason.')
   return end('Failed', `The node ${spec.nodeName} did not start the job: ${reason}`)
+}
+
+/** Returns why the node has ended a pod, if it has. A pod whose program then exits with 0 may keep only the condition. */
+function nodeRemovalOf({ status }: ApiPod): string | undefined {
+  if (ENDED_BY_NODE.includes(status.reason)) return status.message
+  return status.conditions.find(({ reason }) => reason === 'TerminationByKubelet')?.message
 }
 
 function memorySentence(memoryMib: number | null, exitCode: number): string {

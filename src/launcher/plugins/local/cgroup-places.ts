@@ -8,6 +8,8 @@ export interface CgroupPlaces {
   readonly memory?: string
   readonly cpu?: string
   readonly pids?: string
+  /** Only in version 1. In version 2, every cgroup counts its processor time. */
+  readonly cpuacct?: string
 }
 
 /**
@@ -26,7 +28,14 @@ export function cgroupPlaces(
   const cpu = placeOf('cpu', own, mounts)
   const pids = placeOf('pids', own, mounts)
   if (memory !== undefined || cpu !== undefined || pids !== undefined) {
-    return { version: 1, ...(memory && { memory }), ...(cpu && { cpu }), ...(pids && { pids }) }
+    const cpuacct = placeOf('cpuacct', own, mounts)
+    return {
+      version: 1,
+      ...(memory && { memory }),
+      ...(cpu && { cpu }),
+      ...(pids && { pids }),
+      ...(cpuacct && { cpuacct }),
+    }
   }
   const place = unifiedPlace(own, mounts)
   if (place === undefined) return undefined

@@ -53,7 +53,7 @@ export class JobCgroups {
           if (optional !== true) throw error
         }
       }
-      return { folders, remaining }
+      return { folders: [...new Set([...folders, ...this.#createCounting(id, limits)])], remaining }
     } catch (error) {
       this.remove(folders)
       throw error
@@ -108,8 +108,8 @@ export class JobCgroups {
    * those with processes stay, because they may belong to another Atelier on this host.
    */
   removeOthers(ids: ReadonlySet<string>): void {
-    const { memory, cpu, pids } = this.#places ?? {}
-    const places = [memory, cpu, pids].filter((place) => place !== undefined)
+    const { memory, cpu, pids, cpuacct } = this.#places ?? {}
+    const places = [memory, cpu, pids, cpuacct].filter((place) => place !== undefined)
     for (const parent of new Set(places.map((place) => join(place, this.#name)))) {
       const folders = namesIn(parent).filter((name) => !ids.has(name))
       this.remove(folders.map((name) => join(parent, name)).filter(isSettled))
@@ -124,6 +124,21 @@ export class JobCgroups {
       } catch {
         // The cgroup does not exist, or a process is still exiting.
       }
+    }
+  }
+
+  /** In version 1, creates the cgroup that counts a job's processor time. A job also runs without it. */
+  #createCounting(id: string, { nice }: Limits): string[] {
+    const { cpu, cpuacct } = this.#places ?? {}
+    if (cpuacct === undefined) return []
+    const folder = join(cpuacct, this.#name, id)
+    try {
+      mkdirSync(folder, { recursive: true })
+      // Most systems mount both controllers together.
+      if (cpu === cpuacct && nice) writeFileSync(join(folder, 'cpu.shares'), sharesOf(nice))
+      return [folder]
+    } catch {
+      return []
     }
   }
 
@@ -163,6 +178,18 @@ export class JobCgroups {
     mkdirSync(leaf, { recursive: true })
     for (const pid of this.pids([own])) writeFileSync(join(leaf, 'cgroup.procs'), String(pid))
   }
+}
+
+/** Returns the processor time that the first counting cgroup among these has used, in either version. */
+export function cpuSecondsIn(folders: readonly string[]): number | undefined {
+  for (const folder of folders) {
+    const nanoseconds = Number(readOr(join(folder, 'cpuacct.usage'), ''))
+    if (nanoseconds > 0) return nanoseconds / 1e9
+    const [, microseconds] = /^usage_usec (\d+)$/m.exec(readOr(join(folder, 'cpu.stat'), '')) ?? []
+    // A cgroup that the job could not enter stays at 0.
+    if (Number(microseconds) > 0) return Number(microseconds) / 1e6
+  }
+  return undefined
 }
 
 function namesIn(parent: string): string[] {
@@ -273,7 +300,7 @@ function memoryFiles(version: 1 | 2, place: string, bytes: number): LimitFile[] 
 // Nice values only compare processes within a cgroup, so the cgroup itself needs a lower weight too.
 function cpuFiles(version: 1 | 2, place: string, cpus: number, nice: number): LimitFile[] {
   const quota = String(Math.max(1000, Math.round(cpus * PERIOD_US)))
-  const shares = String(Math.round(SHARES / NICE_STEP ** nice))
+  const shares = sharesOf(nice)
   return version === 1
     ? [
         { place, file: 'cpu.cfs_period_us', value: String(PERIOD_US) },
@@ -286,4 +313,8 @@ function cpuFiles(version: 1 | 2, place: string, cpus: number, nice: number): Li
           ? []
           : [{ place, file: 'cpu.weight.nice', value: String(nice), optional: true }]),
       ]
+}
+
+function sharesOf(nice: number): string {
+  return String(Math.round(SHARES / NICE_STEP ** nice))
 }

@@ -11,6 +11,9 @@ import {
   renameSync,
   rmSync,
   statfsSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -37,6 +40,8 @@ const DRAIN = 'drain'
 const CGROUPS = 'cgroups'
 /** The folders of the unit for all jobs, which the leader enters too, one per line. */
 const UNIT_CGROUPS = 'unit-cgroups'
+/** A link to the file that exists while that unit stops. */
+const UNIT_STOPPING = 'unit-stopping'
 /** The folder of the cgroup that tracks the job's processes. */
 const TRACKING = 'tracking-cgroup'
 /** The limits for each process of the job, one per line: name and value. */
@@ -47,6 +52,8 @@ const TROUBLE = 'trouble'
 const TROUBLE_BYTES = 4096
 /** The leader overwrites this file with the exit code and renames it. */
 const ENDING = 'ending'
+/** The exit code, followed by TERM if the leader got that signal too. */
+const EXIT = 'exit'
 const BLANK = '   \n'
 /** A disk with less free space counts as full, because other jobs keep freeing a few blocks. */
 const LEAST_FREE_BYTES = 1024 * 1024
@@ -125,8 +132,9 @@ export class JobDirectory {
     return (this.#read(CGROUPS) ?? '').split('\n').filter((line) => line !== '')
   }
 
-  /** Saves the cgroups that the leader and the job enter first. */
-  join(unitCgroups: readonly string[]): void {
+  /** Saves the cgroups that the leader and the job enter first, and the file that exists while their unit stops. */
+  join(unitCgroups: readonly string[], stoppingFile?: string): void {
+    if (stoppingFile !== undefined) symlinkSync(stoppingFile, join(this.path, UNIT_STOPPING))
     if (unitCgroups.length > 0) this.#write(UNIT_CGROUPS, unitCgroups.join('\n'))
   }
 
@@ -194,8 +202,29 @@ export class JobDirectory {
 
   /** Returns the exit code that the job's leader recorded, if there is one. */
   readExitCode(): number | undefined {
-    const code = Number.parseInt(this.#read('exit') ?? '', 10)
+    const code = Number.parseInt(this.#read(EXIT) ?? '', 10)
     return Number.isNaN(code) ? undefined : code
+  }
+
+  /** Returns whether the job's leader got SIGTERM, which the plugin never sends to it. */
+  wasTerminated(): boolean {
+    return this.#read(EXIT)?.includes('TERM') === true
+  }
+
+  /** Notes that the job still runs, because a power cut leaves no other trace of its time. Never throws. */
+  noteAlive(): void {
+    try {
+      utimesSync(join(this.path, BEGINNING), new Date(), new Date())
+    } catch {
+      // The previous note stays.
+    }
+  }
+
+  /** Returns when the job ended, or else when it last showed that it ran, in ms since 1970. */
+  readEndTime(): number {
+    const changed = (name: string) =>
+      statSync(join(this.path, name), { throwIfNoEntry: false })?.mtimeMs ?? 0
+    return changed(EXIT) || Math.max(...[BEGINNING, 'stdout', 'stderr'].map(changed))
   }
 
   /** Returns why the job's command could not start, or an empty string. */

@@ -81,7 +81,7 @@ export class JobSubmission {
       directories.create(id, owner && { ...owner, serverGid: accounts.serverGid })
       directory = JobDirectory.create(scratchPath, record, owner)
       directory.provideInput(submitted.stdin, owner)
-      directory.join(unit?.folders() ?? [])
+      directory.join(unit?.folders() ?? [], unit?.stoppingFile)
       directory.limit(this.#enforce(id, limits))
       directory.track(tracking.create(id))
       const job = this.#parts.add(directory, record)

@@ -65,7 +65,7 @@ export class JobUsage implements UsageMeter {
 
   #usage(job: LocalJob, processes: readonly Process[], before: UsageSample | undefined): object {
     const { id } = job.record
-    const now = { at: performance.now(), cpuSeconds: cpuSeconds(processes) }
+    const now = { at: performance.now(), cpuSeconds: job.cpuSeconds ?? cpuSeconds(processes) }
     this.#samples.set(id, now)
     const memory = processes.map(({ pid }) => readMemory(pid))
     const megabytes = (kind: 'residentBytes' | 'virtualBytes') =>

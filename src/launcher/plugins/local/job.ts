@@ -4,7 +4,7 @@ import { closeSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { keptOutput } from '../../service/plugin-requests.ts'
 import type { Log } from '../../../log.ts'
-import { isFinalStatus, type JobOperation } from '../../service/job.ts'
+import { INTERRUPTED_CODE, isFinalStatus, type JobOperation } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { Command } from './job-command.ts'
 import { type Ending, endingOf, type JobRecord } from '../kit/job-record.ts'
@@ -32,12 +32,15 @@ const STEP = 20
 const START_LIMIT = 5_000
 /** How long a kill waits for the final status, in ms. */
 const END_LIMIT = 5_000
+/** The time between two notes that a job still runs, in ms. */
+const NOTE_EVERY = 30_000
 
 /** The dependencies of `LocalJob`. */
 interface LocalJobParts {
   readonly directory: JobDirectory
   readonly record: JobRecord
   readonly bootId: string
+  readonly ownUid: number
   readonly confinement: JobConfinement
   readonly table: ProcessTable
   readonly log: Log
@@ -53,6 +56,7 @@ export class LocalJob {
   #record: JobRecord
   #beginning: Beginning | undefined
   #leaderGone = false
+  #notedAt = -Infinity
   /** The end of a job waits for room for its output, so a later check cannot see this. */
   #endedOnFullDisk = false
   #checking: Promise<void> | undefined
@@ -143,6 +147,8 @@ export class LocalJob {
         return this.#become({ status: 'Running' })
       case 'stop':
         this.#allow(isAlive, operation)
+        this.#record = { ...this.#record, statusCode: INTERRUPTED_CODE }
+        this.#save()
         return signalAll(this.#processFinder(), ['SIGTERM', 'SIGCONT'])
       case 'kill':
         this.#allow(isAlive, operation)
@@ -178,6 +184,11 @@ export class LocalJob {
   /** The total memory of the job's processes in bytes; undefined if it is not measured. */
   get memory(): number | undefined {
     return this.#parts.confinement.memory
+  }
+
+  /** The processor time of the job, with that of processes that have ended; undefined if it is not measured. */
+  get cpuSeconds(): number | undefined {
+    return this.#parts.confinement.cpuSeconds
   }
 
   /** Deletes the files of a job whose start was prevented. Throws the errors of node:fs. */
@@ -217,6 +228,7 @@ export class LocalJob {
       if (statusMessage !== undefined && statusMessage !== this.#record.statusMessage) {
         this.#become({ statusMessage })
       }
+      this.#noteAlive()
       return this.#trim()
     }
     const { killRequested } = this.#record
@@ -225,13 +237,30 @@ export class LocalJob {
     // A container keeps the boot id of its host, but its first process is new.
     const rebooted = leader === null || startTime < (readStat(1)?.startTime ?? 0)
     const isDiskFull = (this.#endedOnFullDisk ||= this.#parts.directory.isDiskFull())
+    // A job with our own account can signal its leader itself, as with `kill 0`.
+    const isFromOutside = rebooted || this.#record.uid !== this.#parts.ownUid
+    const isTerminated = isFromOutside && this.#parts.directory.wasTerminated()
     await this.#end({
       pid,
-      ...endingOf({ exitCode, killRequested, rebooted, trouble, isDiskFull }),
+      ...endingOf({ exitCode, killRequested, rebooted, isTerminated, trouble, isDiskFull }),
+      // Without its leader, a job runs until the plugin ends it.
+      ...((rebooted || exitCode !== undefined) && { lastUpdateTime: this.#endTime() }),
     })
   }
 
-  async #end(ending: Ending & { pid?: number }): Promise<void> {
+  #noteAlive(): void {
+    if (performance.now() - this.#notedAt < NOTE_EVERY) return
+    this.#notedAt = performance.now()
+    this.#parts.directory.noteAlive()
+  }
+
+  #endTime(): string {
+    const earliest = Date.parse(this.#record.lastUpdateTime)
+    const time = Math.max(earliest, this.#parts.directory.readEndTime())
+    return new Date(Math.min(time, Date.now())).toISOString()
+  }
+
+  async #end(ending: Ending & Partial<JobRecord>): Promise<void> {
     await this.#sweep('SIGTERM')
     // The next check tries again.
     if (!(await this.#finishOutput())) return
@@ -239,8 +268,14 @@ export class LocalJob {
     await this.#parts.cleanUp().catch((error: unknown) => {
       this.#parts.log.warn({ err: error, job: this.#record.id }, 'Cannot clean up after a job')
     })
+    const { cpuSeconds, ranOutOfMemory } = this.#parts.confinement
     const statusMessage = this.#parts.confinement.atLimit(this.#record)
-    this.#become({ ...ending, ...(statusMessage !== undefined && { statusMessage }) })
+    this.#become({
+      ...ending,
+      ...(statusMessage !== undefined && { statusMessage }),
+      ...(ranOutOfMemory && { statusCode: INTERRUPTED_CODE }),
+      ...(cpuSeconds !== undefined && { cpuSeconds }),
+    })
     this.#parts.confinement.remove()
   }
 
@@ -299,7 +334,8 @@ export class LocalJob {
 
   #become(change: Partial<JobRecord>): void {
     if (this.hasEnded) return
-    this.#record = { ...this.#record, ...change, lastUpdateTime: new Date().toISOString() }
+    const times = { lastUpdateTime: new Date().toISOString(), noticedAt: Date.now() }
+    this.#record = { ...this.#record, ...times, ...change }
     this.#save()
     this.#parts.onChange(this)
   }

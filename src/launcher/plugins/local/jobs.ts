@@ -9,7 +9,13 @@ import type { JobAccounts } from '../kit/job-accounts.ts'
 import type { JobCgroups } from './job-cgroups.ts'
 import { JobConfinement, type TrackingCgroups, type UnitCgroups } from './tracking-cgroups.ts'
 import { JobDirectory } from './job-directory.ts'
-import { type JobRecord, maySee, jobNotFound, type JobRequest } from '../kit/job-record.ts'
+import {
+  hasExpired,
+  type JobRecord,
+  maySee,
+  jobNotFound,
+  type JobRequest,
+} from '../kit/job-record.ts'
 import { LocalJob } from './job.ts'
 import { Orphans } from './orphans.ts'
 import { ScratchLock } from '../kit/scratch-lock.ts'
@@ -183,6 +189,7 @@ export class LocalJobs {
       directory,
       record,
       bootId: this.#bootId,
+      ownUid: this.#parts.ownUid,
       confinement: new JobConfinement({
         directory,
         cgroups: this.#parts.cgroups,
@@ -241,9 +248,8 @@ export class LocalJobs {
   }
 
   #expire(): void {
-    const oldest = Date.now() - this.#expiryMs
     for (const [id, job] of this.#jobs) {
-      if (!job.hasEnded || Date.parse(job.record.lastUpdateTime) > oldest) continue
+      if (!hasExpired(job.record, this.#expiryMs)) continue
       job.remove()
       this.#jobs.delete(id)
     }

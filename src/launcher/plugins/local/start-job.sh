@@ -9,7 +9,9 @@ start_time() { shift 19; echo "$1"; }
 {
   # Catches signals, which are for the job, because this shell must record how the job ended.
   # shellcheck disable=SC2172 # dash has no name for 16.
-  trap : HUP INT QUIT ILL TRAP ABRT BUS FPE USR1 SEGV USR2 PIPE ALRM TERM 16 XCPU XFSZ VTALRM PROF IO PWR SYS
+  trap : HUP INT QUIT ILL TRAP ABRT BUS FPE USR1 SEGV USR2 PIPE ALRM 16 XCPU XFSZ VTALRM PROF IO PWR SYS
+  terminated=
+  trap 'terminated=yes' TERM
   realtime=33
   while [ $((realtime += 1)) -le 64 ]; do trap : "$realtime"; done
   umask 077
@@ -43,8 +45,11 @@ start_time() { shift 19; echo "$1"; }
     fi
   fi
 
-  # Overwrites existing bytes, which also works on a full disk.
-  printf '%-3s\n' "$code" 1<> ending
+  # systemd signals one cgroup after the other, so the job may end before this shell gets its SIGTERM.
+  [ ! -e unit-stopping ] || terminated=yes
+
+  # Overwrites an existing block, which also works on a full disk.
+  printf '%-3s\n' "$code${terminated:+ TERM}" 1<> ending
   mv -f ending exit
   exit
 }

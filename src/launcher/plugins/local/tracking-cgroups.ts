@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Log } from '../../../log.ts'
 import { MOUNTS, OWN_CGROUPS, type TrackingPlace, unitPlaces } from './cgroup-places.ts'
-import type { JobCgroups } from './job-cgroups.ts'
+import { cpuSecondsIn, type JobCgroups } from './job-cgroups.ts'
 import type { JobDirectory } from './job-directory.ts'
 import {
   type JobRecord,
@@ -144,6 +144,11 @@ export class UnitCgroups {
     this.#log = log
   }
 
+  /** The file that the unit creates before it stops its processes. */
+  get stoppingFile(): string | undefined {
+    return this.#file && `${this.#file}.stopping`
+  }
+
   /** Returns the folders that a job enters first. If the unit is not running, it logs a warning and returns none. */
   folders(): readonly string[] {
     if (this.#file === undefined) return []
@@ -192,6 +197,17 @@ export class JobConfinement {
   /** The total memory of the job's processes in bytes; undefined if it is not measured. */
   get memory(): number | undefined {
     return this.#parts.cgroups.memory(this.#folders)
+  }
+
+  /** The processor time of the job, with that of processes that have ended; undefined if it is not measured. */
+  get cpuSeconds(): number | undefined {
+    const tracking = this.#trackingFolder
+    return cpuSecondsIn(tracking === undefined ? this.#folders : [...this.#folders, tracking])
+  }
+
+  /** Whether the kernel has killed a process of the job for lack of memory. */
+  get ranOutOfMemory(): boolean {
+    return this.#parts.cgroups.fullMemory(this.#folders) !== undefined
   }
 
   /** Returns a message if the kernel enforced a limit of the job or the server, which the exit code does not show. */

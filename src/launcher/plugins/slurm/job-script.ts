@@ -5,6 +5,7 @@ import type { ScriptOptions } from '../kit/batch-system.ts'
 import { type Choices, runsOf } from './choices.ts'
 import { programOf, type Site } from './site.ts'
 
+const END_CAUSE = programText(new URL('scripts/end-cause.sh', import.meta.url))
 const PRELUDE = programText(new URL('scripts/prelude.sh', import.meta.url))
 const SITE_SETUP = programText(new URL('scripts/site-setup.sh', import.meta.url))
 const TIME_NOTICE = programText(new URL('scripts/time-notice.sh', import.meta.url))
@@ -31,6 +32,11 @@ export function slurmScriptOptions(
     // The page of a session shows how much time is left.
     companion: isSession ? undefined : TIME_NOTICE,
   }
+}
+
+/** Returns the lines that tell why Slurm has ended a job whose standard error goes to this file. */
+export function slurmEndCause(stderr: string): string {
+  return withValues(END_CAUSE, { GIVEN_STDERR: stderr })
 }
 
 function siteSetup({ modules, condaEnvironment = '' }: Site): string | undefined {

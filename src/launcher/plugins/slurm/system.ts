@@ -16,7 +16,7 @@ import {
 import { choicesOf, runsOf } from './choices.ts'
 import type { ClusterFeatures } from './cluster-features.ts'
 import { noticeOf, type Outcome, type SlurmCommands } from './commands.ts'
-import { slurmScriptOptions } from './job-script.ts'
+import { slurmEndCause, slurmScriptOptions } from './job-script.ts'
 import { jobState } from './job-state.ts'
 import {
   ACCOUNTING_FORMAT,
@@ -73,7 +73,10 @@ export class Slurm implements BatchSystem<SubmittedJob> {
     const { request, account } = job
     const wanted = choicesOf(request)
     const place = { home: account.home, site, choices: wanted }
-    const input = job.script(slurmScriptOptions(request, place))
+    const input = job.script({
+      ...slurmScriptOptions(request, place),
+      endCause: slurmEndCause(job.stderr),
+    })
     const args = sbatchArguments(job, await features.check(wanted, account), site)
     const sent = await commands.run('sbatch', args, { account, input, seconds: SUBMIT_SECONDS })
     if (sent.kind === 'refused') throw new Refusal(`Slurm refused the job: ${sent.message}`)

@@ -17,6 +17,9 @@ t.test('a job does not get the description of another submission', async (t) => 
       isKilled: false,
       exitCode: undefined,
       tasks: new Map(),
+      cause: undefined,
+      taskCauses: new Map(),
+      cpuSeconds: undefined,
       description: JSON.stringify({ tags }),
     }).tags
   t.strictSame(adopted(own), own)

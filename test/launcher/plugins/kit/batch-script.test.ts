@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { writeFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import {
@@ -148,4 +148,24 @@ t.test('a measured job writes its processor time and memory to its folder', asyn
   const { read, ended } = startScript(t, code, { isMeasured: true })
   t.strictSame(await ended, ['', '', '0\n'])
   t.match(read('usage'), /^\d+\.\d+ [1-9]\d* [1-9]\d{6,} [1-9]\d{6,}\n$/)
+})
+
+t.test('a job notes SIGTERM for all its processes, but not its own `kill 0`', async (t) => {
+  const causes = (home: string) =>
+    readdirSync(join(home, 'job')).filter((name) => name.startsWith('cause'))
+  await t.test('its own', async (t) => {
+    await startScript(t, `trap 'exit 0' TERM; kill 0; sleep 1000`).ended
+    t.strictSame(causes(t.testdirName), [])
+  })
+  await t.test('that of a shutdown', async (t) => {
+    const { pid, read, ended } = startScript(
+      t,
+      `trap 'exit 0' TERM; (echo up; exec sleep 1000) & wait`,
+    )
+    await until(() => read('stdout') !== '')
+    await until(() => spawnSync('pkill', ['--session', String(pid), 'tail']).status === 0)
+    process.kill(-pid, 'SIGTERM')
+    t.equal((await ended)[2], '0\n')
+    t.strictSame(causes(t.testdirName), ['cause-.signal'])
+  })
 })

@@ -46,6 +46,8 @@ t.test('an array is successful only if each task is', async (t) => {
   t.equal(stateOf(ARRAY, [], { names: [...names, 'part-2.0'] })?.status, 'Failed', 'no result')
   const all = [...names, 'part-2.0', 'exit-2.0']
   t.match(stateOf(ARRAY, [], { names: all }), { status: 'Finished', exitCode: 0 })
+  for (const cause of ['cause-2.removal', 'cause-2.stop', 'cause-2.memory'])
+    t.equal(stateOf(ARRAY, [], { names: [...all, cause] })?.status, 'Killed', cause)
   const tasks = [{ index: 2, state: 'Killed', exitCode: null, reason: 'Time limit.' }] as const
   t.equal(stateOf({ ...ARRAY, tasks }, [], { names: all })?.status, 'Killed', 'as listed earlier')
 })

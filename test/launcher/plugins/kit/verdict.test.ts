@@ -173,3 +173,26 @@ t.test('a record keeps its attempt if the job that it follows has begun', async 
   t.strictSame(decide(undefined, ['run-8.n1.42']), { do: 'follow', batchId: '8', attempt: 'one' })
   t.match(decide(undefined, ['permit-two', 'queued-two.8']), { attempt: 'two' })
 })
+
+t.test('a job is no success if its script has noted what ended it', async (t) => {
+  const removed = { status: 'Killed', interruption: 'removal' } as const
+  for (const cause of ['removal', 'time-limit', 'preemption', 'signal']) {
+    const after = (listed: Listed) => verdict(listed, [RUN, `cause-.${cause}`], { code: '0' })
+    for (const listed of [undefined, removed, { status: 'Finished', exitCode: 0 }] as const)
+      t.equal(after(listed), 'change Killed', cause)
+    t.equal(after({ status: 'Running' }), 'conclude Killed later', cause)
+  }
+  t.equal(verdict(undefined, [RUN, 'cause-.node-failure'], { code: '0' }), 'change Failed')
+  for (const name of ['cause-.stop', 'cause-.memory'])
+    t.match(decide(undefined, [RUN, name], { code: '0' }), { state: { statusCode: 'Interrupted' } })
+})
+
+t.test('without a noted cause, a program must have ended before its removal', async (t) => {
+  const listed = whole({ status: 'Killed', interruption: 'removal', endsAt: 5000 })
+  const endedAt = (aliveAt: number) => {
+    const folder = { ...folderState([RUN, 'ticks-0.150', 'ticks-1.50'], '0'), aliveAt }
+    return verdictOf(JOB, { listed, folder, isAccountingLate: false }, { name: 'Grid' })
+  }
+  t.match(endedAt(4000), { state: { status: 'Finished', endsAt: 4000, cpuSeconds: 2 } })
+  t.match(endedAt(5000), { state: { status: 'Killed' } })
+})

@@ -287,3 +287,30 @@ t.test('a pod is deleted although its node has forgotten that its program ran', 
     statusMessage: 'The pod of the job was deleted in Kubernetes.',
   })
 })
+
+t.test('a pod that its node has ended is no success', async (t) => {
+  const metadata = { name: 'a', uid: 'a', resourceVersion: '1' }
+  const end = (more: object, terminated: object = { exitCode: 0 }) => {
+    const status = { containerStatuses: [{ name: 'job', state: { terminated } }], ...more }
+    const pods = [{ pod: apiPod.parse({ metadata, status }), isGone: false }]
+    return stateOf({
+      job: apiJob.parse({ metadata, spec: {} }),
+      pods,
+      event: undefined,
+      memoryMib: 1,
+    })
+  }
+  const message = 'Pod was terminated in response to imminent node shutdown.'
+  const condition = {
+    type: 'DisruptionTarget',
+    status: 'True',
+    reason: 'TerminationByKubelet',
+    message,
+  }
+  for (const status of [{ reason: 'Terminated', message }, { conditions: [condition] }])
+    t.match(end(status), { status: 'Killed', statusMessage: /node shutdown/ })
+  t.equal(end({ reason: 'Preempting' }).status, 'Killed')
+  t.equal(end({}, { exitCode: 255, reason: 'Unknown' }).status, 'Failed')
+  t.equal(end({}, { exitCode: 0, reason: 'OOMKilled' }).statusCode, 'Interrupted')
+  t.hasStrict(end({}), { status: 'Finished', statusCode: undefined })
+})

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { fc } from '../../../fixtures/properties.ts'
 import t from 'tap'
 import { cgroupPlaces, unitPlaces } from '../../../../src/launcher/plugins/local/cgroup-places.ts'
-import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
+import { cpuSecondsIn, JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
 import {
   LIMIT_TYPES,
   NO_LIMITS,
@@ -29,6 +29,7 @@ t.test('finds the cgroups of this process', async (t) => {
         memory: '/sys/fs/cgroup/memory/a/b',
         cpu: '/sys/fs/cgroup/cpu',
         pids: '/sys/fs/cgroup/pids/p',
+        cpuacct: '/sys/fs/cgroup/cpu',
       },
     ],
     [
@@ -204,3 +205,13 @@ t.test(
     )
   },
 )
+
+t.test('reads the processor time of a cgroup in both versions', async (t) => {
+  const root = t.testdir({
+    cpu: { 'cpu.stat': 'nr_periods 4\n' },
+    cpuacct: { 'cpuacct.usage': '1500000000\n' },
+    unified: { 'cpu.stat': 'usage_usec 2500000\nuser_usec 1\n' },
+  })
+  const read = (...names: string[]) => cpuSecondsIn(names.map((name) => join(root, name)))
+  t.strictSame([read('cpu', 'cpuacct'), read('unified'), read('cpu')], [1.5, 2.5, undefined])
+})

@@ -121,6 +121,31 @@ t.test('after a reboot, a process with the PID of a job is not adopted', async (
   t.ok(isRunning(pid))
 })
 
+for (const [file, status] of [
+  ['exit', 'Killed'],
+  ['stdout', 'Failed'],
+] as const) {
+  t.test(`after a long outage, a job is ${status} since its last sign of life`, async (t) => {
+    const scratch = shortDirectory(t)
+    const [began, ended] = [new Date('2020-01-01'), new Date('2020-01-02')]
+    const { path } = JobDirectory.create(
+      scratch,
+      record({ lastUpdateTime: began.toISOString() }),
+      null,
+    )
+    writeFileSync(join(path, 'started'), `${bystander(t).pid} 1 another-boot\n`)
+    writeFileSync(join(path, file), '0 TERM\n')
+    for (const name of readdirSync(path))
+      utimesSync(join(path, name), began, name === file ? ended : began)
+    t.hasStrict((await startJobs(t, scratch)).get(ID).record, {
+      status,
+      statusMessage: 'The server restarted while the job was running.',
+      exitCode: null,
+      lastUpdateTime: ended.toISOString(),
+    })
+  })
+}
+
 t.test('a job that was recorded but not started is removed and cannot start later', async (t) => {
   const scratch = shortDirectory(t)
   const { path } = JobDirectory.create(scratch, record({ status: 'Pending' }), null)
@@ -200,11 +225,11 @@ t.test(
   async (t) => {
     const scratch = shortDirectory(t)
     const jobs = await startJobs(t, scratch)
-    const job = await jobs.submit(shell('trap "" TERM; echo ready; sleep 0.5; exit 4'))
+    const job = await jobs.submit(shell('trap "" USR1; echo ready; sleep 0.5; exit 4'))
     await until(
       () => readFileSync(join(scratch, job.record.id, 'stdout'), 'utf8') !== '' || undefined,
     )
-    process.kill(-(job.record.pid ?? 0), 'SIGTERM')
+    process.kill(-(job.record.pid ?? 0), 'SIGUSR1')
     await until(() => job.hasEnded || undefined)
     t.match(job.record, { status: 'Finished', exitCode: 4 })
   },

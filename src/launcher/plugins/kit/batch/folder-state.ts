@@ -8,12 +8,16 @@
  *                         permit-ATTEMPT instead.
  *   part-TASK.ROUND       This round of this task has begun, in a job with several runs. Without an array, TASK is empty.
  *   exit-TASK.CODE        The program of this task has ended.
+ *   cause-TASK.CAUSE      Something outside has ended the program of this task.
+ *   ticks-ROUND.TICKS     The processor time of this round, if a cgroup has counted it.
  *   stop, kill            A user has asked for this. Signals to a job that is just starting get lost.
  *   exit-code             The program has ended.
  *   job.json              The description of the job, for other Launchers.
  *   submission            The request, until the job begins. It may contain secrets.
  *   submission-ATTEMPT.sh The script, until the job begins, if the plugin does not submit its text.
  */
+import { cpuSeconds } from '../processes.ts'
+import { END_CAUSES, type EndCause } from './end-causes.ts'
 
 /** The attempt that gets the permit of a canceled job, and is never submitted. */
 export const CANCELED = 'canceled'
@@ -33,6 +37,13 @@ export interface FolderState {
   readonly exitCode: number | undefined
   /** The tasks of an array that have begun, with the exit codes of those that have ended. */
   readonly tasks: ReadonlyMap<number, number | undefined>
+  /** What has ended the program from outside, and the same for the tasks of an array. */
+  readonly cause: EndCause | undefined
+  readonly taskCauses: ReadonlyMap<number, EndCause | undefined>
+  /** When the program ended or was last measured, in ms since 1970. */
+  readonly aliveAt?: number | undefined
+  /** The processor time of the rounds that have ended. */
+  readonly cpuSeconds: number | undefined
   /** JSON that the user may have changed. */
   readonly description: string
 }
@@ -52,6 +63,10 @@ export function folderState(names: readonly string[], code = '', description = '
   const [, attempt] = run === undefined ? find('^permit-([0-9a-z]+)$') : []
   const queued = attempt ?? begunAttempt
   const [, queuedId] = queued === undefined ? [] : find(String.raw`^queued-${queued}\.(\w+)$`)
+  const causeOf = (word?: string) => END_CAUSES.find((cause) => cause === word)
+  const rounds = matches(names, /^ticks-\d+\.(\d{1,13})$/).map(([, ticks]) => ({
+    cpuTicks: Number(ticks),
+  }))
   return {
     attempt,
     batchId: begunId ?? queuedId,
@@ -68,6 +83,14 @@ export function folderState(names: readonly string[], code = '', description = '
         ([, task, exit]) => [Number(task), Number(exit)] as const,
       ),
     ]),
+    cause: causeOf(find(String.raw`^cause-\.(.+)`)[1]),
+    taskCauses: new Map(
+      matches(names, /^cause-(\d{1,7})\.(.+)/).map(([, task, word]) => [
+        Number(task),
+        causeOf(word),
+      ]),
+    ),
+    cpuSeconds: rounds.length === 0 ? undefined : cpuSeconds(rounds),
     description,
   }
 }

@@ -87,8 +87,10 @@ export class JobFolders {
   async inspect(place: Place): Promise<FolderState | undefined> {
     const read = await this.#run(place, INSPECT, [ownerOf(place).home])
     if (read?.exitCode !== 0) return undefined
-    const [, names = '', code, ...description] = read.stdout.split('\n')
-    return folderState(names.split('/'), code, description.join('\n'))
+    const [head = '', names = '', code, ...description] = read.stdout.split('\n')
+    const state = folderState(names.split('/'), code, description.join('\n'))
+    const [, seconds] = /^here (\d{1,11})$/.exec(head) ?? []
+    return seconds === undefined ? state : { ...state, aliveAt: Number(seconds) * 1000 }
   }
 
   /** Returns the submission of a job that has not begun: empty if it is gone, undefined if the home does not respond. */

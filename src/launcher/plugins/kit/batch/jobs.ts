@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { isFinalStatus, type JobOperation } from '../../../service/job.ts'
 import type { SubmittedJob } from '../../../service/plugin-requests.ts'
-import { maySee, type JobRequest, jobNotFound } from '../job-record.ts'
+import { maySee, type JobRequest, jobNotFound, hasExpired } from '../job-record.ts'
 import { ScratchLock } from '../scratch-lock.ts'
 import { findRecord } from './adoption.ts'
 import type { AccountCommands } from './commands.ts'
@@ -199,9 +199,8 @@ export class BatchJobs {
 
   #expire(): void {
     const { jobs, folders, log } = this.#parts
-    const oldest = Date.now() - this.#expiryMs
     for (const job of jobs.list()) {
-      if (!isFinalStatus(job.status) || Date.parse(job.lastUpdateTime) > oldest) continue
+      if (!hasExpired(job, this.#expiryMs)) continue
       jobs.forget(job.id)
       void folders.remove(job).then((isRemoved) => {
         if (!isRemoved) log.warn({ job: job.id }, 'Cannot remove the folder of a job')

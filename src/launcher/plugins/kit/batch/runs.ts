@@ -1,5 +1,5 @@
 import { formatCount } from '../../../../system/format-count.ts'
-import { isFinalStatus, type JobTask } from '../../../service/job.ts'
+import { INTERRUPTED_CODE, isFinalStatus, type JobTask } from '../../../service/job.ts'
 import type { ListedJob, Runs } from '../batch-system.ts'
 import type { FolderState } from './folder-state.ts'
 import type { BatchRecord } from './record.ts'
@@ -31,7 +31,10 @@ export function verdictOfRuns(job: Job, findings: RunFindings, system: System): 
     taskOf(job, { index, listed: byIndex.get(index), known: known.get(index), folder }, system),
   )
   if (!folder.hasBegun && 'state' in ofAll) return { ...ofAll, state: { ...ofAll.state, tasks } }
-  return { do: 'change', state: { ...stateOfArray(tasks), host: folder.host, tasks } }
+  const state = stateOfArray(tasks)
+  const hasAllEnds = isFinalStatus(state.status) && ![...folder.tasks.values()].includes(undefined)
+  const end = hasAllEnds && { endsAt: folder.aliveAt }
+  return { do: 'change', state: { ...state, ...end, host: folder.host, tasks } }
 }
 
 /** Decides on one script. While it may get another round, its exit code does not end it. */
@@ -75,13 +78,22 @@ function taskOf(job: Job, { index, listed, known, folder }: TaskFindings, system
   // A task that is canceled while it waits vanishes at once.
   if (listed === undefined && !hasBegun)
     return { index, state: 'Canceled', exitCode: null, reason: null }
-  const own = { ...folder, attempt: undefined, hasBegun, exitCode: folder.tasks.get(index) }
+  const own = {
+    ...folder,
+    attempt: undefined,
+    hasBegun,
+    exitCode: folder.tasks.get(index),
+    cause: folder.taskCauses.get(index),
+    aliveAt: undefined,
+  }
   const verdict = ofRounds(job, { listed, folder: own, isAccountingLate: false }, system)
   // The batch system may still learn that a signal had a reason, such as the time limit.
   const isSettled = verdict.do === 'change' || (verdict.do === 'conclude' && listed === undefined)
   if (!isSettled)
     return { index, state: hasBegun ? 'Running' : 'Pending', exitCode: null, reason: null }
-  const { status, exitCode = null, message } = verdict.state
+  const { status, statusCode, exitCode = null, message } = verdict.state
+  if (exitCode === 0 && statusCode === INTERRUPTED_CODE)
+    return { index, state: 'Killed', exitCode: null, reason: message || null }
   return { index, state: status, exitCode, reason: message || null }
 }
 

@@ -57,8 +57,9 @@ export class JobTable {
   change(id: string, change: Partial<BatchRecord>, at = Number.NaN): void {
     const job = this.#jobs.get(id)
     if (job === undefined) return
-    const lastUpdateTime = new Date(Number.isNaN(at) ? Date.now() : Math.min(at, Date.now()))
-    const changed = { ...job, ...change, lastUpdateTime: lastUpdateTime.toISOString() }
+    const noticedAt = Date.now()
+    const lastUpdateTime = new Date(Number.isNaN(at) ? noticedAt : Math.min(at, noticedAt))
+    const changed = { ...job, ...change, noticedAt, lastUpdateTime: lastUpdateTime.toISOString() }
     this.#jobs.set(id, changed)
     try {
       this.#save(changed)

@@ -196,6 +196,7 @@ export function changeOf(
     statusCode,
     exitCode,
     ...(state.tasks && { tasks: state.tasks }),
+    ...(state.cpuSeconds !== undefined && { cpuSeconds: state.cpuSeconds }),
     host: state.host || host,
     grantedSeconds: grantedSeconds ?? state.timeLimitSeconds ?? null,
     waitsFor: isPending && message !== '' ? message : null,

@@ -2,15 +2,18 @@ import { isFinalStatus, type JobTask } from '../../../service/job.ts'
 import type { BatchSystem, ListedJob, Status } from '../batch-system.ts'
 import { signalSentence } from '../job-record.ts'
 import { NO_PERMIT } from '../start/batch-script.ts'
+import { stateAfter } from './end-causes.ts'
 import { CANCELED, type FolderState } from './folder-state.ts'
 import { type BatchRecord, LOST } from './record.ts'
 
 /** A new state of a job. */
 export interface JobState extends Pick<
   ListedJob,
-  'message' | 'statusCode' | 'exitCode' | 'host' | 'startsAt' | 'endsAt' | 'timeLimitSeconds'
+  'message' | 'exitCode' | 'host' | 'startsAt' | 'endsAt' | 'timeLimitSeconds'
 > {
   readonly status: Status
+  readonly statusCode?: string | undefined
+  readonly cpuSeconds?: number | undefined
   readonly tasks?: readonly JobTask[]
 }
 
@@ -35,7 +38,8 @@ export interface Findings {
   readonly isAccountingLate: boolean
 }
 
-type Job = Pick<BatchRecord, 'batchId' | 'attempt' | 'status' | 'isOwn' | 'killRequested'>
+type Job = Pick<BatchRecord, 'batchId' | 'attempt' | 'status' | 'isOwn' | 'killRequested'> &
+  Partial<Pick<BatchRecord, 'endsAt'>>
 type System = Pick<BatchSystem, 'name' | 'losesJobs'>
 
 /** After this time, in ms, any Launcher submits a lost job again. Before, only the one that submitted it does so. */
@@ -66,7 +70,12 @@ export function verdictOf(job: Job, findings: Findings, system: System): Verdict
   // Another Launcher may have killed the job for its user.
   const isWanted = job.killRequested || folder?.isKilled === true
   const isKilled = isWanted && (state.status === 'Killed' || state.exitCode === KILLED.exitCode)
-  return { ...verdict, state: { ...(isKilled ? KILLED : state), host } }
+  const totals = isFinalStatus(state.status) && {
+    endsAt: state.endsAt || folder?.aliveAt,
+    // A round that was killed has not stored its time.
+    cpuSeconds: folder?.exitCode === undefined ? undefined : folder.cpuSeconds,
+  }
+  return { ...verdict, state: { ...(isKilled ? KILLED : state), host, ...totals } }
 }
 
 function plainVerdict(job: Job, findings: Findings, system: System): Verdict {
@@ -82,7 +91,8 @@ function plainVerdict(job: Job, findings: Findings, system: System): Verdict {
   }
   // The other attempt is on its way to the batch system, unless its Launcher was killed.
   if (isReplaced) return { do: 'resubmit', attempt, after: ANYONE_AFTER }
-  if (listed === undefined) return ofVanished(job, folder, findings.isAccountingLate, system)
+  if (listed === undefined)
+    return ofVanished(job, withTimeLimit(job, folder), findings.isAccountingLate, system)
   return ofListed(job, folder, listed, system)
 }
 
@@ -92,11 +102,11 @@ function ofListed(job: Job, folder: FolderState, listed: ListedJob, system: Syst
   if (exitCode !== undefined) {
     // A program may exit with 0 at its time limit, while the batch system still cleans up.
     if (listed.statusCode !== undefined && status === 'Running') return asListed(listed)
-    if (status === undefined || !isFinalStatus(status)) return ownEnd(exitCode, true)
-    // The batch system sends signals to the program if it removes the job or loses the node.
-    const hasEndedBefore = interruption !== undefined && exitCode <= 128
-    const isOwn = hasEndedBefore || (status === 'Finished' && exitCode !== listed.exitCode)
-    return isOwn ? ownEnd(exitCode, false) : asListed(listed)
+    if (status === undefined || !isFinalStatus(status))
+      return ownEnd(exitCode, folder, true, system)
+    const knowsMore = exitCode !== listed.exitCode || (exitCode === 0 && folder.cause !== undefined)
+    const isOwn = status === 'Finished' ? knowsMore : hasEndedBefore(exitCode, folder, listed)
+    return isOwn ? ownEnd(exitCode, folder, false, system) : asListed(listed)
   }
   if (interruption === 'node-failure' && isStillWanted(job, folder)) return resubmission(job)
   if (!mayLackPermit(listed)) return asListed(listed)
@@ -108,13 +118,29 @@ function ofListed(job: Job, folder: FolderState, listed: ListedJob, system: Syst
   }
 }
 
+/** Returns whether a program had ended on its own when the batch system gave up its job. */
+function hasEndedBefore(exitCode: number, folder: FolderState, listed: ListedJob): boolean {
+  const { cause, aliveAt = Number.NaN } = folder
+  const { status, interruption, endsAt = Number.NaN } = listed
+  if (interruption === undefined || exitCode > 128) return false
+  if (cause !== undefined) return cause === 'stop'
+  // The scripts of some plugins, and those of release d66704e6, note no cause.
+  return !(status === 'Killed' && aliveAt >= endsAt)
+}
+
 /** Returns the message for a job whose node does not see the job's folder. */
 export function noFolderSentence(host: string): string {
   return `The job could not start, because ${host} cannot write to the job's folder in your home directory. Compute nodes need the same home directories as this server.`
 }
 
+/** Some batch systems end a job at its time limit just as they remove one. */
+function withTimeLimit({ endsAt }: Job, folder: FolderState): FolderState {
+  const isAtLimit = Number(folder.aliveAt) >= Date.parse(endsAt ?? '')
+  return folder.cause === 'removal' && isAtLimit ? { ...folder, cause: 'time-limit' } : folder
+}
+
 function ofVanished(job: Job, folder: FolderState, isLate: boolean, system: System): Verdict {
-  if (folder.exitCode !== undefined) return ownEnd(folder.exitCode, isLate)
+  if (folder.exitCode !== undefined) return ownEnd(folder.exitCode, folder, isLate, system)
   if (job.killRequested || folder.isKilled || folder.isStopped) {
     return { do: 'conclude', state: { status: 'Killed' }, after: 0 }
   }
@@ -126,10 +152,18 @@ function ofVanished(job: Job, folder: FolderState, isLate: boolean, system: Syst
   return { do: 'conclude', state: { status: 'Canceled', message }, after: 0 }
 }
 
-/** Returns the end of a job by its program's exit code. After a signal, a batch system that is late may give a reason. */
-function ownEnd(exitCode: number, isLate: boolean): Verdict {
-  const state: JobState = { status: 'Finished', message: signalSentence(exitCode), exitCode }
-  if (isLate && exitCode > 128) return { do: 'conclude', state, after: REASON_WITHIN }
+/** Returns the end of a job as its script has noted it. After a signal, a batch system that is late may give a reason. */
+function ownEnd(
+  exitCode: number,
+  { cause }: FolderState,
+  isLate: boolean,
+  { name }: System,
+): Verdict {
+  const state: JobState = cause
+    ? stateAfter(cause, exitCode, name)
+    : { status: 'Finished', message: signalSentence(exitCode), exitCode }
+  if (isLate && (exitCode > 128 || state.status !== 'Finished'))
+    return { do: 'conclude', state, after: REASON_WITHIN }
   return { do: 'change', state }
 }
 

@@ -9,6 +9,7 @@ atelier_take_permit || exit "$GIVEN_NO_PERMIT"
 rm -f -- "$GIVEN_FOLDER"/submission*
 
 . ./drain-output.sh
+. ./end-cause.sh
 . ./measure-job.sh
 . ./relay-signals.sh
 . ./start.sh
@@ -33,6 +34,8 @@ atelier_end() {
   kill -KILL "${ATELIER_WATCHERS[@]}" 2>/dev/null
   exec 3>&-
   atelier_finish_output
+  atelier_store_cause
+  [ -n "$ATELIER_TASK" ] || atelier_store_ticks "$GIVEN_FOLDER"
   atelier_store_exit_code "$1"
   case " $GIVEN_RESERVED_CODES " in *" $1 "*) exit 1 ;; esac
   exit "$1"
@@ -55,7 +58,7 @@ atelier_watch() {
   disown
 }
 
-ATELIER_COMPANION='' ATELIER_WATCHERS=()
+ATELIER_COMPANION='' ATELIER_WITNESS='' ATELIER_WATCHERS=()
 exec 3>&-
 atelier_drain_output
 # After a signal without a trap, the trap of EXIT would get the status of the last command, often 0.
@@ -80,4 +83,5 @@ if [ -n "$GIVEN_COMPANION" ]; then
   ATELIER_COMPANION=$!
 fi
 
+atelier_start_witness
 atelier_run_with_signals atelier_become_program

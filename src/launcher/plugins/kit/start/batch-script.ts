@@ -53,6 +53,7 @@ export function batchScript(
     GIVEN_INPUT: job.stdin,
     GIVEN_PRELUDE: options.prelude ?? '',
     GIVEN_COMPANION: options.companion ?? '',
+    GIVEN_END_CAUSE: options.endCause ?? '',
     GIVEN_POLLS_FOR_STOP: options.pollsForStop ? 'yes' : '',
     GIVEN_IS_MEASURED: options.isMeasured ? 'yes' : '',
     GIVEN_RESERVED_CODES: (options.reservedExitCodes ?? []).join(' '),

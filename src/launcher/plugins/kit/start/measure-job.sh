@@ -2,6 +2,27 @@
 # Measures a job on its compute node. usage-stream.ts reads the result.
 . ./signals.sh
 
+# Prints the processor time of the job's cgroup in ticks, which includes processes that have ended. Fails unless the job has a
+# cgroup of its own, which Slurm creates above that of the script.
+atelier_cgroup_ticks() {
+  local controllers path used
+  while IFS=: read -r _ controllers path; do
+    [[ $path = */step_batch* ]] || continue
+    path=/sys/fs/cgroup/$controllers${path%/step_batch*}
+    case $controllers in
+      '') read -r _ used <"$path/cpu.stat" && echo $((used / 10000)) && return 0 ;;
+      *cpuacct*) read -r used <"$path/cpuacct.usage" && echo $((used / 10000000)) && return 0 ;;
+    esac
+  done </proc/self/cgroup
+  return 1
+}
+
+# Stores the processor time of this round in the folder $1.
+atelier_store_ticks() {
+  local ticks
+  ticks=$(atelier_cgroup_ticks) && : >"$1/ticks-${ATELIER_ROUND:-0}.$ticks"
+}
+
 # Every 5 seconds, writes one line about all processes with the variable $1 (NAME=VALUE) to the file $2: the node's uptime in
 # seconds, their processor time in ticks, and their resident and virtual memory in bytes.
 atelier_measure() {
@@ -20,6 +41,7 @@ atelier_measure() {
       [[ ${fields[*]:11:11} =~ ^[-0-9\ ]+$ ]] || continue
       ((ticks += fields[11] + fields[12] + fields[13] + fields[14], virtual += fields[20], resident += fields[21] * page))
     done
+    ticks=$(atelier_cgroup_ticks || echo "$ticks")
     read -r uptime _ </proc/uptime
     echo "$uptime $ticks $resident $virtual" >"$2"
   done

@@ -15,7 +15,8 @@ atelier_on_signals() {
 # The note expires, because `wait` can lose one of several signals that arrive together.
 atelier_note_shared() { ATELIER_SHARED[$1]=$((SECONDS + 10)); }
 atelier_is_shared() { ((ATELIER_SHARED[$1] > SECONDS)); }
-atelier_ask_relay() { echo "$1" >&5; }
+# shellcheck disable=SC2034 # For end-cause.sh.
+atelier_ask_relay() { ATELIER_RECEIVED[$1]=yes; echo "$1" >&5; }
 
 # Sends the signals in its input to the program. If this process gets a signal too, the program already has it.
 atelier_relay() {

@@ -19,9 +19,9 @@ atelier_take_permit() {
   [ "$(readlink -- "$part")" = "$own" ]
 }
 
-# Removes the exit code of the previous round, and marks the new round in the output.
+# Removes the result of the previous round, and marks the new round in the output.
 atelier_begin_round() {
-  rm -f -- "$GIVEN_FOLDER/exit-code" "$GIVEN_FOLDER/exit-$ATELIER_TASK".*
+  rm -f -- "$GIVEN_FOLDER/exit-code" "$GIVEN_FOLDER"/{exit,cause}-"$ATELIER_TASK".*
   printf '[… Round %s begins on %s at %(%F %T)T …]\n' $((ATELIER_ROUND + 1)) "$HOSTNAME" -1 >&2
 }
 
