@@ -30,7 +30,12 @@ t.test('a job on Kubernetes that was ended is no success', async (t) => {
   /** Does what the scheduler does to its victim. */
   const preempt = async (job: JobJson) => {
     const conditions = [
-      { type: 'DisruptionTarget', status: 'True', reason: 'PreemptionByScheduler' },
+      {
+        type: 'DisruptionTarget',
+        status: 'True',
+        reason: 'PreemptionByScheduler',
+        lastTransitionTime: new Date(),
+      },
     ]
     await kubectl(
       'patch',

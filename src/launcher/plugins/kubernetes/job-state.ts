@@ -38,7 +38,7 @@ interface Seen {
   readonly job: ApiJob
   readonly pods: readonly SeenPod[]
   /** The last event about the job or its pod. */
-  readonly event: Pick<ApiEvent, 'reason' | 'message'> | undefined
+  readonly event: ApiEvent | undefined
   readonly memoryMib: number | null
 }
 
@@ -78,7 +78,7 @@ export function stateOf(seen: Seen): JobState {
     startedPod(pods) ??
     pods.filter(({ isGone }) => !isGone).toSorted((a, b) => (created(a) < created(b) ? 1 : -1))[0]
   if (pod !== undefined) {
-    return podEnd(pod, seen.memoryMib) ?? podState(pod.pod, seen.event)
+    return podEnd(pod, seen) ?? podState(pod.pod, seen.event)
   }
   const failure = job.status.conditions.find(
     ({ type, status }) => type === 'Failed' && status === 'True',
@@ -123,13 +123,16 @@ const VANISHED = ['Unknown', 'ContainerStatusUnknown']
 /** The reasons of pods that their node has ended: for lack of resources, for a critical pod, or to shut down. */
 const ENDED_BY_NODE = ['Evicted', 'Preempting', 'Terminated']
 
-function podEnd({ pod, isGone }: SeenPod, memoryMib: number | null): JobState | undefined {
+function podEnd({ pod, isGone }: SeenPod, { memoryMib, event }: Seen): JobState | undefined {
   const { metadata, spec, status } = pod
   const { terminated, running } = containerOf(pod)?.state ?? {}
+  // If an evicted program exits with 0, its pod may be Succeeded, and only the event shows the eviction.
+  const isEvicted = event?.reason === 'Evicted' && event.involvedObject.name === metadata.name
+  const eviction = isEvicted ? event : undefined
   const end = (state: JobStatus, message: string, exitCode: number | null = null) => ({
     ...ended(state, message, exitCode),
     host: spec.nodeName,
-    since: terminated?.finishedAt ?? '',
+    since: terminated?.finishedAt || (eviction?.metadata.creationTimestamp ?? ''),
   })
   const interrupted = (message: string, exitCode: number) => ({
     ...end('Finished', message, exitCode),
@@ -153,7 +156,7 @@ function podEnd({ pod, isGone }: SeenPod, memoryMib: number | null): JobState | 
     return { ...end('Killed', message), statusCode: TIME_LIMIT_CODE }
   }
   // These come before OOMKilled, which a container also reports if it has outlived a killed process.
-  const byNode = nodeRemovalOf(pod)
+  const byNode = nodeRemovalOf(pod) ?? eviction?.message
   if (byNode !== undefined) {
     return end('Killed', `The node ${spec.nodeName} removed the job: ${short(byNode)}`)
   }

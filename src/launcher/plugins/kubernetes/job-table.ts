@@ -125,10 +125,15 @@ export class JobTable {
     this.#refresh(id)
   }
 
-  /** Keeps the last event about a job or its pod, if we know the job. */
+  /** Keeps the last event about a job or its pod, if we know the job. The eviction of a pod outlasts its later events. */
   seeEvent(event: ApiEvent): void {
     const [id = ''] = /^atelier-[a-z0-9]{20}/.exec(event.involvedObject.name) ?? []
     if (id === '') return
+    const before = this.#events.get(id)
+    const isOfNewPod =
+      event.involvedObject.kind === 'Pod' &&
+      event.involvedObject.name !== before?.involvedObject.name
+    if (before?.reason === 'Evicted' && !isOfNewPod) return
     this.#events.set(id, event)
     this.#refresh(id)
   }

@@ -96,8 +96,9 @@ export class KubernetesJobs {
     this.#table.listen((record) => this.#tidyAfter(record))
     const [pods, jobs, events] = this.#watches
     await pods?.start()
+    await this.#readEvents('Evicted')
     await jobs?.start()
-    // Events only explain why a job waits, and the Launcher may not have access to them.
+    // The Launcher may not have access to events.
     void events?.start().then(() => this.#readRefusals())
     for (const { record } of this.#table.all()) void this.#chores.tidy(record.id)
     this.#expiries = setInterval(() => void this.#expire(), EXPIRE_EVERY).unref()
@@ -241,10 +242,14 @@ export class KubernetesJobs {
 
   /** Reads why waiting jobs have no pod, because Kubernetes repeats that only after minutes. Never throws. */
   async #readRefusals(): Promise<void> {
-    const { api } = this.#parts
     const isRefused = ({ state, pods }: KnownJob) => state.status === 'Pending' && pods.size === 0
-    if (!this.#table.list().some(isRefused)) return
-    const query = { fieldSelector: 'reason=FailedCreate' }
+    if (this.#table.list().some(isRefused)) await this.#readEvents('FailedCreate')
+  }
+
+  /** Reads earlier events with this reason, because the watch reports only new ones. */
+  async #readEvents(reason: string): Promise<void> {
+    const { api } = this.#parts
+    const query = { fieldSelector: `reason=${reason}` }
     const path = api.path('api/v1', 'events')
     const page = await api.get(path, pageOf(apiEvent), { query }).catch(() => undefined)
     for (const event of page?.items ?? []) this.#table.seeEvent(event)

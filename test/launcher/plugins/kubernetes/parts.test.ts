@@ -8,7 +8,13 @@ import {
 } from '../../../../src/launcher/plugins/kubernetes/manifests.ts'
 import { stateOf } from '../../../../src/launcher/plugins/kubernetes/job-state.ts'
 import { JobTable } from '../../../../src/launcher/plugins/kubernetes/job-table.ts'
-import { apiJob, apiPod, quantity } from '../../../../src/launcher/plugins/kubernetes/objects.ts'
+import {
+  type ApiEvent,
+  apiEvent,
+  apiJob,
+  apiPod,
+  quantity,
+} from '../../../../src/launcher/plugins/kubernetes/objects.ts'
 import {
   parseKubernetesConfig,
   settingsFor,
@@ -290,13 +296,13 @@ t.test('a pod is deleted although its node has forgotten that its program ran', 
 
 t.test('a pod that its node has ended is no success', async (t) => {
   const metadata = { name: 'a', uid: 'a', resourceVersion: '1' }
-  const end = (more: object, terminated: object = { exitCode: 0 }) => {
+  const end = (more: object, terminated: object = { exitCode: 0 }, event?: ApiEvent) => {
     const status = { containerStatuses: [{ name: 'job', state: { terminated } }], ...more }
     const pods = [{ pod: apiPod.parse({ metadata, status }), isGone: false }]
     return stateOf({
       job: apiJob.parse({ metadata, spec: {} }),
       pods,
-      event: undefined,
+      event,
       memoryMib: 1,
     })
   }
@@ -309,6 +315,8 @@ t.test('a pod that its node has ended is no success', async (t) => {
   }
   for (const status of [{ reason: 'Terminated', message }, { conditions: [condition] }])
     t.match(end(status), { status: 'Killed', statusMessage: /node shutdown/ })
+  const evicted = apiEvent.parse({ metadata, involvedObject: metadata, reason: 'Evicted' })
+  t.equal(end({ phase: 'Succeeded' }, undefined, evicted).status, 'Killed')
   t.equal(end({ reason: 'Preempting' }).status, 'Killed')
   t.equal(end({}, { exitCode: 255, reason: 'Unknown' }).status, 'Failed')
   t.equal(end({}, { exitCode: 0, reason: 'OOMKilled' }).statusCode, 'Interrupted')
