@@ -124,8 +124,8 @@ function hasEndedBefore(exitCode: number, folder: FolderState, listed: ListedJob
   const { status, interruption, endsAt = Number.NaN } = listed
   if (interruption === undefined || exitCode > 128) return false
   if (cause !== undefined) return cause === 'stop'
-  // The scripts of some plugins, and those of release d66704e6, note no cause.
-  return !(status === 'Killed' && aliveAt >= endsAt)
+  // The scripts of some plugins, and those of release d66704e6, note no cause. A success must then precede the removal.
+  return !(exitCode === 0 && status === 'Killed' && aliveAt >= endsAt)
 }
 
 /** Returns the message for a job whose node does not see the job's folder. */
