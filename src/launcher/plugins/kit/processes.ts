@@ -311,24 +311,33 @@ async function* checks(): AsyncGenerator<number> {
 }
 
 /**
- * Programs that only wait for input or for another program: shells, editors, pagers and terminal multiplexers. If a
- * shell runs a script, the programs of the script are also in the foreground.
+ * Programs that only wait for input or for another program: shells, editors, pagers, terminal multiplexers and the
+ * servers of SSH. If a shell runs a script, the programs of the script are also in the foreground.
  */
 const WAITING = new Set(
   (
     'bash,sh,dash,ash,ksh,zsh,fish,tcsh,csh,su,sudo,login,screen,tmux,tmux: client,' +
-    'vi,vim,vim.basic,nvim,nano,emacs,less,more,most,man'
+    'vi,vim,vim.basic,nvim,nano,emacs,less,more,most,man,sshd,sshd-session,sftp-server'
   ).split(','),
 )
 
-type TerminalProcess = Pick<ProcStat, 'command' | 'group' | 'terminal' | 'foreground' | 'state'>
+type TerminalProcess = Omit<ProcStat, 'startTime' | 'cpuTicks'>
 
-/** Counts the terminals whose foreground program does not only wait for input. */
+/**
+ * Counts the terminals whose foreground program does not only wait for input. A command over SSH counts like one while its
+ * connection lasts, because its terminal is on the user's computer.
+ */
 export function countTerminalPrograms(processes: readonly TerminalProcess[]): number {
+  const pidsOf = (isWanted: (each: TerminalProcess) => boolean) =>
+    new Set(processes.filter(isWanted).map(({ pid }) => pid))
+  const servers = pidsOf(({ command }) => command === 'sshd' || command === 'sshd-session')
+  const commands = pidsOf(({ parent }) => servers.has(parent))
   const terminals = processes
-    .filter(({ terminal, group, foreground }) => terminal !== 0 && group === foreground)
+    .filter(({ terminal, group, foreground, session }) =>
+      terminal === 0 ? commands.has(session) : group === foreground,
+    )
     .filter(({ command, state }) => state !== 'T' && !WAITING.has(command))
-    .map(({ terminal }) => terminal)
+    .map(({ terminal, session }) => terminal || `ssh ${session}`)
   return new Set(terminals).size
 }
 

@@ -6,6 +6,9 @@ import { parseStat } from '../../../../src/system/proc-stat.ts'
 import { until } from '../../../fixtures/until.ts'
 
 const process = (command: string, group: number, foreground: number, more: object = {}) => ({
+  pid: group,
+  parent: 1,
+  session: 10,
   command,
   group,
   foreground,
@@ -13,6 +16,9 @@ const process = (command: string, group: number, foreground: number, more: objec
   state: 'S',
   ...more,
 })
+const overSsh = (command: string, pid: number, parent: number) =>
+  process(command, pid, -1, { terminal: 0, parent })
+const SSHD = process('sshd', 5, -1, { terminal: 0, session: 2 })
 
 for (const [what, processes, count] of [
   ['nothing', [], 0],
@@ -26,6 +32,9 @@ for (const [what, processes, count] of [
   ['a pipeline counts once', [process('cat', 11, 11), process('sort', 11, 11)], 1],
   ['two terminals', [process('sleep', 11, 11), process('sleep', 21, 21, { terminal: 34_817 })], 2],
   ['a server without a terminal', [process('node', 10, -1, { terminal: 0 })], 0],
+  ['a command over SSH', [SSHD, overSsh('bash', 10, 5), overSsh('sleep', 11, 10)], 1],
+  ['what a command over SSH has left behind', [SSHD, overSsh('sleep', 11, 1)], 0],
+  ['a mounted sshfs', [SSHD, overSsh('sftp-server', 10, 5)], 0],
 ] as const) {
   t.equal(countTerminalPrograms(processes), count, what)
 }
