@@ -70,6 +70,8 @@ enter_session_environment() {
   case "$environment" in '' | "$home"/.virtualenvs/* | "$ATELIER_DIRECTORY"/*) ;; *) note_environment "$environment" ;; esac
   ATELIER_PATH=${PATH%"$login"}
   export PATH ATELIER_PATH
+  write_terminal_files
+  separate_multiplexers
   if [ "$1" != kernel ]; then activate_conda terminal; fi
   # The node reads these lines from the log, and expects them in one piece.
   used=$(print_python 'atelier: Using '; print_r 'atelier: Using ') || :
@@ -91,6 +93,7 @@ add_atelier_command() {
     *":$ATELIER_DIRECTORY/bin:"*) ;;
     *) PATH="$ATELIER_DIRECTORY/bin:${PATH:-/usr/local/bin:/usr/bin:/bin}" ;;
   esac
+  case ":$ATELIER_PATH" in *":$ATELIER_DIRECTORY/bin:"*) ;; *) ATELIER_PATH=$ATELIER_DIRECTORY/bin:$ATELIER_PATH ;; esac
   export PATH
 }
 
@@ -101,6 +104,17 @@ write_terminal_files() {
   if [ -d "$environment/conda-meta" ] || [ -n "$r_environment" ]; then
     printf %s "$GIVEN_ACTIVATE_CONDA" >"$ATELIER_DIRECTORY/activate"
   fi
+}
+
+# Gives the session its own servers of tmux, screen and zellij, unless the user has chosen their folders. The server of
+# another session has that session's environment and limits, and ends with it.
+separate_multiplexers() {
+  set -- "$ATELIER_DIRECTORY" "$ATELIER_DIRECTORY/"
+  # The path of a socket has at most 107 bytes. tmux appends 24. The others append about 55, and create their own folders.
+  if [ "${#1}" -gt $((107 - 55)) ]; then set -- "$1" "/tmp/atelier-${1##*/}-"; fi
+  if [ "${#1}" -gt $((107 - 24)) ]; then set -- "$(mktemp -d "$2XXXXXX")" "$2"; fi
+  export TMUX_TMPDIR="${TMUX_TMPDIR:-$1}" SCREENDIR="${SCREENDIR:-${2}screen}"
+  export ZELLIJ_SOCKET_DIR="${ZELLIJ_SOCKET_DIR:-${2}zellij}"
 }
 
 # Becomes the command in the arguments. It exports `atelier` as a bash function, which bash passes to all child processes.

@@ -6,3 +6,4 @@ for file in ~/.bash_profile ~/.bash_login ~/.profile; do
 done
 unset file
 . "$ATELIER_DIRECTORY/enter"
+if [ -s "$ATELIER_DIRECTORY/notice" ]; then cat "$ATELIER_DIRECTORY/notice"; fi

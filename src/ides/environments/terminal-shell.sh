@@ -5,6 +5,7 @@ case "$SHELL" in
 esac
 # shellcheck source=/dev/null
 . "$ATELIER_DIRECTORY/enter"
+if [ -s "$ATELIER_DIRECTORY/notice" ]; then cat "$ATELIER_DIRECTORY/notice"; fi
 case "$SHELL" in
   */zsh | */fish) exec "$SHELL" -l ;;
   *) exec "$SHELL" ;;

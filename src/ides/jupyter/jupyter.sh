@@ -68,10 +68,7 @@ find_folder
 enter_session_environment kernel
 add_atelier_command
 offer_ssh leave_server
-if [ -n "$GIVEN_OWN_TERMINALS" ]; then
-  write_terminal_files
-  write_kernels
-fi
+if [ -n "$GIVEN_OWN_TERMINALS" ]; then write_kernels; fi
 write_pages
 write_output_keeper "$pages"
 if [ "$GIVEN_DIALECT" = lab ]; then remove_old_workspaces; fi
