@@ -7,7 +7,6 @@ export LANG="${LANG:-C.UTF-8}"
 load_chosen_modules
 find_folder
 enter_session_environment any
-write_terminal_files
 add_atelier_command
 offer_ssh
 cd -- "$home"
