@@ -9,7 +9,7 @@ export function absolutePath(path: string, directory: string | undefined): strin
   if (directory !== undefined) return posix.join(directory, path)
   throw new CommandFailure(
     'USAGE',
-    `Jobs use the files of the server. Give the whole path that ${path} has there.`,
+    `Jobs and sessions use the files of the server. Give the whole path that ${path} has there.`,
   )
 }
 

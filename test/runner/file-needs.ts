@@ -76,6 +76,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/ssh/local': ['nginx'],
   'long/ssh/login': ['nginx'],
   'long/ssh/slurm': ['slurm'],
+  'long/ssh/twin': ['accounts', 'shells', 'sshTools'],
   'long/static-files/jupyter': ['accounts'],
   'long/tour/': ['systemd', 'network'],
   'long/upgrade/slurm': ['slurm'],
