@@ -3,10 +3,10 @@
 # agent opens (launcher/agent/ssh-socket.ts).
 
 # Becomes the SSH front, with these arguments.
-# shellcheck disable=SC2120,SC2154 # ssh-only.sh passes an argument, and session.sh sets $folder.
+# shellcheck disable=SC2120 # ssh-only.sh passes an argument.
 become_ssh_front() {
-  if [ ! -f "$ATELIER_DIRECTORY/bashrc" ]; then write_terminal_files; fi
-  export ATELIER_FOLDER="$folder"
+  # An IDE opens the home if this folder is gone, but commands for this folder must not run there.
+  export ATELIER_FOLDER="$GIVEN_FOLDER"
   # The user's options for Node are for the programs in the session, and not for the front.
   export ATELIER_NODE_OPTIONS="${NODE_OPTIONS:-}"
   unset NODE_OPTIONS

@@ -23,13 +23,19 @@ interface Control {
   readonly written?: unknown
   /** Follows the last piece, with a reason for the user or empty. */
   readonly end?: unknown
+  /** A sentence for the user's terminal. */
+  readonly warning?: unknown
 }
 
 /**
  * One end of a byte stream that outlives its WebSockets. It emits `detached` when it needs a new WebSocket, and `closed`
  * once when the stream is over, with a reason for the user or an empty text.
  */
-export class ResumableStream extends EventEmitter<{ detached: []; closed: [reason: string] }> {
+export class ResumableStream extends EventEmitter<{
+  detached: []
+  closed: [reason: string]
+  warning: [text: string]
+}> {
   readonly #input: Readable
   readonly #output: Writable
   #socket: WebSocket | undefined
@@ -86,6 +92,12 @@ export class ResumableStream extends EventEmitter<{ detached: []; closed: [reaso
     if (this.#isSending) this.#tell({ end: reason })
   }
 
+  /** Makes the other end emit `warning`. Returns false while that end is away. */
+  warn(warning: string): boolean {
+    if (this.#isSending) this.#tell({ warning })
+    return this.#isSending
+  }
+
   /** Closes the stream at once, and ends the output. */
   close(reason = ''): void {
     if (this.#isClosed) return
@@ -120,7 +132,7 @@ export class ResumableStream extends EventEmitter<{ detached: []; closed: [reaso
   /** Returns false for a message that cannot be true. */
   #obey(control: Control | undefined): boolean {
     if (control === undefined) return false
-    const { received, written, end } = control
+    const { received, written, end, warning } = control
     if (written !== undefined) {
       if (!this.#isKeptCount(written)) return false
       for (const piece of this.#kept.splice(0, written - this.#forgotten))
@@ -134,6 +146,7 @@ export class ResumableStream extends EventEmitter<{ detached: []; closed: [reaso
       for (const piece of this.#kept.slice(received - this.#forgotten)) this.#socket?.send(piece)
       if (this.#ending !== undefined) this.end(this.#ending)
     }
+    if (typeof warning === 'string') this.emit('warning', warning)
     if (typeof end === 'string') this.close(end)
     return true
   }

@@ -115,7 +115,8 @@ t.test('a connection without forwarding resumes under both rules, and never gets
   const { open, resume, directory } = newFront(t)
   await open(ID, false)
   for (const forwards of [false, true]) t.ok((await resume(ID, forwards)).isOpen)
-  t.match(readFileSync(join(directory, `ssh-${ID}/config`), 'utf8'), /^DisableForwarding yes$/m)
+  for (const kind of ['AllowTcp', 'AllowStreamLocal', 'AllowAgent', 'X11'])
+    t.match(readFileSync(join(directory, `ssh-${ID}/config`), 'utf8'), `\n${kind}Forwarding no\n`)
 })
 
 t.test('refuses an id that is taken or invalid, and an invalid key', async (t) => {

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { hostLabelAmong, sessionsNamed } from '../../../src/ides/ssh/host-name.ts'
+import { hostLabelAmong, sessionNameIn, sessionsNamed } from '../../../src/ides/ssh/host-name.ts'
 
 const hasEnded = ({ id }: { id: string }) => id.startsWith('old')
 const SESSIONS = [
@@ -27,5 +27,19 @@ t.test('a label is safe in a command line, and means one session', async (t) => 
   t.strictSame(
     SESSIONS.map((session) => hostLabelAmong(SESSIONS, session, hasEnded)),
     ['old1', 'zoe-my-thesis', 'b', 'c', 'd', 'e', 'oproxycommand-x'],
+  )
+})
+
+t.test('a label spells out special letters, and also works without them', async (t) => {
+  const session = { id: 'a', name: 'Größe Łódź' }
+  t.equal(hostLabelAmong([session], session, hasEnded), 'grosse-lodz')
+  t.strictSame(sessionsNamed([session], 'gro-e-odz', hasEnded), [session])
+})
+
+t.test("a host name loses the label of its own server, and not another's", async (t) => {
+  const hosts = ['v1.2.atelier', 'x.a-org-8443.atelier', 'x.b-org.atelier']
+  t.strictSame(
+    hosts.map((host) => sessionNameIn(host, 'https://a.org:8443')),
+    ['v1.2', 'x', 'x.b-org'],
   )
 })

@@ -9,6 +9,7 @@ import { findSshd, SSHD_ADVICE, type Sshd } from '../find-sshd.ts'
 import { privateKeyOf, PUBLIC_KEY, publicKeyOf } from '../keys.ts'
 import { FORWARDING_HEADER, HOST_KEY_HEADER, RESUME_MS, SEED_HEADER } from '../protocol.ts'
 import { ResumableStream, SOCKET_OPTIONS } from '../resumable-stream.ts'
+import { CONNECTION_VARIABLE } from './shells.ts'
 import { startSshd } from './sshd.ts'
 
 /** The most connections of a session, including those that wait for their client. Each may keep 8 MB. */
@@ -38,6 +39,15 @@ export class Connections {
 
   constructor(parts: ConnectionsParts) {
     this.#parts = parts
+  }
+
+  get ids(): readonly string[] {
+    return [...this.#open.keys()]
+  }
+
+  /** Sends a warning to the client of a connection. Returns false while the client is away. */
+  warn(id: string, text: string): boolean {
+    return this.#open.get(id)?.stream.warn(text) ?? false
   }
 
   /** Opens or resumes a connection, or responds with the reason why it cannot. */
@@ -81,7 +91,8 @@ export class Connections {
   }
 
   #start(id: string, given: { clientKey: string; hostKey: string; forwards: boolean }): Connection {
-    const { directory, environment, onCount } = this.#parts
+    const { directory, onCount } = this.#parts
+    const environment = { ...this.#parts.environment, [CONNECTION_VARIABLE]: id }
     const folder = join(directory, `ssh-${id}`)
     const { username: user, shell } = userInfo()
     // sshd would only say "Permission denied".

@@ -5,6 +5,7 @@ import type { Socket } from 'node:net'
 import { join } from 'node:path'
 import { SSH_SOCKET } from '../../../launcher/agent/ssh-socket.ts'
 import { Connections, requireSshd } from './connections.ts'
+import { CHECK_MS, warner } from './warnings.ts'
 
 /** A front beside an IDE ends after this time without connections, in ms, and so returns its memory. */
 const UNUSED_MS = 5 * 60_000
@@ -28,7 +29,11 @@ export async function runFront(environment: NodeJS.ProcessEnv, sessionId?: strin
     requireSshd(environment)
     await listen(stepsServer(sessionId), ideSocket)
   }
+  const warn = warner(environment, connections)
+  // The next check repeats one that has failed.
+  const checks = setInterval(() => void warn().catch(() => undefined), CHECK_MS)
   await once(server, 'close')
+  clearInterval(checks)
 }
 
 /** Takes the place of an IDE: it is ready at once, and sends browsers to the steps. A redirect could not leave the session's path. */

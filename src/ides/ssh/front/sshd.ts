@@ -10,6 +10,12 @@ import { CIPHERS } from '../protocol.ts'
 const ENTER = programText(new URL('enter.sh', import.meta.url))
 /** Variables that belong to one connection or one shell. */
 const NOT_INHERITED = /^(SSH_.*|TERM|COLORTERM|COLUMNS|LINES|PWD|OLDPWD|SHLVL|_)$/
+const FORWARDINGS = [
+  'AllowTcpForwarding',
+  'AllowStreamLocalForwarding',
+  'AllowAgentForwarding',
+  'X11Forwarding',
+]
 const REASON_CHARACTERS = 2000
 
 interface SshdSettings extends Sshd {
@@ -76,7 +82,11 @@ function configText({ folder, user, sftpServer, forwards }: SshdSettings): strin
     `Ciphers ${CIPHERS}`,
     // Nodes recognize keep-alives by their size.
     'Compression no',
-    `DisableForwarding ${forwards ? 'no' : 'yes'}`,
+    // Before OpenSSH 10.0, DisableForwarding leaves out agents and X11.
+    ...FORWARDINGS.map((name) => `${name} ${forwards ? 'yes' : 'no'}`),
+    'StreamLocalBindUnlink yes',
+    // ssh may first offer all the keys that the user has configured for all hosts.
+    'MaxAuthTries 100',
     'AcceptEnv COLORTERM GIT_PROTOCOL',
     'PrintMotd no',
     'LogLevel FATAL',

@@ -1,0 +1,105 @@
+import type { Connections } from './connections.ts'
+import { findShells, showIn } from './shells.ts'
+
+/** How often the front reads its session while it has connections, in ms. */
+export const CHECK_MS = 15_000
+/** When terminals get a warning, as pages do (page-api.js): in minutes before the end, and in percent of the memory limit. */
+const MINUTES = [2, 5, 30]
+const PERCENTS = [90, 80]
+
+/** The fields of the API's session that warnings depend on. */
+export interface Watched {
+  readonly lastUsedAt: string
+  readonly keepUntil?: string | null
+  readonly stopsAt?: string | null
+  readonly stopsFor?: string | null
+  readonly endsAt?: string | null
+  readonly memoryBytes?: number | null
+  readonly limits?: { readonly memoryBytes: number | null }
+}
+
+interface Warning {
+  readonly text: string
+  /** A terminal gets the same text again only for another occasion. */
+  readonly occasion?: string | null | undefined
+}
+
+/** Returns the warnings that are due at `now`. They name no time of day, because the user's time zone is unknown. */
+export function warningsOf(session: Watched, now: number): readonly Warning[] {
+  return [endWarning(session, now), memoryWarning(session)].filter((each) => each !== undefined)
+}
+
+function endWarning(session: Watched, now: number): Warning | undefined {
+  const { stopsAt, stopsFor, endsAt, lastUsedAt, keepUntil } = session
+  const left = (time?: string | null) => (time ? Date.parse(time) - now : Infinity)
+  // With a short limit, a session is near its stop even while the user types.
+  const isInUse = stopsFor === 'idle' && now - Date.parse(lastUsedAt) < left(stopsAt)
+  const [stops, ends] = [isInUse ? Infinity : left(stopsAt), left(endsAt)]
+  const minutes = MINUTES.find((each) => Math.min(stops, ends) <= each * 60_000)
+  if (minutes === undefined) return undefined
+  const soon = `This session ends within ${minutes} minutes`
+  if (ends <= stops) return { text: `${soon}, because it reaches its time limit. Save your work.` }
+  const keep = 'To keep it, choose "Keep until…" on the home page.'
+  return stopsFor === 'idle'
+    ? { text: `${soon}, unless you use it. ${keep}`, occasion: `${lastUsedAt} ${keepUntil}` }
+    : { text: `${soon}, because it reaches its maximum age. ${keep}`, occasion: keepUntil }
+}
+
+function memoryWarning({ memoryBytes, limits }: Watched): Warning | undefined {
+  const most = limits?.memoryBytes
+  const percent = most && PERCENTS.find((each) => (memoryBytes ?? 0) * 100 >= each * most)
+  if (!percent) return undefined
+  return {
+    text: `This session uses over ${percent} % of its memory. At the limit, its largest program is killed. Save your work.`,
+  }
+}
+
+/**
+ * Returns a function that shows each due warning once in each interactive shell. For a connection without such a shell, the
+ * client gets the warning, because only the client knows whether the output goes to a terminal.
+ */
+export function warner(
+  environment: NodeJS.ProcessEnv,
+  connections: Pick<Connections, 'ids' | 'warn'>,
+): () => Promise<void> {
+  const shown = new Set<string>()
+  let isRefused = false
+  return async () => {
+    if (isRefused || connections.ids.length === 0) return shown.clear()
+    const session = await readSession(environment)
+    // After a lock of the user, the token stays invalid. Further attempts would count against this host.
+    if (session === 'refused') return void (isRefused = true)
+    for (const { text, occasion } of session ? warningsOf(session, Date.now()) : []) {
+      const once = (place: string, show: () => boolean) => {
+        const key = `${place} ${text} ${occasion}`
+        if (!shown.has(key) && show()) shown.add(key)
+      }
+      const shells = await findShells(environment['ATELIER_DIRECTORY'] ?? '')
+      for (const { leader, terminal } of shells) once(leader, () => showIn(terminal, text))
+      for (const id of connections.ids)
+        if (!shells.some(({ connection }) => connection === id))
+          once(id, () => connections.warn(id, text))
+    }
+  }
+}
+
+/** Reads the session with its own token, which contains its id. Returns undefined if no node answers. */
+async function readSession(
+  environment: NodeJS.ProcessEnv,
+): Promise<Watched | 'refused' | undefined> {
+  const {
+    ATELIER_TOKEN: token = '',
+    ATELIER_ADDRESS: own = '',
+    ATELIER_OTHER_ADDRESSES: others = '',
+  } = environment
+  for (const address of `${own} ${others}`.match(/\S+/g) ?? []) {
+    const response = await fetch(`${address}/api/v1/sessions/${token.split('.')[1]}`, {
+      headers: { authorization: `Bearer ${token}` },
+      signal: AbortSignal.timeout(CHECK_MS / 3),
+    }).catch(() => undefined)
+    if (response?.ok) return (await response.json()) as Watched
+    await response?.body?.cancel()
+    if (response?.status === 401) return 'refused'
+  }
+  return undefined
+}
