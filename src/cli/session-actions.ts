@@ -1,3 +1,4 @@
+import { cwd } from 'node:process'
 import type { Command } from 'commander'
 import { IDE_NAMES, isBuiltIn } from '../config/ide-names.ts'
 import type { FieldValues } from '../ides/apps/field-values.ts'
@@ -10,7 +11,7 @@ import { isLoopback } from './client/transport.ts'
 import type { CliContext } from './context.ts'
 import type { JsonOption } from './describe.ts'
 import { CommandFailure } from './failure.ts'
-import { clusterText } from './job-texts.ts'
+import { absolutePath, clusterText } from './job-texts.ts'
 import { formatLeft } from './times.ts'
 import { OwnSessions, type OwnSession, type WantedSession } from './client/own-sessions.ts'
 import { print, textTable } from './print.ts'
@@ -84,7 +85,12 @@ export async function startSession(
   const names = [...IDE_NAMES, ...(isBuiltIn(ide) ? [] : await sessions.appNames())]
   if (!names.includes(ide))
     command.error(`'${ide}' is not a valid ide. Allowed choices are ${names.join(', ')}.`)
-  const started = await sessions.start(wantedSession(ide, options))
+  const folder =
+    options.folder && absolutePath(options.folder, loginInUse(context, options) ? undefined : cwd())
+  const started = await sessions.start({
+    ...wantedSession(ide, options),
+    ...(folder && { folder }),
+  })
   await printStarted(context, options, { sessions, started })
 }
 
@@ -189,7 +195,8 @@ export async function showPorts(
 function browserAddress(context: CliContext, options: Options): string | undefined {
   const { environment } = context
   const named = namedAtelier(environment)
-  if (named === undefined) return loginInUse(context, options)?.address
+  const login = loginInUse(context, options)
+  if (login !== undefined || named === undefined) return login?.address
   const { ATELIER_PUBLIC_URL: shown } = environment
   // A session has its own node's address, which may differ from the address in its user's browser.
   const isInSession = shown !== undefined && isLoopback(named.address)

@@ -5,7 +5,8 @@ import type { ConfigOptions } from '../config-options.ts'
 import type { CliContext } from '../context.ts'
 import { CommandFailure } from '../failure.ts'
 import { connectLocally, type LocalOptions } from './local-server.ts'
-import { type Access, clientFolder, type Login, readLogin } from './login.ts'
+import type { Access, Login } from './login.ts'
+import { chosenLogin } from './logins.ts'
 import { fetchWith, transportOf } from './transport.ts'
 
 /** The help text about the server that a command connects to. */
@@ -27,6 +28,8 @@ interface NamedAtelier {
  * is invalid.
  */
 export async function connect(context: CliContext, options: LocalOptions): Promise<ApiClient> {
+  const login = loginInUse(context, options)
+  if (login !== undefined) return clientWith(login)
   const named = namedAtelier(context.environment)
   if (named !== undefined) {
     if (options.user !== undefined) {
@@ -36,8 +39,7 @@ export async function connect(context: CliContext, options: LocalOptions): Promi
     const others = otherAddresses(context.environment, token)
     return new ApiClient({ address, others, headers: { authorization: `Bearer ${token}` } })
   }
-  const login = loginInUse(context, options)
-  return login === undefined ? connectLocally(context, options) : clientWith(login)
+  return connectLocally(context, options)
 }
 
 /** Returns a client that uses the proxies of the environment. */
@@ -47,13 +49,13 @@ export async function clientWith(access: Access): Promise<ApiClient> {
   return new ApiClient({ address, headers: { authorization: `Bearer ${token}` }, fetch })
 }
 
-/** Returns the stored login, unless variables name another server, or options name the local one. */
+/** Returns the login of --server. Else returns the latest one, unless variables name another server, or options name the local one. */
 export function loginInUse(
   { environment, account }: CliContext,
-  { config = environment['ATELIER_CONFIG'] || undefined, set, user }: LocalOptions,
+  { config = environment['ATELIER_CONFIG'] || undefined, set, user, server }: LocalOptions,
 ): Login | undefined {
   const isOverruled = [namedAtelier(environment), config, set, user].some(Boolean)
-  return isOverruled ? undefined : readLogin(clientFolder(account.home))
+  return isOverruled && server === undefined ? undefined : chosenLogin(account.home, server)?.login
 }
 
 /** Like `connect`, but on the local server it acts as an administrator who needs no account. */
@@ -102,7 +104,7 @@ function otherAddresses(environment: NodeJS.ProcessEnv, token: string): readonly
 }
 
 /** Returns whether a text is the origin of a server, without a path or a password. */
-export function isAddress(text: string): boolean {
+function isAddress(text: string): boolean {
   if (!URL.canParse(text)) return false
   const { protocol, username, password, pathname, search, hash } = new URL(text)
   const isPlain = [username, password, search, hash].every((part) => part === '')

@@ -6,14 +6,15 @@ import type { CliContext } from '../context.ts'
 import { databaseInTime } from '../database-in-time.ts'
 import { type UserOption, withUser } from '../user-option.ts'
 import type { ApiClient } from './api-client.ts'
+import { type ServerOption, serverOption } from './logins.ts'
 import type { OwnSession } from './own-sessions.ts'
 
 /** The options of `withLocalServer`. */
-export type LocalOptions = ConfigOptions & UserOption
+export type LocalOptions = ConfigOptions & UserOption & ServerOption
 
-/** Adds the options that choose the local server and its user. */
+/** Adds the options that choose the local server and its user, or another server. */
 export function withLocalServer(command: Command): Command {
-  return withUser(withConfig(command))
+  return withUser(withConfig(command)).addOption(serverOption().conflicts(['set', 'user']))
 }
 
 /** Returns a client for the user whose sessions the local server runs, or the one in --user. Throws if no server runs. */

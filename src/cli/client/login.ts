@@ -25,6 +25,8 @@ export interface Access extends Route {
 /** What `atelier login` has stored. */
 export interface Login extends Access {
   readonly user: string
+  /** Highest for the latest login of this computer. Release d66704e6 stores none. */
+  readonly serial?: number
 }
 
 /** Returns the client's private folder. It ignores XDG_CONFIG_HOME, which editors often start without. */
@@ -53,10 +55,10 @@ export function requireLogin(folder: string): Login {
   return login
 }
 
-export function notLoggedIn(): CommandFailure {
+export function notLoggedIn(address = 'URL'): CommandFailure {
   return new CommandFailure(
     'NOT_SIGNED_IN',
-    `You are not signed in. Run: ${ownCommand('login URL')}`,
+    `You are not signed in. Run: ${ownCommand(`login ${address}`)}`,
   )
 }
 

@@ -41,6 +41,7 @@ export type OwnSession = z.infer<typeof sessionBody>
 export interface WantedSession {
   readonly ide: string
   readonly name?: string
+  readonly folder?: string
   readonly python?: string
   readonly r?: string
   readonly profile?: string

@@ -1,18 +1,29 @@
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { Command, InvalidArgumentError } from 'commander'
+import { Command } from 'commander'
 import { z } from 'zod'
 import { CLIENT_DAYS } from '../../auth/api-token.ts'
 import { readBearer } from '../../auth/bearer.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import { tokenFromBrowser } from '../client/browser-login.ts'
-import { clientWith, isAddress } from '../client/connect.ts'
-import { clientFolder, removeLogin, requireLogin, type Route, saveLogin } from '../client/login.ts'
+import { clientWith } from '../client/connect.ts'
+import { type Login, notLoggedIn, removeLogin, type Route } from '../client/login.ts'
+import {
+  chosenLogin,
+  originOf,
+  type ServerOption,
+  serverOption,
+  storedLogins,
+  storeLogin,
+} from '../client/logins.ts'
 import { isLoopback } from '../client/transport.ts'
 import type { CliContext } from '../context.ts'
 import { describe } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 import { readPassword } from '../read-password.ts'
+
+/** The name becomes a part of the SSH configuration. */
+const meBody = z.object({ user: z.string().regex(/^\P{Cc}+$/u) })
 
 interface LoginOptions {
   readonly ca?: string
@@ -24,7 +35,7 @@ interface LoginOptions {
 export function loginCommands(context: CliContext): readonly Command[] {
   const login = describe(new Command('login'), {
     summary: 'sign this computer in to a server',
-    description: `Opens the server in your browser, where you allow this computer. The command then stores an API token for ${CLIENT_DAYS} days, which only you can read. The commands for sessions, jobs and SSH use that server from then on. HTTPS_PROXY and NO_PROXY apply.`,
+    description: `Opens the server in your browser, where you allow this computer. The command then stores an API token for ${CLIENT_DAYS} days, which only you can read. The commands for sessions, jobs and SSH use that server from then on. Logins at other servers stay, with their host names. An earlier token for the same server is revoked. HTTPS_PROXY and NO_PROXY apply.`,
     examples: [
       ['atelier login https://atelier.example.org', 'opens your browser'],
       ['atelier login https://atelier.example.org --ca site.pem', "trusts the site's authority"],
@@ -39,16 +50,10 @@ export function loginCommands(context: CliContext): readonly Command[] {
     summary: 'sign this computer out',
     description: 'Revokes the token of "atelier login", and removes it from this computer.',
     examples: [['atelier logout', 'also closes the SSH connections of this computer']],
-  }).action(() => logOut(context))
+  })
+    .addOption(serverOption())
+    .action((options: ServerOption) => logOut(context, options))
   return [login, logout]
-}
-
-/** Also accepts a host name, and the address of any page. */
-function originOf(text: string): string {
-  const url = text.includes('://') ? text : `https://${text}`
-  const origin = URL.canParse(url) ? new URL(url).origin : ''
-  if (isAddress(origin)) return origin
-  throw new InvalidArgumentError('Use the form https://atelier.example.org.')
 }
 
 async function logIn(context: CliContext, address: string, options: LoginOptions): Promise<void> {
@@ -63,11 +68,19 @@ async function logIn(context: CliContext, address: string, options: LoginOptions
   if (readBearer(`Bearer ${token}`) === undefined)
     throw new CommandFailure('TOKEN_INVALID', 'That is not an API token. Tokens begin with atl_.')
   const client = await clientWith({ ...route, token })
-  const { user } = z.object({ user: z.string() }).parse(await client.request('GET', '/api/v1/me'))
-  saveLogin(clientFolder(context.account.home), { ...route, token, user })
+  const { user } = meBody.parse(await client.request('GET', '/api/v1/me'))
+  const { suffix, replaced } = storeLogin(context.account.home, { ...route, token, user })
+  if (replaced !== undefined && replaced.token !== token)
+    await revoke(replaced).catch(({ message }: Error) =>
+      context.stderr.write(`atelier: ${message}\n`),
+    )
   context.stdout.write(
-    `Signed in to ${address} as ${user}.\nFor ssh, rsync and editors, run: ${ownCommand('ssh-config')}\n`,
+    `Signed in to ${address} as ${user}.\nFor ssh, rsync and editors, run: ${ownCommand('ssh-config')}\nIts sessions are then the hosts NAME${suffix}.\n`,
   )
+  for (const other of storedLogins(context.account.home).slice(1))
+    context.stdout.write(
+      `${other.login.address} keeps the hosts NAME${other.suffix}. Commands now need --server to use it.\n`,
+    )
 }
 
 /** Finds a wrong address, proxy or certificate before the user goes to the browser. */
@@ -91,18 +104,22 @@ function readAuthorities(file: string): string {
   }
 }
 
-async function logOut({ account, stdout }: CliContext): Promise<void> {
-  const folder = clientFolder(account.home)
-  const login = requireLogin(folder)
-  removeLogin(folder)
-  await (
-    await clientWith(login)
-  )
-    .request('DELETE', '/api/v1/client/token')
-    .catch((error: unknown) => {
-      if (error instanceof CommandFailure && error.code === 'TOKEN_INVALID') return
-      const message = `The token is removed from this computer, but still valid. Revoke it at ${login.address}/tokens. ${(error as Error).message}`
-      throw new CommandFailure('FAILED', message)
-    })
-  stdout.write(`Signed out of ${login.address}.\n`)
+async function logOut({ account, stdout }: CliContext, { server }: ServerOption): Promise<void> {
+  const stored = chosenLogin(account.home, server)
+  if (stored === undefined) throw notLoggedIn()
+  removeLogin(stored.folder)
+  await revoke(stored.login)
+  stdout.write(`Signed out of ${stored.login.address}.\n`)
+  const next = chosenLogin(account.home)
+  if (next !== undefined) stdout.write(`Commands now use ${next.login.address}.\n`)
+}
+
+async function revoke(login: Login): Promise<void> {
+  try {
+    await (await clientWith(login)).request('DELETE', '/api/v1/client/token')
+  } catch (error) {
+    if (error instanceof CommandFailure && error.code === 'TOKEN_INVALID') return
+    const message = `The old token is removed from this computer, but still valid. Revoke it at ${login.address}/tokens. ${(error as Error).message}`
+    throw new CommandFailure('FAILED', message)
+  }
 }

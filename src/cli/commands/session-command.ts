@@ -62,6 +62,7 @@ export function sessionCommand(context: CliContext): Command {
   const start = withFields(withResources(startLeaf, 'session'))
     .addArgument(ide)
     .option('--name <name>', 'a name for the session')
+    .option('--folder <path>', 'the folder of the session on the server (default: your home)')
     .option('--python <id>', 'the Python version, an id from "atelier versions"')
     .option('--r <id>', 'the R version, an id from "atelier versions"')
     .option(

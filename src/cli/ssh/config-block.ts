@@ -1,4 +1,3 @@
-import { HOST_SUFFIX } from '../../ides/ssh/host-name.ts'
 import { CommandFailure } from '../failure.ts'
 
 const BEGIN = '# Begin of Atelier'
@@ -6,12 +5,25 @@ const END = '# End of Atelier'
 const BLOCK = new RegExp(`^${BEGIN}.*\\r?\\n[^]*?^${END}.*(\\r?\\n|$)`, 'm')
 const UTF8_MARK = '\xef\xbb\xbf'
 
+/** The part of the block for one server. */
+export interface ServerHosts {
+  /** The ending of its host names. */
+  readonly suffix: string
+  /** The labels of its sessions. Editors list no patterns, and some only the first host of a line. */
+  readonly labels: readonly string[]
+  readonly settings: readonly string[]
+}
+
 /** Returns the block for an SSH configuration. */
-export function configBlock(settings: readonly string[]): string {
+export function configBlock(servers: readonly ServerHosts[]): string {
+  // The shortest ending also matches the hosts of the other servers.
+  const ordered = servers.toSorted((a, b) => b.suffix.length - a.suffix.length)
   return [
     `${BEGIN}. "atelier ssh-config" replaces these lines.`,
-    `Host *${HOST_SUFFIX}`,
-    ...settings.map((line) => `  ${line}`),
+    ...ordered.flatMap(({ suffix, labels, settings }) => [
+      ...[...labels, '*'].map((label) => `Host ${label}${suffix}`),
+      ...settings.map((line) => `  ${line}`),
+    ]),
     // Otherwise, the user's first lines would only apply to sessions.
     'Host *',
     END,

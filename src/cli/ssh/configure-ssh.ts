@@ -1,7 +1,10 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { basename, delimiter, isAbsolute, join } from 'node:path'
-import { HOST_SUFFIX } from '../../ides/ssh/host-name.ts'
-import { clientFolder, saveFile, requireLogin } from '../client/login.ts'
+import { hostLabelAmong } from '../../ides/ssh/host-name.ts'
+import { clientWith } from '../client/connect.ts'
+import { type Login, notLoggedIn, saveFile } from '../client/login.ts'
+import { storedLogins } from '../client/logins.ts'
+import { type OwnSession, OwnSessions } from '../client/own-sessions.ts'
 import type { CliContext } from '../context.ts'
 import { CommandFailure } from '../failure.ts'
 import { configBlock, withBlock } from './config-block.ts'
@@ -14,20 +17,41 @@ export interface ConfigureOptions {
 }
 
 /** `atelier ssh-config` */
-export function configureSsh(context: CliContext, options: ConfigureOptions): void {
+export async function configureSsh(context: CliContext, options: ConfigureOptions): Promise<void> {
   const { account, stdout } = context
   const file = options.file ?? join(account.home, '.ssh', 'config')
   if (options.remove) {
     writeBlock(file, '')
     return void stdout.write(`${file} has no block of Atelier now.\n`)
   }
-  const folder = clientFolder(account.home)
-  const { user } = requireLogin(folder)
-  writeClientFiles(folder)
-  const block = configBlock(sshSettings({ folder, user, node: lastingNode(context) }))
+  const logins = storedLogins(account.home)
+  if (logins.length === 0) throw notLoggedIn()
+  const servers = logins.map(async ({ folder, suffix, login }) => {
+    writeClientFiles(folder)
+    const settings = sshSettings({ folder, user: login.user, node: lastingNode(context) })
+    return { suffix, settings, labels: await labelsAt(context, login) }
+  })
+  const block = configBlock(await Promise.all(servers))
   if (options.print) return void stdout.write(block)
   writeBlock(file, block)
-  stdout.write(`Wrote a block into ${file}. To reach a session, run: ssh NAME${HOST_SUFFIX}\n`)
+  stdout.write(`Wrote a block into ${file}.\n`)
+  for (const { suffix, login } of logins)
+    stdout.write(`To reach a session of ${login.address}, run: ssh NAME${suffix}\n`)
+}
+
+/** Returns the labels of the user's sessions; none if the server does not list them. */
+async function labelsAt({ stderr }: CliContext, login: Login): Promise<readonly string[]> {
+  try {
+    const all = await new OwnSessions({ client: await clientWith(login) }).list()
+    const hasEnded = ({ state }: OwnSession) => state === 'Stopped' || state === 'Failed'
+    const labels = all.map((session) => hostLabelAmong(all, session, hasEnded))
+    return labels.filter((label) => /^\w[\w-]*$/.test(label))
+  } catch (error) {
+    stderr.write(
+      `atelier: Editors will list no sessions of ${login.address}. ${(error as Error).message}\n`,
+    )
+    return []
+  }
 }
 
 function writeBlock(file: string, block: string): void {

@@ -3,17 +3,19 @@ import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { isatty } from 'node:tty'
 import { z } from 'zod'
 import { systemCode } from '../../errors.ts'
-import { HOST_SUFFIX } from '../../ides/ssh/host-name.ts'
+import { HOST_SUFFIX, sessionNameIn } from '../../ides/ssh/host-name.ts'
 import type { ApiClient } from '../client/api-client.ts'
 import { connect, loginInUse, namedAtelier } from '../client/connect.ts'
 import type { LocalOptions } from '../client/local-server.ts'
-import type { Access } from '../client/login.ts'
+import { type Access, saveFile } from '../client/login.ts'
+import { serverOfHost } from '../client/logins.ts'
 import { OwnTokens } from '../client/own-tokens.ts'
 import type { CliContext } from '../context.ts'
 import { CommandFailure, ExitWith } from '../failure.ts'
-import { ACCESS_VARIABLE } from './client-files.ts'
+import { ACCESS_VARIABLE, FILES } from './client-files.ts'
 import { sshSettings, writeClientFiles } from './ssh-settings.ts'
 
 export interface SshOptions extends LocalOptions {
@@ -32,10 +34,13 @@ const hostBody = z.object({
 export async function runSsh(
   context: CliContext,
   { session, command }: { readonly session: string; readonly command: readonly string[] },
-  options: SshOptions,
+  given: SshOptions,
 ): Promise<void> {
+  const server =
+    given.server ?? (loginInUse(context, given) && serverOfHost(context.account.home, session))
+  const options = { ...given, server }
   const client = await connect(context, options)
-  const name = encodeURIComponent(session.replace(new RegExp(`\\${HOST_SUFFIX}$`), ''))
+  const name = encodeURIComponent(sessionNameIn(session, client.address))
   const { id, user } = hostBody.parse(await client.request('GET', `/api/v1/ssh-hosts/${name}`))
   const signal = context.stopSignal()
   const folder = mkdtempSync(join(tmpdir(), 'atelier-ssh-'))
@@ -45,17 +50,34 @@ export async function runSsh(
       ...sshSettings({ folder, user, node: context.execPath }).flatMap((line) => ['-o', line]),
       // A shared connection would outlive the key and the token.
       '-oControlPath=none',
-      ...(options.tty ? ['-tt'] : []),
+      '-oRemoteCommand=none',
+      options.tty ? '-tt' : '-oRequestTTY=auto',
+      '--',
       id + HOST_SUFFIX,
-      ...(command.length === 0 ? [] : ['--', 'cd "$ATELIER_FOLDER";', ...command]),
+      ...remoteCommand(command, options.tty ?? isatty(0)),
     ]
-    const exitCode = await withAccess(context, options, client, (access) =>
-      ssh(args, { ...context.environment, [ACCESS_VARIABLE]: JSON.stringify(access) }, signal),
-    )
+    const exitCode = await withAccess(context, options, client, ({ authorities, ...access }) => {
+      saveFile(join(folder, FILES.authorities), authorities ?? '')
+      return ssh(
+        args,
+        { ...context.environment, [ACCESS_VARIABLE]: JSON.stringify(access) },
+        signal,
+      )
+    })
     if (exitCode !== 0) throw new ExitWith(exitCode)
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
+}
+
+/** Returns the words that run a command, or a script on standard input, in the session's folder and nowhere else. */
+export function remoteCommand(command: readonly string[], hasTerminal: boolean): readonly string[] {
+  if (command.length === 0 && hasTerminal) return []
+  // With `&&`, the second part of `a; b` would still run.
+  return [
+    `cd "$ATELIER_FOLDER" || exit ${FAILED};`,
+    ...(command.length === 0 ? ['exec "$SHELL"'] : command),
+  ]
 }
 
 /** Runs `use` with an API token. On the local server, users have none, so it creates one for that time. */

@@ -2,9 +2,8 @@ import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { platform } from 'node:process'
-import { privateKeyOf } from '../../ides/ssh/keys.ts'
+import { KEY_TYPE, privateKeyOf } from '../../ides/ssh/keys.ts'
 import { CIPHERS } from '../../ides/ssh/protocol.ts'
-import { shellQuote } from '../../system/shell-quote.ts'
 import { saveFile } from '../client/login.ts'
 import { FILES, HOST_KEY_ALIAS } from './client-files.ts'
 
@@ -17,18 +16,33 @@ export function writeClientFiles(folder: string): void {
 }
 
 /** Returns the lines of an SSH configuration that reach sessions with the files in `folder`. */
-export function sshSettings(given: {
-  readonly folder: string
-  readonly user: string
-  readonly node: string
-}): readonly string[] {
-  const file = (name: string) => join(given.folder, name)
-  const command = [given.node, file(FILES.proxy)].map((path) => commandWord(path))
+export function sshSettings(
+  given: {
+    readonly folder: string
+    readonly user: string
+    readonly node: string
+  },
+  system = platform,
+): readonly string[] {
+  const withSlashes = (path: string) => (system === 'win32' ? path.replaceAll('\\', '/') : path)
+  const file = (name: string) => withSlashes(join(given.folder, name))
+  const command = [withSlashes(given.node), file(FILES.proxy)].map((path) =>
+    commandWord(path, system),
+  )
   return [
     `User ${quoted(given.user)}`,
     `ProxyCommand ${withoutTokens(command.join(' '))} %h`,
     `IdentityFile ${withoutTokens(quoted(file(FILES.key)))}`,
     'IdentitiesOnly yes',
+    // The user's settings for all hosts must not rule out our proxy and keys.
+    'ProxyUseFdpass no',
+    'CanonicalizeHostname no',
+    'PubkeyAuthentication yes',
+    'PreferredAuthentications publickey',
+    // OpenSSH before 8.5 knows only this name of PubkeyAcceptedAlgorithms.
+    `PubkeyAcceptedKeyTypes ${KEY_TYPE}`,
+    `HostKeyAlgorithms ${KEY_TYPE}`,
+    'AddKeysToAgent no',
     `HostKeyAlias ${HOST_KEY_ALIAS}`,
     `UserKnownHostsFile ${withoutTokens(quoted(file(FILES.knownHosts)))}`,
     'StrictHostKeyChecking yes',
@@ -39,10 +53,10 @@ export function sshSettings(given: {
   ]
 }
 
-/** Quotes only if necessary, because some editors run the command without a shell. */
-function commandWord(path: string): string {
-  if (/^[\w/.@+-]+$/.test(path)) return path
-  return platform === 'win32' ? `"${path}"` : shellQuote(path)
+/** Some editors split the command without a shell. They know only double quotes, and take a backslash as an escape. */
+function commandWord(path: string, system: NodeJS.Platform): string {
+  if (/^[\w/.:@+-]+$/.test(path)) return path
+  return `"${system === 'win32' ? path : path.replaceAll(/["\\$`]/g, '\\$&')}"`
 }
 
 function quoted(text: string): string {

@@ -1,7 +1,7 @@
-import { Anchor, Button, Group, List, Skeleton, Stack, Text, Title } from '@mantine/core'
-import type { ReactNode } from 'react'
+import { Anchor, Button, Checkbox, Group, List, Skeleton, Stack, Text, Title } from '@mantine/core'
+import { type ReactNode, useState } from 'react'
 import { Link } from 'wouter'
-import { HOST_SUFFIX, hostLabelAmong } from '../../ides/ssh/host-name.ts'
+import { HOST_SUFFIX, hostLabelAmong, serverSuffixOf } from '../../ides/ssh/host-name.ts'
 import { isFinal } from '../../sessions/session.ts'
 import { useLimits, useSession, useSessions } from '../api/queries.ts'
 import type { SessionView } from '../api/session-view.ts'
@@ -35,7 +35,9 @@ export function SshPage({ id }: { id: string }): ReactNode {
 
 function Steps({ session }: { session: SessionView }): ReactNode {
   const all = useSessions().data ?? [session]
-  const host = hostLabelAmong(all, session, ({ state }) => isFinal(state)) + HOST_SUFFIX
+  const [isFurther, setIsFurther] = useState(false)
+  const suffix = isFurther ? serverSuffixOf(window.location.origin) : HOST_SUFFIX
+  const host = hostLabelAmong(all, session, ({ state }) => isFinal(state)) + suffix
   const home = useFolder(null).data?.path
   const folder = (session.folder ?? home ?? '/').split('/').map(encodeURIComponent).join('/')
   return (
@@ -66,9 +68,14 @@ function Steps({ session }: { session: SessionView }): ReactNode {
       <Title order={2} size="h4">
         Connect
       </Title>
+      <Checkbox
+        label="My computer is also signed in to another Atelier server"
+        checked={isFurther}
+        onChange={({ target }) => setIsFurther(target.checked)}
+      />
       <CommandLine command={`ssh ${host}`} />
       <Text>
-        In Cursor, Positron and PyCharm, choose the SSH host {host}. VS Code needs its extension
+        In Cursor, Positron and PyCharm, enter the SSH host {host}. VS Code needs its extension
         Remote - SSH. If the session has stopped, a connection starts it again.
       </Text>
       <Group>
@@ -79,6 +86,13 @@ function Steps({ session }: { session: SessionView }): ReactNode {
           Go to my sessions
         </Button>
       </Group>
+      <Text>
+        For the session’s Python in tmux and in your editor’s terminals, add this line at the end of
+        ~/.profile on the server, or of ~/.bash_profile if you have one:
+      </Text>
+      <CommandLine
+        command={'[ ! -r "$ATELIER_DIRECTORY/enter" ] || . "$ATELIER_DIRECTORY/enter"'}
+      />
     </>
   )
 }

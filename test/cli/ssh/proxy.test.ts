@@ -36,7 +36,15 @@ function newProxy(t: Test) {
     said: [] as string[],
     async start(host = 'thesis.atelier') {
       const access = { address: 'http://127.0.0.1', token: 'token' }
-      runProxy({ ...proxy, host, access, folder, say: (line) => proxy.said.push(line) }).then(
+      const say = (line: string) => proxy.said.push(line)
+      runProxy({
+        ...proxy,
+        host,
+        access,
+        folder,
+        say,
+        warn: (line) => say(`warning: ${line}`),
+      }).then(
         () => (proxy.outcome = 'ended'),
         ({ code, message }: CommandFailure) => (proxy.outcome = `${code}: ${message}`),
       )
@@ -170,4 +178,11 @@ t.test('stores the host key if it is new, and refuses anything but a key', async
   for (const key of [CLIENT_KEY, 'undefined'])
     t.equal(await stored(key), `atelier ecdsa-sha2-nistp256 ${CLIENT_KEY}\n`)
   t.equal(proxy.outcome, 'FAILED: The session has sent no host key.')
+})
+
+t.test('keeps a warning out of the data', async (t) => {
+  const proxy = newProxy(t)
+  await proxy.start()
+  proxy.sockets[0]?.receive('{"warning":"Soon."}')
+  t.strictSame([proxy.said, proxy.output.read()], [['warning: Soon.'], null])
 })

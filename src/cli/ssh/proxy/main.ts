@@ -1,36 +1,45 @@
 // The ProxyCommand of ssh, as one small file in the folder of its key. Only this file of it accesses the process.
-import { dirname } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { type Access, requireLogin } from '../../client/login.ts'
-import { ACCESS_VARIABLE } from '../client-files.ts'
+import { ACCESS_VARIABLE, FILES } from '../client-files.ts'
+import { Messages, refusal } from './messages.ts'
 import { runProxy } from './proxy.ts'
 
 /** How long the last data of an ssh that has ended may take to reach the session, in ms. */
 const LAST_DATA_MS = 1000
 
 const [, script = '', host = ''] = process.argv
-// The terminal may be in raw mode, which needs the carriage return.
-const say = (line: string) => void process.stderr.write(`atelier: ${line}\r\n`)
+const { ppid, stdin: input, stdout: output } = process
+const messages = new Messages()
 const exitSoon = () => setTimeout(() => process.exit(0), LAST_DATA_MS)
-process.stderr.on('error', () => {})
-process.stdout.on('error', exitSoon)
-process.stdin.on('end', exitSoon).on('error', exitSoon)
-// ssh sends SIGHUP right after its last data. Ctrl-C in sftp also sends SIGINT here, and must only cancel the transfer.
-process.on('SIGHUP', exitSoon).on('SIGINT', () => {})
-// While it waits for a session, the proxy does not read, and so would not notice that ssh has ended.
-const { ppid } = process
-setInterval(() => process.ppid !== ppid && exitSoon(), LAST_DATA_MS)
+// Only the pipes show that ssh has ended. With -f or ControlPersist, it leaves our process group and outlives our parent.
+output.on('error', exitSoon)
+input.on('end', exitSoon).on('error', exitSoon)
+for (const name of ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTSTP']) process.on(name, () => {})
+setInterval(() => process.ppid !== ppid && messages.close(), LAST_DATA_MS)
+
+function readAccess(folder: string): Access {
+  const given = process.env[ACCESS_VARIABLE]
+  if (given === undefined) return requireLogin(folder)
+  const authorities = readFileSync(join(folder, FILES.authorities), 'utf8') || undefined
+  return { ...(JSON.parse(given) as Access), authorities }
+}
 
 async function run(): Promise<void> {
   const folder = dirname(script)
-  const given = process.env[ACCESS_VARIABLE]
-  const access = given === undefined ? requireLogin(folder) : (JSON.parse(given) as Access)
-  await runProxy({ host, access, folder, input: process.stdin, output: process.stdout, say })
+  const { say, warn } = messages
+  await runProxy({ host, access: readAccess(folder), folder, input, output, say, warn })
 }
 
 run().then(
   () => process.exit(0),
   (error: Error) => {
-    say(error.message)
+    if (messages.isDiscarded && output.bytesWritten === 0) {
+      output.write(refusal(error.message))
+      return void input.resume()
+    }
+    messages.say(error.message)
     process.exit(1)
   },
 )

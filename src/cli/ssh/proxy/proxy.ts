@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import type { Readable, Writable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { WebSocket } from 'ws'
-import { HOST_SUFFIX } from '../../../ides/ssh/host-name.ts'
+import { sessionNameIn } from '../../../ides/ssh/host-name.ts'
 import { KEY_TYPE, PUBLIC_KEY, publicKeyOf } from '../../../ides/ssh/keys.ts'
 import { RESUME_MS } from '../../../ides/ssh/protocol.ts'
 import { ResumableStream } from '../../../ides/ssh/resumable-stream.ts'
@@ -31,25 +31,27 @@ interface ProxyContext {
   readonly input: Readable
   readonly output: Writable
   readonly say: (line: string) => void
+  /** Shows a warning of the session. */
+  readonly warn: (line: string) => void
 }
 
 /** Carries one connection of ssh to a session, across any number of WebSockets. Throws a CommandFailure. */
 export async function runProxy(context: ProxyContext): Promise<void> {
-  const { host, access, folder, input, output, say } = context
+  const { host, access, folder, input, output, say, warn } = context
+  // Reading begins before the wait for the session, so that the end of ssh is noticed meanwhile.
+  const stream = new ResumableStream({ input, output }).on('warning', warn)
+  input.once('end', () => stream.end())
   const server = new Server(access, await transportOf(access))
-  const name = host.endsWith(HOST_SUFFIX) ? host.slice(0, -HOST_SUFFIX.length) : host
-  const session = await runningSession(server, name, say)
+  const session = await runningSession(server, sessionNameIn(host, access.address), say)
   const id = randomBytes(8).toString('hex')
   const key = publicKeyOf(readFileSync(join(folder, FILES.key), 'utf8'))
   const first = await server.open(session, { stream: id, key })
   trustHostKey(join(folder, FILES.knownHosts), first.hostKey)
 
-  const stream = new ResumableStream({ input, output })
   const attach = (socket: WebSocket) => {
     stream.attach(socket)
     socket.resume()
   }
-  input.once('end', () => stream.end())
   stream.on('detached', () => {
     untilAvailable(() => server.open(session, { stream: id }), say).then(
       ({ socket }) => attach(socket),
