@@ -1,12 +1,13 @@
 import { once } from 'node:events'
-import { rmSync, statSync } from 'node:fs'
+import { rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
+import { rootCertificates } from 'node:tls'
 import t from 'tap'
 import { openBrowser } from '../../fixtures/browser.ts'
-import { createToken, laptopOf } from '../../fixtures/clients/laptop.ts'
+import { createToken, laptopOf, signedInLaptop } from '../../fixtures/clients/laptop.ts'
 import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { authority } from '../../fixtures/network/authority.ts'
 import { startNginx } from '../../fixtures/network/nginx.ts'
@@ -85,7 +86,7 @@ t.test('a laptop signs in', async (t) => {
     })
     await once(proxy.listen(0, '127.0.0.1'), 'listening')
     t.teardown(() => void proxy.close())
-    const { run, output } = await laptopOf(t, user)
+    const { home, run, output } = await laptopOf(t, user)
     const login = `export HTTPS_PROXY=http://127.0.0.1:${(proxy.address() as AddressInfo).port}
       atelier login bench.example:${port} --with-token <<<${(await createToken(user)).token}`
     t.match(await run(login), { exitCode: 1, stderr: /is not trusted.* --ca FILE/ })
@@ -95,5 +96,42 @@ t.test('a laptop signs in', async (t) => {
       ),
       /inside$/,
     )
+    writeFileSync(join(home, 'bundle'), `${rootCertificates.join('\n')}\n`)
+    const withBundle = `cat ${site.file} >>bundle; ${login} --ca bundle && atelier ssh thesis -- echo inside`
+    t.match(await output(withBundle), /inside$/, "also among the system's authorities")
+  })
+
+  await t.test('to two servers side by side', async (t) => {
+    const second = await startTestCluster(t, { nodes: 1 })
+    const there = await second.signIn(second.nodes[0] as TestNode)
+    await there.start('ssh', 'Active', { name: 'Thesis', folder: '/usr' })
+    const { output, run, tokenId } = await signedInLaptop(t, user)
+    const logIn = async (to: typeof user) =>
+      output(`atelier login ${to.address} --with-token <<<${(await createToken(to)).token}`)
+    const reachesSecond = async (ssh: string) =>
+      (await output(`${ssh} printenv ATELIER_FOLDER`)) === '/usr'
+    const host = `thesis${/hosts NAME(\S+)\./.exec(await logIn(there))?.[1]}`
+    t.match(await run(`ssh ${host} true`), { exitCode: 255 }, 'not before ssh-config')
+    t.equal(
+      await output("atelier ssh-config >/dev/null; grep '^Host thesis' .ssh/config"),
+      `Host ${host}\nHost thesis.atelier`,
+    )
+    await page.goto(`${user.address}/sessions/${id}/ssh`)
+    await page.getByRole('checkbox', { name: /another Atelier server/ }).check()
+    const shown = String(await page.getByText(/^ssh thesis\..+\.atelier$/).textContent())
+    for (const ssh of [`ssh ${host}`, `atelier ssh ${host}`, 'atelier ssh thesis'])
+      t.ok(await reachesSecond(ssh), ssh)
+    for (const ssh of [
+      shown,
+      'ssh thesis.atelier',
+      'atelier ssh thesis.atelier',
+      `atelier ssh --server ${user.address} thesis`,
+    ])
+      t.notOk(await reachesSecond(ssh), ssh)
+    await logIn(user)
+    t.notMatch(JSON.stringify((await user.ask('GET', '/api/v1/tokens')).body), tokenId)
+    await output(`atelier logout --server ${there.address}`)
+    t.match(await run(`ssh ${host} true`), { exitCode: 255, stderr: /not signed in/ })
+    t.notOk(await reachesSecond('atelier ssh thesis'))
   })
 })

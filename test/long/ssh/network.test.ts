@@ -28,7 +28,7 @@ t.test('SSH over time', async (t) => {
 
   await t.test('typing counts as use, and keep-alives do not', async (t) => {
     const shell = start(
-      `ssh -o ServerAliveInterval=1 -o ServerAliveCountMax=999 ${id}.atelier 'echo ready; cat'`,
+      `ssh -o ServerAliveInterval=1 -o ServerAliveCountMax=999 ${id}.atelier 'echo ready; read -r _'`,
     )
     await shell.until(/ready/)
     const typing = setInterval(() => shell.type('x'), 200)
@@ -38,5 +38,33 @@ t.test('SSH over time', async (t) => {
     t.match((await user.session(id)).state, /Active|Idle/)
     await user.untilState(id, 'Stopped')
     t.equal((await shell.ended).exitCode, 255)
+  })
+
+  await t.test('a command keeps its session while its connection lasts', async (t) => {
+    const loop = 'for i in $(seq 30); do echo epoch $i; sleep 1; done; nohup sleep 999 >&- 2>&- &'
+    t.match(await start(`atelier ssh ${id} -- '${loop}'`).ended, {
+      exitCode: 0,
+      stdout: /epoch 30$/,
+    })
+    await user.untilState(id, 'Stopped')
+  })
+
+  await t.test('a warning reaches terminals, and never the data of a command', async (t) => {
+    await configure('[limits."*"]\nstop_idle_after_seconds = 60')
+    const shell = start(`ssh -tt ${id}.atelier`)
+    shell.type('echo $((6 * 7))x\n')
+    await shell.until(/42x/)
+    const command = `${id}.atelier 'read -r _; printf data'`
+    const piped = ['-T', '-qtt'].map((flag) => start(`ssh ${flag} ${command}`))
+    const watched = ['', '-M -S shared -o ControlPersist=1'].map((flags) =>
+      start(`script -qec "ssh ${flags} ${command}" /dev/null`),
+    )
+    for (const each of [shell, ...watched])
+      await each.until(/atelier: This session ends within 2 minutes, unless you use it/)
+    for (const each of piped) {
+      each.type('\n')
+      const { stdout, stderr } = await each.ended
+      t.strictSame([stdout.trim(), stderr], ['data', ''])
+    }
   })
 })

@@ -46,6 +46,7 @@ t.test('SSH into a session', async (t) => {
     await configure('[limits."*"]\nssh_forwarding = false')
     t.match(await forwarding.ended, { exitCode: 255, stderr: /switched off forwarding/ })
     t.match((await run('ssh -W 127.0.0.1:1 thesis.atelier')).stderr, /administratively prohibited/)
+    t.equal(await output(`ssh-agent ssh -A thesis.atelier 'echo $SSH_AUTH_SOCK'`), '')
     const shell = await openShell()
     await configure('[limits."*"]\nssh = false')
     t.match(await shell.ended, { exitCode: 255, stderr: /does not allow you to use SSH/ })
