@@ -73,9 +73,9 @@ export async function runSsh(
 /** Returns the words that run a command, or a script on standard input, in the session's folder and nowhere else. */
 export function remoteCommand(command: readonly string[], hasTerminal: boolean): readonly string[] {
   if (command.length === 0 && hasTerminal) return []
-  // With `&&`, the second part of `a; b` would still run.
+  // With `&&`, the second part of `a; b` would still run. So would the whole command after an `exit` of tcsh.
   return [
-    `cd "$ATELIER_FOLDER" || exit ${FAILED};`,
+    `cd "$ATELIER_FOLDER" || exec /bin/sh -c 'exit ${FAILED}';`,
     ...(command.length === 0 ? ['exec "$SHELL"'] : command),
   ]
 }

@@ -24,4 +24,16 @@ t.test('SSH into sessions on Slurm', async (t) => {
     await user.ask('DELETE', `/api/v1/sessions/${session.id}`)
     await user.untilState(session.id, 'Stopped')
   }
+
+  await t.test('a shell is warned of the time limit and of full memory', async () => {
+    await laptop.output(
+      'atelier session start ssh --name short --cluster Slurm --time 25m --memory 1G',
+    )
+    const shell = laptop.start('ssh -tt short.atelier')
+    await shell.until(/ends within \d+ minutes, because it reaches its time limit/)
+    shell.type(`/usr/bin/python3 -c 'kept = b"x" * (800 << 20); input()'\n`)
+    await shell.until(/uses over \d+ % of its memory/)
+    await laptop.output('atelier session stop short')
+    await shell.ended
+  })
 })

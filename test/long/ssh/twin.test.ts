@@ -5,6 +5,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import t, { type Test } from 'tap'
+import { remoteCommand } from '../../../src/cli/ssh/run-ssh.ts'
 import { SignInLinks } from '../../../src/database/stores/sign-in-links.ts'
 import { freePorts } from '../../../src/supervisor/start-cluster.ts'
 import { signIn } from '../../fixtures/api.ts'
@@ -211,6 +212,19 @@ t.test('a session beside a plain sshd', async (t) => {
         exitCode: 255,
         stderr: `${folder}: No such file`,
       })
+    for (const shell of ['tcsh', 'zsh']) {
+      const line = remoteCommand(['true; rmdir build\nrmdir build'], false).join(' ')
+      const ran = await runAs(account, [
+        'env',
+        '-C',
+        account.home,
+        `ATELIER_FOLDER=${folder}`,
+        shell,
+        '-fc',
+        line,
+      ])
+      t.equal(ran.exitCode, 255, shell)
+    }
     t.equal(await output(`${ssh} ls -d build`), 'build')
     t.match(await output(`atelier ssh -t ${id} <<<exit`), `The folder ${folder} does not exist`)
   })
