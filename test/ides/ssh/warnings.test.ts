@@ -1,4 +1,7 @@
 import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import t from 'tap'
 import { type Watched, warner, warningsOf } from '../../../src/ides/ssh/front/warnings.ts'
 import { until } from '../../fixtures/until.ts'
@@ -28,8 +31,13 @@ t.test('warns of the first end, and of memory', async (t) => {
 })
 
 t.test('a warning reaches each interactive shell once, and else the client', async (t) => {
-  const session = { ATELIER_DIRECTORY: temporaryFolder(t), ATELIER_ADDRESS: 'http://node.invalid' }
-  t.capture(globalThis, 'fetch', async () => Response.json(FULL))
+  const node = createServer((_request, response) => response.end(JSON.stringify(FULL)))
+  await once(node.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => void node.close())
+  const session = {
+    ATELIER_DIRECTORY: temporaryFolder(t),
+    ATELIER_ADDRESS: `http://127.0.0.1:${(node.address() as AddressInfo).port}`,
+  }
   const commands = {
     shell: 'bash --norc',
     script: "bash -c 'while read -r line; do eval $line; done'",

@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
+import { freePorts } from '../../../src/supervisor/start-cluster.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { signedInLaptop } from '../../fixtures/clients/laptop.ts'
 import { startConfigurable } from '../../fixtures/configurable-atelier.ts'
@@ -12,6 +13,8 @@ t.test('SSH into sessions on Slurm', async (t) => {
   const file = join(await dataDirectory(t), 'slurm-plugin.conf')
   await writeFile(file, `slurm-conf=${slurm.conf}\npoll-interval-seconds=0.5\n`)
   const { atelier, user } = await startConfigurable([
+    // Sessions on Slurm reach the API at the configured port.
+    `server.port=${(await freePorts('127.0.0.1', 1, 0))[0]}`,
     `launcher.clusters.Slurm={ type = "slurm", config_file = "${file}" }`,
   ])
   const laptop = await signedInLaptop(t, user)

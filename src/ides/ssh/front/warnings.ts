@@ -1,3 +1,5 @@
+import type { IncomingMessage } from 'node:http'
+import { json } from 'node:stream/consumers'
 import type { Connections } from './connections.ts'
 import { findShells, showIn } from './shells.ts'
 
@@ -93,13 +95,20 @@ async function readSession(
     ATELIER_OTHER_ADDRESSES: others = '',
   } = environment
   for (const address of `${own} ${others}`.match(/\S+/g) ?? []) {
-    const response = await fetch(`${address}/api/v1/sessions/${token.split('.')[1]}`, {
-      headers: { authorization: `Bearer ${token}` },
-      signal: AbortSignal.timeout(CHECK_MS / 3),
-    }).catch(() => undefined)
-    if (response?.ok) return (await response.json()) as Watched
-    await response?.body?.cancel()
-    if (response?.status === 401) return 'refused'
+    const url = `${address}/api/v1/sessions/${token.split('.')[1]}`
+    const response = await request(url, token).catch(() => undefined)
+    if (response?.statusCode === 200) return (await json(response)) as Watched
+    response?.destroy()
+    if (response?.statusCode === 401) return 'refused'
   }
   return undefined
+}
+
+/** Avoids `fetch`, whose WebAssembly needs more address space than some clusters allow. */
+async function request(url: string, token: string): Promise<IncomingMessage> {
+  const { get } = await (url.startsWith('https:') ? import('node:https') : import('node:http'))
+  const headers = { authorization: `Bearer ${token}` }
+  return new Promise((resolve, reject) => {
+    get(url, { headers, signal: AbortSignal.timeout(CHECK_MS) }, resolve).on('error', reject)
+  })
 }
