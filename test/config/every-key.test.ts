@@ -311,6 +311,7 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'launcher.home_marker': (t) => {
     t.match(loginConfigured('launcher.home_marker=/home/.here'), { homeMarker: '/home/.here' })
   },
+  'launcher.private_ports': { file: 'private-ports.test.ts', sets: /private_ports/ },
   'launcher.umask': (t) => {
     t.match(loginConfigured('launcher.umask=0077'), { umask: '0077' })
   },

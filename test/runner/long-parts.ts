@@ -10,6 +10,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/cli/app-check/',
     'src/ides/apps/',
     'src/ides/desktop/',
+    'src/launcher/service/private-ports/',
     'src/sessions/app-needs.ts',
     'src/web/new-session/',
     'src/web/site/',

@@ -9,7 +9,7 @@ const IMAGES = 'test/long/chart/chart-images.sh'
  * are not part of the tests, which have no network, or too little time for a first build.
  */
 const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] = [
-  [/^(apps\/(examples|slurm)|kubernetes\/apps)\./, 'test/long/apps/install.sh'],
+  [/^(apps\/(examples|real-checks|slurm)|kubernetes\/apps)\./, 'test/long/apps/install.sh'],
   [/^browser\/web-apps\./, 'test/long/browser/install-frameworks.js'],
   [/^(chaos|installation\/deb\.|tour\/|upgrade\/)/, 'test/fixtures/releases/build.sh'],
   [/^chart\//, IMAGES, 'atelier'],

@@ -55,6 +55,11 @@ export const launcherTable = z
         description: 'The umask of sessions, in octal.',
         right: 'three octal digits, such as "027"',
       }),
+    private_ports: z.enum(['none', 'apps', 'all']).default('apps').register(KEY_FACTS, {
+      description:
+        "Which TCP ports of this server are closed to other accounts, which needs root and nftables. apps: $ATELIER_PORT of the site's apps. all: also every port of an account with a session or job, and nothing starts without this protection.",
+      reloadable: true,
+    }),
     default_cluster: z.string().min(1).optional().register(KEY_FACTS, {
       description:
         'The Launcher cluster of sessions and jobs that name none. If it runs them on other hosts, no session runs on this server, unless you also configure launcher.clusters.Local.',
