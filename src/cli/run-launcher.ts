@@ -1,18 +1,22 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
-import { dirname } from 'node:path'
+import { dirname, join } from 'node:path'
 import { geteuid, pid } from 'node:process'
-import type { Account } from '../system/accounts.ts'
+import { type Account, findAccount } from '../system/accounts.ts'
 import { type Config, dataPaths } from '../config.ts'
 import type { LiveConfig } from '../config/live-config.ts'
 import {
   launcherClusters,
+  clustersOfType,
   type PluginHost,
   positConfFile,
   positConfOf,
   scratchPaths,
 } from '../config/launcher-clusters.ts'
 import { AccountProgram } from '../launcher/service/account-program.ts'
+import { readTcpTables } from '../launcher/plugins/kit/processes.ts'
+import { readListeners } from '../launcher/plugins/kit/served-ports.ts'
+import { FirewallTable } from '../launcher/service/private-ports/firewall-table.ts'
 import { LauncherService } from '../launcher/service/service.ts'
 import { SignIn } from '../launcher/service/sign-in.ts'
 import { SignInThrottle } from '../launcher/service/sign-in-throttle.ts'
@@ -62,6 +66,14 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
     instanceId: config.node.name ?? hostname(),
     log,
     clusters: launcherClusters(host),
+    privatePorts: {
+      scope: () => live.config.launcher.private_ports,
+      clusters: clustersOfType(config, 'local'),
+      trusted: [0, node?.uid ?? 0],
+      table: new FirewallTable({ file: join(dirname(launcherSocket), 'private-ports.nft'), log }),
+      uidOf: async (user) => (await findAccount(user))?.uid,
+      listeningPorts: () => readListeners(readTcpTables).map(({ port }) => port),
+    },
     signIn,
     accountProgram: new AccountProgram({ path: () => live.config.launcher.account_program, log }),
   })

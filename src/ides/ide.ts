@@ -108,6 +108,8 @@ export interface Ide {
   requestHeaders?(request: IdeRequest): Readonly<Record<string, string>>
   /** Returns whether the IDE is ready. `prefix` is `/s/<id>`. */
   ready(probe: Probe, prefix: string, signal: AbortSignal): Promise<boolean>
+  /** Returns whether other accounts of its host can use the ready IDE. Missing if they never can. */
+  isExposed?(probe: Probe, prefix: string, signal: AbortSignal): Promise<boolean>
   /**
    * Returns whether the IDE reports a running computation, such as a busy kernel. Its CPU usage and terminals are
    * checked elsewhere, for all IDEs. Throws if the IDE does not report it.

@@ -45,6 +45,7 @@ export class Ides {
   /** The same IDEs, with the programs of the images. */
   readonly #idesOfImages: Readonly<Record<BuiltInIde, Ide>>
   readonly #app: Ide
+  readonly #appInPod: Ide
   /** See `IdeContext.jupyterBuild`. */
   readonly jupyterBuild: string
   /** See `IdeContext.rPlaces`. */
@@ -86,6 +87,7 @@ export class Ides {
     const { jupyterBuild, rPlaces } = this
     const installation = { jupyterBuild, rPlaces, idesDirectory: options.directory }
     this.#app = new App({ installation })
+    this.#appInPod = new App({ installation, hasOwnNetwork: true })
     const { keepsOutput, gallery } = options
     const idesWith = (
       find: (name: ProgramIde) => Promise<Program>,
@@ -111,7 +113,8 @@ export class Ides {
 
   /** Returns the IDE with this name for sessions in a Launcher cluster, even if it is not installed. All other names are apps. */
   get(name: IdeName, cluster: string | null = null): Ide {
-    if (!isBuiltIn(name)) return this.#app
+    if (!isBuiltIn(name))
+      return this.#imageClusters.includes(cluster ?? '') ? this.#appInPod : this.#app
     return (this.#isInImage(name, cluster) ? this.#idesOfImages : this.#ides)[name]
   }
 

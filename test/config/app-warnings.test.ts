@@ -7,7 +7,13 @@ const configWith = (notes: object, more = {}) =>
 const warnings = (notes: object, more = {}) => appWarnings(configWith(notes, more)).join('\n')
 
 t.test('an app that others can reach gets a warning', async (t) => {
-  t.match(warnings({ command: 'a $ATELIER_PORT' }), /^apps\.notes\.command: .* without a secret/)
+  const onPort = (launcher: object) => warnings({ command: 'a $ATELIER_PORT' }, { launcher })
+  t.match(
+    onPort({ private_ports: 'none' }),
+    /^apps\.notes\.command: .* without a secret, so in Local /,
+  )
+  t.match(onPort({ clusters: { Slurm: { type: 'slurm' } } }), /so in Slurm every/)
+  t.equal(onPort({}), '')
   t.match(warnings({ command: 'a --host 0.0.0.0', secret_header: 'T' }), /all interfaces/)
   t.match(
     warnings({ command: 'a', secret_header: 'T', variables: ['HOST=0.0.0.0'] }),

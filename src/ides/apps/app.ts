@@ -1,3 +1,4 @@
+import { PRIVATE_PORT_VARIABLE } from '../../launcher/service/job.ts'
 import { programText, shellWords, withValues } from '../../system/program-text.ts'
 import { isDesktopUse } from '../desktop/desktop-use.ts'
 import type { BrowserFrame, Ide, IdeCommand, IdeContext, IdeParts, Probe } from '../ide.ts'
@@ -5,11 +6,19 @@ import { programValues, sessionValues } from '../session-values.ts'
 import { isSshOnly, sshOnlyCommand } from '../ssh/ssh-only.ts'
 import { WEB_APP_USE } from '../web-app-use.ts'
 import { titleOfApp } from './chosen-app.ts'
-import { type FrontSettings, READY_PATH, SCREEN_PATH, SECRET_VARIABLE } from './front/protocol.ts'
+import {
+  EXPOSED,
+  type FrontSettings,
+  READY_PATH,
+  SCREEN_PATH,
+  SECRET_VARIABLE,
+} from './front/protocol.ts'
 
 const SCRIPT = programText(new URL('app.sh', import.meta.url))
 const RUN = programText(new URL('run-command.sh', import.meta.url))
 const DESKTOP = programText(new URL('../desktop/desktop.sh', import.meta.url))
+
+type AppParts = Pick<IdeParts, 'installation'> & Pick<FrontSettings, 'hasOwnNetwork'>
 
 /**
  * Runs all apps of the site. Each is behind a front in its session, which adds the path and the secret. So nodes treat all
@@ -18,10 +27,10 @@ const DESKTOP = programText(new URL('../desktop/desktop.sh', import.meta.url))
 export class App implements Ide {
   readonly keepsPrefix = false
   readonly isUse = WEB_APP_USE.isUse
-  readonly #installation: IdeParts['installation']
+  readonly #parts: AppParts
 
-  constructor({ installation }: Pick<IdeParts, 'installation'>) {
-    this.#installation = installation
+  constructor(parts: AppParts) {
+    this.#parts = parts
   }
 
   async command(context: IdeContext): Promise<IdeCommand> {
@@ -29,12 +38,14 @@ export class App implements Ide {
     if (app === undefined || program === undefined) {
       throw new Error('A session of an app needs the table of the app, and the program of Atelier.')
     }
+    const { installation, hasOwnNetwork = false } = this.#parts
     const { table, values } = app
-    if (isSshOnly(table)) return sshOnlyCommand({ ...this.#installation, ...context })
+    if (isSshOnly(table)) return sshOnlyCommand({ ...installation, ...context })
     const settings: FrontSettings = {
       sessionId,
       title: titleOfApp(app),
       isDesktop: table.kind === 'desktop',
+      hasOwnNetwork,
       prefix: table.keep_path ? prefix : '',
       secretHeader: table.secret_header,
       readyPath: table.ready_path,
@@ -53,7 +64,7 @@ export class App implements Ide {
     ])
     return {
       script: withValues(SCRIPT, {
-        ...sessionValues({ ...this.#installation, ...context }),
+        ...sessionValues({ ...installation, ...context }),
         ...programValues(program),
         GIVEN_SETTINGS: JSON.stringify(settings),
         GIVEN_RUN: run,
@@ -64,6 +75,7 @@ export class App implements Ide {
         ATELIER_BASE_PATH: prefix,
         ATELIER_ORIGIN: publicUrl ?? app.origin,
         [SECRET_VARIABLE]: secret,
+        ...(!settings.isDesktop && { [PRIVATE_PORT_VARIABLE]: '' }),
       },
     }
   }
@@ -75,6 +87,10 @@ export class App implements Ide {
 
   async ready(probe: Probe, _prefix: string, signal: AbortSignal): Promise<boolean> {
     return (await probe(READY_PATH, signal)).status === 200
+  }
+
+  async isExposed(probe: Probe, _prefix: string, signal: AbortSignal): Promise<boolean> {
+    return (await probe(READY_PATH, signal)).body === EXPOSED
   }
 
   /** Always returns false. Atelier detects computations by the CPU usage of the session's processes. */

@@ -102,6 +102,9 @@ function clusterRoutes({ router, jobs }: RouteParts): void {
   router.get('/metrics', (ctx) => {
     ctx.body = jobs.metrics()
   })
+  router.get('/private-ports', async (ctx) => {
+    ctx.body = { problem: await jobs.privatePorts?.problem() }
+  })
   router.get('/cluster-info', async (ctx) => {
     const { cluster } = parse(clusterQuery, ctx.query)
     ctx.body = await jobs.clusterInfo(userOf(ctx), cluster)

@@ -177,6 +177,12 @@ export class LauncherClient implements Launcher, LauncherClusters {
     return this.#read('/status', launcherStatus)
   }
 
+  /** Returns why the Launcher cannot close ports to other accounts, or null. */
+  async privatePortsProblem(): Promise<string | null> {
+    return (await this.#read('/private-ports', z.object({ problem: z.string().nullable() })))
+      .problem
+  }
+
   async metrics(): Promise<LauncherMetrics> {
     return this.#read('/metrics', launcherMetrics)
   }

@@ -275,3 +275,6 @@ export function milliseconds(moment: string): number {
   const isComplete = /(Z|[+-]\d\d:?\d\d)$/i.test(moment) || !moment.includes('T')
   return Date.parse(isComplete ? moment : `${moment}Z`)
 }
+
+/** A job with this variable, empty, asks for a port that other accounts cannot reach. The Launcher fills it in if it can. */
+export const PRIVATE_PORT_VARIABLE = 'ATELIER_PRIVATE_PORT'

@@ -11,7 +11,16 @@ import {
 import type { ClusterJobs } from './cluster-jobs.ts'
 import type { ClusterInfo, LoadBalancerNode } from './job-schemas.ts'
 import type { ClusterVerbs } from './cluster-verbs.ts'
-import { type Job, type JobQuery, type JobSpec, type JobUsage, type User } from './job.ts'
+import {
+  isFinalStatus,
+  type Job,
+  JOB_STATUSES,
+  STATE_FIELDS,
+  type JobQuery,
+  type JobSpec,
+  type JobUsage,
+  type User,
+} from './job.ts'
 import { type LiveStream, mergeStreams } from './live-stream.ts'
 import {
   clusterStatus,
@@ -20,9 +29,15 @@ import {
   type LauncherStatus,
 } from './launcher-status.ts'
 import { PLUGIN_ERROR, PluginError } from './plugin-error.ts'
+import { PrivatePorts, type PrivatePortsOptions } from './private-ports/private-ports.ts'
 
 /** Stands for all Launcher clusters in place of a name. */
 const EVERY_CLUSTER = '*'
+
+const LIVE_JOBS = {
+  statuses: JOB_STATUSES.filter((status) => !isFinalStatus(status)),
+  fields: STATE_FIELDS,
+}
 
 /** The jobs that match a query, and the Launcher clusters that did not answer. */
 export interface FoundJobs {
@@ -35,6 +50,7 @@ export interface FoundJobs {
  * job includes its cluster. Throws the plugins' PluginErrors, and NOT_FOUND for an unknown cluster.
  */
 export class LauncherJobs {
+  readonly privatePorts: PrivatePorts | undefined
   readonly #clusters: ReadonlyMap<string, LauncherCluster>
   readonly #standard: string
   readonly #log: Log
@@ -45,6 +61,7 @@ export class LauncherJobs {
   constructor(parts: {
     clusters: readonly ClusterOptions[]
     instanceId?: string | undefined
+    privatePorts?: PrivatePortsOptions | undefined
     log: Log
   }) {
     const { clusters, log } = parts
@@ -60,6 +77,9 @@ export class LauncherJobs {
     this.#clusters = new Map(
       clusters.map((each) => [each.name, new LauncherCluster({ ...each, ...more })]),
     )
+    const liveJobs = (name: string) => this.#cluster(name).jobs.list('*', LIVE_JOBS)
+    this.privatePorts =
+      parts.privatePorts && new PrivatePorts({ ...parts.privatePorts, liveJobs, log })
   }
 
   /** Starts all plugins. Throws if a required one cannot start. */
@@ -123,7 +143,9 @@ export class LauncherJobs {
       const text = `${user} cannot start a job for ${spec.user}.`
       throw new PluginError(PLUGIN_ERROR.invalidRequest, text)
     }
-    return this.#cluster(spec.cluster).jobs.submit(spec, key)
+    const { name, jobs } = this.#cluster(spec.cluster)
+    const start = (wanted: JobSpec) => jobs.submit(wanted, key)
+    return this.privatePorts?.submit(name, spec, start) ?? start(spec)
   }
 
   /** Returns the jobs that match a query. Throws if none of the requested clusters answers. */

@@ -11,11 +11,13 @@ import {
   peerCredentialsReader,
   type ReadPeerCredentials,
 } from '../../system/linux/peer-credentials.ts'
+import { TaskDriver } from '../../system/task.ts'
 import { KEY_HEADER, keyHeader } from './api-schemas.ts'
 import type { AccountProgram } from './account-program.ts'
 import { launcherApi } from './api.ts'
 import type { ClusterOptions } from './cluster.ts'
 import { LauncherJobs } from './launcher-jobs.ts'
+import type { PrivatePortsOptions } from './private-ports/private-ports.ts'
 import type { SignIn } from './sign-in.ts'
 import { listenOnUnixSocket, ownDirectory } from './unix-socket.ts'
 
@@ -38,6 +40,7 @@ type LauncherServiceOptions = {
   readonly accountProgram?: Pick<AccountProgram, 'create'> | undefined
   /** Identifies the Launcher in the jobs that it submits. */
   readonly instanceId?: string | undefined
+  readonly privatePorts?: PrivatePortsOptions | undefined
 } & (
   | { /** The first is the default one. */ readonly clusters: readonly ClusterOptions[] }
   | (PluginLimits & { readonly plugin: Pick<ClusterOptions, 'command' | 'args'> })
@@ -47,11 +50,14 @@ type LauncherServiceOptions = {
 export class LauncherService {
   readonly #options: LauncherServiceOptions
   readonly #jobs: LauncherJobs
+  readonly #tasks: TaskDriver
   readonly #server = createServer()
 
   constructor(options: LauncherServiceOptions) {
     this.#options = options
     this.#jobs = new LauncherJobs({ ...options, clusters: clustersOf(options) })
+    const { privatePorts } = this.#jobs
+    this.#tasks = new TaskDriver({ tasks: privatePorts ? [privatePorts] : [], log: options.log })
   }
 
   /**
@@ -78,6 +84,7 @@ export class LauncherService {
     await listenOnUnixSocket(this.#server, socket, nodeAccount?.gid)
     try {
       await this.#jobs.start()
+      this.#tasks.start()
     } catch (error) {
       await this.stop()
       throw error
@@ -93,7 +100,7 @@ export class LauncherService {
   async stop(): Promise<void> {
     const closed = new Promise((resolve) => this.#server.close(resolve))
     this.#server.closeAllConnections()
-    await this.#jobs.stop()
+    await Promise.all([this.#tasks.stop(), this.#jobs.stop()])
     await closed
   }
 }

@@ -32,6 +32,7 @@ import { startsIde } from './sessions/ide.ts'
 import { launcher } from './sessions/launcher.ts'
 import { longConnections } from './sessions/long-connections.ts'
 import { nodeAnswers } from './sessions/node-answers.ts'
+import { privatePorts } from './sessions/private-ports.ts'
 import { publicUrl } from './sessions/public-url.ts'
 import { websocket } from './sessions/websocket.ts'
 import { slurmCommands } from './slurm/slurm-commands.ts'
@@ -85,6 +86,7 @@ export const SUITE: readonly Check[] = [
   jobOutput,
   nodeAnswers,
   launcher,
+  privatePorts,
   publicUrl,
   publicCertificate,
   nodeCertificate,

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { WebSocket, WebSocketServer } from 'ws'
 import { AppAddress } from '../../../src/ides/apps/front/app-address.ts'
+import { answersWithoutSecret } from '../../../src/ides/apps/front/open-port.ts'
 import { webBackend } from '../../../src/ides/apps/front/web-backend.ts'
 
 const uid = process.getuid?.() ?? 0
@@ -90,4 +91,25 @@ t.test('WebSockets get path and secret, and a refusal is noted', async (t) => {
   socket.terminate()
   await t.rejects(once(new WebSocket(`ws://${host}/ws`, { origin: 'https://a' }), 'open'), /403/)
   t.strictSame(refusals, [403])
+})
+
+t.test('a request without the secret shows whether the app checks it', async (t) => {
+  for (const [status, location, secretHeader, isOpen] of [
+    [200, '', 'T', true],
+    [302, 'lab', 'T', true],
+    [404, '', undefined, true],
+    [404, '', 'T', false],
+    [401, '', undefined, false],
+    [303, 'auth/login', 'T', false],
+  ] as const) {
+    const app = createServer(({ url }, response) =>
+      (url === '/s/i/' ? response.writeHead(status, location ? { location } : {}) : response).end(),
+    )
+    const place = { socket: '/none', port: await listen(t, app), uid }
+    t.equal(
+      await answersWithoutSecret(place, { prefix: '/s/i', secretHeader }),
+      isOpen,
+      `${status} ${location}`,
+    )
+  }
 })

@@ -4,10 +4,12 @@ import { chmodSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { constants } from 'node:os'
 import { join } from 'node:path'
+import { PRIVATE_PORT_VARIABLE } from '../../../launcher/service/job.ts'
 import { desktopBackend } from '../../desktop/desktop-backend.ts'
 import { AppAddress, freePort } from './app-address.ts'
 import { Hints } from './hints.ts'
-import { type FrontSettings, READY_PATH, SECRET_VARIABLE } from './protocol.ts'
+import { answersWithoutSecret } from './open-port.ts'
+import { EXPOSED, type FrontSettings, READY_PATH, SECRET_VARIABLE } from './protocol.ts'
 import { webBackend } from './web-backend.ts'
 
 /** The process in which the front runs. */
@@ -23,15 +25,21 @@ interface FrontContext {
 /** Starts an app, and serves it on the session's socket until it ends. Returns its exit code. Throws if it cannot start. */
 export async function runFront(context: FrontContext): Promise<number> {
   const { settings, script, uid, log } = context
-  const { [SECRET_VARIABLE]: secret = '', ...environment } = context.environment
+  const {
+    [SECRET_VARIABLE]: secret = '',
+    [PRIVATE_PORT_VARIABLE]: privatePort,
+    ...environment
+  } = context.environment
   const { ATELIER_DIRECTORY: directory = '', ATELIER_SOCKET: ownSocket = '' } = environment
   const secretFile = join(directory, 'secret')
   writeFileSync(secretFile, secret, { mode: 0o600 })
-  const place = { socket: join(directory, 'app.sock'), port: await freePort(), uid }
+  const port = privatePort ? Number(privatePort) : await freePort()
+  const place = { socket: join(directory, 'app.sock'), port, uid }
   const address = new AppAddress(place)
   const hints = new Hints({
     ...place,
     environment,
+    isPrivate: Boolean(privatePort),
     hasSecret: settings.secretHeader !== undefined,
     log,
   })
@@ -41,14 +49,24 @@ export async function runFront(context: FrontContext): Promise<number> {
 
   let wasReady = false
   const isReady = async () => {
+    if (wasReady) return true
     wasReady ||= await backend.isReady()
     if (!settings.isDesktop) hints.look({ isReady: wasReady })
     return wasReady
   }
+  const tryPort = async () => {
+    if (privatePort || settings.hasOwnNetwork || !(await answersWithoutSecret(place, settings)))
+      return ''
+    hints.exposed()
+    return EXPOSED
+  }
+  let exposure: Promise<string> | undefined
   // Uploads have no time limit, and the node decides when to close its connections.
   const server = createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, (request, response) => {
     if (request.url !== READY_PATH) return backend.respond(request, response)
-    void isReady().then((ready) => response.writeHead(ready ? 200 : 503).end())
+    void isReady().then(async (ready) =>
+      ready ? response.end(await (exposure ??= tryPort())) : response.writeHead(503).end(),
+    )
   })
   server.on('upgrade', backend.upgrade)
   await once(server.listen(ownSocket), 'listening')

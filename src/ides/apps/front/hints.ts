@@ -17,6 +17,8 @@ const LOOK_MS = 3000
 
 interface HintParts extends AppPlace {
   readonly environment: NodeJS.ProcessEnv
+  /** True if the Launcher has closed the port to other accounts and computers. */
+  readonly isPrivate: boolean
   readonly hasSecret: boolean
   readonly log: (line: string) => void
 }
@@ -35,7 +37,7 @@ export class Hints {
   look({ isReady }: { readonly isReady: boolean }): void {
     if (!isReady && performance.now() - this.#lookedAt < LOOK_MS) return
     this.#lookedAt = performance.now()
-    const { uid, port, socket, environment, hasSecret } = this.#parts
+    const { uid, port, socket, environment, isPrivate } = this.#parts
     const processes = () =>
       listProcesses().filter(({ jobId }) => jobId === environment[JOB_ID_VARIABLE])
     const ports = [...new Set(servedPorts({ record: { uid }, processes }).map((each) => each.port))]
@@ -54,17 +56,21 @@ export class Hints {
       }
       return
     }
-    if (usesPort && !hasSecret) {
-      this.#give(
-        `Every account of this host can use it at port ${port}. Use $ATELIER_SOCKET, or set secret_header.`,
-      )
-    }
     for (const open of readListeners(readTcpTables).filter(isOnAllInterfaces)) {
-      if (!ports.includes(open.port)) continue
+      if (!ports.includes(open.port) || (isPrivate && open.port === port)) continue
       this.#give(
         `It listens on all interfaces, so other computers can reach port ${open.port}. Use 127.0.0.1.`,
       )
     }
+  }
+
+  /** Notes that the app has answered a request without the secret, at a port that is open to other accounts. */
+  exposed(): void {
+    const { port, hasSecret } = this.#parts
+    const cause = hasSecret ? 'It ignores the secret in secret_header' : 'It asks for no secret'
+    this.#give(
+      `Every account of this host can use it at port ${port}. ${cause}. Use $ATELIER_SOCKET, let the app check the secret, or run it where launcher.private_ports applies.`,
+    )
   }
 
   /** Notes that the app has refused a WebSocket with this status. */

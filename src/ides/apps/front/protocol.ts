@@ -3,6 +3,8 @@ export interface FrontSettings {
   readonly sessionId: string
   readonly title: string
   readonly isDesktop: boolean
+  /** True in a pod, whose loopback no other account can reach. */
+  readonly hasOwnNetwork?: boolean
   /** What the front puts before the path of each request; empty if the app does not keep the path. */
   readonly prefix: string
   readonly secretHeader?: string | undefined
@@ -14,6 +16,12 @@ export const SECRET_VARIABLE = 'ATELIER_APP_SECRET'
 
 /** Answers with 200 once the app is ready. */
 export const READY_PATH = '/.atelier/ready'
+
+/** The body of that answer if other accounts can use the app. */
+export const EXPOSED = 'exposed'
+
+/** The paths to which apps redirect a request without their secret. */
+export const SIGN_IN_PATH = /log[-_]?in|sign[-_]?in/i
 
 /** The WebSocket with the screen of a desktop. */
 export const SCREEN_PATH = '/.atelier/screen'
