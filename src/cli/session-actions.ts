@@ -112,6 +112,7 @@ async function printStarted(
   { sessions, started }: { readonly sessions: OwnSessions; readonly started: OwnSession },
 ): Promise<void> {
   const session = options.wait ? await sessions.started(started, context.stopSignal()) : started
+  if (session.state === 'Active' && session.reason) context.stderr.write(`${session.reason}\n`)
   print(context, options, { text: `${session.id}  ${session.state}`, json: session })
 }
 

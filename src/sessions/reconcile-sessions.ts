@@ -20,6 +20,12 @@ const START_WITHIN_MS = 12 * 3_600_000
 /** The shortest time between two changes of a row that report the progress of a save, in ms. */
 const PROGRESS_MS = 1000
 
+const EXPOSED = {
+  reason:
+    'Other accounts on the same host can use this app with your rights, because its port answers without a secret. Please tell an administrator.',
+  reasonCode: 'exposed',
+} as const
+
 /** The jobs of the sessions in one Launcher cluster. */
 interface ReconciledJobs extends Pick<
   SessionJobs,
@@ -29,6 +35,7 @@ interface ReconciledJobs extends Pick<
   location(job: Job, session: Session): Promise<Location | undefined>
   /** Ends a job in any status. With `session`, the session must not have changed since its row was read. */
   end(job: Job, ending: Ending, session?: Session): Promise<void>
+  isExposed?: SessionJobs['isExposed']
   programs?: SessionJobs['programs']
   /** Decides the next step; `nextStep` by default. */
   next?: typeof nextStep
@@ -203,10 +210,16 @@ export class ReconcileSessions implements Task {
     ) {
       location ??= await this.#parts.jobs.location(job, session)
       if (location !== undefined && (await this.#parts.jobs.isReady(session, location, signal))) {
+        const isExposed = await (this.#parts.jobs.isExposed?.(session, location, signal) ?? false)
+        if (isExposed === undefined) return
+        if (isExposed) {
+          const facts = { session: session.id, app: session.ide, cluster: session.cluster }
+          this.#parts.log.warn(facts, 'other accounts can use an app; run "atelier app check"')
+        }
         const programs = (await this.#parts.jobs.programs?.(job)) ?? null
         await this.#write(session, {
           state: 'Active',
-          reason: null,
+          ...(isExposed ? EXPOSED : { reason: null }),
           location,
           jobId: job.id,
           ...newClusterJobId(session, job),

@@ -203,6 +203,20 @@ export class SessionJobs {
     )
   }
 
+  /** True if other accounts of its host can use the ready IDE; undefined if it does not respond. */
+  async isExposed(
+    session: Session,
+    location: Location,
+    signal: AbortSignal,
+  ): Promise<boolean | undefined> {
+    return this.#ask(
+      session,
+      location,
+      signal,
+      async (ide, ...asked) => ide.isExposed?.(...asked) ?? false,
+    )
+  }
+
   /** True while the IDE is busy, as far as it can tell; undefined if it does not respond. */
   async isBusy(
     session: Session,

@@ -63,6 +63,7 @@ export type ReasonCode =
   | 'host-silent'
   | 'suspended'
   | 'unsaved-output'
+  | 'exposed'
 
 /** What stops a session, if its owner does not. The codes are stored, so never change one. */
 export type StopCode = 'limit' | 'administrator'

@@ -66,6 +66,10 @@ export const sessionAnswer = z
     state: z.enum(SESSION_STATES).describe('Stopped and Failed are final.'),
     desired: z.enum(SESSION_DESIRES).describe('The state that the owner requested.'),
     reason: z.string().nullable().describe('Why it is in this state, as a sentence.'),
+    exposed: z
+      .literal(true)
+      .optional()
+      .describe('Set if other accounts of its host can use its app. `reason` has the warning.'),
     suspended: z
       .literal(true)
       .optional()
@@ -141,6 +145,7 @@ export function sessionJson(session: Session, extras: SessionExtras): SessionJso
     desired: session.desired,
     reason: session.reason,
     ...(isOpen(session) && session.reasonCode === 'suspended' && { suspended: true }),
+    ...(isOpen(session) && session.reasonCode === 'exposed' && { exposed: true }),
     logTail: session.logTail,
     createdAt: session.createdAt.toISOString(),
     startedAt: session.startedAt.toISOString(),

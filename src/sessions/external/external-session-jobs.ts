@@ -135,6 +135,8 @@ export class ExternalSessionJobs {
 
   isReady: SessionJobs['isReady'] = (...asked) => this.#parts.jobs.isReady(...asked)
 
+  isExposed: SessionJobs['isExposed'] = (...asked) => this.#parts.jobs.isExposed(...asked)
+
   savedBytes: SessionJobs['savedBytes'] = (...asked) => this.#parts.jobs.savedBytes(...asked)
 
   programs: SessionJobs['programs'] = (...asked) => this.#parts.jobs.programs(...asked)

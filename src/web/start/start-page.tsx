@@ -83,7 +83,7 @@ export function StartPage({ id }: { id: string }): ReactNode {
   )
 }
 
-/** Returns the warning of the cluster in which a session starts or runs. */
+/** Returns the warnings about a session, and about the cluster in which it starts or runs. */
 function warningOf(
   session: SessionView | undefined,
   clusters: readonly ClusterView[] = [],
@@ -91,8 +91,8 @@ function warningOf(
   if (session === undefined || !['Starting', 'Active', 'Idle'].includes(session.state))
     return undefined
   const { cluster } = session
-  return clusters.find((each) => (cluster === null ? each.isDefault : each.name === cluster))
-    ?.warning
+  const own = clusters.find((each) => (cluster === null ? each.isDefault : each.name === cluster))
+  return [session.exposed && session.reason, own?.warning].filter(Boolean).join(' ') || undefined
 }
 
 function StateView({ session, output }: { session: SessionView; output: OutputText }): ReactNode {

@@ -25,6 +25,11 @@ t.test('apps on Slurm', async (t) => {
   await configure(
     stringify({
       apps: {
+        files: {
+          command: 'exec /usr/bin/python3 -m http.server --bind 127.0.0.1 $ATELIER_PORT',
+          secret_header: 'X-Token',
+          clusters: ['Slurm'],
+        },
         terminal: { ...terminal, ...there },
         editor: { ...editor, clusters: ['Slurm'], variables: await ownSettings(t) },
       },
@@ -33,6 +38,13 @@ t.test('apps on Slurm', async (t) => {
   const { page, context, signIn } = await openBrowser(t)
   await signIn(user)
   await context.grantPermissions(['clipboard-read', 'clipboard-write'])
+
+  await t.test('an app that ignores its secret warns its user', async (t) => {
+    const { id, url } = await user.start('files')
+    await page.goto(atelier.address + url)
+    t.match(await user.session(id), { exposed: true, reason: /^Other accounts/ })
+    await user.ask('DELETE', `/api/v1/sessions/${id}`)
+  })
 
   await t.test('the terminal is a job with the memory that the app needs', async () => {
     const { url } = await user.start('terminal')
