@@ -1,12 +1,13 @@
-# shellcheck shell=bash
+# shellcheck shell=bash source-path=SCRIPTDIR
 # Runs the command in the arguments on a screen of its own, which VNC shows at $ATELIER_SOCKET. No TCP port is opened.
+. ./vnc-server.sh
 
 atelier_require() {
   command -v "$1" >/dev/null && return
   echo "atelier: This host has no $1. An administrator must install the package $2." >&2
   exit 127
 }
-atelier_require Xtigervnc tigervnc-standalone-server
+atelier_find_vnc || exit
 atelier_require xauth xauth
 atelier_require dbus-run-session dbus-daemon
 if [ -n "$GIVEN_FILLS_WINDOW" ]; then
@@ -28,9 +29,20 @@ atelier_add_cookie() { echo "add :$1 . $ATELIER_COOKIE" | xauth -q source -; }
 # The server ignores the number of this entry.
 atelier_add_cookie 0 && [ -s "$XAUTHORITY" ] || exit
 
-Xtigervnc -displayfd 3 -auth "$XAUTHORITY" -nolisten tcp -rfbport -1 -rfbunixpath "$ATELIER_SOCKET" -rfbunixmode 0600 \
-  -SecurityTypes None -AlwaysShared -SendPrimary=0 -geometry 1280x800 -depth 24 -Log '*:stderr:0' 3>"$ATELIER_SCREEN/display" &
+"${ATELIER_VNC[@]}" -displayfd 3 -auth "$XAUTHORITY" -nolisten tcp -noreset -rfbunixpath "$ATELIER_SOCKET" -rfbunixmode 0600 \
+  -SecurityTypes None -AlwaysShared -geometry 1280x800 -depth 24 3>"$ATELIER_SCREEN/display" &
 read -r ATELIER_DISPLAY <"$ATELIER_SCREEN/display" && atelier_add_cookie "$ATELIER_DISPLAY" || exit
+
+# The server gives each letter outside its layout an unused key, and the default layout leaves only 19. This one has no
+# multimedia keys. Newer servers reuse keys: https://github.com/TigerVNC/tigervnc/pull/1734
+xkbcomp -w 0 - ":$ATELIER_DISPLAY" <<'KEYMAP'
+xkb_keymap {
+  xkb_keycodes { include "evdev+aliases(qwerty)" };
+  xkb_types { include "complete" };
+  xkb_compat { include "complete" };
+  xkb_symbols { include "pc+us" };
+};
+KEYMAP
 
 # Without a bus of its own, a user's second desktop would join the first.
 DISPLAY=:$ATELIER_DISPLAY exec dbus-run-session -- "$@"

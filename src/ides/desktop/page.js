@@ -2,6 +2,8 @@
 const { default: RFB } = await import('./novnc.js')
 
 const RECONNECT_MS = 1000
+/** vnc-server.sh gives the server this limit, above which it ignores a text. */
+const CLIPBOARD_MIB = 8
 
 const find = (selector) => document.querySelector(selector)
 const clipboard = find('textarea')
@@ -72,7 +74,16 @@ async function sendClipboard() {
   const text = await navigator.clipboard?.readText().catch(() => '')
   if (!text || text === clipboard.value) return
   clipboard.value = text
-  screen.clipboardPasteFrom(text)
+  offerText(text)
+}
+
+function offerText(text) {
+  // VNC sends each line end as two bytes, and one more byte after the text.
+  const fits = new Blob([text.replaceAll(/\r\n?|\n/g, '\r\n')]).size < CLIPBOARD_MIB * 2 ** 20
+  const warning = `The copied text is too large for the desktop, which takes up to ${CLIPBOARD_MIB} MiB. Upload it as a file.`
+  show('clipboard', fits ? undefined : warning, { Close: async () => show('clipboard') })
+  // Otherwise the desktop would paste the previous text.
+  screen.clipboardPasteFrom(fits ? text : '')
 }
 
 async function showWarning() {
@@ -95,7 +106,7 @@ async function showNotices() {
 document.title = find('h1').textContent = TITLE
 find('#open-clipboard').onclick = () => find('dialog').showModal()
 find('dialog').onclose = () => screen.focus()
-clipboard.oninput = () => screen.clipboardPasteFrom(clipboard.value)
+clipboard.oninput = () => offerText(clipboard.value)
 addEventListener('focus', () => void sendClipboard())
 // The desktop takes all other keys, also Tab.
 addEventListener(

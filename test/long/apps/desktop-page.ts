@@ -42,3 +42,13 @@ export async function ownSettings(t: Test): Promise<readonly string[]> {
   await chmod(folder, 0o777)
   return ['CONFIG', 'DATA', 'CACHE'].map((kind) => `XDG_${kind}_HOME=${folder}/${kind}`)
 }
+
+/** Presses keys with these letters. Playwright sends no key events for letters outside the US layout. */
+export async function typeLetters(page: Page, letters: string): Promise<void> {
+  const devTools = await page.context().newCDPSession(page)
+  for (const key of letters) {
+    for (const type of ['rawKeyDown', 'keyUp'] as const)
+      await devTools.send('Input.dispatchKeyEvent', { type, key, code: 'KeyQ' })
+  }
+  await devTools.detach()
+}

@@ -1,18 +1,22 @@
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { chmodSync, existsSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { stringify } from 'smol-toml'
 import t from 'tap'
-import { jobProcesses } from '../../fixtures/atelier.ts'
+import { dataDirectory, jobProcesses } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { axeViolations } from '../../fixtures/clients/axe.ts'
 import { startConfigurable } from '../../fixtures/configurable-atelier.ts'
 import { appsOfManual } from '../../fixtures/sessions/apps.ts'
 import { listenersOf } from '../../fixtures/sessions/listeners.ts'
 import { until } from '../../fixtures/until.ts'
-import { ownSettings, untilDrawn, untilEditorHas } from './desktop-page.ts'
+import { ownSettings, typeLetters, untilDrawn, untilEditorHas } from './desktop-page.ts'
 
 const NOBODY = 65_534
+const RUSSIAN = 'йцукенгшщзхъфывапролджэячсмитьбюё'
+const LETTERS = `${RUSSIAN}${RUSSIAN.toUpperCase()}αβγδεζηθικλμνξοπρστυφχψωäöüßéèçñąęłżčřšžğş€Az@`
 
 function commandOf(pid: number): string | undefined {
   try {
@@ -26,8 +30,19 @@ t.test('desktops', async (t) => {
   const { atelier, user, configure } = await startConfigurable([])
   const { editor, desktop } = await appsOfManual()
   const variables = await ownSettings(t)
+  const file = join(await dataDirectory(t), 'text')
+  chmodSync(dirname(file), 0o777)
+  const isSaved = (text: string) =>
+    until(() => existsSync(file) && readFileSync(file, 'utf8').trimEnd() === text, 5000).catch(
+      () => false,
+    )
   await configure(
-    stringify({ apps: { editor: { ...editor, variables }, desktop: { ...desktop, variables } } }),
+    stringify({
+      apps: {
+        editor: { ...editor, command: `${String(editor?.['command'])} ${file}`, variables },
+        desktop: { ...desktop, variables },
+      },
+    }),
   )
   const { page, context, screenshot, signIn } = await openBrowser(t)
   await signIn(user)
@@ -44,6 +59,38 @@ t.test('desktops', async (t) => {
     await page.mouse.click(1400, 700)
     await untilEditorHas(page, 'first', () => page.keyboard.type('first'))
     t.strictSame(await axeViolations(page), [])
+  })
+
+  await t.test('the keyboard writes several alphabets', async () => {
+    await untilEditorHas(page, LETTERS, () => typeLetters(page, LETTERS))
+    await screenshot(page, 'desktop-letters')
+  })
+
+  await t.test('a long text is pasted, and the page says if one is too long', async () => {
+    const copy = (text: string) =>
+      page.evaluate(
+        `navigator.clipboard.writeText(${JSON.stringify(text)}).then(() => dispatchEvent(new Event("focus")))`,
+      )
+    const warning = page.getByText('too large for the desktop')
+    await copy('x'.repeat(8 * 2 ** 20))
+    await warning.waitFor()
+    await screenshot(page, 'desktop-clipboard')
+    // Compressed, the first text ends just after noVNC's buffer of 100 KiB.
+    for (const length of [3020, 7000]) {
+      const lines = Array.from({ length }, (_, at) =>
+        createHash('sha256').update(`${at}`).digest('base64'),
+      )
+      const text = lines.join('\n')
+      await copy(text)
+      await until(async () => (await page.locator('textarea').inputValue()) === text)
+      await until(async () => {
+        for (const keys of ['Control+a', 'Control+v']) await page.keyboard.press(keys)
+        await delay(2000)
+        await page.keyboard.press('Control+s')
+        return isSaved(text)
+      })
+    }
+    await warning.waitFor({ state: 'hidden' })
   })
 
   await t.test('text crosses the clipboard in both directions', async () => {
@@ -129,6 +176,12 @@ t.test('desktops', async (t) => {
       await page.mouse.click(700, 400)
       await page.keyboard.press('Control+Alt+t')
       return until(() => processOf('xfce4-terminal'), 5000).catch(() => undefined)
+    })
+    await until(async () => {
+      await page.keyboard.type('\necho ')
+      await typeLetters(page, RUSSIAN)
+      await page.keyboard.type(` >${file}\n`)
+      return isSaved(RUSSIAN)
     })
     await screenshot(page, 'desktop-xfce')
     await user.ask('DELETE', `/api/v1/sessions/${xfce.id}`)

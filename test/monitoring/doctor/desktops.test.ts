@@ -13,5 +13,11 @@ t.test('the doctor names the packages that desktops on this server lack', async 
     )
   t.match(JSON.stringify(judge({})), 'install tigervnc-standalone-server dbus-daemon"')
   t.match(JSON.stringify(judge({ fill_window: true })), 'dbus-daemon matchbox-window-manager"')
+  t.match(
+    JSON.stringify(
+      judgeDesktops(configWith({ command: 'a', kind: 'desktop' }), (name) => name !== 'Xtigervnc'),
+    ),
+    'can show desktops',
+  )
   t.throws(() => judge({ clusters: ['Slurm'] }), /No desktop runs on this server/)
 })
