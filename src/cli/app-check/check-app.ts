@@ -1,18 +1,18 @@
 import { isFinal, type SessionState } from '../../sessions/session.ts'
-import { connect, namedAtelier } from '../client/connect.ts'
+import { connect, loginInUse, namedAtelier } from '../client/connect.ts'
 import { type OwnSession, OwnSessions } from '../client/own-sessions.ts'
 import type { CliContext } from '../context.ts'
 import { EXIT, ExitWith } from '../failure.ts'
 import { print } from '../print.ts'
 import { type Options, type StartOptions, wantedSession } from '../session-actions.ts'
-import { judgePage } from './judge-page.ts'
+import { judgePage, type Verdict } from './judge-page.ts'
 import { readOutput } from './read-output.ts'
 
 /** `atelier app check` */
 export async function checkApp(
   context: CliContext,
   name: string,
-  options: Options & StartOptions,
+  options: Options & StartOptions & { readonly websocket?: string },
 ): Promise<void> {
   const client = await connect(context, options)
   const sessions = new OwnSessions({ client })
@@ -28,13 +28,18 @@ export async function checkApp(
     },
   )
   // A token opens no session.
-  const opensPage = namedAtelier(context.environment) === undefined
+  const opensPage =
+    namedAtelier(context.environment) === undefined && loginInUse(context, options) === undefined
   let now = started
-  let problem: string | undefined
+  let verdict: Verdict = { problems: [] }
   try {
     now = await sessions.until(started, ({ state }) => state !== 'Starting', signal)
-    if (now.state !== 'Active') problem = now.reason ?? `Its session is ${now.state}.`
-    else if (opensPage) problem = await judgePage(now.url, (path) => client.page(path))
+    if (now.state !== 'Active')
+      verdict = { problems: [now.reason ?? `Its session is ${now.state}.`] }
+    else if (opensPage) {
+      const { localVisitor } = await import('./visitor.ts')
+      verdict = await judgePage(now.url, await localVisitor(context, options), options.websocket)
+    }
   } finally {
     // Not by force, so that the app can return its licence.
     if (!hasEnded(now)) await sessions.until((await sessions.stop(now, false)) ?? now, hasEnded)
@@ -43,13 +48,13 @@ export async function checkApp(
     await sessions.stop(now, false)
   }
   const { hints, waits, output } = await reading
-  const problems = [
-    ...(problem === undefined ? [] : [problem]),
-    ...(now.state === 'Active' ? [] : waits),
-    ...hints,
-  ]
+  const problems = [...verdict.problems, ...(now.state === 'Active' ? [] : waits), ...hints]
+  const opened =
+    verdict.webSocket === undefined
+      ? 'page opens. If it has a WebSocket, check that with --websocket PATH'
+      : 'page and WebSocket open'
   const page = opensPage
-    ? ', and its page opens'
+    ? `, and its ${opened}`
     : '. To check its page too, run this command on a node'
   const report = [`${name} does not work as it should:`, ...indented(problems)]
   if (output.length > 0) report.push('Its last output:', ...indented(output))

@@ -14,7 +14,7 @@ export function appCommand(context: CliContext): Command {
   const check = describe(withUser(withJson(withConfig(new Command('check')))), {
     summary: 'start an app as a user, and name settings that are probably wrong',
     description:
-      'Starts a session of the app, opens its page, and removes the session again. It names probable mistakes in port, path, origin and secret, and whether others can reach the app. It opens no WebSocket. The exit code is 1 if it finds something.',
+      'Starts a session of the app, opens its page with styles, scripts, links and WebSocket, and removes the session again. It names probable mistakes in port, path, origin and secret, and whether others can reach the app. The exit code is 1 if it finds something.',
     examples: [
       ['atelier app check notes --user ada', 'in the default cluster'],
       [
@@ -25,6 +25,7 @@ export function appCommand(context: CliContext): Command {
   })
   withFields(withResources(check, 'session'))
     .argument('<name>', 'the name of the app, as in [apps.NAME]')
+    .option('--websocket <path>', "the path of the app's WebSocket, if the check does not find it")
     .addHelpText('after', CONNECT_HELP)
     .action((name: string, options: Options & StartOptions) => checkApp(context, name, options))
   return describe(new Command('app'), {

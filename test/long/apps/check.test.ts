@@ -6,17 +6,27 @@ import { startConfigurable } from '../../fixtures/configurable-atelier.ts'
 import { placeEchoApp } from '../../fixtures/sessions/apps.ts'
 
 t.test('atelier app check names the setting that is probably wrong', async (t) => {
-  const { atelier, user, configure } = await startConfigurable([])
+  const { atelier, user, configure } = await startConfigurable(['launcher.private_ports=none'])
   const echo = await placeEchoApp(await dataDirectory(t))
   const cli = new TestCli({ directory: atelier.directory })
   const cases: Record<string, [table: object, code: number, says: RegExp]> = {
-    good: [{ command: `${echo} "$ATELIER_SOCKET"` }, 0, /^good starts, and its page opens\.\n$/],
+    good: [
+      { command: `${echo} "$ATELIER_SOCKET"` },
+      0,
+      /^good starts, and its page opens\. If it has a WebSocket/,
+    ],
     path: [
       { command: `${echo} "$ATELIER_SOCKET" $ATELIER_BASE_PATH` },
       1,
       /status 404\. keep_path is/,
     ],
     open: [{ command: `${echo} $ATELIER_PORT` }, 1, /Every account of this host can use it/],
+    ignored: [
+      { command: `${echo} $ATELIER_PORT`, secret_header: 'X-Token' },
+      1,
+      /It ignores the secret/,
+    ],
+    desktop: [{ command: 'exec sleep 1000', kind: 'desktop' }, 0, /page and WebSocket open/],
     wide: [
       { command: `${echo} $ATELIER_PORT '' ::`, secret_header: 'X-Token' },
       1,

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { chmodSync, writeFileSync } from 'node:fs'
+import { chmodSync, copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { stringify } from 'smol-toml'
 import t from 'tap'
@@ -11,6 +11,7 @@ import { startKernel } from '../../fixtures/sessions/kernel.ts'
 import { until } from '../../fixtures/until.ts'
 
 const PYTHON = join(APP_PROGRAMS, 'bin/python3')
+const SOURCES = join(import.meta.dirname, '../browser/apps')
 const NOTEBOOK = `import marimo
 app = marimo.App()
 
@@ -81,6 +82,21 @@ t.test("the manual's examples work at a public name", async (t) => {
     })
     await screenshot(page, 'app-marimo')
   })
+
+  for (const [title, file] of [
+    ['Streamlit', 'app.py'],
+    ['Shiny', 'app.R'],
+  ] as const) {
+    await t.test(`${title} answers a click`, async () => {
+      const name = title.toLowerCase()
+      copyFileSync(join(SOURCES, name, file), join(folder, file))
+      await open(name)
+      await page.getByText('waiting').waitFor()
+      await page.getByRole('button', { name: 'Go', exact: true }).click()
+      await page.getByText(`${title} works`).waitFor()
+      await screenshot(page, `app-${name}`)
+    })
+  }
 
   await t.test('TensorBoard shows a run', async () => {
     execFileSync(PYTHON, ['-c', WRITE_RUN], { cwd: folder })
