@@ -48,6 +48,8 @@ t.test('atelier app check names the setting that is probably wrong', async (t) =
   }
   const apps = Object.fromEntries(Object.entries(cases).map(([name, [table]]) => [name, table]))
   await configure(stringify({ apps }))
+  const withTls = ['--set', 'routing.public_url="https://bench.example"']
+  t.match(await cli.run('app', 'check', 'desktop', ...withTls), { code: 0 }, 'behind TLS')
   for (const [name, [, code, says]] of Object.entries(cases)) {
     if (name === 'port')
       await configure(stringify({ apps, sessions: { start_timeout_seconds: 30 } }))
