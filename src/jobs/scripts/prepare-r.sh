@@ -20,10 +20,10 @@ prepare_r() {
   case "$at/" in "$home"/*) export RENV_PROJECT="$at" R_PROFILE_USER="$at/renv/activate.R" ;; esac
 }
 
-# Changes to the folder in which R starts, and prepares R. The job's own R code returns to ATELIER_FOLDER.
+# Changes to the folder in which R starts, and prepares R. The job's own R code returns to ATELIER_R_FOLDER.
 enter_r_start() {
   if [ -n "${ATELIER_R_START:-}" ]; then
-    export ATELIER_FOLDER="$PWD"
+    export ATELIER_R_FOLDER="$PWD"
     cd -- "$ATELIER_R_START" 2>/dev/null || give_up 126 "R cannot start in $ATELIER_R_START, the folder in ATELIER_R_START."
   elif { find_above '*.Rproj' || find_above renv/activate.R; } && [ "$at" != "$PWD" ]; then
     tell "This job starts R in $PWD, without the .Rprofile and .Renviron of its project. To run it as RStudio does, choose the working directory $at."

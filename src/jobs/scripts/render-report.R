@@ -4,7 +4,7 @@ local({
   arguments <- commandArgs(trailingOnly = TRUE)
   document <- arguments[1]
   is_quarto <- grepl("[.]qmd$", document, ignore.case = TRUE)
-  setwd(Sys.getenv("ATELIER_FOLDER", "."))
+  setwd(Sys.getenv("ATELIER_R_FOLDER", "."))
 
   refuse <- function(...) {
     message("atelier: ", ...)
