@@ -160,7 +160,10 @@ t.test(
     write(folder, '.Rprofile', 'source("renv/activate.R")\n')
     // A stand-in for the file that renv creates.
     write(folder, 'renv/activate.R', `.libPaths("${library}")\n`)
-    t.equal(await runJob(t, 'r', home, write(folder, 'scripts/a.R', show)), `${library} \n`)
+    t.match(
+      await runJob(t, 'r', home, write(folder, 'scripts/a.R', show)),
+      `${library} \natelier: This job starts R in`,
+    )
     const text = notebook(show, { kernelspec: { name: 'ir', language: 'R', display_name: 'R' } })
     t.equal(
       await runJob(t, 'notebook', home, write(folder, 'scripts/a.ipynb', text)),
