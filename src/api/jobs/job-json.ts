@@ -105,6 +105,7 @@ export function jobJson(job: WorkbenchJob, extras: JobExtras): JobJson {
     jobId: _jobId,
     once: _once,
     tasks: _tasks,
+    textDigest: _digest,
     batch,
     ...reported
   } = job
