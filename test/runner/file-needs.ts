@@ -59,6 +59,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/rstudio/cluster': ['slurm'],
   'long/rstudio/everyday': ['knitting', 'webApps'],
   'long/rstudio/open-ports': ['accounts', 'ss'],
+  'long/rstudio/reports': ['knitting'],
   'long/server/many-': ['accounts'],
   'long/server/unit': ['systemd'],
   'long/services/tls': ['network'],
