@@ -1,4 +1,8 @@
+import type { Config } from '../config.ts'
+import { CGROUPS_FIX, configuredLimits } from '../config/configured-limits.ts'
 import { expiryWarning } from '../gateway/certificate-pair.ts'
+import { ownCgroupPlaces, unenforcedLimits } from '../launcher/plugins/local/cgroup-places.ts'
+import { unenforcedSentence } from '../launcher/unenforced-limits.ts'
 import { addressOf } from './address.ts'
 import { writeInstance } from './instance-file.ts'
 import { Listener } from './listener.ts'
@@ -19,7 +23,7 @@ import { superviseNode, type ReadyNode } from './supervise-node.ts'
  */
 export async function startAtelier(context: StartContext): Promise<void> {
   const { live, log, say } = context
-  const warning = expiryWarning(live.config)
+  const warnings = [expiryWarning(live.config), limitsWarning(live.config)]
   await runUntilStopped(context, async (stops) => {
     ensurePamService(context)
     const user = await sessionAccount(context)
@@ -33,7 +37,7 @@ export async function startAtelier(context: StartContext): Promise<void> {
       const address = addressOf(live.config.server.host, port)
       writeInstance(config(), { address, databaseUrl: url, user })
       sayReady(context, publicAddress(live.config, address), signInToken)
-      if (warning !== undefined) say(`Warning: ${warning}`)
+      for (const warning of warnings) if (warning !== undefined) say(`Warning: ${warning}`)
       context.onReady(config()).catch((error: unknown) => {
         log.error({ err: error }, 'cannot install the missing IDEs')
       })
@@ -41,6 +45,15 @@ export async function startAtelier(context: StartContext): Promise<void> {
     const listener = new Listener()
     await superviseNode(config, { context, stops, identity, listener, onReady })
   })
+}
+
+/** The Launcher is a child of this process, and has its cgroups. */
+function limitsWarning(config: Config): string | undefined {
+  const unenforced = unenforcedLimits(ownCgroupPlaces())
+  const problem = unenforcedSentence(
+    configuredLimits(config).filter((type) => unenforced.includes(type)),
+  )
+  return problem && `${problem} ${CGROUPS_FIX}`
 }
 
 function sayReady({ say }: StartContext, address: string, token: string | undefined): void {

@@ -1,5 +1,9 @@
+import { readFileSync } from 'node:fs'
+import { pid } from 'node:process'
 import { Command } from 'commander'
 import { createLog } from '../../log.ts'
+import { formatCount } from '../../system/format-count.ts'
+import { systemdLink } from '../../system/systemd-link.ts'
 import { followConfig, withConfig, type ConfigOptions } from '../config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe } from '../describe.ts'
@@ -24,12 +28,29 @@ export function launcherCommand(context: CliContext): Command {
       '--make-node-files',
       'as root, create the files that a node needs at its first start, for a node that starts as node.user',
     )
-    .action((options: LauncherOptions) => run(context, options))
+    .option(
+      '--stop-rstudio',
+      'run no Launcher, but stop the sessions of RStudio in the unit of --unit-cgroup-file, and wait until R has saved; that unit does this when it stops',
+    )
+    .action((options: LauncherOptions) => (options.stopRstudio ? save : run)(context, options))
 }
 
 interface LauncherOptions extends ConfigOptions {
   readonly unitCgroupFile?: string
   readonly makeNodeFiles?: boolean
+  readonly stopRstudio?: boolean
+}
+
+/** How much more time each report asks systemd for. */
+const MORE_MS = 60_000
+
+async function save({ environment }: CliContext, options: LauncherOptions): Promise<void> {
+  const { stopRstudio } = await import('../stop-rstudio.ts')
+  const { systemdNotifier } = await import('../../system/linux/notify-systemd.ts')
+  const systemd = systemdLink(environment, pid, systemdNotifier)
+  await stopRstudio(readFileSync(options.unitCgroupFile ?? '/proc/self/cgroup', 'utf8'), (saves) =>
+    systemd.say(`R is saving ${formatCount(saves, 'workspace')}.`, { atMostMs: MORE_MS }),
+  )
 }
 
 async function run(context: CliContext, options: LauncherOptions): Promise<void> {

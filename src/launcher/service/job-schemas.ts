@@ -211,6 +211,8 @@ export const clusterInfo = z.looseObject({
   defaultImage: text,
   allowUnknownImages: flag,
   resourceProfiles: list(resourceProfile),
+  /** The types of limits that the cluster accepts but cannot enforce for a whole job. */
+  unenforcedLimits: z.array(z.string()).optional().catch(undefined),
 })
 
 /** The features of a Launcher cluster for a user. */

@@ -30,6 +30,7 @@ import { secrets } from './server/secrets.ts'
 import { appDomain } from './sessions/app-domain.ts'
 import { startsIde } from './sessions/ide.ts'
 import { launcher } from './sessions/launcher.ts'
+import { limits } from './sessions/limits.ts'
 import { longConnections } from './sessions/long-connections.ts'
 import { nodeAnswers } from './sessions/node-answers.ts'
 import { privatePorts } from './sessions/private-ports.ts'
@@ -86,6 +87,7 @@ export const SUITE: readonly Check[] = [
   jobOutput,
   nodeAnswers,
   launcher,
+  limits,
   privatePorts,
   publicUrl,
   publicCertificate,

@@ -3,6 +3,7 @@
 set -- "$1" "${DISPLAY:-}" "${XAUTHORITY:-$HOME/.Xauthority}"
 # shellcheck source=/dev/null
 . "$1"
+. ../../environments/yield-memory.sh
 # A forwarded display wins over that of the session.
 if [ -n "$2" ]; then export DISPLAY="$2" XAUTHORITY="$3"; fi
 # An image may lack the user's shell.

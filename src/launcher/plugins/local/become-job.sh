@@ -34,6 +34,8 @@ if [ ! -x "$ATELIER_DIRECTORY/." ]; then
   atelier_refuse "$LOGNAME has no access to $ATELIER_DIRECTORY. An administrator must allow access to each directory above it (chmod o+x)."
 fi
 atelier_start "$1"
+# The account creates the folder itself, because PAM may have given it another /tmp.
+if [ -z "${TMPDIR:-}" ] && mkdir -m 700 -- "$GIVEN_TEMPORARY" 2>/dev/null; then export TMPDIR="$GIVEN_TEMPORARY"; fi
 each unset ATELIER_ENV_
 unset ATELIER_LOGIN_COUNT ATELIER_ENV_COUNT ATELIER_TOTAL ATELIER_INDEX
 shift 2

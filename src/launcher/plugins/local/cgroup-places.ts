@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { isWritable } from './cgroup-files.ts'
 
 /** The folders of cgroups(7) in which this system allows a cgroup for each job. */
 export interface CgroupPlaces {
@@ -56,6 +57,8 @@ export interface TrackingPlace {
    * one.
    */
   readonly kills: 'freezer' | 'unified' | 'singly'
+  /** In version 2, the cgroup that contains the systemd of each user. */
+  readonly userSlice?: string
 }
 
 /**
@@ -68,7 +71,10 @@ function trackingPlace(selfCgroup: string, mountinfo: string): TrackingPlace | u
   const freezer = placeOf('freezer', own, mounts)
   if (freezer !== undefined) return { folder: freezer, kills: 'freezer' }
   const unified = unifiedPlace(own, mounts)
-  if (unified !== undefined) return { folder: unified, kills: 'unified' }
+  const root = mounts.find(({ type }) => type === 'cgroup2')?.point
+  if (unified !== undefined && root !== undefined) {
+    return { folder: unified, kills: 'unified', userSlice: join(root, 'user.slice') }
+  }
   const folder = ['pids', 'memory', 'cpu'].map((name) => placeOf(name, own, mounts)).find(Boolean)
   return folder === undefined ? undefined : { folder, kills: 'singly' }
 }
@@ -108,6 +114,12 @@ export function ownCgroupPlaces(file?: string): CgroupPlaces | undefined {
       readFileSync(join(folder, 'cgroup.controllers'), 'utf8').trim().split(' '),
     ),
   )
+}
+
+/** Returns the types of limits for which this process cannot create cgroups in these places. */
+export function unenforcedLimits(places: CgroupPlaces | undefined): string[] {
+  const byType = { cpuCount: places?.cpu, memory: places?.memory, processes: places?.pids }
+  return Object.entries(byType).flatMap(([type, place]) => (place && isWritable(place) ? [] : type))
 }
 
 /** Finds the place for tracking jobs. `file` has the same meaning as above. */

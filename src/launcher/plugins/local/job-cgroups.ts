@@ -1,6 +1,6 @@
-import { mkdirSync, readdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { systemCode } from '../../../errors.ts'
+import { cgroupsIn, moveInto, pidsIn, readOr, removeCgroup } from './cgroup-files.ts'
 import { type CgroupPlaces, OWN_LEAF } from './cgroup-places.ts'
 import { type Limits, NO_LIMITS } from '../kit/job-record.ts'
 
@@ -8,6 +8,7 @@ import { type Limits, NO_LIMITS } from '../kit/job-record.ts'
 const ALMOST_ALL = 0.99
 /** Longer than a job takes to start. */
 const SETTLED_MS = 10_000
+const MOST_MOVES = 10
 
 /** Manages the cgroups of jobs with limits: one folder for each job and controller, which the job enters at its start. */
 export class JobCgroups {
@@ -42,7 +43,7 @@ export class JobCgroups {
     try {
       for (const folder of folders) {
         mkdirSync(join(folder, '..'), { recursive: true })
-        this.#enable(join(folder, '..'), enforced)
+        if (places?.version === 2) enableControllers(join(folder, '..'), wanted)
         mkdirSync(folder)
       }
       for (const { place, file, value, optional } of wanted) {
@@ -96,11 +97,14 @@ export class JobCgroups {
     return undefined
   }
 
+  /** Returns the bytes of files in memory that count toward the limit of these cgroups. */
+  filesInMemory(folders: readonly string[]): number {
+    return this.#count(folders, 'memory.stat', /^shmem (\d+)$/m)
+  }
+
   /** Returns the processes in these cgroups, even if they have left the job's session. */
   pids(folders: readonly string[]): number[] {
-    const lines = folders.flatMap((folder) => readOr(join(folder, 'cgroup.procs'), '').split('\n'))
-    // 0 stands for a process outside our pid namespace.
-    return [...new Set(lines.map(Number))].filter((pid) => pid > 0)
+    return [...new Set(folders.flatMap(pidsIn))]
   }
 
   /**
@@ -111,20 +115,14 @@ export class JobCgroups {
     const { memory, cpu, pids, cpuacct } = this.#places ?? {}
     const places = [memory, cpu, pids, cpuacct].filter((place) => place !== undefined)
     for (const parent of new Set(places.map((place) => join(place, this.#name)))) {
-      const folders = namesIn(parent).filter((name) => !ids.has(name))
+      const folders = cgroupsIn(parent).filter((name) => !ids.has(name))
       this.remove(folders.map((name) => join(parent, name)).filter(isSettled))
     }
   }
 
   /** Removes cgroups without processes. If that fails, the cgroup stays, which does no harm. */
   remove(folders: readonly string[]): void {
-    for (const folder of folders) {
-      try {
-        rmdirSync(folder)
-      } catch {
-        // The cgroup does not exist, or a process is still exiting.
-      }
-    }
+    folders.forEach(removeCgroup)
   }
 
   /** In version 1, creates the cgroup that counts a job's processor time. A job also runs without it. */
@@ -154,29 +152,31 @@ export class JobCgroups {
     const counts = folders.map((folder) => count.exec(readOr(join(folder, file), ''))?.[1] ?? 0)
     return Math.max(0, ...counts.map(Number))
   }
+}
 
-  /** In version 2, enables the controllers from our own cgroup down to those of the jobs. */
-  #enable(parent: string, limits: Limits): void {
-    if (this.#places?.version !== 2) return
-    const own = join(parent, '..')
-    const controllers = controllersFor(limits).join(' ')
-    const handDown = (folder: string) =>
-      writeFileSync(join(folder, 'cgroup.subtree_control'), controllers)
-    try {
-      handDown(own)
-    } catch (error) {
-      if (systemCode(error) !== 'EBUSY') throw error
-      this.#makeRoom(own)
-      handDown(own)
-    }
-    handDown(parent)
-  }
+/** In version 2, enables the controllers of these files, from our own cgroup down to `parent`, which contains the jobs. */
+function enableControllers(parent: string, files: readonly LimitFile[]): void {
+  const own = join(parent, '..')
+  const controllers = new Set(files.map(({ file }) => `+${file.split('.')[0]}`))
+  const handDown = (folder: string, change: string) =>
+    writeFileSync(join(folder, 'cgroup.subtree_control'), change)
+  // Only the root of all cgroups has no type, and may keep its processes.
+  const type = readOr(join(own, 'cgroup.type'), '')
+  // 7eaffde9 left the cgroup in this state, in which no cgroup below it can have processes.
+  if (type === 'domain threaded\n') handDown(own, '-cpu -pids')
+  // With processes in the cgroup, the kernel refuses memory, but accepts cpu and pids and makes the cgroup threaded.
+  if (type !== '') moveToLeaf(own)
+  for (const folder of [own, parent]) handDown(folder, [...controllers].toSorted().join(' '))
+}
 
-  // A cgroup that passes on controllers must not contain processes itself (cgroups(7), "no internal processes").
-  #makeRoom(own: string): void {
-    const leaf = join(own, OWN_LEAF)
+/** Moves all processes out of a cgroup. Throws if some remain. */
+function moveToLeaf(own: string): void {
+  const leaf = join(own, OWN_LEAF)
+  // A process may fork before it has moved.
+  for (let round = 0; readOr(join(own, 'cgroup.procs'), '') !== ''; round++) {
+    if (round === MOST_MOVES) throw new Error(`The cgroup ${own} has processes that cannot move.`)
     mkdirSync(leaf, { recursive: true })
-    for (const pid of this.pids([own])) writeFileSync(join(leaf, 'cgroup.procs'), String(pid))
+    for (const pid of pidsIn(own)) moveInto(leaf, pid)
   }
 }
 
@@ -192,14 +192,6 @@ export function cpuSecondsIn(folders: readonly string[]): number | undefined {
   return undefined
 }
 
-function namesIn(parent: string): string[] {
-  try {
-    return readdirSync(parent)
-  } catch {
-    return []
-  }
-}
-
 /** Returns whether a folder is so old that its job has either entered it or never will. */
 function isSettled(folder: string): boolean {
   try {
@@ -207,14 +199,6 @@ function isSettled(folder: string): boolean {
     return stat.isDirectory() && Date.now() - stat.mtimeMs > SETTLED_MS
   } catch {
     return false
-  }
-}
-
-function readOr(file: string, otherwise: string): string {
-  try {
-    return readFileSync(file, 'utf8')
-  } catch {
-    return otherwise
   }
 }
 
@@ -255,10 +239,7 @@ function divideLimits(
   }
 }
 
-/**
- * Returns the files that set these limits, for the available controllers. With a CPU limit, the nice value applies to
- * the whole cgroup.
- */
+/** Returns the files that set these limits, for the available controllers. */
 function limitFiles(
   places: CgroupPlaces,
   { cpus, memoryBytes, processes, nice }: Limits,
@@ -268,19 +249,10 @@ function limitFiles(
     ...(memoryBytes === null || memory === undefined
       ? []
       : memoryFiles(version, memory, memoryBytes)),
-    ...(cpus === null || cpu === undefined ? [] : cpuFiles(version, cpu, cpus, nice ?? 0)),
+    ...(cpu === undefined ? [] : cpuFiles(version, cpu, cpus, nice ?? 0)),
     ...(processes === null || pids === undefined
       ? []
       : [{ place: pids, file: 'pids.max', value: String(processes) }]),
-  ]
-}
-
-/** Returns the controllers that a cgroup of version 2 needs for these limits. */
-function controllersFor({ cpus, memoryBytes, processes }: Limits): readonly string[] {
-  return [
-    ...(cpus === null ? [] : ['+cpu']),
-    ...(memoryBytes === null ? [] : ['+memory']),
-    ...(processes === null ? [] : ['+pids']),
   ]
 }
 
@@ -297,22 +269,20 @@ function memoryFiles(version: 1 | 2, place: string, bytes: number): LimitFile[] 
       ]
 }
 
-// Nice values only compare processes within a cgroup, so the cgroup itself needs a lower weight too.
-function cpuFiles(version: 1 | 2, place: string, cpus: number, nice: number): LimitFile[] {
+// Nice values only compare processes within a cgroup, so the cgroup itself needs a lower weight too. In version 2, all
+// jobs have their own share as soon as one has a limit.
+function cpuFiles(version: 1 | 2, place: string, cpus: number | null, nice: number): LimitFile[] {
+  const [weight, value] = version === 1 ? ['cpu.shares', sharesOf(nice)] : ['cpu.weight.nice', nice]
+  const lower = nice === 0 ? [] : [{ place, file: weight, value: String(value), optional: true }]
+  if (cpus === null) return version === 1 ? [] : lower
   const quota = String(Math.max(1000, Math.round(cpus * PERIOD_US)))
-  const shares = sharesOf(nice)
   return version === 1
     ? [
         { place, file: 'cpu.cfs_period_us', value: String(PERIOD_US) },
         { place, file: 'cpu.cfs_quota_us', value: quota },
-        ...(nice === 0 ? [] : [{ place, file: 'cpu.shares', value: shares, optional: true }]),
+        ...lower,
       ]
-    : [
-        { place, file: 'cpu.max', value: `${quota} ${PERIOD_US}` },
-        ...(nice === 0
-          ? []
-          : [{ place, file: 'cpu.weight.nice', value: String(nice), optional: true }]),
-      ]
+    : [{ place, file: 'cpu.max', value: `${quota} ${PERIOD_US}` }, ...lower]
 }
 
 function sharesOf(nice: number): string {

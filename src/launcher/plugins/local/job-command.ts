@@ -62,6 +62,8 @@ export function jobCommand(job: {
   readonly login: Login
   readonly workingDirectory: string
   readonly command: Command
+  /** The folder that the job creates as its TMPDIR, unless it has one. */
+  readonly temporary?: string | undefined
   /** Default `plain`. */
   readonly drain?: DrainKind
 }): Command {
@@ -93,6 +95,7 @@ export function jobCommand(job: {
       [HOME_VARIABLE]: account.home,
       [SCRIPT_VARIABLE]: withValues(BECOME_JOB, {
         GIVEN_CHECK_HOME: CHECK_HOME,
+        GIVEN_TEMPORARY: job.temporary ?? '',
         ...startValues({ umask }),
       }),
       ...numbered(LOGIN_VARIABLE, loginEnvironment(account)),

@@ -6,6 +6,7 @@ import { promisify } from 'node:util'
 import type { Account } from '../../../system/accounts.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import { MAX_SOCKET_PATH_BYTES } from '../../service/unix-socket.ts'
+import { removeTemporaryFolder } from './temporary-folder.ts'
 
 /** Output files longer than this, in bytes, are trimmed. */
 export const MAX_OUTPUT_BYTES = 8 * 1_048_576
@@ -185,9 +186,10 @@ export class PrivateDirectories {
 
   /**
    * Removes the directory with rm(1), because symbolic links created during the removal cannot mislead it, unlike
-   * node:fs. Throws if this takes more than 5 s.
+   * node:fs. Throws if this takes more than 5 s. Also begins to remove the job's TMPDIR.
    */
   async remove(id: string): Promise<void> {
+    removeTemporaryFolder(id)
     await promisify(execFile)('rm', ['-rf', '--', this.path(id)], LIMIT)
   }
 }

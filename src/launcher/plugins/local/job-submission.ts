@@ -21,6 +21,8 @@ import type { TrackingCgroups, UnitCgroups } from './tracking-cgroups.ts'
 import type { JobAccounts } from '../kit/job-accounts.ts'
 import { drainKind } from './output-drain.ts'
 import type { PamSessions } from './pam-sessions.ts'
+import { oomVariable, unenforcedMessage, withRoomForIde } from './enforcement.ts'
+import { temporaryFolder } from './temporary-folder.ts'
 
 /** A short id in lower case, because it is part of a socket's path. */
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
@@ -59,33 +61,38 @@ export class JobSubmission {
     const id = newId()
     const record = newRecord(id, submitted, account)
     const owner = ownUid === 0 ? account : null
-    const command = jobCommand({
-      directory: join(scratchPath, id),
-      account,
-      become: owner !== null,
-      login: this.#parts.sessions.login,
-      workingDirectory: submitted.workingDirectory || account.home,
-      // The output of sessions is only read if something fails.
-      drain: drainKind({ needsOrder: keptOutput(submitted.tags) > 0 }),
-      command: {
-        ...program,
-        environment: jobEnvironment(submitted, {
-          [JOB_ID_VARIABLE]: id,
-          ATELIER_DIRECTORY: directories.path(id),
-          ATELIER_SOCKET: directories.socket(id),
-        }),
-      },
-    })
+    const command = (enforcement: Enforcement) =>
+      jobCommand({
+        directory: join(scratchPath, id),
+        account,
+        become: owner !== null,
+        login: this.#parts.sessions.login,
+        workingDirectory: submitted.workingDirectory || account.home,
+        temporary: temporaryFolder(id),
+        // The output of sessions is only read if something fails.
+        drain: drainKind({ needsOrder: keptOutput(submitted.tags) > 0 }),
+        command: {
+          ...program,
+          environment: jobEnvironment(submitted, {
+            [JOB_ID_VARIABLE]: id,
+            ATELIER_DIRECTORY: directories.path(id),
+            ATELIER_SOCKET: directories.socket(id),
+            ...oomVariable(limits, enforcement.remaining),
+          }),
+        },
+      })
     let directory: JobDirectory | undefined
     try {
       directories.create(id, owner && { ...owner, serverGid: accounts.serverGid })
       directory = JobDirectory.create(scratchPath, record, owner)
       directory.provideInput(submitted.stdin, owner)
       directory.join(unit?.folders() ?? [], unit?.stoppingFile)
-      directory.limit(this.#enforce(id, limits))
+      const enforcement = this.#enforce(id, limits)
+      directory.limit(withRoomForIde(enforcement, submitted.tags))
       directory.track(tracking.create(id))
-      const job = this.#parts.add(directory, record)
-      await job.start(command)
+      const statusMessage = unenforcedMessage(enforcement.remaining)
+      const job = this.#parts.add(directory, { ...record, statusMessage })
+      await job.start(command(enforcement))
       return job
     } catch (error) {
       await this.#undo(id, directory)

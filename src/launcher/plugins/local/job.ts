@@ -170,6 +170,11 @@ export class LocalJob {
     return this.#parts.table.current(this.marks())
   }
 
+  /** Moves those of these processes that are the job's back into its cgroup. */
+  takeBack(pids: ReadonlySet<number>): void {
+    for (const { pid } of this.processes()) if (pids.has(pid)) this.#parts.confinement.takeBack(pid)
+  }
+
   /** Returns what identifies the job's processes now. */
   marks(): JobMarks {
     const { id, uid } = this.#record

@@ -18,6 +18,7 @@ import {
 } from '../kit/job-record.ts'
 import { LocalJob } from './job.ts'
 import { Orphans } from './orphans.ts'
+import { UserScopes } from './user-scopes.ts'
 import { ScratchLock } from '../kit/scratch-lock.ts'
 import { ProcessTable } from '../kit/process-table.ts'
 import { bootId, type Process } from '../kit/processes.ts'
@@ -110,7 +111,11 @@ export class LocalJobs {
     this.#expire()
     const checks = setInterval(() => this.#check(), CHECK_EVERY)
     const expiries = setInterval(() => this.#expire(), EXPIRE_EVERY)
-    this.#timers = [checks.unref(), expiries.unref()]
+    const scopes = new UserScopes({
+      slice: this.#parts.tracking.userSlice,
+      jobs: () => this.list(),
+    })
+    this.#timers = [checks, expiries, ...scopes.watch()].map((timer) => timer.unref())
   }
 
   // A directory that belongs to an account may resist removal. This must not stop the recovery of other jobs.

@@ -4,7 +4,7 @@ import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
 import { type Answer } from '../kit/answers.ts'
 import { readPluginConfig, servePlugin, type ServerOptions } from '../kit/plugin-server.ts'
-import { ownCgroupPlaces, ownTrackingPlace } from './cgroup-places.ts'
+import { ownCgroupPlaces, ownTrackingPlace, unenforcedLimits } from './cgroup-places.ts'
 import { type Login, PLAIN_LOGIN } from './job-command.ts'
 import { JobCgroups } from './job-cgroups.ts'
 import { type JobDetails, LIMIT_TYPES, requireRunning } from '../kit/job-record.ts'
@@ -61,7 +61,10 @@ export async function runLocalPlugin(options: LocalPluginOptions): Promise<void>
     output: jobOutput(jobs),
     usage: new JobUsage({ jobs, interval: USAGE_MS, log }),
     network: (request) => network(jobs, request),
-    clusterInfo: () => CLUSTER_INFO,
+    clusterInfo: () => ({
+      ...CLUSTER_INFO,
+      unenforcedLimits: unenforcedLimits(ownCgroupPlaces(options.unitCgroupFile)),
+    }),
     reload: () => jobs.keepFor(expiryMs()),
   })
 }

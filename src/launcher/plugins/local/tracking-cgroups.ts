@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Log } from '../../../log.ts'
+import { cgroupsIn, moveInto, pidsIn, readOr, removeCgroup, tryWrite } from './cgroup-files.ts'
 import { MOUNTS, OWN_CGROUPS, type TrackingPlace, unitPlaces } from './cgroup-places.ts'
 import { cpuSecondsIn, type JobCgroups } from './job-cgroups.ts'
 import type { JobDirectory } from './job-directory.ts'
@@ -18,10 +19,14 @@ import { signal } from '../kit/processes.ts'
 /** How many ms a cgroup may take to freeze, which only waits for processes in the kernel. */
 const FREEZE_LIMIT = 200
 const STEP = 5
+/** The share of a memory limit above which the message names files in memory. */
+const MANY_FILES = 0.25
+const FILES_IN_MEMORY =
+  'Files in /dev/shm, or in a /tmp that is in memory, take much of it until you delete them. Write large files to $TMPDIR instead.'
 
 /**
- * Creates a cgroup for each job, even without limits. It reliably identifies the job's processes, because they cannot
- * leave it. Without cgroups, jobs are only identified by session and environment.
+ * Creates a cgroup for each job, even without limits. It reliably identifies the job's processes, because only systemd can
+ * move them out (`UserScopes`). Without cgroups, jobs are only identified by session and environment.
  */
 export class TrackingCgroups {
   readonly #place: TrackingPlace | undefined
@@ -40,6 +45,11 @@ export class TrackingCgroups {
     this.#log = parts.log
   }
 
+  /** The cgroup of version 2 that contains the systemd of each user; undefined if jobs are tracked in version 1. */
+  get userSlice(): string | undefined {
+    return this.#place?.userSlice
+  }
+
   /** Creates the cgroup of a job and returns its folder, or undefined if that is not possible. */
   create(id: string): string | undefined {
     if (this.#place === undefined) return undefined
@@ -56,18 +66,15 @@ export class TrackingCgroups {
 
   /** Returns the processes in a job's cgroup. */
   pids(folder: string | undefined): number[] {
-    if (folder === undefined) return []
-    const lines = readOr(join(folder, 'cgroup.procs'), '').split('\n')
-    // 0 stands for a process outside our pid namespace.
-    return lines.map(Number).filter((pid) => pid > 0)
+    return folder === undefined ? [] : pidsIn(folder)
   }
 
   /** Sends SIGKILL to all processes of a job's cgroup at once, so that none can fork meanwhile. */
   async kill(folder: string | undefined): Promise<void> {
     if (folder === undefined || this.pids(folder).length === 0) return
-    if (this.#place?.kills === 'unified' && write(join(folder, 'cgroup.kill'), '1')) return
+    if (this.#place?.kills === 'unified' && tryWrite(join(folder, 'cgroup.kill'), '1')) return
     const freezer = join(folder, 'freezer.state')
-    const freezes = this.#place?.kills === 'freezer' && write(freezer, 'FROZEN')
+    const freezes = this.#place?.kills === 'freezer' && tryWrite(freezer, 'FROZEN')
     const begin = performance.now()
     while (freezes && readOr(freezer, 'FROZEN') !== 'FROZEN\n') {
       if (performance.now() - begin > FREEZE_LIMIT) break
@@ -75,23 +82,18 @@ export class TrackingCgroups {
     }
     for (const pid of this.pids(folder)) signal(pid, 'SIGKILL')
     // Frozen processes only die after they are thawed.
-    if (freezes) write(freezer, 'THAWED')
+    if (freezes) tryWrite(freezer, 'THAWED')
   }
 
   /** Removes a job's cgroup. If it still contains a process, `strays` returns it later. */
   remove(folder: string | undefined): void {
-    if (folder === undefined) return
-    try {
-      rmdirSync(folder)
-    } catch {
-      // The cgroup does not exist, or a process is still exiting.
-    }
+    if (folder !== undefined) removeCgroup(folder)
   }
 
   /** Returns the cgroups of our jobs except for these ids. Their processes are leftovers. */
   strays(ids: ReadonlySet<string>): string[] {
     if (this.#place === undefined) return []
-    return foldersIn(this.#parent)
+    return cgroupsIn(this.#parent)
       .filter((name) => !ids.has(name))
       .map((name) => join(this.#parent, name))
   }
@@ -101,33 +103,6 @@ export class TrackingCgroups {
 export function cgroupOfScratch(scratchPath: string): string {
   const hash = createHash('sha256').update(resolve(scratchPath)).digest('hex')
   return `atelier-jobs-${hash.slice(0, 12)}`
-}
-
-function foldersIn(parent: string): string[] {
-  try {
-    const entries = readdirSync(parent, { withFileTypes: true })
-    return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name)
-  } catch {
-    return []
-  }
-}
-
-function write(file: string, text: string): boolean {
-  try {
-    // Does not create the file, because in a test's folder that would hide a missing kernel feature.
-    writeFileSync(file, text, { flag: 'r+' })
-    return true
-  } catch {
-    return false
-  }
-}
-
-function readOr(file: string, otherwise: string): string {
-  try {
-    return readFileSync(file, 'utf8')
-  } catch {
-    return otherwise
-  }
 }
 
 /**
@@ -214,12 +189,20 @@ export class JobConfinement {
   atLimit({ resourceLimits }: Pick<JobRecord, 'resourceLimits'>): string | undefined {
     const { memoryBytes, processes } = readLimits(resourceLimits)
     const full = this.#parts.cgroups.fullMemory(this.#folders)
-    if (full === 'own' && memoryBytes !== null) return memoryMessage(memoryBytes)
+    if (full === 'own' && memoryBytes !== null) {
+      const hasFiles = this.#parts.cgroups.filesInMemory(this.#folders) > memoryBytes * MANY_FILES
+      return `${memoryMessage(memoryBytes)}${hasFiles ? ` ${FILES_IN_MEMORY}` : ''}`
+    }
     if (full !== undefined) return SERVER_MEMORY
     if (processes !== null && this.#parts.cgroups.refusedProcesses(this.#folders) > 0) {
       return processesMessage(processes)
     }
     return undefined
+  }
+
+  /** Moves a process back into the job's cgroup of version 2. */
+  takeBack(pid: number): void {
+    if (this.#trackingFolder !== undefined) moveInto(this.#trackingFolder, pid)
   }
 
   /** Kills all processes of the job at once, if the kernel supports that. */
