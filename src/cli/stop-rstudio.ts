@@ -36,8 +36,8 @@ export async function stopRstudio(
 
 /** Returns whether a process is in the unit, and in a cgroup of its own job. Both arguments are as /proc/PID/cgroup. */
 export function isJobOf(unitCgroups: string, cgroups: string): boolean {
-  // With version 1, systemd has a hierarchy of its own.
-  const unit = /^\d+:name=systemd:.+$/m.exec(unitCgroups) ?? /^0::.+$/m.exec(unitCgroups)
+  // Without version 2, systemd has a hierarchy of its own.
+  const unit = /^0::\/.+$/m.exec(unitCgroups) ?? /^\d+:name=systemd:\/.+$/m.exec(unitCgroups)
   const isInside = cgroups.split('\n').some((line) => unit && `${line}/`.startsWith(`${unit[0]}/`))
   return isInside && cgroups.includes('/atelier-jobs-')
 }

@@ -4,7 +4,7 @@ import { isJobOf } from '../../src/cli/stop-rstudio.ts'
 t.test('only the jobs of the stopping unit are stopped, in both versions of cgroups', async (t) => {
   const unit = '/a.slice/atelier-sessions.service'
   const first = (path: string, freezer: string) =>
-    `5:freezer:${freezer}\n1:name=systemd:${path}\n0::${path}/atelier-launcher\n`
+    `5:freezer:${freezer}\n1:name=systemd:${path}\n0::/\n`
   const cases = [
     [`0::${unit}\n`, `0::${unit}/atelier-jobs-1/abc\n`, true],
     [`0::${unit}\n`, `0::${unit}/atelier-launcher\n`, false],
