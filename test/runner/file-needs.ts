@@ -45,6 +45,8 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/kubernetes': ['kubernetes'],
   'long/kubernetes-helper/manual': ['systemd', 'network'],
   'long/kubernetes/ssh': ['ssh'],
+  'long/limits/': ['systemd', 'network'],
+  'long/limits/guest': ['guest', 'ssh'],
   'long/nfs/homes': ['nfs'],
   'long/nfs/ide-files': ['accounts', 'r'],
   'long/notebooks/': ['accounts'],

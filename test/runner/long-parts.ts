@@ -90,6 +90,13 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/launcher/plugins/kubernetes/kept-output.ts',
     'src/launcher/plugins/kubernetes/pod-mounts.ts',
   ],
+  limits: [
+    'src/cli/stop-rstudio.ts',
+    'src/ides/environments/yield-memory.sh',
+    'src/launcher/plugins/local/',
+    'src/launcher/unenforced-limits.ts',
+    'systemd/',
+  ],
   nfs: [
     'src/jobs/output/storage.ts',
     'src/launcher/plugins/kit/batch/silent-homes.ts',

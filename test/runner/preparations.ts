@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { TEST_CACHE } from '../fixtures/cache.ts'
 import { PACKAGES } from '../long/identity/directory/packages.ts'
+import { PACKAGES as OF_LIMITS } from '../long/limits/packages.ts'
 
 const IMAGES = 'test/long/chart/chart-images.sh'
 
@@ -23,13 +24,24 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^identity\/keycloak\//, 'test/fixtures/identity/install-keycloak.sh'],
   [/^kubernetes-helper\/manual\./, IMAGES, 'atelier', 'sessions'],
   [/^kubernetes\/site\./, IMAGES, 'atelier', 'sessions', 'b05062c4'],
+  [
+    /^limits\//,
+    'test/fixtures/hosts/debian-root.sh',
+    TEST_CACHE,
+    OF_LIMITS.join(' '),
+    '',
+    'trixie',
+  ],
   [/^notebooks\//, 'test/long/notebooks/download-wheels.js'],
   [/^notebooks\/server-extensions\./, 'test/long/notebooks/install-extensions.js'],
   [/^notebooks\/(kernels|which-python)\./, 'test/long/notebooks/install-conda.sh'],
   [/^notebooks\/pixi\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'pixi'), 'pixi=0.69'],
   [/^notebooks\/project-tools\./, 'test/long/notebooks/install-project-tools.sh'],
   [/^rstudio\/everyday\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'r-4.4'), 'r-base=4.4'],
-  [/^(reports\/|rstudio\/(newest-r|reports)\.)/, 'test/long/rstudio/install-newest-r.js'],
+  [
+    /^(limits\/container\.|reports\/|rstudio\/(newest-r|reports)\.)/,
+    'test/long/rstudio/install-newest-r.js',
+  ],
   [/^slurm-site\//, 'test/long/slurm-site/install.sh'],
 ]
 

@@ -1,0 +1,10 @@
+/** What the servers with Debian 13 have, sorted. The guest needs udev to find its devices, and sshd for our commands. */
+export const PACKAGES = [
+  'dbus-user-session',
+  'kmod',
+  'openssh-server',
+  'postgresql',
+  'python3',
+  'tmux',
+  'udev',
+]
