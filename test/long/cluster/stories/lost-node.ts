@@ -172,7 +172,10 @@ async function serverDies(t: Test, { cluster, nodes, user, far }: Stage) {
   await far.revive()
   await untilSeen(user, nodes, 'far', 'alive')
   await until(async () => (await user.session(left.id)).state === 'Failed')
-  t.match(await user.session(left.id), { node: 'far', reason: /^It ended while .+ lost\.$/ })
+  t.match(await user.session(left.id), {
+    node: 'far',
+    reason: /^It ended while .+ lost\. The job was killed from outside/,
+  })
   t.match(await user.session(again.id), { state: 'Active', node: moved.node })
   const same = await until(() => told(user.at(far.address), again).catch(() => undefined))
   t.strictSame(same, { pid, remembered: 0 })
