@@ -30,6 +30,7 @@ export const ERRORS = {
     status: 409,
     message: 'You have reached a limit set by your administrator.',
   },
+  GPUS_IN_USE: { status: 409, message: 'Not enough GPUs are free at the moment.' },
   IDE_NOT_ALLOWED: { status: 403, message: 'You are not allowed to start this IDE.' },
   SSH_NOT_ALLOWED: { status: 403, message: 'Your administrator does not allow you to use SSH.' },
   TERMS_NOT_ACCEPTED: {

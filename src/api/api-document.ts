@@ -10,7 +10,7 @@ const TAGS = [
   [
     'Sessions',
     'IDE sessions.',
-    'sessions session-choices ssh-hosts ides apps versions profiles limits projects shared-apps',
+    'sessions session-choices ssh-hosts ides apps versions profiles limits gpus projects shared-apps',
   ],
   ['Jobs', 'Jobs, schedules and webhooks.', 'jobs job-choices schedules webhook-secret'],
   ['Files', 'The files of your account.', 'files'],

@@ -46,6 +46,7 @@ import { sessionRoutes } from './sessions/sessions.ts'
 import { sessionChoiceRoutes } from './sessions/cluster-choices.ts'
 import { ClusterOutlook } from './sessions/cluster-outlook.ts'
 import { limitRoutes } from './sessions/limits.ts'
+import { gpuRoutes } from './nodes/gpus.ts'
 import { launcherRoutes } from './nodes/launcher.ts'
 import { meRoutes } from './sign-in/me.ts'
 import { outputRoutes } from './sessions/output.ts'
@@ -176,7 +177,13 @@ export function apiOf(parts: ControlParts): Api {
   jobOutputRoutes(api, sessions)
   nodeRoutes(api, { ...cluster, extras: sessions.extras })
   nodeEventRoutes(api, cluster)
-  dashboardRoutes(api, { ...admin, nodes: cluster.nodes })
+  const gpus = {
+    nodes: cluster.nodes,
+    sessionCache: sessions.sessionCache,
+    runningJobs: jobs.runningJobs,
+  }
+  gpuRoutes(api, gpus)
+  dashboardRoutes(api, { ...admin, ...gpus })
   historyRoutes(api, admin)
   usageRoutes(api, admin)
   noticeRoutes(api, admin)

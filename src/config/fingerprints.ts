@@ -2,9 +2,9 @@ import { createHmac } from 'node:crypto'
 import type { Config } from '../config.ts'
 import { configKeys, valueOf } from './keys.ts'
 
-/** Matches the keys that may differ between nodes: addresses, ports and a node's own files. */
+/** Matches the keys that may differ between nodes: addresses, ports, and a node's own files and GPUs. */
 const OWN =
-  /^(server|data|node|gossip|peer|log|metrics|ides|python|r)\.|^(database\.url|cluster\.key_file|cluster\.seeds|launcher\.key_file|placement\.program|routing\.internal_url)$/
+  /^(server|data|node|gossip|peer|log|metrics|ides|python|r)\.|^(database\.url|cluster\.key_file|cluster\.seeds|launcher\.key_file|launcher\.assign_gpus|placement\.program|routing\.internal_url)$/
 
 /**
  * Returns a fingerprint for each key that must be the same on all nodes. `key` keeps the fingerprints from revealing

@@ -127,6 +127,17 @@ export function clustersOfType(config: Config, wanted: ClusterKeys['type']): rea
   return namedClusters(config).flatMap(([name, { type }]) => (type === wanted ? [name] : []))
 }
 
+/** Returns the name of the Launcher cluster that assigns this server's GPUs; undefined if none does. */
+export function gpuCluster(config: Config): string | undefined {
+  return config.launcher.assign_gpus ? clustersOfType(config, 'local')[0] : undefined
+}
+
+/** Two plugins would give the same GPU twice, so further local clusters get none. */
+function gpuFlags(config: Config, name: string): readonly string[] {
+  const cluster = gpuCluster(config)
+  return cluster === undefined ? [] : [`--gpus=${cluster === name ? 'assign' : 'deny'}`]
+}
+
 function clusterOptions(
   name: string,
   keys: ClusterKeys,
@@ -166,7 +177,14 @@ function clusterOptions(
     ...{
       local: {
         command: local.command,
-        args: [...local.before, ...flags, ...accountFlags, ...local.after, ...args],
+        args: [
+          ...local.before,
+          ...flags,
+          ...accountFlags,
+          ...local.after,
+          ...gpuFlags(config, name),
+          ...args,
+        ],
       },
       slurm: batch(`--ides-directory=${dataPaths(config).ides}`),
       'grid-engine': { ...batch(), places },

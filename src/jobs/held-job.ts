@@ -1,7 +1,37 @@
+import type { GpuWish, GpuWork } from '../sessions/gpu-pool.ts'
 import type { PlacedWork } from '../sessions/placement.ts'
+import { isFinal, type Session } from '../sessions/session.ts'
 import type { WorkbenchJob } from './workbench-job.ts'
 
 /** Converts a job to the form that placement counts, like a session. */
 export function heldJob({ node, state, stateAt }: WorkbenchJob): PlacedWork {
   return { node, stateAt, state: state === 'Pending' ? 'Starting' : 'Active' }
+}
+
+/** Returns what a job asks of placement. */
+export function jobPlacementWish(job: Pick<WorkbenchJob, 'id' | 'user'> & GpuWish) {
+  const { id, user, cluster, options } = job
+  return { user, seed: id, work: { cluster, options }, mayWait: true }
+}
+
+/** Returns the sessions and unfinished jobs that have GPUs or wait for them. A job that waits for its user's limit claims none. */
+export function gpuWork(
+  sessions: readonly Pick<Session, 'node' | 'state' | 'cluster' | 'options'>[],
+  jobs: readonly WorkbenchJob[],
+): readonly GpuWork[] {
+  const hasGpus = ({ options }: GpuWish) => options?.gpus != null
+  return [
+    ...sessions
+      .filter((session) => hasGpus(session) && !isFinal(session.state))
+      .map(({ node, cluster, options }) => ({ node, cluster, options, waits: false })),
+    ...jobs
+      .filter((job) => hasGpus(job) && (job.submittedAt || job.reason === null || job.standsAside))
+      .toSorted((a, b) => a.createdAt.getTime() - b.createdAt.getTime())
+      .map(({ node, cluster, options, submittedAt }) => ({
+        node,
+        cluster,
+        options,
+        waits: submittedAt === null,
+      })),
+  ]
 }

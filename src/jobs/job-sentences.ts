@@ -24,6 +24,11 @@ export function turnSentence(most: number): string {
   return `The limit of ${formatCount(most, 'running job')} is reached. This job starts when another one ends.`
 }
 
+/** Explains why a job waits that needs this many GPUs. */
+export function gpuSentence(wanted: number): string {
+  return `Waiting for ${formatCount(wanted, 'free GPU')}.`
+}
+
 /** The reason of a job that the Launcher no longer knows. */
 export const FORGOTTEN =
   'The Launcher no longer knows this job. It may have ended; the result is unknown.'

@@ -5,9 +5,10 @@ import type { Log } from '../log.ts'
 import { HelperUnavailable } from '../sessions/helper/helper-error.ts'
 import type { Placement } from '../sessions/placement.ts'
 import { runningTime } from '../system/running-time.ts'
+import { jobPlacementWish } from './held-job.ts'
 import type { JobRuns } from './job-runs.ts'
 import { noAnswerSentence } from '../sessions/lost-sentences.ts'
-import { endSentence, NO_SERVER } from './job-sentences.ts'
+import { endSentence, gpuSentence, NO_SERVER } from './job-sentences.ts'
 import type { JobChanges, JobStore } from './job-store.ts'
 import type { JobWatch } from './job-watch.ts'
 import type { RunningJobs } from './running-jobs.ts'
@@ -91,6 +92,12 @@ export class JobSteps {
     if (job.reason !== reason) await this.write(job, { reason, standsAside })
   }
 
+  /** Lets a job wait for GPUs, without holding up other jobs of its user. With `moves`, it tries another node first. */
+  async awaitGpus(job: WorkbenchJob, wanted: number, moves: boolean): Promise<void> {
+    if (moves && (await this.#moveTo(job, { mayWait: false }))) return
+    await this.say(job, gpuSentence(wanted), true)
+  }
+
   async #submit(job: WorkbenchJob): Promise<void> {
     let found: Job
     try {
@@ -102,6 +109,7 @@ export class JobSteps {
   }
 
   async #refused(job: WorkbenchJob, error: AtelierError): Promise<void> {
+    if (error.code === 'GPUS_IN_USE') return this.say(job, error.message)
     if (!PASSING.includes(error.code)) {
       const endedAt = new Date()
       return this.write(job, { state: 'Failed', reason: error.message, endedAt })
@@ -141,15 +149,21 @@ export class JobSteps {
   }
 
   async #move(job: WorkbenchJob): Promise<void> {
-    const { id, user, version, node } = job
+    if (!(await this.#moveTo(job, { mayWait: true }))) await this.say(job, NO_SERVER)
+  }
+
+  /** Returns false if no node accepts the job. */
+  async #moveTo(job: WorkbenchJob, { mayWait }: { mayWait: boolean }): Promise<boolean> {
+    const wish = { ...jobPlacementWish(job), last: job.node, mayWait }
     try {
-      const moved = await this.#parts.placement.place({ user, seed: id, last: node }, (to) =>
-        this.#parts.store.move(id, version, to),
-      )
-      if (moved !== undefined) this.#parts.unfinished.apply([moved])
+      await this.#parts.placement.place(wish, async (to) => {
+        const moved = await this.#parts.store.move(job.id, job.version, to)
+        if (moved !== undefined) this.#parts.unfinished.apply([moved])
+      })
+      return true
     } catch (error) {
-      if (asAtelierError(error).code !== 'NO_NODE') throw error
-      await this.say(job, NO_SERVER)
+      if (!['NO_NODE', 'GPUS_IN_USE'].includes(asAtelierError(error).code)) throw error
+      return false
     }
   }
 }

@@ -9,6 +9,7 @@ import type { Idempotency } from '../sessions/session-store.ts'
 import type { AllowedCommands } from './allowed-commands.ts'
 import type { BatchPlan } from './batch/batch-plan.ts'
 import { checkRequest } from './check-request.ts'
+import { jobPlacementWish } from './held-job.ts'
 import { jobRequest, requestOf, type JobWish } from './job-request.ts'
 import { stoppedBy, type Stopper, stoppedWhileLost } from '../sessions/lost-sentences.ts'
 import type { JobChanges, JobListQuery, JobStore, NewJob } from './job-store.ts'
@@ -80,7 +81,7 @@ export class Jobs {
     const replayed = await this.#replay(user, once)
     if (replayed !== undefined) return { job: replayed, replayed: true }
     const { job, maxUnfinished } = await this.prepare(user, wish, from, 'user')
-    const inserted = await this.#parts.placement.place({ user, seed: job.id }, async (node) => {
+    const inserted = await this.#parts.placement.place(jobPlacementWish(job), async (node) => {
       const placed = { ...job, node }
       return this.#known(
         once === undefined

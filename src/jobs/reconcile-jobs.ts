@@ -7,6 +7,7 @@ import type { RunningJobs } from './running-jobs.ts'
 import type { TakeBackGate } from './take-back-jobs.ts'
 import { isFinalJob, type WorkbenchJob } from './workbench-job.ts'
 import type { Log } from '../log.ts'
+import type { GpuPool } from '../sessions/gpu-pool.ts'
 import type { UserLimits } from '../sessions/limits.ts'
 import type { Task } from '../system/task.ts'
 
@@ -19,6 +20,7 @@ interface ReconcileJobsParts {
   readonly orphans: Pick<JobOrphans, 'checkActive'>
   readonly gate: Pick<TakeBackGate, 'isOpen'>
   readonly limitsOf: (user: string) => Promise<Pick<UserLimits, 'jobs'>>
+  readonly gpus: Pick<GpuPool, 'wanted' | 'turn'>
   readonly log: Log
   readonly again: () => void
 }
@@ -54,9 +56,11 @@ export class ReconcileJobs implements Task {
     }
     const waiting = idle.filter(({ submittedAt }) => submittedAt === null)
     const mayStart = waiting.length > 0 && (await this.#parts.gate.isOpen())
-    for (const user of new Set(mayStart ? waiting.map((job) => job.user) : [])) {
-      const theirs = waiting.filter((job) => job.user === user)
-      void this.#letStart(theirs, look, signal)
+    // The jobs of all users compete for the GPUs, so they form one queue.
+    const queueOf = (job: WorkbenchJob) => (this.#parts.gpus.wanted(job) > 0 ? null : job.user)
+    for (const queue of new Set(mayStart ? waiting.map(queueOf) : [])) {
+      const queued = waiting.filter((job) => queueOf(job) === queue)
+      void this.#letStart(queued, look, signal)
     }
     await this.#parts.orphans.checkActive(look.active, jobs)
   }
@@ -84,7 +88,7 @@ export class ReconcileJobs implements Task {
   }
 
   /**
-   * Handles the jobs of one user one after the other, so that they start in the order of their
+   * Handles the jobs of one queue one after the other, so that they start in the order of their
    * submission.
    */
   async #letStart(
@@ -93,14 +97,20 @@ export class ReconcileJobs implements Task {
     signal: AbortSignal,
   ): Promise<void> {
     for (const { id } of jobs) this.#busy.add(id)
-    let waits = false
+    const atLimit = new Set<string>()
+    // No node has this many free GPUs, which spares a long queue the counting.
+    let tooMany = Infinity
     for (const job of jobs) {
       let handed: WorkbenchJob | undefined
       await this.#take(job, signal, async () => {
         const step = this.#parts.steps.next(job, look.answersFor(job) ? 'none' : 'unknown')
         if (step.do !== 'hand-over') return this.#parts.steps.act(job, step)
-        const turn = await this.#handOver(job, waits)
-        if (turn === 'waits') waits = true
+        const wanted = atLimit.has(job.user) ? 0 : this.#parts.gpus.wanted(job)
+        const gpus = wanted >= tooMany ? 'waits' : this.#parts.gpus.turn(job.node, wanted)
+        if (gpus === 'waits') tooMany = Math.min(tooMany, wanted)
+        if (gpus !== 'starts') return this.#parts.steps.awaitGpus(job, wanted, gpus === 'moves')
+        const turn = await this.#handOver(job, atLimit.has(job.user))
+        if (turn === 'waits') atLimit.add(job.user)
         else handed = turn
       })
       const submitted = handed

@@ -1,4 +1,5 @@
 import { asAtelierError } from '../errors.ts'
+import { jobPlacementWish } from './held-job.ts'
 import type { JobStore } from './job-store.ts'
 import type { RunningJobs } from './running-jobs.ts'
 import type { TakeBackGate } from './take-back-jobs.ts'
@@ -64,10 +65,12 @@ export class RescueJobs implements Task {
     })
   }
 
-  async #move({ id, user, version, node }: WorkbenchJob): Promise<void> {
+  async #move(job: WorkbenchJob): Promise<void> {
+    const { id, version, node } = job
     try {
-      const moved = await this.#parts.placement.place({ user, seed: id, last: node }, (to) =>
-        this.#parts.store.move(id, version, to),
+      const moved = await this.#parts.placement.place(
+        { ...jobPlacementWish(job), last: node },
+        (to) => this.#parts.store.move(id, version, to),
       )
       if (moved === undefined) return
       this.#parts.unfinished.apply([moved])

@@ -69,6 +69,8 @@ export interface WorkbenchJob extends JobRequest {
   readonly batch?: JobBatch
   /** Names the text of its file as it was submitted; missing if the file was too large or could not be read. */
   readonly textDigest?: string
+  /** Set while it waits for something else than its user's limit, so that later jobs of the user may start first. */
+  readonly standsAside?: true
   /** The schedule that submitted the job, and the scheduled time; null for other jobs. */
   readonly schedule: string | null
   readonly tick: Date | null

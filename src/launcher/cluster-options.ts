@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { GPU_LIMIT } from './gpu-report.ts'
 import type { JobSpec } from './service/job.ts'
 
 /** A word that becomes an argument of a cluster's own commands, so it must not look like an option. */
@@ -45,7 +46,7 @@ export function withOptions(spec: JobSpec, options: ClusterOptions | null): JobS
     const value = options[name]
     return value == null ? [] : [{ name, value: String(value) }]
   })
-  const gpuCount = gpus == null ? [] : [{ type: 'nvidiaGpuCount', value: String(gpus) }]
+  const gpuCount = gpus == null ? [] : [{ type: GPU_LIMIT, value: String(gpus) }]
   const resourceLimits = [...(spec.resourceLimits ?? []), ...gpuCount]
   return {
     ...spec,

@@ -1,3 +1,5 @@
+import type { GpuReport } from '../launcher/gpu-report.ts'
+
 /**
  * The version of the protocol between nodes: gossip, forwarded requests, and the meaning of the
  * tables. Nodes with different versions do not form a cluster.
@@ -47,6 +49,8 @@ export interface NodeRow {
   readonly listening: boolean | null
   /** By how many ms its clock is ahead of the database's; negative if it is behind. */
   readonly clockAheadMs: number | null
+  /** The GPUs of its server; missing if its Launcher assigns none. */
+  readonly gpus?: GpuReport
 }
 
 /** The states of a node as administrators see them. */
@@ -128,6 +132,8 @@ export interface NodeStore {
   register(node: NewNode): Promise<NodeRow | undefined>
   /** Renews the lease; undefined if the row was removed or taken over by another process. */
   renew(renewal: Renewal): Promise<NodeRow | undefined>
+  /** Writes the GPUs of a node. With `isNews`, all nodes read them at once. */
+  noteGpus(name: string, gpus: GpuReport | undefined, isNews: boolean): Promise<void>
   /** Ends the lease normally. */
   release(node: Pick<NodeRow, 'name' | 'bootId'>): Promise<void>
   /**

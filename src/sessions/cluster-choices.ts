@@ -1,4 +1,6 @@
 import type { ClusterOffers } from '../launcher/cluster-offers.ts'
+import { GPU_LIMIT } from '../launcher/gpu-report.ts'
+import type { GpuSupply } from './gpu-pool.ts'
 import type { ResourceOptions } from './resource-options.ts'
 import { mayChooseFreely, mayUseImage, type Profile } from './chosen-resources.ts'
 import { durationWords } from '../system/duration-words.ts'
@@ -45,6 +47,8 @@ export interface ClusterChoice extends MostResources {
   readonly timeLimits: boolean
   /** True if the user may choose processors, memory and GPUs instead of a resource profile. */
   readonly custom: boolean
+  /** The GPUs of the nodes, if this cluster assigns them. With `custom`, the user may choose their number. */
+  readonly nodeGpus?: GpuSupply & { readonly custom: boolean }
   /** True if the cluster itself judges queue, account, QOS and time limit, and may accept more than it offers. */
   readonly decides?: boolean
   /** What the user must know before working there. */
@@ -80,9 +84,12 @@ export function clusterChoice(
     name,
     isDefault,
     isExternal,
+    nodeGpus,
   }: Pick<ClusterChoice, 'name' | 'isDefault'> & {
     /** True if it runs jobs on other hosts than those of Atelier. */
     readonly isExternal: boolean
+    /** The GPUs of all nodes, and the `most` of one. The responding node's own plugin may have none. */
+    readonly nodeGpus?: { readonly supply: GpuSupply; readonly most: number } | undefined
   },
   info: DescribedCluster | undefined,
   limits: UserLimits,
@@ -103,7 +110,8 @@ export function clusterChoice(
   const { offers } = info
   // A cluster without queues may describe itself as one queue, which also names the types of its GPUs.
   const only = info.queues.length === 0 ? offers.queues[0] : undefined
-  const whole = withinLimits(only ?? wholeCluster(info), limits)
+  const ofNodes = nodeGpus && { gpus: [{ type: '', max: nodeGpus.most }] }
+  const whole = withinLimits({ ...(only ?? wholeCluster(info)), ...ofNodes }, limits)
   const queueDetails = allowedQueues(info, limits).map((queue): QueueChoice => {
     const known = offers.queues.find((each) => each.name === queue)
     const most = known === undefined ? whole : withinLimits(known, limits)
@@ -126,6 +134,7 @@ export function clusterChoice(
     isElsewhere: isExternal || queueDetails.length > 0,
     timeLimits: info.config.some((setting) => setting.name === 'timeLimitSeconds'),
     ...(offers.decides === true && { decides: true }),
+    ...(nodeGpus && { nodeGpus: { ...nodeGpus.supply, custom } }),
     // On Atelier's own servers users choose only if an administrator has configured it.
     custom: isExternal ? custom : custom && limits.customResources === true,
   }
@@ -142,16 +151,15 @@ function wholeCluster({ resourceLimits }: DescribedCluster): MostResources {
     const value = Number(text)
     return text === '' || Number.isNaN(value) ? null : value
   }
-  const hasGpus = resourceLimits.some(({ type }) => type === GPUS) && mostOf(GPUS) !== 0
+  const hasGpus = resourceLimits.some(({ type }) => type === GPU_LIMIT) && mostOf(GPU_LIMIT) !== 0
   return {
     ...NOTHING,
     maxCpus: mostOf('cpuCount'),
     maxMemoryMib: mostOf('memory'),
-    gpus: hasGpus ? [{ type: '', max: mostOf(GPUS) }] : [],
+    gpus: hasGpus ? [{ type: '', max: mostOf(GPU_LIMIT) }] : [],
   }
 }
 
-const GPUS = 'nvidiaGpuCount'
 const MIB = 1024 * 1024
 
 function withinLimits(most: MostResources, limits: UserLimits): MostResources {

@@ -4,6 +4,7 @@ import { AtelierError } from '../errors.ts'
 import type { Log } from '../log.ts'
 import { ownCommand } from '../system/own-command.ts'
 import { allNodesFull, NodeFull } from './capacity.ts'
+import { type GpuPool, gpusInUse, type GpuWish, type GpuWork, nodesWithGpus } from './gpu-pool.ts'
 import type { PlacementProgram } from './placement-program.ts'
 import { isFinal, type Session } from './session.ts'
 
@@ -13,6 +14,10 @@ interface PlacementWish extends PlacementRequest {
   readonly last?: string
   /** True for an app of the site, which nodes of release 17db7533 cannot start. */
   readonly isApp?: boolean
+  /** The session or job, which may need GPUs. */
+  readonly work?: GpuWish
+  /** True for a job, which can wait on a node whose GPUs are in use. */
+  readonly mayWait?: boolean
 }
 
 /** The dependencies of `Placement`. */
@@ -20,6 +25,7 @@ interface PlacementParts {
   readonly members: () => readonly Member[]
   /** All sessions that this node knows, which is more current than the members' own figures. */
   readonly sessions: () => readonly PlacedWork[]
+  readonly gpus?: Pick<GpuPool, 'wanted' | 'rooms'>
   readonly strategy: PlacementStrategy
   /** If set, this program chooses first. The strategy is the fallback if the program fails. */
   readonly program?: Pick<PlacementProgram, 'choose'> | undefined
@@ -36,7 +42,7 @@ interface PlacementParts {
  */
 export class Placement {
   readonly #parts: PlacementParts
-  readonly #placing = new Set<{ readonly node: string }>()
+  readonly #placing = new Set<GpuWork>()
 
   constructor(parts: PlacementParts) {
     this.#parts = parts
@@ -45,7 +51,7 @@ export class Placement {
   /**
    * Chooses a node and calls `put` to write the session there. If the node does not respond, or
    * `put` throws NO_NODE because the node is now draining, or `NodeFull`, another node is chosen.
-   * When none is left, it throws NO_NODE, or LIMIT_REACHED if one was full. The session counts
+   * When none is left, it throws NO_NODE, LIMIT_REACHED if one was full, or GPUS_IN_USE. The session counts
    * towards its node until `put` returns, so that simultaneous starts spread out; `put` must make
    * the row known before.
    */
@@ -54,7 +60,7 @@ export class Placement {
     let hasFull = false
     for (;;) {
       const placing = await this.#choose(wish, refused)
-      if (placing === undefined) throw hasFull ? allNodesFull() : new AtelierError('NO_NODE')
+      if (placing === undefined) throw hasFull ? allNodesFull() : this.#refusal(wish, refused)
       try {
         if (await this.#isThere(placing.node)) return await put(placing.node)
         refused.add(placing.node)
@@ -70,19 +76,22 @@ export class Placement {
 
   /**
    * Calls `put` to write the session on the named node, even if that node is draining. Throws
-   * NODE_NOT_FOUND if the node is not online, and NO_NODE if it does not respond or is stopping.
+   * NODE_NOT_FOUND if the node is not online, NO_NODE if it does not respond or is stopping, and GPUS_IN_USE.
    */
   async placeOn<T>(
     node: string,
     put: (node: string) => Promise<T>,
-    { isApp = false } = {},
+    { isApp = false, work = {} }: Pick<PlacementWish, 'isApp' | 'work'> = {},
   ): Promise<T> {
     const member = this.#parts.members().find(({ name }) => name === node)
     if (member === undefined) throw notOnline(node)
     if (isApp && !member.meta.runsApps) {
       throw new AtelierError('NO_NODE', `The node ${node} needs an upgrade to start apps.`)
     }
-    const placing = { node }
+    if (this.#withGpus([member], { work }).length === 0) {
+      throw gpusInUse(work.options?.gpus ?? 0, `The node ${node} does not have`)
+    }
+    const placing = { ...work, node, waits: false }
     this.#placing.add(placing)
     try {
       if (member.state === 'leaving' || !(await this.#isThere(node))) throw notReady(node)
@@ -96,17 +105,14 @@ export class Placement {
   }
 
   // Count the choice immediately, before another request can choose.
-  async #choose(
-    wish: PlacementWish,
-    refused: ReadonlySet<string>,
-  ): Promise<{ node: string } | undefined> {
+  async #choose(wish: PlacementWish, refused: ReadonlySet<string>): Promise<GpuWork | undefined> {
     const named = await this.#ask(wish, refused)
     // The nodes may have changed while the program was running.
     const candidates = this.#candidates(wish, refused)
     const isThere = candidates.some(({ name }) => name === named)
     const node = isThere ? named : this.#byStrategy(wish, candidates)
     if (node === undefined) return undefined
-    const placing = { node }
+    const placing = { ...wish.work, node, waits: wish.mayWait === true }
     this.#placing.add(placing)
     return placing
   }
@@ -139,14 +145,35 @@ export class Placement {
     return place(this.#parts.strategy, members, wish)?.name
   }
 
-  #candidates({ last, isApp }: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
-    const all = this.#parts
+  #candidates(wish: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
+    const all = this.#withGpus(this.#open(wish, refused), wish)
+    const preferred = all.filter(({ name }) => name !== wish.last)
+    return preferred.length > 0 ? preferred : all
+  }
+
+  #open({ isApp }: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
+    return this.#parts
       .members()
       .filter(
         (each) => takesSessions(each) && (!isApp || each.meta.runsApps) && !refused.has(each.name),
       )
-    const preferred = all.filter(({ name }) => name !== last)
-    return preferred.length > 0 ? preferred : all
+  }
+
+  #withGpus(
+    members: readonly Member[],
+    { work = {}, mayWait = false }: Pick<PlacementWish, 'work' | 'mayWait'>,
+  ): readonly Member[] {
+    const { gpus } = this.#parts
+    const wanted = gpus?.wanted(work) ?? 0
+    if (gpus === undefined || wanted === 0) return members
+    return nodesWithGpus(members, gpus.rooms([...this.#placing]), { wanted, mayWait })
+  }
+
+  /** Returns the error if no node is a candidate. Open nodes are none only for lack of GPUs. */
+  #refusal(wish: PlacementWish, refused: ReadonlySet<string>): AtelierError {
+    const isAnyOpen = this.#open(wish, refused).length > 0
+    const wanted = this.#parts.gpus?.wanted(wish.work ?? {}) ?? 0
+    return isAnyOpen && wanted > 0 ? gpusInUse(wanted) : new AtelierError('NO_NODE')
   }
 }
 

@@ -245,9 +245,10 @@ export class ReconcileSessions implements Task {
     )
   }
 
-  // If the Launcher or the database is unavailable, the step is retried. All other errors of a
-  // start are permanent.
+  // If the Launcher or the database is unavailable, or GPUs are in use, the step is retried. All other
+  // errors of a start are permanent.
   async #failed(session: Session, step: Step, error: AtelierError): Promise<void> {
+    if (error.code === 'GPUS_IN_USE') return this.#sayWaiting([session], error.message)
     this.#parts.log.warn(
       { err: error, session: session.id, step: step.do },
       'a step of a session failed',

@@ -98,8 +98,8 @@ export class Sessions {
    * Starts a session. If an earlier request had the key in `once`, returns that request's session
    * instead. Throws IDEMPOTENCY_KEY_REUSED if that request was different. Throws IDE_NOT_ALLOWED,
    * PROFILE_UNKNOWN, CLUSTER_UNKNOWN, IDE_MISSING, IDE_INSTALLING or VERSION_UNUSABLE before
-   * anything is written, LIMIT_REACHED if the user has too many sessions, and NO_NODE if no node
-   * accepts it. A named `node` gets the session even while draining; if it cannot, this throws
+   * anything is written, LIMIT_REACHED if the user has too many sessions, and NO_NODE or GPUS_IN_USE if
+   * no node accepts it. A named `node` gets the session even while draining; if it cannot, this throws
    * NODE_NOT_FOUND or NO_NODE.
    */
   async startSession(
@@ -134,9 +134,10 @@ export class Sessions {
       const session = { id, ...rest, ...granted, node, evenIfDrained: named !== null }
       return this.#rows.known(await this.#once.insert(session, most, once))
     }
+    const needs = { isApp: app !== undefined, work: granted }
     const inserted = await (named === null
-      ? this.#parts.placement.place({ user, seed: id, ...(app && { isApp: true }) }, insert)
-      : this.#parts.placement.placeOn(named, insert, { isApp: app !== undefined }))
+      ? this.#parts.placement.place({ user, seed: id, ...needs }, insert)
+      : this.#parts.placement.placeOn(named, insert, needs))
     // Another request with the same key was faster.
     if (inserted === undefined) return this.startSession(user, wanted, once)
     this.#parts.reconcile(id)
@@ -281,6 +282,7 @@ export class Sessions {
       const wish = {
         user,
         seed: id,
+        work: grant ?? session,
         ...(isLost && { last: session.node }),
         ...(session.app && { isApp: true }),
       }

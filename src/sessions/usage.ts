@@ -16,6 +16,8 @@ export interface Load {
   readonly cpuPercent: number
   /** See JobUsage. */
   readonly terminalPrograms: number | null
+  /** The peak use of its GPUs, in percent of one; null if their current use is unknown. Missing without GPUs. */
+  readonly gpuPercent?: number | null
 }
 
 interface Measured {
@@ -78,9 +80,10 @@ export class Usage extends EventEmitter<{ measured: [] }> {
     if (history.length < 2) return undefined
     const first = history.find(({ at }) => last.at - at <= window)
     const elapsed = first === undefined ? 0 : last.at - first.at
-    if (first === undefined || elapsed === 0) return { cpuPercent, terminalPrograms }
+    const others = { terminalPrograms, ...gpuLoad(last, history, window) }
+    if (first === undefined || elapsed === 0) return { cpuPercent, ...others }
     const seconds = Math.max(0, now.cpuSeconds - first.usage.cpuSeconds)
-    return { cpuPercent: (100_000 * seconds) / elapsed, terminalPrograms }
+    return { cpuPercent: (100_000 * seconds) / elapsed, ...others }
   }
 
   /**
@@ -105,6 +108,14 @@ export class Usage extends EventEmitter<{ measured: [] }> {
   }
 }
 
+/** Takes the peak, because each measurement covers at most a second, and programs pause between their steps. */
+function gpuLoad(last: Measured, history: readonly Measured[], window: number): Partial<Load> {
+  const { gpuPercent } = last.usage
+  if (gpuPercent == null) return gpuPercent === null ? { gpuPercent } : {}
+  const recent = history.filter(({ at }) => last.at - at <= window)
+  return { gpuPercent: Math.max(...recent.map(({ usage }) => usage.gpuPercent ?? 0)) }
+}
+
 /** How long after the end of a session its last measurement is still written, in ms. */
 const AFTER_END_MS = 30_000
 
@@ -125,6 +136,8 @@ export interface MeasuredUse {
   readonly memoryBytes: number
   /** Since the start. */
   readonly cpuSeconds: number
+  /** Percent of one GPU; missing if unknown. */
+  readonly gpuPercent?: number
 }
 
 /** The dependencies of `NoteUsage`. */
@@ -173,7 +186,8 @@ export class NoteUsage implements Task {
   #measured(kind: MeasuredUse['kind'], work: MeasuredJob): readonly MeasuredUse[] {
     const use = this.#parts.usage.of(work)
     if (use === undefined) return []
-    const { cpuPercent, cpuSeconds, residentBytes: memoryBytes } = use
-    return [{ kind, id: work.id, epoch: work.epoch, cpuPercent, cpuSeconds, memoryBytes }]
+    const { cpuPercent, cpuSeconds, residentBytes: memoryBytes, gpuPercent } = use
+    const gpus = gpuPercent == null ? {} : { gpuPercent }
+    return [{ kind, id: work.id, epoch: work.epoch, cpuPercent, cpuSeconds, memoryBytes, ...gpus }]
   }
 }

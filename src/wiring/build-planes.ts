@@ -267,7 +267,7 @@ function signInGroup(
 
 function sessionsGroup(
   common: CommonParts,
-  { sessionServices, sessions, peers }: PlaneParts,
+  { sessionServices, placementServices, sessions, peers }: PlaneParts,
 ): ControlParts['sessions'] {
   const { live, node } = common
   const { ides, ports, reports, sessionCache, secretOf, sessionTokens } = sessionServices
@@ -275,6 +275,7 @@ function sessionsGroup(
     ...common,
     ...sessionServices,
     sessions,
+    gpuPool: placementServices.gpuPool,
     ports: new WebAppPorts({ ports, connect: appConnector(sessionServices) }),
     ideWatch: new IdeWatch({ ides }),
     appDomain: () => live.config.routing.app_domain,

@@ -4,9 +4,9 @@ import type { IsRevoked } from '../auth/api-token.ts'
 import { agentKey, SessionTokens, sessionSecrets } from '../auth/credentials.ts'
 import { SealedText } from '../auth/sealed-text.ts'
 import { RowCopies } from '../launcher/row-copies.ts'
-import { heldJob } from '../jobs/held-job.ts'
+import { gpuWork, heldJob } from '../jobs/held-job.ts'
 import type { RunningJobs } from '../jobs/running-jobs.ts'
-import { defaultCluster } from '../config/launcher-clusters.ts'
+import { clustersOfType, defaultCluster } from '../config/launcher-clusters.ts'
 import { ExternalClusters } from '../launcher/external-clusters.ts'
 import type { Launcher, LauncherClusters } from '../launcher/service/launcher.ts'
 import type { Needs } from '../nodes/node-checks.ts'
@@ -14,6 +14,7 @@ import { FallbackNode, isPeerReady } from '../nodes/peers/peer-client.ts'
 import { SessionAgents } from '../sessions/external/session-agents.ts'
 import { AppSharing } from '../sessions/web-apps/app-sharing.ts'
 import { Activity } from '../sessions/idle/activity.ts'
+import { GpuPool } from '../sessions/gpu-pool.ts'
 import { Grants, Profiles } from '../sessions/grants.ts'
 import { configuredIdes } from '../ides/ides.ts'
 import { versionPlaces, Versions } from '../ides/environments/versions.ts'
@@ -21,7 +22,7 @@ import { BusySigns } from '../sessions/idle/idle-sessions.ts'
 import { IdleWatch } from '../sessions/idle/idle-watch.ts'
 import { Limits } from '../sessions/limits.ts'
 import { configuredPlacement } from '../sessions/placement-program.ts'
-import { Placement } from '../sessions/placement.ts'
+import { Placement, takesSessions } from '../sessions/placement.ts'
 import { stateRemover } from '../sessions/remove-state.ts'
 import { SessionCache, SessionCacheSync } from '../sessions/session-cache.ts'
 import { SessionJobs } from '../sessions/session-jobs.ts'
@@ -172,6 +173,7 @@ export interface PlacementServices {
   readonly placement: Placement
   /** For jobs, which count in addition to the sessions. */
   readonly jobPlacement: Placement
+  readonly gpuPool: GpuPool
 }
 
 /** Creates the services that choose nodes. */
@@ -197,14 +199,27 @@ export function buildPlacement(
   const jobs = () => unfinished.all().filter(({ cluster }) => !externalClusters.isShared(cluster))
   const isReady = (member: Member) => isPeerReady(member, node, peerClient)
   const catchUp = () => Promise.all(readers.map((reader) => reader.readAll()))
+  const local = clustersOfType(live.config, 'local').slice(0, 1)
+  const gpuPool = new GpuPool({
+    nodes: () => joined.nodes.all(),
+    open: () =>
+      membership
+        .members()
+        .filter(takesSessions)
+        .map(({ name }) => name),
+    work: () => gpuWork(sessions(), jobs()),
+    clusters: local[0] === defaultCluster(live.config) ? [...local, null] : local,
+  })
   const placing = {
     ...configuredPlacement(live.config),
     members: () => membership.members(),
+    gpus: gpuPool,
     answers: isReady,
     log,
   }
   return {
     ready,
+    gpuPool,
     fallbackNode: new FallbackNode({ needs: ready, membership, isReady, catchUp, log }),
     placement: new Placement({ ...placing, sessions }),
     jobPlacement: new Placement({

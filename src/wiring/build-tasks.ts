@@ -24,6 +24,8 @@ import type { PeerLinks } from '../nodes/peers/peer-links.ts'
 import { MarkIdle, StopIdle } from '../sessions/idle/idle-sessions.ts'
 import { ReportUnsavedOutput } from '../sessions/unsaved-output.ts'
 import { GiveUpSessions } from '../sessions/take-back/give-up-sessions.ts'
+import { NoteGpus } from '../nodes/note-gpus.ts'
+import { gpuCluster } from '../config/launcher-clusters.ts'
 import { NoteUsage } from '../sessions/usage.ts'
 import { reconcilerOf, ReconcileSessions } from '../sessions/reconcile-sessions.ts'
 import { isFinal } from '../sessions/session.ts'
@@ -65,7 +67,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
   const { membership, lease, nodes } = joined
   const { launcher, sessionServices, jobServices, history, superseded } = parts
   const { store, sessionCache, reader, externalClusters } = sessionServices
-  const { ready, fallbackNode, jobPlacement } = parts.placementServices
+  const { ready, fallbackNode, jobPlacement, gpuPool } = parts.placementServices
   const { users, signOuts } = parts.signInServices
   const canSee = () => Promise.all(Object.values(ready).map((look) => look()))
   const stopTimeout = () => live.config.sessions.stop_timeout_seconds * 1000
@@ -114,6 +116,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
           log,
         }),
         orphans,
+        gpus: gpuPool,
         limitsOf: (user) => sessionServices.userLimits.of(user),
         log,
         again: () => driver.hint('reconcile-jobs'),
@@ -178,6 +181,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
         unfinished: history.unfinished,
         jobs: () => jobServices.store.unfinished(node),
       }),
+      new NoteGpus({ node, cluster: gpuCluster(live.config), launcher, store: nodeStore, nodes }),
       new TakeSample(history),
       new KeepHistory({
         ...history,

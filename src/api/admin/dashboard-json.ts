@@ -3,6 +3,7 @@ import { SAMPLE_FIGURES, type ClusterSample } from '../../database/history/clust
 import { WORK_KINDS } from '../../database/history/history-entry.ts'
 import type { RunningTotals, RunningWork } from '../../database/history/running-work.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
+import { gpuAnswer } from '../nodes/gpus.ts'
 import { nodeAnswer } from '../nodes/node-json.ts'
 
 const time = z.iso.datetime()
@@ -43,6 +44,14 @@ export const dashboardAnswer = z
       .describe(
         'What the server of each online node has, and what sessions and jobs use there. Empty if the default Launcher cluster is external, and no work runs on the nodes.',
       ),
+    gpus: z.array(gpuAnswer).describe('The GPUs that the online nodes assign.'),
+    gpuProblems: z.array(
+      z.object({
+        node: z.string(),
+        readProblem: z.string().nullable().describe('Why the node cannot read its GPUs.'),
+        denyProblem: z.string().nullable().describe('Why its kernel cannot deny them.'),
+      }),
+    ),
   })
   .meta({ id: 'Dashboard', description: 'Current sessions, jobs and nodes of the cluster.' })
 

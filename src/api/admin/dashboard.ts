@@ -13,6 +13,7 @@ import {
   totalsJson,
   type SampleJson,
 } from './dashboard-json.ts'
+import { type GpuHolders, gpusJson } from '../nodes/gpus.ts'
 import { nodeJson } from '../nodes/node-json.ts'
 import { queryInteger } from '../request-fields.ts'
 
@@ -27,6 +28,7 @@ export interface DashboardParts {
 const MOST_USERS = 500
 const MEMORY_HOLDERS = 5
 const MOST_POINTS = 1500
+const NO_PROBLEMS = { readProblem: null, denyProblem: null }
 const moment = z.iso.datetime({ offset: true }).transform((text) => new Date(text))
 
 const getDashboard = {
@@ -73,7 +75,7 @@ const getSeries = {
 } as const
 
 /** Routes for current and past cluster usage, for administrators. */
-export function dashboardRoutes(api: Api, parts: DashboardParts): void {
+export function dashboardRoutes(api: Api, parts: DashboardParts & GpuHolders): void {
   const { unfinished, samples, nodes, externalClusters } = parts
 
   api.add('admin', getDashboard, async () => {
@@ -95,6 +97,13 @@ export function dashboardRoutes(api: Api, parts: DashboardParts): void {
         memoryHolders: holders.map(totalsJson),
         nodes: known.map(nodeJson),
         capacity: runsWork ? [...capacity] : [],
+        gpus: gpusJson(known, parts),
+        gpuProblems: known.flatMap(({ name: node, leased, gpus }) => {
+          const { readProblem, denyProblem } = gpus ?? NO_PROBLEMS
+          return leased && (readProblem ?? denyProblem) !== null
+            ? [{ node, readProblem, denyProblem }]
+            : []
+        }),
       },
     }
   })

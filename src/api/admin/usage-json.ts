@@ -11,6 +11,8 @@ const figures = {
   cpuHours: z.number().describe('Measured processor time.'),
   memoryGibHours: z.number().describe('Measured memory in GiB, times hours.'),
   gpuHours: z.number().describe('Requested GPUs, times hours.'),
+  // Nodes of release d66704e6 do not send it.
+  busyGpuHours: z.number().default(0).describe('Measured use of the GPUs that the nodes assign.'),
 }
 
 /** The usage in some months. */
@@ -35,7 +37,7 @@ export const usageAnswer = z
   .meta({ id: 'UsageReport', description: 'The usage in some months, by user, group or month.' })
 
 /** `usageAnswer` as a type. */
-export type UsageJson = DeepReadonly<z.input<typeof usageAnswer>>
+export type UsageJson = DeepReadonly<z.output<typeof usageAnswer>>
 
 /** Formats the rows of a report as a CSV file. */
 export function usageCsv({ by, items }: Pick<UsageJson, 'by' | 'items'>): string {

@@ -10,6 +10,7 @@ import {
   optionProblems,
 } from '../../sessions/cluster-choices.ts'
 import type { ResourceOptions } from '../../sessions/resource-options.ts'
+import type { GpuPool } from '../../sessions/gpu-pool.ts'
 import type { Profiles } from '../../sessions/grants.ts'
 import type { Limits } from '../../sessions/limits.ts'
 import type { Api } from '../api.ts'
@@ -55,6 +56,15 @@ export const clusterAnswer = z
     custom: z
       .boolean()
       .describe('True if you may choose processors, memory and GPUs instead of a profile.'),
+    nodeGpus: z
+      .object({
+        total: z.int(),
+        free: z.int(),
+        mostFree: z.int().describe('The most that are free on one node.'),
+        custom: z.boolean().describe('True if you may choose their number instead of a profile.'),
+      })
+      .optional()
+      .describe('The GPUs of the nodes that accept work, if this cluster assigns them.'),
     decides: z
       .boolean()
       .optional()
@@ -76,6 +86,7 @@ export interface ClusterChoiceParts {
   readonly userLimits: Pick<Limits, 'of'>
   readonly profiles: Pick<Profiles, 'list'>
   readonly externalClusters: Pick<ExternalClusters, 'has' | 'isShared'>
+  readonly gpuPool: Pick<GpuPool, 'most' | 'supply'>
 }
 
 /**
@@ -85,7 +96,7 @@ export interface ClusterChoiceParts {
 export async function clustersFor(
   user: string,
   what: 'sessions' | 'jobs',
-  { launcher, userLimits, profiles, externalClusters }: ClusterChoiceParts,
+  { launcher, userLimits, profiles, externalClusters, gpuPool }: ClusterChoiceParts,
 ): Promise<readonly ClusterChoice[]> {
   const [{ clusters }, limits, offered] = await Promise.all([
     launcher.status(),
@@ -101,7 +112,10 @@ export async function clustersFor(
     // If one plugin does not respond, users can still choose other clusters.
     const info = await (state === 'Available' ? own.clusterInfo(name) : undefined)?.catch(NO_INFO)
     const isExternal = externalClusters.isShared(name)
-    return clusterChoice({ name, isDefault, isExternal }, info && withOffers(info), limits, offered)
+    const mostGpus = gpuPool.most(name)
+    const nodeGpus = mostGpus === 0 ? undefined : { supply: gpuPool.supply(), most: mostGpus }
+    const cluster = { name, isDefault, isExternal, nodeGpus }
+    return clusterChoice(cluster, info && withOffers(info), limits, offered)
   })
   const all = await Promise.all(described)
   if (limits.clusters === null) return all

@@ -46,6 +46,7 @@ const restartSession = {
     'LIMIT_REACHED',
     'LAUNCHER_UNAVAILABLE',
     'NO_NODE',
+    'GPUS_IN_USE',
   ],
   answers: {
     202: {

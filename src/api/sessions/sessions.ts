@@ -88,6 +88,7 @@ const startSession = {
     'ADMINISTRATORS_ONLY',
     'NODE_NOT_FOUND',
     'NO_NODE',
+    'GPUS_IN_USE',
     'LAUNCHER_UNAVAILABLE',
   ],
   answers: {

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
-import { Command } from 'commander'
+import { Command, Option } from 'commander'
 import { createLog } from '../../log.ts'
 import type { CliContext } from '../context.ts'
 import { describe } from '../describe.ts'
@@ -35,6 +35,15 @@ export function pluginCommand(context: CliContext): Command {
       'the account of the nodes, which connects to sessions and cannot have jobs',
     )
     .option('--unit-cgroup-file <file>', UNIT_CGROUP_FILE)
+    .addOption(
+      new Option(
+        '--gpus <mode>',
+        'whether jobs share all GPUs, get those that they ask for, or get none',
+      )
+        .choices(['share', 'assign', 'deny'])
+        .default('share'),
+    )
+    .option('--nvidia-smi <program>', 'the program that lists and measures GPUs', 'nvidia-smi')
     .action((options: PluginOptions) => runPlugin(context, options))
   const slurm = describe(withPluginFlags(new Command('slurm')), {
     summary: 'run the plugin for jobs on a Slurm cluster',
@@ -77,6 +86,8 @@ interface PluginOptions extends PluginFlags, LoginFlags {
   readonly minimumUid: number
   readonly serverUser?: string
   readonly unitCgroupFile?: string
+  readonly gpus: 'share' | 'assign' | 'deny'
+  readonly nvidiaSmi: string
 }
 
 async function runPlugin(context: CliContext, options: PluginOptions): Promise<void> {
@@ -95,6 +106,8 @@ async function runPlugin(context: CliContext, options: PluginOptions): Promise<v
     minimumUid: options.minimumUid,
     serverUser: options.serverUser,
     unitCgroupFile: options.unitCgroupFile,
+    gpus: options.gpus,
+    nvidiaSmi: options.nvidiaSmi,
     jobExpiryHours: options.jobExpiryHours,
     configFile: options.configFile,
     metricsIntervalSeconds: options.pluginMetricsIntervalSeconds,

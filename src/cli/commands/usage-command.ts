@@ -17,14 +17,14 @@ interface Options extends ConfigOptions, JsonOption, UserOption {
   readonly csv?: boolean
 }
 
-const HEADINGS = ['USERS', 'SESSION H', 'JOB H', 'CPU H', 'MEMORY GIB H', 'GPU H']
+const HEADINGS = ['USERS', 'SESSION H', 'JOB H', 'CPU H', 'MEMORY GIB H', 'GPU H', 'BUSY GPU H']
 
 /** `atelier usage` */
 export function usageCommand(context: CliContext): Command {
   return describe(withJson(withUser(withConfig(new Command('usage')))), {
     summary: 'show the usage by user, group or month',
     description:
-      'Shows the hours of sessions and jobs, their measured processor time and memory, and their requested GPUs. Months begin and end in UTC. A user counts fully in each of the groups that the user has now. The command is for administrators.',
+      "Shows the hours of sessions and jobs, their measured processor time and memory, their requested GPUs, and the measured use of the nodes' GPUs. Months begin and end in UTC. A user counts fully in each of the groups that the user has now. The command is for administrators.",
     examples: [
       ['atelier usage', 'each user in this month'],
       [

@@ -60,6 +60,10 @@ export const launcherTable = z
         "Which TCP ports of this server are closed to other accounts, which needs root and nftables. apps: $ATELIER_PORT of the site's apps. all: also every port of an account with a session or job, and nothing starts without this protection.",
       reloadable: true,
     }),
+    assign_gpus: z.boolean().default(false).register(KEY_FACTS, {
+      description:
+        'Whether sessions and jobs on this server get only the NVIDIA GPUs that they ask for, and the kernel denies the others. This needs root and nvidia-smi. Otherwise all of them share all GPUs.',
+    }),
     default_cluster: z.string().min(1).optional().register(KEY_FACTS, {
       description:
         'The Launcher cluster of sessions and jobs that name none. If it runs them on other hosts, no session runs on this server, unless you also configure launcher.clusters.Local.',

@@ -5,6 +5,7 @@ export const USAGE_FIGURES = [
   'cpuHours',
   'memoryGibHours',
   'gpuHours',
+  'busyGpuHours',
 ] as const
 
 /** The name of a figure. */

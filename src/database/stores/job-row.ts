@@ -34,6 +34,7 @@ export type JobRow = {
   readonly desired: WorkbenchJob['desired']
   readonly state: WorkbenchJob['state']
   readonly reason: string | null
+  readonly stands_aside: boolean
   readonly submitted_at: Date | null
   readonly stands_aside: boolean
   readonly job_id: string | null
@@ -86,6 +87,7 @@ export function toJob(row: JobRow): WorkbenchJob {
     desired: row.desired,
     state: row.state,
     reason: row.reason,
+    ...(row.stands_aside && row.submitted_at === null && { standsAside: true }),
     host: row.host,
     workingDirectory: row.working_directory,
     submittedAt: row.submitted_at,

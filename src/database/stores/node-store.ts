@@ -1,3 +1,4 @@
+import { type GpuReport, gpuReport } from '../../launcher/gpu-report.ts'
 import type { ClusterRow, NewNode, NodeRow, NodeStore, Renewal } from '../../nodes/cluster-node.ts'
 import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
@@ -24,6 +25,7 @@ type NodeTableRow = {
   readonly database_ms: number | null
   readonly listening: boolean | null
   readonly clock_ahead_ms: number | null
+  readonly gpus: unknown
 }
 
 /** SQL condition for a valid lease. A node that shut down normally has none. */
@@ -34,6 +36,7 @@ const NODE_COLUMNS = `nodes.*, ${LEASED} as leased, now() as now`
 
 /** Converts a row to a node. */
 function toNode(row: NodeTableRow): NodeRow {
+  const { data: gpus } = gpuReport.safeParse(row.gpus)
   return {
     name: row.name,
     installation: row.installation,
@@ -54,6 +57,7 @@ function toNode(row: NodeTableRow): NodeRow {
     databaseMs: row.database_ms,
     listening: row.listening,
     clockAheadMs: row.clock_ahead_ms,
+    ...(gpus && { gpus }),
   }
 }
 
@@ -147,6 +151,12 @@ export class PostgresNodeStore implements NodeStore {
       [storableText(name), bootId, lease, databaseMs, listening, url, gossipAddress, clockAheadMs],
     )
     return row && toNode(row)
+  }
+
+  async noteGpus(name: string, gpus: GpuReport | undefined, isNews: boolean): Promise<void> {
+    const sql = `update atelier.nodes set gpus = $2::jsonb where name = $1 returning ${NODE_COLUMNS}`
+    const values = [storableText(name), gpus === undefined ? null : JSON.stringify(gpus)]
+    await (isNews ? this.#change(sql, values) : this.#database.query(sql, values))
   }
 
   async release({ name, bootId }: Pick<NodeRow, 'name' | 'bootId'>): Promise<void> {

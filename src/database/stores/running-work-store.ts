@@ -15,6 +15,8 @@ const TOTALS = `count(*) filter (where kind = 'session')::int as sessions,
   count(*) filter (where kind = 'job' and state = 'Pending')::int as waiting,
   coalesce(sum(cpu_percent), 0) as "cpuPercent", coalesce(sum(memory_bytes), 0) as "memoryBytes"`
 
+const ELAPSED = 'least(greatest(extract(epoch from now() - known.at), 0), 300)'
+
 /** Stores the resource use of current work. Implements RunningWorkStore. */
 export class PostgresRunningWorkStore implements RunningWorkStore {
   readonly #database: Pick<Database, 'query'>
@@ -24,24 +26,25 @@ export class PostgresRunningWorkStore implements RunningWorkStore {
   }
 
   /**
-   * Writes in the order of the keys, so that two nodes cannot deadlock. A measurement of memory counts for the time since
-   * the previous one, but for at most five minutes: the run may have been unreachable.
+   * Writes in the order of the keys, so that two nodes cannot deadlock. A measurement of memory or GPUs counts for the time
+   * since the previous one, but for at most five minutes: the run may have been unreachable.
    */
   async note(uses: readonly MeasuredUse[]): Promise<void> {
     if (uses.length === 0) return
     const of = <K extends keyof MeasuredUse>(key: K) => uses.map((use) => use[key])
     await this.#database.query(
       `with reported as (
-         select * from unnest($1::text[], $2::text[], $3::integer[], $4::float8[], $5::float8[], $6::float8[])
-           as reported (kind, id, epoch, cpu_percent, memory_bytes, cpu_seconds)
+         select * from unnest($1::text[], $2::text[], $3::integer[], $4::float8[], $5::float8[], $6::float8[], $7::float8[])
+           as reported (kind, id, epoch, cpu_percent, memory_bytes, cpu_seconds, gpu_percent)
          order by kind, id, epoch),
        noted as (
-         insert into atelier.usage as known (kind, id, epoch, cpu_percent, memory_bytes, cpu_seconds, peak_memory_bytes)
-         select kind, id, epoch, cpu_percent, memory_bytes, cpu_seconds, memory_bytes from reported
+         insert into atelier.usage as known (kind, id, epoch, cpu_percent, memory_bytes, cpu_seconds, peak_memory_bytes, gpu_percent)
+         select kind, id, epoch, cpu_percent, memory_bytes, cpu_seconds, memory_bytes, gpu_percent from reported
          on conflict (kind, id, epoch) do update set at = now(), cpu_percent = excluded.cpu_percent,
            memory_bytes = excluded.memory_bytes, cpu_seconds = greatest(known.cpu_seconds, excluded.cpu_seconds),
-           memory_byte_seconds = known.memory_byte_seconds
-             + excluded.memory_bytes * least(greatest(extract(epoch from now() - known.at), 0), 300),
+           memory_byte_seconds = known.memory_byte_seconds + excluded.memory_bytes * ${ELAPSED},
+           gpu_percent = excluded.gpu_percent,
+           gpu_seconds = known.gpu_seconds + coalesce(excluded.gpu_percent, 0) / 100 * ${ELAPSED},
            peak_memory_bytes = greatest(known.peak_memory_bytes, excluded.peak_memory_bytes)
          returning kind, id, epoch, cpu_seconds, peak_memory_bytes)
        update atelier.session_history as ended set cpu_seconds = noted.cpu_seconds, peak_memory_bytes = noted.peak_memory_bytes
@@ -53,6 +56,7 @@ export class PostgresRunningWorkStore implements RunningWorkStore {
         of('cpuPercent'),
         of('memoryBytes'),
         of('cpuSeconds'),
+        of('gpuPercent'),
       ],
     )
   }

@@ -9,16 +9,16 @@ const GPUS = `(work.options ->> 'gpus')::integer`
 /** Selects the runs that had not ended before $1. Lost work counts until it was lost. */
 const RUNS = `
   select 'session' as kind, user_name, active_at as began, ended_at as ended, gpus,
-    greatest(work.cpu_seconds, usage.cpu_seconds) as cpu_seconds, memory_byte_seconds
+    greatest(work.cpu_seconds, usage.cpu_seconds) as cpu_seconds, memory_byte_seconds, gpu_seconds
   from atelier.session_history as work ${measured('session', 'session')}
   where ended_at >= $1
   union all
-  select 'session', user_name, active_at, now(), ${GPUS}, usage.cpu_seconds, memory_byte_seconds
+  select 'session', user_name, active_at, now(), ${GPUS}, usage.cpu_seconds, memory_byte_seconds, gpu_seconds
   from atelier.sessions as work ${measured('session', 'id')}
   where state not in ('Stopped', 'Failed', 'Lost')
   union all
   select 'job', user_name, started_at, coalesce(ended_at, case when state = 'Lost' then state_at else now() end), ${GPUS},
-    greatest(work.cpu_seconds, usage.cpu_seconds), memory_byte_seconds
+    greatest(work.cpu_seconds, usage.cpu_seconds), memory_byte_seconds, gpu_seconds
   from atelier.jobs as work ${measured('job', 'id')}
   where ended_at is null or ended_at >= $1`
 
@@ -34,7 +34,8 @@ const USE_BETWEEN = `
     coalesce(sum(seconds) filter (where kind = 'job'), 0) / 3600 as "jobHours",
     coalesce(sum(cpu_seconds * share), 0) / 3600 as "cpuHours",
     coalesce(sum(memory_byte_seconds * share), 0) / 3600 / 2 ^ 30 as "memoryGibHours",
-    coalesce(sum(gpus * seconds), 0) / 3600 as "gpuHours"
+    coalesce(sum(gpus * seconds), 0) / 3600 as "gpuHours",
+    coalesce(sum(gpu_seconds * share), 0) / 3600 as "busyGpuHours"
   from shares group by user_name`
 
 /** Reads what users have done from the rows of their sessions and jobs. Implements UsageStore. */

@@ -1,3 +1,4 @@
+import { jobPlacementWish } from '../held-job.ts'
 import { asAtelierError, AtelierError } from '../../errors.ts'
 import type { Jobs } from '../jobs.ts'
 import type { TakeBackGate } from '../take-back-jobs.ts'
@@ -105,7 +106,7 @@ export class RunSchedules implements Task {
       schedule: id,
       tick,
     })
-    const outcome = await this.#parts.placement.place({ user, seed: job.id }, async (node) => {
+    const outcome = await this.#parts.placement.place(jobPlacementWish(job), async (node) => {
       const made = await this.#parts.store.run(schedule, next, { ...job, node }, maxUnfinished)
       // Add the job to the cache while the placement still counts it, so that other jobs go to
       // other nodes.

@@ -40,6 +40,7 @@ export const jobUsage = z.object({
   residentBytes: z.number(),
   virtualBytes: z.number().default(0),
   terminalPrograms: z.number().nullable().default(null),
+  gpuPercent: z.number().nullish(),
 }) satisfies z.ZodType<JobUsage>
 
 /** The response to a step of a sign-in that has not failed. */

@@ -211,5 +211,6 @@ function toUsage(id: string, answer: UsageAnswer): JobUsage {
     residentBytes: Math.round(answer.residentMemory * 1024 * 1024),
     virtualBytes: Math.round(answer.virtualMemory * 1024 * 1024),
     terminalPrograms: answer.terminalPrograms ?? null,
+    ...(answer.gpuPercent !== undefined && { gpuPercent: answer.gpuPercent }),
   }
 }

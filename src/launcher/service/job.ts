@@ -245,6 +245,8 @@ export interface JobUsage {
   readonly virtualBytes?: number
   /** The number of the job's terminals in which a program is running that does not only wait for input; null if unknown. */
   readonly terminalPrograms: number | null
+  /** How busy its GPUs are, in percent of one; null if unknown. Missing unless its plugin has assigned GPUs to it. */
+  readonly gpuPercent?: number | null | undefined
 }
 
 /** A filter for jobs. Missing or empty conditions match all jobs. */

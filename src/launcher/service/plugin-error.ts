@@ -13,6 +13,8 @@ export const PLUGIN_ERROR = {
   invalidJobState: 8,
   controlFailure: 9,
   unsupportedVersion: 10,
+  /** Atelier's extension: the job's GPUs are not free now, and the same submission may succeed later. */
+  gpusInUse: 100,
 } as const
 
 /** An error in the plugin protocol, with a code and a message. */
@@ -45,6 +47,8 @@ export function fromPluginError(error: PluginError): AtelierError {
     case PLUGIN_ERROR.jobNotRunning:
     case PLUGIN_ERROR.invalidJobState:
       return asError(error, 'JOB_STATE', error.message || 'The job is not running.')
+    case PLUGIN_ERROR.gpusInUse:
+      return asError(error, 'GPUS_IN_USE', error.message || undefined)
     case PLUGIN_ERROR.pluginRestarted:
     case PLUGIN_ERROR.timeout:
     case PLUGIN_ERROR.unsupportedVersion:

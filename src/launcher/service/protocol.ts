@@ -118,6 +118,8 @@ export const RESPONSES = {
     virtualMemory: amount,
     /** Atelier's extension: the number of terminals with a running program. */
     terminalPrograms: z.int().min(0).nullish(),
+    /** Atelier's extension; see JobUsage. */
+    gpuPercent: z.number().min(0).max(1e6).nullish().catch(null),
     complete: flag,
   }),
   network: z.object({

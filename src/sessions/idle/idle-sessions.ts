@@ -17,11 +17,14 @@ import type { Usage } from '../usage.ts'
  */
 const COMPUTING_PERCENT = 10
 
+/** The use of its GPUs from which a session counts as busy. A program that only holds memory there uses none. */
+const GPU_PERCENT = 5
+
 const WINDOW_MS = 60_000
 
 /**
- * Determines whether a session is busy without a user: from its processor use, its terminals and
- * its IDE.
+ * Determines whether a session is busy without a user: from its use of processors and GPUs, its
+ * terminals and its IDE.
  */
 export class BusySigns {
   readonly #usage: Pick<Usage, 'load'>
@@ -44,11 +47,12 @@ export class BusySigns {
     const load = this.#usage.load(session, Math.min(window, WINDOW_MS))
     if (load !== undefined) {
       if (load.cpuPercent >= COMPUTING_PERCENT || (load.terminalPrograms ?? 0) > 0) return true
+      if ((load.gpuPercent ?? 0) >= GPU_PERCENT) return true
     }
     if (session.location === null) return undefined
     const own = await this.#jobs.isBusy(session, session.location, signal)
     if (own === true) return true
-    return load === undefined ? undefined : own
+    return load === undefined || load.gpuPercent === null ? undefined : own
   }
 }
 

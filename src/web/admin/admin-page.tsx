@@ -1,6 +1,7 @@
 import { Skeleton, Title } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
+import { GpuSection } from '../gpus/gpu-section.tsx'
 import { NodeTable } from '../nodes/node-table.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
@@ -46,6 +47,7 @@ function Dashboard(): ReactNode {
           <CapacitySection dashboard={data} />
         </>
       )}
+      <GpuSection gpus={data?.gpus ?? []} />
       <ClusterCharts />
       {data !== undefined && (
         <section aria-labelledby="users" className={styles['section']}>

@@ -22,7 +22,11 @@ export type LauncherState =
 
 /** Returns what needs an administrator, missing nodes first. A node that was shut down without sessions needs none. */
 export function clusterProblems(
-  { nodes, capacity }: Pick<DashboardJson, 'nodes' | 'capacity'>,
+  {
+    nodes,
+    capacity,
+    gpuProblems = [],
+  }: Pick<DashboardJson, 'nodes' | 'capacity'> & Partial<DashboardJson>,
   launcher: LauncherState,
   now: number,
 ): readonly ClusterProblem[] {
@@ -44,6 +48,13 @@ export function clusterProblems(
         ]
       : []),
     ...here.flatMap((node) => nodeProblems(node, now)),
+    ...gpuProblems.map(({ node, readProblem, denyProblem }) => ({
+      says:
+        denyProblem === null
+          ? `${node} cannot read its GPUs, so it assigns none. ${readProblem}`
+          : `The kernel of ${node} cannot deny GPUs, so each session there can open all of them.`,
+      fix: `The doctor on ${node} names the cause.`,
+    })),
     ...capacity
       .filter(({ usedMemoryBytes, memoryBytes }) => usedMemoryBytes >= FULL * memoryBytes)
       .map(({ node, usedMemoryBytes, memoryBytes }) => ({

@@ -30,7 +30,7 @@ export function useDashboard(): UseQueryResult<DashboardJson> {
     queryFn: async ({ signal }) => {
       const found = await api.request<DashboardJson>('GET', '/dashboard', { signal })
       // During an upgrade, a node of an earlier release may answer without these fields.
-      return Object.assign({ capacity: [], memoryHolders: [] }, found)
+      return Object.assign({ capacity: [], memoryHolders: [], gpus: [], gpuProblems: [] }, found)
     },
     refetchInterval: NOW_MS,
   })

@@ -26,6 +26,8 @@ import type {
 import { useRead, useItems } from './use-read.ts'
 
 // Events report changes; this poll is for lost events.
+/** No event reports the number of free GPUs. */
+const GPUS_MS = 5000
 const SLOW_MS = 60_000
 const FAST_MS = 2000
 const RETRY_MS = 5000
@@ -75,6 +77,8 @@ export function useSessionChoices(): UseQueryResult<readonly ClusterView[]> {
       (await api.request<SessionChoices>('GET', '/session-choices', { signal })).clusters,
     refetchOnMount: 'always',
     staleTime: SLOW_MS,
+    refetchInterval: ({ state }) =>
+      state.data?.some(({ nodeGpus }) => nodeGpus) === true && GPUS_MS,
   })
 }
 

@@ -1,7 +1,9 @@
 import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { isFinal } from '../../sessions/session.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { formatBytesOf, formatPercentOf } from '../format/format-usage.ts'
+import { OwnGpus } from '../gpus/own-gpus.tsx'
 import { IdeIcon } from '../ides/ide-icon.tsx'
 import { ideTitle, labelOf } from '../ides/ide-title.ts'
 import { Ago } from '../shell/ago.tsx'
@@ -72,6 +74,9 @@ export function SessionRow({
               </Text>
             )}
             <SessionPrograms session={session} />
+            {session.options?.gpus != null && !isFinal(session.state) && (
+              <OwnGpus id={session.id} />
+            )}
           </div>
         </div>
       </td>

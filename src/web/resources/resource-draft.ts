@@ -200,6 +200,9 @@ function fieldsOf(
     const types = most.gpus.map(({ type }) => type).filter((type) => type !== '')
     if (draft.gpus !== '' && types.length > 1) add('gpuType', 'Type of GPU', anyOf('Any', types))
   }
+  // Without profiles, users could not get a GPU of the nodes in any other way.
+  if (!isCustom && profile === null && cluster.nodeGpus?.custom)
+    add('gpus', 'GPUs', gpuCounts(most))
   if (cluster.timeLimits) {
     // A QOS may allow more time than the partition.
     const mayExceed = cluster.decides === true && (fixed.qos ?? draft.qos) !== ''

@@ -1,6 +1,7 @@
-import { NativeSelect, TextInput } from '@mantine/core'
+import { NativeSelect, Text, TextInput } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { formatProfile } from '../format/format-profile.ts'
+import { supplyWords } from '../gpus/gpu-words.ts'
 import { ClusterWarning } from './cluster-warning.tsx'
 import { CUSTOM, type FieldView, NO_CHOICE, type ResourceField } from './resource-draft.ts'
 import styles from './resources.module.css'
@@ -58,8 +59,22 @@ export function ResourceFields({
           onChange={(value) => change({ [field.field]: value })}
         />
       ))}
+      <FreeGpus choice={choice} />
       <ClusterWarning text={cluster?.warning} />
     </div>
+  )
+}
+
+/** How many GPUs of the nodes are free; empty if the user cannot choose any. */
+function FreeGpus({ choice: { view, wanted } }: { choice: ResourceChoice }): ReactNode {
+  const { cluster, profiles, profile, fields } = view
+  const hasChoice =
+    fields.some(({ field }) => field === 'gpus') || profiles.some(({ options }) => options?.gpus)
+  if (cluster?.nodeGpus === undefined || !hasChoice) return null
+  return (
+    <Text role="status" size="sm" c="dimmed" className={styles['warning'] ?? ''}>
+      {supplyWords(cluster.nodeGpus, profile?.options?.gpus ?? wanted.options?.gpus ?? 0)}
+    </Text>
   )
 }
 

@@ -23,6 +23,7 @@ export const USAGE_TITLES = {
   cpuHours: 'Processor hours',
   memoryGibHours: 'Memory GiB hours',
   gpuHours: 'GPU hours',
+  busyGpuHours: 'Busy GPU hours',
 } as const
 
 type Sort = NonNullable<UsageFilter['sort']>
@@ -46,7 +47,9 @@ export function UsageTable({
   onOpen: (details: UsageFilter) => void
 }): ReactNode {
   const sort = usageSort({ ...filter, by })
-  const columns = by === 'user' ? USAGE_FIGURES : (['users', ...USAGE_FIGURES] as const)
+  // Only nodes that assign GPUs measure them. Elsewhere, a 0 would mislead.
+  const figures = USAGE_FIGURES.filter((figure) => figure !== 'busyGpuHours' || total[figure] > 0)
+  const columns = by === 'user' ? figures : (['users', ...figures] as const)
   const cells = (row: Omit<UsageRow, 'name'>) =>
     columns.map((column) => (
       <Cell key={column} label={USAGE_TITLES[column]}>

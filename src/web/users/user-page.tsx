@@ -3,8 +3,10 @@ import { useState, type ReactNode } from 'react'
 import { Link, useSearchParams } from 'wouter'
 import type { UserDetailsJson } from '../../api/users/user-json.ts'
 import { AdministratorsOnly } from '../admin/administrators-only.tsx'
+import { useDashboard } from '../admin/use-dashboard.ts'
 import { useMe } from '../api/queries.ts'
 import { formatExactly } from '../format/format-moment.ts'
+import { GpuSection } from '../gpus/gpu-section.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
 import { showProblem } from '../shell/show-problem.ts'
@@ -46,11 +48,17 @@ function OneUser({ name }: { name: string }): ReactNode {
       {user !== undefined && (
         <>
           <Facts user={user} />
+          <GpusOf name={name} />
           <UserBelongings user={user} />
         </>
       )}
     </>
   )
+}
+
+function GpusOf({ name }: { name: string }): ReactNode {
+  const { gpus = [] } = useDashboard().data ?? {}
+  return <GpuSection gpus={gpus.filter(({ holder }) => holder?.user === name)} />
 }
 
 function Actions({ user }: { user: UserDetailsJson }): ReactNode {

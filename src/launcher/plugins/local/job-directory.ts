@@ -32,6 +32,12 @@ export interface Enforcement {
   readonly remaining: Limits
 }
 
+/** The GPUs of a job, and whether the kernel denies the others. */
+export interface Assignment {
+  readonly uuids: readonly string[]
+  readonly isConfined: boolean
+}
+
 const RECORD = 'job.json'
 const BEGINNING = 'started'
 /** The process that copies the job's output: its id and start time. */
@@ -46,6 +52,9 @@ const UNIT_STOPPING = 'unit-stopping'
 const TRACKING = 'tracking-cgroup'
 /** The limits for each process of the job, one per line: name and value. */
 const LIMITS = 'limits'
+/** The UUIDs of the job's GPUs, one per line, after a line with CONFINED or with another word. */
+const GPUS = 'gpus'
+const CONFINED = 'confined'
 /** The file for the reason why a job cannot start. */
 const TROUBLE = 'trouble'
 /** Enough for any reason. The account can write to this file for a moment, so its size is not trusted. */
@@ -130,6 +139,19 @@ export class JobDirectory {
   /** Returns the folders of the job's cgroups with limits. */
   readCgroups(): string[] {
     return (this.#read(CGROUPS) ?? '').split('\n').filter((line) => line !== '')
+  }
+
+  /** Saves the job's GPUs, and adds the cgroup that denies the others to those that the job must enter. */
+  assign(uuids: readonly string[], cgroup: string | undefined): void {
+    this.#write(GPUS, [cgroup === undefined ? 'open' : CONFINED, ...uuids].join('\n'))
+    if (cgroup === undefined) return
+    this.#write(CGROUPS, [...new Set([...this.readCgroups(), cgroup])].join('\n'))
+  }
+
+  /** Returns the job's GPUs; undefined if it started while jobs shared all GPUs. */
+  readAssignment(): Assignment | undefined {
+    const [state, ...uuids] = this.#read(GPUS)?.trimEnd().split('\n') ?? []
+    return state === undefined ? undefined : { uuids, isConfined: state === CONFINED }
   }
 
   /** Saves the cgroups that the leader and the job enter first, and the file that exists while their unit stops. */

@@ -1,4 +1,5 @@
 import type { Log } from '../../../log.ts'
+import type { GpuAssignments } from './gpus/assignments.ts'
 import type { LocalJob } from './job.ts'
 import type { LocalJobs } from './jobs.ts'
 import {
@@ -15,6 +16,7 @@ const MEGABYTE = 1_048_576
 
 interface JobUsageParts {
   readonly jobs: LocalJobs
+  readonly gpus?: Pick<GpuAssignments, 'percentOf'> | undefined
   /** The time between two reports, in ms. */
   readonly interval: number
   readonly log: Log
@@ -78,6 +80,7 @@ export class JobUsage implements UsageMeter {
       residentMemory: together === undefined ? megabytes('residentBytes') : together / MEGABYTE,
       virtualMemory: megabytes('virtualBytes'),
       terminalPrograms: countTerminalPrograms(processes),
+      gpuPercent: this.#parts.gpus?.percentOf(id),
     }
   }
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { PrivateDirectories } from './job-files.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import type { Log } from '../../../log.ts'
+import type { GpuAssignments } from './gpus/assignments.ts'
 import { JobSubmission } from './job-submission.ts'
 import type { PamSessions } from './pam-sessions.ts'
 import type { JobAccounts } from '../kit/job-accounts.ts'
@@ -43,6 +44,8 @@ interface LocalJobsParts {
   readonly tracking: TrackingCgroups
   /** Without it, jobs stay in our own cgroups. */
   readonly unit?: UnitCgroups
+  /** Without it, jobs share all GPUs. */
+  readonly gpus?: GpuAssignments | undefined
   readonly log: Log
 }
 
@@ -90,6 +93,7 @@ export class LocalJobs {
     await this.#lock.take()
     this.#private.prepare()
     const stored = this.#storedIds()
+    await this.#parts.gpus?.start(() => this.#wanted())
     const loaded = stored.flatMap((id) => this.#load(id) ?? [])
     loaded.sort((a, b) => a.record.submissionTime.localeCompare(b.record.submissionTime))
     for (const { directory, record } of loaded) this.#add(directory, record)
@@ -127,6 +131,7 @@ export class LocalJobs {
     for (const timer of this.#timers) clearInterval(timer)
     // The next plugin may have jobs that this one does not know.
     this.#knowsAll = false
+    this.#parts.gpus?.stop()
     this.#lock.release()
   }
 
@@ -219,6 +224,7 @@ export class LocalJobs {
   #load(id: string): { directory: JobDirectory; record: JobRecord } | undefined {
     const directory = new JobDirectory(join(this.#parts.scratchPath, id))
     try {
+      this.#parts.gpus?.hold(id, directory.readAssignment())
       return { directory, record: directory.load() }
     } catch (error) {
       // Left in place, because its processes are unknown.
@@ -254,6 +260,7 @@ export class LocalJobs {
       this.#jobs.delete(id)
     }
     this.#parts.cgroups.removeOthers(this.#alive())
+    this.#parts.gpus?.cleanUp()
     void this.#orphans.sweep()
   }
 

@@ -5,6 +5,7 @@ import type { JobView } from '../../api/job-view.ts'
 import { useMe } from '../../api/queries.ts'
 import { formatExactly, formatMoment } from '../../format/format-moment.ts'
 import { formatProfile } from '../../format/format-profile.ts'
+import { OwnGpus } from '../../gpus/own-gpus.tsx'
 import { DirectiveList } from '../directive-list.tsx'
 import { KIND_LOOKS } from '../job-kinds.ts'
 import { RanFor } from '../ran-for.tsx'
@@ -28,6 +29,7 @@ export function JobFacts({ job }: { job: JobView }): ReactNode {
       <Fact term="Usage">{usedWords(job)}</Fact>
       <Fact term="Limits">
         <Limits job={job} />
+        {job.options?.gpus != null && job.state === 'Running' && <OwnGpus id={job.id} />}
       </Fact>
       <Fact term="Submitted">
         <Moment time={job.createdAt} />

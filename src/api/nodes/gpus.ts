@@ -1,0 +1,81 @@
+import { z } from 'zod'
+import { WORK_KINDS } from '../../database/history/history-entry.ts'
+import { reportedGpu } from '../../launcher/gpu-report.ts'
+import type { NodeRow } from '../../nodes/cluster-node.ts'
+import type { Nodes } from '../../nodes/nodes.ts'
+import { isFinal, type Session } from '../../sessions/session.ts'
+import type { Api } from '../api.ts'
+import type { DeepReadonly } from '../deep-readonly.ts'
+
+/** A GPU of a node. */
+export const gpuAnswer = reportedGpu
+  .extend({
+    node: z.string(),
+    free: z.boolean(),
+    holder: z
+      .object({
+        kind: z.enum(WORK_KINDS),
+        id: z.string(),
+        user: z.string(),
+        name: z.string().nullable(),
+      })
+      .nullable()
+      .describe('Null if it is free, or while its session or job is starting or ending.'),
+  })
+  .meta({ id: 'Gpu', description: 'A GPU of a node, with the session or job that has it.' })
+
+/** `gpuAnswer` as a type. */
+export type GpuJson = DeepReadonly<z.input<typeof gpuAnswer>>
+
+type Work = Pick<Session, 'id' | 'user' | 'name' | 'node' | 'jobId'>
+
+/** The sessions and jobs that may hold GPUs. */
+export interface GpuHolders {
+  readonly sessionCache: { all(): readonly (Work & Pick<Session, 'state'>)[] }
+  readonly runningJobs: { all(): readonly Work[] }
+}
+
+/** Returns the GPUs of the online nodes with their holders. */
+export function gpusJson(
+  nodes: readonly Pick<NodeRow, 'name' | 'leased' | 'gpus'>[],
+  { sessionCache, runningJobs }: GpuHolders,
+): GpuJson[] {
+  const sessions = sessionCache.all().filter(({ state }) => !isFinal(state))
+  const work = { session: sessions, job: runningJobs.all() }
+  const holderOf = (node: string, jobId: string) =>
+    WORK_KINDS.flatMap((kind) =>
+      work[kind]
+        // The Launcher puts the name of the cluster before an id, except in the default cluster.
+        .filter((each) => each.node === node && each.jobId?.endsWith(jobId))
+        .map(({ id, user, name }) => ({ kind, id, user, name })),
+    )[0] ?? null
+  return nodes.flatMap(({ name: node, leased, gpus }) =>
+    (leased ? (gpus?.devices ?? []) : []).map(({ jobId, ...gpu }) => ({
+      ...gpu,
+      node,
+      free: jobId === null,
+      holder: jobId === null ? null : holderOf(node, jobId),
+    })),
+  )
+}
+
+const listGpus = {
+  id: 'listGpus',
+  method: 'get',
+  path: '/gpus',
+  summary: 'List the GPUs that your sessions and jobs hold on the nodes',
+  answers: {
+    200: {
+      description: 'The GPUs, measured some seconds ago.',
+      body: z.object({ items: z.array(gpuAnswer) }),
+    },
+  },
+} as const
+
+/** `GET /gpus`. The dashboard has the GPUs of all users. */
+export function gpuRoutes(api: Api, parts: GpuHolders & { nodes: Pick<Nodes, 'listNodes'> }): void {
+  api.add('read', listGpus, async ({ user }) => {
+    const all = gpusJson(await parts.nodes.listNodes(), parts)
+    return { status: 200, body: { items: all.filter(({ holder }) => holder?.user === user) } }
+  })
+}

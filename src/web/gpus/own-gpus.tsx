@@ -1,0 +1,19 @@
+import { Text } from '@mantine/core'
+import type { ReactNode } from 'react'
+import type { GpuJson } from '../../api/nodes/gpus.ts'
+import { useItems } from '../api/use-read.ts'
+import { gpuWords } from './gpu-words.ts'
+
+const MEASURED_MS = 10_000
+
+/** The GPUs that one of the user's sessions or jobs holds on a node, one on each line. */
+export function OwnGpus({ id }: { id: string }): ReactNode {
+  const { data = [] } = useItems<GpuJson>(['gpus'], '/gpus', { refetchInterval: MEASURED_MS })
+  return data
+    .filter(({ holder }) => holder?.id === id)
+    .map((gpu) => (
+      <Text key={gpu.uuid} size="xs" c="dimmed" title={gpu.uuid}>
+        {gpuWords(gpu)}
+      </Text>
+    ))
+}
