@@ -40,7 +40,7 @@ export async function answerUsers(page: Page): Promise<void> {
   await page.route(/\/api\/v1\/usage\?/, (route) => {
     const by = new URL(route.request().url()).searchParams.get('by') as UsageJson['by']
     const month = monthOf(new Date())
-    const hours = { jobHours: 2, memoryGibHours: 12_345.6, gpuHours: 0 }
+    const hours = { jobHours: 2, memoryGibHours: 12_345.6, gpuHours: 8, busyGpuHours: 3 }
     const uses = users.map(({ name }, n) => ({
       user: name,
       month,

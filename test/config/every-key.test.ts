@@ -312,6 +312,15 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     t.match(loginConfigured('launcher.home_marker=/home/.here'), { homeMarker: '/home/.here' })
   },
   'launcher.private_ports': { file: 'private-ports.test.ts', sets: /private_ports/ },
+  'launcher.assign_gpus': (t) => {
+    const clusters = ['A', 'B'].map((name) => `launcher.clusters.${name}.type=local`)
+    const flagsWith = (...settings: string[]) =>
+      launcherClusters(hostOf(...clusters, ...settings)).flatMap(({ args }) =>
+        args.filter((flag) => flag.startsWith('--gpus')),
+      )
+    t.strictSame(flagsWith(), [])
+    t.strictSame(flagsWith('launcher.assign_gpus=true'), ['--gpus=assign', '--gpus=deny'])
+  },
   'launcher.umask': (t) => {
     t.match(loginConfigured('launcher.umask=0077'), { umask: '0077' })
   },

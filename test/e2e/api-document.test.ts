@@ -145,6 +145,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     }
     await call('listProfiles')
     await call('getSessionChoices')
+    await call('listGpus')
     await call('getLimits')
     await call('getHome')
     await call('getDashboard')

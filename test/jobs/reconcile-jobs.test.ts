@@ -12,6 +12,9 @@ import { RunningJobs } from '../../src/jobs/running-jobs.ts'
 import type { WorkbenchJob } from '../../src/jobs/workbench-job.ts'
 import type { Job, JobQuery, JobSpec } from '../../src/launcher/service/job.ts'
 import { ReconcileJobs } from '../../src/jobs/reconcile-jobs.ts'
+import { gpuWork } from '../../src/jobs/held-job.ts'
+import { GpuPool } from '../../src/sessions/gpu-pool.ts'
+import { nodesWith } from '../fixtures/gpus/gpu-report.ts'
 import { launcherJob, workbenchJob } from '../fixtures/jobs/job.ts'
 import { MemoryJobStore } from '../fixtures/jobs/memory-job-store.ts'
 import { logFields } from '../fixtures/log-fields.ts'
@@ -74,7 +77,11 @@ const TOTALS = { outputBytes: 7, cpuSeconds: 1, peakMemoryBytes: 2 }
 
 function nodeWith(
   jobs: readonly WorkbenchJob[],
-  { most = null, finish = async () => TOTALS }: { most?: number | null } & Partial<JobOutputs> = {},
+  {
+    most = null,
+    finish = async () => TOTALS,
+    gpus = {},
+  }: { most?: number | null; gpus?: Record<string, number> } & Partial<JobOutputs> = {},
 ) {
   const store = new MemoryJobStore(jobs)
   const launcher = new MemoryLauncher()
@@ -110,6 +117,12 @@ function nodeWith(
   const task = new ReconcileJobs({
     ...shared,
     steps,
+    gpus: new GpuPool({
+      nodes: () => nodesWith(gpus),
+      open: () => state.nodes,
+      work: () => gpuWork([], unfinished.all()),
+      clusters: [null],
+    }),
     orphans: new JobOrphans({ ...shared, stopTimeout: () => 1000, keptFor: () => Infinity }),
     gate: { isOpen: async () => state.isChecked },
     limitsOf: async () => ({ jobs: most }),
@@ -408,4 +421,53 @@ t.test('after a failover, a waiting job starts only when all nodes have checked'
   node.state.isChecked = true
   await node.run()
   t.equal(node.job()?.state, 'Running')
+})
+
+const withGpus = (id: string, gpus: number, user = id) => named(id, { user, options: { gpus } })
+
+t.test(
+  'jobs of all users get GPUs in their order, and smaller ones pass those that do not fit',
+  async (t) => {
+    const jobs = [withGpus('a', 2), withGpus('b', 2), withGpus('c', 1, 'a'), withGpus('d', 1)]
+    const node = nodeWith([...jobs, named('plain', { user: 'b' })], { gpus: { n1: 3 } })
+    await node.run(2)
+    t.strictSame(node.launcher.submitted.toSorted(), ['a', 'c', 'plain'])
+    t.match(node.job('b'), { submittedAt: null, reason: 'Waiting for 2 free GPUs.' })
+    t.strictSame([...node.store.standingAside], ['b', 'd'])
+    node.launcher.end('L-a')
+    await node.run(3)
+    t.match(
+      [node.job('b'), node.job('d')],
+      strictly([{ state: 'Running', reason: null }, { state: 'Pending' }]),
+    )
+  },
+)
+
+t.test("a job at its user's limit leaves the GPU to the next user", async (t) => {
+  const jobs = [withGpus('a', 1), withGpus('b', 1, 'a'), withGpus('c', 1)]
+  const node = nodeWith(jobs, { most: 1, gpus: { n1: 2 } })
+  await node.run()
+  t.strictSame(node.launcher.submitted, ['a', 'c'])
+  t.equal(node.job('b')?.reason, turnSentence(1))
+})
+
+t.test('only as many waiting jobs move as another node has free GPUs', async (t) => {
+  const jobs = ['a', 'b', 'c'].map((id) => withGpus(id, 1))
+  const node = nodeWith(jobs, { gpus: { n1: 1, n2: 1 } })
+  await node.run(2)
+  t.strictSame(
+    jobs.map(({ id }) => node.job(id)?.node),
+    ['n1', 'n2', 'n1'],
+  )
+  t.equal(node.job('c')?.reason, 'Waiting for 1 free GPU.')
+})
+
+t.test('a job waits if the Launcher has fewer free GPUs than the node has counted', async (t) => {
+  const node = nodeWith([withGpus('a', 1)], { gpus: { n1: 1 } })
+  node.launcher.refusal = new AtelierError('GPUS_IN_USE', 'Waiting.')
+  await node.run(2)
+  t.match(node.job('a'), { state: 'Pending', reason: 'Waiting.' })
+  node.launcher.refusal = undefined
+  await node.run()
+  t.match(node.job('a'), { state: 'Running', reason: null })
 })

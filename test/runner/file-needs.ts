@@ -32,6 +32,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/cluster/network': ['network'],
   'long/cluster/node-without-service': ['network', 'balancers'],
   'long/cluster/rolling-': ['network', 'nginx'],
+  'long/gpus/': ['cgroups'],
   'long/grid-engine/': ['gridEngine', 'accounts'],
   'long/grid-engine/same-job': ['r'],
   'long/helm/': ['helm'],

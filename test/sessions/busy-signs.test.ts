@@ -19,6 +19,9 @@ for (const [what, load, own, expected] of [
   ['a tenth of a processor is in use', { ...rests, cpuPercent: 10 }, false, true],
   ['a program runs in a terminal', { ...rests, terminalPrograms: 1 }, false, true],
   ['high CPU usage, and the IDE does not respond', { ...rests, cpuPercent: 99 }, undefined, true],
+  ['a GPU is busy', { ...rests, gpuPercent: 5 }, false, true],
+  ['a GPU is held but not used', { ...rests, gpuPercent: 4 }, false, false],
+  ['the use of a GPU is unknown', { ...rests, gpuPercent: null }, false, undefined],
   ['the IDE does not respond', rests, undefined, undefined],
   ['no usage data', undefined, false, undefined],
   ['no usage data, but a kernel is busy', undefined, true, true],
@@ -96,4 +99,15 @@ t.test('setting the clock back does not distort the average load', async (t) => 
   go()
   await until(() => usage.of(active)?.cpuSeconds === 30)
   t.ok((usage.load(active, 60_000)?.cpuPercent ?? 0) > 7)
+})
+
+t.test('the load has the peak use of the GPUs, unless their current use is unknown', async (t) => {
+  const usage = new Usage({ launcher: { async *usage() {} } })
+  t.teardown(() => usage.stop())
+  const plain = { id: 'job-1', cpuPercent: 0, cpuSeconds: 0, residentBytes: 1, terminalPrograms: 0 }
+  const after = (gpuPercent: number | null) => {
+    usage.take({ ...plain, gpuPercent })
+    return usage.load(active, 60_000)?.gpuPercent
+  }
+  t.strictSame([0, 80, 0, null].map(after), [undefined, 80, 80, null])
 })

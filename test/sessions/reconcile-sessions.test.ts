@@ -93,6 +93,14 @@ t.test('a start fails for good unless a service is unavailable', async (t) => {
   }
 })
 
+t.test('a session waits for its GPUs without warnings in the log', async (t) => {
+  const { jobs, logged, row, run } = reconcilerWith([session()])
+  jobs.submit = () => Promise.reject(new AtelierError('GPUS_IN_USE', 'Waiting.'))
+  await run()
+  t.match(row(), { state: 'Starting', reason: 'Waiting.' })
+  t.strictSame(logged.warn, [])
+})
+
 t.test('without the Launcher, only sessions that wait for it change, and only once', async (t) => {
   const others = [
     session({ id: 'submitted', ...SUBMITTED }),

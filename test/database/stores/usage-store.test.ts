@@ -17,7 +17,7 @@ const unfinished = new PostgresRunningWorkStore({ database: db })
 
 const usesOf = async (user: string, from: string, to: string) =>
   (await store.monthly(from, to)).filter((use) => use.user === user)
-/** Returns month, session, job, processor, memory and GPU hours. */
+/** Returns month, session, job, processor, memory, GPU and busy GPU hours. */
 const monthsOf = async (user: string, from: string, to: string) =>
   usageRows(await usesOf(user, from, to), 'month', () => []).map((row) => [
     row.name,
@@ -29,16 +29,16 @@ const recentUse = async (user: string) =>
 t.test('a session that spans two months counts in each, by its time there in UTC', async (t) => {
   await db.query(`insert into atelier.sessions (id, user_name, ide, node, state, active_at, options)
     values ('long', 'ann', 'vscode', 'n1', 'Active', '2024-01-31T23:00Z', '{"gpus": 2}')`)
-  await db.query(`insert into atelier.usage (kind, id, epoch, at, cpu_percent, memory_bytes, cpu_seconds, peak_memory_bytes, memory_byte_seconds)
-    values ('session', 'long', 1, now() - interval '2 days', 0, 0, 7200, 0, ${8 * GIB * 3600})`)
+  await db.query(`insert into atelier.usage (kind, id, epoch, at, cpu_percent, memory_bytes, cpu_seconds, peak_memory_bytes, memory_byte_seconds, gpu_seconds)
+    values ('session', 'long', 1, now() - interval '2 days', 0, 0, 7200, 0, ${8 * GIB * 3600}, 14400)`)
   await db.query(
     `update atelier.sessions set state = 'Stopped', state_at = '2024-02-01T03:00Z' where id = 'long'`,
   )
   await db.query(`delete from atelier.sessions where id = 'long'`)
   await new PostgresHistoryStore({ database: db }).prune(36_500)
   const [january, february] = [
-    ['2024-01', 1, 0, 0.5, 2, 2],
-    ['2024-02', 3, 0, 1.5, 6, 6],
+    ['2024-01', 1, 0, 0.5, 2, 2, 1],
+    ['2024-02', 3, 0, 1.5, 6, 6, 3],
   ]
   t.strictSame(await monthsOf('ann', '2023-12', '2024-03'), [january, february])
   t.strictSame(await monthsOf('ann', '2024-01', '2024-01'), [january])
@@ -54,9 +54,9 @@ t.test(
       ('instant', 'bob', 'j', 'r', 'n1', 'Finished', '2024-06-02T00:00Z', '2024-06-02T00:00Z', now(), 36, null),
       ('waits', 'bob', 'j', 'r', 'n1', 'Pending', null, null, now(), null, '{"gpus": 4}')`)
     t.strictSame(await monthsOf('bob', '2024-01', monthOf(new Date())), [
-      ['2024-03', 0, 2, 1, 0, 8],
-      ['2024-05', 0, 1, 0, 0, 0],
-      ['2024-06', 0, 0, 0.01, 0, 0],
+      ['2024-03', 0, 2, 1, 0, 8, 0],
+      ['2024-05', 0, 1, 0, 0, 0, 0],
+      ['2024-06', 0, 0, 0.01, 0, 0, 0],
     ])
   },
 )
@@ -68,13 +68,14 @@ t.test(
     values ('runs', 'cyd', 'vscode', 'n1', 'Active', now() - interval '10 hours')`)
     const measureAfter = async (gap: string) => {
       await db.query(`update atelier.usage set at = now() - $1::interval where id = 'runs'`, [gap])
-      const use = { cpuPercent: 0, memoryBytes: 12 * GIB, cpuSeconds: 0 }
+      const use = { cpuPercent: 0, memoryBytes: 12 * GIB, cpuSeconds: 0, gpuPercent: 150 }
       await unfinished.note([{ kind: 'session', id: 'runs', epoch: 1, ...use }])
       return (await recentUse('cyd')).memoryGibHours
     }
     t.equal(await measureAfter('0'), 0)
     t.equal(await measureAfter('1 hour'), 1, 'five minutes of 12 GiB')
     t.equal(await measureAfter('2 hours'), 2)
+    t.equal((await recentUse('cyd')).busyGpuHours, 0.25, 'ten minutes of one and a half GPUs')
     t.equal(Math.floor((await recentUse('cyd')).sessionHours), 10)
   },
 )

@@ -46,3 +46,13 @@ t.test('missing nodes come first, and each cause is named once', async (t) => {
     ],
   )
 })
+
+t.test('GPUs that a node cannot read or deny need an administrator', async (t) => {
+  const gpuProblems = [
+    { node: 'n1', readProblem: 'It failed.', denyProblem: null },
+    { node: 'n2', readProblem: null, denyProblem: 'EROFS' },
+  ]
+  const [read, deny] = clusterProblems({ nodes: [], capacity: [], gpuProblems }, [], 0)
+  t.match(read?.says, /^n1 cannot read its GPUs.* It failed\.$/)
+  t.match(deny?.says, /^The kernel of n2 cannot deny GPUs/)
+})

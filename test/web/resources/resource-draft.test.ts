@@ -1,5 +1,6 @@
 import t from 'tap'
 import type { Profile } from '../../../src/sessions/chosen-resources.ts'
+import { supplyWords } from '../../../src/web/gpus/gpu-words.ts'
 import {
   type ClusterView,
   CUSTOM,
@@ -151,4 +152,26 @@ t.test('offers the images that have the IDE, by their titles', async (t) => {
     ['Default (Python)', 'Python', 'R', 'all'],
     { options: { image: 'py' } },
   ])
+})
+
+t.test(
+  "without profiles, users choose only the number of the nodes' GPUs, if they may",
+  async (t) => {
+    const draft = { ...NO_CHOICE, gpus: '2' }
+    const viewOf = (custom: boolean) => {
+      const nodeGpus = { total: 4, free: 4, mostFree: 4, custom }
+      return resourceView(draft, [{ ...LOCAL, gpus: [{ type: '', max: 4 }], nodeGpus }], [])
+    }
+    t.strictSame(
+      viewOf(true).fields.map(({ field }) => field),
+      ['gpus'],
+    )
+    t.strictSame(wantedResources(draft, viewOf(true)), { options: { gpus: 2 } })
+    t.strictSame(viewOf(false).fields, [])
+  },
+)
+
+t.test('the dialog says how many GPUs are free, and warns if one server has too few', async (t) => {
+  t.equal(supplyWords({ total: 4, free: 2, mostFree: 2 }, 2), '2 of 4 GPUs free.')
+  t.match(supplyWords({ total: 4, free: 2, mostFree: 1 }, 2), /at most 1 on one server\. Until/)
 })
