@@ -110,8 +110,8 @@ export function controlApp(parts: ControlParts): Koa {
 export function apiOf(parts: ControlParts): Api {
   const { signIn, cluster, admin } = parts
   const { signIns, isFromPeer, accounts, clientOf, audit } = signIn
-  const { launcher, userLimits, profiles, externalClusters } = parts.sessions
-  const choices = { launcher, userLimits, profiles, externalClusters }
+  const { launcher, userLimits, profiles, externalClusters, gpuPool } = parts.sessions
+  const choices = { launcher, userLimits, profiles, externalClusters, gpuPool }
   const outlook = new ClusterOutlook({ launcher: cluster.launcher, externalClusters })
   const sessions = { ...parts.sessions, extras: { ...parts.sessions.extras, outlook } }
   const jobs = { ...parts.jobs, ...choices, jobExtras: { ...parts.jobs.jobExtras, outlook } }

@@ -70,7 +70,7 @@ export interface WorkbenchJob extends JobRequest {
   /** Names the text of its file as it was submitted; missing if the file was too large or could not be read. */
   readonly textDigest?: string
   /** Set while it waits for something else than its user's limit, so that later jobs of the user may start first. */
-  readonly standsAside?: true
+  readonly standsAside?: boolean
   /** The schedule that submitted the job, and the scheduled time; null for other jobs. */
   readonly schedule: string | null
   readonly tick: Date | null

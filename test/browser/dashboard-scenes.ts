@@ -31,6 +31,8 @@ function dashboard(many: boolean, lost: boolean): DashboardJson {
     users.reduce((total, user) => total + user[key], 0)
   return {
     at: ago(0),
+    gpus: [],
+    gpuProblems: [],
     totals: {
       users: users.length,
       sessions: sum('sessions'),

@@ -34,7 +34,6 @@ export type JobRow = {
   readonly desired: WorkbenchJob['desired']
   readonly state: WorkbenchJob['state']
   readonly reason: string | null
-  readonly stands_aside: boolean
   readonly submitted_at: Date | null
   readonly stands_aside: boolean
   readonly job_id: string | null

@@ -1,8 +1,10 @@
 import { join } from 'node:path'
 import { customAlphabet } from 'nanoid'
 import type { Log } from '../../../log.ts'
+import { GPU_LIMIT } from '../../gpu-report.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import { keptOutput, type SubmittedJob } from '../../service/plugin-requests.ts'
+import type { GpuAssignments } from './gpus/assignments.ts'
 import type { JobCgroups } from './job-cgroups.ts'
 import { jobCommand, jobEnvironment } from './job-command.ts'
 import { submittedProgram } from '../kit/submitted-program.ts'
@@ -36,6 +38,7 @@ interface JobSubmissionParts {
   readonly tracking: TrackingCgroups
   /** Without it, jobs stay in our own cgroups. */
   readonly unit?: UnitCgroups
+  readonly gpus?: GpuAssignments | undefined
   readonly directories: PrivateDirectories
   readonly log: Log
   /** Adds the job to the managed ones. */
@@ -53,11 +56,14 @@ export class JobSubmission {
 
   /** Starts a job. If that fails, it removes everything and throws a PluginError with a message for the user. */
   async submit(submitted: SubmittedJob): Promise<LocalJob> {
-    const { scratchPath, ownUid, accounts, directories, tracking, unit } = this.#parts
+    const { scratchPath, ownUid, accounts, directories, tracking, unit, gpus } = this.#parts
     const account = await accounts.find(submitted.user)
     refuseUnsupported(submitted)
     const program = submittedProgram(submitted)
-    const limits = readLimits(submitted.resourceLimits)
+    const limits = readLimits(
+      submitted.resourceLimits.filter(({ type }) => !gpus || type !== GPU_LIMIT),
+    )
+    const chosen = gpus?.choose(submitted.resourceLimits) ?? []
     const id = newId()
     const record = newRecord(id, submitted, account)
     const owner = ownUid === 0 ? account : null
@@ -78,6 +84,8 @@ export class JobSubmission {
             ATELIER_DIRECTORY: directories.path(id),
             ATELIER_SOCKET: directories.socket(id),
             ...oomVariable(limits, enforcement.remaining),
+            // Numbers would be ambiguous, because CUDA counts only the GPUs that it can open.
+            ...(gpus && { CUDA_VISIBLE_DEVICES: chosen.map(({ uuid }) => uuid).join(',') }),
           }),
         },
       })
@@ -90,6 +98,7 @@ export class JobSubmission {
       const enforcement = this.#enforce(id, limits)
       directory.limit(withRoomForIde(enforcement, submitted.tags))
       directory.track(tracking.create(id))
+      gpus?.give(id, chosen, directory)
       const statusMessage = unenforcedMessage(enforcement.remaining)
       const job = this.#parts.add(directory, { ...record, statusMessage })
       await job.start(command(enforcement))

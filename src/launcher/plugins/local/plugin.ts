@@ -1,10 +1,15 @@
 import { hostname, networkInterfaces } from 'node:os'
 import { geteuid } from 'node:process'
+import { GPU_LIMIT } from '../../gpu-report.ts'
 import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
 import { type Answer } from '../kit/answers.ts'
 import { readPluginConfig, servePlugin, type ServerOptions } from '../kit/plugin-server.ts'
 import { ownCgroupPlaces, ownTrackingPlace, unenforcedLimits } from './cgroup-places.ts'
+import { GpuAssignments } from './gpus/assignments.ts'
+import { DeviceCgroups } from './gpus/device-cgroups.ts'
+import { GpuWatch } from './gpus/gpu-watch.ts'
+import { NvidiaSmi } from './gpus/nvidia-smi.ts'
 import { type Login, PLAIN_LOGIN } from './job-command.ts'
 import { JobCgroups } from './job-cgroups.ts'
 import { type JobDetails, LIMIT_TYPES, requireRunning } from '../kit/job-record.ts'
@@ -35,10 +40,15 @@ export interface LocalPluginOptions extends ServerOptions {
   readonly jobExpiryHours?: number | undefined
   /** A copy of /proc/self/cgroup from the systemd unit for jobs. By default, jobs stay in our own cgroups. */
   readonly unitCgroupFile?: string | undefined
+  /** Whether jobs share all GPUs, which is the default, get those that they ask for, or get none. */
+  readonly gpus?: 'share' | 'assign' | 'deny' | undefined
+  /** The program that lists and measures GPUs. */
+  readonly nvidiaSmi?: string | undefined
   /** The plugin's own configuration file, read at the start and on request of the Launcher. */
   readonly configFile?: string | undefined
 }
 
+const LIMITS = LIMIT_TYPES.map((type) => ({ type }))
 const HOUR = 3_600_000
 /** The time between two reports on a job's resource usage, in ms. */
 const USAGE_MS = 5000
@@ -49,7 +59,8 @@ export async function runLocalPlugin(options: LocalPluginOptions): Promise<void>
   const expiryMs = () =>
     // The configuration file overrides the flag.
     (readPluginConfig(configFile).jobExpiryHours ?? jobExpiryHours ?? 24) * HOUR
-  const jobs = localJobs(options, expiryMs())
+  const gpus = gpuAssignments(options)
+  const jobs = localJobs(options, expiryMs(), gpus)
   await servePlugin(options, {
     start: () => jobs.start(),
     stop: () => jobs.stop(),
@@ -59,17 +70,40 @@ export async function runLocalPlugin(options: LocalPluginOptions): Promise<void>
     control: (request, operation) => jobs.find(request).control(operation),
     find: (request) => jobs.find(request).record,
     output: jobOutput(jobs),
-    usage: new JobUsage({ jobs, interval: USAGE_MS, log }),
+    usage: new JobUsage({ jobs, gpus, interval: USAGE_MS, log }),
     network: (request) => network(jobs, request),
-    clusterInfo: () => ({
+    clusterInfo: ({ username }) => ({
       ...CLUSTER_INFO,
+      ...gpuInfo(gpus, username),
       unenforcedLimits: unenforcedLimits(ownCgroupPlaces(options.unitCgroupFile)),
     }),
     reload: () => jobs.keepFor(expiryMs()),
   })
 }
 
-function localJobs(options: LocalPluginOptions, expiryMs: number): LocalJobs {
+function gpuAssignments(options: LocalPluginOptions): GpuAssignments | undefined {
+  const { log, scratchPath, unitCgroupFile: file, gpus = 'share', nvidiaSmi } = options
+  if (gpus === 'share') return undefined
+  const unit = new UnitCgroups({ file, log })
+  const smi = new NvidiaSmi({ program: nvidiaSmi ?? 'nvidia-smi', cgroups: () => unit.folders() })
+  const watch = gpus === 'assign' ? new GpuWatch({ smi, log }) : undefined
+  const cgroups = new DeviceCgroups({ scratchPath, unitFile: file })
+  return new GpuAssignments({ watch, cgroups, log })
+}
+
+/** Returns the features that come with GPUs. Single users do not learn about the jobs of others. */
+function gpuInfo(gpus: GpuAssignments | undefined, username: string): object {
+  const localGpus = gpus?.report()
+  if (localGpus === undefined) return {}
+  const limit = { type: GPU_LIMIT, maxValue: String(localGpus.devices.length) }
+  return { resourceLimits: [...LIMITS, limit], ...(username === '*' && { localGpus }) }
+}
+
+function localJobs(
+  options: LocalPluginOptions,
+  expiryMs: number,
+  gpus: GpuAssignments | undefined,
+): LocalJobs {
   const { log, scratchPath, unitCgroupFile: unit } = options
   const ownUid = geteuid?.() ?? -1
   return new LocalJobs({
@@ -88,6 +122,7 @@ function localJobs(options: LocalPluginOptions, expiryMs: number): LocalJobs {
     tracking: new TrackingCgroups({ place: ownTrackingPlace(unit), scratchPath, log }),
     unit: new UnitCgroups({ file: unit, log }),
     sessions: new PamSessions({ login: options.login ?? PLAIN_LOGIN, log }),
+    gpus,
     expiryMs,
     log,
   })
@@ -124,6 +159,6 @@ const CLUSTER_INFO: Answer = {
   allowUnknownImages: false,
   config: [],
   placementConstraints: [],
-  resourceLimits: LIMIT_TYPES.map((type) => ({ type })),
+  resourceLimits: LIMITS,
   resourceProfiles: [],
 }

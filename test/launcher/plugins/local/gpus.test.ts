@@ -32,7 +32,7 @@ const OWN = readFileSync('/proc/self/cgroup', 'utf8')
 /** The lines of /proc/self/cgroup for each version that this machine has. */
 const LINES = { 1: /^\d+:devices:.*$/m.exec(OWN)?.[0], 2: /^0::.*$/m.exec(OWN)?.[0] }
 const ANY = LINES[1] ?? LINES[2] ?? ''
-const IN_USE = { errorCode: PLUGIN_ERROR.gpusInUse }
+const IN_USE = { name: 'PluginError', errorCode: PLUGIN_ERROR.gpusInUse }
 
 /** Returns a server with stand-in GPUs, whose jobs get cgroups only in the hierarchy of this line. */
 async function server(t: Test, count: number, line = ANY) {
@@ -145,15 +145,17 @@ t.test(
   async (t) => {
     const { scratchPath } = await server(t, 1)
     const cgroups = new DeviceCgroups({ scratchPath, unitFile: undefined })
-    const gpu = { ...parseGpus('GPU-1, 0, [N/A], 0, 0, 1, L4')[0]!, minor: 0 }
+    const figures = { percent: 0, memoryBytes: 1, usedMemoryBytes: 0 }
+    const gpu = { uuid: 'GPU-1', index: 0, name: 'L4', minor: 0, ...figures }
     const watch = { gpus: [gpu], problem: null, async start() {}, stop() {} }
     const gpus = new GpuAssignments({ watch, cgroups, log: SILENT })
     mkdirSync(join(scratchPath, 'run'))
     await gpus.start(() => new Set())
-    gpus.hold('ended', { uuids: [gpu.uuid], isConfined: true })
     const left = spawn('sleep', ['600'])
     t.teardown(() => void left.kill())
-    writeFileSync(join(gpus.confine('ended', [gpu]) ?? '', 'cgroup.procs'), String(left.pid))
+    gpus.give('ended', [gpu], {
+      assign: (_, cgroup = '') => writeFileSync(join(cgroup, 'cgroup.procs'), String(left.pid)),
+    })
     const choose = () => gpus.choose([{ type: 'nvidiaGpuCount', value: '1' }])
     t.throws(choose, IN_USE)
     left.kill()
@@ -169,7 +171,10 @@ t.test('a request that can never succeed is refused for good', needs('cgroups'),
   await t.rejects(submit(3), { errorCode, message: /has 2 GPUs/ })
   for (const value of ['-1', '0.5', ''])
     await t.rejects(submit(value), { errorCode, message: /whole number/ })
-  await t.rejects(submit(1, { environment: [{ name: 'A=B', value: '' }] }), { errorCode })
+  await t.rejects(submit(1, { environment: [{ name: 'A=B', value: '' }] }), {
+    errorCode,
+    message: /A=B/,
+  })
   t.strictSame([holders(), jobs.list()], [[null, null], []])
 })
 

@@ -3,7 +3,7 @@ import { formatCount } from '../../../../system/format-count.ts'
 import { GPU_LIMIT, type GpuReport } from '../../../gpu-report.ts'
 import type { ResourceLimit } from '../../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
-import type { Assignment } from '../job-directory.ts'
+import type { Assignment, JobDirectory } from '../job-directory.ts'
 import type { DeviceCgroups } from './device-cgroups.ts'
 import type { GpuWatch } from './gpu-watch.ts'
 import type { Gpu } from './nvidia-smi.ts'
@@ -44,13 +44,13 @@ export class GpuAssignments {
     this.#parts.watch?.stop()
   }
 
-  /** Records the assignment of a new job, or of a job of an earlier plugin. */
+  /** Records the assignment of a job, also of one that an earlier plugin has started. */
   hold(id: string, assignment: Assignment | undefined): void {
     if (assignment !== undefined) this.#byJob.set(id, assignment)
   }
 
   /**
-   * Returns the free GPUs for a job with these limits. Call `hold` before the next await, so that no other job gets
+   * Returns the free GPUs for a job with these limits. Call `give` before the next await, so that no other job gets
    * them. Throws a PluginError, with the code `gpusInUse` if a later attempt may succeed.
    */
   choose(limits: readonly ResourceLimit[]): readonly Gpu[] {
@@ -71,10 +71,12 @@ export class GpuAssignments {
     throw new PluginError(PLUGIN_ERROR.gpusInUse, 'Waiting until a GPU of the server is free.')
   }
 
-  /** Denies all other GPUs to a job, and returns the cgroup that does so; undefined if this kernel cannot. */
-  confine(id: string, gpus: readonly Gpu[]): string | undefined {
-    const minors = gpus.map(({ minor }) => minor)
-    return this.#denyProblem === null ? this.#parts.cgroups.confine(id, minors) : undefined
+  /** Gives the chosen GPUs to a job that has its other cgroups, and denies the others if the kernel can. Throws an Error. */
+  give(id: string, gpus: readonly Gpu[], directory: Pick<JobDirectory, 'assign'>): void {
+    const [uuids, minors] = [gpus.map(({ uuid }) => uuid), gpus.map(({ minor }) => minor)]
+    const isConfined = this.#denyProblem === null
+    directory.assign(uuids, isConfined ? this.#parts.cgroups.confine(id, minors) : undefined)
+    this.hold(id, { uuids, isConfined })
   }
 
   /** Returns how busy a job's GPUs are, in percent of one; null if that is unknown, and undefined if it has none. */
@@ -93,7 +95,7 @@ export class GpuAssignments {
     const holders = this.#holders()
     const alive = [...(this.#alive() ?? [])]
     return {
-      devices: watch.gpus.map(({ minor: _, ...gpu }) => ({
+      devices: watch.gpus.map((gpu) => ({
         ...gpu,
         jobId: holders.get(gpu.uuid) ?? null,
       })),

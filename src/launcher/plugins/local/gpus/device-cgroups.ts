@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { attachDeviceFilter } from '../../../../system/linux/device-filter.ts'
+import { cgroupsIn, pidsIn, readOr, removeCgroup } from '../cgroup-files.ts'
 import { MOUNTS, OWN_CGROUPS, ownTrackingPlace, unitPlaces } from '../cgroup-places.ts'
 import { cgroupOfScratch } from '../tracking-cgroups.ts'
 
@@ -19,7 +20,8 @@ export class DeviceCgroups {
 
   /** `unitFile` is a copy of OWN_CGROUPS from the unit for jobs. */
   constructor({ scratchPath, unitFile }: { scratchPath: string; unitFile: string | undefined }) {
-    const [controller] = devicePlaces(unitFile ?? OWN_CGROUPS)
+    const [line = ''] = /^\d+:devices:.*$/m.exec(readOr(unitFile ?? OWN_CGROUPS, '')) ?? []
+    const [controller] = unitPlaces(line, '', readOr(MOUNTS, ''))
     const tracking = ownTrackingPlace(unitFile)
     const place = controller ?? (tracking?.kills === 'unified' ? tracking.folder : undefined)
     this.#version = controller === undefined ? 2 : 1
@@ -39,46 +41,23 @@ export class DeviceCgroups {
   /** Tries to deny GPUs in an empty cgroup, and returns why that fails; null if it works. */
   problem(): string | null {
     try {
-      this.confine('trial', [])
+      removeCgroup(this.confine('trial', []))
       return null
     } catch (error) {
       return error instanceof Error ? error.message : String(error)
-    } finally {
-      this.#remove('trial')
     }
   }
 
   /** Returns whether a job's cgroup still has processes. */
   isInUse(id: string): boolean {
-    if (this.#parent === undefined) return false
-    const file = join(this.#parent, id, 'cgroup.procs')
-    return existsSync(file) && readFileSync(file, 'utf8') !== ''
+    return this.#parent !== undefined && pidsIn(join(this.#parent, id)).length > 0
   }
 
   /** Removes the empty cgroups of all jobs except these. */
   removeOthers(ids: ReadonlySet<string>): void {
-    if (this.#parent === undefined || !existsSync(this.#parent)) return
-    for (const entry of readdirSync(this.#parent, { withFileTypes: true })) {
-      if (entry.isDirectory() && !ids.has(entry.name)) this.#remove(entry.name)
-    }
-  }
-
-  #remove(id: string): void {
-    try {
-      if (this.#parent !== undefined) rmdirSync(join(this.#parent, id))
-    } catch {
-      // The cgroup does not exist, or a process is still exiting.
-    }
-  }
-}
-
-/** Returns the folder of the controller `devices` of version 1, if the system has it. */
-function devicePlaces(file: string): readonly string[] {
-  try {
-    const [line = ''] = /^\d+:devices:.*$/m.exec(readFileSync(file, 'utf8')) ?? []
-    return unitPlaces(line, '', readFileSync(MOUNTS, 'utf8'))
-  } catch {
-    return []
+    const parent = this.#parent
+    if (parent === undefined) return
+    for (const id of cgroupsIn(parent)) if (!ids.has(id)) removeCgroup(join(parent, id))
   }
 }
 
