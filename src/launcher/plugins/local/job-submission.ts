@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { customAlphabet } from 'nanoid'
 import type { Log } from '../../../log.ts'
-import { GPU_LIMIT } from '../../gpu-report.ts'
+import { withoutGpus } from '../../gpu-report.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import { keptOutput, type SubmittedJob } from '../../service/plugin-requests.ts'
 import type { GpuAssignments } from './gpus/assignments.ts'
@@ -60,10 +60,9 @@ export class JobSubmission {
     const account = await accounts.find(submitted.user)
     refuseUnsupported(submitted)
     const program = submittedProgram(submitted)
-    const limits = readLimits(
-      submitted.resourceLimits.filter(({ type }) => !gpus || type !== GPU_LIMIT),
-    )
-    const chosen = gpus?.choose(submitted.resourceLimits) ?? []
+    const { resourceLimits } = submitted
+    const limits = readLimits(gpus ? withoutGpus(resourceLimits) : resourceLimits)
+    const chosen = gpus?.choose(resourceLimits) ?? []
     const id = newId()
     const record = newRecord(id, submitted, account)
     const owner = ownUid === 0 ? account : null

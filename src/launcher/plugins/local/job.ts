@@ -4,6 +4,7 @@ import { closeSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { keptOutput } from '../../service/plugin-requests.ts'
 import type { Log } from '../../../log.ts'
+import { withoutGpus } from '../../gpu-report.ts'
 import { INTERRUPTED_CODE, isFinalStatus, type JobOperation } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { Command } from './job-command.ts'
@@ -229,7 +230,7 @@ export class LocalJob {
     const leader = this.#leader()
     if (leader !== null && readStat(pid)?.startTime === startTime) {
       if (this.#record.status === 'Pending') this.#become({ status: 'Running', pid })
-      const statusMessage = this.#parts.confinement.atLimit(this.#record)
+      const statusMessage = this.#atLimit()
       if (statusMessage !== undefined && statusMessage !== this.#record.statusMessage) {
         this.#become({ statusMessage })
       }
@@ -253,6 +254,11 @@ export class LocalJob {
     })
   }
 
+  #atLimit(): string | undefined {
+    const resourceLimits = withoutGpus(this.#record.resourceLimits)
+    return this.#parts.confinement.atLimit({ resourceLimits })
+  }
+
   #noteAlive(): void {
     if (performance.now() - this.#notedAt < NOTE_EVERY) return
     this.#notedAt = performance.now()
@@ -274,7 +280,7 @@ export class LocalJob {
       this.#parts.log.warn({ err: error, job: this.#record.id }, 'Cannot clean up after a job')
     })
     const { cpuSeconds, ranOutOfMemory } = this.#parts.confinement
-    const statusMessage = this.#parts.confinement.atLimit(this.#record)
+    const statusMessage = this.#atLimit()
     this.#become({
       ...ending,
       ...(statusMessage !== undefined && { statusMessage }),

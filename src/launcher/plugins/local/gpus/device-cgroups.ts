@@ -41,10 +41,12 @@ export class DeviceCgroups {
   /** Tries to deny GPUs in an empty cgroup, and returns why that fails; null if it works. */
   problem(): string | null {
     try {
-      removeCgroup(this.confine('trial', []))
+      this.confine('trial', [])
       return null
     } catch (error) {
       return error instanceof Error ? error.message : String(error)
+    } finally {
+      if (this.#parent !== undefined) removeCgroup(join(this.#parent, 'trial'))
     }
   }
 
