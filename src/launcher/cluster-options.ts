@@ -1,6 +1,5 @@
 import { z } from 'zod'
-import { GPU_LIMIT } from './gpu-report.ts'
-import type { JobSpec } from './service/job.ts'
+import { GPU_LIMIT, type JobSpec } from './service/job.ts'
 
 /** A word that becomes an argument of a cluster's own commands, so it must not look like an option. */
 const word = z

@@ -1,15 +1,5 @@
 import { z } from 'zod'
 
-/** The type of the resource limit with the number of GPUs, in Posit's protocol. */
-export const GPU_LIMIT = 'nvidiaGpuCount'
-
-/** Returns the limits that are left for cgroups and processes. */
-export function withoutGpus<Limit extends { readonly type: string }>(
-  limits: readonly Limit[],
-): Limit[] {
-  return limits.filter(({ type }) => type !== GPU_LIMIT)
-}
-
 /** A GPU of a server that sessions and jobs can get. */
 export const reportedGpu = z.object({
   uuid: z.string().regex(/^GPU-[\da-f-]{1,64}$/i),

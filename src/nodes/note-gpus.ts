@@ -30,7 +30,9 @@ export class NoteGpus implements Task {
     const info = cluster === undefined ? {} : await launcher.clusterInfo(cluster).catch(() => null)
     const report = nextReport(known, info)
     if (isDeepStrictEqual(report, known)) return
-    await store.noteGpus(node, report, report?.devices.length !== known?.devices.length)
+    const isNews =
+      report?.devices.length !== known?.devices.length || report?.readProblem !== known?.readProblem
+    await store.noteGpus(node, report, isNews)
     await nodes.readAll()
   }
 }

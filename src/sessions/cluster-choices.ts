@@ -1,5 +1,5 @@
 import type { ClusterOffers } from '../launcher/cluster-offers.ts'
-import { GPU_LIMIT } from '../launcher/gpu-report.ts'
+import { GPU_LIMIT } from '../launcher/service/job.ts'
 import type { GpuSupply } from './gpu-pool.ts'
 import type { ResourceOptions } from './resource-options.ts'
 import { mayChooseFreely, mayUseImage, type Profile } from './chosen-resources.ts'

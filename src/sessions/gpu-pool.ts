@@ -18,7 +18,7 @@ export interface GpuWork extends GpuWish {
 /** The GPUs of a node. */
 export interface GpuRoom {
   readonly total: number
-  /** Those that no session and no submitted job has. */
+  /** Those that no session and no submitted job has; none while the node cannot read its GPUs. */
   readonly unused: number
   /** The unused ones that are left for new work, after the waiting jobs that fit. */
   readonly free: number
@@ -68,14 +68,16 @@ export class GpuPool {
   /** Returns the GPUs by node. `placing` is work that has no row yet. */
   rooms(placing: readonly GpuWork[] = []): ReadonlyMap<string, GpuRoom> {
     const work = [...this.#parts.work(), ...placing].filter((each) => this.wanted(each) > 0)
-    const roomOf = (name: string, total: number) => {
+    const roomOf = (name: string, gpus: GpuReport | undefined) => {
+      const total = gpus?.devices.length ?? 0
+      if (gpus?.readProblem != null) return { total, unused: 0, free: 0 }
       const own = work.filter(({ node }) => node === name)
       const counts = (waits: boolean) =>
         own.filter((each) => each.waits === waits).map((each) => this.wanted(each))
       return gpuRoom(total, counts(false), counts(true))
     }
     const nodes = this.#parts.nodes()
-    return new Map(nodes.map(({ name, gpus }) => [name, roomOf(name, gpus?.devices.length ?? 0)]))
+    return new Map(nodes.map(({ name, gpus }) => [name, roomOf(name, gpus)]))
   }
 
   supply(): GpuSupply {
@@ -96,11 +98,7 @@ export class GpuPool {
 }
 
 /** Counts the GPUs of a node. A waiting job that does not fit reserves none, because a session may hold its GPU for days. */
-export function gpuRoom(
-  total: number,
-  held: readonly number[],
-  waiting: readonly number[],
-): GpuRoom {
+function gpuRoom(total: number, held: readonly number[], waiting: readonly number[]): GpuRoom {
   const unused = held.reduce((left, count) => Math.max(0, left - count), total)
   const free = waiting.reduce((left, count) => (count <= left ? left - count : left), unused)
   return { total, unused, free }

@@ -169,7 +169,7 @@ export class Placement {
     return nodesWithGpus(members, gpus.rooms([...this.#placing]), { wanted, mayWait })
   }
 
-  /** Returns the error if no node is a candidate. Open nodes are none only for lack of GPUs. */
+  /** Returns the error if no node is a candidate. */
   #refusal(wish: PlacementWish, refused: ReadonlySet<string>): AtelierError {
     const isAnyOpen = this.#open(wish, refused).length > 0
     const wanted = this.#parts.gpus?.wanted(wish.work ?? {}) ?? 0

@@ -39,17 +39,25 @@ t.test('the API names the holders of the GPUs of online nodes', async (t) => {
     { name: 'n1', leased: true, gpus: reportOf(['a', 'b', 'c', null]) },
     { name: 'n2', leased: false, gpus: reportOf(['c']) },
   ]
-  const found = gpusJson(nodes, {
+  const holders = {
     sessionCache: {
       all: () => [
         session({ id: 's', node: 'n1', jobId: 'a', state: 'Active' }),
         session({ node: 'n2', jobId: 'c', state: 'Active' }),
       ],
     },
-    runningJobs: { all: () => [workbenchJob({ id: 'j', node: 'n1', jobId: 'Local:b' })] },
-  })
+    runningJobs: {
+      all: () => [workbenchJob({ id: 'j', user: 'other', node: 'n1', jobId: 'Local:b' })],
+    },
+  }
   t.strictSame(
-    found.map(({ free, holder }) => (holder ? `${holder.kind} ${holder.id}` : free)),
+    gpusJson(nodes, holders, 'other').map(({ uuid }) => uuid),
+    ['GPU-1'],
+  )
+  t.strictSame(
+    gpusJson(nodes, holders).map(({ free, holder }) =>
+      holder ? `${holder.kind} ${holder.id}` : free,
+    ),
     ['session s', 'job j', false, true],
   )
 })

@@ -134,3 +134,11 @@ t.test('formats durations in the largest exact unit', (t) => {
     t.equal(durationWords(Number(seconds)), words)
   t.end()
 })
+
+t.test('the GPUs of all nodes are offered, also by a node that has none', async (t) => {
+  const supply = { total: 8, free: 3, mostFree: 2 }
+  const local = { name: 'Local', isDefault: true, isExternal: false, nodeGpus: { supply, most: 4 } }
+  const info = { ...described, queues: [], offers: clusterOffers.parse({}) }
+  const found = clusterChoice(local, info, userLimits({ '*': { gpus: 3 } }, 'ada', []), [])
+  t.strictSame([found.gpus, found.nodeGpus], [[{ type: '', max: 3 }], { ...supply, custom: true }])
+})

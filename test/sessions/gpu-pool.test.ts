@@ -3,7 +3,7 @@ import { gpuWork } from '../../src/jobs/held-job.ts'
 import { GpuPool, type GpuWork } from '../../src/sessions/gpu-pool.ts'
 import { Placement } from '../../src/sessions/placement.ts'
 import { memberOf } from '../cluster/cluster-of.ts'
-import { nodesWith } from '../fixtures/gpus/gpu-report.ts'
+import { nodesWith, reportOf } from '../fixtures/gpus/gpu-report.ts'
 import { workbenchJob } from '../fixtures/jobs/job.ts'
 import { session } from '../fixtures/sessions/session.ts'
 import { silent } from '../fixtures/silent-log.ts'
@@ -102,4 +102,10 @@ t.test("ended sessions, and jobs that wait for their user's limit, claim no GPUs
     work.map(({ options, waits }) => `${options?.gpus} ${waits ? 'waits' : 'held'}`),
     ['1 held', '6 waits', '5 waits', '3 held'],
   )
+})
+
+t.test('a node that cannot read its GPUs has none free, but jobs may wait for them', async (t) => {
+  const nodes = () => [{ name: 'a', gpus: reportOf([null], { readProblem: 'It failed.' }) }]
+  const pool = new GpuPool({ nodes, open: () => ['a'], work: () => [], clusters: [null] })
+  t.equal(pool.turn('a', pool.wanted({ options: { gpus: 1 } })), 'waits')
 })

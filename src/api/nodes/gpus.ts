@@ -35,10 +35,11 @@ export interface GpuHolders {
   readonly runningJobs: { all(): readonly Work[] }
 }
 
-/** Returns the GPUs of the online nodes with their holders. */
+/** Returns the GPUs of the online nodes with their holders: all, or only those of one user. */
 export function gpusJson(
   nodes: readonly Pick<NodeRow, 'name' | 'leased' | 'gpus'>[],
   { sessionCache, runningJobs }: GpuHolders,
+  user?: string,
 ): GpuJson[] {
   const sessions = sessionCache.all().filter(({ state }) => !isFinal(state))
   const work = { session: sessions, job: runningJobs.all() }
@@ -47,9 +48,9 @@ export function gpusJson(
       work[kind]
         // The Launcher puts the name of the cluster before an id, except in the default cluster.
         .filter((each) => each.node === node && each.jobId?.endsWith(jobId))
-        .map(({ id, user, name }) => ({ kind, id, user, name })),
+        .map((each) => ({ kind, id: each.id, user: each.user, name: each.name })),
     )[0] ?? null
-  return nodes.flatMap(({ name: node, leased, gpus }) =>
+  const all = nodes.flatMap(({ name: node, leased, gpus }) =>
     (leased ? (gpus?.devices ?? []) : []).map(({ jobId, ...gpu }) => ({
       ...gpu,
       node,
@@ -57,6 +58,7 @@ export function gpusJson(
       holder: jobId === null ? null : holderOf(node, jobId),
     })),
   )
+  return all.filter(({ holder }) => user === undefined || holder?.user === user)
 }
 
 const listGpus = {
@@ -75,7 +77,6 @@ const listGpus = {
 /** `GET /gpus`. The dashboard has the GPUs of all users. */
 export function gpuRoutes(api: Api, parts: GpuHolders & { nodes: Pick<Nodes, 'listNodes'> }): void {
   api.add('read', listGpus, async ({ user }) => {
-    const all = gpusJson(await parts.nodes.listNodes(), parts)
-    return { status: 200, body: { items: all.filter(({ holder }) => holder?.user === user) } }
+    return { status: 200, body: { items: gpusJson(await parts.nodes.listNodes(), parts, user) } }
   })
 }

@@ -25,6 +25,14 @@ export interface ResourceLimit {
   readonly value: string
 }
 
+/** The type of the resource limit with the number of GPUs, in Posit's protocol. */
+export const GPU_LIMIT = 'nvidiaGpuCount'
+
+/** Returns the limits that are left for cgroups and processes. */
+export function withoutGpus(limits: readonly ResourceLimit[]): ResourceLimit[] {
+  return limits.filter(({ type }) => type !== GPU_LIMIT)
+}
+
 /** The user who acts: the name of an account, or `*`, which has access to everything. */
 export type User = string
 

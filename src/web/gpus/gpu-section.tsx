@@ -52,7 +52,8 @@ function GpuRow({ gpu }: { gpu: GpuJson }): ReactNode {
               {holder.user}
             </Anchor>
             <Text size="xs" c="dimmed">
-              {holder.kind === 'session' ? 'Session' : 'Job'} {holder.name}
+              {holder.kind === 'session' ? 'Session' : 'Job'}
+              {holder.name !== null && ` “${holder.name}”`}
             </Text>
           </>
         )}

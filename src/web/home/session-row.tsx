@@ -38,6 +38,8 @@ export function SessionRow({
   onSelect?: ((id: string, range: boolean) => void) | undefined
 }): ReactNode {
   const { cpuPercent, memoryBytes, limits } = session
+  const hasNodeGpus =
+    session.cluster == null && session.options?.gpus != null && !isFinal(session.state)
   const about = [
     ...(session.name === null ? [] : [ideTitle(session)]),
     // In another cluster, the node only manages the session.
@@ -74,9 +76,7 @@ export function SessionRow({
               </Text>
             )}
             <SessionPrograms session={session} />
-            {session.options?.gpus != null && !isFinal(session.state) && (
-              <OwnGpus id={session.id} />
-            )}
+            {hasNodeGpus && <OwnGpus id={session.id} />}
           </div>
         </div>
       </td>

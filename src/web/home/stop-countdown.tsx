@@ -31,7 +31,7 @@ export function StopCountdown({ session, now }: { session: SessionView; now: num
               size="compact-xs"
               variant="default"
               onClick={ask.open}
-              aria-label={`Keep ${label} until…`}
+              aria-label={`Keep until… (${label})`}
             >
               Keep until…
             </Button>
@@ -41,7 +41,7 @@ export function StopCountdown({ session, now }: { session: SessionView; now: num
               variant="default"
               loading={keep.isPending}
               onClick={() => keep.mutate({ session, until: null })}
-              aria-label={`Do not keep ${label} any longer`}
+              aria-label={`Undo: do not keep ${label} any longer`}
             >
               Undo
             </Button>

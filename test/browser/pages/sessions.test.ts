@@ -17,7 +17,7 @@ t.test('a user keeps a session for an hour, and then cancels this', async (t) =>
   await kept.getByText(/^Kept until /).waitFor()
   const { keepUntil } = await user.session(session.id)
   t.ok(Date.parse(keepUntil ?? '') > Date.now() + 3_000_000)
-  await kept.getByRole('button', { name: 'Do not keep Kept any longer' }).click()
+  await kept.getByRole('button', { name: 'Undo: do not keep Kept any longer' }).click()
   await until(async () => (await user.session(session.id)).keepUntil === null)
   await kept.getByText(/^Kept until /).waitFor({ state: 'detached' })
   t.strictSame(errors(), [])

@@ -80,9 +80,7 @@ t.test('two nodes with one GPU each, and a node without', async (t) => {
       )
       const users = [user, user.at(first.address), user.at(second.address)]
       const jobs = await Promise.all(
-        [...users, ...users, ...users].map((each) =>
-          submit(each, { kind: 'shell', script, profile: 'gpu' }),
-        ),
+        [...users, ...users].map((each) => submit(each, { kind: 'shell', script, profile: 'gpu' })),
       )
       await until(async () => (await scripts.runs(script)) >= 2)
       await first.kill()

@@ -36,6 +36,8 @@ t.test('a server with four GPUs', async (t) => {
     `(${devices.probe}) >${scripts.directory}/train.sh.said; sleep 600`,
   )
   const job = await submit(user, { kind: 'shell', script, options: { gpus: 2 } })
+  const { page, screenshot, ownErrors, ...browser } = await openBrowser(t)
+  await browser.signIn(user)
   const holders = [busy.id, resting.id, resting.id, null]
 
   await t.test('each session can open only the GPUs that it has asked for', async (t) => {
@@ -60,8 +62,6 @@ t.test('a server with four GPUs', async (t) => {
 
   await t.test('the pages show who holds which GPU, its use, and how many are free', async (t) => {
     await untilHolders(user, holders)
-    const { page, screenshot, ownErrors, ...browser } = await openBrowser(t)
-    await browser.signIn(user)
     const shows = (name: string, text: RegExp) =>
       checkPage(t, {
         screenshot,
@@ -77,9 +77,9 @@ t.test('a server with four GPUs', async (t) => {
     const rows = page.getByRole('table', { name: 'GPUs' }).getByRole('row')
     await page.goto(`${user.address}/admin`)
     await shows('dashboard', /Nobody/)
-    t.match(await rows.nth(1).textContent(), /Session training.*85 %/)
+    t.match(await rows.nth(1).textContent(), /Session “training”.*85 %/)
     await page.goto(`${user.address}/admin/user?name=${job.user}`)
-    await shows('user', /Session forgotten/)
+    await shows('user', /Session “forgotten”/)
     t.equal(await rows.count(), 4, 'the heading and three GPUs')
     t.strictSame(ownErrors, [])
   })
@@ -117,13 +117,22 @@ t.test('a server with four GPUs', async (t) => {
     },
   )
 
-  await t.test('while nvidia-smi fails, the dashboard says so and a session waits', async (t) => {
+  await t.test('while nvidia-smi fails, the dashboard says so and a job waits', async (t) => {
     devices.setBroken(true)
     const problem = await until(async () => (await dashboardOf(user)).gpuProblems?.[0])
     t.match(problem.readProblem, /version mismatch/)
-    const { id } = await user.start('jupyterlab', 'Starting', { options: { gpus: 1 } })
-    t.match(await until(async () => (await user.session(id)).reason), /cannot assign GPUs/)
+    const { id } = await submit(user, { kind: 'shell', script, options: { gpus: 1 } })
+    await untilJob(user, id, { reason: 'Waiting for 1 free GPU.' })
     devices.setBroken(false)
     await untilHolders(user, [busy.id, job.id, job.id, id])
+  })
+
+  await t.test('the pages of a job and of the usage show GPUs too', async () => {
+    await page.goto(`${user.address}/jobs/${job.id}`)
+    await page.getByText(/^GPU 2 \(/).scrollIntoViewIfNeeded()
+    await screenshot(page, 'gpus-job')
+    await page.goto(`${user.address}/admin/usage`)
+    await page.getByRole('columnheader', { name: 'Busy GPU hours' }).waitFor()
+    await screenshot(page, 'gpus-usage')
   })
 })

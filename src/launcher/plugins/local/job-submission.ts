@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { customAlphabet } from 'nanoid'
 import type { Log } from '../../../log.ts'
-import { withoutGpus } from '../../gpu-report.ts'
+import { withoutGpus } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import { keptOutput, type SubmittedJob } from '../../service/plugin-requests.ts'
 import type { GpuAssignments } from './gpus/assignments.ts'

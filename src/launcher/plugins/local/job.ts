@@ -4,8 +4,12 @@ import { closeSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { keptOutput } from '../../service/plugin-requests.ts'
 import type { Log } from '../../../log.ts'
-import { withoutGpus } from '../../gpu-report.ts'
-import { INTERRUPTED_CODE, isFinalStatus, type JobOperation } from '../../service/job.ts'
+import {
+  INTERRUPTED_CODE,
+  isFinalStatus,
+  type JobOperation,
+  withoutGpus,
+} from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { Command } from './job-command.ts'
 import { type Ending, endingOf, type JobRecord } from '../kit/job-record.ts'

@@ -1,6 +1,6 @@
 import { hostname, networkInterfaces } from 'node:os'
 import { geteuid } from 'node:process'
-import { GPU_LIMIT } from '../../gpu-report.ts'
+import { GPU_LIMIT } from '../../service/job.ts'
 import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
 import { type Answer } from '../kit/answers.ts'

@@ -300,3 +300,12 @@ t.test('a missing nvidia-smi is named', async (t) => {
   const smi = new NvidiaSmi({ program: '/nowhere/nvidia-smi', cgroups: () => [] })
   await t.rejects(smi.read(), /^\/nowhere\/nvidia-smi failed: .*not found/)
 })
+
+t.test('the use of GPUs is unknown if nvidia-smi hangs', async (t) => {
+  const gpus = parseGpus('GPU-a, 0, [N/A], 80, 1, 2, L4').map((gpu) => ({ ...gpu, minor: 0 }))
+  const watch = new GpuWatch({ smi: { read: async () => gpus }, log: SILENT })
+  await watch.refresh()
+  const later = performance.now() + 21_000
+  t.intercept(performance, 'now', { value: () => later })
+  t.strictSame([watch.problem, watch.gpus[0]?.percent], ['nvidia-smi does not answer.', null])
+})
