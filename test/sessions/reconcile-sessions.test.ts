@@ -94,6 +94,7 @@ t.test('a start fails for good unless a service is unavailable', async (t) => {
 })
 
 t.test('a session waits for its GPUs without warnings in the log', async (t) => {
+  clockOf(t)
   const { jobs, logged, row, run } = reconcilerWith([session()])
   jobs.submit = () => Promise.reject(new AtelierError('GPUS_IN_USE', 'Waiting.'))
   await run()

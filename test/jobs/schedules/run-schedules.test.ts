@@ -73,7 +73,9 @@ t.test('starts the job of a due tick on the chosen node, within the limit of job
   await node.activate()
   t.strictSame(node.written, [['run', 's1', NEXT, 5]])
   t.strictSame(node.started, [newJob({ node: 'n2', schedule: 's1', tick: TICK })])
-  t.strictSame(node.placed, [{ user: 'ann', seed: 'j1' }])
+  t.strictSame(node.placed, [
+    { user: 'ann', seed: 'j1', work: { cluster: null, options: null }, mayWait: true },
+  ])
   t.strictSame(node.logged.info, [{ schedule: 's1', tick: TICK, job: 'j1', node: 'n2' }])
   t.strictSame(node.task.ticks.counts, { ...NO_TICKS, run: 1 })
 })
