@@ -46,6 +46,7 @@ import { sessionRoutes } from './sessions/sessions.ts'
 import { sessionChoiceRoutes } from './sessions/cluster-choices.ts'
 import { ClusterOutlook } from './sessions/cluster-outlook.ts'
 import { limitRoutes } from './sessions/limits.ts'
+import { gpuRoutes } from './nodes/gpus.ts'
 import { launcherRoutes } from './nodes/launcher.ts'
 import { meRoutes } from './sign-in/me.ts'
 import { outputRoutes } from './sessions/output.ts'
@@ -109,8 +110,8 @@ export function controlApp(parts: ControlParts): Koa {
 export function apiOf(parts: ControlParts): Api {
   const { signIn, cluster, admin } = parts
   const { signIns, isFromPeer, accounts, clientOf, audit } = signIn
-  const { launcher, userLimits, profiles, externalClusters } = parts.sessions
-  const choices = { launcher, userLimits, profiles, externalClusters }
+  const { launcher, userLimits, profiles, externalClusters, gpuPool } = parts.sessions
+  const choices = { launcher, userLimits, profiles, externalClusters, gpuPool }
   const outlook = new ClusterOutlook({ launcher: cluster.launcher, externalClusters })
   const sessions = { ...parts.sessions, extras: { ...parts.sessions.extras, outlook } }
   const jobs = { ...parts.jobs, ...choices, jobExtras: { ...parts.jobs.jobExtras, outlook } }
@@ -176,7 +177,13 @@ export function apiOf(parts: ControlParts): Api {
   jobOutputRoutes(api, sessions)
   nodeRoutes(api, { ...cluster, extras: sessions.extras })
   nodeEventRoutes(api, cluster)
-  dashboardRoutes(api, { ...admin, nodes: cluster.nodes })
+  const gpus = {
+    nodes: cluster.nodes,
+    sessionCache: sessions.sessionCache,
+    runningJobs: jobs.runningJobs,
+  }
+  gpuRoutes(api, gpus)
+  dashboardRoutes(api, { ...admin, ...gpus })
   historyRoutes(api, admin)
   usageRoutes(api, admin)
   noticeRoutes(api, admin)

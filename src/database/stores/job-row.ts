@@ -86,6 +86,7 @@ export function toJob(row: JobRow): WorkbenchJob {
     desired: row.desired,
     state: row.state,
     reason: row.reason,
+    ...(row.stands_aside && row.submitted_at === null && { standsAside: true }),
     host: row.host,
     workingDirectory: row.working_directory,
     submittedAt: row.submitted_at,

@@ -25,6 +25,14 @@ export interface ResourceLimit {
   readonly value: string
 }
 
+/** The type of the resource limit with the number of GPUs, in Posit's protocol. */
+export const GPU_LIMIT = 'nvidiaGpuCount'
+
+/** Returns the limits that are left for cgroups and processes. */
+export function withoutGpus(limits: readonly ResourceLimit[]): ResourceLimit[] {
+  return limits.filter(({ type }) => type !== GPU_LIMIT)
+}
+
 /** The user who acts: the name of an account, or `*`, which has access to everything. */
 export type User = string
 
@@ -245,6 +253,8 @@ export interface JobUsage {
   readonly virtualBytes?: number
   /** The number of the job's terminals in which a program is running that does not only wait for input; null if unknown. */
   readonly terminalPrograms: number | null
+  /** How busy its GPUs are, in percent of one; null if unknown. Missing unless its plugin has assigned GPUs to it. */
+  readonly gpuPercent?: number | null | undefined
 }
 
 /** A filter for jobs. Missing or empty conditions match all jobs. */

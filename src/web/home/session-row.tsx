@@ -1,7 +1,9 @@
 import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { isFinal } from '../../sessions/session.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { formatBytesOf, formatPercentOf } from '../format/format-usage.ts'
+import { OwnGpus } from '../gpus/own-gpus.tsx'
 import { IdeIcon } from '../ides/ide-icon.tsx'
 import { ideTitle, labelOf } from '../ides/ide-title.ts'
 import { Ago } from '../shell/ago.tsx'
@@ -36,6 +38,8 @@ export function SessionRow({
   onSelect?: ((id: string, range: boolean) => void) | undefined
 }): ReactNode {
   const { cpuPercent, memoryBytes, limits } = session
+  const hasNodeGpus =
+    session.cluster == null && session.options?.gpus != null && !isFinal(session.state)
   const about = [
     ...(session.name === null ? [] : [ideTitle(session)]),
     // In another cluster, the node only manages the session.
@@ -72,6 +76,7 @@ export function SessionRow({
               </Text>
             )}
             <SessionPrograms session={session} />
+            {hasNodeGpus && <OwnGpus id={session.id} />}
           </div>
         </div>
       </td>
