@@ -26,6 +26,7 @@ const obstacles = [
   !read('CHANGELOG.md').includes(`\n## ${version}\n`) &&
     `Give CHANGELOG.md the heading "## ${version}".`,
   !isFormatted() && 'Format the files: npm run format',
+  spawnSync('rpmbuild', ['--version']).status !== 0 && 'Install rpmbuild: apt-get install rpm',
   existsSync(folder) && `Remove ${folder}, or name another folder.`,
   ...missingProofs().map(
     (command) => `These tests have not passed since their files changed. Run as root: ${command}`,
@@ -43,6 +44,7 @@ try {
   run(process.execPath, ['build.js'])
   run(process.execPath, ['packaging/tarball.js', draft])
   run(process.execPath, ['packaging/deb/build.js', draft])
+  run(process.execPath, ['packaging/rpm/build.js', draft])
   packChart()
   copyFileSync(
     join(PROJECT, 'dist/src/atelier.cdx.json'),

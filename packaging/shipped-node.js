@@ -2,7 +2,7 @@ import { rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { unpack } from './npm-package.js'
 
-/** The Node of the Debian package and of the images. Debian 12 has only Node 18. */
+/** The Node of the Debian package, the RPM and the images. Debian 12 has only Node 18. */
 export const NODE = '24.24.0'
 /** The installation of VS Code needs npm. New servers have none, and Debian's npm depends on hundreds of packages. */
 const NPM = '11.21.3'

@@ -1,4 +1,5 @@
 import { existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { machine } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
@@ -72,7 +73,8 @@ t.test('with all results, one folder has the files of the release', async (t) =>
   t.match(await release(), { exitCode: 0 })
   const [npm, chart] = [`atelier-${version}.tgz`, `atelier-chart-${version}.tgz`]
   const deb = `atelier_${version}_${process.arch.replace('x64', 'amd64')}.deb`
-  const files = [`atelier-${version}.cdx.json`, npm, chart, deb]
+  const rpm = `atelier-${version}-1.el9.${machine()}.rpm`
+  const files = [rpm, `atelier-${version}.cdx.json`, npm, chart, deb]
   t.strictSame(readdirSync(folder).toSorted(), ['SHA256SUMS', ...files])
   const there = execa({ cwd: folder })
   t.equal(
@@ -81,5 +83,6 @@ t.test('with all results, one folder has the files of the release', async (t) =>
   )
   t.equal((await there`tar -xOf ${npm} package/dist/src/version.txt`).stdout, version)
   t.equal((await there`dpkg-deb --field ${deb} Version`).stdout, version)
+  t.equal((await there`rpm -qp --queryformat %{VERSION} ${rpm}`).stdout, version)
   t.match(helm('template', join(folder, chart)).text, `atelier:${version}`)
 })
