@@ -10,7 +10,13 @@ import {
 } from '../config/ide-names.ts'
 import { App } from './apps/app.ts'
 import type { Ide, IdeContext, IdeStatus, Program } from './ide.ts'
-import { familyOf, familyPaths, ownProgram } from './install/installed.ts'
+import {
+  familyOf,
+  familyPaths,
+  installCommand,
+  ownProgram,
+  whyBroken,
+} from './install/installed.ts'
 import { describeInstallState, readInstallState } from './install/state.ts'
 import { Jupyter } from './jupyter/jupyter.ts'
 import { RStudio } from './rstudio/rstudio.ts'
@@ -41,6 +47,7 @@ export class Ides {
   readonly #rstudio: RStudioFinder
   readonly #inImages: readonly BuiltInIde[]
   readonly #imageClusters: readonly string[]
+  readonly #hasOtherHosts: boolean
   readonly #ides: Readonly<Record<BuiltInIde, Ide>>
   /** The same IDEs, with the programs of the images. */
   readonly #idesOfImages: Readonly<Record<BuiltInIde, Ide>>
@@ -63,6 +70,8 @@ export class Ides {
     rserver?: string | undefined
     inImages?: readonly BuiltInIde[]
     imageClusters?: readonly string[]
+    /** Whether sessions may run on other hosts, whose Python may differ from that of this server. */
+    hasOtherHosts?: boolean
     /** See `IdeParts.keepsOutput`. */
     keepsOutput?: boolean
     /** The gallery of VS Code's extensions. */
@@ -77,6 +86,7 @@ export class Ides {
     this.#system = new SystemPrograms({ path: options.path ?? SYSTEM_PATH, log: options.log })
     this.#inImages = options.inImages ?? []
     this.#imageClusters = options.imageClusters ?? []
+    this.#hasOtherHosts = options.hasOtherHosts ?? false
     this.#rstudio = new RStudioFinder({
       directory: options.directory,
       system: this.#system,
@@ -125,7 +135,7 @@ export class Ides {
   async jupyter(cluster: string | null = null): Promise<Program> {
     const inImage = JUPYTERS.find((name) => this.#isInImage(name, cluster))
     if (inImage !== undefined) return programInImage(inImage)
-    return (await this.#find('jupyter-notebook')) ?? this.#require('jupyterlab')
+    return this.#require((await this.#find('jupyter-notebook')) ? 'jupyter-notebook' : 'jupyterlab')
   }
 
   /** Returns the status of all IDEs. It only reads a few small files, so it can run every second. */
@@ -167,13 +177,27 @@ export class Ides {
     const title = IDE_TITLES[name]
     const nothing = { version: null, step: null, percent: null, message: null, mend: null }
     const found = await (name === 'rstudio' ? this.#rstudio.find() : this.#find(name))
+    const paths = familyPaths(this.#directory, familyOf(name))
     if (found !== undefined) {
-      return { name, title, state: 'installed', ...nothing, version: found.version }
+      const installed = {
+        name,
+        title,
+        state: 'installed',
+        ...nothing,
+        version: found.version,
+      } as const
+      const message = await whyBroken(paths.link)
+      if (message === undefined) return installed
+      const broken = { message, mend: installCommand(name) }
+      if (this.#hasOtherHosts) return { ...installed, ...broken }
+      const rebuild = describeInstallState(name, await readInstallState(paths.state))
+      if (rebuild.state === 'installing') return { name, title, ...rebuild }
+      return { name, title, state: 'failed', ...nothing, ...broken }
     }
     const obstacle = name === 'rstudio' ? await this.#rstudio.obstacle() : undefined
     if (obstacle !== undefined)
       return { name, title, state: 'missing', ...nothing, message: obstacle }
-    const state = await readInstallState(familyPaths(this.#directory, familyOf(name)).state)
+    const state = await readInstallState(paths.state)
     const status = { name, title, ...describeInstallState(name, state) }
     const message = status.state === 'missing' ? await this.#whyOutdated(name) : undefined
     return message === undefined ? status : { ...status, message }
@@ -192,7 +216,8 @@ export class Ides {
   }
 
   async #require(name: ProgramIde): Promise<Program> {
-    return (await this.#find(name)) ?? this.#refuse(name)
+    const isUsable = (await this.#status(name)).state === 'installed'
+    return (isUsable ? await this.#find(name) : undefined) ?? this.#refuse(name)
   }
 
   async #refuse(name: BuiltInIde): Promise<never> {
@@ -206,6 +231,11 @@ export class Ides {
     const advice = mend === null ? '' : ` An administrator can fix this: ${mend}`
     throw new AtelierError('IDE_MISSING', `${title} is not available. ${message ?? ''}${advice}`)
   }
+}
+
+/** Returns whether a Launcher cluster runs sessions on other hosts than this server. */
+export function hasOtherHosts(config: Config): boolean {
+  return Object.values(config.launcher.clusters).some(({ type }) => type !== 'local')
 }
 
 /** Returns the IDEs of a node with this configuration. */
@@ -223,6 +253,7 @@ export function configuredIdes(config: Config, log: Log): Ides {
     imageClusters: Object.entries(config.launcher.clusters).flatMap(([name, { type }]) =>
       type === 'kubernetes' ? [name] : [],
     ),
+    hasOtherHosts: hasOtherHosts(config),
     keepsOutput,
     gallery,
     rPlaces: config.r,

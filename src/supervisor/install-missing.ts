@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { dataPaths, type Config } from '../config.ts'
 import { needsInstallation } from '../ides/ide.ts'
-import { Ides } from '../ides/ides.ts'
+import { hasOtherHosts, Ides } from '../ides/ides.ts'
 import type { InstallOptions } from '../ides/install/options.ts'
 import { installInTerminal, type Terminal } from '../ides/install/terminal.ts'
 import type { Log } from '../log.ts'
@@ -19,13 +19,14 @@ export interface InstallContext {
   readonly warn?: (text: string) => void
 }
 
-/** Installs missing IDEs unless `ides.install` is false, and prints the progress. A failure is only a warning. */
+/** Installs missing and broken IDEs unless `ides.install` is false, and prints the progress. A failure is only a warning. */
 export async function installMissing(context: InstallContext): Promise<void> {
   const { config, log } = context
   if (!config.ides.install) return
   const statuses = await new Ides({
     directory: dataPaths(config).ides,
     rserver: config.ides.rserver,
+    hasOtherHosts: hasOtherHosts(config),
     log,
   }).list()
   const missing = statuses.filter(needsInstallation).map(({ name }) => name)

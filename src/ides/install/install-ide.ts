@@ -8,6 +8,7 @@ import {
   type IdeFamily,
   installCommand,
   readInstalled,
+  whyBroken,
 } from './installed.ts'
 import type { BuiltInIde } from '../../config/ide-names.ts'
 import type { InstallBuild, InstallPlan } from './build.ts'
@@ -38,8 +39,8 @@ export function plansFor(options: Pick<InstallOptions, 'jupyter' | 'newestR'>): 
 const FOLLOW_MS = 300
 
 /**
- * Installs an IDE if its recipe is new or `update` finds newer versions, and returns the outcome. An installation
- * succeeds completely or changes nothing. If another process installs the same IDE, this one waits and shares the
+ * Installs an IDE if its recipe is new, its build is broken or `update` finds newer versions, and returns the outcome. An
+ * installation succeeds completely or changes nothing. If another process installs the same IDE, this one waits and shares the
  * result. Throws InstallError.
  */
 export async function installIde(
@@ -69,7 +70,8 @@ async function installAlone(options: InstallOptions, plan: InstallPlan): Promise
   const lock = free ?? (await follow(options, paths))
   try {
     const present = await readInstalled(directory, family)
-    const isSame = present?.installed.recipe === plan.recipe
+    const isSame =
+      present?.installed.recipe === plan.recipe && (await whyBroken(present.build)) === undefined
     const elsewhere = present && (await linkedFrom(directory, present.build))
     if (elsewhere !== undefined) return `linked from ${elsewhere}; update it there`
     // Builds of earlier releases lack these copies, and administrators may have added extensions.

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import type { BuiltInIde } from '../../config/ide-names.ts'
 import { ownCommand } from '../../system/own-command.ts'
+import { lostPython } from '../environments/venv.ts'
 import type { Program } from '../ide.ts'
 
 /** IDEs that are installed together. JupyterLab and Jupyter Notebook share a Python environment. */
@@ -93,6 +94,11 @@ export async function readBuild(link: string): Promise<Build | undefined> {
   } catch {
     return undefined
   }
+}
+
+/** Says why a build has stopped working after a change of the system. Only Jupyter's build has a `venv`. */
+export function whyBroken(build: string): Promise<string | undefined> {
+  return lostPython(join(build, 'venv'))
 }
 
 /** Returns the path of an IDE in a build. */

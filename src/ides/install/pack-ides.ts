@@ -11,7 +11,7 @@ import {
   partPaths,
   tar,
 } from './ide-file.ts'
-import { defaultRIn, familyOf, installCommand, readInstalled } from './installed.ts'
+import { defaultRIn, familyOf, installCommand, readInstalled, whyBroken } from './installed.ts'
 
 /** The compiled files that run on the server. A compiler's `sysroot` is only linked against. */
 const COMPILED =
@@ -84,6 +84,9 @@ async function chosenBuilds(
   const builds = new Map<PartName, string>()
   for (const ide of ides.length > 0 ? ides : IDE_NAMES) {
     const found = await readInstalled(directory, familyOf(ide))
+    const why = found && (await whyBroken(found.build))
+    if (why !== undefined)
+      throw new Error(`${ide} does not work. ${why} Run: ${installCommand(ide)}`)
     if (found !== undefined) builds.set(familyOf(ide), found.build)
     else if (ides.length > 0)
       throw new Error(

@@ -1,7 +1,7 @@
 import { tryLock } from '../../system/process-lock.ts'
 import type { BuiltInIde } from '../../config/ide-names.ts'
 import { linkedFrom, publishBuild } from './directory.ts'
-import { familyOf, familyPaths, readBuild } from './installed.ts'
+import { familyOf, familyPaths, readBuild, whyBroken } from './installed.ts'
 
 /** The versions of the IDE before and after a rollback, or the reason why nothing has changed. */
 type Rollback = { readonly from: string; readonly to: string } | { readonly refusal: string }
@@ -25,6 +25,8 @@ export async function rollBack(directory: string, ide: BuiltInIde): Promise<Roll
     if (previous === undefined) {
       return { refusal: `${ide} has no previous build in ${directory}. The next update keeps one.` }
     }
+    const why = await whyBroken(previous.build)
+    if (why !== undefined) return { refusal: `The previous build of ${ide} does not work. ${why}` }
     await publishBuild(paths, previous.build)
     const [from = '', to = ''] = [installed, previous].map((each) => each.installed.versions[ide])
     return { from, to }

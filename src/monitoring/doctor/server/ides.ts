@@ -1,8 +1,8 @@
 import { execa } from 'execa'
 import type { Config } from '../../../config.ts'
 import { needsInstallation } from '../../../ides/ide.ts'
-import { configuredIdes, type Ides } from '../../../ides/ides.ts'
-import { defaultRIn, installCommand } from '../../../ides/install/installed.ts'
+import { configuredIdes, hasOtherHosts, type Ides } from '../../../ides/ides.ts'
+import { defaultRIn, installCommand, whyBroken } from '../../../ides/install/installed.ts'
 import { newestRIn, problemWithR } from '../../../ides/rstudio/usable-r.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { failed, ok, warning, type Check } from '../check.ts'
@@ -18,6 +18,14 @@ export const ides: Check = {
     const { install } = config.ides
     const found = configuredIdes(config, log)
     const all = await found.list()
+    const why = await whyBroken(found.jupyterBuild)
+    if (why !== undefined) {
+      // With other hosts, sessions may have another Python than this server.
+      return (hasOtherHosts(config) ? warning : failed)(
+        `Jupyter cannot run on this server. ${why}`,
+        `Build it again: ${installCommand('jupyterlab')}`,
+      )
+    }
     const there = all.filter(({ state }) => state === 'installed')
     const says = there.map(({ title, version }) => (version ? `${title} ${version}` : title))
     const missed = all.filter(needsInstallation)

@@ -1,4 +1,12 @@
 import type { BuiltInIde } from '../../../config/ide-names.ts'
+import { dataPaths } from '../../../config.ts'
+import { hasOtherHosts } from '../../../ides/ides.ts'
+import {
+  familyOf,
+  familyPaths,
+  installCommand,
+  whyBroken,
+} from '../../../ides/install/installed.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { failed, ok, warning, type Check, type Finding } from '../check.ts'
 import type { DoctorContext } from '../doctor-context.ts'
@@ -25,6 +33,11 @@ export function startsIde(ide: BuiltInIde, title: string): Check {
     looksAt: `whether ${title} starts and works`,
     dependsOn: START_NEEDS,
     async run(context) {
+      const why = await whyBroken(familyPaths(dataPaths(context.config).ides, familyOf(ide)).link)
+      if (why !== undefined && !hasOtherHosts(context.config)) {
+        const mend = `Build it again: ${installCommand(ide)}`
+        return { ...failed(`${title} does not work. ${why}`, mend), dependsOn: ['ides'] }
+      }
       const broken = (error: unknown): Finding => {
         if (error instanceof CheckSkipped || !(error instanceof Error)) throw error
         return failed(
