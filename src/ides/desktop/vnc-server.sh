@@ -16,6 +16,6 @@ atelier_find_vnc() {
     esac
     return
   done < <(PATH=$PATH:/opt/TurboVNC/bin type -aP Xtigervnc Xvnc)
-  echo 'atelier: This host has no Xtigervnc or Xvnc that can listen on a unix socket. An administrator must install TigerVNC (tigervnc-standalone-server in Debian), or TurboVNC 3.1 or newer.' >&2
+  echo 'atelier: This host has no Xtigervnc or Xvnc that can listen on a unix socket. An administrator must install TigerVNC (tigervnc-standalone-server in Debian, tigervnc-server-minimal in Red Hat), or TurboVNC 3.1 or newer.' >&2
   return 127
 }

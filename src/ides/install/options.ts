@@ -29,7 +29,7 @@ export interface InstallOptions {
   readonly log: Log
   readonly report: (progress: InstallProgress) => void
   readonly signal: AbortSignal
-  /** Whether the caller is root. If so, the installation may add Debian packages, and sessions run as other accounts. */
+  /** Whether the caller is root. If so, the installation may add system packages, and sessions run as other accounts. */
   readonly root: boolean
   /** Whether to update installed IDEs to newer versions. */
   readonly update?: boolean

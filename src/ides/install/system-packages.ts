@@ -2,6 +2,7 @@ import { access } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Semaphore } from '../../launcher/service/semaphore.ts'
+import { packageManager, packageNames } from '../../system/package-manager.ts'
 import type { InstallBuild } from './build.ts'
 import { CommandFailed } from './command.ts'
 
@@ -12,12 +13,18 @@ const LOCKED = /Could not get lock|Unable to lock|was locked by another process/
 /** IDEs are installed side by side, and `apt-get update` for one would replace the lists that apt reads for another. */
 const apt = new Semaphore({ atOnce: 1 })
 
-/** Installs Debian packages. Only for root on a system with apt. Throws CommandFailed. */
+/** Installs packages, which have their names in Debian. Only for root on a system with apt or dnf. Throws CommandFailed. */
 export function installPackages(build: InstallBuild, names: readonly string[]): Promise<void> {
   return apt.take(() => updateAndInstall(build, names))
 }
 
 async function updateAndInstall(build: InstallBuild, names: readonly string[]): Promise<void> {
+  if (packageManager(build.environment['PATH']) === 'dnf') {
+    // dnf updates its lists and waits for its lock itself.
+    const options = ['-y', '--setopt=install_weak_deps=False']
+    await build.run(['dnf', 'install', ...options, ...packageNames(names, 'dnf')])
+    return
+  }
   // Completes an interrupted installation, because apt refuses to work until then.
   await runAlone(build, ['dpkg', '--configure', '-a'])
   const retry = ['-o', 'Acquire::Retries=2']
@@ -41,9 +48,9 @@ async function runAlone(build: InstallBuild, words: readonly [string, ...string[
   }
 }
 
-/** Returns whether root can install Debian packages here. */
-export async function canInstallPackages(build: InstallBuild): Promise<boolean> {
-  return build.root && (await commandExists('apt-get', build.environment['PATH'] ?? ''))
+/** Returns whether root can install packages here. */
+export function canInstallPackages(build: InstallBuild): boolean {
+  return build.root && packageManager(build.environment['PATH']) !== undefined
 }
 
 /** Returns whether a program with this name exists in the path, a list of folders like $PATH. */

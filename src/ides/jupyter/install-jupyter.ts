@@ -1,5 +1,6 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { packageManager } from '../../system/package-manager.ts'
 import { programText } from '../../system/program-text.ts'
 import type { InstallBuild, InstallPlan } from '../install/build.ts'
 import { makeTemplate, TEMPLATE_PACKAGES } from '../environments/environment-template.ts'
@@ -11,7 +12,7 @@ import type { InstallStep } from '../install/steps.ts'
 import { describeChoice, ownPackages, unmetChoice, versionOptions } from './jupyter-packages.ts'
 import { stabilizePython } from './jupyter-python.ts'
 import { tryJupyter } from './try-jupyter.ts'
-import { canInstallPackages, installPackages } from '../install/system-packages.ts'
+import { installPackages } from '../install/system-packages.ts'
 
 const STORE_EXPORT_FORMATS = programText(
   new URL('atelier_jupyter/export_formats.py', import.meta.url),
@@ -40,7 +41,8 @@ export function jupyterPlan(
       return !/^Would install /m.test(output)
     },
     async rescue(build, ide) {
-      if (!(await canInstallPackages(build))) return false
+      // Red Hat has no package of Jupyter.
+      if (!build.root || packageManager(build.environment['PATH']) !== 'apt-get') return false
       await installPackages(build, ['jupyter-notebook', 'python3-ipykernel'])
       return ide === 'jupyter-notebook'
     },

@@ -1,5 +1,6 @@
 import { delimiter, dirname } from 'node:path'
 import { execPath } from 'node:process'
+import { packageCommand } from '../../system/package-manager.ts'
 import { installCommand } from '../install/installed.ts'
 import type { InstallBuild, RunOptions } from '../install/build.ts'
 import { InstallError } from '../install/error.ts'
@@ -18,7 +19,7 @@ export async function runNpm(
 
 /**
  * Returns a PATH with `npm` and a suitable Node. It prefers the npm next to Atelier's own Node, which comes with the
- * Debian package. Throws an InstallError if npm is missing.
+ * system packages. Throws an InstallError if npm is missing.
  */
 export async function npmPath(
   { environment }: Pick<InstallBuild, 'environment'>,
@@ -29,7 +30,7 @@ export async function npmPath(
   if (await commandExists('npm', path)) return path
   throw new InstallError(
     "npm is missing, which installs VS Code. It is neither next to Atelier's Node nor in the PATH.",
-    `sudo apt-get install -y npm && ${installCommand('vscode')}`,
+    `sudo ${packageCommand(['-y', 'npm'], path)} && ${installCommand('vscode')}`,
   )
 }
 

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { packageCommand } from '../../system/package-manager.ts'
 import type { InstallBuild } from '../install/build.ts'
 import { CommandFailed } from '../install/command.ts'
 import { runNpm } from './install-npm.ts'
@@ -16,7 +17,7 @@ const COMPILER = ['g++', 'make', 'python3']
 export async function bringCompiler(build: InstallBuild): Promise<void> {
   const path = build.environment['PATH'] ?? ''
   const found = await Promise.all(COMPILER.map((name) => commandExists(name, path)))
-  if (!found.includes(false) || !(await canInstallPackages(build))) return
+  if (!found.includes(false) || !canInstallPackages(build)) return
   await attempt(build, () => installPackages(build, COMPILER))
 }
 
@@ -41,7 +42,7 @@ async function attempt(build: InstallBuild, act: () => Promise<unknown>): Promis
     await act()
   } catch (error) {
     if (!(error instanceof CommandFailed)) throw error
-    const mend = `sudo apt-get install -y ${COMPILER.join(' ')}`
+    const mend = `sudo ${packageCommand(['-y', ...COMPILER], build.environment['PATH'])}`
     build.log.warn(
       { err: error, mend },
       'VS Code is installed, but without support for its own log files',

@@ -4,6 +4,7 @@ import type { Config } from '../../../config.ts'
 import { clustersOfType } from '../../../config/launcher-clusters.ts'
 import { SYSTEM_PATH } from '../../../ides/ides.ts'
 import { ownCommand } from '../../../system/own-command.ts'
+import { packageCommand } from '../../../system/package-manager.ts'
 import { CheckSkipped } from '../check-skipped.ts'
 import { type Check, type Finding, ok, warning } from '../check.ts'
 
@@ -43,6 +44,6 @@ export function judgeDesktops(config: Config, has: (program: string) => boolean)
   }
   return warning(
     `Desktops need ${missing.map(([program]) => program).join(', ')}, which this server does not have.`,
-    `Unless a module provides them, install them: apt-get install ${missing.map(([, name]) => name).join(' ')}`,
+    `Unless a module provides them, install them: ${packageCommand(missing.map(([, name]) => name))}`,
   )
 }

@@ -1,4 +1,5 @@
 import { appsOnLocalPorts } from '../../../config/app-warnings.ts'
+import { packageCommand } from '../../../system/package-manager.ts'
 import { type Check, failed, ok, skipped, warning } from '../check.ts'
 
 /** Checks that the Launcher can do what `launcher.private_ports` asks for. */
@@ -17,7 +18,7 @@ export const privatePorts: Check = {
     if (problem === null) return ok(`The Launcher closes ${ports} to other accounts.`)
     return (scope === 'all' ? failed : warning)(
       `The Launcher cannot close ${ports} to other accounts. ${problem}`,
-      'Run the Launcher as root (a container also needs the capability NET_ADMIN), and install nft: apt-get install nftables',
+      `Run the Launcher as root (a container also needs the capability NET_ADMIN), and install nft: ${packageCommand(['nftables'])}`,
     )
   },
 }

@@ -1,3 +1,4 @@
+import { packageCommand } from '../../../system/package-manager.ts'
 import { type Check, failed, type Finding, ok, warning } from '../check.ts'
 import { examineSlurm, hasSlurm, type SlurmPlace } from './slurm-clusters.ts'
 
@@ -18,7 +19,7 @@ async function examine({ name, commands }: SlurmPlace): Promise<Finding> {
   if (shown.kind !== 'done') {
     return failed(
       `Slurm's commands do not work on this server: ${shown.message}`,
-      `Install them (Debian: apt-get install slurm-client), or set slurm-bin-path in config_file of launcher.clusters.${name}.`,
+      `Install them (${packageCommand(['slurm-client'])}), or set slurm-bin-path in config_file of launcher.clusters.${name}.`,
     )
   }
   const [version = ''] = /\d+\.\d+/.exec(shown.stdout) ?? []
