@@ -8,6 +8,7 @@ import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 import { print, textTable } from '../print.ts'
+import { ideEnvironmentCommand } from './ide-environment-command.ts'
 import { ideFileCommands } from './ide-file-commands.ts'
 
 type InstallingOptions = ConfigOptions & JsonOption & { readonly missing?: boolean }
@@ -17,7 +18,7 @@ export function ideCommand(context: CliContext): Command {
   const list = describe(withJson(withConfig(new Command('list'))), {
     summary: 'show the IDEs and their versions',
     description:
-      'Shows each IDE with its version. For a missing IDE, it shows the command that installs it. Atelier need not be running.',
+      'Shows each IDE with its version. For a missing or broken IDE, it shows the command that installs it. Atelier need not be running.',
     examples: [['atelier ide list', 'as a table']],
   }).action((options: ConfigOptions & JsonOption) => listIdes(context, options))
   const install = describe(withJson(withConfig(new Command('install'))), {
@@ -32,7 +33,7 @@ export function ideCommand(context: CliContext): Command {
     ],
   })
     .addArgument(new Argument('<ide...>', 'the IDEs to install').choices(IDE_NAMES))
-    .option('--missing', 'install only missing IDEs, and do not update others')
+    .option('--missing', 'install only missing and broken IDEs, and do not update others')
     .action((names: BuiltInIde[], options: InstallingOptions) =>
       installIdes(context, names, options),
     )
@@ -48,8 +49,9 @@ export function ideCommand(context: CliContext): Command {
     )
   const ide = new Command('ide')
     .summary('list, install, roll back and pack IDEs')
-    .description('Commands for the IDEs that sessions run.')
-  for (const each of [list, install, rollback, ...ideFileCommands(context)]) ide.addCommand(each)
+    .description('Commands for the IDEs that sessions run, and for their Python environments.')
+  const others = [...ideFileCommands(context), ideEnvironmentCommand(context)]
+  for (const each of [list, install, rollback, ...others]) ide.addCommand(each)
   return ide
 }
 
@@ -61,7 +63,10 @@ async function listIdes(context: CliContext, options: ConfigOptions & JsonOption
     state,
     version ?? (mend === null ? (message ?? '') : `fix: ${mend}`),
   ])
-  const text = textTable(['IDE', 'NAME', 'STATE', 'VERSION'], rows)
+  const problems = items
+    .filter(({ state, message }) => state !== 'missing' && message !== null)
+    .map(({ title, message }) => `${title}: ${message}`)
+  const text = [textTable(['IDE', 'NAME', 'STATE', 'VERSION'], rows), ...problems].join('\n')
   print(context, options, { text, json: { items } })
 }
 

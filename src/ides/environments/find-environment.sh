@@ -8,14 +8,22 @@
 # container-python.sh mirrors that of the host.
 jupyter_build=${ATELIER_MIRRORED_BUILD:-${ATELIER_KIT:-${GIVEN_JUPYTER_BUILD:-/nonexistent}}}
 environment=
+# The nearest environment of a project that the search has left out because it has no Python.
+passed_over=
 
 has_python() { [ -x "$environment/bin/python" ]; }
 
 # Sets `environment` to $1, and returns whether a project can use it. In a shared folder, that of another account may be a trap.
 is_own_environment() {
   environment=$1
-  [ -O "$environment" ] && has_python
+  [ -O "$environment" ] || return 1
+  if has_python; then return 0; fi
+  passed_over=${passed_over:-$environment}
+  return 1
 }
+
+# Returns whether `template` exists and still has its Python, which an upgrade of the system may remove.
+has_template() { [ -d "$template" ] && { [ -e "$template/bin/python" ] || [ ! -L "$template/bin/python" ]; }; }
 
 # Sets `environment` to that of the project which contains the folder $1, and `at` to the folder of the project.
 find_project_environment() {
@@ -36,7 +44,7 @@ find_personal_environment() {
   environment=${ATELIER_SITE_PYTHON:-}
   if [ -n "$environment" ] && [ -x "$environment/bin/python3" ]; then return 0; fi
   for template in "$jupyter_build"/environments/python3*; do environment=$home/.virtualenvs/${template##*/}; done
-  if [ -d "$template" ]; then return 0; fi
+  if has_template; then return 0; fi
   # A host without Jupyter can still use an existing environment.
   for environment in "$home"/.virtualenvs/python3*; do
     if has_python; then return 0; fi

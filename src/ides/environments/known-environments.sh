@@ -10,6 +10,7 @@ known_environments() {
       "$home"/.conda/envs/* "$home"/.cache/pypoetry/virtualenvs/* "$home"/.local/share/virtualenvs/*
     cat -- "$home/.conda/environments.txt" "$home/.local/state/atelier/environments" 2>/dev/null || :
   } | sort -u | while IFS= read -r place; do
+    case "$place" in *.before-rebuild) continue ;; esac
     if [ -f "$place/pyvenv.cfg" ] || [ -d "$place/conda-meta" ]; then printf '%s\n' "$place"; fi
   done
 }

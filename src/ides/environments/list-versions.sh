@@ -96,7 +96,8 @@ tell_automatic() {
 found=$(
   exec 2>/dev/null
   timeout "$search_seconds" find "$HOME" -maxdepth 5 \
-    '(' -name node_modules -o -name site-packages -o -name pkgs -o -name .cache -o -name .git -o -name '.rstudio-??????' ')' -prune \
+    '(' -name node_modules -o -name site-packages -o -name pkgs -o -name .cache -o -name .git -o -name '.rstudio-??????' \
+    -o -name '*.before-rebuild' -o -name '.atelier-rebuild-*' ')' -prune \
     -o '(' -name pyvenv.cfg -o -name conda-meta -o -name pyproject.toml -o -name Pipfile -o -name renv.lock ')' -print
   known_environments | sed 's,$,/pyvenv.cfg,'
 )
@@ -133,7 +134,7 @@ tell_automatic python / "$environment"
 done
 # The first session or job creates the personal environment.
 find_personal_environment
-if [ -d "${template:-}" ] && ! has_python; then
+if [ -n "${template:-}" ] && has_template && ! has_python; then
   describe_environment "$template"
   tell python personal "${template##*/}" "$environment/bin/python3" "$(printf '%s\t%s\t1' "$version" "$environment")"
 fi

@@ -7,7 +7,7 @@ must_prepare() {
   if [ -n "${ATELIER_MIRRORED_BUILD:-}" ]; then return 1; fi
   name=${environment##*/}
   template=$jupyter_build/environments/$name
-  [ -n "$environment" ] && [ -d "$template" ] && { [ ! -x "$environment/bin/python" ] || [ -s "$environment/.preparing" ]; }
+  [ -n "$environment" ] && has_template && { [ ! -x "$environment/bin/python" ] || [ -s "$environment/.preparing" ]; }
 }
 
 # Fails without enough space for the environment $1. Unlike df, it also notices quotas. The amount is more than
@@ -48,8 +48,10 @@ fill_environment() {
   } 9<>"$1/.preparing"
 }
 
-# Begins a missing personal environment, and completes it while the IDE or the kernel of a job starts.
+# Begins a missing personal environment, and completes it while the IDE or the kernel of a job starts. Each session
+# calls this function, so it also reports the environments that have lost their Python.
 prepare_beside() {
+  report_lost_pythons
   if must_prepare; then
     if ! problem=$(begin_environment "$environment" 2>&1); then
       tell "Atelier cannot create your Python environment: ${problem%%

@@ -6,6 +6,7 @@
 # shellcheck disable=SC2154
 . ./find-environment.sh
 . ./leave-conda.sh
+. ./lost-python.sh
 . ./personal-environment.sh
 . ./project-r.sh
 
@@ -17,6 +18,7 @@ must_find_environment() { [ -z "$GIVEN_PYTHON" ] && [ -n "$GIVEN_JUPYTER_BUILD" 
 #
 # Only users set VIRTUAL_ENV. Poetry, Pipenv and PDM use that environment for any project, and remove packages from it.
 enter_environment() {
+  report_lost_python_of_job
   if [ "${VIRTUAL_ENV:-}" != "$environment" ]; then unset VIRTUAL_ENV; fi
   unset PYTHONHOME
   PATH=${PATH:-/usr/local/bin:/usr/bin:/bin}

@@ -85,6 +85,11 @@ eval "set -- $GIVEN_OPTIONS"
 # In a container image, the program is found by its name.
 program=$GIVEN_PROGRAM
 case "$program" in /*) ;; *) program=$(command -v "$program") || program=$GIVEN_PROGRAM ;; esac
+# Nodes see only their own Python, and not that of a compute node.
+if [ -z "$jupyter_python" ] && has_lost_python "${program%/bin/*}"; then
+  echo "atelier: Jupyter cannot start. $loss An administrator can fix this: atelier ide install jupyterlab" >&2
+  exit 1
+fi
 # Jupyter refuses a port beside its socket.
 unset JUPYTER_PORT
 set -- "$program" --no-browser "$GIVEN_SOCKET_OPTION=$ATELIER_SOCKET" "$GIVEN_ROOT_OPTION=$root" "$GIVEN_PAGE_OPTION=$url" "$@"

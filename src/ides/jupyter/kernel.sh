@@ -42,7 +42,7 @@ switch_environment() {
 become_early_kernel() {
   # The scripts that activate a conda environment are the user's, and run only for a kernel that the user has asked for.
   if [ -z "$environment" ] || [ -d "$environment/conda-meta" ] || [ -n "$r_environment" ]; then exit 1; fi
-  has_kernel "$environment" || exit 1
+  if ! has_kernel "$environment" || needs_rebuild "$environment"; then exit 1; fi
   switch_environment
   leave_other_conda "$environment"
   if [ "$ATELIER_KERNEL_STEP" = compare ]; then
@@ -75,7 +75,8 @@ activate_conda
 if [ "$language" = r ]; then become R "$@"; fi
 
 if [ -z "$environment" ]; then become python3 -c "$GIVEN_START_KERNEL" "$@"; fi
-if ! can_run_kernel "$environment" && [ -x "$jupyter_build/venv/bin/python" ]; then
-  become "$jupyter_build/venv/bin/python" -I -c "$GIVEN_OFFER_KERNEL" "$environment" "$@"
+offer=
+if { needs_rebuild "$environment" || ! can_run_kernel "$environment"; } && [ -x "$jupyter_build/venv/bin/python" ]; then
+  become "$jupyter_build/venv/bin/python" -I -c "$GIVEN_OFFER_KERNEL" "$environment" "$offer" "$@"
 fi
 become "$environment/bin/python3" -c "$GIVEN_START_KERNEL" "$@"

@@ -10,7 +10,12 @@ const INSTALLS = /\b(?:pip|conda|mamba|uv|pixi)\b.*\b(?:install|add|sync)\b/
 
 const pageConfig = JSON.parse(document.getElementById('jupyter-config-data').textContent)
 /** What atelier_jupyter/pages.py says about this page. */
-const { ignored = [], extensions = [], isOff = false } = JSON.parse(pageConfig.atelier ?? '{}')
+const {
+  ignored = [],
+  brokenEnvironments = [],
+  extensions = [],
+  isOff = false,
+} = JSON.parse(pageConfig.atelier ?? '{}')
 
 // Without JupyterLab's own means, because a broken extension may keep all plugins from starting.
 const wayIn = document.createElement('div')
@@ -44,6 +49,11 @@ function userExtensionsPlugin(apputils, { NotebookActions }, widgets) {
         clearTimeout(wayInTimer)
         wayIn.remove()
         showIgnored(apputils, widgets)
+        showMessages(apputils, widgets, {
+          summary: 'Some of your Python environments need a rebuild.',
+          title: 'Python environments',
+          messages: brokenEnvironments,
+        })
         if (!isOff) return
         const actions = [
           { label: 'Load them', callback: () => location.assign(withExtensions('on')) },
@@ -62,14 +72,21 @@ function userExtensionsPlugin(apputils, { NotebookActions }, widgets) {
   }
 }
 
-/** Shows the messages in a dialog on request, because JupyterLab cuts long notifications. */
-function showIgnored({ Dialog, Notification }, { Widget }) {
+function showIgnored(apputils, widgets) {
   const failed = extensions
     .filter((name) => !(name in window._JUPYTERLAB))
     .map((name) => `Ignored the extension ${name}: It fails in this version of Jupyter.`)
-  const hidden = JSON.parse(window.localStorage.getItem(HIDDEN) ?? '[]')
-  const messages = [...ignored, ...failed]
-  if (messages.every((message) => hidden.includes(message))) return
+  showMessages(apputils, widgets, {
+    summary: 'Jupyter runs without some of your settings or extensions.',
+    title: 'Ignored settings and extensions',
+    messages: [...ignored, ...failed],
+  })
+}
+
+/** Shows the messages in a dialog on request, because JupyterLab cuts long notifications. */
+function showMessages({ Dialog, Notification }, { Widget }, { summary, title, messages }) {
+  const hidden = () => JSON.parse(window.localStorage.getItem(HIDDEN) ?? '[]')
+  if (messages.every((message) => hidden().includes(message))) return
   const showDetails = async () => {
     const body = new Widget()
     body.node.style.maxWidth = '44em'
@@ -82,15 +99,11 @@ function showIgnored({ Dialog, Notification }, { Widget }) {
       Dialog.cancelButton({ label: 'Do not show again', actions: ['hide'] }),
       Dialog.okButton(),
     ]
-    const { button } = await new Dialog({
-      title: 'Ignored settings and extensions',
-      body,
-      buttons,
-    }).launch()
+    const { button } = await new Dialog({ title, body, buttons }).launch()
     if (button.actions.includes('hide'))
-      window.localStorage.setItem(HIDDEN, JSON.stringify(messages))
+      window.localStorage.setItem(HIDDEN, JSON.stringify([...new Set([...hidden(), ...messages])]))
   }
-  Notification.warning('Jupyter runs without some of your settings or extensions.', {
+  Notification.warning(summary, {
     autoClose: false,
     actions: [{ label: 'Details', callback: () => void showDetails() }],
   })

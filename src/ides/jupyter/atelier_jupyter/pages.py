@@ -45,6 +45,7 @@ def add_user_extensions(change, server):
         config["atelier"] = json.dumps(
             {
                 "ignored": problems.messages() + extensions.problems,
+                "brokenEnvironments": problems.broken_environments(),
                 "extensions": sorted(extensions.links),
                 "isOff": extensions.is_off,
             }

@@ -42,6 +42,15 @@ def messages():
     return found
 
 
+def broken_environments():
+    """Returns the messages of lost-python.sh."""
+    try:
+        with open(os.environ.get("ATELIER_DIRECTORY", "") + "/broken-environments", encoding="utf-8", errors="replace") as file:
+            return file.read().splitlines()
+    except OSError:
+        return []
+
+
 def short(path):
     return "~" + path[len(HOME) :] if path.startswith(HOME + os.sep) else path
 
