@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { TEST_CACHE } from '../fixtures/cache.ts'
 import { PACKAGES } from '../long/identity/directory/packages.ts'
+import { RPM_HOST } from '../long/systems/places.ts'
 
 const IMAGES = 'test/long/chart/chart-images.sh'
 
@@ -31,6 +32,9 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^rstudio\/everyday\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'r-4.4'), 'r-base=4.4'],
   [/^(reports\/|rstudio\/(newest-r|reports)\.)/, 'test/long/rstudio/install-newest-r.js'],
   [/^slurm-site\//, 'test/long/slurm-site/install.sh'],
+  [/^systems\//, 'test/long/systems/install.sh'],
+  [/^systems\/rpm\./, 'test/long/systems/build-rpms.sh'],
+  [/^systems\/rpm\./, 'test/fixtures/hosts/debian-root.sh', TEST_CACHE, RPM_HOST.join(' ')],
 ]
 
 /** Returns the commands that must run before these long tests. Each is a script with its arguments. */
