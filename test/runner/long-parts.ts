@@ -172,6 +172,16 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/ides/static-files/',
     'src/ides/vscode/static-files.js',
   ],
+  systems: [
+    'nginx/',
+    'packaging/',
+    'src/cli/commands/ide-',
+    'src/ides/environments/',
+    'src/ides/ides.ts',
+    'src/ides/install/',
+    'src/ides/jupyter/',
+    'systemd/',
+  ],
   'take-back': [
     'src/database/stores/check-store.ts',
     'src/database/stores/job-take-back.ts',
