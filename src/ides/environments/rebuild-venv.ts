@@ -84,7 +84,7 @@ async function newPython({ folder, python, environment }: Rebuild, venv: Venv): 
   const candidates = python ? [python] : [...usual.map((bin) => join(bin, 'python3')), 'python3']
   for (const candidate of candidates) {
     const options = { env: environment, extendEnv: false, reject: false, stdin: 'ignore' } as const
-    const { stdout = '' } = await execa(candidate, ['-I', '-c', DESCRIBE], options)
+    const { stdout } = await execa(candidate, ['-I', '-c', DESCRIBE], options)
     const [, version, program] = /^(3\.\d+) (\/.+)$/m.exec(stdout) ?? []
     if (version !== undefined && program !== undefined) return { version, program }
   }

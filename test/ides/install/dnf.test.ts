@@ -67,6 +67,7 @@ t.test('an update keeps the Python 3.9 of a working build', async (t) => {
 t.test('other users read the command for their system', async (t) => {
   const { folder, build } = redHat(t, { minor: 6, root: false })
   await t.rejects(choosePython(build, 'jupyterlab'), {
+    name: 'InstallError',
     mend: /^sudo dnf install -y python3 python3\.12 && /,
   })
   const path = join(folder, 'bin')
