@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { TEST_CACHE } from '../fixtures/cache.ts'
 import { PACKAGES } from '../long/identity/directory/packages.ts'
 import { PACKAGES as OF_LIMITS } from '../long/limits/packages.ts'
+import { RPM_HOST } from '../long/systems/places.ts'
 
 const IMAGES = 'test/long/chart/chart-images.sh'
 
@@ -43,6 +44,9 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
     'test/long/rstudio/install-newest-r.js',
   ],
   [/^slurm-site\//, 'test/long/slurm-site/install.sh'],
+  [/^systems\//, 'test/long/systems/install.sh'],
+  [/^systems\/rpm\./, 'test/long/systems/build-rpms.sh'],
+  [/^systems\/rpm\./, 'test/fixtures/hosts/debian-root.sh', TEST_CACHE, RPM_HOST.join(' ')],
 ]
 
 /** Returns the commands that must run before these long tests. Each is a script with its arguments. */
