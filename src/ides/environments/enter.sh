@@ -5,6 +5,7 @@ case "$PATH" in "$ATELIER_PATH"*) ;; *) PATH=$ATELIER_PATH$PATH ;; esac
 if [ -f "$ATELIER_DIRECTORY/activate" ]; then
   eval "$(bash "$ATELIER_DIRECTORY/activate" "$ATELIER_R_ENVIRONMENT" "$ATELIER_ENVIRONMENT" </dev/null)"
 fi
+. ./yield-memory.sh
 . ./leave-conda.sh
 leave_other_conda "$ATELIER_ENVIRONMENT" terminal
 unset -f leave_other_conda

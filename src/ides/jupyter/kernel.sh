@@ -5,6 +5,7 @@
 set -eu
 . ../environments/python-environment.sh
 . ../environments/known-environments.sh
+. ../environments/yield-memory.sh
 . ./server-variables.sh
 tell() { printf '%s\n' "$1" >&2; }
 home=$GIVEN_HOME

@@ -22,6 +22,7 @@ import { configuration } from './server/configuration.ts'
 import { dataDirectory } from './server/data-directory.ts'
 import { desktops } from './server/desktops.ts'
 import { disk } from './server/disk.ts'
+import { gpus } from './server/gpus.ts'
 import { ides } from './server/ides.ts'
 import { memory } from './server/memory.ts'
 import { nodeVersion } from './server/node-version.ts'
@@ -61,6 +62,7 @@ export const SUITE: readonly Check[] = [
   ports,
   ides,
   desktops,
+  gpus,
   database,
   rights,
   hints,
