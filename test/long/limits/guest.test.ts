@@ -1,9 +1,13 @@
+import { fileURLToPath } from 'node:url'
+import { execa } from 'execa'
 import t from 'tap'
 import type { ApiUser } from '../../fixtures/api.ts'
+import { dataDirectory } from '../../fixtures/atelier.ts'
 import { until } from '../../fixtures/until.ts'
 import { bootAsGuest } from './guest.ts'
 import { debian13, runScript, startScript, UNIT } from './server.ts'
 
+const MAIN = fileURLToPath(new URL('../../../dist/src/main.js', import.meta.url))
 const MIB = 2 ** 20
 /** The limits of each user, who is named after them. */
 const LIMITS = {
@@ -93,12 +97,17 @@ await t.test('a job with a nice value yields to one with a limit of processors',
 await t.test('a session keeps its limit and its IDE', async (t) => {
   const user = users.memory
   const { id } = await user.start('web', 'Active', { name: 'web' })
-  const ssh = (script: string) => run('atelier ssh web --user memory -- bash -s', script)
+  const wanted = { name: 'laptop', scopes: ['read', 'sessions', 'ssh'], expiresInDays: 1 }
+  const { token } = (await user.ask<{ token: string }>('POST', '/api/v1/tokens', wanted)).body
+  const env = { ATELIER_ADDRESS: user.address, ATELIER_TOKEN: token, HOME: await dataDirectory(t) }
+  const ssh = async (input: string) =>
+    (await execa(process.execPath, [MAIN, 'ssh', 'web', '--', 'bash', '-s'], { env, input })).stdout
   const memory = async () => Number((await user.session(id)).memoryBytes) / MIB
 
   await t.test('through restarts of the node and the Launcher', async (t) => {
     await run('systemctl kill -s KILL atelier-launcher; systemctl restart atelier-launcher atelier')
-    t.match(await ssh(SHOW_LIMITS), `\n${160 * MIB}\n`)
+    const limit = 'cat /sys/fs/cgroup$(cut -d: -f3 /proc/self/cgroup)/memory.max'
+    t.equal(await until(() => ssh(limit).catch(() => undefined)), String(160 * MIB))
   })
 
   await t.test('with a pane of tmux that takes too much', async (t) => {
