@@ -86,6 +86,7 @@ eval "set -- $GIVEN_OPTIONS"
 program=$GIVEN_PROGRAM
 case "$program" in /*) ;; *) program=$(command -v "$program") || program=$GIVEN_PROGRAM ;; esac
 # Nodes see only their own Python, and not that of a compute node.
+# shellcheck disable=SC2154 # has_lost_python sets `loss`.
 if [ -z "$jupyter_python" ] && has_lost_python "${program%/bin/*}"; then
   echo "atelier: Jupyter cannot start. $loss An administrator can fix this: atelier ide install jupyterlab" >&2
   exit 1

@@ -31,7 +31,7 @@ END
 useradd --create-home --shell /bin/bash ada
 echo ada:secret | chpasswd
 runuser -u postgres -- psql -qc "create role atelier login password 'secret'" -c 'create database atelier owner atelier'
-rm /etc/pam.d/common-auth`
+echo 'auth required pam_deny.so' > /etc/pam.d/common-auth`
 
 const [host] = network(t, 1).hosts
 if (!host) throw new Error('the network has no host')
@@ -87,7 +87,7 @@ mkdir /var/lib/atelier/ides
 ln -s ${TEST_CACHE}/ides/jupyter /var/lib/atelier/ides/
 systemctl enable --now ${UNITS}`)
   await untilReady()
-  await t.rejects(signIn('wrong'))
+  await t.rejects(signIn('wrong'), /sign-in: 401/)
   const ada = await signIn()
   session = await ada.start('jupyterlab', 'Active')
   const kernel = await startKernel(ada, session.url)
