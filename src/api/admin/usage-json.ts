@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { USAGE_FIGURES, USAGE_KEYS } from '../../database/history/usage-report.ts'
+import { shownFigures, USAGE_KEYS } from '../../database/history/usage-report.ts'
 import { visibleText } from '../../log/visible-text.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { csvLine } from './history-csv.ts'
@@ -40,8 +40,8 @@ export const usageAnswer = z
 export type UsageJson = DeepReadonly<z.output<typeof usageAnswer>>
 
 /** Formats the rows of a report as a CSV file. */
-export function usageCsv({ by, items }: Pick<UsageJson, 'by' | 'items'>): string {
-  const columns = ['users', ...USAGE_FIGURES] as const
+export function usageCsv({ by, items, total }: UsageJson): string {
+  const columns = ['users', ...shownFigures(total)] as const
   const rows = items.map((row) => [
     row.name && visibleText(row.name),
     ...columns.map((column) => row[column]),

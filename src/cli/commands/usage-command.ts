@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { usageAnswer, usageCsv, type UsageJson } from '../../api/admin/usage-json.ts'
-import { MONTH, USAGE_FIGURES, USAGE_KEYS } from '../../database/history/usage-report.ts'
+import { MONTH, shownFigures, USAGE_KEYS } from '../../database/history/usage-report.ts'
 import { connect, CONNECT_HELP } from '../client/connect.ts'
 import { withConfig, type ConfigOptions } from '../config-options.ts'
 import type { CliContext } from '../context.ts'
@@ -63,13 +63,14 @@ async function showUsage(context: CliContext, options: Options): Promise<void> {
 }
 
 function usageText({ by, from, to, items, total }: UsageJson): string {
+  const figures = shownFigures(total)
   const rows = [...items, { ...total, name: '(total)' }].map((row) => [
     row.name ?? '(no group)',
     String(row.users),
-    ...USAGE_FIGURES.map((figure) => row[figure].toFixed(1)),
+    ...figures.map((figure) => row[figure].toFixed(1)),
   ])
   const period = from === to ? `in ${from}` : `from ${from} to ${to}`
-  return `Usage ${period} (UTC):\n${textTable([by.toUpperCase(), ...HEADINGS], rows)}`
+  return `Usage ${period} (UTC):\n${textTable([by.toUpperCase(), ...HEADINGS.slice(0, 1 + figures.length)], rows)}`
 }
 
 function month(text: string): string {

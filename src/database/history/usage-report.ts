@@ -11,6 +11,11 @@ export const USAGE_FIGURES = [
 /** The name of a figure. */
 export type UsageFigure = (typeof USAGE_FIGURES)[number]
 
+/** Returns the columns of a report. Programs read them, so the last one appears only where nodes have measured GPUs. */
+export function shownFigures(total: { readonly busyGpuHours: number }): readonly UsageFigure[] {
+  return USAGE_FIGURES.filter((figure) => figure !== 'busyGpuHours' || total.busyGpuHours > 0)
+}
+
 /** A value for each figure. */
 export type UsageHours = Readonly<Record<UsageFigure, number>>
 

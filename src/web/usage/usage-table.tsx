@@ -2,7 +2,7 @@ import { Anchor, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { UsageJson } from '../../api/admin/usage-json.ts'
-import { USAGE_FIGURES, type UsageRow } from '../../database/history/usage-report.ts'
+import { shownFigures, type UsageRow } from '../../database/history/usage-report.ts'
 import { columnHeads } from '../list/column-head.tsx'
 import { FirstRows } from '../list/first-rows.tsx'
 import { sortedBy } from '../list/sort.ts'
@@ -48,7 +48,7 @@ export function UsageTable({
 }): ReactNode {
   const sort = usageSort({ ...filter, by })
   // Only nodes that assign GPUs measure them. Elsewhere, a 0 would mislead.
-  const figures = USAGE_FIGURES.filter((figure) => figure !== 'busyGpuHours' || total[figure] > 0)
+  const figures = shownFigures(total)
   const columns = by === 'user' ? figures : (['users', ...figures] as const)
   const cells = (row: Omit<UsageRow, 'name'>) =>
     columns.map((column) => (
