@@ -63,11 +63,11 @@ export function usageRoutes(api: Api, { pastUse }: UsageParts): void {
     const groups = await groupsOfAll(needsGroups ? all.map((use) => use.user) : [])
     const uses = all.filter((use) => group === undefined || groups.get(use.user)?.includes(group))
     const items = [...usageRows(uses, by, (each) => groups.get(each) ?? [])]
-    if (query.format === 'json')
-      return { status: 200, body: { by, from, to, items, total: usageTotal(uses) } }
+    const report = { by, from, to, items, total: usageTotal(uses) }
+    if (query.format === 'json') return { status: 200, body: report }
     const file = `atelier-usage-by-${by}-${from}-to-${to}.csv`
     const headers = { 'Content-Disposition': `attachment; filename="${file}"` }
-    const content = Readable.from([usageCsv({ by, items })])
+    const content = Readable.from([usageCsv(report)])
     return { status: 200, headers, text: { type: 'text/csv', content } }
   })
 }
