@@ -293,3 +293,19 @@ for (const [number, ide] of (['jupyter-notebook', 'jupyterlab'] as const).entrie
     }
   })
 }
+
+await t.test('an earlier result that "Undo" brings back is kept', async (t) => {
+  const visitWith = (end: Visit['end'], text: string): Visit => ({
+    steps: text.split(', ').map((step) => {
+      const [operation, at] = step.split(' ')
+      return { operation: operation as (typeof DECK)[number], at: Number(at) }
+    }),
+    isSlow: false,
+    end,
+    choice: 'Open unsaved version',
+  })
+  await play(t, await user.start('jupyter-notebook'), 'undone', [
+    visitWith('leave', 'paste 0, split 2, undo 1, runAll 2, merge 5, delete 3'),
+    visitWith('reload', 'run 0, run 2, run 3, save 2, undo 0, move 5'),
+  ])
+})

@@ -112,7 +112,7 @@ class Draft {
     }
     const entries = cells.map((each) => {
       const { id, type, sharedModel } = each
-      const run = type === 'code' && !this.runs.get(id)?.isWithdrawn ? this.runs.get(id) : undefined
+      const run = shows(each, this.runs.get(id)) ? this.runs.get(id) : undefined
       const revision = revisionOf(each)
       const isAsSaved = places.get(id)?.revision === revision
       const isWhole = isUnknown ? !run?.isRunning : !run && !isAsSaved
@@ -145,6 +145,12 @@ class Draft {
       withdrawn,
     }
   }
+}
+
+/** Returns whether a cell has the output of this run. "Undo" can bring back the cell with an earlier result. */
+function shows({ type, executionCount }, run) {
+  if (type !== 'code' || run === undefined || run.isWithdrawn) return false
+  return !executionCount || !run.repliedCount || executionCount === run.repliedCount
 }
 
 const revisions = new WeakMap()

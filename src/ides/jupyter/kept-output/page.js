@@ -170,7 +170,8 @@ class NotebookRuns {
       // Without a reply, the cell was removed or its kernel is gone.
       const onEnd = (reply) => {
         run.isRunning = false
-        if (reply) run.hasEnded = true
+        if (reply)
+          Object.assign(run, { hasEnded: true, repliedCount: reply.content.execution_count })
         this.#ask('routine')
       }
       future.done.then(onEnd, () => onEnd())
