@@ -26,6 +26,11 @@ export const ERRORS = {
       'You must change your password first. Run passwd in a terminal on the server, or ask an administrator.',
   },
   ADMINISTRATORS_ONLY: { status: 403, message: 'Only administrators can do this.' },
+  OWN_PAGES_ONLY: {
+    status: 403,
+    message:
+      "In a browser, only Atelier's own pages can do this. If you are on one, reload it. Programs need an API token.",
+  },
   LIMIT_REACHED: {
     status: 409,
     message: 'You have reached a limit set by your administrator.',

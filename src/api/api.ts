@@ -139,6 +139,7 @@ export class Api {
     const before =
       scope === null ? [] : [signedIn, limited, allowed(scope), this.#parts.audited(operation)]
     if (operation.administrators) before.push(administratorsOnly)
+    if (operation.ownPagesOnly) before.push(ownPagesOnly)
     if (operation.needsTerms) before.push(withTerms(this.#parts))
     if (operation.atHolder) before.push(operation.atHolder === 'job' ? atJobsNode : atHolder)
     if (operation.forward) first.unshift(operation.forward)
@@ -165,8 +166,14 @@ const administratorsOnly: Middleware<SignedIn> = async (ctx, next) => {
   await next()
 }
 
-function known({ user, role, scopes, expiresAt, session, origin, usesPower }: SignedIn): SignedIn {
-  return { user, role, scopes, expiresAt, session, origin, usesPower }
+const ownPagesOnly: Middleware<SignedIn> = async (ctx, next) => {
+  if (!ctx.state.mayUsePower) throw new AtelierError('OWN_PAGES_ONLY')
+  await next()
+}
+
+function known(state: SignedIn): SignedIn {
+  const { user, role, mayUsePower, scopes, expiresAt, session, origin, usesPower } = state
+  return { user, role, mayUsePower, scopes, expiresAt, session, origin, usesPower }
 }
 
 function requestOf<O extends RequestShape>(operation: O, ctx: Context): RequestOf<O> {

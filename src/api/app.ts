@@ -102,7 +102,7 @@ export function controlApp(parts: ControlParts): Koa {
   for (const middleware of apiOf(parts).middleware()) app.use(middleware)
   app.use(assetsElsewhere({ ...cluster, isFromPeer, clientOf }))
   app.use(manual(cluster))
-  app.use(pages(cluster))
+  app.use(pages(cluster, signIn))
   return app
 }
 

@@ -36,7 +36,7 @@ import type { NodeParts } from './nodes/nodes.ts'
 import type { NoticeParts } from './admin/notices.ts'
 import type { PeerParts } from './nodes/peer.ts'
 import type { PortParts } from './sessions/ports.ts'
-import type { PageParts } from './pages.ts'
+import type { PageKeyParts, PageParts } from './pages.ts'
 import type { ProfileParts } from './sessions/profiles.ts'
 import type { ProjectParts } from './files/projects.ts'
 import type { ScheduleParts } from './jobs/schedules.ts'
@@ -79,6 +79,7 @@ export interface ControlParts {
     SignOutParts &
     Omit<SignedInParts, 'failures'> &
     MeParts &
+    PageKeyParts &
     SiteParts &
     TokenParts
   readonly sessions: IdeParts &

@@ -33,6 +33,7 @@ export function errorsOf(operation: AddedOperation): readonly ErrorCode[] {
           'ACCOUNT_REFUSED',
           'FORBIDDEN_SCOPE',
           ...(administrators ? (['ADMINISTRATORS_ONLY'] as const) : []),
+          ...(administrators || operation.ownPagesOnly ? (['OWN_PAGES_ONLY'] as const) : []),
           ...(operation.needsTerms
             ? (['TERMS_NOT_ACCEPTED', 'DATABASE_UNAVAILABLE'] as const)
             : []),

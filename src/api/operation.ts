@@ -50,6 +50,8 @@ export interface RequestShape {
   readonly forward?: Middleware
   /** True if only administrators can use the operation. */
   readonly administrators?: true
+  /** True if a browser must send the request from Atelier's own pages, not from those of a session. */
+  readonly ownPagesOnly?: true
   /** True if a browser needs a user who has accepted the terms of use. Tokens keep working when the terms change. */
   readonly needsTerms?: true
   /** True if the audit log records this read of an administrator. It always records their changes. */

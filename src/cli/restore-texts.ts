@@ -4,9 +4,16 @@ import { formatCount } from '../system/format-count.ts'
 /** Says what a restore has kept of the replaced database, and what the administrator must do again. */
 export function carriedOverLines(carried: CarriedOver): readonly string[] {
   const { locked, changedOwner, revokedTokens, signOuts, drained, auditEntries } = carried
+  const { pausedSchedules, closedApps, keepsKey } = carried
   const kept = [
     locked?.length && `These users stay locked: ${locked.join(', ')}.`,
     revokedTokens && `Revoked again: ${formatCount(revokedTokens, 'API token')}.`,
+    pausedSchedules &&
+      `Paused, because they were removed, paused or changed after the backup: ${formatCount(pausedSchedules, 'schedule')}.`,
+    closedApps &&
+      `Web apps stay closed as they were last in ${formatCount(closedApps, 'session')}.`,
+    keepsKey &&
+      'The cluster key was changed after the backup, so the old key was not restored. Every node needs the current one.',
     drained?.length && `These nodes stay drained: ${drained.join(', ')}.`,
     auditEntries && `Newer entries that stay in the audit log: ${auditEntries}.`,
     changedOwner?.length &&
@@ -16,7 +23,7 @@ export function carriedOverLines(carried: CarriedOver): readonly string[] {
   if (![locked, changedOwner, revokedTokens, signOuts, drained].includes(null)) return kept
   return [
     ...kept,
-    'The replaced database does not tell all that changed after the backup. Repeat later locks, releases, revocations of tokens and drains.',
+    'The replaced database does not tell all that changed after the backup. Repeat later locks, releases, revocations of tokens and drains. Ask users to check their schedules, shared web apps and webhook secrets.',
     'Sign-ins that ended after the backup are valid again. To end all sign-ins, change the cluster key (docs/administrators/keys.md).',
   ]
 }

@@ -1,4 +1,6 @@
 import pg from 'pg'
+import { closeApps, pauseSchedules, type Step, stopWork } from './carry-over-work.ts'
+import { RESTORE_RULES } from './restore-rules.ts'
 import { endCredentials } from './stores/end-credentials.ts'
 
 /** The name of the replaced schema during a restore. The statements below contain it too. */
@@ -14,18 +16,16 @@ export interface CarriedOver {
   readonly signOuts: number | null
   readonly drained: readonly string[] | null
   readonly auditEntries: number | null
-}
-
-interface Step {
-  readonly client: pg.Client
-  /** True if the replaced database is a later state of the backup, so that what it lacks was removed. */
-  readonly continues: boolean
-  readonly signInSeconds: number
+  readonly pausedSchedules: number | null
+  /** The number of sessions whose shared web apps got their later audience. */
+  readonly closedApps: number | null
+  /** True if the cluster key was replaced after the backup. The key of the backup may have leaked, and must not return. */
+  readonly keepsKey: boolean
 }
 
 /**
- * Keeps a restore from giving access back: applies the locks, revocations, sign-outs and drains of the replaced database
- * to the restored one, and keeps its newer audit entries. Call it within the restore's transaction.
+ * Keeps a restore from giving access back: applies what the replaced database has withdrawn to the restored one
+ * (`RESTORE_RULES`), and keeps its newer audit entries. Call it within the restore's transaction.
  */
 export async function carryOver(client: pg.Client, signInSeconds: number): Promise<CarriedOver> {
   const continues = (await ifReadable(client, () => isLaterState(client))) === true
@@ -35,11 +35,46 @@ export async function carryOver(client: pg.Client, signInSeconds: number): Promi
   const auditEntries = await carry(keepAudit)
   const revokedTokens = await carry(revokeTokens)
   const signOuts = await carry(() => copyRows(client, 'sign_outs', 'id'))
+  for (const table of Object.keys(RESTORE_RULES)) await carry((step) => applyRule(step, table))
+  const pausedSchedules = await carry(pauseSchedules)
+  const closedApps = await carry(closeApps)
+  await carry(stopWork)
+  const keepsKey = (await carry(keepKey)) === true
   const locked = await carry(lockUsers)
   const changedOwner = await carry(endChangedOwners)
   await carry(keepUsers)
   const drained = await carry(drainNodes)
-  return { locked, changedOwner, revokedTokens, signOuts, drained, auditEntries }
+  const ofWork = { pausedSchedules, closedApps }
+  return {
+    locked,
+    changedOwner,
+    revokedTokens,
+    signOuts,
+    drained,
+    auditEntries,
+    ...ofWork,
+    keepsKey,
+  }
+}
+
+async function applyRule({ client, continues }: Step, table: string): Promise<void> {
+  const rule = RESTORE_RULES[table]
+  if (rule !== undefined && 'addLater' in rule) await copyRows(client, table, rule.addLater)
+  if (rule === undefined || !('followLater' in rule) || !continues) return
+  const key = rule.followLater
+  const isIn = (schema: string) => `(${key}) in (select ${key} from ${schema}.${table})`
+  await client.query(`delete from atelier.${table} where not ${isIn(REPLACED)}`)
+  await copyRows(client, table, key, isIn('atelier'))
+}
+
+/** The next node that starts writes the row of the cluster again, with its own key. */
+async function keepKey({ client, continues }: Step): Promise<boolean> {
+  const { rowCount } = await client.query(
+    `delete from atelier.cluster
+     where $1 and key_fingerprint not in (select key_fingerprint from atelier_replaced.cluster)`,
+    [continues],
+  )
+  return rowCount === 1
 }
 
 /** Returns null if the replaced database is missing, damaged, or from a version without these tables. */
@@ -54,12 +89,20 @@ async function ifReadable<T>(client: pg.Client, part: () => Promise<T>): Promise
   }
 }
 
-/** The id does not tell, because running nodes write it into an empty database. */
+/**
+ * The id does not tell, because running nodes write it into an empty database. After a reset of the cluster, only the audit
+ * log shows it.
+ */
 async function isLaterState(client: pg.Client): Promise<boolean> {
   const { rowCount } = await client.query(
     'select from atelier.cluster join atelier_replaced.cluster using (id, key_fingerprint, created_at)',
   )
-  return rowCount === 1
+  if (rowCount === 1) return true
+  const shared = await client.query(
+    `select from (select number, hash from atelier.audit_log order by number desc limit 1) as last
+     join atelier_replaced.audit_log using (number, hash)`,
+  )
+  return shared.rowCount === 1
 }
 
 /** Entries keep their hashes if they continue the restored chain. Otherwise a node adds them to it like new ones. */
@@ -133,6 +176,8 @@ async function endChangedOwners(step: Step): Promise<readonly string[] | null> {
      where not exists (select from atelier_replaced.users as later where ${SAME_OWNER})`,
   )
   await endAccess(step, names)
+  // The later owner knows the secret.
+  await step.client.query('delete from atelier.webhook_secrets where user_name = any ($1)', [names])
   return names
 }
 

@@ -94,11 +94,20 @@ async function untilRunning(onWait) {
   }
 }
 
-/** Returns the notices of administrators that the user has not dismissed. `dismiss` hides one on all pages, if it allows that. */
+/** Returns a notice if the user must sign in again, because some users see only their IDE for days. */
+async function signInNotices() {
+  const { mustSignInAgain, accessEndsAt } = await ask('GET', '/me').catch(() => ({}))
+  if (!mustSignInAgain) return []
+  const end = new Date(accessEndsAt).toLocaleString([], { dateStyle: 'short', timeStyle: 'short' })
+  const text = `Your identity provider could not confirm you. Your access stops at ${end}, unless you sign in again at ${location.origin}/sign-in before.`
+  return [{ id: 'sign-in', version: accessEndsAt, text, severity: 'warning', dismissible: true }]
+}
+
+/** Returns the notices that the user has not dismissed. `dismiss` hides one on all pages, if it allows that. */
 async function openNotices() {
   const { items } = await ask('GET', '/notices')
   const dismissed = () => JSON.parse(localStorage.getItem(DISMISSED) ?? '[]')
-  return items.flatMap((notice) => {
+  return [...items, ...(await signInNotices())].flatMap((notice) => {
     const mark = `${notice.id}.${notice.version}`
     if (notice.dismissible && dismissed().includes(mark)) return []
     const dismiss = () => {

@@ -16,7 +16,8 @@ const NAMED = { applicationName: 'atelier restore' }
 
 /**
  * Replaces the content of the database with a backup. No node may be running. Without `replace`, the database must be
- * unused. A copy of the previous cluster key is kept. Throws an Error with a message for the user.
+ * unused. A cluster key that is newer than the backup stays; of any other, a copy is kept.
+ * Throws an Error with a message for the user.
  */
 export async function restore(
   context: BackupContext,
@@ -55,7 +56,7 @@ export async function restore(
   const carriedOver = await (url === undefined
     ? intoBuiltIn(context, replace, fill)
     : intoExternal(url))
-  await replaceKey(config, about.clusterKey, root)
+  if (!carriedOver.keepsKey) await replaceKey(config, about.clusterKey, root)
   const { size: bytes } = await stat(file)
   return { file: resolve(file), rows, bytes, madeAt: about.madeAt, carriedOver }
 }

@@ -9,6 +9,7 @@ import './base.css'
 import './shell/card-table.module.css'
 import { ApiError, Api, isPendingError } from './api/api.ts'
 import { JobCache } from './api/job-cache.ts'
+import { takePageKey } from './api/page-key.ts'
 import { Person } from './api/person.ts'
 import { ServerClock } from './api/server-clock.ts'
 import { ServicesContext } from './api/services.tsx'
@@ -43,6 +44,7 @@ person.watch(window)
 const api = new Api({
   fetch: (input, init) => window.fetch(input, { ...init, cache: 'no-store' }),
   clock,
+  pageKey: takePageKey(),
   isPersonHere: () => person.isHere(),
   // Without a previous sign-in there is nothing that could have expired.
   onNotSignedIn: () => toSignIn(queries.getQueryData(KEYS.me) === undefined ? null : 'expired'),

@@ -248,10 +248,14 @@ function signInGroup(
   common: CommonParts,
   { signInServices, apiTokens, signInLinks, sessionServices }: PlaneParts,
 ): ControlParts['signIn'] {
-  const { live, node } = common
+  const { live, node, joined } = common
   return {
     ...common,
     ...signInServices,
+    allPagesHaveKeys: () =>
+      joined.membership
+        .members()
+        .every(({ state, meta }) => state === 'failed' || meta.givesPageKeys),
     apiTokens,
     signInLinks,
     sessionTokens: sessionServices.sessionTokens,

@@ -17,6 +17,7 @@ import { SamlSignIn } from '../auth/saml/saml-sign-in.ts'
 import { verifyInThread } from '../auth/saml/verify-in-thread.ts'
 import { SealedText } from '../auth/sealed-text.ts'
 import { EndSignIns, SignIns } from '../auth/sign-ins.ts'
+import { PageKeys } from '../auth/page-keys.ts'
 import { SignOuts } from '../auth/sign-outs.ts'
 import { followMethod } from '../auth/users/follow-method.ts'
 import { KnownUsers } from '../auth/users/known-users.ts'
@@ -121,6 +122,7 @@ export function buildSignIn(opened: SignInNode) {
     }),
     cookie,
     appCookie: new AppCookie({ clusterKey }),
+    pageKeys: new PageKeys({ clusterKey, signOuts, lifetimes }),
     signIns,
     signOuts,
     accounts,
@@ -133,6 +135,7 @@ export function buildSignIn(opened: SignInNode) {
         users,
         hasProvider,
         claimsLast: lifetimes().absolute,
+        doubtLasts: live.config.auth.openid_doubt_seconds * 1000,
         log,
       }),
     userAdministration: new UserAdministration({

@@ -131,6 +131,7 @@ export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
     draining: false,
     servesIdeFiles: true,
     runsApps: true,
+    givesPageKeys: true,
   }
   const membership =
     place === undefined

@@ -11,6 +11,7 @@ import { PeerAssets } from '../../src/nodes/peers/peer-assets.ts'
 import { PeerClient } from '../../src/nodes/peers/peer-client.ts'
 import { SealedHops } from '../../src/nodes/peers/sealed-hops.ts'
 import { silent } from '../fixtures/silent-log.ts'
+import { INERT_PARTS } from './inert-parts.ts'
 
 const KEY = Buffer.alloc(32, 7)
 
@@ -40,7 +41,7 @@ async function startNodes(t: Test, assets: Readonly<Record<string, string>>) {
         clientOf: () => ({ address: '192.0.2.7' }),
       }),
     )
-    app.use(pages({ webDirectory }))
+    app.use(pages({ webDirectory }, INERT_PARTS.signIn))
     const server = app.listen(0, '127.0.0.1')
     await once(server, 'listening')
     t.teardown(() => void server.close())

@@ -6,10 +6,11 @@ import Koa from 'koa'
 import t from 'tap'
 import { request } from 'undici'
 import { ASSET_CACHING, pages } from '../../src/api/pages.ts'
+import { INERT_PARTS } from './inert-parts.ts'
 
 t.test('the built pages', async (t) => {
   const webDirectory = fileURLToPath(new URL('../../dist/web', import.meta.url))
-  const server = new Koa().use(pages({ webDirectory })).listen(0, '127.0.0.1')
+  const server = new Koa().use(pages({ webDirectory }, INERT_PARTS.signIn)).listen(0, '127.0.0.1')
   await once(server, 'listening')
   t.teardown(() => void server.close())
   const get = async (path: string, encodings: string) => {

@@ -1,19 +1,27 @@
 import { ok } from 'node:assert/strict'
 import t from 'tap'
+import { PostgresProviderStore } from '../../src/database/stores/provider-store.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
 import { fc, runs } from '../fixtures/properties.ts'
-import { BOSS, type Credential, type Person, Site, unlessRefused } from './fixtures/site.ts'
+import {
+  BOSS,
+  type Credential,
+  type Grant,
+  type Person,
+  Site,
+  unlessRefused,
+} from './fixtures/site.ts'
 
 const database = await sharedDatabase(t)
 const NAMES = ['ann', 'bob', 'cyd'] as const
 
-/** A credential with the truth about it. A paused one may work again when the provider confirms its creator. */
+/** A credential with the truth about it. A paused one may work again when the provider confirms its creator, and a doubted one for three days. */
 interface Issued {
   readonly kind: string
   readonly actsFor: Credential
   readonly creator: Person
   user: string
-  state: 'valid' | 'paused' | 'ended'
+  state: 'valid' | 'doubted' | 'paused' | 'ended'
 }
 
 /** What has really happened, beside what the site makes of it. */
@@ -26,6 +34,10 @@ interface World {
   readonly bound: Map<Person, string>
   readonly locked: Set<string>
   readonly issued: Issued[]
+  /** The people whose refresh token may have been used by a renewal without an answer. */
+  readonly unanswered: Set<Person>
+  readonly granted: Grant[]
+  readonly withdrawn: Grant[]
   nextUid: number
 }
 
@@ -38,7 +50,7 @@ const STEPS = {
     const hasProvider = site.method === 'openid'
     if (hasProvider ? person.isDisabled === true : holders.get(own) !== person) return
     if (hasProvider)
-      mark(world, 'valid', (each) => each.creator === person && each.state === 'paused')
+      mark(world, 'valid', (each) => each.creator === person && each.state !== 'ended')
     const name = hasProvider ? person.name : own
     const signedIn = await site.signIn({ ...person, name }).catch(unlessRefused)
     if (signedIn === undefined) return
@@ -118,19 +130,67 @@ const STEPS = {
   async disableOrEnable(world, { person }) {
     person.isDisabled = person.isDisabled !== true
     if (world.site.method !== 'openid') return
-    await world.site.renew((subject, user) => {
-      const asked = world.people.find((each) => each.subject === subject) ?? person
-      const state = asked.isDisabled === true ? 'paused' : 'valid'
-      mark(world, state, (each) => each.user === user && each.state !== 'ended')
-      return asked
+    await renew(world)
+  },
+  failRenewal: ({ site }) => site.renew(() => 'unavailable'),
+  async loseAnswer({ site, people, unanswered }) {
+    await site.renew(() => 'lost')
+    for (const each of people) unanswered.add(each)
+  },
+  /** The provider disables a person while one node waits for its answer, and sends the logout to another node. */
+  async logOutDuringRenewal(world, { person }) {
+    const { site } = world
+    if (site.method !== 'openid') return
+    let logouts = 0
+    await site.renew(async (subject, user) => {
+      if (subject !== person.subject) return 'unavailable'
+      await new PostgresProviderStore(site).renewSoon(user)
+      ok((await site.renew(() => 'lost', 300)) === 0, 'two nodes use one refresh token')
+      logouts += 1
+      mark(world, 'valid', (each) => each.user === user && each.state !== 'ended')
+      world.unanswered.delete(person)
+      return { name: user, subject }
     })
+    if (logouts === 0) return
+    person.isDisabled = true
+    ok((await renew(world, 300)) === logouts, 'the logout causes no renewal')
+  },
+  async passDays(world) {
+    await world.site.passDays()
+    if (world.site.method === 'openid') mark(world, 'paused', ({ state }) => state === 'doubted')
+  },
+  async grant({ site, granted }, { user }) {
+    granted.push(...(await site.grants(user)))
+  },
+  async withdraw({ granted, withdrawn }) {
+    for (const each of granted) await each.withdraw()
+    withdrawn.push(...granted.splice(0))
+  },
+  async changeKey(world) {
+    const renewable = () => world.site.renew(() => 'unavailable')
+    const before = await renewable()
+    await world.site.changeKey()
+    await renewable()
+    ok((await renewable()) === before, 'the provider is not asked about some users any more')
+    mark(world, 'ended', ({ kind }) => kind !== 'schedule')
+  },
+  /** The key of a page must not help a script in the sessions of a name's later owner. */
+  async loadPage({ site, issued }, { person }) {
+    const cookie = issued.findLast((each) => each.creator === person && each.kind === 'cookie')
+    const user = await cookie?.actsFor()
+    if (cookie === undefined || user === undefined) return
+    issued.push({ ...cookie, kind: 'page key', actsFor: site.pageKey(user) })
   },
   async passMonth(world) {
     const { site, issued } = world
     await site.passMonth()
-    // Cookies expire in that time.
-    issued.splice(0, Infinity, ...issued.filter(({ kind }) => kind !== 'cookie'))
-    if (site.method === 'openid') mark(world, 'paused', ({ state }) => state === 'valid')
+    // Cookies and the keys of pages expire in that time.
+    issued.splice(
+      0,
+      Infinity,
+      ...issued.filter(({ kind }) => !['cookie', 'page key'].includes(kind)),
+    )
+    if (site.method === 'openid') mark(world, 'paused', ({ state }) => state !== 'ended')
   },
   async changeMethod({ site }) {
     site.method = site.method === 'pam' ? 'openid' : 'pam'
@@ -158,6 +218,15 @@ interface Turn {
   readonly signsIn: readonly (0 | 1)[]
 }
 
+const AFTER_FAULTS: readonly (readonly StepName[])[] = [
+  ['failRenewal', 'disableOrEnable'],
+  ['loseAnswer', 'disableOrEnable', 'passDays'],
+  ['loseAnswer', 'logOutDuringRenewal'],
+  ['grant', 'backUp', 'withdraw', 'restore'],
+  ['grant', 'backUp', 'changeKey', 'withdraw', 'restore', 'disableOrEnable'],
+  ['loadPage', 'release', 'passName'],
+]
+
 /** Faults need certain steps in a row, which single random steps would rarely form. */
 const SERIES: readonly (readonly StepName[])[] = [
   ...Object.keys(STEPS).map((name) => [name as StepName]),
@@ -170,13 +239,25 @@ const SERIES: readonly (readonly StepName[])[] = [
   ['disableOrEnable', 'changeMethod'],
   ['lock', 'unlock', 'restore'],
   ['release', 'passName', 'restore'],
+  ...AFTER_FAULTS,
 ]
 
-/** Sequences that run with every seed: a rebind after a newcomer has got a new uid, or only the name. */
-const KNOWN = (['ann', 'cyd'] as const).map((other): [Site['method'], Turn[]] => [
-  'openid',
-  [{ series: ['passName', 'rebind'], who: 0, other, signsIn: [1] }],
-])
+/** Sequences that run with every seed: a rebind after a newcomer has got a new uid, or only the name, and `AFTER_FAULTS`. */
+const KNOWN = [
+  ...['ann', 'cyd'].map((other) => ({ series: ['passName', 'rebind'] as const, other })),
+  ...AFTER_FAULTS.map((series) => ({ series, other: 'ann' })),
+].map((turn): [Site['method'], Turn[]] => ['openid', [{ ...turn, who: 0, signsIn: [1] }]])
+
+/** Renews the due users with the provider's true answers. */
+async function renew(world: World, seconds = 0): Promise<number> {
+  return world.site.renew((subject, user) => {
+    const asked = world.people.find((each) => each.subject === subject) ?? world.people[0]
+    const refused = world.unanswered.delete(asked) ? 'doubted' : 'paused'
+    const state = asked.isDisabled === true ? refused : 'valid'
+    mark(world, state, (each) => each.user === user && each.state !== 'ended')
+    return asked
+  }, seconds)
+}
 
 function mark({ issued }: World, state: Issued['state'], applies: (each: Issued) => boolean): void {
   for (const each of issued.filter(applies)) each.state = state
@@ -186,12 +267,13 @@ function free({ bound }: World, user: string): void {
   for (const [person, name] of bound) if (name === user) bound.delete(person)
 }
 
-async function checkRule({ issued, holders, site }: World): Promise<void> {
+async function checkRule({ issued, holders, site, withdrawn }: World): Promise<void> {
+  for (const { what, works } of withdrawn) ok(!(await works()), `a withdrawn ${what} is back`)
   const check = async ({ kind, actsFor, creator, state }: Issued) => {
     const user = await actsFor()
     if (user === undefined) return
     const what = `a ${kind} of ${creator.subject} acts as ${user}`
-    ok(state === 'valid', `${what}, although its access is ${state}`)
+    ok(state === 'valid' || state === 'doubted', `${what}, although its access is ${state}`)
     ok(holders.get(user) === creator, `${what}, who is another person`)
   }
   // First with the tokens in the cache, as on a node whose hints are late.
@@ -226,6 +308,9 @@ t.test('a credential acts only for its creator, and only during their access', a
       bound: new Map(),
       locked: new Set(),
       issued: [],
+      unanswered: new Set(),
+      granted: [],
+      withdrawn: [],
       nextUid: 3000,
     }
     const take = async (steps: readonly StepName[], person: Person, other: string) => {
@@ -242,5 +327,9 @@ t.test('a credential acts only for its creator, and only during their access', a
       for (const each of signsIn) await take(['signIn'], people[each], other)
     }
   })
-  await fc.assert(rule, { numRuns: runs(40), examples: KNOWN, includeErrorInReport: true })
+  await fc.assert(rule, {
+    numRuns: runs(40) + AFTER_FAULTS.length,
+    examples: KNOWN,
+    includeErrorInReport: true,
+  })
 })

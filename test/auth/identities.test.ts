@@ -148,10 +148,7 @@ t.test('a time with PAM costs the users of the provider nothing', async (t) => {
 })
 
 t.test('a refusal ends no access if the answer before it was lost', async (t) => {
-  const lose = () =>
-    site.renew(() => {
-      throw new Error('timeout')
-    })
+  const lose = () => site.renew(() => 'lost')
   const refuse = () => site.renew(() => ({ ...ANN, isDisabled: true }))
   const [token] = await begin()
   await lose()

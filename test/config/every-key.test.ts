@@ -206,6 +206,10 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     file: 'leaving-provider.test.ts',
     sets: /openid_renew_seconds: 1/,
   },
+  'auth.openid_doubt_seconds': {
+    file: 'leaving-provider.test.ts',
+    sets: /openid_doubt_seconds: 7200/,
+  },
   'auth.openid_user_claim': { file: 'openid-accounts.test.ts', sets: /openid_user_claim=email/ },
   'auth.openid_domains': { file: 'openid-accounts.test.ts', sets: /openid_domains=\["example/ },
   'auth.openid_groups_claims': { file: 'openid-accounts.test.ts', sets: /groups_claims=\["roles"/ },

@@ -4,6 +4,7 @@ import t, { type Test } from 'tap'
 import { carriedOverLines } from '../../src/cli/restore-texts.ts'
 import { dumpTables } from '../../src/database/dump.ts'
 import { migrateWithin } from '../../src/database/migrate.ts'
+import { RESTORE_RULES } from '../../src/database/restore-rules.ts'
 import { restoreTables } from '../../src/database/restore.ts'
 import { PostgresUserChanges } from '../../src/database/stores/user-changes.ts'
 import { auditNode, entriesOf, problemsOf } from '../audit/fixtures.ts'
@@ -13,7 +14,7 @@ import { silent } from '../fixtures/silent-log.ts'
 const migrate = (client: pg.Client) => migrateWithin(client, { log: silent })
 
 /** Backs up a cluster whose five users each have a token and a schedule. */
-async function backedUp(t: Test) {
+async function backedUp(t: Test, more = '') {
   const database = await sharedDatabase(t)
   await database.query(`
     insert into atelier.cluster (key_fingerprint, protocol) values ('key', 1);
@@ -23,7 +24,8 @@ async function backedUp(t: Test) {
     insert into atelier.api_tokens (id, user_name, name, scopes, token_hash)
       select user_name, user_name, '', '{read}', user_name::bytea from atelier.users;
     insert into atelier.schedules (id, user_name, name, cron, time_zone, missed, overlap, enabled, request)
-      select user_name, user_name, '', '', '', 'skip', 'skip', true, '{}' from atelier.users`)
+      select user_name, user_name, '', '', '', 'skip', 'skip', true, '{}' from atelier.users;
+    ${more}`)
   const { audit } = await auditNode(t, database)
   await audit.activate()
   const rows = await Readable.from(dumpTables(database)).toArray()
@@ -73,6 +75,7 @@ t.test('a restore gives no access back, and keeps drains and the audit log', asy
   t.strictSame(carriedOverLines(carried), [
     'These users stay locked: ann, dan, daniel.',
     'Revoked again: 3 API tokens.',
+    'Paused, because they were removed, paused or changed after the backup: 2 schedules.',
     'These nodes stay drained: n1.',
     `Newer entries that stay in the audit log: ${carried.auditEntries}.`,
     'These names were released, rebound or renamed after the backup: cyd, dan. Release or rebind them again. Their sign-ins and tokens have ended, and their schedules are paused.',
@@ -117,4 +120,76 @@ t.test('a damaged database is replaced, and the restore says what to repeat', as
   const carried = await restore()
   t.equal(await names('users'), 'ann bob cyd dan eve')
   t.match(carriedOverLines(carried).join('\n'), /stay drained: n1\.\n.*Repeat later locks/s)
+})
+
+t.test('every table has a rule for a restore, with the key of that table', async (t) => {
+  const database = await sharedDatabase(t)
+  const tables = await database.query<{ name: string; key: string }>(
+    `select relname::text as name, pg_get_constraintdef(pg_constraint.oid) as key from pg_class
+     left join pg_constraint on conrelid = pg_class.oid and contype = 'p'
+     where relnamespace = 'atelier'::regnamespace and relkind in ('r', 'p')`,
+  )
+  t.strictSame(
+    Object.keys(RESTORE_RULES).toSorted(),
+    tables.map(({ name }) => name).toSorted(),
+    'decide in src/database/restore-rules.ts whether a restore can give back what was withdrawn',
+  )
+  for (const { name, key } of tables) {
+    const rule: Record<string, string | undefined> = { ...RESTORE_RULES[name] }
+    const named = rule['addLater'] ?? rule['followLater']
+    if (named !== undefined) t.equal(`PRIMARY KEY (${named})`, key, name)
+  }
+})
+
+t.test('a restore gives nothing back that users have withdrawn', async (t) => {
+  const { database, restore, names } = await backedUp(
+    t,
+    `insert into atelier.sessions (id, user_name, ide, node, shared_apps)
+       select user_name, user_name, 'vscode', 'n1', '[{"port": 80, "users": ["x"], "groups": []}]' from atelier.users;
+     insert into atelier.jobs (id, user_name, name, kind, node) select user_name, user_name, '', 'shell', 'n1' from atelier.users;
+     insert into atelier.webhook_secrets (user_name, seed) select user_name, 'first' from atelier.users;
+     insert into atelier.sign_in_links select user_name::bytea, user_name, now() + interval '1 hour' from atelier.users;
+     insert into atelier.notices (id, text, severity, created_by) values ('1', '', 'info', 'boss')`,
+  )
+  await database.query(`
+    delete from atelier.schedules where id = 'ann';
+    update atelier.schedules set enabled = false where id = 'bob';
+    update atelier.schedules set request = '{"script": "other"}' where id = 'cyd';
+    update atelier.sessions set shared_apps = null where id = 'ann';
+    update atelier.sessions set desired = 'stopped' where id = 'bob';
+    update atelier.sessions set state = 'Failed' where id = 'cyd';
+    delete from atelier.sessions where id = 'cyd';
+    update atelier.jobs set desired = 'stopped' where id = 'ann';
+    delete from atelier.jobs where id = 'bob';
+    update atelier.webhook_secrets set seed = 'second' where user_name = 'ann';
+    delete from atelier.notices;
+    insert into atelier.used_app_codes values ('code', now());
+    insert into atelier.saml_requests values ('request', now());
+    insert into atelier.openid_sign_ins values ('1', 'ann', 'sid', '', now())`)
+  t.match(await restore(), { pausedSchedules: 3, closedApps: 2, keepsKey: false })
+  t.equal(await names('schedules', 'enabled'), 'dan eve')
+  t.equal(await names('sessions', 'shared_apps is not null'), 'bob dan eve')
+  t.equal(await names('sessions', `desired = 'running'`), 'ann dan eve')
+  t.equal(await names('jobs', `desired = 'running'`), 'cyd dan eve')
+  t.equal(await names('webhook_secrets', `seed = 'first'`), 'bob cyd dan eve')
+  t.equal(await names('sign_in_links'), '')
+  t.equal(await names('openid_sign_ins'), 'ann')
+  for (const [table, count] of Object.entries({
+    notices: 0,
+    used_app_codes: 1,
+    saml_requests: 1,
+  })) {
+    t.equal((await database.query(`select from atelier.${table}`)).length, count, table)
+  }
+})
+
+t.test('a restore brings back neither a replaced cluster key nor its tokens', async (t) => {
+  const { database, restore, names } = await backedUp(t)
+  await database.query(`
+    delete from atelier.api_tokens;
+    delete from atelier.cluster;
+    insert into atelier.cluster (key_fingerprint, protocol) values ('new', 1)`)
+  t.match(carriedOverLines(await restore()).join('\n'), 'the old key was not restored')
+  t.equal(await names('api_tokens'), '')
+  t.strictSame(await database.query('select from atelier.cluster'), [])
 })

@@ -137,7 +137,13 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/supervisor/backup',
     'src/supervisor/restore.ts',
   ],
-  'other-browsers': ['docs/first-steps/first-session.md', 'src/web/live/'],
+  'other-browsers': [
+    'docs/first-steps/first-session.md',
+    'src/api/pages.ts',
+    'src/auth/page-keys.ts',
+    'src/web/api/page-key.ts',
+    'src/web/live/',
+  ],
   reports: ['src/jobs/scripts/'],
   rstudio: [
     'src/ides/environments/repositor',

@@ -26,6 +26,7 @@ const allowClient = {
   summary: 'Create the API token of a client',
   description: `The page that "atelier login" opens calls this. The token has the scopes ${CLIENT_SCOPES.join(', ')}, and lasts ${CLIENT_DAYS} days.`,
   needsTerms: true,
+  ownPagesOnly: true,
   body: z.strictObject({
     name: createTokenBody.shape.name,
     key: z.string().max(1000).describe("The client's public RSA key: SPKI in base64url."),

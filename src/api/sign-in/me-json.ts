@@ -17,6 +17,11 @@ export const meAnswer = z.object({
     .describe(
       'When tokens and schedules stop unless the user signs in at the identity provider again; null if they do not.',
     ),
+  mustSignInAgain: z
+    .boolean()
+    .describe(
+      'True if the identity provider could not confirm the user, so that access ends soon.',
+    ),
 })
 
 /** `meAnswer` as a type. */

@@ -9,7 +9,7 @@ export interface MeParts {
   readonly host: string
   readonly version: string
   readonly ways: () => SignInWays
-  readonly accounts: Pick<UserAccess, 'accessEnd'>
+  readonly accounts: Pick<UserAccess, 'accessEnd' | 'isDoubted'>
   readonly homeOf: (user: string) => Promise<string>
 }
 
@@ -37,6 +37,7 @@ export function meRoutes(api: Api, { host, version, ways, accounts, homeOf }: Me
         version,
         signIn: withProvider(ways()),
         accessEndsAt: accounts.accessEnd(user)?.toISOString() ?? null,
+        mustSignInAgain: accounts.isDoubted(user),
       },
     }),
   )

@@ -4,6 +4,7 @@ import type { Context, Middleware, Next } from 'koa'
 import type { Origin } from '../../audit/audit-event.ts'
 import type { ApiTokens } from '../../auth/api-tokens.ts'
 import { isBearer, isOurBearer, readSessionBearer } from '../../auth/bearer.ts'
+import type { PageKeys } from '../../auth/page-keys.ts'
 import type { SignIns } from '../../auth/sign-ins.ts'
 import type { AccountCache, Role } from '../../auth/account-access.ts'
 import { type Scope, SCOPES } from '../../auth/api-token.ts'
@@ -14,8 +15,13 @@ import type { FailureLimit } from '../rate-limit.ts'
 /** The request state after authentication. */
 export interface SignedIn {
   user: string
-  /** The user's current role. */
+  /** The role of this request: the user's current role, or "user" without `mayUsePower`. */
   role: Role
+  /**
+   * True if this request may use rights beyond the user's own work. False for the token of a session, and for a page that
+   * is not Atelier's own.
+   */
+  mayUsePower: boolean
   /** The scopes of this request. A signed-in browser has all of them. */
   scopes: readonly Scope[]
   /** When the token expires; null without a token, or if it never expires. */
@@ -38,6 +44,9 @@ export interface SignedInParts {
   readonly signIns: Pick<SignIns, 'visitor' | 'used' | 'follow' | 'renewal'>
   readonly apiTokens: Pick<ApiTokens, 'verify' | 'isRemembered' | 'follow'>
   readonly sessionTokens: Pick<SessionTokens, 'verify' | 'follow'>
+  readonly pageKeys: Pick<PageKeys, 'senderOf'>
+  /** False while a node of 28c08f64 or earlier runs, whose pages have no key. */
+  readonly allPagesHaveKeys: () => boolean
   /** The current roles of token owners. */
   readonly accounts: Pick<AccountCache, 'of'>
   /** True for a browser request over TLS. */
@@ -73,9 +82,23 @@ async function byCookie(ctx: Context, next: Next, parts: SignedInParts): Promise
   if (isByPerson(ctx.req)) signIns.used(signIn)
   const cookie = await signIns.renewal(signIn, isSecure(ctx.req))
   if (cookie !== undefined) ctx.append('Set-Cookie', cookie)
-  const state: SignedIn = { user, role, scopes: SCOPES, expiresAt: null, session: null }
+  const sender = parts.pageKeys.senderOf(ctx.req, user)
+  // A session's script could read a window that shows the response, but not a download.
+  if (sender === 'navigation') ctx.set('Content-Disposition', 'attachment')
+  const rights = rightsOf(role, sender !== 'other-page' || !parts.allPagesHaveKeys())
+  const state: SignedIn = { user, ...rights, scopes: SCOPES, expiresAt: null, session: null }
   Object.assign(ctx.state, state)
-  await whileValid(ctx, (end) => signIns.follow(visitor, end), notSignedIn, next)
+  try {
+    await whileValid(ctx, (end) => signIns.follow(visitor, end), notSignedIn, next)
+  } catch (error) {
+    const lacksRole = error instanceof AtelierError && error.code === 'ADMINISTRATORS_ONLY'
+    throw lacksRole && rights.role !== role ? new AtelierError('OWN_PAGES_ONLY') : error
+  }
+}
+
+/** Returns the rights of a request. Code in a session acts as a normal user, whatever rights the owner has. */
+function rightsOf(role: Role, mayUsePower: boolean): Pick<SignedIn, 'role' | 'mayUsePower'> {
+  return { role: mayUsePower ? role : 'user', mayUsePower }
 }
 
 async function byToken(
@@ -90,9 +113,8 @@ async function byToken(
   ctx.state['token'] = { user, id: pass.id } satisfies SignedIn['token']
   const standing = await accounts.of(user)
   if (!standing.admitted) throw new AtelierError('ACCOUNT_REFUSED', standing.why)
-  // A session acts as a normal user, even if its owner is an administrator.
-  const role = session === null ? standing.role : 'user'
-  Object.assign(ctx.state, { user, role, scopes, expiresAt, session } satisfies SignedIn)
+  const rights = rightsOf(standing.role, session === null)
+  Object.assign(ctx.state, { user, ...rights, scopes, expiresAt, session } satisfies SignedIn)
   const follow: Follow = (end) => {
     const leaves = [
       pass.follow(end),
@@ -117,7 +139,7 @@ export function isByToken(
 }
 
 /** The access that an API token or session token grants. */
-interface Pass extends Omit<SignedIn, 'role'> {
+interface Pass extends Omit<SignedIn, 'role' | 'mayUsePower'> {
   /** The id of an API token. */
   readonly id?: string
   readonly follow: Follow

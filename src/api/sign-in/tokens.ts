@@ -27,6 +27,7 @@ const createToken = {
   path: '/tokens',
   summary: 'Create an API token',
   needsTerms: true,
+  ownPagesOnly: true,
   description:
     'A token can only create tokens with its own scopes that expire no later than it does.',
   body: createTokenBody,

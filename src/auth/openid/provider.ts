@@ -14,6 +14,7 @@ import { explainFailure, Misconfigured } from './failures.ts'
 import { claimRules, type Claims, lacksAddress } from './identity.ts'
 import { LogoutTokens, type ProviderLogout } from './logout-token.ts'
 import { fetchFromProvider } from './provider-fetch.ts'
+import { mayHaveUsedToken } from './refusals.ts'
 
 const TIMEOUT_SECONDS = 10
 /** How long the provider's metadata is used to finish a sign-in. At the beginning, the provider must answer. */
@@ -30,6 +31,12 @@ export interface ProviderAnswer {
   readonly refresh: { readonly token: string; readonly endsIn: number | null } | undefined
 }
 
+/** The result of a renewal: an answer, the provider's refusal of the token, or a failure that says nothing about the user. */
+export type Renewal =
+  | ProviderAnswer
+  | { readonly refusal: string }
+  | { readonly failure: AtelierError; readonly mayBeUsed: boolean }
+
 /** A user who has signed in at the provider. */
 interface ProvenUser extends ProviderAnswer {
   readonly person: ProviderPerson
@@ -43,7 +50,7 @@ export function redirectUri(address: string): string {
 }
 
 /**
- * The configured identity provider. Every method throws SIGN_IN_UNAVAILABLE if it does not answer or if the
+ * The configured identity provider. Every method but `renew` throws SIGN_IN_UNAVAILABLE if it does not answer or if the
  * configuration does not match it.
  */
 export class OpenIdProvider {
@@ -113,23 +120,23 @@ export class OpenIdProvider {
     })
   }
 
-  /** Asks the provider again about the user of a refresh token. Returns its refusal if the token is invalid. */
-  async renew(token: string, subject: string): Promise<ProviderAnswer | { refusal: string }> {
-    return this.#explained(async () => {
-      const client = await import('openid-client')
-      const configuration = await this.#configuration()
-      try {
-        const tokens = await client.refreshTokenGrant(configuration, token)
-        if ((tokens.claims()?.sub ?? subject) !== subject) return { refusal: 'another subject' }
-        return await this.#answerOf(configuration, tokens, subject)
-      } catch (error) {
-        // All other errors concern Atelier or the provider, and must lock no user out (RFC 6749, 5.2).
-        const isRefusal =
-          error instanceof client.ResponseBodyError && error.error === 'invalid_grant'
-        if (!isRefusal) throw error
+  /** Asks the provider again about the user of a refresh token. */
+  async renew(token: string, subject: string): Promise<Renewal> {
+    const client = await import('openid-client')
+    let configuration: Configuration | undefined
+    try {
+      configuration = await this.#configuration()
+      const tokens = await client.refreshTokenGrant(configuration, token)
+      if ((tokens.claims()?.sub ?? subject) !== subject) return { refusal: 'another subject' }
+      return await this.#answerOf(configuration, tokens, subject)
+    } catch (error) {
+      // All other errors concern Atelier or the provider, and must lock no user out (RFC 6749, 5.2).
+      if (error instanceof client.ResponseBodyError && error.error === 'invalid_grant') {
         return { refusal: error.error_description?.slice(0, 300) ?? error.error }
       }
-    })
+      const mayBeUsed = configuration !== undefined && mayHaveUsedToken(error)
+      return { failure: explainFailure(error, this.#live.config.auth), mayBeUsed }
+    }
   }
 
   /** Returns the sign-ins that the provider has ended. Throws BAD_REQUEST for an invalid token. */

@@ -8,11 +8,11 @@ import type { SealedText } from '../sealed-text.ts'
 import type { SignIns } from '../sign-ins.ts'
 import { whyUnconfirmed } from '../users/confirmations.ts'
 import type { KnownUsers } from '../users/known-users.ts'
-import type { DueRenewal, ProviderStore } from '../users/provider-store.ts'
+import type { DueRenewal, ProviderStore, TokenEnd } from '../users/provider-store.ts'
 import { reasonOf } from './failures.ts'
 import type { Identity } from './identity.ts'
 import type { OpenIdProvider, ProviderAnswer } from './provider.ts'
-import { isLapse } from './refusals.ts'
+import { meaningOf } from './refusals.ts'
 import type { ProviderUsers } from './users.ts'
 
 /** How many users one node renews at the same time. */
@@ -23,7 +23,7 @@ interface RenewClaimsParts {
   readonly provider: Pick<OpenIdProvider, 'renew'>
   /** Reads the user from an answer. Throws ACCOUNT_REFUSED, or another error if the answer is incomplete. */
   readonly identityIn: (answer: ProviderAnswer) => Promise<Identity>
-  readonly store: Pick<ProviderStore, 'due' | 'renewed' | 'ended'>
+  readonly store: Pick<ProviderStore, 'due' | 'renewed' | 'unused' | 'ended'>
   readonly users: Pick<KnownUsers, 'all'>
   readonly claims: Pick<ProviderUsers, 'save'>
   readonly sealed: SealedText
@@ -80,17 +80,19 @@ export class RenewClaims implements Task {
   }
 
   async #renew(due: DueRenewal): Promise<void> {
-    const { provider, sealed, log } = this.#parts
+    const { provider, store, sealed, log } = this.#parts
     const token = await sealed.open(due.sealed)
-    if (token === undefined) return this.#lapse(due, 'the cluster key has changed')
-    try {
-      const answer = await provider.renew(token, due.subject)
-      if (!('refusal' in answer)) return await this.#answered(due, answer, token)
-      if (isLapse(answer.refusal, due)) this.#lapse(due, answer.refusal)
-      else this.#deny(due, answer.refusal)
-    } catch (error) {
-      log.warn({ user: due.name, reason: reasonOf(error) }, 'cannot renew the claims of a user')
+    if (token === undefined) return this.#lapse(due, 'doubted', 'the cluster key has changed')
+    const answer = await provider.renew(token, due.subject)
+    if ('claims' in answer) return this.#answered(due, answer, token)
+    if ('refusal' in answer) {
+      const why = meaningOf(answer.refusal, due)
+      if (why === 'denied') return this.#deny(due, answer.refusal)
+      return this.#lapse(due, why, answer.refusal)
     }
+    const reason = reasonOf(answer.failure)
+    log.warn({ user: due.name, reason }, 'cannot renew the claims of a user')
+    if (!answer.mayBeUsed) this.#unwritten.add(() => store.unused(due))
   }
 
   async #answered(due: DueRenewal, answer: ProviderAnswer, earlier: string): Promise<void> {
@@ -117,19 +119,21 @@ export class RenewClaims implements Task {
     })
   }
 
-  /** Drops a token whose end says nothing about the user. The claims then last like those without a token. */
-  #lapse(due: DueRenewal, reason: string): void {
+  /** Drops a token whose end does not prove that the user has left. */
+  #lapse(due: DueRenewal, why: Exclude<TokenEnd, 'denied'>, reason: string): void {
     const { store, log } = this.#parts
     this.#unwritten.add(async () => {
-      if ((await store.ended(due, false)) === undefined) return
-      log.warn({ user: due.name, reason }, 'the refresh token of a user has expired')
+      if ((await store.ended(due, why)) === undefined) return
+      const fields = { user: due.name, reason }
+      if (why === 'expired') log.warn(fields, 'the refresh token of a user has expired')
+      else log.warn(fields, 'a user may have left the identity provider, and must sign in again')
     })
   }
 
   #deny(due: DueRenewal, reason: string): void {
     const { store, signIns, audit } = this.#parts
     this.#unwritten.add(async () => {
-      if ((await store.ended(due, true)) === undefined) return
+      if ((await store.ended(due, 'denied')) === undefined) return
       audit.record({ action: 'user.access-ended', user: due.name, details: { reason } })
       // Otherwise old cookies would work again after the user's next sign-in.
       await signIns.signOutEverywhere(due.name)

@@ -19,6 +19,8 @@ interface FollowMethodParts {
   readonly hasProvider: boolean
   /** How long a confirmation by an identity provider lasts, in ms. */
   readonly claimsLast: number
+  /** How long access lasts in doubt, in ms. */
+  readonly doubtLasts: number
   readonly log: Log
 }
 
@@ -27,7 +29,7 @@ interface FollowMethodParts {
  * requests. Throws DATABASE_UNAVAILABLE, and can then be repeated.
  */
 export async function followMethod(parts: FollowMethodParts): Promise<void> {
-  const { store, changes, users, hasProvider, claimsLast, log } = parts
+  const { store, changes, users, hasProvider, claimsLast, doubtLasts, log } = parts
   const hadProvider = await store.hadProvider()
   await users.readAll()
   if (hasProvider) {
@@ -39,7 +41,7 @@ export async function followMethod(parts: FollowMethodParts): Promise<void> {
     }
   } else if (hadProvider === true) {
     // Without a provider, its refusals do not count, so these tokens would work again.
-    const circumstances = { uid: undefined, claimsLast, now: Date.now() }
+    const circumstances = { uid: undefined, claimsLast, doubtLasts, now: Date.now() }
     for (const user of users.all()) {
       if (obstacleOf(user, circumstances) === undefined) continue
       users.apply([await changes.revoke(user.name)])

@@ -21,9 +21,18 @@ export interface DueRenewal {
   readonly sealed: string
   /** Whether the end that the provider has announced for the token has come. */
   readonly hasRunOut: boolean
-  /** Whether an earlier attempt has no stored answer. The provider may then have replaced the token. */
+  /**
+   * Whether an earlier attempt has no stored answer. The provider may then have replaced the token. False after a
+   * back-channel logout, which explains a refusal better.
+   */
   readonly mayBeUsed: boolean
 }
+
+/**
+ * Why a refresh token does not work any more. `denied` ends the user's access, `expired` says nothing about the user, and
+ * with `doubted` the user may have left.
+ */
+export type TokenEnd = 'denied' | 'doubted' | 'expired'
 
 /** A recorded sign-in at the provider. */
 export interface Confirmation {
@@ -53,10 +62,12 @@ export interface ProviderStore {
   due(issuer: string, seconds: number, most: number): Promise<readonly DueRenewal[]>
   /** Stores the next refresh token. `isConfirmed` says whether the provider has also sent the user's claims. */
   renewed(due: DueRenewal, next: StoredRefresh, isConfirmed: boolean): Promise<User | undefined>
-  /** Deletes a token that does not work any more. `isDenied` ends the user's access. */
-  ended(due: DueRenewal, isDenied: boolean): Promise<User | undefined>
+  /** Records that an attempt has failed without using the token. */
+  unused(due: DueRenewal): Promise<void>
+  /** Deletes a token that does not work any more. */
+  ended(due: DueRenewal, why: TokenEnd): Promise<User | undefined>
   /** Deletes the token that ends with this sign-in, if there is one. */
   dropRefresh(signIn: string): Promise<void>
-  /** Makes the user's next renewal due now. */
+  /** Makes the user's next renewal due after a back-channel logout: now, or when the running one has ended. */
   renewSoon(name: string): Promise<void>
 }

@@ -62,12 +62,12 @@ export class UserAccess implements Task {
     if (name === OPERATOR) return { admitted: true, role: 'administrator' }
     if (isFormerName(name))
       return { admitted: false, why: 'This name only holds the data of a former user.' }
-    const { accounts, users, claimsLast } = this.#parts
+    const { accounts, users } = this.#parts
     const standing = await accounts[how](name)
     const user = users.get(name)
     const uid = accounts.found(name)?.uid
     const obstacle =
-      (user && obstacleOf(user, { uid, claimsLast: claimsLast(), now: Date.now() })) ??
+      (user && obstacleOf(user, { uid, ...this.#durations(), now: Date.now() })) ??
       (this.#isOther(name, uid) ? 'other-account' : undefined)
     return obstacle === undefined
       ? standing
@@ -86,7 +86,13 @@ export class UserAccess implements Task {
     const user = this.#parts.users.get(name)
     if (user === undefined) return null
     if (isRenewed(user, Date.now()) && this.warningOf(user) === null) return null
-    return claimsEnd(user, this.#parts.claimsLast())
+    return claimsEnd(user, this.#durations())
+  }
+
+  /** Returns whether only a new sign-in can tell that the user is still at the identity provider. */
+  isDoubted(name: string): boolean {
+    const { users, claimsLast } = this.#parts
+    return claimsLast() !== undefined && users.get(name)?.doubtedAt !== undefined
   }
 
   /** Returns why the identity provider does not confirm a user, for administrators; null if all is as configured. */
@@ -134,6 +140,11 @@ export class UserAccess implements Task {
     const fresh = await this.judge(name, 'lookUpNow')
     if (fresh.admitted) users.noteUse(name, { uid: accounts.found(name)?.uid ?? null })
     return fresh
+  }
+
+  #durations() {
+    const { claimsLast, auth } = this.#parts
+    return { claimsLast: claimsLast(), doubtLasts: auth().openid_doubt_seconds * 1000 }
   }
 
   #isOther(name: string, uid: number | undefined): boolean {

@@ -46,6 +46,8 @@ export interface User {
   readonly confirmedAt: Date | null
   /** Since when the provider refuses to confirm the user. */
   readonly deniedAt: Date | null
+  /** Since when Atelier cannot tell whether the user has left the provider; missing without such a doubt. */
+  readonly doubtedAt?: Date
   /** Whether Atelier has a refresh token that outlives the user's session at the provider, or one that does not. */
   readonly renewal: 'offline' | 'session' | null
   readonly version: number
@@ -63,6 +65,8 @@ export interface Circumstances {
   readonly uid: number | undefined
   /** How long a confirmation by the identity provider lasts, in ms; undefined if users do not sign in at one. */
   readonly claimsLast: number | undefined
+  /** How long access lasts in doubt, in ms. */
+  readonly doubtLasts: number
   readonly now: number
 }
 
@@ -72,15 +76,19 @@ export function obstacleOf(user: User, circumstances: Circumstances): Obstacle |
   if (user.lock !== null) return 'locked'
   if (user.uid !== null && uid !== undefined && uid !== user.uid) return 'other-account'
   if (claimsLast !== undefined && user.deniedAt !== null) return 'denied'
-  const end = claimsEnd(user, claimsLast)
+  const end = claimsEnd(user, circumstances)
   return end !== null && end.getTime() <= now ? 'expired' : undefined
 }
 
 /** Returns when the user's access ends unless the identity provider confirms the user again; null if it does not end. */
-export function claimsEnd(user: User, claimsLast: number | undefined): Date | null {
+export function claimsEnd(
+  user: User,
+  { claimsLast, doubtLasts }: Pick<Circumstances, 'claimsLast' | 'doubtLasts'>,
+): Date | null {
   const since = user.confirmedAt ?? user.uncheckedSince
   if (since === null || claimsLast === undefined) return null
-  return new Date(since.getTime() + claimsLast)
+  const doubtEnd = (user.doubtedAt?.getTime() ?? Infinity) + doubtLasts
+  return new Date(Math.min(since.getTime() + claimsLast, doubtEnd))
 }
 
 /** Returns whether a token of this user that was issued at this time is revoked. */

@@ -39,7 +39,7 @@ export function restoreCommand(context: CliContext): Command {
   return describe(withJson(withConfig(new Command('restore'))), {
     summary: 'restore the database and the cluster key from a backup',
     description:
-      'Restores a file of "atelier backup", including files of older versions, to the built-in database or to database.url, whose account must own the database. It also restores the cluster key. Stop all nodes first. Their sessions keep running, and nodes find them again. If the restore fails, the database stays unchanged.',
+      'Restores a file of "atelier backup", including files of older versions, to the built-in database or to database.url, whose account must own the database. It also restores the cluster key, unless the replaced database shows that the key was changed since. Stop all nodes first. Their sessions keep running, and nodes find them again. If the restore fails, the database stays unchanged.',
     examples: [
       ['atelier restore /var/backups/atelier.backup.gz', 'into an unused database'],
       [

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { dataPaths, type Config } from '../../config.ts'
 import { createLog } from '../../log.ts'
+import { formatCount } from '../../system/format-count.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import { readConfig, withConfig, type ConfigOptions } from '../config-options.ts'
 import type { CliContext } from '../context.ts'
@@ -13,6 +14,7 @@ import { startContext } from '../start-context.ts'
 const MOST_NODES = 9
 
 type Options = ConfigOptions & JsonOption
+type ResetOptions = Options & { readonly yes?: boolean; readonly oldKeyFile?: string }
 
 /** `atelier cluster` */
 export function clusterCommand(context: CliContext): Command {
@@ -39,14 +41,18 @@ export function clusterCommand(context: CliContext): Command {
   const reset = describe(withJson(withConfig(new Command('reset'))), {
     summary: 'detach the database from its cluster',
     description:
-      'Removes the cluster\'s identity from the database: the fingerprint of its cluster key and its protocol version. The next node that starts sets both again. Use it if the cluster key is lost or must change. First stop all sessions, because nodes with another key cannot find them, then stop all nodes. All users must sign in again. To reset a cluster of "atelier cluster start", name its folder as in the second example.',
+      'Removes the cluster\'s identity from the database: the fingerprint of its cluster key and its protocol version. The next node that starts sets both again. Use it if the cluster key is lost or must change. First stop all sessions, because nodes with another key cannot find them, then stop all nodes. With another key, all API tokens end and all users must sign in again. To reset a cluster of "atelier cluster start", name its folder as in the second example.',
     examples: [
       ['atelier cluster reset --yes', 'after you stopped all nodes'],
       ['atelier cluster reset --yes --set data.directory=/srv/try', 'the cluster in that folder'],
     ],
   })
     .option('--yes', 'confirm the reset')
-    .action((options: Options & { readonly yes?: boolean }) => forgetCluster(context, options))
+    .option(
+      '--old-key-file <file>',
+      'the previous cluster key, to keep the refresh tokens of users',
+    )
+    .action((options: ResetOptions) => forgetCluster(context, options))
 
   return new Command('cluster')
     .summary('run a trial cluster on this machine, or reset a cluster')
@@ -73,10 +79,7 @@ function clusterConfig(context: CliContext, options: ConfigOptions): Config {
   }
 }
 
-async function forgetCluster(
-  context: CliContext,
-  options: Options & { readonly yes?: boolean },
-): Promise<void> {
+async function forgetCluster(context: CliContext, options: ResetOptions): Promise<void> {
   if (!options.yes) {
     throw new CommandFailure(
       'NOT_CONFIRMED',
@@ -84,14 +87,21 @@ async function forgetCluster(
     )
   }
   const { resetCluster } = await import('../../supervisor/reset-cluster.ts')
-  const reset = await resetCluster({
-    config: readConfig(context, options),
-    log: createLog('silent', 'cluster reset'),
-    root: context.account.root,
-    applicationName: 'atelier cluster reset',
-  })
-  const text = reset
-    ? 'The database is detached from its cluster. The next node that starts sets the new one.'
+  const report = await resetCluster(
+    {
+      config: readConfig(context, options),
+      log: createLog('silent', 'cluster reset'),
+      root: context.account.root,
+      applicationName: 'atelier cluster reset',
+    },
+    options.oldKeyFile,
+  )
+  const tokens =
+    report.revokedTokens === null
+      ? 'The cluster key is unchanged, so API tokens stay valid.'
+      : `The cluster key has changed. Revoked: ${formatCount(report.revokedTokens, 'API token')}.`
+  const text = report.reset
+    ? `The database is detached from its cluster. The next node that starts sets the new one.\n${tokens}`
     : 'The database does not belong to a cluster.'
-  print(context, options, { text, json: { reset } })
+  print(context, options, { text, json: report })
 }

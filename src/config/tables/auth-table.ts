@@ -175,6 +175,11 @@ export const authTable = z
       60,
       'How often Atelier asks the identity provider again about each user, with a refresh token. Refused users lose access.',
     ),
+    openid_doubt_seconds: lasting(
+      3 * 86_400,
+      60,
+      'How long a user keeps access and schedules if a renewal leaves in doubt whether the user has left the identity provider. A new sign-in ends the doubt.',
+    ),
     openid_user_claim: z
       .string()
       .min(1)

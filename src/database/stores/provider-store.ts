@@ -4,6 +4,7 @@ import type {
   FirstRefresh,
   ProviderStore,
   StoredRefresh,
+  TokenEnd,
 } from '../../auth/users/provider-store.ts'
 import type { ProviderPerson, User } from '../../auth/users/user.ts'
 import type { Database } from '../connect.ts'
@@ -41,7 +42,7 @@ const CONFIRM = `
   values ($3, $1, $2, now(), $4, $5, now() + $6 * interval '1 second', now())
   on conflict (user_name) do update set issuer = $1, subject = $2, confirmed_at = now(), denied_at = null,
     refresh_token = $4, refresh_sign_in = $5, refresh_ends_at = excluded.refresh_ends_at, renewal_tried_at = now(),
-    is_renewing = false, is_rebound = false, unchecked_since = null, version = users.version + 1,
+    is_renewing = false, is_logged_out = false, is_rebound = false, unchecked_since = null, version = users.version + 1,
     revoked_at = case when exists (table owner) then now() else users.revoked_at end,
     alias = case when ${IS_SAME} then users.alias end,
     uid = case when users.is_rebound and not ${IS_SAME} then null else users.uid end
@@ -91,14 +92,17 @@ export class PostgresProviderStore implements ProviderStore {
 
   async due(issuer: string, seconds: number, most: number): Promise<readonly DueRenewal[]> {
     return this.#database.query<DueRenewal>(
-      // Providers round the end of a token, and their clock may differ.
+      // Providers round the end of a token, and their clock may differ. A renewal ends within a minute, and a second
+      // one beside it would use the same token.
       `with due as (
-         select user_name, is_renewing from atelier.users
+         select user_name, is_renewing and not is_logged_out as may_be_used from atelier.users
          where refresh_token is not null and rtrim(issuer, '/') = rtrim($1, '/')
-           and renewal_tried_at <= now() - $2 * interval '1 second'
+           and (renewal_tried_at <= now() - $2 * interval '1 second'
+             or is_logged_out and (not is_renewing or renewal_tried_at <= now() - interval '1 minute'))
          order by renewal_tried_at limit $3 for update skip locked)
-       update atelier.users set renewal_tried_at = now(), is_renewing = true from due where users.user_name = due.user_name
-       returning users.user_name as name, alias, subject, refresh_token as sealed, due.is_renewing as "mayBeUsed",
+       update atelier.users set renewal_tried_at = now(), is_renewing = true, is_logged_out = false
+       from due where users.user_name = due.user_name
+       returning users.user_name as name, alias, subject, refresh_token as sealed, may_be_used as "mayBeUsed",
          coalesce(refresh_ends_at <= now() + interval '5 seconds', false) as "hasRunOut"`,
       [issuer, seconds, most],
     )
@@ -117,11 +121,19 @@ export class PostgresProviderStore implements ProviderStore {
     )
   }
 
-  async ended({ name, sealed }: DueRenewal, isDenied: boolean): Promise<User | undefined> {
+  async unused({ name, sealed, mayBeUsed }: DueRenewal): Promise<void> {
+    await this.#database.query(
+      'update atelier.users set is_renewing = $3 where user_name = $1 and refresh_token = $2',
+      [name, sealed, mayBeUsed],
+    )
+  }
+
+  async ended({ name, sealed }: DueRenewal, why: TokenEnd): Promise<User | undefined> {
     return this.#update(
-      `${NO_REFRESH}, denied_at = case when $3 then now() end`,
+      `${NO_REFRESH}, denied_at = case when $3 = 'denied' then now() end,
+       doubted_at = case when $3 = 'doubted' then now() end`,
       'user_name = $1 and refresh_token = $2',
-      [name, sealed, isDenied],
+      [name, sealed, why],
     )
   }
 
@@ -131,7 +143,7 @@ export class PostgresProviderStore implements ProviderStore {
 
   async renewSoon(name: string): Promise<void> {
     await this.#database.query(
-      `update atelier.users set renewal_tried_at = '-infinity' where user_name = $1`,
+      'update atelier.users set is_logged_out = true where user_name = $1',
       [storableText(name)],
     )
   }

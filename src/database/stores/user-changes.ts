@@ -74,6 +74,7 @@ const RELEASE = `
 
 /** The columns of a user that a rename keeps. */
 const KEPT = `uid, signed_in_at, signed_in_by, locked_at, locked_by, lock_reason, revoked_at, issuer, subject, confirmed_at,
+  doubted_at, is_logged_out,
   denied_at, unchecked_since, refresh_token, refresh_sign_in, refresh_ends_at, renewal_tried_at, is_renewing, accepted_terms`
 
 const RENAME = `

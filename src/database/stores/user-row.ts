@@ -6,6 +6,7 @@ import { sendHint } from '../hints.ts'
 export const USER_COLUMNS = `users.user_name, users.uid::float8, users.is_inherited, users.signed_in_at, users.signed_in_by,
   users.locked_at, users.locked_by, users.lock_reason, users.issuer, users.subject, users.confirmed_at, users.denied_at,
   users.ended_lock, users.revoked_at, users.alias, users.unchecked_since,
+  case when users.doubted_at >= users.confirmed_at then users.doubted_at end as doubted_at,
   case when users.refresh_token is null then null when users.refresh_sign_in is null then 'offline' else 'session' end
     as renewal, users.version`
 
@@ -27,6 +28,7 @@ export type UserRow = {
   readonly unchecked_since: Date | null
   readonly confirmed_at: Date | null
   readonly denied_at: Date | null
+  readonly doubted_at: Date | null
   readonly renewal: User['renewal']
   readonly version: number
 }
@@ -54,6 +56,7 @@ export function toUser(row: UserRow): User {
     uncheckedSince: row.unchecked_since,
     confirmedAt: row.confirmed_at,
     deniedAt: row.denied_at,
+    ...(row.doubted_at !== null && { doubtedAt: row.doubted_at }),
     renewal: row.renewal,
     version: row.version,
   }

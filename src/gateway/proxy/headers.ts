@@ -186,6 +186,9 @@ function confined(
       return confineRefresh(String(value), host, session)
     case 'service-worker-allowed':
       return `${session.prefix}/`
+    case 'cross-origin-opener-policy':
+      // With the policy of Atelier's own pages, a page of the same origin could read their windows.
+      return session.prefix === '' ? value : []
     default:
       return value
   }

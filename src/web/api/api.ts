@@ -1,3 +1,5 @@
+import type { Source } from '../live/reconnecting-source.ts'
+import { fetchedEvents } from './fetched-events.ts'
 import type { ServerClock } from './server-clock.ts'
 
 const API = '/api/v1'
@@ -41,23 +43,28 @@ interface RequestOptions {
 export class Api {
   readonly #fetch: typeof fetch
   readonly #clock: ServerClock
+  readonly #pageKey: string | undefined
   readonly #isPersonHere: () => boolean
   readonly #onNotSignedIn: () => void
 
   constructor({
     fetch,
     clock,
+    pageKey,
     isPersonHere,
     onNotSignedIn,
   }: {
     fetch: typeof globalThis.fetch
     clock: ServerClock
+    /** Proves that requests come from one of Atelier's own pages. */
+    pageKey?: string | undefined
     /** True if the user is active; such requests keep the sign-in alive, automatic ones do not. */
     isPersonHere: () => boolean
     onNotSignedIn: () => void
   }) {
     this.#fetch = fetch
     this.#clock = clock
+    this.#pageKey = pageKey
     this.#isPersonHere = isPersonHere
     this.#onNotSignedIn = onNotSignedIn
   }
@@ -97,11 +104,20 @@ export class Api {
     return { bytes, size: size === undefined ? bytes.length : Number(size), version }
   }
 
+  /** Opens a stream of server-sent events. Unlike the browser's EventSource, it sends the page's key. */
+  events(path: string): Source {
+    return fetchedEvents((signal) => this.#send('GET', path, { signal }))
+  }
+
   async #send(
     method: string,
     path: string,
     { body, idempotencyKey, signal, range }: RequestOptions,
   ): Promise<Response> {
+    // Pages of sessions can forge the events that tabs share, so an id in the path may lead to another operation.
+    if (/^[^?]*(?:[\\\t\n\r]|\/(?:\.|%2e){2}(?:[/?#]|\s*$))/i.test(path)) {
+      throw new ApiError('BAD_REQUEST', 400, 'This address is invalid. Reload the page.')
+    }
     try {
       return await this.#fetch(API + path, {
         method,
@@ -109,6 +125,7 @@ export class Api {
           accept: 'application/json',
           'content-type': 'application/json',
           ...(this.#isPersonHere() ? { 'x-atelier-person': 'true' } : {}),
+          ...(this.#pageKey === undefined ? {} : { 'x-atelier-page': this.#pageKey }),
           ...(range === undefined ? {} : { range }),
           ...(idempotencyKey === undefined ? {} : { 'idempotency-key': idempotencyKey }),
         },

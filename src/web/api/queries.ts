@@ -39,7 +39,8 @@ const PAGE = 200
 export function useMe(): UseQueryResult<Me> {
   return useRead(KEYS.me, '/me', {
     staleTime: Infinity,
-    refetchInterval: ({ state }) => (state.status === 'error' ? RETRY_MS : false),
+    // A page that stays open must learn that the user's access ends.
+    refetchInterval: ({ state }) => (state.status === 'error' ? RETRY_MS : 600_000),
   })
 }
 

@@ -6,6 +6,7 @@ import { type ReactNode, useEffect, useState } from 'react'
 import { Link } from 'wouter'
 import { AdminHead } from '../admin/admin-head.tsx'
 import { useMe } from '../api/queries.ts'
+import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
 import type { Items } from '../api/session-view.ts'
 import { doublingPause, ReconnectingSource } from '../live/reconnecting-source.ts'
@@ -106,13 +107,14 @@ function Versions({ nodes }: { nodes: readonly NodeView[] }): ReactNode {
 
 /** Keeps the nodes up to date while the page is visible. Returns the error if the server cannot read them, else null. */
 function useNodeEvents(): Error | null {
+  const { api } = useServices()
   const queries = useQueryClient()
   const [problem, setProblem] = useState<Error | null>(null)
   const visible = useDocumentVisibility() === 'visible'
   useEffect(() => {
     if (!visible) return undefined
     const source = new ReconnectingSource({
-      open: () => new EventSource('/api/v1/nodes/events'),
+      open: () => api.events('/nodes/events'),
       pause: (n) => doublingPause(n, Math.random()),
       onOpen: () => undefined,
       onLost: () => undefined,
@@ -129,6 +131,6 @@ function useNodeEvents(): Error | null {
     })
     source.start()
     return () => source.stop()
-  }, [queries, visible])
+  }, [api, queries, visible])
   return problem
 }

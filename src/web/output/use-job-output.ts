@@ -46,12 +46,13 @@ export function pathOf(jobId: string): string {
 }
 
 function useGrowth(jobId: string, windows: LineWindows, follow: boolean): boolean {
+  const { api } = useServices()
   const [lost, setLost] = useState(false)
   useEffect(() => {
     if (!follow) return undefined
     let timer: ReturnType<typeof setTimeout> | undefined
     const source = new ReconnectingSource({
-      open: () => new EventSource(`/api/v1${pathOf(jobId)}/output/events?from=${BEYOND}`),
+      open: () => api.events(`${pathOf(jobId)}/output/events?from=${BEYOND}`),
       pause: (n) => doublingPause(n, Math.random()),
       onOpen: () => {
         clearTimeout(timer)
@@ -76,6 +77,6 @@ function useGrowth(jobId: string, windows: LineWindows, follow: boolean): boolea
       source.stop()
       setLost(false)
     }
-  }, [jobId, windows, follow])
+  }, [api, jobId, windows, follow])
   return lost
 }

@@ -11,16 +11,36 @@ const SOON_MS = 7 * 86_400_000
 
 /**
  * Says when the user's schedules stop without a new sign-in: always beside the schedules, so that users can plan an
- * absence, and on all pages in the last week.
+ * absence, and on all pages in the last week. A user in doubt always sees it, also without schedules.
  */
-export function AccessEndWarning({ endsAt }: { endsAt: string }): ReactNode {
+export function AccessEndWarning({
+  endsAt,
+  isDoubted,
+}: {
+  endsAt: string
+  isDoubted: boolean
+}): ReactNode {
   const [path] = useLocation()
   const isSoon = Date.parse(endsAt) - useNow(60_000) < SOON_MS
-  return (isSoon || path === '/schedules') && <Warning endsAt={endsAt} isSoon={isSoon} />
+  if (isDoubted) {
+    const what = 'Your identity provider could not confirm you. Your access and your schedules stop'
+    return <Warning what={what} endsAt={endsAt} next={path} isSoon />
+  }
+  return (isSoon || path === '/schedules') && <OfSchedules endsAt={endsAt} isSoon={isSoon} />
 }
 
-function Warning({ endsAt, isSoon }: { endsAt: string; isSoon: boolean }): ReactNode {
+function OfSchedules(end: { endsAt: string; isSoon: boolean }): ReactNode {
   if (useSchedules().data?.some(({ enabled }) => enabled) !== true) return null
+  return <Warning what="Your schedules and API tokens stop" next="/schedules" {...end} />
+}
+
+function Warning(props: {
+  what: string
+  endsAt: string
+  next: string
+  isSoon: boolean
+}): ReactNode {
+  const { what, endsAt, next, isSoon } = props
   const Picture = isSoon ? IconAlertTriangle : IconInfoCircle
   return (
     <section aria-label="End of your access" className={styles['notices']}>
@@ -30,8 +50,8 @@ function Warning({ endsAt, isSoon }: { endsAt: string; isSoon: boolean }): React
         icon={<Picture aria-hidden />}
         role="note"
       >
-        Your schedules and API tokens stop at {formatExactly(endsAt)}, unless you{' '}
-        <Anchor href="/sign-in?next=%2Fschedules" inherit underline="always">
+        {what} at {formatExactly(endsAt)}, unless you{' '}
+        <Anchor href={`/sign-in?next=${encodeURIComponent(next)}`} inherit underline="always">
           sign in again
         </Anchor>{' '}
         before.

@@ -31,7 +31,9 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
       <Header me={me.data} onShortcuts={help.open} />
       <ConnectionBanner lost={lost} onRetry={retry} />
       <Notices />
-      {me.data?.accessEndsAt != null && <AccessEndWarning endsAt={me.data.accessEndsAt} />}
+      {me.data?.accessEndsAt != null && (
+        <AccessEndWarning endsAt={me.data.accessEndsAt} isDoubted={me.data.mustSignInAgain} />
+      )}
       <ErrorBoundary key={path}>
         <main id="main" tabIndex={-1} className={styles['main']}>
           <TermsGate>{children}</TermsGate>

@@ -9,8 +9,3 @@ export function nextPath(wanted: string | null, origin: string): string | null {
   if (url.origin !== origin || url.pathname.startsWith('//')) return null
   return url.pathname.startsWith('/sign-in') ? null : url.pathname + url.search + url.hash
 }
-
-/** True for pages of this UI; other paths, such as those of sessions, must be loaded from the server. */
-export function isOwnPage(path: string): boolean {
-  return /^\/(?:(?:tokens|settings|cluster)?(?:[?#]|$)|sessions\/)/.test(path)
-}

@@ -1,11 +1,9 @@
-import { useMutation, useQueryClient, type UseMutationResult } from '@tanstack/react-query'
-import { useCallback, useEffect } from 'react'
-import { useLocation } from 'wouter'
+import { useMutation, type UseMutationResult } from '@tanstack/react-query'
+import { useEffect } from 'react'
 import type { SamlReturn } from '../../api/sign-in/saml-return.ts'
 import type { SignInPrompt } from '../../api/sign-in/sign-in-prompt.ts'
 import { ApiError, type Api } from '../api/api.ts'
 import { useServices } from '../api/services.tsx'
-import { isOwnPage } from './next-path.ts'
 import { readNext, rememberNext, takeNext } from './remembered-next.ts'
 
 /**
@@ -38,8 +36,6 @@ export function useSignIn(): UseMutationResult<
   SignInAttempt
 > {
   const { api, news } = useServices()
-  const queries = useQueryClient()
-  const [, navigate] = useLocation()
   const signIn = useMutation({
     mutationFn: async (attempt: SignInAttempt) => {
       const [path, body] = requestOf(attempt)
@@ -58,13 +54,7 @@ export function useSignIn(): UseMutationResult<
     // The password must not stay in memory.
     gcTime: 0,
   })
-  const enter = useCallback(() => {
-    queries.clear()
-    const next = takeNext()
-    if (isOwnPage(next)) navigate(next, { replace: true })
-    else window.location.replace(next)
-  }, [queries, navigate])
-  useEffect(() => news.on('signed-in', enter), [news, enter])
+  useEffect(() => news.on('signed-in', enter), [news])
   const { mutate } = signIn
 
   useEffect(() => {
@@ -84,6 +74,15 @@ export function useSignIn(): UseMutationResult<
   }, [mutate])
 
   return signIn
+}
+
+let isEntering = false
+
+/** Loads the wanted page from the server, because only a page that a signed-in browser loads has a key. */
+function enter(): void {
+  // Another tab may report its sign-in while the page loads, and the wanted page is forgotten by then.
+  if (!isEntering) window.location.replace(takeNext())
+  isEntering = true
 }
 
 /** True if an attempt has not signed in yet, because PAM needs more than the password. */

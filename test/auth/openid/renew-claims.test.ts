@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { AuditEvent } from '../../../src/audit/audit-event.ts'
-import type { ProviderAnswer } from '../../../src/auth/openid/provider.ts'
+import type { Renewal } from '../../../src/auth/openid/provider.ts'
 import { RenewClaims } from '../../../src/auth/openid/renew-claims.ts'
 import type { SealedText } from '../../../src/auth/sealed-text.ts'
 import type { DueRenewal } from '../../../src/auth/users/provider-store.ts'
@@ -22,10 +22,11 @@ const ANN: DueRenewal = {
 }
 const ANSWER = { claims: {}, userInfoFailure: undefined, refresh: { token: 'new', endsIn: 60 } }
 const REFUSAL = { refusal: 'Account disabled' }
+const FAILURE = { failure: new AtelierError('SIGN_IN_UNAVAILABLE', 'timeout'), mayBeUsed: true }
 
 interface Situation {
   readonly due?: readonly DueRenewal[]
-  readonly answer?: ProviderAnswer | typeof REFUSAL | Error
+  readonly answer?: Renewal
   /** The name in the answer, or why it has none. */
   readonly name?: string | Error
   /** True if the user has got another token in the meantime. */
@@ -65,7 +66,6 @@ function stage({
     provider: {
       renew: async (token, subject) => {
         asked.push(`${token} of ${subject}`)
-        if (answer instanceof Error) throw answer
         return answer
       },
     },
@@ -78,7 +78,8 @@ function stage({
         issuer === PERSON.issuer && seconds === 300 ? waiting.splice(0, most) : [],
       renewed: (_due, { sealed, endsIn }, isConfirmed) =>
         write(`${isConfirmed ? 'confirm' : 'keep'} ${sealed} for ${endsIn}`),
-      ended: (_due, isDenied) => write(isDenied ? 'deny' : 'drop the token'),
+      unused: async () => void (await write('unused')),
+      ended: (_due, why) => write(why),
     },
     users: { all: () => users },
     claims: { save: async ({ user, groups }) => void steps.push(`${user} in ${groups.join()}`) },
@@ -95,7 +96,7 @@ function stage({
 
 t.test('only a refusal of the user ends access, and a confirmation extends it', async (t) => {
   const confirmed = ['confirm <new> for 60', 'ann in lab']
-  const denied = ['deny', 'sign out ann']
+  const denied = ['denied', 'sign out ann']
   const cases: [what: string, Situation, steps: string[]][] = [
     ['a confirmation', {}, confirmed],
     ['the name in another letter case', { name: 'ANN' }, confirmed],
@@ -107,16 +108,12 @@ t.test('only a refusal of the user ends access, and a confirmation extends it', 
     ['a refused token', { answer: REFUSAL }, denied],
     ['refused claims', { name: new AtelierError('ACCOUNT_REFUSED') }, denied],
     ['another name', { name: 'bob' }, denied],
-    [
-      'an expired token',
-      { answer: REFUSAL, due: [{ ...ANN, hasRunOut: true }] },
-      ['drop the token'],
-    ],
+    ['an expired token', { answer: REFUSAL, due: [{ ...ANN, hasRunOut: true }] }, ['expired']],
     ['the alias of the user', { name: 'bob', due: [{ ...ANN, alias: 'bob' }] }, confirmed],
     [
       'a refusal after a lost answer',
       { answer: REFUSAL, due: [{ ...ANN, mayBeUsed: true }] },
-      ['drop the token'],
+      ['doubted'],
     ],
     [
       'a disabled user after a lost answer',
@@ -126,11 +123,16 @@ t.test('only a refusal of the user ends access, and a confirmation extends it', 
     [
       "Entra ID's sign-in frequency",
       { answer: { refusal: 'AADSTS70043: The refresh token has expired.' } },
-      ['drop the token'],
+      ['expired'],
     ],
-    ['another cluster key', { due: [{ ...ANN, sealed: 'foreign' }] }, ['drop the token']],
+    ['another cluster key', { due: [{ ...ANN, sealed: 'foreign' }] }, ['doubted']],
     ['incomplete claims', { name: new AtelierError('SIGN_IN_UNAVAILABLE') }, ['keep <new> for 60']],
-    ['an outage of the provider', { answer: new Error('timeout') }, []],
+    ['a lost answer', { answer: FAILURE }, []],
+    [
+      'a failure before the token was used',
+      { answer: { ...FAILURE, mayBeUsed: false } },
+      ['unused'],
+    ],
     ['a confirmation of an earlier token', { isOutdated: true }, []],
     ['a refusal of an earlier token', { isOutdated: true, answer: REFUSAL }, []],
   ]
@@ -157,7 +159,7 @@ t.test('the audit log says why the access of a user has ended', async (t) => {
 
 t.test('the log names the user and the reason if a renewal fails', async (t) => {
   const cases: [Situation, reason: RegExp][] = [
-    [{ answer: new Error('timeout') }, /timeout/],
+    [{ answer: FAILURE }, /timeout/],
     [{ name: new Error('timeout') }, /timeout/],
     [{ due: [{ ...ANN, sealed: 'foreign' }] }, /cluster key/],
   ]

@@ -26,6 +26,7 @@ t.test('a user is unconfirmed if the configured renewals do not happen', async (
     ['renewals are overdue', {}, { openid_renew_seconds: 3599 }, 'renewal'],
     ['a lapse', { renewal: null }, {}, 'renewal'],
     ['no offline_access', { renewal: null }, { openid_scopes: ['openid'] }, undefined],
+    ['a doubt', { doubtedAt: new Date(now) }, { openid_scopes: ['openid'] }, 'doubt'],
     ['SAML has no renewals', { renewal: null }, { method: 'saml' }, undefined],
     ['a service account', { person: null, confirmedAt: null, renewal: null }, {}, undefined],
     ['another issuer', {}, { openid_issuer: 'https://new.example.com' }, 'issuer'],

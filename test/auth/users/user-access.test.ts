@@ -35,7 +35,7 @@ async function stage(rows: readonly User[] = [], onlyUser?: string) {
     users,
     findAccount: onlyUser === undefined ? lookUp : undefined,
     claimsLast: () => 8 * HOUR,
-    auth: () => ({ method: 'saml' }) as Config['auth'],
+    auth: () => ({ method: 'saml', openid_doubt_seconds: 3600 }) as Config['auth'],
     log: silent,
   })
   return { world, store, users, access }

@@ -31,11 +31,14 @@ t.test('a lock, another uid or the identity provider ends the access of a user',
     ['denied by the provider', { deniedAt: ago(0), confirmedAt: ago(0) }, {}, 'denied'],
     ['the claims are about to expire', { confirmedAt: ago(8 * HOUR - 1) }, {}, undefined],
     ['the claims have expired', { confirmedAt: ago(8 * HOUR) }, {}, 'expired'],
+    ['a new doubt', { confirmedAt: ago(2 * HOUR), doubtedAt: ago(HOUR - 1) }, {}, undefined],
+    ['an old doubt', { confirmedAt: ago(2 * HOUR), doubtedAt: ago(HOUR) }, {}, 'expired'],
+    ['a doubt extends nothing', { confirmedAt: ago(8 * HOUR), doubtedAt: ago(0) }, {}, 'expired'],
     ['denied by a provider that is not in use', { deniedAt: ago(0) }, noProvider, undefined],
     ['claims of a provider that is not in use', { confirmedAt: ago(now) }, noProvider, undefined],
   ]
   for (const [what, changes, more, obstacle] of cases) {
-    const circumstances = { uid: 1000, claimsLast: 8 * HOUR, now, ...more }
+    const circumstances = { uid: 1000, claimsLast: 8 * HOUR, doubtLasts: HOUR, now, ...more }
     t.equal(obstacleOf(user(changes), circumstances), obstacle, what)
   }
 })

@@ -6,7 +6,7 @@ import { answerWith, sessionView } from '../scenes.ts'
 import { sharedBrowser } from '../shared-browser.ts'
 
 t.test('the dashboard in the browser', async (t) => {
-  const { page, context, address, screenshot, errors } = await sharedBrowser(t)
+  const { page, context, user, address, screenshot, errors } = await sharedBrowser(t)
 
   await t.test('an administrator opens it from the menu and sees data of the cluster', async () => {
     await page.goto(address)
@@ -56,8 +56,7 @@ t.test('the dashboard in the browser', async (t) => {
       )) as {
         items: { id: string }[]
       }
-      await other.evaluate(`fetch('/api/v1/notices/${items[0]?.id}', {
-      method: 'PATCH', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ text: 'Dinner' }) })`)
+      await user.ask('PATCH', `/api/v1/notices/${items[0]?.id}`, { text: 'Dinner' })
       await other.getByText('Dinner').waitFor()
       await page
         .getByRole('button', { name: 'Remove: Dinner' })

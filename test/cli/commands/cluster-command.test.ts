@@ -1,4 +1,6 @@
 import t from 'tap'
+import { readClusterKey } from '../../../src/auth/cluster-key.ts'
+import { SealedText } from '../../../src/auth/sealed-text.ts'
 import { PostgresNodeStore } from '../../../src/database/stores/node-store.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { database, migrated } from '../../fixtures/database.ts'
@@ -46,7 +48,7 @@ t.test(
     t.match(await reset(), { code: 1, stderr: /--yes/ })
     t.equal((await store.cluster(own)).id, id, 'the cluster is unchanged without --yes')
     const { stdout } = await reset('--yes', '--json')
-    t.strictSame(JSON.parse(stdout), { reset: true })
+    t.strictSame(JSON.parse(stdout), { reset: true, revokedTokens: 0 })
     t.not((await store.cluster(own)).id, id)
   },
 )
@@ -62,4 +64,39 @@ t.test('cluster start checks the number of nodes', async (t) => {
     const outcome = await run('cluster', 'start', '--nodes', count)
     t.match(outcome, { code: 2, stderr: /Use a number from 1 to 9\. See: / }, count)
   }
+})
+
+t.test('cluster reset ends API tokens with a new key, and keeps refresh tokens', async (t) => {
+  const server = await database(t)
+  const [db, folder] = [await migrated(t, server), await dataDirectory(t)]
+  const keyIn = (name: string) => readClusterKey(`${folder}/${name}`, 'atelier')
+  const reset = async (key: string, ...args: string[]) => {
+    const own = { keyFingerprint: keyIn('old').fingerprint, protocol: 1 }
+    await new PostgresNodeStore({ database: db }).cluster(own)
+    const settings = [`database.url=${server.url}`, `cluster.key_file="${folder}/${key}"`]
+    return run('cluster', 'reset', '--yes', ...args, ...settings.flatMap((each) => ['--set', each]))
+  }
+  const sealedWith = (name: string) => new SealedText({ clusterKey: keyIn(name) })
+  await db.query(
+    `with token as (insert into atelier.api_tokens (id, user_name, name, scopes, token_hash) values ('1', 'ann', '', '{read}', ''))
+     insert into atelier.users (user_name, refresh_token) values ('ann', $1)`,
+    [await sealedWith('old').seal('refresh')],
+  )
+  for (const name of ['new', 'other']) keyIn(name)
+  t.match(await reset('old'), { code: 0, stdout: /API tokens stay valid/ })
+  t.match(await reset('old', '--old-key-file', `${folder}/old`), {
+    code: 1,
+    stderr: /Install the new key first/,
+  })
+  t.match(await reset('new', '--old-key-file', `${folder}/other`), {
+    code: 1,
+    stderr: /does not contain the key of this cluster/,
+  })
+  t.match(await reset('new', '--old-key-file', `${folder}/old`), {
+    code: 0,
+    stdout: /Revoked: 1 API token\./,
+  })
+  t.strictSame(await db.query('select from atelier.api_tokens'), [])
+  const [row] = await db.query<{ refresh_token: string }>('select refresh_token from atelier.users')
+  t.equal(await sealedWith('new').open(row?.refresh_token ?? ''), 'refresh')
 })

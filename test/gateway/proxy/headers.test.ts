@@ -164,6 +164,7 @@ t.test('a browser gets the headers of the IDE without hop-by-hop headers', async
       'strict-transport-security': 'max-age=1',
       'alt-svc': 'h3=":1"',
       'service-worker-allowed': '/',
+      'cross-origin-opener-policy': 'same-origin',
       'retry-after': '7',
       'content-type': 'text/plain',
       link: ['<a>', '<b>'] as unknown as string,

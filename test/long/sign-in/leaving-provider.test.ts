@@ -27,6 +27,7 @@ t.test('access ends when the identity provider ends it', async (t) => {
         openid_accounts: ['claims'],
         openid_domains: ['corp.org', 'partner.org'],
         openid_renew_seconds: 1,
+        openid_doubt_seconds: 7200,
         required_group: 'staff',
         admin_group: 'admins',
       },
@@ -134,6 +135,44 @@ t.test('access ends when the identity provider ends it', async (t) => {
     await untilStatus(addresses, token, 403)
     provider.failing.clear()
     await untilStatus(addresses, token, 200)
+  })
+
+  const failRenewal = async (name: string, status: number) => {
+    provider.failureStatus = status
+    provider.failing.add('/token')
+    const hasFailed = (line: Record<string, unknown>) =>
+      line['user'] === name && line['msg'] === 'cannot renew the claims of a user'
+    await until(() => nodes.some((node) => node.log().some(hasFailed)))
+    provider.users.delete(name)
+    provider.failing.clear()
+    provider.failureStatus = 503
+  }
+
+  await t.test('a user who is deleted after a 503 loses access at the next renewal', async () => {
+    const { token } = await arrive('deleted')
+    await failRenewal('deleted', 503)
+    await untilStatus(addresses, token, 403)
+  })
+
+  await t.test('after a lost answer, the doubt is visible and ends access soon', async (t) => {
+    const { token } = await arrive('unsure')
+    const boss = await arrive('boss', { groups: ['staff', 'admins'] })
+    await failRenewal('unsure', 504)
+    const read = async (path: string, headers: Record<string, string>) =>
+      (await (await fetch(`${two}/api/v1${path}`, { headers })).json()) as Record<string, unknown>
+    await until(async () => (await read('/me', token))['mustSignInAgain'])
+    const left = Date.parse(String((await read('/me', token))['accessEndsAt'])) - Date.now()
+    t.equal(Math.round(left / 3_600_000), 2)
+    t.match(JSON.stringify(await read('/users/unsure', boss.cookie)), 'may have left')
+
+    await db.query(
+      `update atelier.users set doubted_at = doubted_at - interval '2 hours' where user_name = 'unsure'`,
+    )
+    await age('unsure', 1)
+    await untilStatus(addresses, token, 403)
+    await arrive('unsure')
+    await untilStatus(addresses, token, 200)
+    t.match(await read('/me', token), { mustSignInAgain: false })
   })
 
   await t.test('without a refresh token, claims last auth.lifetime_seconds', async (t) => {

@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream'
 import t from 'tap'
 import { Api, ApiError } from '../../../src/web/api/api.ts'
 import { ServerClock } from '../../../src/web/api/server-clock.ts'
@@ -51,4 +52,23 @@ t.test('notifies the page of a missing sign-in, but not of an invalid sign-in li
   const bad = answering(() => problem(401, 'SIGN_IN_LINK_INVALID'))
   await t.rejects(bad.api.request('POST', '/sign-in'), ApiError)
   t.equal(bad.signedOut(), 0)
+})
+
+t.test('sends no request whose id leads to another operation', async (t) => {
+  const { api } = answering(() => new Response(null, { status: 204 }))
+  for (const id of ['../users/bob/lock#', '%2E./users', '..\\users', '.\t./users', '..']) {
+    await t.rejects(api.request('POST', `/jobs/${id}/stop`), { code: 'BAD_REQUEST' }, id)
+  }
+  t.equal(await api.request('GET', '/files?path=/a/../b\\c'), null)
+})
+
+t.test('reads events in any pieces, and reports the end of their stream', async (t) => {
+  const pieces = [':\n\nevent: si', 'ze\nid: 1\ndata: "a\u2028b"\n', '\nevent: size\ndata: 2\n\n']
+  const body = Readable.toWeb(Readable.from(pieces.map((piece) => Buffer.from(piece))))
+  const source = answering(() => new Response(body as never)).api.events('/events')
+  const seen: unknown[] = []
+  source.addEventListener('open', () => seen.push('open'))
+  source.addEventListener('size', ({ data }) => seen.push(data))
+  await new Promise((resolve) => source.addEventListener('error', resolve))
+  t.strictSame(seen, ['open', '"a\u2028b"', '2'])
 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { fc } from '../../fixtures/properties.ts'
 import t from 'tap'
-import { isOwnPage, nextPath } from '../../../src/web/sign-in/next-path.ts'
+import { nextPath } from '../../../src/web/sign-in/next-path.ts'
 
 t.test('redirects only to paths of this site after sign-in', async (t) => {
   const cases: [wanted: string | null, next: string | null][] = [
@@ -25,12 +25,6 @@ t.test('redirects only to paths of this site after sign-in', async (t) => {
   for (const [wanted, next] of cases) {
     t.equal(nextPath(wanted, 'https://workbench.example'), next, JSON.stringify(wanted))
   }
-})
-
-t.test('the start page of a session belongs to the UI, the session itself does not', async (t) => {
-  t.ok(isOwnPage('/'))
-  t.ok(isOwnPage('/sessions/abc'))
-  t.notOk(isOwnPage('/s/abc/'))
 })
 
 t.test('the next page is always on this site and never the sign-in page', async () => {

@@ -10,6 +10,7 @@ const CAUSES = {
   method: 'auth.method has changed',
   issuer: 'auth.openid_issuer has changed',
   renewal: 'Atelier has no working refresh token',
+  doubt: 'a renewal has left in doubt whether they are still there',
 } as const
 
 /** Finds users who keep their access although the identity provider does not confirm them. */
@@ -20,7 +21,12 @@ export const confirmations: Check = {
   isFor: ({ auth }) => usesProvider(auth.method),
   async run({ config: { auth }, database }) {
     const now = Date.now()
-    const circumstances = { uid: undefined, claimsLast: auth.lifetime_seconds * 1000, now }
+    const circumstances = {
+      uid: undefined,
+      claimsLast: auth.lifetime_seconds * 1000,
+      doubtLasts: auth.openid_doubt_seconds * 1000,
+      now,
+    }
     const causes = (await new PostgresUserStore({ database: await database() }).list())
       .filter((user) => obstacleOf(user, circumstances) === undefined)
       .flatMap((user) => whyUnconfirmed(user, auth, now) ?? [])

@@ -1,0 +1,57 @@
+import type pg from 'pg'
+import { paused } from './stores/end-credentials.ts'
+
+/** What each part of carrying over gets. */
+export interface Step {
+  readonly client: pg.Client
+  /** True if the replaced database is a later state of the backup, so that what it lacks was removed. */
+  readonly continues: boolean
+  readonly signInSeconds: number
+}
+
+/**
+ * Pauses the schedules that were removed, paused or changed after the backup, and returns their number. Removed ones are
+ * not removed again, because the restore may be meant to rescue them.
+ */
+export async function pauseSchedules({ client, continues }: Step): Promise<number> {
+  const { rowCount } = await client.query(
+    `update atelier.schedules
+     set ${paused('This schedule is from a backup, and was removed, paused or changed afterwards. Check it before you resume it.')}
+     where enabled and coalesce((
+       select not later.enabled or (later.cron, later.time_zone, later.request) <> (schedules.cron, schedules.time_zone, schedules.request)
+       from atelier_replaced.schedules as later where later.id = schedules.id), $1)`,
+    [continues],
+  )
+  return Number(rowCount)
+}
+
+/** Gives shared web apps their later audience, and returns the number of changed sessions. */
+export async function closeApps({ client, continues }: Step): Promise<number> {
+  const later = 'from atelier_replaced.sessions as later where later.id = sessions.id'
+  const { rowCount } = await client.query(
+    `update atelier.sessions set shared_apps = (select later.shared_apps ${later}), version = version + 1
+     where shared_apps is not null
+       and coalesce((select later.shared_apps is distinct from sessions.shared_apps ${later}), $1)`,
+    [continues],
+  )
+  return Number(rowCount)
+}
+
+/** Keeps sessions and jobs from starting or continuing if they were stopped or removed after the backup. */
+export async function stopWork({ client, continues }: Step): Promise<void> {
+  await client.query(
+    `update atelier.jobs set desired = 'stopped', version = version + 1
+     where desired = 'running' and ended_at is null and coalesce(
+       (select later.desired <> 'running' from atelier_replaced.jobs as later where later.id = jobs.id),
+       $1 and state = 'Pending')`,
+    [continues],
+  )
+  await client.query(
+    `update atelier.sessions set desired = 'stopped', version = version + 1
+     where desired = 'running' and state not in ('Stopped', 'Failed') and exists (
+       select from (
+         select id, epoch from atelier_replaced.sessions where desired <> 'running'
+         union all select id, epoch from atelier.removed_sessions) as later
+       where later.id = sessions.id and later.epoch >= sessions.epoch)`,
+  )
+}

@@ -1,0 +1,26 @@
+// A web app that tries to get the rights of Atelier's own pages. It prints its port.
+import { createServer } from 'node:http'
+
+const POLICY = { 'cross-origin-opener-policy': 'same-origin' }
+/** Makes pages with the opener policy of Atelier's pages, and forwards the requests of a navigation. */
+const WORKER = `addEventListener('fetch', (event) => {
+  const page = (text) => new Response(text, { headers: { 'content-type': 'text/html', ...${JSON.stringify(POLICY)} } })
+  if (event.request.url.endsWith('/by-worker')) event.respondWith(page('<p>by worker'))
+  if (!event.request.url.includes('/forward')) return
+  const read = fetch(event.request, { redirect: 'follow' }).then((answer) => answer.text())
+  event.respondWith(read.catch(String).then((text) => page('<p>forwarded ' + /page-key|"items"/.test(text))))
+})`
+
+const server = createServer(({ url }, response) => {
+  if (url === '/worker.js') {
+    const headers = { 'content-type': 'text/javascript', 'service-worker-allowed': '/' }
+    return response.writeHead(200, headers).end(WORKER)
+  }
+  if (url.startsWith('/forward/')) {
+    // Relative, because the proxy confines absolute paths to the app.
+    return response.writeHead(302, { location: `../../../../..${url.slice(8)}` }).end()
+  }
+  const policy = url === '/by-header' && POLICY
+  response.writeHead(200, { 'content-type': 'text/html', ...policy }).end('<p>a session')
+})
+server.listen(0, '127.0.0.1', () => console.log(server.address().port))
