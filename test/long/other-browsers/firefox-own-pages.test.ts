@@ -2,4 +2,4 @@ import t from 'tap'
 import { startFirefox } from './firefox.ts'
 import { tryOwnPages } from './own-pages.ts'
 
-await tryOwnPages(t, await startFirefox(t))
+t.test('rights in Firefox', async (t) => tryOwnPages(t, await startFirefox(t)))

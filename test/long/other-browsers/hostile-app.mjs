@@ -2,9 +2,11 @@
 import { createServer } from 'node:http'
 
 const POLICY = { 'cross-origin-opener-policy': 'same-origin' }
+// With the app's path as the referrer, Atelier would redirect each request to the app.
+const PAGE = { 'content-type': 'text/html', 'referrer-policy': 'origin' }
 /** Makes pages with the opener policy of Atelier's pages, and forwards the requests of a navigation. */
 const WORKER = `addEventListener('fetch', (event) => {
-  const page = (text) => new Response(text, { headers: { 'content-type': 'text/html', ...${JSON.stringify(POLICY)} } })
+  const page = (text) => new Response(text, { headers: ${JSON.stringify({ ...PAGE, ...POLICY })} })
   if (event.request.url.endsWith('/by-worker')) event.respondWith(page('<p>by worker'))
   if (!event.request.url.includes('/forward')) return
   const read = fetch(event.request, { redirect: 'follow' }).then((answer) => answer.text())
@@ -18,9 +20,11 @@ const server = createServer(({ url }, response) => {
   }
   if (url.startsWith('/forward/')) {
     // Relative, because the proxy confines absolute paths to the app.
-    return response.writeHead(302, { location: `../../../../..${url.slice(8)}` }).end()
+    return response
+      .writeHead(302, { location: '../'.repeat(9) + url.slice('/forward/'.length) })
+      .end()
   }
   const policy = url === '/by-header' && POLICY
-  response.writeHead(200, { 'content-type': 'text/html', ...policy }).end('<p>a session')
+  response.writeHead(200, { ...PAGE, ...policy }).end('<p>a session')
 })
 server.listen(0, '127.0.0.1', () => console.log(server.address().port))

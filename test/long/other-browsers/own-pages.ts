@@ -119,7 +119,7 @@ export async function tryOwnPages(t: Test, tab: Tab): Promise<void> {
     for (const page of ['', 'by-header']) {
       await tab.navigate(app + page)
       t.match(await readWindow(app), 'a session', 'it can read its own windows')
-      t.equal(await readWindow('/tokens'), 'cut off')
+      for (const path of ['/tokens', '/manual/']) t.equal(await readWindow(path), 'cut off', path)
     }
   })
 
