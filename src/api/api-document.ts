@@ -80,7 +80,11 @@ export function apiDocument(
 
 function describe(operation: AddedOperation, schemas: JsonSchemas): JsonSchema {
   const { id, summary, description, scope, params, query, headers, body, upload } = operation
-  const needs = scope === null ? 'No sign-in required.' : `Requires the scope \`${scope}\`.`
+  const byRole = operation.right
+    ? ` Roles with the right \`${operation.right}\` can use it on their users.`
+    : ''
+  const needs =
+    scope === null ? 'No sign-in required.' : `Requires the scope \`${scope}\`.${byRole}`
   const parameters = [
     ...parametersOf('path', params, schemas),
     ...parametersOf('query', query, schemas),

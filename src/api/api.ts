@@ -17,6 +17,7 @@ import type {
   StreamOperation,
   TextAnswer,
 } from './operation.ts'
+import { requireReach } from './others.ts'
 import type { SignedIn } from './sign-in/signed-in.ts'
 
 /** A stream of events that its operation describes. */
@@ -137,7 +138,9 @@ export class Api {
     // Nodes forward small bodies only, so a client repeats an upload that this node cannot store.
     const first = operation.upload === undefined ? beforeBody : []
     const before =
-      scope === null ? [] : [signedIn, limited, allowed(scope), this.#parts.audited(operation)]
+      scope === null
+        ? []
+        : [signedIn, limited, allowed(scope, operation), this.#parts.audited(operation)]
     if (operation.administrators) before.push(administratorsOnly)
     if (operation.needsTerms) before.push(withTerms(this.#parts))
     if (operation.atHolder) before.push(operation.atHolder === 'job' ? atJobsNode : atHolder)
@@ -146,9 +149,10 @@ export class Api {
   }
 }
 
-function allowed(scope: Scope): Middleware<SignedIn> {
+function allowed(scope: Scope, { right }: RequestShape): Middleware<SignedIn> {
   return async (ctx, next) => {
     requireScope(ctx.state.scopes, scope)
+    ctx.state.right = right
     await next()
   }
 }
@@ -161,12 +165,12 @@ function withTerms({ requireTerms }: ApiParts): Middleware<SignedIn> {
 }
 
 const administratorsOnly: Middleware<SignedIn> = async (ctx, next) => {
-  if (ctx.state.role !== 'administrator') throw new AtelierError('ADMINISTRATORS_ONLY')
+  await requireReach(ctx.state, ctx['params'].user)
   await next()
 }
 
-function known({ user, role, scopes, expiresAt, session, origin, usesPower }: SignedIn): SignedIn {
-  return { user, role, scopes, expiresAt, session, origin, usesPower }
+function known({ token: _token, ...state }: SignedIn): SignedIn {
+  return state
 }
 
 function requestOf<O extends RequestShape>(operation: O, ctx: Context): RequestOf<O> {

@@ -57,6 +57,7 @@ import { OpenStreams, STREAMS_MOST } from './event-stream.ts'
 import { peerRoutes } from './nodes/peer.ts'
 import { portRoutes } from './sessions/ports.ts'
 import { manual } from './manual.ts'
+import { withRoles } from './others.ts'
 import { pages } from './pages.ts'
 import { profileRoutes } from './sessions/profiles.ts'
 import { projectRoutes } from './files/projects.ts'
@@ -71,6 +72,7 @@ import { signOutRoutes } from './sign-in/sign-out.ts'
 import { clientRoutes } from './sign-in/client.ts'
 import { sshHostRoutes } from './sessions/ssh-hosts.ts'
 import { tokenRoutes } from './sign-in/tokens.ts'
+import { sessionLogRoutes } from './users/session-log.ts'
 import { userChangeRoutes } from './users/user-changes.ts'
 import { userRoutes } from './users/users.ts'
 import { webhookRoutes } from './jobs/webhooks.ts'
@@ -118,7 +120,10 @@ export function apiOf(parts: ControlParts): Api {
   const requests = new RateLimit({ perMinute: signIn.limits.requests })
   const { failures, tokenFailures, accountFailures } = failureLimits(signIn)
   const api = new Api({
-    signedIn: auditedTokens(signIn, signedIn({ ...signIn, failures: tokenFailures })),
+    signedIn: withRoles(
+      signIn,
+      auditedTokens(signIn, signedIn({ ...signIn, failures: tokenFailures })),
+    ),
     limited: requests.ofUser(),
     atFallbackNode: atFallbackNode({ ...cluster, signIns, isFromPeer }),
     readBody: bodyParser({ enableTypes: ['json'], jsonLimit: '100kb', onError: unreadableBody }),
@@ -189,6 +194,7 @@ export function apiOf(parts: ControlParts): Api {
   noticeRoutes(api, admin)
   auditRoutes(api, admin)
   userRoutes(api, parts.users)
+  sessionLogRoutes(api, parts.users)
   userChangeRoutes(api, parts.users)
   projectRoutes(api, sessions)
   return api

@@ -36,6 +36,7 @@ import type { NodeParts } from './nodes/nodes.ts'
 import type { NoticeParts } from './admin/notices.ts'
 import type { PeerParts } from './nodes/peer.ts'
 import type { PortParts } from './sessions/ports.ts'
+import type { RoleParts } from './others.ts'
 import type { PageParts } from './pages.ts'
 import type { ProfileParts } from './sessions/profiles.ts'
 import type { ProjectParts } from './files/projects.ts'
@@ -79,6 +80,7 @@ export interface ControlParts {
     SignOutParts &
     Omit<SignedInParts, 'failures'> &
     MeParts &
+    RoleParts &
     SiteParts &
     TokenParts
   readonly sessions: IdeParts &

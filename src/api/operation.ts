@@ -2,6 +2,7 @@ import type { Readable } from 'node:stream'
 import type { Context, Middleware } from 'koa'
 import type { z } from 'zod'
 import type { Scope } from '../auth/api-token.ts'
+import type { Right } from '../config/tables/roles-table.ts'
 import type { ErrorCode } from '../errors.ts'
 import type { DeepReadonly } from './deep-readonly.ts'
 import type { SignedIn } from './sign-in/signed-in.ts'
@@ -48,8 +49,13 @@ export interface RequestShape {
   readonly atHolder?: true | 'job'
   /** Middleware that runs before the body is read, and can forward the request to another node. */
   readonly forward?: Middleware
-  /** True if only administrators can use the operation. */
+  /** True if only administrators can use the operation, and roles that have its `right`. */
   readonly administrators?: true
+  /**
+   * The right with which a role may do what administrators do here. A `user` in the path is checked before the handler
+   * runs. The handler must limit everything else with the functions of `others.ts`.
+   */
+  readonly right?: Right
   /** True if a browser needs a user who has accepted the terms of use. Tokens keep working when the terms change. */
   readonly needsTerms?: true
   /** True if the audit log records this read of an administrator. It always records their changes. */

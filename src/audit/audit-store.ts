@@ -15,6 +15,8 @@ export interface ChainEnd {
 export interface AuditFilter {
   /** The user whom an entry concerns, or its actor. */
   readonly user?: string | undefined
+  /** The users whom an entry may concern. Its actor does not count. */
+  readonly users?: readonly string[] | undefined
   /** An action, or the part of its name before the dot. */
   readonly action?: string | undefined
   /** Text in the address, the node or a value of the details, in any letter case. */

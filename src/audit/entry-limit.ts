@@ -22,6 +22,7 @@ const QUOTAS: Partial<Record<AuditAction, Quota>> = {
   'app.refused': REFUSALS_AN_HOUR,
   'session.opened': USES_AN_HOUR,
   'app.opened': USES_AN_HOUR,
+  'user.webhook-secret-replaced': USES_AN_HOUR,
   'schedule.created': USES_AN_HOUR,
   'schedule.changed': USES_AN_HOUR,
   'schedule.removed': USES_AN_HOUR,

@@ -1,6 +1,7 @@
 import type { GroupWatch } from '../audit/lost-groups.ts'
 import type { LiveConfig } from '../config/live-config.ts'
 import { requiredGroups } from '../config/tables/auth-table.ts'
+import { groupsOfRoles } from '../config/tables/roles-table.ts'
 import { AtelierError } from '../errors.ts'
 import type { Log } from '../log.ts'
 import { findAccount, groupsOf } from '../system/accounts.ts'
@@ -141,6 +142,12 @@ export class AccountCache {
     return this.check(user)
   }
 
+  /** Returns the user's account, whether or not it has access. Undefined with the method link. Throws like `of`. */
+  async account(user: string): Promise<FoundAccount | undefined> {
+    if (this.#rules().onlyUser !== undefined) return undefined
+    return (await this.#account(user, STALE_MS)).found
+  }
+
   /** Returns the account on which the user's last standing is based; undefined if there is none. */
   found(user: string): FoundAccount | undefined {
     return this.#known.get(user)?.found
@@ -236,11 +243,12 @@ export function accountCache(
     async lookUp(user) {
       const account = await findAccount(user)
       if (account === undefined) return undefined
-      const { auth } = live.config
-      const named = [requiredGroups(auth.required_group), auth.admin_group ?? []].flat()
+      const { auth, roles } = live.config
+      const { holding, covered } = groupsOfRoles(roles)
+      const named = [requiredGroups(auth.required_group), auth.admin_group ?? [], holding].flat()
       const found = {
         uid: account.uid,
-        groups: named.length > 0 ? await groupsOf(user, named) : [],
+        groups: named.length > 0 ? await groupsOf(user, [...named, ...covered]) : [],
       }
       watch?.({ user, ...found }, named)
       return found

@@ -1,3 +1,4 @@
+import { nanoid } from 'nanoid'
 import type { Audit } from '../audit/audit-event.ts'
 import { asAtelierError, AtelierError } from '../errors.ts'
 import { canonicalName } from '../system/accounts.ts'
@@ -9,7 +10,7 @@ import type { SignIns } from './sign-ins.ts'
 import type { KnownUsers } from './users/known-users.ts'
 import type { FirstRefresh, ProviderStore } from './users/provider-store.ts'
 import type { UserAccess } from './users/user-access.ts'
-import { OPERATOR, type ProviderPerson, REFUSALS, userFor } from './users/user.ts'
+import { BY_OPERATOR, OPERATOR, type ProviderPerson, REFUSALS, userFor } from './users/user.ts'
 
 /** How a browser has proven who its user is. */
 export interface Arrival {
@@ -19,6 +20,8 @@ export interface Arrival {
   readonly address: string
   /** Whether the browser uses TLS. */
   readonly secure: boolean
+  /** True if a command on the server acts for the user, who has not signed in. */
+  readonly isByOperator?: boolean
 }
 
 /** What an identity provider has confirmed. */
@@ -100,12 +103,13 @@ export class Arrivals {
 
   async #recorded(
     user: string,
-    { method, address }: Arrival,
+    { method, address, isByOperator }: Arrival,
     person: ProviderPerson | undefined,
     signIn: () => Promise<string>,
   ): Promise<string> {
     const { audit } = this.#parts
-    const event = { user, actor: user, address, details: { method, ...person } }
+    const actor = isByOperator ? OPERATOR : user
+    const event = { user, actor, address, details: { method, ...person } }
     try {
       const cookie = await signIn()
       audit.record({ ...event, action: 'sign-in.accepted' })
@@ -137,14 +141,15 @@ export class Arrivals {
     }
   }
 
-  async #begin(user: string, { method, secure }: Arrival, proof?: ProviderProof): Promise<string> {
+  async #begin(user: string, arrival: Arrival, proof?: ProviderProof): Promise<string> {
+    const { method, secure, isByOperator } = arrival
     const { signIns, access } = this.#parts
     const standing = await access.judge(user, 'lookUpNow')
     if (!standing.admitted) {
       const cause = standing.obstacle === undefined ? proof?.missingClaims : undefined
       throw cause ?? new AtelierError('ACCOUNT_REFUSED', standing.why)
     }
-    access.signedIn(user, method)
-    return signIns.begin(user, secure, proof?.signIn)
+    access.signedIn(user, isByOperator ? undefined : method)
+    return signIns.begin(user, secure, isByOperator ? BY_OPERATOR + nanoid() : proof?.signIn)
   }
 }

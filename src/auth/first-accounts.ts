@@ -1,6 +1,7 @@
 import type { Audit } from '../audit/audit-event.ts'
 import type { LiveConfig } from '../config/live-config.ts'
 import { requiredGroups } from '../config/tables/auth-table.ts'
+import { groupsOfRoles } from '../config/tables/roles-table.ts'
 import { AtelierError } from '../errors.ts'
 import type { Launcher } from '../launcher/service/launcher.ts'
 import { findAccount } from '../system/accounts.ts'
@@ -49,6 +50,7 @@ export class FirstAccounts {
     // useradd creates a group with the account's name, so a user named like auth.admin_group would be an administrator.
     const named = [
       config.auth.admin_group ?? [],
+      ...Object.values(groupsOfRoles(config.roles)),
       Object.keys(config.limits).flatMap((name) => /^@(.+)/.exec(name)?.[1] ?? []),
     ].flat()
     if (named.some((group) => isSameIgnoringCase(group, user))) {

@@ -44,6 +44,7 @@ export interface KeepOptions {
 /** The options of `atelier session stop`. */
 export interface StopOptions {
   readonly force?: boolean
+  readonly ofUser?: string
 }
 
 /** `atelier session list` */
@@ -165,7 +166,7 @@ export async function stopSession(
   options: Options & StopOptions,
 ): Promise<void> {
   const sessions = await ownSessions(context, options)
-  const session = await sessions.find(wanted)
+  const session = await sessions.find(wanted, options.ofUser)
   const stopped = await sessions.stop(session, options.force === true)
   const text = `${session.id}  ${stopped === undefined ? 'removed' : stopped.state}`
   print(context, options, { text, json: stopped ?? { id: session.id, state: null } })

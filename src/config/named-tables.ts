@@ -52,9 +52,18 @@ const APPS: NamedTable = {
     'is not a valid name for an app; it must have up to 31 characters of a to z, 0 to 9 and -, begin with a letter, and differ from the names of the built-in IDEs',
 }
 
+const ROLES: NamedTable = {
+  introduction:
+    'Roles, one table each with a name of your choice. A role gives the members of a group some rights of administrators over other users.',
+  example: 'teachers',
+  badName:
+    'is not a valid name for a role; it must have up to 31 characters of a to z, 0 to 9 and -, and begin with a letter',
+}
+
 /** Returns the texts for this table, which must be one that exists once per name. */
 export function namedTable(table: string): NamedTable {
   if (table === 'limits') return LIMITS
+  if (table === 'roles') return ROLES
   if (table === 'apps') return APPS
   if (table === 'jobs.commands') return COMMANDS
   return table === 'launcher.clusters' ? CLUSTERS : PROFILES

@@ -17,6 +17,7 @@ import { jobsTable } from './tables/jobs-table.ts'
 import { launcherTable } from './tables/launcher-table.ts'
 import { limitsTable } from './tables/limits-table.ts'
 import { metricsTable } from './tables/metrics-table.ts'
+import { rolesTable } from './tables/roles-table.ts'
 import { serverTable } from './tables/server-table.ts'
 import { profilesTable, sessionsTable } from './tables/session-tables.ts'
 import { siteTable } from './tables/site-table.ts'
@@ -55,6 +56,7 @@ const tables = z.strictObject({
   placement: placementTable,
   site: siteTable,
   auth: authTable,
+  roles: rolesTable,
   launcher: launcherTable,
   ides: idesTable,
   apps: appsTable,

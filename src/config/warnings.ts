@@ -4,6 +4,7 @@ import type { Config } from '../config.ts'
 import { systemCode } from '../errors.ts'
 import { appWarnings } from './app-warnings.ts'
 import { configKeys, valueOf } from './keys.ts'
+import { usesProvider } from './tables/auth-table.ts'
 
 const LOOKUP_MS = 10_000
 /** Atelier creates these files if they are missing. */
@@ -30,6 +31,7 @@ export async function configWarnings(config: Config, isKnown: IsKnown): Promise<
     ...missingIcons(config),
     ...appWarnings(config),
     ...(await limitWarnings(config, isKnown)),
+    ...(await roleWarnings(config, isKnown)),
   ]
 }
 
@@ -69,7 +71,7 @@ async function limitWarnings(
   isKnown: IsKnown,
 ): Promise<readonly string[]> {
   const warnings = Object.entries(limits).map(async ([name, table]) => [
-    ...(await whoIsUnknown(name, isKnown)),
+    ...(await whoIsUnknown(`limits.${name}`, name, isKnown)),
     ...(table.profiles ?? [])
       .filter((profile) => !Object.hasOwn(profiles, profile))
       .map((profile) => `limits.${name}.profiles: there is no resource profile ${profile}`),
@@ -77,13 +79,23 @@ async function limitWarnings(
   return (await Promise.all(warnings)).flat()
 }
 
-async function whoIsUnknown(name: string, isKnown: IsKnown): Promise<string[]> {
+async function roleWarnings({ auth, roles }: Config, isKnown: IsKnown): Promise<readonly string[]> {
+  // This server need not know the groups of an identity provider.
+  if (usesProvider(auth.method)) return []
+  const warnings = Object.entries(roles).flatMap(([name, { group, over }]) => [
+    whoIsUnknown(`roles.${name}.group`, `@${group}`, isKnown),
+    ...[over].flat().map((each) => whoIsUnknown(`roles.${name}.over`, each, isKnown)),
+  ])
+  return (await Promise.all(warnings)).flat()
+}
+
+async function whoIsUnknown(key: string, name: string, isKnown: IsKnown): Promise<string[]> {
   if (name === '*') return []
   const [database, what, who] = name.startsWith('@')
     ? (['group', 'group', name.slice(1)] as const)
     : (['passwd', 'account', name] as const)
   if (await isKnown(database, who)) return []
-  return [`limits.${name}: there is no ${what} ${who} on this server`]
+  return [`${key}: there is no ${what} ${who} on this server`]
 }
 
 function isMissing(path: string): boolean {

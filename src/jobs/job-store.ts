@@ -49,6 +49,8 @@ export interface FoundSubmission {
 export interface JobListQuery {
   /** Filter by user; undefined for all users. */
   readonly user?: string | undefined
+  /** Filter by several users. */
+  readonly users?: readonly string[] | undefined
   readonly states?: readonly JobState[] | undefined
   /** True for jobs that failed or ended with an error, false for all others. */
   readonly failed?: boolean | undefined

@@ -1,8 +1,9 @@
+import { BY_OPERATOR, OPERATOR } from '../auth/users/user.ts'
 import type { Config } from '../config.ts'
 import { AtelierError } from '../errors.ts'
 import type { Log } from '../log.ts'
 import { connectDatabase } from '../database/connect.ts'
-import { recordCommand } from '../database/stores/audit-store.ts'
+import { ownAccount, recordCommand } from '../database/stores/audit-store.ts'
 import { SIGN_IN_LINK_MS, SignInLinks } from '../database/stores/sign-in-links.ts'
 import { ownCommand } from '../system/own-command.ts'
 import { isStarted } from './data-lock.ts'
@@ -27,28 +28,38 @@ export async function newSignInLink(
   log: Log,
   { next, user }: { readonly next?: string; readonly user?: string | undefined } = {},
 ): Promise<string> {
-  const { address, token } = await newSignInToken(config, log, SIGN_IN_LINK_MS, { named: user })
+  const { address, token } = await newSignInToken(config, log, SIGN_IN_LINK_MS, {
+    named: user,
+    isForUser: true,
+  })
   return signInAddress(publicAddress(config, address), token, next)
 }
 
 /**
  * Creates a token that signs in once within `lifetimeMs`, and returns it with the address of the Atelier of this data
- * directory. `user` is passed to `localInstance`. Throws if Atelier is not running.
+ * directory. `user` is passed to `localInstance`. If it names another person, the sign-in is root's, unless that person
+ * gets the token (`isForUser`). Throws if Atelier is not running.
  */
 export async function newSignInToken(
   config: Config,
   log: Log,
   lifetimeMs: number,
-  user: Parameters<typeof localInstance>[1] = {},
+  user: Parameters<typeof localInstance>[1] & { readonly isForUser?: true } = {},
 ): Promise<{ readonly address: string; readonly token: string }> {
   const { address, databaseUrl, user: name, kind } = localInstance(config, user)
+  const isOwn =
+    user.isForUser ?? [undefined, OPERATOR, user.otherwise, ownAccount()].includes(user.named)
   try {
     const database = await connectDatabase({
       source: databaseUrl,
       applicationName: 'atelier sign-in',
       log,
     })
-    const token = await new SignInLinks({ database }).create(name, lifetimeMs)
+    const token = await new SignInLinks({ database }).create(
+      name,
+      lifetimeMs,
+      isOwn ? '' : BY_OPERATOR,
+    )
     const details = { validSeconds: lifetimeMs / 1000 }
     await recordCommand(database, { action: 'sign-in.link-created', user: name, details })
     await database.close()

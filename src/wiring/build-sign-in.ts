@@ -13,6 +13,7 @@ import { OpenIdSignOut } from '../auth/openid/openid-sign-out.ts'
 import { OpenIdProvider } from '../auth/openid/provider.ts'
 import { RenewClaims } from '../auth/openid/renew-claims.ts'
 import { ProviderUsers } from '../auth/openid/users.ts'
+import { Roles } from '../auth/roles/roles.ts'
 import { SamlSignIn } from '../auth/saml/saml-sign-in.ts'
 import { verifyInThread } from '../auth/saml/verify-in-thread.ts'
 import { SealedText } from '../auth/sealed-text.ts'
@@ -124,6 +125,7 @@ export function buildSignIn(opened: SignInNode) {
     signIns,
     signOuts,
     accounts,
+    roles: new Roles({ live, accounts: cache, users }),
     users,
     claims,
     readUsers: () =>

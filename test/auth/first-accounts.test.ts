@@ -12,7 +12,13 @@ const inGroups = (...groups: string[]) => ({ identity: { groups } })
 /** Returns a node with a program that creates accounts. Only bob has an account. */
 function stage(t: Test, tables: object = {}, known?: User) {
   useDirectory(t, { bob: { uid: 1001 } })
-  const config = { launcher: { account_program: '/new' }, auth: {}, limits: {}, ...tables }
+  const config = {
+    launcher: { account_program: '/new' },
+    auth: {},
+    limits: {},
+    roles: {},
+    ...tables,
+  }
   const created: object[] = []
   const events: object[] = []
   const accounts = new FirstAccounts({
@@ -77,9 +83,10 @@ t.test('a user without a required group gets no account', async (t) => {
 
 t.test('a user who is named like a group with rights gets no account', async (t) => {
   const limits = { '@gpu': {}, ann: {}, 'eve@cy': {} }
-  const { accounts, created } = stage(t, { auth: { admin_group: 'wheel' }, limits })
+  const roles = { teachers: { group: 'staff', over: ['@students', 'cy'] } }
+  const { accounts, created } = stage(t, { auth: { admin_group: 'wheel' }, limits, roles })
   const refusal = { code: 'ACCOUNT_REFUSED', message: /a group has this name/ }
-  for (const name of ['wheel', 'Wheel', 'gpu']) {
+  for (const name of ['wheel', 'Wheel', 'gpu', 'staff', 'students']) {
     await t.rejects(accounts.provide(name, arrival), refusal, name)
   }
   for (const name of ['ann', 'cy']) await accounts.provide(name, arrival)

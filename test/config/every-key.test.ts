@@ -572,6 +572,9 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'jobs.output_days': (t) => {
     t.equal(keptDays(configOf('jobs.output_days=7')).output, 7)
   },
+  'roles.<name>.group': { file: 'scene.ts', sets: /helpdesk: \{ group:/ },
+  'roles.<name>.over': { file: 'scene.ts', sets: /over: `@/ },
+  'roles.<name>.may': { file: 'scene.ts', sets: /may: \[/ },
   'audit.retention_days': (t) => {
     t.equal(configOf('audit.retention_days=7').audit.retention_days, 7)
   },

@@ -162,6 +162,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await withBuiltInDatabase(atelier.directory, (client) => client.query(A_USER_WHO_LEFT))
     const leaver = { name: 'leaver' }
     await call('listUsers')
+    await call('getSessionLog', { ...leaver, id: 'none' })
     await call('revokeUserToken', { ...leaver, id: 'left' })
     await call('renameUser', { ...leaver, body: { to: 'renamed', keepAccount: true } })
     for (const each of ['getUser', 'lockUser', 'unlockUser', 'rebindUser', 'releaseUser']) {

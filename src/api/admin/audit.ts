@@ -4,6 +4,7 @@ import { detailsSchema } from '../../audit/audit-entry.ts'
 import { ACTION_FILTERS } from '../../audit/audit-event.ts'
 import type { AuditStore } from '../../audit/audit-store.ts'
 import type { Api } from '../api.ts'
+import { reachedUsers } from '../others.ts'
 import { queryInteger, readCursor, writeCursor } from '../request-fields.ts'
 import { auditExport, EXPORT_TYPES } from './audit-export.ts'
 
@@ -47,6 +48,7 @@ const filter = {
 
 const listAudit = {
   id: 'listAudit',
+  right: 'audit',
   method: 'get',
   path: '/audit',
   summary: 'List the audit log, latest first',
@@ -66,6 +68,7 @@ const listAudit = {
 
 const exportAudit = {
   id: 'exportAudit',
+  right: 'audit',
   method: 'get',
   path: '/audit/export',
   summary: 'Download the audit log, oldest first',
@@ -87,7 +90,9 @@ const exportAudit = {
 
 /** Routes that read the audit log. */
 export function auditRoutes(api: Api, { auditStore }: AuditParts): void {
-  api.add('admin', listAudit, async ({ query: { limit, cursor, ...selected } }) => {
+  api.add('admin', listAudit, async (request) => {
+    const { limit, cursor, ...wanted } = request.query
+    const selected = { ...wanted, users: await reachedUsers(request) }
     const before = cursor === undefined ? undefined : readCursor(cursor, SORT).time
     // One extra item shows whether there is another page.
     const found = await auditStore.list(selected, { before, limit: limit + 1 })
@@ -97,12 +102,14 @@ export function auditRoutes(api: Api, { auditStore }: AuditParts): void {
     return { status: 200, body: { items, next } }
   })
 
-  api.add('admin', exportAudit, async ({ query: { format, ...selected }, ctx }) => {
+  api.add('admin', exportAudit, async (request) => {
+    const { format, ...wanted } = request.query
+    const selected = { ...wanted, users: await reachedUsers(request) }
     // Before the response begins, an outage of the database can still be reported as an error.
     await auditStore.list({}, { after: 0, limit: 1 })
     const content = Readable.from(auditExport(auditStore, format, selected))
     // An export that breaks off must not look complete.
-    content.once('error', () => ctx.res.destroy())
+    content.once('error', () => request.ctx.res.destroy())
     const headers = { 'Content-Disposition': `attachment; filename="atelier-audit.${format}"` }
     return { status: 200, headers, text: { type: EXPORT_TYPES[format], content } }
   })

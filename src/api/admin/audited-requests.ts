@@ -3,6 +3,7 @@ import type { Context, Middleware } from 'koa'
 import type { Audit, AuditEvent, Detail, Origin } from '../../audit/audit-event.ts'
 import { Repeats } from '../../audit/repeats.ts'
 import { readBearer, readSessionBearer, tokenFingerprint } from '../../auth/bearer.ts'
+import { OPERATOR } from '../../auth/users/user.ts'
 import { asAtelierError } from '../../errors.ts'
 import type { RequestShape } from '../operation.ts'
 import { isByToken, type SignedIn } from '../sign-in/signed-in.ts'
@@ -23,8 +24,8 @@ export function recordRequest(parts: AuditedParts, ctx: Context, event: AuditEve
 }
 
 function originOf({ clientOf }: AuditedParts, ctx: Context): Origin {
-  const { user, session, token } = ctx.state as SignedIn
-  const client = { actor: user, address: clientOf(ctx.req).address }
+  const { user, session, token, isByOperator } = ctx.state as SignedIn
+  const client = { actor: isByOperator ? OPERATOR : user, address: clientOf(ctx.req).address }
   if (session !== null) return { ...client, means: 'session', bySession: session }
   if (token?.id !== undefined) return { ...client, means: 'token', byToken: token.id }
   return { ...client, means: 'browser' }
@@ -33,7 +34,7 @@ function originOf({ clientOf }: AuditedParts, ctx: Context): Origin {
 /**
  * Returns the middleware that records what administrators do, for every operation: changes by
  * operations for administrators, and each use of their power over other users' work (`others.ts`).
- * It also gives each request its `origin`.
+ * It also gives each request its `origin` and `record`.
  */
 export function auditedRequests(
   parts: AuditedParts,
@@ -45,6 +46,7 @@ export function auditedRequests(
     const isListed = operation.administrators && (!isRead || operation.audited)
     let power: { readonly owner: string | undefined } | undefined
     ctx.state.origin = originOf(parts, ctx)
+    ctx.state.record = (event) => recordRequest(parts, ctx, event)
     ctx.state.usesPower = (owner) => (power = { owner })
     const record = (action: AuditEvent['action'], result: string | number) => {
       const user = power?.owner ?? ctx['params']?.user
@@ -103,7 +105,8 @@ export function auditedTokens(
 }
 
 function detailsOf(operation: RequestShape, ctx: Context, result: string | number) {
-  const own = { operation: operation.id, result }
+  const roles = (ctx.state as SignedIn).roles?.names ?? []
+  const own = { operation: operation.id, result, ...(roles.length > 0 && { roles }) }
   const { params } = ctx as { params?: object }
   // Only a request that succeeded has passed its schema, which limits what it can contain.
   if (typeof result === 'string') return { ...plainFields(params), ...own }

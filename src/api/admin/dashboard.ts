@@ -15,6 +15,7 @@ import {
 } from './dashboard-json.ts'
 import { type GpuHolders, gpusJson } from '../nodes/gpus.ts'
 import { nodeJson } from '../nodes/node-json.ts'
+import { reachedUsers } from '../others.ts'
 import { queryInteger } from '../request-fields.ts'
 
 /** Dependencies of the dashboard. */
@@ -42,6 +43,7 @@ const getDashboard = {
 
 const listWork = {
   id: 'listWork',
+  right: 'view',
   administrators: true,
   method: 'get',
   path: '/dashboard/work',
@@ -108,8 +110,10 @@ export function dashboardRoutes(api: Api, parts: DashboardParts & GpuHolders): v
     }
   })
 
-  api.add('admin', listWork, async ({ query: { user, limit } }) => {
-    const found = await unfinished.list({ user, limit: limit + 1 })
+  api.add('admin', listWork, async (request) => {
+    const { user, limit } = request.query
+    const users = await reachedUsers(request)
+    const found = await unfinished.list({ user, users, limit: limit + 1 })
     const items = found.slice(0, limit).map(runningJson)
     return { status: 200, body: { items, more: found.length > limit } }
   })

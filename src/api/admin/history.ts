@@ -12,7 +12,7 @@ import type { Api } from '../api.ts'
 import { queryInteger, queryList, readCursor, writeCursor } from '../request-fields.ts'
 import { HISTORY_CSV_HEAD, historyCsv } from './history-csv.ts'
 import { historyAnswer, historyJson, useAnswer, useJson } from './history-json.ts'
-import { askedUser } from '../others.ts'
+import { askedUsers } from '../others.ts'
 
 /** Dependencies of the history routes. */
 export interface HistoryParts {
@@ -31,6 +31,7 @@ const whose = z
 
 const listHistory = {
   id: 'listHistory',
+  right: 'view',
   method: 'get',
   path: '/history',
   summary: 'List your sessions and jobs that have ended, latest first',
@@ -64,6 +65,7 @@ const listHistory = {
 
 const getUse = {
   id: 'getUse',
+  right: 'usage',
   method: 'get',
   path: '/history/use',
   summary: 'Your resource use this month',
@@ -79,8 +81,8 @@ const getUse = {
 export function historyRoutes(api: Api, { history }: HistoryParts): void {
   api.add('read', listHistory, async (request) => {
     const { user: wanted, state, from, to, limit, cursor, format, kind, ide } = request.query
-    const user = askedUser(request, wanted)
-    const query = { user, kind, ide, states: state, endedFrom: from, endedBefore: to }
+    const owners = await askedUsers(request, wanted)
+    const query = { ...owners, kind, ide, states: state, endedFrom: from, endedBefore: to }
     if (format === 'csv') {
       const headers = { 'Content-Disposition': 'attachment; filename="atelier-history.csv"' }
       const content = Readable.from(csvOf(history, query))
@@ -99,7 +101,7 @@ export function historyRoutes(api: Api, { history }: HistoryParts): void {
   })
 
   api.add('read', getUse, async (request) => {
-    const user = askedUser(request, request.query.user) ?? request.user
+    const { user = request.user } = await askedUsers(request, request.query.user)
     const now = new Date()
     const from = new Date(Date.UTC(now.getUTCFullYear(), now.getUTCMonth(), 1))
     return { status: 200, body: useJson(await history.use(user, from), from, now) }

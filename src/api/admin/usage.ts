@@ -11,6 +11,7 @@ import {
 import { AtelierError } from '../../errors.ts'
 import { findAccount, groupsOf } from '../../system/accounts.ts'
 import type { Api } from '../api.ts'
+import { ofUsers, reachedUsers } from '../others.ts'
 import { usageAnswer, usageCsv } from './usage-json.ts'
 
 /** Dependencies of the report of usage. */
@@ -25,6 +26,7 @@ const name = z.string().min(1).max(300).optional()
 
 const getUsage = {
   id: 'getUsage',
+  right: 'usage',
   administrators: true,
   method: 'get',
   path: '/usage',
@@ -54,11 +56,13 @@ const getUsage = {
 
 /** The route for the usage of all users, for administrators. */
 export function usageRoutes(api: Api, { pastUse }: UsageParts): void {
-  api.add('admin', getUsage, async ({ query }) => {
+  api.add('admin', getUsage, async (request) => {
+    const { query } = request
     const { by, user, group } = query
     const { from, to } = usagePeriod(query, new Date())
     if (from > to) throw new AtelierError('BAD_REQUEST', `from: must not be later than ${to}.`)
-    const all = (await pastUse.monthly(from, to)).filter((use) => use.user === (user ?? use.user))
+    const reached = ofUsers(await pastUse.monthly(from, to), await reachedUsers(request))
+    const all = reached.filter((use) => use.user === (user ?? use.user))
     const needsGroups = by === 'group' || group !== undefined
     const groups = await groupsOfAll(needsGroups ? all.map((use) => use.user) : [])
     const uses = all.filter((use) => group === undefined || groups.get(use.user)?.includes(group))

@@ -14,6 +14,7 @@ export interface JobTaskParts extends Pick<JobParts, 'workbenchJobs'> {
 
 const listJobTasks = {
   id: 'listJobTasks',
+  right: 'view',
   method: 'get',
   path: '/jobs/{id}/tasks',
   summary: 'List the tasks of a job array',
@@ -29,6 +30,7 @@ const listJobTasks = {
 
 const stopJobTask = {
   id: 'stopJobTask',
+  right: 'stop',
   method: 'post',
   path: '/jobs/{id}/tasks/{index}/stop',
   summary: 'Stop one task of a job array',
@@ -46,11 +48,13 @@ export function jobTaskRoutes(api: Api, { workbenchJobs: jobs, stopTask }: JobTa
   })
 
   api.add('jobs', stopJobTask, async (request) => {
-    const { jobId, tasks } = await jobFor(jobs, request, request.params.id)
+    const { id, user, name, jobId, tasks } = await jobFor(jobs, request, request.params.id)
     const task = tasks?.find(({ index }) => String(index) === request.params.index)
     if (task === undefined || jobId === null)
       throw new AtelierError('NOT_FOUND', 'This job has no such task.')
-    if (!isFinalStatus(task.state)) await stopTask(jobId, task.index)
+    if (isFinalStatus(task.state)) return { status: 204 }
+    await stopTask(jobId, task.index)
+    request.record?.({ action: 'job.stopped', user, details: { job: id, name, task: task.index } })
     return { status: 204 }
   })
 }

@@ -13,7 +13,8 @@ import {
 import { checkChoice, type ClusterChoiceParts } from '../sessions/cluster-choices.ts'
 import { jobBody, stopBody } from './job-bodies.ts'
 import { jobAnswer, type JobExtras, jobJson } from './job-json.ts'
-import { askedUser } from '../others.ts'
+import { askedUsers, type Asking, isByRole } from '../others.ts'
+import { stopJobFor } from '../stops.ts'
 import { jobFor } from './others-jobs.ts'
 
 /** Dependencies of the job routes. */
@@ -31,6 +32,7 @@ const day = z.iso
 
 const listJobs = {
   id: 'listJobs',
+  right: 'view',
   method: 'get',
   path: '/jobs',
   summary: 'List your jobs, newest first',
@@ -98,6 +100,7 @@ const submitJob = {
 
 const getJob = {
   id: 'getJob',
+  right: 'view',
   method: 'get',
   path: '/jobs/{id}',
   summary: 'Get a job',
@@ -108,6 +111,7 @@ const getJob = {
 
 const stopJob = {
   id: 'stopJob',
+  right: 'stop',
   method: 'post',
   path: '/jobs/{id}/stop',
   summary: 'Stop a job',
@@ -148,17 +152,28 @@ export function jobRoutes(api: Api, parts: JobParts): void {
   })
 
   // The URL of a webhook can contain a secret, so only the owner sees it.
-  const shownTo = (reader: string, job: WorkbenchJob) => ({
+  const shownTo = (reader: Asking, job: WorkbenchJob) => ({
     ...jobJson(job, extras),
-    webhook: job.user === reader ? job.webhook : null,
+    webhook: job.user === reader.user ? job.webhook : null,
+    ...(isByRole(reader, job) && { args: [], directives: undefined }),
   })
 
   api.add('read', listJobs, async (request) => {
-    const { state: states, failed, q: text, from, to, limit, cursor, ...query } = request.query
+    const {
+      state: states,
+      failed,
+      q: text,
+      from,
+      to,
+      limit,
+      cursor,
+      user,
+      ...query
+    } = request.query
     const after = cursor === undefined ? undefined : readCursor(cursor, SORT)
     const found = await jobs.listJobs({
       ...query,
-      user: askedUser(request, query.user),
+      ...(await askedUsers(request, user)),
       states,
       failed: failed && failed === 'true',
       text,
@@ -174,7 +189,7 @@ export function jobRoutes(api: Api, parts: JobParts): void {
     return {
       status: 200,
       body: {
-        items: items.map((job) => shownTo(request.user, job)),
+        items: items.map((job) => shownTo(request, job)),
         next: last === undefined ? null : cursorAfter(last),
       },
     }
@@ -191,14 +206,13 @@ export function jobRoutes(api: Api, parts: JobParts): void {
   api.add('read', getJob, async (request) => {
     const job = await jobFor(jobs, request, request.params.id)
     if (!isFinalJob(job.state)) await extras.outlook?.refresh([job])
-    return { status: 200, body: shownTo(request.user, job) }
+    return { status: 200, body: shownTo(request, job) }
   })
 
   api.add('jobs', stopJob, async (request) => {
-    const { id, user: owner } = await jobFor(jobs, request, request.params.id)
-    const by = owner === request.user ? 'owner' : 'administrator'
-    const stopped = await jobs.stopJob(owner, id, { force: request.body?.force ?? false, by })
-    return { status: 202, body: shownTo(request.user, stopped) }
+    const job = await jobFor(jobs, request, request.params.id)
+    const stopped = await stopJobFor(request, jobs, job, request.body?.force ?? false)
+    return { status: 202, body: shownTo(request, stopped) }
   })
 
   api.add('jobs', runJobAgain, async ({ user, session, origin, params, headers }) => {

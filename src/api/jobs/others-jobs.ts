@@ -3,7 +3,7 @@ import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
 import { amongAll, type Asking } from '../others.ts'
 
 /**
- * Finds a job by id: any job for administrators, otherwise only the caller's own. Throws
+ * Finds a job by id: the caller's own, or one of a user whom the caller reaches. Throws
  * JOB_NOT_FOUND.
  */
 export async function jobFor(

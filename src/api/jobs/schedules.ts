@@ -6,7 +6,7 @@ import type { Api } from '../api.ts'
 import { fingerprintOf, idempotencyKey } from '../request-fields.ts'
 import { jobAnswer, jobJson, type JobExtras } from './job-json.ts'
 import { checkChoice, type ClusterChoiceParts } from '../sessions/cluster-choices.ts'
-import { amongAll, askedUser } from '../others.ts'
+import { amongAll, askedUsers, isByRole, ofUsers } from '../others.ts'
 import { changeScheduleBody, createScheduleBody } from './schedule-bodies.ts'
 import { scheduleAnswer, scheduleJson } from './schedule-json.ts'
 import type { SignedIn } from '../sign-in/signed-in.ts'
@@ -22,6 +22,7 @@ const refusals = ['COMMAND_UNKNOWN', 'PROFILE_UNKNOWN', 'CLUSTER_UNKNOWN', 'LIMI
 
 const listSchedules = {
   id: 'listSchedules',
+  right: 'view',
   method: 'get',
   path: '/schedules',
   summary: 'List your schedules, oldest first',
@@ -67,6 +68,7 @@ const createSchedule = {
 
 const getSchedule = {
   id: 'getSchedule',
+  right: 'view',
   method: 'get',
   path: '/schedules/{id}',
   summary: 'Get a schedule',
@@ -77,6 +79,7 @@ const getSchedule = {
 
 const changeSchedule = {
   id: 'changeSchedule',
+  right: 'stop',
   method: 'patch',
   path: '/schedules/{id}',
   summary: 'Change, pause or resume a schedule',
@@ -122,12 +125,13 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts & AuditedParts): v
 
   api.add('read', listSchedules, async (request) => {
     const { user } = request
-    const items = await schedules.listSchedules(askedUser(request, request.query.user))
+    const owners = await askedUsers(request, request.query.user)
+    const items = ofUsers(await schedules.listSchedules(owners.user), owners.users)
     const { most, shortest } = await schedules.scheduleLimits(user)
     return {
       status: 200,
       body: {
-        items: items.map((schedule) => scheduleJson(schedule, user)),
+        items: items.map((schedule) => shownTo(request, schedule)),
         most,
         shortestIntervalSeconds: shortest,
       },
@@ -152,7 +156,7 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts & AuditedParts): v
   api.add('read', getSchedule, async (request) => {
     const owner = await ownerOf(schedules, request, request.params.id)
     const schedule = await schedules.getSchedule(owner, request.params.id)
-    return { status: 200, body: scheduleJson(schedule, request.user) }
+    return { status: 200, body: shownTo(request, schedule) }
   })
 
   api.add('jobs', changeSchedule, async (request) => {
@@ -171,7 +175,7 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts & AuditedParts): v
     const changed = await schedules.changeSchedule(owner, request.params.id, body)
     const details = { ...detailsOf(changed), fields: Object.keys(body) }
     recordRequest(parts, request.ctx, { action: 'schedule.changed', user: owner, details })
-    return { status: 200, body: scheduleJson(changed, user) }
+    return { status: 200, body: shownTo(request, changed) }
   })
 
   api.add('jobs', removeSchedule, async (request) => {
@@ -192,6 +196,11 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts & AuditedParts): v
   })
 }
 
+function shownTo(reader: SignedIn, schedule: Schedule) {
+  const json = scheduleJson(schedule, reader.user)
+  return isByRole(reader, schedule) ? { ...json, request: { ...json.request, args: [] } } : json
+}
+
 /** Leaves out arguments, environment and webhook, which may contain secrets. */
 function detailsOf({ id, name, cron, timeZone, enabled, request }: Schedule) {
   const { kind, script, command } = request
@@ -199,7 +208,7 @@ function detailsOf({ id, name, cron, timeZone, enabled, request }: Schedule) {
 }
 
 /**
- * Returns the user on whose behalf the request acts: the schedule's owner for administrators,
+ * Returns the user on whose behalf the request acts: the schedule's owner if the caller reaches that user,
  * otherwise the caller.
  */
 async function ownerOf(

@@ -92,8 +92,9 @@ export function webhookRoutes(
     return { status: 200, body: { secret: shownSecret(secret) } }
   })
 
-  api.add('jobs', replaceWebhookSecret, async ({ user }) => {
+  api.add('jobs', replaceWebhookSecret, async ({ user, record }) => {
     const [secret] = await webhookSecrets.replace(user)
+    record?.({ action: 'user.webhook-secret-replaced', user })
     return { status: 201, body: { secret: shownSecret(secret) } }
   })
 

@@ -7,8 +7,15 @@ import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
 import { fingerprintOf, idempotencyKey, queryInteger, queryList } from '../request-fields.ts'
 import { checkChoice, type ClusterChoiceParts } from './cluster-choices.ts'
-import { requireAdministrator } from '../others.ts'
-import { ownerFor, sessionsOf } from './others-sessions.ts'
+import {
+  amongAll,
+  askedUsers,
+  type Asking,
+  isByRole,
+  ofUsers,
+  requireAdministrator,
+} from '../others.ts'
+import { stopSessionFor } from '../stops.ts'
 import {
   renameBody,
   sessionAnswer,
@@ -36,6 +43,7 @@ const ifMatch = etagsHeader
 
 const listSessions = {
   id: 'listSessions',
+  right: 'view',
   method: 'get',
   path: '/sessions',
   summary: 'List your sessions',
@@ -139,6 +147,7 @@ const renameSession = {
 
 const stopSession = {
   id: 'stopSession',
+  right: 'stop',
   method: 'delete',
   path: '/sessions/{id}',
   summary: 'Stop a session, or remove one that has ended',
@@ -169,13 +178,21 @@ export function sessionRoutes(api: Api, parts: SessionParts): void {
     headers: { ETag: etagOf(session) },
     body: sessionJson(session, extras),
   })
+  // A role reads the log with `getSessionLog`, which needs its own right and has an audit entry.
+  const shownTo = (reader: Asking, session: Session) => {
+    const json = sessionJson(session, extras)
+    if (!isByRole(reader, session)) return json
+    return { ...json, logTail: null, ...(json.app && { app: { ...json.app, fields: {} } }) }
+  }
 
   api.add('read', listSessions, async (request) => {
     const { query } = request
-    const found = sessionsOf(sessions, request, query.user)
+    const { user, users } = await askedUsers(request, query.user)
+    const found =
+      user === undefined ? ofUsers(sessions.allSessions(), users) : sessions.listSessions(user)
     const elsewhere = found.filter(({ cluster, state }) => cluster !== null && !isFinal(state))
     if (elsewhere.length > 0) await extras.outlook?.refresh(elsewhere)
-    const all = found.map((session) => sessionJson(session, extras))
+    const all = found.map((session) => shownTo(request, session))
     return { status: 200, body: sessionPage(all, query) }
   })
 
@@ -221,12 +238,12 @@ export function sessionRoutes(api: Api, parts: SessionParts): void {
   api.add('sessions', stopSession, async (request) => {
     const { params, query, headers } = request
     const only = preconditionOf(headers['if-match'])
-    const owner = await ownerFor(sessions, request, params.id)
-    const how = {
-      force: query.force === 'true',
-      by: owner === request.user ? 'owner' : 'administrator',
-    } as const
-    const stopped = await sessions.stopSession(owner, params.id, how, only)
-    return stopped === undefined ? { status: 204 } : { status: 202, ...shown(stopped) }
+    const session =
+      (await amongAll(request, () => sessions.lookUp(params.id))) ??
+      (await sessions.findSession(request.user, params.id))
+    const force = query.force === 'true'
+    const stopped = await stopSessionFor(request, sessions, session, { force, only })
+    if (stopped === undefined) return { status: 204 }
+    return { status: 202, headers: { ETag: etagOf(stopped) }, body: shownTo(request, stopped) }
   })
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { ROLES } from '../../auth/account-access.ts'
+import { RIGHTS } from '../../config/tables/roles-table.ts'
 import { waysAnswer } from './sign-in-ways.ts'
 
 /** The signed-in user and the server. */
@@ -8,6 +9,14 @@ export const meAnswer = z.object({
   role: z
     .enum(ROLES)
     .describe("Administrators manage the nodes, and can see and stop all users' sessions."),
+  roles: z
+    .array(z.string())
+    .readonly()
+    .describe('The roles that the configuration gives the user.'),
+  rights: z
+    .array(z.enum(RIGHTS))
+    .readonly()
+    .describe('The rights over other users. A token needs the scope "admin" for them.'),
   host: z.string().describe('The name of the node.'),
   version: z.string().describe('The Atelier version.'),
   signIn: waysAnswer,

@@ -1,6 +1,8 @@
 import { z } from 'zod'
 import type { UserAccess } from '../../auth/users/user-access.ts'
+import { RIGHTS } from '../../config/tables/roles-table.ts'
 import type { Api } from '../api.ts'
+import { reachOf } from '../others.ts'
 import { meAnswer } from './me-json.ts'
 import { type SignInWays, withProvider } from './sign-in-ways.ts'
 
@@ -28,15 +30,17 @@ export function meRoutes(api: Api, { host, version, ways, accounts, homeOf }: Me
       summary: 'Get the signed-in user and the server',
       answers: { 200: { description: 'The user and the server.', body: meAnswer } },
     },
-    ({ user, role }) => ({
+    (request) => ({
       status: 200,
       body: {
-        user,
-        role,
+        user: request.user,
+        role: request.role,
+        roles: request.roles?.names ?? [],
+        rights: RIGHTS.filter((right) => reachOf({ ...request, right }) !== undefined),
         host,
         version,
         signIn: withProvider(ways()),
-        accessEndsAt: accounts.accessEnd(user)?.toISOString() ?? null,
+        accessEndsAt: accounts.accessEnd(request.user)?.toISOString() ?? null,
       },
     }),
   )

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { BY_OPERATOR } from '../../auth/users/user.ts'
 import { AtelierError, ERRORS } from '../../errors.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { Api } from '../api.ts'
@@ -62,7 +63,8 @@ export function signInRoutes(api: Api, parts: LinkParts & { failures: FailureLim
         arrivals.refused(new AtelierError('SIGN_IN_LINK_INVALID'), arrival)
         throw invalidLink()
       }
-      const cookie = await arrivals.asAccount(user, arrival)
+      const isByOperator = body.token.startsWith(BY_OPERATOR)
+      const cookie = await arrivals.asAccount(user, { ...arrival, isByOperator })
       return { status: 204, headers: { 'Set-Cookie': cookie } }
     },
   )

@@ -1,13 +1,16 @@
 import type { IncomingMessage } from 'node:http'
 import { Stream } from 'node:stream'
 import type { Context, Middleware, Next } from 'koa'
-import type { Origin } from '../../audit/audit-event.ts'
+import type { AuditEvent, Origin } from '../../audit/audit-event.ts'
 import type { ApiTokens } from '../../auth/api-tokens.ts'
 import { isBearer, isOurBearer, readSessionBearer } from '../../auth/bearer.ts'
 import type { SignIns } from '../../auth/sign-ins.ts'
 import type { AccountCache, Role } from '../../auth/account-access.ts'
 import { type Scope, SCOPES } from '../../auth/api-token.ts'
 import { SESSION_SCOPES, type SessionTokens } from '../../auth/credentials.ts'
+import type { HeldRoles } from '../../auth/roles/roles.ts'
+import { BY_OPERATOR } from '../../auth/users/user.ts'
+import type { Right } from '../../config/tables/roles-table.ts'
 import { AtelierError } from '../../errors.ts'
 import type { FailureLimit } from '../rate-limit.ts'
 
@@ -16,6 +19,12 @@ export interface SignedIn {
   user: string
   /** The user's current role. */
   role: Role
+  /** The user's roles from `[roles]`. Administrators and sessions have none. */
+  roles?: HeldRoles | undefined
+  /** The right with which a role may use the requested operation on other users. */
+  right?: Right | undefined
+  /** True if a command on the server acts for the user. */
+  isByOperator?: boolean
   /** The scopes of this request. A signed-in browser has all of them. */
   scopes: readonly Scope[]
   /** When the token expires; null without a token, or if it never expires. */
@@ -29,6 +38,8 @@ export interface SignedIn {
   token?: { readonly user: string; readonly id: string | undefined }
   /** The origin of this request's changes, for the audit log. */
   origin?: Origin | undefined
+  /** Records an event with that origin. */
+  record?: ((event: AuditEvent) => void) | undefined
   /** Notifies the audit log that the request acts as an administrator, on the work of `owner` if there is one. */
   usesPower?: ((owner: string | undefined) => void) | undefined
 }
@@ -74,7 +85,7 @@ async function byCookie(ctx: Context, next: Next, parts: SignedInParts): Promise
   const cookie = await signIns.renewal(signIn, isSecure(ctx.req))
   if (cookie !== undefined) ctx.append('Set-Cookie', cookie)
   const state: SignedIn = { user, role, scopes: SCOPES, expiresAt: null, session: null }
-  Object.assign(ctx.state, state)
+  Object.assign(ctx.state, state, { isByOperator: signIn.id.startsWith(BY_OPERATOR) })
   await whileValid(ctx, (end) => signIns.follow(visitor, end), notSignedIn, next)
 }
 

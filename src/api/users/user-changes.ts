@@ -5,6 +5,8 @@ import type { Administrator } from '../../auth/users/user-administration.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Jobs } from '../../jobs/jobs.ts'
 import type { Api } from '../api.ts'
+import { requireReach } from '../others.ts'
+import { stopJobFor, stopSessionFor } from '../stops.ts'
 import { leftHomes, type LeftHomesParts } from './left-homes.ts'
 import { userDetailsAnswer } from './user-json.ts'
 import { detailsOf, USER_PARAMS, type UserParts, workOf } from './users.ts'
@@ -26,6 +28,7 @@ const ofUser = {
 const lockUser = {
   ...ofUser,
   id: 'lockUser',
+  right: 'lock',
   method: 'put',
   path: '/users/{user}/lock',
   summary: 'Lock a user',
@@ -50,6 +53,7 @@ const lockUser = {
 const unlockUser = {
   ...ofUser,
   id: 'unlockUser',
+  right: 'lock',
   method: 'delete',
   path: '/users/{user}/lock',
   summary: 'Unlock a user, who can then sign in again',
@@ -124,6 +128,7 @@ const releaseUser = {
 const revokeUserToken = {
   ...ofUser,
   id: 'revokeUserToken',
+  right: 'lock',
   method: 'delete',
   path: '/users/{user}/tokens/{id}',
   summary: 'Revoke an API token of a user',
@@ -142,12 +147,13 @@ export function userChangeRoutes(api: Api, parts: UserChangeParts): void {
 
   api.add('admin', lockUser, async (request) => {
     const { params, body } = request
+    if (body?.stopWork === true) await requireReach({ ...request, right: 'stop' }, params.user)
     const user = await administration.lockUser(params.user, body?.reason ?? null, by(request))
     if (body?.stopWork === true) {
-      const how = { force: false, by: 'administrator' } as const
       const work = workOf(user.name, parts)
-      for (const { id } of work.jobs) await workbenchJobs.stopJob(user.name, id, how)
-      for (const { id } of work.sessions) await sessions.stopSession(user.name, id, how)
+      for (const job of work.jobs) await stopJobFor(request, workbenchJobs, job, false)
+      for (const each of work.sessions)
+        await stopSessionFor(request, sessions, each, { force: false })
     }
     return { status: 200, body: await detailsOf(user, parts) }
   })

@@ -47,8 +47,16 @@ const work = z.object({ id: z.string(), name: z.string().nullable(), state: z.st
 /** A user with all that belongs to the user. */
 export const userDetailsAnswer = userAnswer
   .extend({
+    roles: z.array(z.string()).describe('The roles that the configuration gives the user.'),
     providerGroups: z.array(z.string()).describe('The groups that the identity provider has sent.'),
     sessions: z.array(work.extend({ ide: z.string() })).describe('Those that have not ended.'),
+    failedSessions: z
+      .array(
+        work
+          .omit({ state: true })
+          .extend({ ide: z.string(), reason: z.string().nullable(), at: time }),
+      )
+      .describe('Those that the user has not removed or started again.'),
     jobs: z.array(work).describe('Those that have not ended.'),
     tokens: z.array(tokenAnswer),
     schedules: z.array(

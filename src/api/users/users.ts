@@ -11,17 +11,18 @@ import type { Schedules } from '../../jobs/schedules/schedules.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
+import { type Asking, reachedUsers, reachOf, type RoleParts } from '../others.ts'
 import { tokenJson } from '../sign-in/token-json.ts'
 import { userAnswer, userDetailsAnswer, type UserDetailsJson, userJson } from './user-json.ts'
 
 /** Dependencies of the routes that show users. */
-export interface UserParts {
-  readonly users: Pick<KnownUsers, 'readAll' | 'all'>
+export interface UserParts extends RoleParts {
+  readonly users: Pick<KnownUsers, 'readAll' | 'all' | 'get'>
   readonly accounts: Pick<UserAccess, 'judge' | 'accessEnd' | 'warningOf'>
   readonly userAdministration: UserAdministration
   readonly claims: Pick<ProviderUsers, 'find'>
   readonly apiTokens: Pick<ApiTokens, 'listTokens' | 'revokeToken'>
-  readonly sessions: Pick<Sessions, 'listSessions' | 'stopSession'>
+  readonly sessions: Pick<Sessions, 'listSessions' | 'findSession' | 'stopSession'>
   readonly runningJobs: Pick<RunningJobs, 'all'>
   readonly schedules: Pick<Schedules, 'listSchedules'>
   readonly pastUse: Pick<UsageStore, 'lastActive'>
@@ -35,6 +36,7 @@ const AT_ONCE = 4
 
 const listUsers = {
   id: 'listUsers',
+  right: 'view',
   administrators: true,
   method: 'get',
   path: '/users',
@@ -57,6 +59,7 @@ const listUsers = {
 
 const getUser = {
   id: 'getUser',
+  right: 'view',
   administrators: true,
   method: 'get',
   path: '/users/{user}',
@@ -69,28 +72,36 @@ const getUser = {
 /** Routes that show users to administrators. */
 export function userRoutes(api: Api, parts: UserParts): void {
   const { users, userAdministration } = parts
+  // The reason of a lock is a note for those who may lift it.
+  const shownTo = async (reader: Asking, user: User, how?: 'check') => {
+    const details = await detailsOf(user, parts, how)
+    if (details.lock === null) return details
+    const mayUnlock = await reachOf({ ...reader, right: 'lock' })?.has(user.name)
+    return mayUnlock ? details : { ...details, lock: { ...details.lock, reason: null } }
+  }
 
-  api.add('admin', listUsers, async ({ query: { text, after, limit } }) => {
+  api.add('admin', listUsers, async (request) => {
+    const { text, after, limit } = request.query
     await users.readAll()
+    const reached = (await reachedUsers(request))?.flatMap((name) => users.get(name) ?? [])
     const hasText = ({ name, person }: User) =>
       [name, person?.subject ?? ''].some((each) => each.toLowerCase().includes(text.toLowerCase()))
-    const rest = users
-      .all()
+    const rest = (reached ?? users.all())
       .filter((user) => user.name > after && hasText(user))
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
     const page = rest.slice(0, limit)
     const items = []
     for (let at = 0; at < page.length; at += AT_ONCE) {
       const some = page.slice(at, at + AT_ONCE)
-      items.push(...(await Promise.all(some.map((user) => detailsOf(user, parts, 'check')))))
+      items.push(...(await Promise.all(some.map((user) => shownTo(request, user, 'check')))))
     }
     const next = rest.length > limit ? (page.at(-1)?.name ?? null) : null
     return { status: 200, body: { items: items.map((item) => userAnswer.parse(item)), next } }
   })
 
-  api.add('admin', getUser, async ({ params }) => ({
+  api.add('admin', getUser, async (request) => ({
     status: 200,
-    body: await detailsOf(await userAdministration.findUser(params.user), parts),
+    body: await shownTo(request, await userAdministration.findUser(request.params.user)),
   }))
 }
 
@@ -128,8 +139,19 @@ export async function detailsOf(
       lastActive,
       counts,
     }),
+    roles: standing?.admitted ? (await parts.roles.heldBy(user.name)).names : [],
     providerGroups: user.confirmedAt === null ? [] : ((await claims.find(user.name))?.groups ?? []),
     sessions: sessions.map(({ id, name, ide, state }) => ({ id, name, ide, state })),
+    failedSessions: parts.sessions
+      .listSessions(user.name)
+      .filter(({ state }) => state === 'Failed')
+      .map(({ id, name, ide, reason, stateAt }) => ({
+        id,
+        name,
+        ide,
+        reason,
+        at: stateAt.toISOString(),
+      })),
     jobs: jobs.map(({ id, name, state }) => ({ id, name, state })),
     tokens: tokens.map(tokenJson),
     schedules: schedules.map(({ id, name, cron, enabled }) => ({ id, name, cron, enabled })),

@@ -74,8 +74,8 @@ export class UserAccess implements Task {
       : { admitted: false, why: REFUSALS[obstacle], obstacle }
   }
 
-  /** Records a sign-in, which binds a new name. Call it after `judge` with `lookUpNow` has admitted the user. */
-  signedIn(name: string, method: string): void {
+  /** Records a sign-in, which binds a new name. Without a method, it only binds. Call it after `judge` with `lookUpNow`. */
+  signedIn(name: string, method: string | undefined): void {
     if (name === OPERATOR) return
     const { accounts, users } = this.#parts
     users.noteUse(name, { uid: accounts.found(name)?.uid ?? null, signedInBy: method })

@@ -6,6 +6,12 @@ import { ownCommand } from '../../system/own-command.ts'
  */
 export const OPERATOR = ':root'
 
+/**
+ * The beginning of a link's token and of a sign-in's id, if a command on the server acts for another user. Random
+ * tokens and ids have no dot, and a hash or signature covers both, so a client can neither add nor remove it.
+ */
+export const BY_OPERATOR = 'root.'
+
 /** The uid of a name whose account was missing when the name had to be bound. It matches no account. */
 export const NO_ACCOUNT = -1
 

@@ -27,10 +27,16 @@ const userBody = z.looseObject({
 const named = z.looseObject({ id: z.string(), name: z.string().nullable() })
 const detailsBody = userBody.extend({
   sessions: z.array(named.extend({ state: z.string() })),
+  // Nodes of earlier releases do not send these two.
+  roles: z.array(z.string()).optional(),
+  failedSessions: z
+    .array(named.extend({ reason: z.string().nullable(), at: z.string() }))
+    .optional(),
   jobs: z.array(named.extend({ state: z.string() })),
   tokens: z.array(tokenBody),
   schedules: z.array(named.extend({ enabled: z.boolean() })),
 })
+const logBody = z.looseObject({ reason: z.string().nullable(), logTail: z.string().nullable() })
 const pageBody = z.object({ items: z.array(userBody), next: z.string().nullable() })
 
 /** A user as the API lists it. */
@@ -63,6 +69,12 @@ export class ClusterUsers {
 
   async get(name: string): Promise<UserDetails> {
     return detailsBody.parse(await this.#client.request('GET', pathOf(name)))
+  }
+
+  /** Returns why a session of the user has failed. */
+  async log(name: string, id: string): Promise<z.infer<typeof logBody>> {
+    const path = `${pathOf(name)}/sessions/${encodeURIComponent(id)}/log`
+    return logBody.parse(await this.#client.request('GET', path))
   }
 
   async lock(

@@ -71,11 +71,12 @@ export class OwnSessions {
     this.#client = options.client
   }
 
-  /** Returns all sessions, oldest first. */
-  async list(): Promise<readonly OwnSession[]> {
+  /** Returns all sessions, oldest first. Administrators and roles may name another `user`. */
+  async list(user?: string): Promise<readonly OwnSession[]> {
     const sessions: OwnSession[] = []
     for (let next: string | null = ''; next !== null;) {
       const query = new URLSearchParams({ limit: '200', ...(next !== '' && { cursor: next }) })
+      if (user !== undefined) query.set('user', user)
       const answer = await this.#client.request('GET', `/api/v1/sessions?${query.toString()}`)
       const page: z.infer<typeof pageBody> = pageBody.parse(answer)
       sessions.push(...page.items)
@@ -85,8 +86,8 @@ export class OwnSessions {
   }
 
   /** Returns the session with this id, or with this name if the name is unique. */
-  async find(idOrName: string): Promise<OwnSession> {
-    const found = choose(await this.list(), idOrName)
+  async find(idOrName: string, user?: string): Promise<OwnSession> {
+    const found = choose(await this.list(user), idOrName)
     if (found.length > 1) {
       const ids = found.map(({ id }) => id).join(', ')
       throw new CommandFailure(
@@ -98,7 +99,9 @@ export class OwnSessions {
     if (session) return session
     throw new CommandFailure(
       'SESSION_NOT_FOUND',
-      `There is no session ${idOrName}. To see your sessions, run: ${ownCommand('session list')}`,
+      user === undefined
+        ? `There is no session ${idOrName}. To see your sessions, run: ${ownCommand('session list')}`
+        : `${user} has no session ${idOrName}. To see the sessions, run: ${ownCommand(`user show ${user}`)}`,
     )
   }
 

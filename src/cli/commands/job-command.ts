@@ -96,7 +96,7 @@ export function jobCommand(context: CliContext): Command {
       new Option('--state <state...>', 'only jobs in this state; repeatable').choices(JOB_STATES),
     )
     .option('--failed', 'only jobs that failed or ended with an error')
-    .option('--all-users', 'jobs of all users, for administrators')
+    .option('--all-users', 'jobs of all users, for administrators and roles')
     .option('--limit <number>', 'the maximum number of jobs', wholeNumber, 50)
     .action((options: Options & ListOptions) => listJobs(context, options))
 

@@ -1,4 +1,6 @@
+import { stripVTControlCharacters } from 'node:util'
 import { Command } from 'commander'
+import { visibleText } from '../../log/visible-text.ts'
 import { formatTime } from '../../system/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import { type ClusterUser, ClusterUsers, type UserDetails } from '../client/cluster-users.ts'
@@ -18,7 +20,7 @@ export function userCommand(context: CliContext): Command {
   const command = describe(new Command('user'), {
     summary: 'list and lock users, and hand names over',
     description:
-      'The users of Atelier. On the server you need access to the database, elsewhere the token of an administrator.',
+      'The users of Atelier. On the server you need access to the database, elsewhere a token with the scope admin, of an administrator or of a user with a role.',
     examples: [['atelier user lock ada --stop', 'ends all access of a user who has left']],
   })
   for (const each of [...showing(context), ...locking(context), ...handingOver(context)]) {
@@ -58,7 +60,8 @@ function showing(context: CliContext): readonly Command[] {
 
   const show = leaf('show', {
     summary: 'show a user',
-    description: 'Shows the identity of a user, and the sessions, jobs, tokens and schedules.',
+    description:
+      'Shows the identity of a user, and the sessions, failed sessions, jobs, tokens and schedules.',
     examples: [['atelier user show ada', 'also if the account is deleted']],
   })
     .argument(...NAME)
@@ -66,7 +69,21 @@ function showing(context: CliContext): readonly Command[] {
       const user = await (await usersOf(context, options)).get(name)
       print(context, options, { text: detailsText(user), json: user })
     })
-  return [list, show]
+
+  const log = leaf('log', {
+    summary: 'show why a session of a user has failed',
+    description: 'Shows the last lines of the log of a failed session. The audit log records this.',
+    examples: [['atelier user log ada k3v9x2m7q1ab', 'with an id from "atelier user show ada"']],
+  })
+    .argument(...NAME)
+    .argument('<session>', 'the id of the session')
+    .action(async (name: string, id: string, options: Options) => {
+      const json = await (await usersOf(context, options)).log(name, id)
+      const tail = stripVTControlCharacters(json.logTail || 'This session has no log.')
+      const lines = [json.reason ?? '', ...tail.replaceAll('\t', '  ').split(/\r?\n/)]
+      print(context, options, { text: lines.map(visibleText).join('\n'), json })
+    })
+  return [list, show, log]
 }
 
 function locking(context: CliContext): readonly Command[] {
@@ -190,6 +207,7 @@ function detailsText(user: UserDetails): string {
   const { lock, subject, signedInAt, accessEndsAt } = user
   const facts = [
     ['Access', user.role ?? `${user.access}. ${user.refusal ?? ''}`],
+    ['Roles', user.roles?.join(', ')],
     ['Warning', user.warning],
     ['Locked', lock && `${formatTime(lock.at)} by ${lock.by}. ${lock.reason ?? ''}`],
     ['Uid', user.uid?.toString()],
@@ -198,6 +216,10 @@ function detailsText(user: UserDetails): string {
     ['Signed in', signedInAt && formatTime(signedInAt)],
     ['Access ends', accessEndsAt && formatTime(accessEndsAt)],
     ...user.sessions.map(({ id, name, state }) => ['Session', `${id}  ${state}  ${name ?? ''}`]),
+    ...(user.failedSessions ?? []).map(({ id, name, at, reason }) => [
+      'Failed session',
+      [id, formatTime(at), name, reason].filter(Boolean).join('  '),
+    ]),
     ...user.jobs.map(({ id, name, state }) => ['Job', `${id}  ${state}  ${name ?? ''}`]),
     ...user.tokens.map(({ id, name, scopes }) => ['Token', `${id}  ${scopes.join()}  ${name}`]),
     ...user.schedules.map(({ id, name, enabled }) => [

@@ -2,15 +2,15 @@ import { z } from 'zod'
 import { IDE_NAME } from '../ide-names.ts'
 import { CLUSTER_NAME, KEY_FACTS } from '../key-facts.ts'
 
-// Users as the name service allows them. Groups of an identity provider may also contain spaces, colons and slashes.
-const NAME = /^(\*|@[^\0\r\n]{1,255}|[^-@*\0:/\s][^\0:/\s]{0,255})$/
+/** `*`, `@GROUP` or a user. Groups of an identity provider may also contain spaces, colons and slashes. */
+export const LIMITS_NAME = /^(\*|@[^\0\r\n]{1,255}|[^-@*\0:/\s][^\0:/\s]{0,255})$/
 const YEAR_SECONDS = 365 * 86_400
 const NO_LIMIT = "the value of the user's other tables, else no limit"
 
 /** `[limits."*"]`, `[limits."@GROUP"]`, `[limits.USER]`: limits for all users, a group or a user. */
 export const limitsTable = z
   .record(
-    z.string().regex(NAME),
+    z.string().regex(LIMITS_NAME),
     z.strictObject({
       sessions: z.int().min(0).max(1_000_000).optional().register(KEY_FACTS, {
         description:

@@ -54,6 +54,8 @@ export interface HistoryPlace {
 export interface HistoryQuery {
   /** Filter by user; undefined for all users. */
   readonly user?: string | undefined
+  /** Filter by several users. */
+  readonly users?: readonly string[] | undefined
   readonly kind?: WorkKind | undefined
   readonly ide?: IdeName | undefined
   readonly states?: readonly EndState[] | undefined

@@ -53,9 +53,10 @@ export interface RunningWorkStore {
    * that have just ended.
    */
   note(uses: readonly MeasuredUse[]): Promise<void>
-  /** Returns up to `limit` sessions and jobs of one user or of all, newest first. */
+  /** Returns up to `limit` sessions and jobs of one user, of some or of all, newest first. */
   list(query: {
     readonly user?: string | undefined
+    readonly users?: readonly string[] | undefined
     readonly limit: number
   }): Promise<readonly RunningWork[]>
   /** Returns users with current work, highest processor use or highest `first` first. */

@@ -79,7 +79,7 @@ export class PostgresAuditStore implements AuditStore {
   }
 
   async list(filter: AuditFilter, page: AuditPage): Promise<readonly AuditEntry[]> {
-    const { user, action, search, from = null, to = null } = filter
+    const { user, users = null, action, search, from = null, to = null } = filter
     const texts = [user, action, search].map((text) => (text ? storableText(text) : null))
     const [beyond, order, number] =
       'after' in page ? ['>', 'asc', page.after] : ['<', 'desc', page.before ?? null]
@@ -92,8 +92,9 @@ export class PostgresAuditStore implements AuditStore {
               or exists (select from jsonb_each_text(details) where ${has('value')}))
          and ($4::timestamptz is null or at >= $4) and ($5::timestamptz is null or at < $5)
          and ($6::bigint is null or number ${beyond} $6)
+         and ($8::text[] is null or user_name = any ($8))
        order by number ${order} limit $7`,
-      [...texts, from, to, number, page.limit],
+      [...texts, from, to, number, page.limit, users],
     )
     return rows.map(({ entry }) => entry)
   }
@@ -147,7 +148,8 @@ export async function recordCommand(
   }
 }
 
-function ownAccount(): string | undefined {
+/** Returns the name of the account that runs this process. */
+export function ownAccount(): string | undefined {
   try {
     return userInfo().username
   } catch {

@@ -119,6 +119,7 @@ function listStatement(query: HistoryQuery): { sql: string; values: readonly unk
   const place = (value: unknown): string => `$${values.push(value)}`
   const both: string[] = []
   if (query.user !== undefined) both.push(`user_name = ${place(storableText(query.user))}`)
+  if (query.users !== undefined) both.push(`user_name = any(${place(query.users)})`)
   const states = query.states === undefined ? undefined : place(query.states)
   if (query.endedFrom !== undefined) both.push(`ended_at >= ${place(query.endedFrom)}`)
   if (query.endedBefore !== undefined) both.push(`ended_at < ${place(query.endedBefore)}`)

@@ -16,6 +16,7 @@ export function jobListStatement(query: JobListQuery): Statement {
     value === undefined ? [] : [`${column} = ${place(value)}`]
   const conditions = [
     ...equal('user_name', query.user),
+    ...(query.users === undefined ? [] : [`user_name = any(${place(query.users)})`]),
     ...equal('cluster', query.cluster),
     ...equal('node', query.node),
     ...equal('schedule', query.schedule),

@@ -63,17 +63,16 @@ export class PostgresRunningWorkStore implements RunningWorkStore {
 
   async list({
     user,
+    users,
     limit,
-  }: {
-    readonly user?: string | undefined
-    readonly limit: number
-  }): Promise<readonly RunningWork[]> {
+  }: Parameters<RunningWorkStore['list']>[0]): Promise<readonly RunningWork[]> {
     return this.#database.query<RunningWork>(
       `select kind, id, user_name as user, name, what, state, node, created_at as "createdAt", started_at as "startedAt",
          cpu_percent as "cpuPercent", memory_bytes as "memoryBytes"
-       from (${UNFINISHED_WORK}) as unfinished where $1::text is null or user_name = $1
+       from (${UNFINISHED_WORK}) as unfinished
+       where ($1::text is null or user_name = $1) and ($3::text[] is null or user_name = any ($3))
        order by created_at desc, id limit $2`,
-      [user === undefined ? null : storableText(user), limit],
+      [user === undefined ? null : storableText(user), limit, users ?? null],
     )
   }
 

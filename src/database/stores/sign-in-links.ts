@@ -20,8 +20,8 @@ export class SignInLinks {
    * Creates a token of 256 random bits in base64url, which signs in `user` once within
    * `lifetimeMs`.
    */
-  async create(user: string, lifetimeMs: number): Promise<string> {
-    const token = randomBytes(32).toString('base64url')
+  async create(user: string, lifetimeMs: number, prefix = ''): Promise<string> {
+    const token = prefix + randomBytes(32).toString('base64url')
     await this.#database.query(
       `with purged as (delete from atelier.sign_in_links where expires_at <= now())
        insert into atelier.sign_in_links (token_hash, user_name, expires_at)

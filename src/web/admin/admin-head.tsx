@@ -3,21 +3,12 @@ import type { ReactNode, RefObject } from 'react'
 import { Link } from 'wouter'
 import head from '../home/home-head.module.css'
 import styles from './admin.module.css'
-
-const PAGES = [
-  { to: '/admin', title: 'Dashboard' },
-  { to: '/admin/users', title: 'Users' },
-  { to: '/admin/usage', title: 'Usage' },
-  { to: '/admin/history', title: 'History' },
-  { to: '/admin/notices', title: 'Notices' },
-  { to: '/admin/audit', title: 'Audit log' },
-  { to: '/cluster', title: 'Cluster' },
-] as const
+import { type ADMIN_PAGES, useAdminPages } from './use-may.ts'
 
 /** The title of an administration page, as its tab shows it. */
-type AdminTitle = (typeof PAGES)[number]['title']
+type AdminTitle = (typeof ADMIN_PAGES)[number]['title']
 
-/** The head of the administration pages: tabs for all of them, and the actions of this one. */
+/** The head of the administration pages: tabs for those that the user may open, and the actions of this one. */
 export function AdminHead({
   title,
   heading,
@@ -27,13 +18,14 @@ export function AdminHead({
   heading: RefObject<HTMLHeadingElement | null>
   children?: ReactNode
 }): ReactNode {
+  const pages = useAdminPages()
   return (
     <div className={head['head']}>
       <Title order={1} ref={heading} tabIndex={-1} className={head['title']}>
         {title}
       </Title>
       <nav aria-label="Administration" className={`${head['tabs']} ${styles['tabs']}`}>
-        {PAGES.map((page) => (
+        {pages.map((page) => (
           <Link
             key={page.to}
             href={page.to}

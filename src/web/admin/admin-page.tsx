@@ -1,6 +1,7 @@
 import { Skeleton, Title } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
+import { useMe } from '../api/queries.ts'
 import { GpuSection } from '../gpus/gpu-section.tsx'
 import { NodeTable } from '../nodes/node-table.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
@@ -15,12 +16,19 @@ import { RunningSection } from './running-section.tsx'
 import { useDashboard } from './use-dashboard.ts'
 import { UsersTable } from './users-table.tsx'
 
-/** The dashboard for administrators: the cluster now and over time. */
+/** The dashboard for administrators: the cluster now and over time. A role sees only the work of its users. */
 export function AdminPage(): ReactNode {
+  const isByRole = useMe().data?.role === 'user'
+  return <AdministratorsOnly right="view">{isByRole ? <Work /> : <Dashboard />}</AdministratorsOnly>
+}
+
+function Work(): ReactNode {
+  const heading = usePageHeading('Dashboard')
   return (
-    <AdministratorsOnly>
-      <Dashboard />
-    </AdministratorsOnly>
+    <>
+      <AdminHead title="Dashboard" heading={heading} />
+      <RunningSection />
+    </>
   )
 }
 

@@ -1,13 +1,22 @@
 import { Button, Stack, Text, Title } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
+import type { Right } from '../../config/tables/roles-table.ts'
 import { useMe } from '../api/queries.ts'
 import { usePageHeading } from '../shell/page.tsx'
+import { useMay } from './use-may.ts'
 
-/** Shows a page to administrators, and an explanation to other users. */
-export function AdministratorsOnly({ children }: { children: ReactNode }): ReactNode {
+/** Shows a page to administrators and to roles with this right, and an explanation to other users. */
+export function AdministratorsOnly({
+  right,
+  children,
+}: {
+  right?: Right
+  children: ReactNode
+}): ReactNode {
   const me = useMe()
-  return me.data?.role === 'user' ? <NotForYou /> : children
+  const may = useMay()
+  return me.data === undefined || may(right) ? children : <NotForYou />
 }
 
 function NotForYou(): ReactNode {

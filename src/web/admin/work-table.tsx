@@ -11,6 +11,7 @@ import { Cell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import styles from './admin.module.css'
 import { StopWorkDialog } from './stop-work-dialog.tsx'
+import { useMay } from './use-may.ts'
 import { whatRuns, workName } from './work-words.ts'
 import { CardTable } from '../shell/card-table.tsx'
 
@@ -24,8 +25,9 @@ export function WorkTable({
   items: readonly RunningJson[]
   now: number
 }): ReactNode {
+  const mayStop = useMay()('stop')
   return (
-    <CardTable label="Running sessions and jobs" columns={COLUMNS}>
+    <CardTable label="Running sessions and jobs" columns={mayStop ? COLUMNS : COLUMNS.slice(0, -1)}>
       {items.map((work) => (
         <WorkRow key={`${work.kind} ${work.id}`} work={work} now={now} />
       ))}
@@ -35,6 +37,7 @@ export function WorkTable({
 
 function WorkRow({ work, now }: { work: RunningJson; now: number }): ReactNode {
   const [asking, setAsking] = useState(false)
+  const mayStop = useMay()('stop')
   const { kind, name, user, node, createdAt, startedAt, cpuPercent, memoryBytes } = work
   return (
     <tr role="row" className={card['row']}>
@@ -61,17 +64,19 @@ function WorkRow({ work, now }: { work: RunningJson; now: number }): ReactNode {
       <Cell label="Memory" className={styles['number']}>
         {memoryBytes === null ? <Unknown /> : formatBytes(memoryBytes)}
       </Cell>
-      <Cell label="Actions">
-        <Button
-          size="compact-sm"
-          variant="default"
-          onClick={() => setAsking(true)}
-          aria-label={`Stop ${workName(work)}`}
-        >
-          Stop…
-        </Button>
-        <StopWorkDialog work={work} opened={asking} onClose={() => setAsking(false)} />
-      </Cell>
+      {mayStop && (
+        <Cell label="Actions">
+          <Button
+            size="compact-sm"
+            variant="default"
+            onClick={() => setAsking(true)}
+            aria-label={`Stop ${workName(work)}`}
+          >
+            Stop…
+          </Button>
+          <StopWorkDialog work={work} opened={asking} onClose={() => setAsking(false)} />
+        </Cell>
+      )}
     </tr>
   )
 }

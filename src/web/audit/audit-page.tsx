@@ -25,7 +25,7 @@ const DOWNLOADS = { csv: 'CSV', jsonl: 'JSON lines' }
 /** The audit log, for administrators. */
 export function AuditPage(): ReactNode {
   return (
-    <AdministratorsOnly>
+    <AdministratorsOnly right="audit">
       <AuditList />
     </AdministratorsOnly>
   )

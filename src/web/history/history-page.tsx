@@ -24,7 +24,7 @@ export function HistoryPage(): ReactNode {
 /** The history of all users, for administrators. */
 export function AdminHistoryPage(): ReactNode {
   return (
-    <AdministratorsOnly>
+    <AdministratorsOnly right="view">
       <Everybodys />
     </AdministratorsOnly>
   )

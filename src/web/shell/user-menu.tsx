@@ -16,6 +16,7 @@ import {
 } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import { Link, useLocation } from 'wouter'
+import { useAdminPages } from '../admin/use-may.ts'
 import type { Me } from '../api/session-view.ts'
 import { useSignOut } from '../api/use-sign-out.ts'
 import { useSite } from '../site/use-site.ts'
@@ -26,6 +27,7 @@ import styles from './shell.module.css'
 export function UserMenu({ me, onShortcuts }: { me: Me; onShortcuts: () => void }): ReactNode {
   const signOut = useSignOut()
   const { helpUrl, hasTerms } = useSite()
+  const [firstPage] = useAdminPages()
   const [path] = useLocation()
   return (
     <Menu position="bottom-end" width={220}>
@@ -45,7 +47,7 @@ export function UserMenu({ me, onShortcuts }: { me: Me; onShortcuts: () => void 
       </Menu.Target>
       <Menu.Dropdown>
         <Menu.Label>
-          {me.user}, {me.role}
+          {me.user}, {me.roles?.join(', ') || me.role}
         </Menu.Label>
         <Menu.Item component={Link} href="/settings" leftSection={<IconSettings size={16} />}>
           Settings
@@ -56,9 +58,9 @@ export function UserMenu({ me, onShortcuts }: { me: Me; onShortcuts: () => void 
         <Menu.Item component={Link} href="/history" leftSection={<IconHistory size={16} />}>
           History
         </Menu.Item>
-        {me.role === 'administrator' && (
-          <Menu.Item component={Link} href="/admin" leftSection={<IconDashboard size={16} />}>
-            Dashboard
+        {firstPage !== undefined && (
+          <Menu.Item component={Link} href={firstPage.to} leftSection={<IconDashboard size={16} />}>
+            {firstPage.title}
           </Menu.Item>
         )}
         {me.role === 'administrator' && (

@@ -31,7 +31,7 @@ const ADDRESS = { path: '/admin/usage', parse: parseUsageFilter, write: usageQue
 /** The usage by user, group or month, for administrators. */
 export function UsagePage(): ReactNode {
   return (
-    <AdministratorsOnly>
+    <AdministratorsOnly right="usage">
       <Usage />
     </AdministratorsOnly>
   )

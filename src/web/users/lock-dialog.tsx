@@ -1,6 +1,7 @@
 import { Checkbox, Text, TextInput } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import type { UserJson } from '../../api/users/user-json.ts'
+import { useMay } from '../admin/use-may.ts'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
 import { useChangeUser } from './use-users.ts'
 
@@ -17,6 +18,7 @@ export function LockDialog({
   onClose: () => void
 }): ReactNode {
   const change = useChangeUser(name)
+  const mayStop = useMay()('stop')
   const [reason, setReason] = useState('')
   const [stopWork, setStopWork] = useState(false)
   const isLocked = lock !== null
@@ -53,12 +55,12 @@ export function LockDialog({
           </Text>
           <TextInput
             label="Reason"
-            description="Optional. Only administrators see it."
+            description="Optional. The user does not see it."
             maxLength={500}
             value={reason}
             onChange={(event) => setReason(event.currentTarget.value)}
           />
-          {counts.sessions + counts.jobs > 0 && (
+          {mayStop && counts.sessions + counts.jobs > 0 && (
             <Checkbox
               label={`Also stop ${work}`}
               description={STOPPING}

@@ -2,8 +2,10 @@ import { Anchor, Button, Paper, Text, Title } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { UserDetailsJson } from '../../api/users/user-json.ts'
-import { formatDay } from '../format/format-moment.ts'
+import { useMay } from '../admin/use-may.ts'
+import { formatDay, formatExactly } from '../format/format-moment.ts'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { FailedLogButton } from './failed-log.tsx'
 import { useChangeUser } from './use-users.ts'
 import styles from './users.module.css'
 
@@ -21,6 +23,7 @@ interface Item {
 export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
   const [revoking, setRevoking] = useState<Token | null>(null)
   const [opened, setOpened] = useState(false)
+  const may = useMay()
   const revoke = useChangeUser(user.name)
   const ask = (token: Token) => {
     setRevoking(token)
@@ -38,13 +41,26 @@ export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
         }))}
       />
       <List
+        title="Failed sessions"
+        // Nodes of earlier releases send none.
+        items={(user.failedSessions ?? []).map(({ id, name, ide, reason, at }) => ({
+          id,
+          title: name ?? id,
+          note: `${ide}, ${formatExactly(at)}. ${reason ?? ''}`,
+          action: may('logs') && <FailedLogButton user={user.name} id={id} name={name ?? id} />,
+        }))}
+      />
+      <List
         title="Jobs"
         items={user.jobs.map(({ id, name, state }) => ({
           id,
-          title: (
+          // The page of a job shows its output, which no role can read.
+          title: may() ? (
             <Anchor component={Link} href={`/jobs/${id}`} inherit>
               {name}
             </Anchor>
+          ) : (
+            name
           ),
           note: state,
         }))}
@@ -55,7 +71,7 @@ export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
           id: token.id,
           title: token.name,
           note: tokenNote(token),
-          action: (
+          action: may('lock') && (
             <Button
               size="compact-sm"
               variant="default"

@@ -4,6 +4,7 @@ import { Link, useSearchParams } from 'wouter'
 import type { UserDetailsJson } from '../../api/users/user-json.ts'
 import { AdministratorsOnly } from '../admin/administrators-only.tsx'
 import { useDashboard } from '../admin/use-dashboard.ts'
+import { useMay } from '../admin/use-may.ts'
 import { useMe } from '../api/queries.ts'
 import { formatExactly } from '../format/format-moment.ts'
 import { GpuSection } from '../gpus/gpu-section.tsx'
@@ -21,7 +22,7 @@ import styles from './users.module.css'
 export function UserPage(): ReactNode {
   const name = useSearchParams()[0].get('name') ?? ''
   return (
-    <AdministratorsOnly>
+    <AdministratorsOnly right="view">
       <OneUser key={name} name={name} />
     </AdministratorsOnly>
   )
@@ -29,6 +30,7 @@ export function UserPage(): ReactNode {
 
 function OneUser({ name }: { name: string }): ReactNode {
   const heading = usePageHeading(name)
+  const may = useMay()
   const { data: user, error, refetch } = useUser(name)
   return (
     <>
@@ -39,7 +41,7 @@ function OneUser({ name }: { name: string }): ReactNode {
         <Title order={1} size="h2" ref={heading} tabIndex={-1} className={styles['text'] ?? ''}>
           {name}
         </Title>
-        {user !== undefined && <Actions user={user} />}
+        {user !== undefined && may('lock') && <Actions user={user} />}
       </Group>
       {error !== null && (
         <LoadProblem title="The user could not be loaded" error={error} onRetry={refetch} />
@@ -48,7 +50,7 @@ function OneUser({ name }: { name: string }): ReactNode {
       {user !== undefined && (
         <>
           <Facts user={user} />
-          <GpusOf name={name} />
+          {may() && <GpusOf name={name} />}
           <UserBelongings user={user} />
         </>
       )}
@@ -64,6 +66,7 @@ function GpusOf({ name }: { name: string }): ReactNode {
 function Actions({ user }: { user: UserDetailsJson }): ReactNode {
   const [asking, setAsking] = useState<'lock' | 'hand-over' | null>(null)
   const unlock = useChangeUser(user.name)
+  const may = useMay()
   const isSelf = useMe().data?.user === user.name
   const isLocked = user.lock !== null
   const close = () => setAsking(null)
@@ -75,14 +78,16 @@ function Actions({ user }: { user: UserDetailsJson }): ReactNode {
   if (isSelf) return null
   return (
     <Group gap="xs">
-      {isLocked && user.counts.sessions + user.counts.jobs > 0 && (
+      {isLocked && may('stop') && user.counts.sessions + user.counts.jobs > 0 && (
         <Button variant="default" onClick={() => setAsking('lock')}>
           Stop sessions and jobs…
         </Button>
       )}
-      <Button variant="default" onClick={() => setAsking('hand-over')}>
-        Hand over…
-      </Button>
+      {may() && (
+        <Button variant="default" onClick={() => setAsking('hand-over')}>
+          Hand over…
+        </Button>
+      )}
       {/* One button for both, so that it keeps the focus. */}
       {user.access !== 'former' && (
         <Button
@@ -106,6 +111,7 @@ function Facts({ user }: { user: UserDetailsJson }): ReactNode {
     Warning: user.warning,
     Locked: lock && `${formatExactly(lock.at)} by ${lock.by}`,
     Reason: lock?.reason,
+    Roles: user.roles?.join(', '),
     Uid: user.uid?.toString(),
     'Last sign-in': signedInAt && `${formatExactly(signedInAt)} (${user.signedInBy ?? ''})`,
     'Identity provider': user.issuer,

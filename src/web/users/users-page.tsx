@@ -55,7 +55,7 @@ const SELECTS = [
 /** The page where administrators see all users. */
 export function UsersPage(): ReactNode {
   return (
-    <AdministratorsOnly>
+    <AdministratorsOnly right="view">
       <AllUsers />
     </AdministratorsOnly>
   )

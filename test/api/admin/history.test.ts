@@ -2,7 +2,7 @@ import t from 'tap'
 import { csvLine, HISTORY_CSV_HEAD, historyCsv } from '../../../src/api/admin/history-csv.ts'
 import { historyJson, useJson } from '../../../src/api/admin/history-json.ts'
 import { noticeBody, noticeChanges } from '../../../src/api/admin/notice-json.ts'
-import { askedUser, requireAdministrator } from '../../../src/api/others.ts'
+import { askedUsers, requireAdministrator } from '../../../src/api/others.ts'
 import type { HistoryEntry } from '../../../src/database/history/history-entry.ts'
 import { fc } from '../../fixtures/properties.ts'
 import { strictly } from '../../fixtures/strictly.ts'
@@ -70,19 +70,21 @@ t.test('the duration of a run starts when the session became ready', (t) => {
   t.end()
 })
 
-t.test('only administrators with the admin scope can read the history of other users', (t) => {
-  const ann = { user: 'ann', role: 'user', scopes: ['read', 'admin'] } as const
-  t.equal(askedUser(ann), 'ann')
-  t.equal(askedUser(ann, 'ann'), 'ann')
-  t.throws(() => askedUser(ann, 'bob'), { code: 'ADMINISTRATORS_ONLY' })
-  t.throws(() => askedUser(ann, '*'), { code: 'ADMINISTRATORS_ONLY' })
-  const root = { ...ann, role: 'administrator' } as const
-  t.equal(askedUser(root, 'bob'), 'bob')
-  t.equal(askedUser(root, '*'), undefined)
-  t.throws(() => askedUser({ ...root, scopes: ['read'] }, '*'), { code: 'FORBIDDEN_SCOPE' })
-  t.throws(() => requireAdministrator(ann), { code: 'ADMINISTRATORS_ONLY' })
-  t.end()
-})
+t.test(
+  'only administrators with the admin scope can read the history of other users',
+  async (t) => {
+    const ann = { user: 'ann', role: 'user', scopes: ['read', 'admin'] } as const
+    t.strictSame(await askedUsers(ann), { user: 'ann' })
+    t.strictSame(await askedUsers(ann, 'ann'), { user: 'ann' })
+    await t.rejects(askedUsers(ann, 'bob'), { code: 'ADMINISTRATORS_ONLY' })
+    await t.rejects(askedUsers(ann, '*'), { code: 'ADMINISTRATORS_ONLY' })
+    const root = { ...ann, role: 'administrator' } as const
+    t.strictSame(await askedUsers(root, 'bob'), { user: 'bob' })
+    t.strictSame(await askedUsers(root, '*'), { users: undefined })
+    await t.rejects(askedUsers({ ...root, scopes: ['read'] }, '*'), { code: 'FORBIDDEN_SCOPE' })
+    t.throws(() => requireAdministrator(ann), { code: 'ADMINISTRATORS_ONLY' })
+  },
+)
 
 t.test('a notice is plain text without control characters', (t) => {
   t.match(noticeBody.parse({ text: ' two\nlines ' }), {

@@ -1,6 +1,10 @@
 import t from 'tap'
 import { type ApiDocument, operationsOf } from '../../fixtures/clients/api-document.ts'
+import { until } from '../../fixtures/until.ts'
+import { checkAudit, type Success } from './audit-checks.ts'
 import { ask, SECRET } from './clients.ts'
+import { checkCommands } from './record-checks.ts'
+import { checkRoles } from './role-checks.ts'
 import { controlPlane, gatewayPatterns, routeOf } from './routes.ts'
 import { type Person, startScene } from './scene.ts'
 import { isSuccess, readTable, type Row } from './table.ts'
@@ -17,7 +21,9 @@ interface Attempt {
 const rows = readTable()
 
 t.test('clients get what the access table says', async (t) => {
-  const { address, values, causeEvents, owner, other, admin, locked } = await startScene(t)
+  const scene = await startScene(t)
+  const { address, values, causeEvents, owner, other, admin, locked } = scene
+  const successes: Success[] = []
   const paths: string[] = []
 
   /** Returns the attempts of a row. Refusals come first, so that a success afterwards shows that there was something to refuse. */
@@ -64,6 +70,11 @@ t.test('clients get what the access table says', async (t) => {
     return text.replaceAll(/\{(\w+)\}/g, (_all, name: string) => known.get(name) ?? '')
   }
 
+  await t.test('roles get what their table says', (t) => checkRoles(t, scene, rows, fill))
+  await t.test('commands serve roles, and name root as the actor', (t) =>
+    checkCommands(t, scene, (name) => fill(`{${name}}`, new Map())),
+  )
+
   for (const row of rows) {
     const known = new Map<string, string>()
     const wrong: string[] = []
@@ -72,14 +83,24 @@ t.test('clients get what the access table says', async (t) => {
       const body = row.body && (await fill(row.body, known, person))
       const last = expected.some((cell) => cell.endsWith('+')) ? SECRET : 'data:'
       const onStream = row.target === '/api/v1/events' ? causeEvents : async () => last
+      const from = new Date()
       const { cell, text } = await ask({ method: row.method, url, headers, body, onStream })
       if (!expected.includes(cell))
         wrong.push(`${name} gets ${cell}, not ${expected.join(' or ')}: ${text.slice(0, 200)}`)
       if (isSuccess(cell)) known.clear()
+      if (isSuccess(cell))
+        successes.push({ row, actor: person?.account.name, from, to: new Date() })
       paths.push(url.pathname)
     }
     t.strictSame(wrong, [], `${row.method} ${row.target}`)
   }
+
+  await t.test('each change writes the entry that the audit table names', async (t) => {
+    // A node stores its entries in order, and the sign-outs are the last ones.
+    const last = `select from atelier.audit_log where action = 'sign-out.browser' and actor = $1`
+    await until(async () => (await scene.database.query(last, [owner.account.name])).length)
+    await checkAudit(t, scene.database, rows, successes)
+  })
 
   await t.test('each route of a router has a row, and each of these rows a route', async (t) => {
     const document = (await (await fetch(`${address}/api/v1/openapi.json`)).json()) as ApiDocument

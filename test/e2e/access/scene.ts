@@ -11,20 +11,32 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Test } from 'tap'
 import { SCOPES } from '../../../src/auth/api-token.ts'
+import { RIGHTS } from '../../../src/config/tables/roles-table.ts'
 import { SignInLinks } from '../../../src/database/stores/sign-in-links.ts'
 import { ownPrefix } from '../../../src/gateway/ide-files/addresses.ts'
 import { packStaticFiles } from '../../../src/ides/static-files/pack.ts'
+import { runWith } from '../../cli/fixtures/run.ts'
 import { type ApiUser, signIn } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { PYTHON_WITH_KERNEL } from '../../fixtures/documented-atelier.ts'
 import { makeAccount, type TestAccount } from '../../fixtures/identity/accounts.ts'
 import { BY_PASSWORD, makePamService } from '../../fixtures/identity/pam-service.ts'
-import { placePlainIde, runInSession } from '../../fixtures/sessions/plain-ide.ts'
+import { changeIde } from '../../fixtures/sessions/misbehaving-ide.ts'
+import { placePlainIde, runInSession, usePlainIde } from '../../fixtures/sessions/plain-ide.ts'
 import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 import { ask, SECRET } from './clients.ts'
 
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url))
+
+/** The users with a role, as in the columns of roles-table.txt. */
+export const HOLDERS = ['helpdesk', 'teacher', 'auditor', 'outsider'] as const
+
+/** An argument of the owner's jobs and schedules, which no role may see. */
+export const ARGUMENT = 'hidden-argument'
+
+/** What `startScene` returns. */
+export type Scene = Awaited<ReturnType<typeof startScene>>
 
 /** A signed-in user of the scene. */
 export interface Person {
@@ -44,15 +56,26 @@ export async function startScene(t: Test) {
   const folder = await dataDirectory(t)
   const admins = `t-${crypto.randomUUID().slice(0, 8)}`
   const accounts = [
-    await makeAccount(t),
+    await makeAccount(t, { groups: [`${admins}-class`] }),
     await makeAccount(t),
     await makeAccount(t, { groups: [admins] }),
     await makeAccount(t, { groups: [admins] }),
   ]
+  for (const name of HOLDERS) accounts.push(await makeAccount(t, { groups: [`${admins}-${name}`] }))
   const cluster = await startTestCluster(t, {
     nodes: 1,
     settings: {
       auth: { method: 'pam', admin_group: admins },
+      roles: {
+        helpdesk: { group: `${admins}-helpdesk`, over: '*', may: ['view', 'logs', 'stop', 'lock'] },
+        teacher: {
+          group: `${admins}-teacher`,
+          over: `@${admins}-class`,
+          may: ['view', 'stop', 'usage'],
+        },
+        auditor: { group: `${admins}-auditor`, over: '*', may: ['view', 'usage', 'audit'] },
+        outsider: { group: `${admins}-outsider`, over: `@${admins}-auditor`, may: [...RIGHTS] },
+      },
       launcher: { pam_service: makePamService(t, ...BY_PASSWORD), pam_sessions: false },
       api: { requests_per_minute: 1_000_000, sign_ins_per_minute: 1_000_000 },
       ides: { directory: await placeIde(folder) },
@@ -60,15 +83,19 @@ export async function startScene(t: Test) {
       python: { paths: [PYTHON_WITH_KERNEL] },
     },
   })
-  const [{ address, name: node }] = cluster.nodes as [TestNode]
+  const [{ address, name: node, directory }] = cluster.nodes as [TestNode]
   const linkOf = (name: string) =>
     new SignInLinks({ database: cluster.db }).create(name, WAIT_LIMIT_MS)
-  const [owner, other, admin, locked] = (await Promise.all(
+  const [owner, other, admin, locked, ...withRoles] = (await Promise.all(
     accounts.map(async (account) =>
       personOf(account, await signIn(`${address}/sign-in#${await linkOf(account.name)}`)),
     ),
-  )) as [Person, Person, Person, Person]
-  const apps = await startApps(folder, owner, [owner, other, admin, locked])
+  )) as [Person, Person, Person, Person, ...Person[]]
+  const holders = Object.fromEntries(HOLDERS.map((name, at) => [name, withRoles[at]]))
+  await changeIde(join(folder, 'ides'), `echo '${SECRET} is broken' >&2; exit 1`)
+  const failedSession = (await owner.api.start('jupyterlab', 'Failed')).id
+  await usePlainIde(join(folder, 'ides'))
+  const apps = await startApps(folder, owner, [owner, other, admin, locked, ...withRoles])
   await call(owner, 'PUT', apps.sharing(apps.sharedPort), {
     users: [other, locked].map(({ account }) => account.name),
   })
@@ -87,6 +114,7 @@ export async function startScene(t: Test) {
     ...(await fileValues(owner)),
     ...(await workValues(folder, owner, admin)),
     secret: SECRET,
+    failedSession,
     owner: owner.account.name,
     other: other.account.name,
     ownName: (person) => person?.account.name ?? 'nobody-of-that-name',
@@ -117,7 +145,36 @@ export async function startScene(t: Test) {
     await call(admin, 'POST', '/notices', { text })
     return text
   }
-  return { address, values, causeEvents, owner, other, admin, locked }
+  /** Runs a command as root on the server, or with a token. Returns its output. */
+  const command = async (words: readonly string[], token?: string) => {
+    const local = [
+      '--config',
+      join(directory, 'atelier.toml'),
+      '--set',
+      `server.port=${new URL(address).port}`,
+    ]
+    const { stdout, stderr } = await (token === undefined
+      ? runWith({}, ...words, ...local)
+      : runWith({ ATELIER_ADDRESS: address, ATELIER_TOKEN: token }, ...words))
+    return stdout + stderr
+  }
+  /** Makes the node look up the groups of a user. */
+  const signInAgain = async ({ account }: Person) =>
+    signIn(`${address}/sign-in#${await linkOf(account.name)}`)
+  return {
+    address,
+    values,
+    causeEvents,
+    owner,
+    other,
+    admin,
+    locked,
+    holders: holders as Record<(typeof HOLDERS)[number], Person>,
+    admins,
+    database: cluster.db,
+    command,
+    signInAgain,
+  }
 }
 
 /** Sends a request that must succeed, and returns its body. */
@@ -237,7 +294,7 @@ async function workValues(folder: string, owner: Person, admin: Person): Promise
     (path: string, body: object, person = owner) =>
     async () =>
       (await call(person, 'POST', path, body)).id
-  const request = { name: SECRET, script: script('ends.sh', `echo ${SECRET}`) }
+  const request = { name: SECRET, args: [ARGUMENT], script: script('ends.sh', `echo ${SECRET}`) }
   const newJob = create('/jobs', { name: SECRET, script: script('waits.sh', 'exec sleep 1000') })
   const newSession = create('/sessions', { ide: 'jupyterlab', name: SECRET })
   const newSchedule = create('/schedules', {

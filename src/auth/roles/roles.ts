@@ -1,0 +1,77 @@
+import type { LiveConfig } from '../../config/live-config.ts'
+import type { Right } from '../../config/tables/roles-table.ts'
+import type { AccountCache } from '../account-access.ts'
+import type { KnownUsers } from '../users/known-users.ts'
+import { isFormerName, OPERATOR } from '../users/user.ts'
+import { covers, overFor, rolesFor } from './role-rules.ts'
+
+/** How many users are looked up at the same time. The name service gathers them into few calls. */
+const AT_ONCE = 100
+
+/** The users on whom a caller may use a right. Both methods throw NAME_SERVICE_UNAVAILABLE. */
+export interface Reach {
+  has(user: string): Promise<boolean>
+  /** Returns their names, or undefined if the right covers everybody, administrators included. */
+  names(): Promise<readonly string[] | undefined>
+}
+
+/** The roles of one user. */
+export interface HeldRoles {
+  readonly names: readonly string[]
+  /** Returns undefined if none of the roles has this right. */
+  reachOf(right: Right): Reach | undefined
+}
+
+interface RolesParts {
+  readonly live: Pick<LiveConfig, 'config'>
+  readonly accounts: Pick<AccountCache, 'account'>
+  readonly users: Pick<KnownUsers, 'get' | 'all' | 'uidOf'>
+}
+
+/** Applies `[roles]` to the groups that users have now. It stores nothing, so a right ends with its cause. */
+export class Roles {
+  readonly #parts: RolesParts
+
+  constructor(parts: RolesParts) {
+    this.#parts = parts
+  }
+
+  /** Returns the roles of a user who has access. Throws NAME_SERVICE_UNAVAILABLE. */
+  async heldBy(user: string): Promise<HeldRoles> {
+    const { live, accounts } = this.#parts
+    const account = Object.keys(live.config.roles).length > 0 ? await accounts.account(user) : null
+    const held = rolesFor(account?.groups ?? [], live.config.roles)
+    return {
+      names: Object.keys(held),
+      reachOf: (right) => {
+        const over = overFor(right, held)
+        if (over.length === 0) return undefined
+        return { has: (name) => this.#covers(over, name), names: () => this.#covered(over) }
+      },
+    }
+  }
+
+  async #covers(over: readonly string[], name: string): Promise<boolean> {
+    const { live, accounts, users } = this.#parts
+    // Before the first sign-in, only the identity provider may know that a user is an administrator.
+    if (name === OPERATOR || users.get(name) === undefined) return false
+    // Not the user's standing, which has no role for a locked administrator.
+    const account = isFormerName(name) ? undefined : await accounts.account(name)
+    const { uid, groups = [] } = account ?? {}
+    const isAdministrator = groups.some((group) => group === live.config.auth.admin_group)
+    // The groups of a new account with this name say nothing about the owner of the data.
+    const isOwner = (users.uidOf(name) ?? uid) === uid
+    return covers(over, { name, groups: isOwner ? groups : [], isAdministrator })
+  }
+
+  async #covered(over: readonly string[]): Promise<readonly string[]> {
+    const all = this.#parts.users.all().map(({ name }) => name)
+    const covered: string[] = []
+    for (let at = 0; at < all.length; at += AT_ONCE) {
+      const some = all.slice(at, at + AT_ONCE)
+      const results = await Promise.all(some.map((name) => this.#covers(over, name)))
+      covered.push(...some.filter((_name, index) => results[index]))
+    }
+    return covered
+  }
+}
