@@ -88,7 +88,7 @@ t.test('clients get what the access table says', async (t) => {
       if (!expected.includes(cell))
         wrong.push(`${name} gets ${cell}, not ${expected.join(' or ')}: ${text.slice(0, 200)}`)
       if (isSuccess(cell)) known.clear()
-      if (isSuccess(cell))
+      if (isSuccess(cell) && ['owner', 'other', 'admin'].includes(name))
         successes.push({ row, actor: person?.account.name, from, to: new Date() })
       paths.push(url.pathname)
     }

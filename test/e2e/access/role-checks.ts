@@ -50,9 +50,11 @@ export async function checkRoles(t: Test, scene: Scene, rows: readonly Row[], fi
       if (cell !== cellOf(holder)) wrong.push(`${holder} gets ${cell}: ${text.slice(0, 200)}`)
       if (!isSuccess(cell)) continue
       known.clear()
-      // An entry about a user names its actor, who may be an administrator.
-      const shown = text.replaceAll(/"(?:actor|by)":"[^"]*"/g, '')
-      const names = [admin, locked, ...hidden, ...(holder === 'outsider' ? [owner] : [])]
+      // An entry about a user names its actor, and with whom the user has shared an app.
+      const shown = text.replaceAll(/"(?:actor|by)":"[^"]*"|"with":\[.*?\]/g, '')
+      // All users see the author of a notice.
+      const administrators = table.has(keyOf(row)) ? [admin, locked] : []
+      const names = [...administrators, ...hidden, ...(holder === 'outsider' ? [owner] : [])]
       for (const secret of [ARGUMENT, ...names.map(({ account }) => account.name)]) {
         if (shown.includes(secret)) wrong.push(`${holder} sees ${secret}`)
       }

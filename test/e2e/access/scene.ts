@@ -120,7 +120,12 @@ export async function startScene(t: Test) {
     ownName: (person) => person?.account.name ?? 'nobody-of-that-name',
     ownPassword: (person) => person?.account.password ?? 'wrong',
     ownLink: (person) => (person ? linkOf(person.account.name) : 'wrong'),
-    newUser: inserted('insert into atelier.users (user_name) values ($1)'),
+    async newUser() {
+      const name = await inserted('insert into atelier.users (user_name) values ($1)')()
+      // The insert sends no hint, so this request makes the node read the row.
+      await call(admin, 'GET', `/users/${name}`)
+      return name
+    },
     newProviderUser: inserted(
       `insert into atelier.users (user_name, issuer, subject) values ($1, 'https://sso.example.com', $1)`,
     ),
@@ -173,6 +178,7 @@ export async function startScene(t: Test) {
     admins,
     database: cluster.db,
     command,
+    linkOf,
     signInAgain,
   }
 }
