@@ -277,7 +277,11 @@ t.test('caches many users, but not without a limit', async (t) => {
 /** Returns a cache with these keys of `[auth]`, and a function that reloads them. */
 function configured(auth: Partial<Config['auth']>) {
   const launcher = { user: 'ann', minimum_uid: 1000 }
-  const config = { auth: { method: 'pam', outage_grace_seconds: 300, ...auth }, launcher } as Config
+  const config = {
+    auth: { method: 'pam', outage_grace_seconds: 300, ...auth },
+    launcher,
+    roles: {},
+  } as Config
   const listeners: ((config: Config) => void)[] = []
   const events: object[] = []
   const watch = recordLostGroups({ record: (event) => void events.push(event) })

@@ -162,7 +162,6 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await withBuiltInDatabase(atelier.directory, (client) => client.query(A_USER_WHO_LEFT))
     const leaver = { name: 'leaver' }
     await call('listUsers')
-    await call('getSessionLog', { ...leaver, id: 'none' })
     await call('revokeUserToken', { ...leaver, id: 'left' })
     await call('renameUser', { ...leaver, body: { to: 'renamed', keepAccount: true } })
     for (const each of ['getUser', 'lockUser', 'unlockUser', 'rebindUser', 'releaseUser']) {
@@ -257,6 +256,12 @@ t.test('the API matches its OpenAPI document', async (t) => {
       async () => (await call('stopSession', { id, query: '?force=true' })).status === 204,
     )
     await events
+    await documented.changeIde('exit 1')
+    const failed = await start()
+    await until(async () => (await call('getSession', { id: failed.id })).text.includes('"Failed"'))
+    const { user: name } = JSON.parse((await call('getMe')).text) as { user: string }
+    await call('getSessionLog', { id: failed.id, name })
+    await documented.changeIde('echo it runs; exec sleep 1000')
     // Signs out a separate sign-in, because the first one is still needed.
     const { stdout } = await new TestCli({ directory: atelier.directory }).run('sign-in')
     await call('signOut', { headers: await signInBy(stdout.trim()) })

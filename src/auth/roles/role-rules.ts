@@ -1,4 +1,8 @@
-import type { Right, RoleTables } from '../../config/tables/roles-table.ts'
+import type { Config } from '../../config.ts'
+import type { Right } from '../../config/tables/roles-table.ts'
+
+/** The configured roles, by name. */
+export type RoleTables = Config['roles']
 
 /** The rights that include `view`, because their holder must find the user first. */
 const WITH_VIEW: readonly Right[] = ['logs', 'stop', 'lock']

@@ -46,11 +46,8 @@ export const rolesTable = z
   )
   .default({})
 
-/** The configured roles, by name. */
-export type RoleTables = z.output<typeof rolesTable>
-
 /** Returns the groups whose members have a role, and the groups that roles cover. */
-export function groupsOfRoles(roles: RoleTables) {
+export function groupsOfRoles(roles: z.output<typeof rolesTable>) {
   const tables = Object.values(roles)
   return {
     holding: tables.map(({ group }) => group),

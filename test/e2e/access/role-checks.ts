@@ -110,7 +110,8 @@ export async function checkRoles(t: Test, scene: Scene, rows: readonly Row[], fi
 
   const setAdministrator = async (option: '--add' | '--delete') => {
     await execa('gpasswd', [option, owner.account.name, scene.admins])
-    await scene.signInAgain(owner)
+    // A sign-in makes the node look up the groups.
+    await scene.signInAs(owner.account)
   }
   await setAdministrator('--add')
   for (const row of listed.filter(({ target }) => !target.includes('{newUser}'))) {

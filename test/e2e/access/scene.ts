@@ -86,11 +86,17 @@ export async function startScene(t: Test) {
   const [{ address, name: node, directory }] = cluster.nodes as [TestNode]
   const linkOf = (name: string) =>
     new SignInLinks({ database: cluster.db }).create(name, WAIT_LIMIT_MS)
-  const [owner, other, admin, locked, ...withRoles] = (await Promise.all(
-    accounts.map(async (account) =>
-      personOf(account, await signIn(`${address}/sign-in#${await linkOf(account.name)}`)),
-    ),
-  )) as [Person, Person, Person, Person, ...Person[]]
+  const signInAs = async ({ name }: TestAccount) =>
+    signIn(`${address}/sign-in#${await linkOf(name)}`)
+  const people: Person[] = []
+  for (const account of accounts) people.push(personOf(account, await signInAs(account)))
+  const [owner, other, admin, locked, ...withRoles] = people as [
+    Person,
+    Person,
+    Person,
+    Person,
+    ...Person[],
+  ]
   const holders = Object.fromEntries(HOLDERS.map((name, at) => [name, withRoles[at]]))
   await changeIde(join(folder, 'ides'), `echo '${SECRET} is broken' >&2; exit 1`)
   const failedSession = (await owner.api.start('jupyterlab', 'Failed')).id
@@ -163,9 +169,6 @@ export async function startScene(t: Test) {
       : runWith({ ATELIER_ADDRESS: address, ATELIER_TOKEN: token }, ...words))
     return stdout + stderr
   }
-  /** Makes the node look up the groups of a user. */
-  const signInAgain = async ({ account }: Person) =>
-    signIn(`${address}/sign-in#${await linkOf(account.name)}`)
   return {
     address,
     values,
@@ -179,7 +182,7 @@ export async function startScene(t: Test) {
     database: cluster.db,
     command,
     linkOf,
-    signInAgain,
+    signInAs,
   }
 }
 
