@@ -36,6 +36,7 @@ import type { NodeParts } from './nodes/nodes.ts'
 import type { NoticeParts } from './admin/notices.ts'
 import type { PeerParts } from './nodes/peer.ts'
 import type { PortParts } from './sessions/ports.ts'
+import type { RoleParts } from './others.ts'
 import type { PageKeyParts, PageParts } from './pages.ts'
 import type { ProfileParts } from './sessions/profiles.ts'
 import type { ProjectParts } from './files/projects.ts'
@@ -80,6 +81,7 @@ export interface ControlParts {
     Omit<SignedInParts, 'failures'> &
     MeParts &
     PageKeyParts &
+    RoleParts &
     SiteParts &
     TokenParts
   readonly sessions: IdeParts &
