@@ -100,6 +100,11 @@ export const ERRORS = {
     status: 409,
     message: 'This node is online. Drain it and stop it before you remove it.',
   },
+  SESSION_NOT_MOVABLE: {
+    status: 409,
+    message:
+      'A session can move only before a maintenance of its server, and only if another server accepts it.',
+  },
   SESSION_NOT_LOST: {
     status: 409,
     message: 'This session has not ended. Stop it before you start it again.',

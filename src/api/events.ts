@@ -13,6 +13,7 @@ import { noticeJson, noticesAnswer } from './admin/notice-json.ts'
 import type { NoticeParts } from './admin/notices.ts'
 import { watchReachable } from './nodes/reachable-events.ts'
 import {
+  maintenanceJson,
   reportJson,
   sessionAnswer,
   type SessionExtras,
@@ -50,7 +51,7 @@ const followEvents = {
   summary: 'Changes to your sessions and jobs, the IDEs and the notices, as they happen',
   events: {
     session: sessionAnswer.describe(
-      'A session that is new or has changed, or whose node has become reachable or unreachable.',
+      'A session that is new or has changed, or whose node has become reachable or unreachable or has another deadline.',
     ),
     removed: z.object({ id: z.string() }).describe('A session that was removed.'),
     usage: usageEvent.describe('Current resource use of your sessions.'),
@@ -96,6 +97,7 @@ export function eventRoutes(api: Api, parts: EventParts): void {
       news: nodeNews,
       sessions: live,
       isReachable: (session) => extras.isReachable(session),
+      maintenanceOf: (session) => JSON.stringify(maintenanceJson(session, extras).maintenance),
       changed,
     })
 

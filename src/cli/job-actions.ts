@@ -5,7 +5,7 @@ import type { CliContext } from './context.ts'
 import { CommandFailure } from './failure.ts'
 import { printSubmitted } from './job-logs.ts'
 import { connectJobs, type Options } from './client/job-clients.ts'
-import { absolutePath, clusterText, jobText, variablesOf } from './job-texts.ts'
+import { absolutePath, clusterText, jobText, maintenanceText, variablesOf } from './job-texts.ts'
 import type { OwnJob } from './client/own-jobs.ts'
 import { print, textTable } from './print.ts'
 import { askProgramNotes } from './program-notes.ts'
@@ -72,6 +72,7 @@ export async function submitJob(
   }
   const clients = await connectJobs(context, options)
   const job = await clients.jobs.submit(body)
+  if (job.maintenance) context.stderr.write(`${maintenanceText(job)}\n`)
   const ofSession = context.environment['ATELIER_PROGRAMS']
   const notes = ofSession === undefined ? [] : await askProgramNotes(clients.api, body, ofSession)
   for (const note of notes) context.stderr.write(`atelier: ${note}\n`)

@@ -106,3 +106,10 @@ export function directiveNotes({ directives = [] }: Pick<OwnJob, 'directives'>):
 function mib(bytes: number): number {
   return Math.ceil(bytes / 1024 / 1024)
 }
+
+/** Says when a maintenance stops a session or job; empty if none is announced. */
+export function maintenanceText({ maintenance }: Pick<OwnJob, 'maintenance'>): string {
+  if (maintenance === undefined) return ''
+  const why = maintenance.reason === null ? '' : ` (${maintenance.reason})`
+  return `Stops for maintenance at ${formatTime(maintenance.at)}${why}. ${maintenance.keeps ?? ''}`.trim()
+}

@@ -11,7 +11,7 @@ import { isLoopback } from './client/transport.ts'
 import type { CliContext } from './context.ts'
 import type { JsonOption } from './describe.ts'
 import { CommandFailure } from './failure.ts'
-import { absolutePath, clusterText } from './job-texts.ts'
+import { absolutePath, clusterText, maintenanceText } from './job-texts.ts'
 import { formatLeft } from './times.ts'
 import { OwnSessions, type OwnSession, type WantedSession } from './client/own-sessions.ts'
 import { print, textTable } from './print.ts'
@@ -59,7 +59,7 @@ export async function listSessions(context: CliContext, options: Options): Promi
     formatTime(session.stateAt),
     stopsIn(session),
     ...(hasIds ? [clusterText(session)] : []),
-    session.waitsFor ?? session.reason ?? '',
+    `${maintenanceText(session)} ${session.waitsFor ?? session.reason ?? ''}`.trim(),
   ])
   const text =
     rows.length === 0
@@ -68,9 +68,11 @@ export async function listSessions(context: CliContext, options: Options): Promi
   print(context, options, { text, json: { items } })
 }
 
-/** Returns the time until the session is stopped or reaches its time limit, whichever is first. */
-function stopsIn({ stopsAt, endsAt }: OwnSession): string {
-  const times = [stopsAt, endsAt].flatMap((time) => (time == null ? [] : Date.parse(time)))
+/** Returns the time until the session is stopped or reaches its time limit or a maintenance, whichever is first. */
+function stopsIn({ stopsAt, endsAt, maintenance }: OwnSession): string {
+  const times = [stopsAt, endsAt, maintenance?.at].flatMap((time) =>
+    time == null ? [] : Date.parse(time),
+  )
   return times.length === 0 ? '' : formatLeft(Math.min(...times) - Date.now())
 }
 
@@ -112,12 +114,24 @@ export async function restartSession(
   await printStarted(context, options, { sessions, started })
 }
 
+/** `atelier session move` */
+export async function moveSession(
+  context: CliContext,
+  wanted: string,
+  options: Options,
+): Promise<void> {
+  const sessions = await ownSessions(context, options)
+  const moving = await sessions.move(await sessions.find(wanted))
+  print(context, options, { text: `${moving.id}  ${moving.state}`, json: moving })
+}
+
 async function printStarted(
   context: CliContext,
   options: Options & WaitOptions,
   { sessions, started }: { readonly sessions: OwnSessions; readonly started: OwnSession },
 ): Promise<void> {
   const session = options.wait ? await sessions.started(started, context.stopSignal()) : started
+  if (session.maintenance) context.stderr.write(`${maintenanceText(session)}\n`)
   if (session.state === 'Active' && session.reason) context.stderr.write(`${session.reason}\n`)
   print(context, options, { text: `${session.id}  ${session.state}`, json: session })
 }

@@ -4,6 +4,7 @@ const UNIT_MS = { m: 60_000, h: 3_600_000, d: 86_400_000 } as const
 const DURATION = /^(\d+(?:\.\d+)?)([mhd])$/
 const SECONDS_UNTIL_MS = 120_000
 const LIFETIME_MOST_DAYS = 3650
+const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday']
 const CLOCK = /^([01]?\d|2[0-3]):([0-5]\d)$/
 
 /** Parses a duration such as `90m`, `4h` or `2d` and returns ms. Throws an InvalidArgumentError for anything else. */
@@ -32,6 +33,23 @@ export function parseMoment(text: string, now: Date): Date {
   if (Number.isNaN(moment.getTime())) {
     throw new InvalidArgumentError('Use a form like 18:00 or 2026-11-24T18:00.')
   }
+  return moment
+}
+
+/**
+ * Parses `now`, a duration such as `30m`, a weekday with a time such as `Tuesday 18:00`, or what `parseMoment` takes. A
+ * weekday means its next occurrence on this machine's clock. Throws an InvalidArgumentError for anything else.
+ */
+export function parseDeadline(text: string, now: Date): Date {
+  if (text === 'now') return now
+  if (DURATION.test(text)) return new Date(now.getTime() + parseDuration(text))
+  const [, day = '', clock = text] = /^([a-z]{3,}),? +(\d\d?:\d\d)$/i.exec(text.trim()) ?? []
+  const weekday = WEEKDAYS.findIndex((name) => day !== '' && name.startsWith(day.toLowerCase()))
+  if (weekday === -1 && !/^\d.*:/.test(text)) {
+    throw new InvalidArgumentError('Use a form like "Tuesday 18:00", 2026-11-24T18:00, 30m or now.')
+  }
+  const moment = parseMoment(clock, now)
+  if (weekday !== -1) moment.setDate(moment.getDate() + ((weekday - moment.getDay() + 7) % 7))
   return moment
 }
 

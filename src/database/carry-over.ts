@@ -156,11 +156,17 @@ async function keepUsers(step: Step): Promise<void> {
 
 async function drainNodes({ client }: Step): Promise<readonly string[]> {
   const columns = await sharedColumns(client, 'nodes')
-  return namesOf(
+  const drained = await namesOf(
     client,
     `insert into atelier.nodes (${columns}) select ${columns} from atelier_replaced.nodes where draining
      on conflict (name) do update set draining = true where not nodes.draining returning name`,
   )
+  // A deadline of the backup may have been withdrawn since, and would stop sessions.
+  await ifReadable(client, () =>
+    client.query(`update atelier.nodes set (deadline, deadline_reason) =
+      (select later.deadline, later.deadline_reason from atelier_replaced.nodes as later where later.name = nodes.name)`),
+  )
+  return drained
 }
 
 /** Ends the credentials of these users as a lock does, and signs them out. */

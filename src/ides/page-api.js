@@ -4,6 +4,7 @@
 /** How often a page asks for its session and for notices, in ms. */
 const LOOK_MS = 30_000
 const START_LOOK_MS = 1000
+const RESUME_LOOK_MS = 3000
 const SOON_MS = 30 * 60_000
 /** When a page warns of a time limit, in minutes before it. The text changes each time, so a closed warning returns. */
 const WARNING_MINUTES = [2, 5, 30]
@@ -28,17 +29,47 @@ async function ask(method, path, body) {
   throw Object.assign(new Error(message), { code })
 }
 
-function hasEnded({ state }) {
-  return state === 'Stopped' || state === 'Failed' || state === 'Lost'
+/** True if only the user can start the session again. */
+function hasEnded({ state, willResume }) {
+  return !willResume && (state === 'Stopped' || state === 'Failed' || state === 'Lost')
 }
 
 function isRunning({ state }) {
   return state === 'Active' || state === 'Idle'
 }
 
-/** Returns the most urgent warning about a session, or undefined. */
+/** Returns the most urgent warning about a session, or undefined. It has a `message`, and may have a `detail` and `actions`. */
 function sessionWarning(session) {
-  return stopWarning(session) ?? memoryWarning(session)
+  const maintenance = maintenanceWarning(session)
+  const urgent = stopWarning(session) ?? (maintenance?.isNear ? maintenance : undefined)
+  return urgent ?? memoryWarning(session) ?? maintenance
+}
+
+function maintenanceWarning(session) {
+  if (!isRunning(session) || !session.maintenance) return undefined
+  const { at, reason, keeps, canMove } = session.maintenance
+  const minutes = WARNING_MINUTES.find((each) => Date.parse(at) - Date.now() <= each * 60_000)
+  const day = { weekday: 'long', month: 'short', day: 'numeric' }
+  const time = new Date(at).toLocaleString([], {
+    ...(!minutes && day),
+    hour: '2-digit',
+    minute: '2-digit',
+  })
+  const when = minutes ? `within ${minutes} minutes, at ${time},` : `on ${time}`
+  return {
+    message: `This session stops ${when} for maintenance${reason ? ` (${reason})` : ''}.`,
+    detail: `It then starts again. ${keeps}`,
+    actions: canMove ? { 'Move now': () => ask('POST', `/sessions/${SESSION}/move`) } : {},
+    isNear: minutes !== undefined,
+  }
+}
+
+/** Returns what a session has lost in a maintenance, but only once for each run in this browser. */
+function untoldLoss({ resumed, startedAt }) {
+  const key = `atelier-resumed-${SESSION}`
+  if (!resumed || localStorage.getItem(key) === startedAt) return undefined
+  localStorage.setItem(key, startedAt)
+  return resumed
 }
 
 function memoryWarning({ memoryBytes, limits }) {
@@ -46,7 +77,7 @@ function memoryWarning({ memoryBytes, limits }) {
   const percent = most && MEMORY_PERCENTS.find((each) => memoryBytes * 100 >= each * most)
   if (!percent) return undefined
   const message = `This session uses over ${percent} % of its ${memoryText(most)} of memory. At the limit, its largest program is killed. Save your work.`
-  return { message, canKeep: false }
+  return { message }
 }
 
 function memoryText(bytes) {
@@ -60,20 +91,28 @@ function stopWarning(session) {
   const [stops, ends] = [stopsAt, endsAt].map((time) => (time ? Date.parse(time) : Infinity))
   const at = Math.min(stops, ends)
   if (!isRunning(session) || at - Date.now() > SOON_MS) return undefined
+  if (Date.parse(session.maintenance?.at) <= at) return undefined
   const time = new Date(at).toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
   if (ends <= stops) {
     const minutes = WARNING_MINUTES.find((each) => at - Date.now() <= each * 60_000)
     const message = `This session ends within ${minutes} minutes, at ${time}, because it reaches its time limit. Save your work.`
-    return { message, canKeep: false }
+    return { message }
   }
   const why = stopsFor === 'age' ? 'because it reaches its maximum age' : 'unless you use it'
-  return { message: `Atelier stops this session at ${time}, ${why}.`, canKeep: true }
+  return { message: `Atelier stops this session at ${time}, ${why}.`, actions: { [KEEP]: keep } }
 }
 
 async function keep() {
   const { keepUntilAtMost } = await ask('GET', `/sessions/${SESSION}`)
   const until = Math.min(Date.now() + KEEP_MS, Date.parse(keepUntilAtMost))
   await ask('PUT', `/sessions/${SESSION}/keep`, { until: new Date(until).toISOString() })
+}
+
+/** Returns the buttons of a warning by their labels. Each calls `after` when it is done. */
+function actionsOf({ actions = {} } = {}, after) {
+  return Object.fromEntries(
+    Object.entries(actions).map(([label, act]) => [label, () => act().then(after)]),
+  )
 }
 
 /** Says why a starting session waits in its cluster, and until when; empty if it does not wait. */
@@ -83,14 +122,22 @@ function waitText({ waitsFor, expectedStart }) {
   return `${waitsFor} Expected start: ${start.toLocaleString([], { dateStyle: 'short', timeStyle: 'short' })}.`
 }
 
-/** Waits until the session runs, and passes each `waitText` to `onWait`. Throws the reason if the session ends. */
+/** Returns the session once it runs, and passes to `onWait` why it waits. Throws the reason if the session ends. */
 async function untilRunning(onWait) {
   for (;;) {
-    const session = await ask('GET', `/sessions/${SESSION}`)
-    if (isRunning(session)) return
-    if (session.state === 'Failed' || session.state === 'Stopped') throw new Error(session.reason)
-    onWait(waitText(session))
-    await new Promise((resolve) => setTimeout(resolve, START_LOOK_MS))
+    const session = await ask('GET', `/sessions/${SESSION}`).catch((error) => {
+      if (error.code === 'SESSION_NOT_FOUND') throw error
+      // The only server may be rebooting.
+      return {
+        willResume: true,
+        reason: error.code ? error.message : 'The server does not respond.',
+      }
+    })
+    const { state, willResume, reason } = session
+    if (isRunning(session)) return session
+    if (!willResume && (state === 'Failed' || state === 'Stopped')) throw new Error(reason)
+    onWait(willResume ? (reason ?? '') : waitText(session))
+    await new Promise((resolve) => setTimeout(resolve, willResume ? RESUME_LOOK_MS : START_LOOK_MS))
   }
 }
 

@@ -40,6 +40,13 @@ export const NOT_KNOWN =
 /** The reason of a job whose server is draining while no other server accepts it. */
 export const NO_SERVER = 'No server accepts new jobs at the moment. This job starts when one does.'
 
+/** The reason of a job whose server is in maintenance while no other server accepts it. */
+export const IN_MAINTENANCE = 'Its server is in maintenance. This job starts afterwards.'
+
+/** The reason of a job that could still run at the deadline of its server. */
+export const DOES_NOT_FIT =
+  'Its time limit reaches into a maintenance of its server. This job starts afterwards.'
+
 /** Explains to the owner how a job has ended; null if there is nothing to add. `lastError` is its last error line. */
 export function endSentence(
   { status, exitCode, statusMessage }: Pick<Job, 'status' | 'exitCode' | 'statusMessage'>,

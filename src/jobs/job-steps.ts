@@ -8,7 +8,7 @@ import { runningTime } from '../system/running-time.ts'
 import { jobPlacementWish } from './held-job.ts'
 import type { JobRuns } from './job-runs.ts'
 import { noAnswerSentence } from '../sessions/lost-sentences.ts'
-import { endSentence, gpuSentence, NO_SERVER } from './job-sentences.ts'
+import { DOES_NOT_FIT, endSentence, gpuSentence, NO_SERVER } from './job-sentences.ts'
 import type { JobChanges, JobStore } from './job-store.ts'
 import type { JobWatch } from './job-watch.ts'
 import type { RunningJobs } from './running-jobs.ts'
@@ -65,7 +65,7 @@ export class JobSteps {
     if (step.do === 'submit') await this.#submit(job)
     else if (step.do === 'set') await this.write(job, step.changes)
     else if (step.do === 'end') await this.#end(job, step)
-    else if (step.do === 'move') await this.#move(job)
+    else if (step.do === 'move') await this.#move(job, step.waitsFor)
     else if (step.do === 'stop' || step.do === 'kill') {
       await this.#parts.runs.end(step.job, step.do)
       if (!this.#stopAsked.has(job.id)) this.#stopAsked.set(job.id, runningTime())
@@ -94,7 +94,7 @@ export class JobSteps {
 
   /** Lets a job wait for GPUs, without holding up other jobs of its user. With `moves`, it tries another node first. */
   async awaitGpus(job: WorkbenchJob, wanted: number, moves: boolean): Promise<void> {
-    if (moves && (await this.#moveTo(job, { mayWait: false }))) return
+    if (moves && (await this.moveTo(job, { mayWait: false }))) return
     await this.say(job, gpuSentence(wanted), true)
   }
 
@@ -148,13 +148,20 @@ export class JobSteps {
     }
   }
 
-  async #move(job: WorkbenchJob): Promise<void> {
-    if (!(await this.#moveTo(job, { mayWait: true }))) await this.say(job, NO_SERVER)
+  async #move(job: WorkbenchJob, waitsFor: string | undefined): Promise<void> {
+    // From a node without a deadline, a job may also move to one with a deadline, where it can start.
+    const onlyOpen = this.#parts.facts().timeLeft !== undefined
+    if (await this.moveTo(job, { mayWait: true, onlyOpen })) return
+    // Shorter jobs of its user may still fit before the deadline.
+    await this.say(job, waitsFor ?? NO_SERVER, waitsFor === DOES_NOT_FIT)
   }
 
-  /** Returns false if no node accepts the job. */
-  async #moveTo(job: WorkbenchJob, { mayWait }: { mayWait: boolean }): Promise<boolean> {
-    const wish = { ...jobPlacementWish(job), last: job.node, mayWait }
+  /** Moves a job that has not begun. Returns false if no node accepts it. */
+  async moveTo(
+    job: WorkbenchJob,
+    { mayWait, onlyOpen = true }: { mayWait: boolean; onlyOpen?: boolean },
+  ): Promise<boolean> {
+    const wish = { ...jobPlacementWish(job), last: job.node, mayWait, onlyOpen }
     try {
       await this.#parts.placement.place(wish, async (to) => {
         const moved = await this.#parts.store.move(job.id, job.version, to)

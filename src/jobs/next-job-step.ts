@@ -6,7 +6,7 @@ import {
   newClusterJobId,
 } from '../launcher/service/job.ts'
 import { noAnswerSentence } from '../sessions/lost-sentences.ts'
-import { endSentence, FORGOTTEN, NOT_KNOWN } from './job-sentences.ts'
+import { DOES_NOT_FIT, endSentence, FORGOTTEN, IN_MAINTENANCE, NOT_KNOWN } from './job-sentences.ts'
 import type { JobChanges } from './job-store.ts'
 import { isFinalJob, type WorkbenchJob } from './workbench-job.ts'
 
@@ -16,8 +16,10 @@ import { isFinalJob, type WorkbenchJob } from './workbench-job.ts'
  */
 export type JobStep =
   | { readonly do: 'nothing' }
-  | { readonly do: 'move' }
-  | { readonly do: 'hand-over' }
+  /** `waitsFor` is the reason if no other node accepts the job. */
+  | { readonly do: 'move'; readonly waitsFor?: string }
+  /** With `prefersOther`, the job starts here only if no other node accepts it. */
+  | { readonly do: 'hand-over'; readonly prefersOther?: true }
   | { readonly do: 'submit' }
   | { readonly do: 'set'; readonly changes: JobChanges }
   | {
@@ -39,6 +41,8 @@ export interface JobFacts {
   readonly now: number
   /** True while this node is draining. */
   readonly draining: boolean
+  /** The time until the deadline of that drain, negative after it; undefined without one. */
+  readonly timeLeft?: number | undefined
   /** How long after its first submission a job unknown to the Launcher may be submitted again. */
   readonly submitAgainWithin: number
   /** How long ago the job was asked to stop; undefined if it was not. */
@@ -64,11 +68,17 @@ export function nextJobStep(job: WorkbenchJob, seen: SeenJob, facts: JobFacts): 
   return job.desired === 'running' ? NOTHING : stepToStop(job, seen, facts)
 }
 
-function stepOfWaiting(job: WorkbenchJob, seen: SeenJob, { draining, now }: JobFacts): JobStep {
+function stepOfWaiting(job: WorkbenchJob, seen: SeenJob, facts: JobFacts): JobStep {
+  const { draining, timeLeft, now } = facts
   if (job.desired !== 'running') {
     return { do: 'end', changes: { state: 'Canceled', endedAt: new Date(now) } }
   }
-  if (draining) return { do: 'move' }
+  if (draining) {
+    if (timeLeft === undefined || seen === 'unknown') return { do: 'move' }
+    if (timeLeft <= 0) return { do: 'move', waitsFor: IN_MAINTENANCE }
+    const fits = (job.options?.timeLimitSeconds ?? 0) * 1000 <= timeLeft
+    return fits ? { do: 'hand-over', prefersOther: true } : { do: 'move', waitsFor: DOES_NOT_FIT }
+  }
   // Once submitted, the job could not move to another node, and would block other jobs of its user.
   return seen === 'unknown' ? sayNoAnswer(job) : { do: 'hand-over' }
 }

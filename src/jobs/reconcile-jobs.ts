@@ -105,6 +105,7 @@ export class ReconcileJobs implements Task {
       await this.#take(job, signal, async () => {
         const step = this.#parts.steps.next(job, look.answersFor(job) ? 'none' : 'unknown')
         if (step.do !== 'hand-over') return this.#parts.steps.act(job, step)
+        if (step.prefersOther && (await this.#parts.steps.moveTo(job, { mayWait: false }))) return
         const wanted = atLimit.has(job.user) ? 0 : this.#parts.gpus.wanted(job)
         const gpus = wanted >= tooMany ? 'waits' : this.#parts.gpus.turn(job.node, wanted)
         if (gpus === 'waits') tooMany = Math.min(tooMany, wanted)

@@ -12,6 +12,18 @@ export const PROTOCOL = 1
  */
 export const NOTABLE_CLOCK_DIFFERENCE_MS = 5000
 
+/** When a drain stops the sessions and jobs that are left, and what their owners are told. */
+export interface Deadline {
+  readonly at: Date
+  readonly reason: string | null
+}
+
+/** A change of a deadline. A missing field keeps its value, and null removes it. */
+export interface DeadlineChange {
+  readonly deadline?: Date | null | undefined
+  readonly reason?: string | null | undefined
+}
+
 /** A row of the nodes table. Its times are from the database's clock. */
 export interface NodeRow {
   /** Unique in the cluster, and stable across restarts. */
@@ -29,6 +41,10 @@ export interface NodeRow {
   readonly epoch: number
   /** True while the node is draining: it keeps its sessions and gets no new ones. */
   readonly draining: boolean
+  /** The deadline of its drain. Until then, it gets the work that no other node accepts. */
+  readonly deadline?: Deadline
+  /** The last maintenance or orderly reboot of its server that is over. */
+  readonly maintained?: { readonly from: Date; readonly until: Date }
   /** When a node with this name first joined. */
   readonly joinedAt: Date
   readonly startedAt: Date
@@ -107,6 +123,8 @@ export type NewNode = Pick<
 > & {
   /** Duration of its lease without renewal, in ms. */
   readonly lease: number
+  /** When its server booted, in ms since 1970; missing if that is unknown. */
+  readonly bootedAt?: number | undefined
   /** What its server has. */
   readonly capacity?: { readonly processors: number; readonly memoryBytes: number }
 }
@@ -142,7 +160,11 @@ export interface NodeStore {
    */
   lose(node: Pick<NodeRow, 'name' | 'epoch'>): Promise<NodeRow | undefined>
   /** Starts or ends draining a node; undefined if there is no such node. */
-  setDraining(name: string, draining: boolean): Promise<NodeRow | undefined>
+  setDraining(
+    name: string,
+    draining: boolean,
+    change?: DeadlineChange,
+  ): Promise<NodeRow | undefined>
   /** Removes a node whose lease has ended; false if it has not, or if there is no such node. */
   remove(name: string): Promise<boolean>
 }

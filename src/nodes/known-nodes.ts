@@ -33,6 +33,12 @@ export class KnownNodes extends EventEmitter<{ changed: [] }> implements NodeHin
     return performance.now() - this.#readAt
   }
 
+  /** Returns the database's time in ms since 1970, which a wrong clock of this server does not affect. */
+  now(): number {
+    const [row] = this.#rows.values()
+    return row === undefined ? Date.now() : row.now.getTime() + this.age()
+  }
+
   /** Returns all nodes, sorted by name. */
   all(): readonly NodeRow[] {
     return [...this.#rows.values()]

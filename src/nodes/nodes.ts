@@ -3,10 +3,11 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Member, Membership } from '../../cluster/index.ts'
 import { AtelierError } from '../errors.ts'
 import type { RunningJobs } from '../jobs/running-jobs.ts'
+import type { WorkbenchJob } from '../jobs/workbench-job.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
 import type { SessionCache } from '../sessions/session-cache.ts'
 import { isFinal, type Session } from '../sessions/session.ts'
-import type { NodeRow, NodeState, NodeStore, NodeView } from './cluster-node.ts'
+import type { DeadlineChange, NodeRow, NodeState, NodeStore, NodeView } from './cluster-node.ts'
 
 interface NodesParts {
   readonly store: NodeStore
@@ -42,9 +43,17 @@ export class Nodes {
     return sessions
   }
 
-  /** Drains a node: it keeps its sessions and gets no new ones. Throws NODE_NOT_FOUND. */
-  async drainNode(name: string): Promise<NodeView> {
-    return this.#setDraining(name, true)
+  /** Returns the jobs that have begun on a node and end with its server. */
+  jobsOf(name: string): readonly WorkbenchJob[] {
+    const { jobs, externalClusters } = this.#parts
+    return jobs.all().filter(({ node, cluster, submittedAt }) => {
+      return node === name && !externalClusters.isShared(cluster) && submittedAt !== null
+    })
+  }
+
+  /** Drains a node: it keeps its sessions until its deadline, if it has one. Throws NODE_NOT_FOUND. */
+  async drainNode(name: string, change?: DeadlineChange): Promise<NodeView> {
+    return this.#setDraining(name, true, change)
   }
 
   /** Ends the drain: the node gets new sessions again. Throws NODE_NOT_FOUND. */
@@ -62,8 +71,8 @@ export class Nodes {
     throw new AtelierError('NODE_ONLINE')
   }
 
-  async #setDraining(name: string, draining: boolean): Promise<NodeView> {
-    const row = await this.#parts.store.setDraining(name, draining)
+  async #setDraining(name: string, draining: boolean, change?: DeadlineChange): Promise<NodeView> {
+    const row = await this.#parts.store.setDraining(name, draining, change)
     if (row === undefined) throw new AtelierError('NODE_NOT_FOUND')
     return this.#view(row)
   }
@@ -79,17 +88,12 @@ export class Nodes {
     const sessions = this.#parts.sessionCache.all().filter(({ node, cluster, state }) => {
       return node === row.name && cluster === null && !isFinal(state)
     })
-    const jobs = this.#parts.jobs.all().filter(({ node, cluster, submittedAt }) => {
-      return (
-        node === row.name && !this.#parts.externalClusters.isShared(cluster) && submittedAt !== null
-      )
-    })
     return {
       ...row,
       state: nodeState(row, member),
       self: row.name === this.#parts.membership.local.name,
       sessions: sessions.length,
-      jobs: jobs.length,
+      jobs: this.jobsOf(row.name).length,
       load: member?.meta.load ?? null,
       roundTripMs: this.#parts.membership.roundTrip(row.name) ?? null,
       unreachable: cutFrom(row.name, this.#parts.membership.members()),

@@ -1,6 +1,13 @@
-import { isFinalStatus, type Job, TIME_LIMIT_CODE } from '../launcher/service/job.ts'
+import { isFinalStatus, type Job, SHUTDOWN_CODE, TIME_LIMIT_CODE } from '../launcher/service/job.ts'
 import { stoppedBy } from './lost-sentences.ts'
-import { isFinal, type ReasonCode, type Session, type SessionState } from './session.ts'
+import { SHUT_DOWN } from './maintenance-stops.ts'
+import {
+  isFinal,
+  type ReasonCode,
+  type Session,
+  type SessionState,
+  type StopCode,
+} from './session.ts'
 import { losesWorkspace, NOT_SAVED } from './workspace-saves.ts'
 
 /** The next action of the reconciler for a session. */
@@ -15,6 +22,7 @@ export type Step =
       readonly state: SessionState
       readonly reason: string | null
       readonly reasonCode?: ReasonCode
+      readonly stopCode?: StopCode
       readonly withLog?: Job
     }
 
@@ -47,6 +55,9 @@ export function nextStep(
     return job && isLive(job) && !isStopped ? { do: 'kill', job } : NOTHING
   }
   if (session.desired !== 'running') return stepToStop(session, job, askedFor, limits)
+  if (job?.statusCode === SHUTDOWN_CODE) {
+    return { do: 'set', state: 'Stopped', reason: SHUT_DOWN, stopCode: 'maintenance' }
+  }
   if (session.state === 'Lost') return stepToReclaim(session, job)
   if (job === undefined) {
     if (session.state === 'Starting') return { do: 'submit' }

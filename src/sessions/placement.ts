@@ -18,6 +18,8 @@ interface PlacementWish extends PlacementRequest {
   readonly work?: GpuWish
   /** True for a job, which can wait on a node whose GPUs are in use. */
   readonly mayWait?: boolean
+  /** True if a node with a deadline is of no use. */
+  readonly onlyOpen?: boolean
 }
 
 /** The dependencies of `Placement`. */
@@ -25,6 +27,8 @@ interface PlacementParts {
   readonly members: () => readonly Member[]
   /** All sessions that this node knows, which is more current than the members' own figures. */
   readonly sessions: () => readonly PlacedWork[]
+  /** Returns the draining nodes that take what no other node accepts, best first. With `mayWait`, all that have a deadline. */
+  readonly lastResorts?: (mayWait: boolean) => readonly string[]
   readonly gpus?: Pick<GpuPool, 'wanted' | 'rooms'>
   readonly strategy: PlacementStrategy
   /** If set, this program chooses first. The strategy is the fallback if the program fails. */
@@ -38,7 +42,7 @@ interface PlacementParts {
 }
 
 /**
- * Decides which node gets a new session. Only nodes that are alive and not draining are candidates.
+ * Decides which node gets a new session. Nodes that are alive and not draining are candidates, else one with a deadline.
  */
 export class Placement {
   readonly #parts: PlacementParts
@@ -146,17 +150,34 @@ export class Placement {
   }
 
   #candidates(wish: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
-    const all = this.#withGpus(this.#open(wish, refused), wish)
+    const open = this.#withGpus(this.#open(wish, refused), wish)
+    const all =
+      open.length > 0 ? open : this.#withGpus(this.#closing(wish, refused), wish).slice(0, 1)
     const preferred = all.filter(({ name }) => name !== wish.last)
     return preferred.length > 0 ? preferred : all
   }
 
-  #open({ isApp }: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
+  #open(wish: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
+    // Gossip spreads a drain later than the database does.
+    const closing = this.#parts.lastResorts?.(true) ?? []
+    return this.#able(wish, refused).filter(
+      (each) => takesSessions(each) && !closing.includes(each.name),
+    )
+  }
+
+  /** Returns the nodes with a deadline that accept the work, best first, as if they were not draining. */
+  #closing(wish: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
+    const names = wish.onlyOpen ? [] : (this.#parts.lastResorts?.(wish.mayWait === true) ?? [])
+    const able = this.#able(wish, refused)
+    return names
+      .flatMap((name) => able.filter((each) => each.name === name && each.state === 'alive'))
+      .map((each) => ({ ...each, meta: { ...each.meta, draining: false } }))
+  }
+
+  #able({ isApp }: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
     return this.#parts
       .members()
-      .filter(
-        (each) => takesSessions(each) && (!isApp || each.meta.runsApps) && !refused.has(each.name),
-      )
+      .filter(({ name, meta }) => (!isApp || meta.runsApps) && !refused.has(name))
   }
 
   #withGpus(
@@ -171,7 +192,7 @@ export class Placement {
 
   /** Returns the error if no node is a candidate. */
   #refusal(wish: PlacementWish, refused: ReadonlySet<string>): AtelierError {
-    const isAnyOpen = this.#open(wish, refused).length > 0
+    const isAnyOpen = this.#open(wish, refused).length + this.#closing(wish, refused).length > 0
     const wanted = this.#parts.gpus?.wanted(wish.work ?? {}) ?? 0
     return isAnyOpen && wanted > 0 ? gpusInUse(wanted) : new AtelierError('NO_NODE')
   }

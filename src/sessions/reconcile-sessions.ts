@@ -174,6 +174,7 @@ export class ReconcileSessions implements Task {
         state: step.state,
         reason: step.reason,
         reasonCode: step.reasonCode ?? null,
+        ...(step.stopCode && { stopReason: step.reason, stopCode: step.stopCode }),
         ...(isFinal(step.state) && { location: null }),
         ...(logTail !== undefined && { logTail }),
         ...newClusterJobId(session, step.withLog ?? {}),

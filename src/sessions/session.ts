@@ -66,7 +66,7 @@ export type ReasonCode =
   | 'exposed'
 
 /** What stops a session, if its owner does not. The codes are stored, so never change one. */
-export type StopCode = 'limit' | 'administrator'
+export type StopCode = 'limit' | 'administrator' | 'maintenance'
 
 /** One running IDE of one user, at `/s/<id>/`: a row of the sessions table. */
 export interface Session {
@@ -124,6 +124,8 @@ export interface Session {
   /** Why it is being stopped, as a sentence; null if its owner stops it. */
   readonly stopReason: string | null
   readonly stopCode: StopCode | null
+  /** Set if its current run follows a stop for maintenance. */
+  readonly isResumed?: true
   /** The web apps that its owner has opened for others; see `sharedAppsOf`. */
   readonly sharedApps?: readonly SharedApp[] | null
   /** The Python and R with which it last became ready; null if unknown. */

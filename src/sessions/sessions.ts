@@ -9,6 +9,7 @@ import type { WantedVersions } from '../ides/environments/versions.ts'
 import { grantRun, type RunGrantParts } from './run-grant.ts'
 import type { SessionCache } from './session-cache.ts'
 import { stoppedBy, type Stopper, stoppedWhileLost } from './lost-sentences.ts'
+import { stopToResume, willResume } from './maintenance-stops.ts'
 import { ATTEMPTS, OnceStarted, SessionRows } from './session-rows.ts'
 import type { Placement } from './placement.ts'
 import type { IdeName } from '../config/ide-names.ts'
@@ -240,7 +241,8 @@ export class Sessions {
       requireThat(current, precondition)
       const { desired, state } = current
       const wanted = force || desired === 'killed' ? 'killed' : 'stopped'
-      if (wanted === desired && (state === 'Stopping' || isFinal(state))) return undefined
+      const isStopping = state === 'Stopping' && !willResume(current)
+      if (wanted === desired && (isStopping || isFinal(state))) return undefined
       if (isFinal(state)) return { desired: wanted }
       if (state === 'Lost') {
         const reason = stoppedWhileLost(by)
@@ -253,6 +255,17 @@ export class Sessions {
     })
     this.#parts.reconcile(id)
     return stopped
+  }
+
+  /** Stops a session so that it starts again, on the node that placement prefers. Throws SESSION_ENDED. */
+  async moveSession(user: string, id: string, origin?: Origin): Promise<Session> {
+    const changes = (session: Session) => {
+      if (willResume(session)) return undefined
+      if (session.desired !== 'running' || canRestart(session))
+        throw new AtelierError('SESSION_ENDED')
+      return stopToResume('to move to another server')
+    }
+    return this.#change(user, id, changes, origin)
   }
 
   /**

@@ -39,6 +39,7 @@ import { placeOf } from '../launcher/service/plugin-requests.ts'
 import type { Ides } from '../ides/ides.ts'
 import type { Versions } from '../ides/environments/versions.ts'
 import type { Limits } from '../sessions/limits.ts'
+import type { Maintenance } from '../nodes/maintenance/maintenance.ts'
 import type { Placement } from '../sessions/placement.ts'
 import type { Usage } from '../sessions/usage.ts'
 import { homeOf, type HomeServices } from './build-homes.ts'
@@ -118,6 +119,7 @@ export function buildSchedules(
     readonly jobServices: Pick<JobServices, 'store' | 'unfinished' | 'gate'>
     /** Chooses nodes for jobs. */
     readonly jobPlacement: Pick<Placement, 'place'>
+    readonly maintenance: Maintenance
     readonly userLimits: Pick<Limits, 'of'>
     readonly accounts: Pick<AccountCache, 'check'>
   },
@@ -134,6 +136,7 @@ export function buildSchedules(
     jobs: workbenchJobs,
     gate: jobServices.gate,
     placement: parts.jobPlacement,
+    maintenance: parts.maintenance,
     accounts: parts.accounts,
     // The reconciler acts on the cached jobs.
     started: (job) => jobServices.unfinished.apply([job]),

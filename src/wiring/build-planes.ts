@@ -283,6 +283,7 @@ function sessionsGroup(
       report: (session) => reports.of(session),
       keepUntilAtMost: () => sessions.keepUntilAtMost(),
       isReachable: (session) => isReachable(session, node, peers),
+      maintenance: placementServices.maintenance,
     },
     scrub: (id, text) => {
       const session = sessionCache.get(id)
@@ -295,7 +296,14 @@ function sessionsGroup(
 
 function jobsGroup(
   common: CommonParts,
-  { jobServices, scheduleServices, workbenchJobs, sessionServices, peers }: PlaneParts,
+  {
+    jobServices,
+    scheduleServices,
+    workbenchJobs,
+    sessionServices,
+    placementServices,
+    peers,
+  }: PlaneParts,
 ): ControlParts['jobs'] {
   const { live, node } = common
   const { usage } = sessionServices
@@ -319,6 +327,7 @@ function jobsGroup(
         return { cpuPercent: used?.cpuPercent ?? null, memoryBytes: used?.residentBytes ?? null }
       },
       isReachable: (job) => job.node === node || peers.get(job.node)?.failed === false,
+      maintenance: placementServices.maintenance,
     },
   }
 }

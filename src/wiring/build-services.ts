@@ -121,6 +121,7 @@ export function buildServices(opened: OpenedNode) {
     workbenchJobs,
     jobServices,
     jobPlacement,
+    maintenance: placementServices.maintenance,
     userLimits,
     accounts: signInServices.accounts,
   })
@@ -139,6 +140,7 @@ export function buildServices(opened: OpenedNode) {
   const tasks: TaskDriver = buildTasks(opened, {
     ...shared,
     apiTokens,
+    sessions,
     superseded: (error) => superseded.abort(error),
   })
 

@@ -9,6 +9,7 @@ import type { RunningJobs } from '../jobs/running-jobs.ts'
 import { clustersOfType, defaultCluster } from '../config/launcher-clusters.ts'
 import { ExternalClusters } from '../launcher/external-clusters.ts'
 import type { Launcher, LauncherClusters } from '../launcher/service/launcher.ts'
+import { Maintenance } from '../nodes/maintenance/maintenance.ts'
 import type { Needs } from '../nodes/node-checks.ts'
 import { FallbackNode, isPeerReady } from '../nodes/peers/peer-client.ts'
 import { SessionAgents } from '../sessions/external/session-agents.ts'
@@ -174,6 +175,7 @@ export interface PlacementServices {
   /** For jobs, which count in addition to the sessions. */
   readonly jobPlacement: Placement
   readonly gpuPool: GpuPool
+  readonly maintenance: Maintenance
 }
 
 /** Creates the services that choose nodes. */
@@ -210,9 +212,11 @@ export function buildPlacement(
     work: () => gpuWork(sessions(), jobs()),
     clusters: local[0] === defaultCluster(live.config) ? [...local, null] : local,
   })
+  const maintenance = new Maintenance({ nodes: joined.nodes, membership, externalClusters })
   const placing = {
     ...configuredPlacement(live.config),
     members: () => membership.members(),
+    lastResorts: (mayWait: boolean) => maintenance.lastResorts(mayWait),
     gpus: gpuPool,
     answers: isReady,
     log,
@@ -220,6 +224,7 @@ export function buildPlacement(
   return {
     ready,
     gpuPool,
+    maintenance,
     fallbackNode: new FallbackNode({ needs: ready, membership, isReady, catchUp, log }),
     placement: new Placement({ ...placing, sessions }),
     jobPlacement: new Placement({

@@ -18,6 +18,8 @@ import { TakeBackJobs } from '../jobs/take-back-jobs.ts'
 import { isFinalJob } from '../jobs/workbench-job.ts'
 import type { Launcher, LauncherClusters } from '../launcher/service/launcher.ts'
 import { LogRejections, PublishNodes } from '../nodes/gossip-events.ts'
+import { ResumeSessions } from '../nodes/maintenance/resume-sessions.ts'
+import { StopAtDeadline } from '../nodes/maintenance/stop-at-deadline.ts'
 import { ReportMissedHints } from '../nodes/missed-hints.ts'
 import { LoseNodes, RenewLease } from '../nodes/node-lease.ts'
 import type { PeerLinks } from '../nodes/peers/peer-links.ts'
@@ -50,10 +52,11 @@ interface TaskParts {
   readonly auditServices: AuditServices
   readonly launcher: LauncherClusters & Launcher
   readonly sessionServices: SessionServices
+  readonly sessions: Pick<Sessions, 'restartSession'>
   readonly jobServices: JobServices
   readonly scheduleServices: Pick<ScheduleServices, 'tasks'>
   readonly placementServices: PlacementServices
-  readonly signInServices: Pick<SignInServices, 'tasks' | 'signOuts' | 'users'>
+  readonly signInServices: Pick<SignInServices, 'tasks' | 'signOuts' | 'users' | 'accounts'>
   readonly history: HistoryServices
   readonly notices: Notices
   readonly links: PeerLinks
@@ -67,8 +70,8 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
   const { membership, lease, nodes } = joined
   const { launcher, sessionServices, jobServices, history, superseded } = parts
   const { store, sessionCache, reader, externalClusters } = sessionServices
-  const { ready, fallbackNode, jobPlacement, gpuPool } = parts.placementServices
-  const { users, signOuts } = parts.signInServices
+  const { ready, fallbackNode, jobPlacement, gpuPool, maintenance } = parts.placementServices
+  const { users, signOuts, accounts } = parts.signInServices
   const canSee = () => Promise.all(Object.values(ready).map((look) => look()))
   const stopTimeout = () => live.config.sessions.stop_timeout_seconds * 1000
   const idle = { ...sessionServices, node, log, canSee }
@@ -110,6 +113,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
           placement: jobPlacement,
           facts: () => ({
             draining: nodes.get(node)?.draining ?? membership.local.meta.draining,
+            timeLeft: maintenance.timeLeft(node),
             submitAgainWithin: submitAgainWithin(live.config),
             stopTimeout: stopTimeout(),
           }),
@@ -125,6 +129,25 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
       new GiveUpSessions({ node, checks: jobServices.checks, store, sessionCache, log }),
       new MarkIdle(idle),
       new StopIdle(idle),
+      new StopAtDeadline({
+        nodes,
+        maintenance,
+        sessions: store,
+        jobs: jobServices.store,
+        sessionCache,
+        unfinished: jobServices.unfinished,
+        log,
+      }),
+      new ResumeSessions({
+        nodes,
+        maintenance,
+        sessions: parts.sessions,
+        store,
+        sessionCache,
+        gate: jobServices.gate,
+        accounts,
+        log,
+      }),
       new ReportUnsavedOutput({ ...sessionServices, node }),
       new WriteActivity(sessionServices),
       new SyncSessionCache({

@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events'
+import { statSync } from 'node:fs'
 import { availableParallelism, hostname, totalmem } from 'node:os'
 import { nanoid } from 'nanoid'
 import {
@@ -122,6 +123,8 @@ export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
       gossipAddress: place === undefined ? null : '',
       lease: config.cluster.lease_seconds * 1000,
       capacity: { processors: availableParallelism(), memoryBytes: totalmem() },
+      // systemd creates this folder at its start. In a container, the uptime is that of the host.
+      bootedAt: statSync('/run/systemd/system', { throwIfNoEntry: false })?.ctimeMs,
     },
   })
   const meta: MemberMeta = {

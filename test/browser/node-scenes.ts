@@ -65,6 +65,7 @@ export function nodeSessions(): readonly NodeSessionView[] {
   const at = (hours: number) => new Date(Date.now() - hours * 3_600_000).toISOString()
   return (['Active', 'Idle', 'Starting', 'Lost', 'Stopped'] as const).map((state, n) => ({
     id: `held${n}`,
+    cpuPercent: n === 0 ? 98 : null,
     user: ['alice', 'bob', 'a-long-user-name@example.com'][n % 3] ?? 'alice',
     name: n % 2 === 0 ? (NAMES[n % NAMES.length] ?? null) : null,
     ide: IDE_NAMES[n % IDE_NAMES.length] ?? 'vscode',

@@ -18,6 +18,7 @@ async function backedUp(t: Test) {
   await database.query(`
     insert into atelier.cluster (key_fingerprint, protocol) values ('key', 1);
     insert into atelier.nodes (name, installation, boot_id, url, version, lease_until) values ('n1', '', '', '', '', now());
+    insert into atelier.nodes (name, installation, boot_id, url, version, lease_until, draining, deadline) values ('n2', '', '', '', '', now(), true, now());
     insert into atelier.users (user_name, issuer, subject, refresh_token)
       select name, 'sso', name, 'first' from unnest('{ann,bob,cyd,dan,eve}'::text[]) as name;
     insert into atelier.api_tokens (id, user_name, name, scopes, token_hash)
@@ -117,4 +118,12 @@ t.test('a damaged database is replaced, and the restore says what to repeat', as
   const carried = await restore()
   t.equal(await names('users'), 'ann bob cyd dan eve')
   t.match(carriedOverLines(carried).join('\n'), /stay drained: n1\.\n.*Repeat later locks/s)
+})
+
+t.test('a restore keeps the current deadlines, and brings no withdrawn one back', async (t) => {
+  const { database, restore } = await backedUp(t)
+  await database.query(`update atelier.nodes set draining = name = 'n1', deadline = now()`)
+  await restore()
+  const rows = await database.query('select name from atelier.nodes where deadline is not null')
+  t.strictSame(rows, [{ name: 'n1' }])
 })

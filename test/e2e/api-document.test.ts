@@ -248,6 +248,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await jobOperations(t)
     await fileOperations(t)
     t.equal((await call('restartSession', { id })).status, 409)
+    t.equal((await call('moveSession', { id })).status, 409)
     await until(async () => {
       await lose(atelier.directory, id)
       return (await call('restartSession', { id })).status === 202

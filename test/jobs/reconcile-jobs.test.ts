@@ -4,7 +4,14 @@ import { AtelierError } from '../../src/errors.ts'
 import { type JobOutputs, JobSteps } from '../../src/jobs/job-steps.ts'
 import { JobOrphans } from '../../src/jobs/job-orphans.ts'
 import { JobRuns } from '../../src/jobs/job-runs.ts'
-import { FORGOTTEN, NO_SERVER, NOT_KNOWN, turnSentence } from '../../src/jobs/job-sentences.ts'
+import {
+  DOES_NOT_FIT,
+  FORGOTTEN,
+  IN_MAINTENANCE,
+  NO_SERVER,
+  NOT_KNOWN,
+  turnSentence,
+} from '../../src/jobs/job-sentences.ts'
 import { HelperUnavailable } from '../../src/sessions/helper/helper-error.ts'
 import { noAnswerSentence } from '../../src/sessions/lost-sentences.ts'
 import { JobWatch } from '../../src/jobs/job-watch.ts'
@@ -98,7 +105,13 @@ function nodeWith(
     cluster: 'c',
     keptOutput: () => 1,
   })
-  const state = { draining: false, nodes: ['n1', 'n2'], isChecked: true, againCalls: 0 }
+  const state = {
+    draining: false,
+    timeLeft: undefined as number | undefined,
+    nodes: ['n1', 'n2'],
+    isChecked: true,
+    againCalls: 0,
+  }
   const externalClusters = { isShared: (cluster: string | null) => cluster === 'hpc' }
   const shared = { node: 'n1', store, unfinished, runs, externalClusters, log }
   const steps = new JobSteps({
@@ -112,7 +125,12 @@ function nodeWith(
         return put(other)
       },
     },
-    facts: () => ({ draining: state.draining, submitAgainWithin: HOUR, stopTimeout: 1000 }),
+    facts: () => ({
+      draining: state.draining,
+      timeLeft: state.timeLeft,
+      submitAgainWithin: HOUR,
+      stopTimeout: 1000,
+    }),
   })
   const task = new ReconcileJobs({
     ...shared,
@@ -320,6 +338,23 @@ t.test('a draining node moves waiting jobs to another node that accepts them', a
   t.equal(node.job('waits')?.node, 'n2')
   t.strictSame(node.unfinished.get('waits'), node.job('waits'))
   t.match(node.job('runs'), { node: 'n1', state: 'Running' })
+})
+
+t.test('before a deadline, a job starts if it fits and no other node takes it', async (t) => {
+  const hours = (count: number) => ({ options: { timeLimitSeconds: count * 3600 } })
+  const node = nodeWith([named('long', hours(2)), named('short', hours(1))])
+  Object.assign(node.state, { draining: true, timeLeft: HOUR, nodes: ['n1'] })
+  await node.run()
+  t.match(node.job('long'), { state: 'Pending', reason: DOES_NOT_FIT })
+  t.strictSame([...node.store.standingAside], ['long'])
+  t.match(node.job('short'), { state: 'Running' })
+  node.store.rows.set('late', named('late'))
+  node.state.timeLeft = 0
+  await node.run()
+  t.match(node.job('late'), { state: 'Pending', reason: IN_MAINTENANCE })
+  Object.assign(node.state, { timeLeft: HOUR, nodes: ['n1', 'n2'] })
+  await node.run()
+  t.strictSame([node.job('long')?.node, node.job('late')?.node], ['n2', 'n2'])
 })
 
 t.test('a move that the database does not carry out leaves the job as it is', async (t) => {

@@ -48,6 +48,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/kubernetes/ssh': ['ssh'],
   'long/limits/': ['systemd', 'network'],
   'long/limits/guest': ['guest', 'ssh'],
+  'long/maintenance/': ['systemd', 'network', 'ssh'],
   'long/nfs/homes': ['nfs'],
   'long/nfs/ide-files': ['accounts', 'r'],
   'long/notebooks/': ['accounts'],

@@ -108,6 +108,12 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/launcher/unenforced-limits.ts',
     'systemd/',
   ],
+  maintenance: [
+    'src/nodes/maintenance/',
+    'src/sessions/maintenance-stops.ts',
+    'src/ides/page-api.js',
+    'systemd/',
+  ],
   nfs: [
     'src/jobs/output/storage.ts',
     'src/launcher/plugins/kit/batch/silent-homes.ts',

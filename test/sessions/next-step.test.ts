@@ -345,3 +345,12 @@ t.test(
     }
   },
 )
+
+t.test('a session that ended with an orderly shutdown is to start again', async (t) => {
+  const ended = job({ status: 'Killed', statusCode: 'Shutdown' })
+  const stepOf = (changes: Parameters<typeof session>[0]) =>
+    nextStep(session(changes), ended, 0, undefined, { startTimeout: 1, stopTimeout: 1 })
+  for (const state of ['Starting', 'Active', 'Lost'] as const)
+    t.match(stepOf({ state }), { state: 'Stopped', stopCode: 'maintenance' })
+  t.notOk('stopCode' in stepOf({ state: 'Stopping', desired: 'stopped' }))
+})

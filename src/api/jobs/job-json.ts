@@ -6,6 +6,8 @@ import {
   JOB_STATES,
   type WorkbenchJob,
 } from '../../jobs/workbench-job.ts'
+import type { Maintenance } from '../../nodes/maintenance/maintenance.ts'
+import { deadlineAnswer, deadlineJson } from '../sessions/session-json.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
 import { type ClusterOutlook, NO_OUTLOOK, outlookFields } from '../sessions/cluster-outlook.ts'
@@ -64,6 +66,9 @@ export const jobAnswer = z
       ),
     desired: z.enum(JOB_DESIRES).describe('The requested state.'),
     reason: z.string().nullable().describe('Why it is in this state, as a sentence.'),
+    maintenance: deadlineAnswer
+      .optional()
+      .describe('Set if a maintenance of its server will end it.'),
     exitCode: z.int().nullable(),
     createdAt: time,
     stateAt: time.describe('When the current state began.'),
@@ -95,6 +100,7 @@ export interface JobExtras {
   isReachable(job: WorkbenchJob): boolean
   /** Knows why jobs in other Launcher clusters wait, and when they end. */
   readonly outlook?: ClusterOutlook
+  readonly maintenance?: Pick<Maintenance, 'ofJob'>
 }
 
 /** Converts a job to `jobAnswer`. */
@@ -111,8 +117,12 @@ export function jobJson(job: WorkbenchJob, extras: JobExtras): JobJson {
   } = job
   const { environment, keptEnvironment: _kept, limits, createdAt, stateAt, ...rest } = reported
   const known = isFinalJob(job.state) ? undefined : extras.outlook?.of(job)
+  // A job that waits has a reason, and may start only after the maintenance.
+  const mayRun = job.desired === 'running' && (job.submittedAt !== null || job.reason === null)
+  const deadline = mayRun && !isFinalJob(job.state) ? extras.maintenance?.ofJob(job) : undefined
   return {
     ...rest,
+    ...(deadline && { maintenance: deadlineJson(deadline) }),
     ...(known ?? NO_OUTLOOK),
     host: job.host ?? known?.host ?? null,
     ...(batch !== undefined && batch.isUnread !== true && { directives: batch.directives }),

@@ -1,9 +1,11 @@
 import { z } from 'zod'
+import { JOB_STATES } from '../../jobs/workbench-job.ts'
 import { NODE_STATES, type NodeView } from '../../nodes/cluster-node.ts'
+import { hasPassed } from '../../nodes/maintenance/deadlines.ts'
 import { SESSION_STATES, type Session } from '../../sessions/session.ts'
 import { ideName } from '../sessions/ide-name.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
-import type { SessionExtras } from '../sessions/session-json.ts'
+import { deadlineAnswer, deadlineJson, type SessionExtras } from '../sessions/session-json.ts'
 
 const time = z.iso.datetime()
 
@@ -17,6 +19,12 @@ export const nodeAnswer = z
         'Failed: the node does not respond. Lost: its lease has expired too, and its sessions are marked as lost. Offline: it shut down normally.',
       ),
     draining: z.boolean().describe('True while it keeps its sessions but gets no new ones.'),
+    deadline: deadlineAnswer
+      .extend({ passed: z.boolean().describe("True once it has passed, by the database's clock.") })
+      .optional()
+      .describe(
+        'The deadline of its drain. Until then it gets the work that no other node accepts.',
+      ),
     version: z.string().describe('The Atelier version.'),
     url: z.string().describe('The URL at which other nodes reach it.'),
     self: z.boolean().describe('True for the node that responds to this request.'),
@@ -71,9 +79,18 @@ export const nodeSessionAnswer = z
     state: z.enum(SESSION_STATES),
     createdAt: time,
     lastUsedAt: time,
+    cpuPercent: z.number().nullable().describe('Percent of one processor; null if unknown.'),
     version: z.int().describe('Increases with every change of the session.'),
   })
   .meta({ id: 'NodeSession', description: 'A session of any user, as administrators see it.' })
+
+/** The sessions of a node, and the jobs that run on it. */
+export const nodeWorkAnswer = z.object({
+  items: z.array(nodeSessionAnswer),
+  jobs: z.array(
+    z.object({ id: z.string(), user: z.string(), name: z.string(), state: z.enum(JOB_STATES) }),
+  ),
+})
 
 /** `nodeAnswer` as a type. */
 export type NodeJson = DeepReadonly<z.input<typeof nodeAnswer>>
@@ -83,10 +100,14 @@ export type NodeSessionJson = DeepReadonly<z.input<typeof nodeSessionAnswer>>
 
 /** Converts a node to `nodeAnswer`. */
 export function nodeJson(node: NodeView): NodeJson {
+  const { deadline, now } = node
   return {
     name: node.name,
     state: node.state,
     draining: node.draining,
+    ...(deadline && {
+      deadline: { ...deadlineJson(deadline), passed: hasPassed(deadline, now.getTime()) },
+    }),
     version: node.version,
     url: node.url,
     self: node.self,
@@ -113,6 +134,10 @@ export function nodeSessionJson(
   extras: Pick<SessionExtras, 'report'>,
 ): NodeSessionJson {
   const { id, user, name, ide, state, createdAt, version } = session
-  const lastUsedAt = new Date(extras.report(session).lastUsedAt).toISOString()
-  return { id, user, name, ide, state, createdAt: createdAt.toISOString(), lastUsedAt, version }
+  const { cpuPercent, lastUsedAt } = extras.report(session)
+  const times = {
+    createdAt: createdAt.toISOString(),
+    lastUsedAt: new Date(lastUsedAt).toISOString(),
+  }
+  return { id, user, name, ide, state, ...times, cpuPercent, version }
 }

@@ -1,20 +1,14 @@
 import { z } from 'zod'
 import type { Nodes } from '../../nodes/nodes.ts'
 import type { Api } from '../api.ts'
-import {
-  nodeAnswer,
-  nodeJson,
-  nodesAnswer,
-  nodeSessionAnswer,
-  nodeSessionJson,
-} from './node-json.ts'
+import { nodeAnswer, nodeJson, nodesAnswer, nodeSessionJson, nodeWorkAnswer } from './node-json.ts'
 import type { SessionExtras } from '../sessions/session-json.ts'
 
 /** Dependencies of the node routes. */
 export interface NodeParts {
   readonly nodes: Pick<
     Nodes,
-    'listNodes' | 'sessionsOf' | 'drainNode' | 'undrainNode' | 'removeNode'
+    'listNodes' | 'sessionsOf' | 'jobsOf' | 'drainNode' | 'undrainNode' | 'removeNode'
   >
   readonly extras: Pick<SessionExtras, 'report'>
 }
@@ -43,11 +37,38 @@ const listNodeSessions = {
   errors: ['NODE_NOT_FOUND'],
   answers: {
     200: {
-      description: 'All sessions, including ended ones.',
-      body: z.object({ items: z.array(nodeSessionAnswer) }),
+      description: 'All sessions, including ended ones, and the jobs that run.',
+      body: nodeWorkAnswer,
     },
   },
 } as const
+
+/** A deadline further in the past is a typing error, which would stop all sessions at once. In ms. */
+const PAST_MS = 5 * 60_000
+
+const drainBody = z
+  .strictObject({
+    deadline: z.iso
+      .datetime({ offset: true, error: 'must be a time such as 2026-11-24T18:00:00Z, or null' })
+      .transform((text) => new Date(text))
+      .refine((at) => at.getTime() > Date.now() - PAST_MS, 'must not be in the past')
+      .nullish()
+      .describe(
+        'When the remaining sessions and jobs are stopped; null to withdraw the deadline. If it is missing, an earlier one stays.',
+      ),
+    reason: z
+      .string()
+      .trim()
+      .max(200)
+      .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
+      .nullish()
+      .describe('What the affected users are told. If it is missing, an earlier one stays.'),
+  })
+  .refine(({ deadline, reason }) => !reason || deadline != null, {
+    path: ['reason'],
+    error: 'needs a deadline',
+  })
+  .optional()
 
 const drainNode = {
   id: 'drainNode',
@@ -56,6 +77,7 @@ const drainNode = {
   path: '/nodes/{name}/drain',
   summary: 'Drain a node: it keeps its sessions and gets no new ones',
   params,
+  body: drainBody,
   errors: ['NODE_NOT_FOUND'],
   answers: isNow,
 } as const
@@ -93,12 +115,16 @@ export function nodeRoutes(api: Api, { nodes, extras }: NodeParts): void {
 
   api.add('admin', listNodeSessions, async ({ params }) => {
     const held = await nodes.sessionsOf(params.name)
-    return { status: 200, body: { items: held.map((each) => nodeSessionJson(each, extras)) } }
+    const items = held.map((each) => nodeSessionJson(each, extras))
+    const jobs = nodes
+      .jobsOf(params.name)
+      .map(({ id, user, name, state }) => ({ id, user, name, state }))
+    return { status: 200, body: { items, jobs } }
   })
 
-  api.add('admin', drainNode, async ({ params }) => ({
+  api.add('admin', drainNode, async ({ params, body }) => ({
     status: 200,
-    body: nodeJson(await nodes.drainNode(params.name)),
+    body: nodeJson(await nodes.drainNode(params.name, body)),
   }))
 
   api.add('admin', undrainNode, async ({ params }) => ({

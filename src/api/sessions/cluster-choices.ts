@@ -153,7 +153,9 @@ export async function checkChoice(
     const message = `There is no Launcher cluster with this name. Available: ${known}.`
     throw new AtelierError('CLUSTER_UNKNOWN', message)
   }
-  const problems = optionProblems(cluster, options ?? {})
+  // On Atelier's own servers, the time limit of a job decides whether it starts before a maintenance.
+  const unchecked = what === 'jobs' && !cluster.isElsewhere && { timeLimitSeconds: null }
+  const problems = optionProblems(cluster, { ...options, ...unchecked })
   if (problems.length === 0) return
   const said = problems.map(({ field, message }) => `options.${field}: ${message}`)
   throw new AtelierError('BAD_REQUEST', said.join('; '))

@@ -1,5 +1,8 @@
 import { z } from 'zod'
 import { isOpen } from '../../sessions/external/next-external-step.ts'
+import type { Deadline } from '../../nodes/cluster-node.ts'
+import type { Maintenance } from '../../nodes/maintenance/maintenance.ts'
+import { keptSentence, resumedSentence, willResume } from '../../sessions/maintenance-stops.ts'
 import type { Precondition } from '../../sessions/sessions.ts'
 import type { SessionReport } from '../../sessions/session-reports.ts'
 import { isFinal, type Session, SESSION_DESIRES, SESSION_STATES } from '../../sessions/session.ts'
@@ -22,6 +25,17 @@ const times = {
     .enum(['idle', 'age'])
     .nullable()
     .describe('Why it will be stopped: idle, or too old.'),
+}
+
+/** The deadline of a drain. */
+export const deadlineAnswer = z.object({
+  at: time.describe('When the sessions and jobs on the node are stopped.'),
+  reason: z.string().nullable().describe('What the administrator has said about it.'),
+})
+
+/** Converts a deadline to `deadlineAnswer`. */
+export function deadlineJson({ at, reason }: Deadline) {
+  return { at: at.toISOString(), reason }
 }
 
 /** A session as its owner sees it. */
@@ -74,6 +88,21 @@ export const sessionAnswer = z
       .literal(true)
       .optional()
       .describe('Set while its Launcher cluster has suspended it.'),
+    maintenance: deadlineAnswer
+      .extend({
+        keeps: z.string().describe('What the stop keeps and what not, in sentences.'),
+        canMove: z.boolean().describe('True if another node would take the session now.'),
+      })
+      .optional()
+      .describe('Set while it runs on a server whose maintenance is announced.'),
+    willResume: z
+      .literal(true)
+      .optional()
+      .describe('Set while it is stopping or stopped, and will start again automatically.'),
+    resumed: z
+      .string()
+      .optional()
+      .describe('If it runs again after a stop for maintenance: what was lost, in sentences.'),
     logTail: z
       .string()
       .nullable()
@@ -115,6 +144,7 @@ export interface SessionExtras {
   isReachable(session: Session): boolean
   /** Knows why sessions in other Launcher clusters wait, and when they end. */
   readonly outlook?: ClusterOutlook
+  readonly maintenance?: Pick<Maintenance, 'ofSession' | 'canMove'>
 }
 
 /** Converts a session to `sessionAnswer`. */
@@ -146,6 +176,9 @@ export function sessionJson(session: Session, extras: SessionExtras): SessionJso
     reason: session.reason,
     ...(isOpen(session) && session.reasonCode === 'suspended' && { suspended: true }),
     ...(isOpen(session) && session.reasonCode === 'exposed' && { exposed: true }),
+    ...maintenanceJson(session, extras),
+    ...(willResume(session) && { willResume: true }),
+    ...(isOpen(session) && session.isResumed && { resumed: resumedSentence(session) }),
     logTail: session.logTail,
     createdAt: session.createdAt.toISOString(),
     startedAt: session.startedAt.toISOString(),
@@ -157,6 +190,18 @@ export function sessionJson(session: Session, extras: SessionExtras): SessionJso
     reachable: isFinal(session.state) || extras.isReachable(session),
     version: session.version,
   }
+}
+
+/** Returns the field `maintenance` of a session, which changes without a new version. */
+export function maintenanceJson(
+  session: Session,
+  { maintenance }: SessionExtras,
+): Pick<SessionJson, 'maintenance'> {
+  const deadline = maintenance?.ofSession(session)
+  if (!maintenance || !deadline || session.desired !== 'running' || isFinal(session.state))
+    return {}
+  const canMove = session.state !== 'Lost' && maintenance.canMove(session)
+  return { maintenance: { ...deadlineJson(deadline), keeps: keptSentence(session), canMove } }
 }
 
 function outlookOf(session: Session, known: ClusterOutlook | undefined): Outlook {

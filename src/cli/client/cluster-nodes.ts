@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import type { DeadlineChange } from '../../nodes/cluster-node.ts'
 import type { ApiClient } from './api-client.ts'
 import { CommandFailure } from '../failure.ts'
 
@@ -7,6 +8,9 @@ const nodeBody = z.looseObject({
   name: z.string(),
   state: z.string(),
   draining: z.boolean(),
+  deadline: z
+    .looseObject({ at: z.string(), reason: z.string().nullable(), passed: z.boolean() })
+    .optional(),
   version: z.string(),
   sessions: z.int(),
   jobs: z.int(),
@@ -19,6 +23,17 @@ const nodeBody = z.looseObject({
   leftAt: z.string().nullable(),
   lostAt: z.string().nullable(),
 })
+
+const workItem = z.object({
+  id: z.string(),
+  user: z.string(),
+  ide: z.string().default('job'),
+  state: z.string(),
+  cpuPercent: z.number().nullish(),
+})
+
+/** A session or job on a node. */
+export type NodeWork = z.infer<typeof workItem>
 
 /** A node as the API returns it. */
 export type ClusterNode = z.infer<typeof nodeBody>
@@ -44,9 +59,21 @@ export class ClusterNodes {
     throw new CommandFailure('NODE_NOT_FOUND', `The node ${name} does not exist.`)
   }
 
-  /** Stops placing new sessions on a node, which keeps its current ones. */
-  async drain(name: string): Promise<ClusterNode> {
-    return nodeBody.parse(await this.#client.request('POST', `${pathOf(name)}/drain`))
+  /** Returns the sessions and jobs of a node that have not ended. */
+  async workOf(name: string): Promise<readonly NodeWork[]> {
+    const answer = await this.#client.request('GET', `${pathOf(name)}/sessions`)
+    const { items, jobs } = z
+      .object({ items: z.array(workItem), jobs: z.array(workItem).default([]) })
+      .parse(answer)
+    return [...items.filter(({ state }) => state !== 'Stopped' && state !== 'Failed'), ...jobs]
+  }
+
+  /** Stops placing new sessions on a node, which keeps its current ones. Throws a CommandFailure if a deadline is ignored. */
+  async drain(name: string, change?: DeadlineChange): Promise<ClusterNode> {
+    const node = nodeBody.parse(await this.#client.request('POST', `${pathOf(name)}/drain`, change))
+    if (!change?.deadline || node.deadline !== undefined) return node
+    const message = `${name} is draining without a deadline, because the node that answered needs an upgrade.`
+    throw new CommandFailure('DEADLINE_IGNORED', message)
   }
 
   /** Allows new sessions on a drained node again. */

@@ -14,6 +14,11 @@ const SETTLED = new Set(['Finished', 'Failed', 'Killed', 'Canceled', 'Lost'])
 const text = z.string().nullable()
 const number = z.number().nullable()
 
+/** The announced maintenance that ends a session or job. */
+export const maintenanceBody = z
+  .looseObject({ at: z.string(), reason: text, keeps: z.string().optional() })
+  .optional()
+
 // A loose object, so that --json prints all fields of the API.
 const jobBody = z.looseObject({
   id: z.string(),
@@ -34,6 +39,7 @@ const jobBody = z.looseObject({
   waitsFor: text.optional(),
   expectedStart: text.optional(),
   endsAt: text.optional(),
+  maintenance: maintenanceBody,
   clusterJobId: z.string().optional(),
   taskCount: z.int().optional(),
   directives: z

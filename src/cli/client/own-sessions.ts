@@ -5,6 +5,7 @@ import type { FieldValues } from '../../ides/apps/field-values.ts'
 import type { ResourceOptions } from '../../sessions/resource-options.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { ApiClient } from './api-client.ts'
+import { maintenanceBody } from './own-jobs.ts'
 import { CommandFailure } from '../failure.ts'
 
 const POLL_MS = 300
@@ -30,6 +31,7 @@ const sessionBody = z.looseObject({
   stateAt: z.string(),
   stopsAt: z.string().nullish(),
   keepUntil: z.string().nullish(),
+  maintenance: maintenanceBody,
 })
 
 const pageBody = z.object({ items: z.array(sessionBody), next: z.string().nullable() })
@@ -112,6 +114,11 @@ export class OwnSessions {
   async restart({ id }: OwnSession): Promise<OwnSession> {
     const path = `/api/v1/sessions/${id}/restart`
     return sessionBody.parse(await this.#client.request('POST', path))
+  }
+
+  /** Stops a session so that it starts again on another node. */
+  async move({ id }: OwnSession): Promise<OwnSession> {
+    return sessionBody.parse(await this.#client.request('POST', `/api/v1/sessions/${id}/move`))
   }
 
   /** Returns the names of the site's apps. */

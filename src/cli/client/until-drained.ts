@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ClusterNode, ClusterNodes } from './cluster-nodes.ts'
+import type { ClusterNode, ClusterNodes, NodeWork } from './cluster-nodes.ts'
 import { formatCount } from '../../system/format-count.ts'
 import { CommandFailure } from '../failure.ts'
 import type { Outage } from './outage.ts'
@@ -16,11 +16,11 @@ const PASSING: readonly string[] = [
 ]
 
 /**
- * Waits until a drained node has no sessions and jobs, and returns the node. Calls `say` with what is left after each
- * change. Throws a CommandFailure if the node is undrained or removed.
+ * Waits until a drained node has no sessions and jobs and its deadline has passed, and returns the node. Calls `say` with
+ * what is left after each change. Throws a CommandFailure if the node is undrained or removed.
  */
 export async function untilDrained(
-  nodes: Pick<ClusterNodes, 'find'>,
+  nodes: Pick<ClusterNodes, 'find' | 'workOf'>,
   drained: ClusterNode,
   {
     say,
@@ -41,8 +41,13 @@ export async function untilDrained(
         `${name} was undrained, so it gets new sessions again.`,
       )
     }
-    if (node.sessions === 0 && node.jobs === 0) return node
-    const left = heldBy(node)
+    // Until its deadline, the node may get new work.
+    if (node.sessions === 0 && node.jobs === 0 && node.deadline?.passed !== false) return node
+    const work = node.deadline?.passed ? await nodes.workOf(name).catch(() => []) : []
+    const left = [
+      `${heldBy(node)}.`,
+      ...work.map((each) => workLine({ ...each, cpuPercent: null })),
+    ].join('\n')
     if (left !== said) say((said = left))
     await delay(POLL_MS, undefined, { signal })
     node = (await findIfPossible(nodes, name, outage)) ?? node
@@ -54,6 +59,12 @@ export function heldBy({ sessions, jobs }: Pick<ClusterNode, 'sessions' | 'jobs'
   const held = formatCount(sessions, 'session')
   if (jobs === 0) return held
   return `${held} and ${formatCount(jobs, 'job')}`
+}
+
+/** Describes a session or job in an indented line. */
+export function workLine({ id, user, ide, state, cpuPercent }: NodeWork): string {
+  const cpu = cpuPercent == null ? '' : `, ${Math.round(cpuPercent)} % CPU`
+  return `  ${id}  ${user}  ${ide}  ${state}${cpu}`
 }
 
 async function findIfPossible(

@@ -1,7 +1,7 @@
 import { Command } from 'commander'
 import { NOTABLE_CLOCK_DIFFERENCE_MS } from '../../nodes/cluster-node.ts'
 import { formatTime } from '../../system/format-time.ts'
-import { formatAgo } from '../times.ts'
+import { formatAgo, parseDeadline } from '../times.ts'
 import { ClusterNodes, type ClusterNode } from '../client/cluster-nodes.ts'
 import { withConfig, type ConfigOptions } from '../config-options.ts'
 import { connect, CONNECT_HELP } from '../client/connect.ts'
@@ -10,7 +10,7 @@ import { describe, withJson, type JsonOption, type Teaching } from '../describe.
 import { Outage } from '../client/outage.ts'
 import { print, textTable } from '../print.ts'
 import { withUser, type UserOption } from '../user-option.ts'
-import { heldBy, untilDrained } from '../client/until-drained.ts'
+import { heldBy, untilDrained, workLine } from '../client/until-drained.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 
@@ -35,21 +35,33 @@ export function nodeCommand(context: CliContext): Command {
   const drain = leaf('drain', {
     summary: 'stop placing new sessions on a node',
     description:
-      'Stops placing new sessions and jobs on a node. Its current ones keep running. Use it before you take a server out of service. You need not drain a node to upgrade Atelier, because sessions survive a restart of their node.',
+      'Stops placing new sessions and jobs on a node. Its current ones keep running. With --deadline, their users are told, and the node still takes work that no other node accepts. At the deadline Atelier stops what is left, and the sessions start again elsewhere or after the undrain. Use it before you take a server out of service. You need not drain a node to upgrade Atelier, because sessions survive a restart of their node.',
     examples: [
       ['atelier node drain node-2', 'prints what still runs there'],
       ['atelier node drain node-2 --wait', 'waits until nothing runs there'],
+      [
+        'atelier node drain node-2 --deadline "Tuesday 18:00" --reason "New kernel"',
+        'announces a reboot',
+      ],
     ],
   })
     .argument('<name>', 'the name of the node, from "atelier node list"')
-    .option('--wait', 'wait until the node has no sessions and jobs')
+    .option(
+      '--deadline <time>',
+      'when to stop what is left, such as "Tuesday 18:00", 2026-11-24T18:00, 30m or now',
+      (text) => parseDeadline(text, new Date()),
+    )
+    .option('--no-deadline', 'withdraw the deadline, and keep draining')
+    .option('--reason <text>', 'what the affected users are told about the deadline')
+    .option('--wait', 'wait until the node has no sessions and jobs, and its deadline has passed')
     .action((name: string, options: Options & DrainOptions, command: Command) =>
       drainNode(context, name, merged(options, command)),
     )
 
   const undrain = leaf('undrain', {
     summary: 'allow new sessions on a drained node again',
-    description: 'Reverses "atelier node drain": the node gets new sessions and jobs again.',
+    description:
+      'Reverses "atelier node drain": the node gets new sessions and jobs again, and its deadline is withdrawn.',
     examples: [['atelier node undrain node-2', 'after maintenance of its server']],
   })
     .argument('<name>', 'the name of the node')
@@ -91,6 +103,8 @@ export function nodeCommand(context: CliContext): Command {
 
 interface DrainOptions {
   readonly wait?: boolean
+  readonly deadline?: Date | false
+  readonly reason?: string
 }
 
 /** Adds the options that stand before the name of the subcommand. */
@@ -121,10 +135,12 @@ async function drainNode(
   options: Options & DrainOptions,
 ): Promise<void> {
   const nodes = await clusterNodes(context, options)
-  const drained = await nodes.drain(name)
+  const { deadline, reason } = options
+  const change = { deadline: deadline === false ? null : deadline, reason }
+  const drained = await nodes.drain(name, (deadline ?? reason) === undefined ? undefined : change)
   const say = (left: string) => {
     // On standard error, because standard output is for the final result.
-    if (!options.json) context.stderr.write(`${name} still has ${left}.\n`)
+    if (!options.json) context.stderr.write(`${name} still has ${left}\n`)
   }
   const node = options.wait
     ? await untilDrained(nodes, drained, {
@@ -133,7 +149,8 @@ async function drainNode(
         signal: context.stopSignal(),
       })
     : drained
-  print(context, options, { text: lineOf(node), json: node })
+  const work = node.deadline && !options.wait && !options.json ? await nodes.workOf(name) : []
+  print(context, options, { text: [lineOf(node), ...work.map(workLine)].join('\n'), json: node })
 }
 
 async function undrainNode(context: CliContext, name: string, options: Options): Promise<void> {
@@ -150,13 +167,14 @@ function lineOf(node: ClusterNode): string {
   return `${node.name}  ${stateOf(node)}  ${heldBy(node)}`
 }
 
-function stateOf({ state, draining, clockAheadMs, unreachable }: ClusterNode): string {
+function stateOf({ state, draining, deadline, clockAheadMs, unreachable }: ClusterNode): string {
   const ahead = Math.round((clockAheadMs ?? 0) / 1000)
   const isClockWrong = Math.abs(ahead) * 1000 >= NOTABLE_CLOCK_DIFFERENCE_MS
   const clock = `clock ${Math.abs(ahead)} s ${ahead > 0 ? 'ahead' : 'behind'}`
   const cut = `no connection to ${unreachable.join(' and ')}`
   const notes = [
     ...(draining ? ['draining'] : []),
+    ...(deadline ? [`deadline ${formatTime(deadline.at)}`] : []),
     ...(isClockWrong ? [clock] : []),
     ...(unreachable.length > 0 ? [cut] : []),
   ]

@@ -22,10 +22,11 @@ const KEY_LIFE = "interval '24 hours'"
 const LIVING = "state not in ('Finished', 'Failed', 'Killed', 'Canceled')"
 /**
  * Checks the node in the statement itself, with a lock, so that a draining node gets no job that
- * was placed a moment earlier.
+ * was placed a moment earlier. On a node with a deadline, a job can wait for the end of the drain.
  */
 const nodeOf = (name: string): string => `with node as materialized (
-  select draining or left_at is not null or lost_at is not null as closed from atelier.nodes where name = ${name} for share)`
+  select (draining and deadline is null) or left_at is not null or lost_at is not null as closed
+  from atelier.nodes where name = ${name} for share)`
 const ONCE = 'on conflict (user_name, idempotency_key) where idempotency_key is not null do nothing'
 
 /** The result of an insert with a limit: the new row, or none, and the previous number of jobs. */

@@ -1,5 +1,12 @@
 import { type GpuReport, gpuReport } from '../../launcher/gpu-report.ts'
-import type { ClusterRow, NewNode, NodeRow, NodeStore, Renewal } from '../../nodes/cluster-node.ts'
+import type {
+  ClusterRow,
+  DeadlineChange,
+  NewNode,
+  NodeRow,
+  NodeStore,
+  Renewal,
+} from '../../nodes/cluster-node.ts'
 import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 import { storableText } from '../storable-text.ts'
@@ -14,6 +21,10 @@ type NodeTableRow = {
   readonly version: string
   readonly epoch: number
   readonly draining: boolean
+  readonly deadline: Date | null
+  readonly deadline_reason: string | null
+  readonly maintained_from: Date | null
+  readonly maintained_until: Date | null
   readonly joined_at: Date
   readonly started_at: Date
   readonly renewed_at: Date
@@ -37,6 +48,7 @@ const NODE_COLUMNS = `nodes.*, ${LEASED} as leased, now() as now`
 /** Converts a row to a node. */
 function toNode(row: NodeTableRow): NodeRow {
   const { data: gpus } = gpuReport.safeParse(row.gpus)
+  const { maintained_from: from, maintained_until: until } = row
   return {
     name: row.name,
     installation: row.installation,
@@ -46,6 +58,8 @@ function toNode(row: NodeTableRow): NodeRow {
     version: row.version,
     epoch: row.epoch,
     draining: row.draining,
+    ...(row.deadline && { deadline: { at: row.deadline, reason: row.deadline_reason } }),
+    ...(from && until && { maintained: { from, until } }),
     joinedAt: row.joined_at,
     startedAt: row.started_at,
     renewedAt: row.renewed_at,
@@ -113,7 +127,9 @@ export class PostgresNodeStore implements NodeStore {
     version,
     lease,
     capacity,
+    bootedAt,
   }: NewNode) {
+    const rebooted = "nodes.left_at < now() - $10 * interval '1 millisecond'"
     const values = [name, installation, bootId, url, gossipAddress, version]
     return this.#change(
       `insert into atelier.nodes
@@ -125,6 +141,8 @@ export class PostgresNodeStore implements NodeStore {
          processors = excluded.processors, memory_bytes = excluded.memory_bytes,
          epoch = nodes.epoch + 1, started_at = now(), renewed_at = now(),
          lease_until = excluded.lease_until, left_at = null, lost_at = null,
+         maintained_from = case when ${rebooted} then nodes.left_at else nodes.maintained_from end,
+         maintained_until = case when ${rebooted} then now() else nodes.maintained_until end,
          database_ms = null, listening = null, clock_ahead_ms = null
        where nodes.lease_until <= now() or nodes.left_at is not null
          or nodes.installation = excluded.installation
@@ -134,6 +152,7 @@ export class PostgresNodeStore implements NodeStore {
         lease,
         capacity?.processors ?? null,
         capacity?.memoryBytes ?? null,
+        bootedAt === undefined ? null : Date.now() - bootedAt,
       ],
     )
   }
@@ -176,10 +195,25 @@ export class PostgresNodeStore implements NodeStore {
     )
   }
 
-  async setDraining(name: string, draining: boolean): Promise<NodeRow | undefined> {
+  async setDraining(
+    name: string,
+    draining: boolean,
+    { deadline, reason }: DeadlineChange = {},
+  ): Promise<NodeRow | undefined> {
+    // A deadline in the past would spare the sessions that have started since.
     return this.#change(
-      `update atelier.nodes set draining = $2 where name = $1 returning ${NODE_COLUMNS}`,
-      [storableText(name), draining],
+      `update atelier.nodes set draining = $2,
+         deadline = case when $3 then deadline when $4::timestamptz is not null then greatest($4, now()) end,
+         deadline_reason = case when $5 then deadline_reason else $6 end
+       where name = $1 returning ${NODE_COLUMNS}`,
+      [
+        storableText(name),
+        draining,
+        deadline === undefined,
+        deadline ?? null,
+        reason === undefined,
+        reason ? storableText(reason) : null,
+      ],
     )
   }
 

@@ -44,6 +44,7 @@ export type SessionRow = {
   readonly keep_until: Date | null
   readonly stop_reason: string | null
   readonly coded_stop_reason: Coded<StopCode> | null
+  readonly resumed_epoch: number | null
   readonly shared_apps: Session['sharedApps']
   readonly programs: Session['programs']
 }
@@ -82,6 +83,7 @@ export function toSession(row: SessionRow): Session {
     keepUntil: row.keep_until,
     stopReason: row.stop_reason,
     stopCode: stopCodeOf(row.stop_reason, row.coded_stop_reason),
+    ...(row.resumed_epoch === row.epoch && { isResumed: true }),
     sharedApps: row.shared_apps ?? null,
     programs: row.programs ?? null,
   }

@@ -23,10 +23,13 @@ import { storableText } from '../storable-text.ts'
 const KEY_LIFE = "interval '24 hours'"
 /**
  * Checks the node in the statement itself, with a lock, so that a draining node gets no session
- * that was placed a moment earlier.
+ * that was placed a moment earlier. A node with a deadline accepts sessions until then.
  */
 const nodeOf = (name: string, evenIfDrained = 'false'): string => `with node as materialized (
-  select (draining and not ${evenIfDrained}) or left_at is not null or lost_at is not null as closed from atelier.nodes where name = ${name} for share)`
+  select (draining and coalesce(deadline <= now(), true) and not ${evenIfDrained})
+    or left_at is not null or lost_at is not null as closed from atelier.nodes where name = ${name} for share)`
+const FOR_MAINTENANCE =
+  "coded_stop_reason @> jsonb_build_object('code', 'maintenance', 'sentence', stop_reason)"
 const ONCE = 'on conflict (user_name, idempotency_key) where idempotency_key is not null do nothing'
 
 /** The result of an insert: the new row, or the reason why there is none. */
@@ -117,14 +120,15 @@ export class PostgresSessionStore implements SessionStore {
 
   /**
    * Checks the node in the same statement, so that a node that returns at that moment loses
-   * nothing.
+   * nothing. A stop for maintenance must not count as done: the session would start elsewhere before R has saved.
    */
   async lose(node: string): Promise<readonly Session[]> {
+    const mayRun = `desired = 'running' or ${FOR_MAINTENANCE}`
     const rows = await this.#database.query<SessionRow>(
       `update atelier.sessions set version = version + 1, state_at = now(),
-         state = case when desired = 'running' then 'Lost' else 'Stopped' end,
-         reason = case when desired = 'running' then $2 else coalesce(stop_reason, $3) end,
-         location = case when desired = 'running' then location end
+         state = case when ${mayRun} then 'Lost' else 'Stopped' end,
+         reason = case when ${mayRun} then $2 else coalesce(stop_reason, $3) end,
+         location = case when ${mayRun} then location end
        where node = $1 and state in ('Starting', 'Active', 'Idle', 'Stopping')
          and cluster is null
          and not exists (select from atelier.nodes where name = $1 and lost_at is null)
@@ -176,6 +180,7 @@ export class PostgresSessionStore implements SessionStore {
              cluster = case when $6 then $9 else cluster end,
              options = case when $6 then $10::jsonb else options end,
              site_app = coalesce($14::jsonb, site_app),
+             resumed_epoch = case when state = 'Stopped' and ${FOR_MAINTENANCE} then epoch + 1 end,
              reason = null, log_tail = null, job_id = null, cluster_job_id = null,
              location = null, stop_reason = null
            from used

@@ -61,6 +61,8 @@ async function reconnect() {
       'Start again': restart,
       ...(session.logTail && { 'Show log': async () => location.assign(`/sessions/${SESSION}`) }),
     })
+  } else if (session.willResume) {
+    show('connection', session.reason)
   } else if (session.error?.code === undefined) {
     show('connection', waitText(session) || 'Reconnecting…')
   } else {
@@ -87,8 +89,12 @@ function offerText(text) {
 }
 
 async function showWarning() {
-  const { message, canKeep } = sessionWarning(await ask('GET', `/sessions/${SESSION}`)) ?? {}
-  show('warning', message, canKeep ? { [KEEP]: () => keep().then(showWarning) } : {})
+  const session = await ask('GET', `/sessions/${SESSION}`)
+  const warning = sessionWarning(session)
+  const text = warning && `${warning.message} ${warning.detail ?? ''}`.trim()
+  show('warning', text, actionsOf(warning, showWarning))
+  const loss = untoldLoss(session)
+  if (loss) show('resumed', loss, { Close: async () => show('resumed') })
 }
 
 async function showNotices() {

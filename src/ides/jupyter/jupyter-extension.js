@@ -92,24 +92,50 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
   let askedAbout = ''
   const shownNotices = new Set()
   let warning
+  /** When the run began to which this page's kernels belong. */
+  let run
 
   const look = async () => {
     const session = await ask('GET', `/sessions/${SESSION}`).catch(() => undefined)
     if (session === undefined) return undefined
+    run ??= session.startedAt
     if (hasEnded(session)) void offerStart(session)
+    else if (session.willResume || (session.resumed && session.startedAt !== run))
+      void awaitResume()
+    else sayLoss(session)
     warn(session)
     return session
   }
 
   const warn = (session) => {
-    const { message, canKeep } = sessionWarning(session) ?? {}
-    if (message === warning?.message) return
-    if (warning !== undefined) Notification.dismiss(warning.id)
-    const actions = canKeep ? [{ label: KEEP, callback: () => void keep().then(look) }] : []
-    warning = message && {
-      message,
-      id: Notification.warning(message, { autoClose: false, actions }),
-    }
+    const due = sessionWarning(session)
+    const { message, detail } = due ?? {}
+    const actions = Object.entries(actionsOf(due, look)).map(([label, act]) => ({
+      label,
+      callback: () =>
+        void act().catch((error) => Notification.error(error.message, { autoClose: false })),
+    }))
+    const key = message && `${message} ${actions.length}`
+    if (key === warning?.key) return
+    for (const id of warning?.ids ?? []) Notification.dismiss(id)
+    // JupyterLab cuts a notification off after 140 characters.
+    const ids = detail ? [Notification.info(detail, { autoClose: false })] : []
+    if (message) ids.push(Notification.warning(message, { autoClose: false, actions }))
+    warning = { key, ids }
+  }
+
+  const sayLoss = (session) => {
+    const loss = untoldLoss(session)
+    if (loss) Notification.info(loss, { autoClose: false })
+  }
+
+  const awaitResume = async () => {
+    if (isAsking) return
+    isAsking = true
+    Dialog.flush()
+    // If the start fails, the next look offers another one.
+    await untilReady().catch(() => undefined)
+    isAsking = false
   }
 
   const showNotices = async () => {
@@ -170,12 +196,10 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
       buttons: [Dialog.cancelButton({ label: 'Hide' })],
     })
     void dialog.launch().catch(() => undefined)
-    try {
-      await untilRunning(say)
-    } finally {
-      dialog.dispose()
-    }
+    const session = await untilRunning(say).finally(() => dialog.dispose())
+    run = session.startedAt
     await startKernels()
+    sayLoss(session)
     Notification.success('The session runs again. You can save your changes now.')
   }
 

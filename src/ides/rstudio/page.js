@@ -71,14 +71,19 @@ async function lookAtSession() {
   const [text, options] = stateMessage(session) ?? []
   if (text === undefined) hide('state')
   else show('state', text, options)
+  const loss = untoldLoss(session)
+  if (loss) show('resumed', loss, { actions: { Close: () => hide('resumed') } })
   const warning = session.error ? undefined : sessionWarning(session)
   if (warning === undefined) return hide('warning')
-  const keeps = warning.canKeep && { [KEEP]: () => keep().then(lookAtSession) }
-  show('warning', warning.message, { severity: 'warning', actions: { ...keeps, Close: dismiss } })
+  const actions = { ...actionsOf(warning, lookAtSession), Close: dismiss }
+  show('warning', `${warning.message} ${warning.detail ?? ''}`.trim(), {
+    severity: 'warning',
+    actions,
+  })
 }
 
 /** Returns the text and the options of the message about a session that the page cannot use now. */
-function stateMessage({ error, state, reason, ...outlook }) {
+function stateMessage({ error, state, reason, willResume, ...outlook }) {
   if (error?.code === 'SESSION_NOT_FOUND') {
     return [
       'This session was removed. Copy any unsaved text from this page.',
@@ -89,6 +94,7 @@ function stateMessage({ error, state, reason, ...outlook }) {
     const actions = { 'Sign in': () => window.open('/', 'atelier-home') }
     return ['You are signed out. Sign in again to continue.', { severity: 'warning', actions }]
   }
+  if (willResume) return [`${reason ?? ''} Keep this page open.`, { severity: 'warning' }]
   if (hasEnded({ state })) {
     const what = state === 'Lost' ? '' : 'This session has ended.'
     const text = `${what} ${reason ?? ''}`.trim()

@@ -6,7 +6,14 @@ const { commands, env, ProgressLocation, StatusBarAlignment, Uri, window } = req
 
 const START_AGAIN = 'Start again'
 
-exports.activate = ({ subscriptions }) => {
+/** VS Code's storage in the browser. An extension has no `localStorage`. */
+let storage
+/** When the run began to which this window is connected. */
+let run
+let isWaiting = false
+
+exports.activate = ({ subscriptions, globalState }) => {
+  storage = globalState
   const way = window.createStatusBarItem('atelier.home', StatusBarAlignment.Left, 1000)
   way.name = 'Atelier'
   way.text = '$(home) Atelier'
@@ -35,22 +42,35 @@ function look() {
 
 async function lookAtSession() {
   const session = await ask('GET', `/sessions/${SESSION}`)
-  const { stateAt, reason } = session
+  const { stateAt, startedAt, reason, willResume, resumed } = session
+  run ??= startedAt
+  if (isWaiting) return
+  if (willResume || (resumed && startedAt !== run)) return reloadWhenRunning()
+  if (resumed && storage.get(SESSION) !== startedAt) {
+    void storage.update(SESSION, startedAt)
+    void window.showInformationMessage(resumed)
+  }
   if (hasEnded(session)) {
     if (isTold(stateAt)) return
     const message = `This session has ended. ${reason ?? ''} Start it again to continue.`
-    if ((await window.showErrorMessage(message, START_AGAIN)) === START_AGAIN) await startAgain()
+    if ((await window.showErrorMessage(message, START_AGAIN)) === START_AGAIN) {
+      await reloadWhenRunning(() => ask('POST', `/sessions/${SESSION}/restart`))
+    }
     return
   }
   const warning = sessionWarning(session)
   if (warning === undefined || isTold(warning.message)) return
-  const actions = warning.canKeep ? [KEEP] : []
-  if ((await window.showWarningMessage(warning.message, ...actions)) === KEEP) await keep()
+  const actions = actionsOf(warning, look)
+  const text = `${warning.message} ${warning.detail ?? ''}`.trim()
+  const chosen = await window.showWarningMessage(text, ...Object.keys(actions))
+  await actions[chosen]?.().catch((error) => window.showErrorMessage(error.message))
 }
 
-async function startAgain() {
+/** Calls `start` if there is one, waits until the session runs, and loads the window again with its drafts. */
+async function reloadWhenRunning(start) {
+  isWaiting = true
   try {
-    await ask('POST', `/sessions/${SESSION}/restart`)
+    await start?.()
     const options = {
       location: ProgressLocation.Notification,
       title: 'The session is starting again',
@@ -62,7 +82,9 @@ async function startAgain() {
     await storeDrafts().catch(() => undefined)
     await commands.executeCommand('workbench.action.reloadWindow')
   } catch (error) {
-    await window.showErrorMessage(`The session could not be started again. ${error.message}`)
+    void window.showErrorMessage(`The session could not be started again. ${error.message}`)
+  } finally {
+    isWaiting = false
   }
 }
 

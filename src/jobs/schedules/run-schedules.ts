@@ -4,7 +4,7 @@ import type { Jobs } from '../jobs.ts'
 import type { TakeBackGate } from '../take-back-jobs.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 import type { Log } from '../../log.ts'
-import { nextTick, type TickStep } from './next-tick.ts'
+import { GRACE_MS, nextTick, type TickStep } from './next-tick.ts'
 import { afterRefusal } from './refusal.ts'
 import type { DueSchedule, ScheduleStore, TickOutcome } from './schedule-store.ts'
 import type { Placement } from '../../sessions/placement.ts'
@@ -47,6 +47,12 @@ interface RunSchedulesParts {
     /** Returns whether a user has access, and else the reason. */
     check(user: string): Promise<{ readonly admitted: boolean; readonly why?: string }>
   }
+  readonly maintenance?: {
+    /** True while a maintenance leaves no node that could start a job. */
+    holdsSchedules(): boolean
+    /** True if a server was in maintenance at this time. */
+    covers(time: Date): boolean
+  }
   /** Called for each new job. */
   readonly started: (job: WorkbenchJob) => void
   readonly log: Log
@@ -72,6 +78,7 @@ export class RunSchedules implements Task {
   /** Handles all due schedules, and determines when the next one is due. */
   async activate(signal: AbortSignal): Promise<void> {
     this.#period = LONGEST_PERIOD_MS
+    if (this.#parts.maintenance?.holdsSchedules()) return
     for (;;) {
       const due = signal.aborted ? [] : await this.#parts.store.claim(AT_ONCE, LEASE_MS)
       if (due.length === 0) break
@@ -83,10 +90,13 @@ export class RunSchedules implements Task {
     this.#period = Math.min(Math.max(wait, SHORTEST_PERIOD_MS), LONGEST_PERIOD_MS)
   }
 
-  async #step(due: DueSchedule): Promise<void> {
-    const { schedule, now } = due
+  async #step({ schedule: own, now }: DueSchedule): Promise<void> {
+    // A schedule makes up once for the ticks that it has missed in a maintenance, whatever its own rule is.
+    const makesUp = own.nextAt !== null && this.#parts.maintenance?.covers(own.nextAt) === true
+    const schedule = makesUp ? { ...own, missed: 'once' as const } : own
+    const due = { schedule, now }
     try {
-      const step = nextTick(schedule, now)
+      const step = nextTick(schedule, now, makesUp ? 0 : GRACE_MS)
       if (step.do === 'pass') {
         this.ticks.add('passed')
         await this.#parts.store.pass(schedule, step.next, MISSED)

@@ -114,6 +114,9 @@ export const TIME_LIMIT_CODE = 'TimeLimit'
 /** The `statusCode` of a job that got a request to stop, or of which the system has killed a process. */
 export const INTERRUPTED_CODE = 'Interrupted'
 
+/** The `statusCode` of a job that has ended with an orderly shutdown of its server. */
+export const SHUTDOWN_CODE = 'Shutdown'
+
 /** One task of a job array. */
 export interface JobTask {
   readonly index: number

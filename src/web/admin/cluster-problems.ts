@@ -32,7 +32,9 @@ export function clusterProblems(
 ): readonly ClusterProblem[] {
   const here = nodes.filter(isHere)
   const away = nodes.filter((node) => !isHere(node))
-  const isDrained = here.length > 0 && here.every(({ draining }) => draining)
+  const isDrained =
+    here.length > 0 &&
+    here.every(({ draining, deadline }) => draining && deadline?.passed !== false)
   return [
     ...away.filter(({ state }) => state !== 'offline').map((node) => absence(node, now)),
     ...away

@@ -67,6 +67,15 @@ export function useRestartSession(): UseMutationResult<SessionView, Error, Sessi
   })
 }
 
+/** Moves a session to another server before a maintenance. The caller reports a failure. */
+export function useMoveSession(): UseMutationResult<SessionView, Error, SessionView> {
+  const { api, cache } = useServices()
+  return useMutation({
+    mutationFn: ({ id }: SessionView) => api.request<SessionView>('POST', `/sessions/${id}/move`),
+    onSuccess: (session) => cache.apply(session),
+  })
+}
+
 /** Renames a session; an empty name removes the name. */
 export function useRenameSession(): UseMutationResult<
   SessionView,

@@ -18,6 +18,7 @@ import { SessionPrograms } from './session-programs.tsx'
 import styles from '../list/rows.module.css'
 import { waitWords } from '../resources/outlook-words.ts'
 import { clusterWords } from '../resources/outlook-words.ts'
+import { SessionMaintenance } from '../resources/maintenance-note.tsx'
 import { TimeLimit } from '../resources/time-limit.tsx'
 import { StopCountdown } from './stop-countdown.tsx'
 import { StateSign } from './state-sign.tsx'
@@ -84,6 +85,7 @@ export function SessionRow({
         <StateSign state={session.suspended ? 'Suspended' : session.state} />
         <Reason session={session} now={now} />
         <TimeLimit work={session} now={now} />
+        <SessionMaintenance session={session} now={now} />
         <StopCountdown session={session} now={now} />
       </td>
       <Cell className={styles['cell']} label="Started">

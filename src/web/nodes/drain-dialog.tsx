@@ -1,11 +1,15 @@
-import { Text } from '@mantine/core'
-import type { ReactNode } from 'react'
+import { Text, TextInput } from '@mantine/core'
+import { type ReactNode, useState } from 'react'
+import { formatTime } from '../../system/format-time.ts'
 import { sessionCount } from '../home/bulk-words.ts'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
 import type { NodeView } from './node-view.ts'
 import { useDrainNode } from './use-nodes.ts'
 
-/** Asks for confirmation before a node is drained; calls `onGone` after the closing animation. */
+const WITH_DEADLINE =
+  'The users of this node are told. At the deadline its sessions and jobs are stopped. The sessions start again elsewhere, or here after the undrain.'
+
+/** Asks for confirmation before a node is drained or its deadline is changed; calls `onGone` after the closing animation. */
 export function DrainDialog({
   node,
   isLast,
@@ -20,24 +24,51 @@ export function DrainDialog({
   onClose: () => void
   onGone: () => void
 }): ReactNode {
-  const drain = useDrainNode('drain')
-  const { name, sessions } = node
+  const { name, sessions, draining, deadline } = node
+  const [typed, setTyped] = useState<{ at?: string; reason?: string }>({})
+  const {
+    at = deadline ? formatTime(deadline.at).slice(0, 16) : '',
+    reason = deadline?.reason ?? '',
+  } = typed
+  const drain = useDrainNode(
+    'drain',
+    at === '' ? { deadline: null } : { deadline: new Date(at), reason },
+  )
   return (
     <QuestionDialog
-      title={`Drain ${name}?`}
-      button="Drain"
+      title={draining ? `Deadline of ${name}` : `Drain ${name}?`}
+      button={draining ? 'Save' : 'Drain'}
       problem={`${name} could not be drained`}
       pending={drain.isPending}
       error={drain.error}
       opened={opened}
       onConfirm={() => drain.mutate(node, { onSuccess: onClose })}
       onClose={onClose}
-      onGone={onGone}
+      onGone={() => {
+        setTyped({})
+        onGone()
+      }}
     >
       <Text>
-        The node will get no new sessions. {staying(sessions)} You can undo this at any time.
+        {at === '' ? `The node will get no new sessions. ${staying(sessions)}` : WITH_DEADLINE} You
+        can undo this at any time.
       </Text>
-      {isLast && (
+      <TextInput
+        type="datetime-local"
+        label="Deadline"
+        description="In your time zone. Empty: sessions and jobs run until they end."
+        value={at}
+        onChange={({ currentTarget }) => setTyped({ ...typed, at: currentTarget.value })}
+      />
+      <TextInput
+        label="Reason"
+        description="Shown to the affected users"
+        maxLength={200}
+        disabled={at === ''}
+        value={reason}
+        onChange={({ currentTarget }) => setTyped({ ...typed, reason: currentTarget.value })}
+      />
+      {isLast && at === '' && (
         <Text fw={600}>
           No other node accepts new sessions, so users cannot start any until you undrain a node.
         </Text>

@@ -7,7 +7,7 @@ import { showProblem } from '../shell/show-problem.ts'
 import styles from './nodes.module.css'
 import { DrainDialog } from './drain-dialog.tsx'
 import type { NodeView } from './node-view.ts'
-import { nodeActions } from './node-words.ts'
+import { isHere, nodeActions } from './node-words.ts'
 import { RemoveDialog } from './remove-dialog.tsx'
 import { useDrainNode } from './use-nodes.ts'
 
@@ -45,6 +45,11 @@ export function NodeButtons({
             onClick={drain.open}
           >
             Drain
+          </Button>
+        )}
+        {node.draining && isHere(node) && (
+          <Button {...look} aria-label={`Deadline of ${name}`} onClick={drain.open}>
+            Deadline…
           </Button>
         )}
         {actions.includes('undrain') && (

@@ -1,6 +1,8 @@
 import { Button, Skeleton, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import { isFinal } from '../../sessions/session.ts'
+import { formatPercent } from '../format/format-usage.ts'
+import { isComputing } from '../home/bulk-action.ts'
 import { StateSign } from '../home/state-sign.tsx'
 import { ideTitle } from '../ides/ide-title.ts'
 import { Ago } from '../shell/ago.tsx'
@@ -16,7 +18,7 @@ import { CardTable } from '../shell/card-table.tsx'
 /** The sessions of a node, with their owners. */
 export function NodeSessions({ name, now }: { name: string; now: number }): ReactNode {
   const { data, error, refetch } = useNodeSessions(name)
-  const sessions = data?.filter(({ state }) => !isFinal(state))
+  const sessions = data?.items.filter(({ state }) => !isFinal(state))
   if (sessions === undefined) {
     return error === null ? (
       <Skeleton height={48} radius="md" aria-hidden />
@@ -24,14 +26,23 @@ export function NodeSessions({ name, now }: { name: string; now: number }): Reac
       <LoadProblem title="The sessions could not be loaded" error={error} onRetry={refetch} />
     )
   }
-  if (sessions.length === 0) {
-    return (
-      <Text size="sm" c="dimmed">
-        No sessions.
-      </Text>
-    )
-  }
-  return <SessionsTable name={name} sessions={sessions} now={now} />
+  const jobs = data?.jobs?.map((job) => `${job.name} of ${job.user}`) ?? []
+  return (
+    <>
+      {sessions.length === 0 ? (
+        <Text size="sm" c="dimmed">
+          No sessions.
+        </Text>
+      ) : (
+        <SessionsTable name={name} sessions={sessions} now={now} />
+      )}
+      {jobs.length > 0 && (
+        <Text size="sm" mt="xs">
+          Running jobs: {jobs.join(', ')}
+        </Text>
+      )}
+    </>
+  )
 }
 
 function SessionsTable({
@@ -66,7 +77,7 @@ function SessionRow({
   now: number
 }): ReactNode {
   const [asking, setAsking] = useState(false)
-  const { user, name: called, ide, state, createdAt } = session
+  const { user, name: called, ide, state, createdAt, cpuPercent } = session
   return (
     <tr role="row" className={`${card['row']} ${styles['session']}`}>
       <Cell label="User">{user}</Cell>
@@ -80,6 +91,9 @@ function SessionRow({
       <Cell label="IDE">{ideTitle({ ide })}</Cell>
       <Cell label="State">
         <StateSign state={state} />
+        {isComputing({ state, cpuPercent }) && (
+          <Text size="xs">Computing: {formatPercent(cpuPercent ?? 0)} CPU</Text>
+        )}
       </Cell>
       <Cell label="Started">
         <Ago time={createdAt} now={now} />

@@ -29,13 +29,13 @@ type Noticed = Pick<
   'state' | 'draining' | 'sessions' | 'jobs' | 'seenAt' | 'leaseUntil' | 'lostAt' | 'leftAt'
 > &
   // Nodes of release e6071a9 do not send it.
-  Partial<Pick<NodeView, 'unreachable'>>
+  Partial<Pick<NodeView, 'unreachable' | 'deadline'>>
 
 /** Explains the state of a node in sentences; none if all is well. `now` is the server's time in ms. */
 export function nodeNotices(node: Noticed, now: number): readonly string[] {
   const { unreachable = [] } = node
   const cut = unreachable.map((name) => `No connection to ${name}. Check the network.`)
-  return [...stateNotices(node, now), ...cut, ...drainNotices(node)]
+  return [...stateNotices(node, now), ...cut, ...drainNotices(node, now)]
 }
 
 function stateNotices(node: Noticed, now: number): readonly string[] {
@@ -72,11 +72,18 @@ function stateNotices(node: Noticed, now: number): readonly string[] {
   }
 }
 
-function drainNotices(node: Noticed): readonly string[] {
+function drainNotices(node: Noticed, now: number): readonly string[] {
   if (!node.draining) return []
   if (!isHere(node)) return ['Gets no new sessions when it comes back.']
   // Jobs end with the server, as sessions do.
   const runs = node.jobs > 0 ? [`Still runs ${counted('job', node.jobs)}.`] : []
+  if (node.deadline !== undefined) {
+    const { at, reason, passed } = node.deadline
+    const when = `Deadline: ${formatMoment(Date.parse(at), now)}${reason === null ? '' : ` (${reason})`}.`
+    if (!passed) return [when, 'Until then it gets only work that no other node accepts.', ...runs]
+    if (node.sessions > 0) return [when, `Still has ${sessionCount(node.sessions)}.`, ...runs]
+    return [when, ...(runs.length > 0 ? runs : ['Its server may reboot. Undrain it afterwards.'])]
+  }
   if (node.sessions > 0) return ['Gets no new sessions. Existing ones keep running.', ...runs]
   if (runs.length > 0) return ['Has no sessions left.', ...runs]
   return ['Has no sessions left and can be stopped.']

@@ -5,10 +5,10 @@ import {
   type UseMutationResult,
   type UseQueryResult,
 } from '@tanstack/react-query'
+import type { DeadlineChange } from '../../nodes/cluster-node.ts'
 import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
-import type { Items } from '../api/session-view.ts'
-import type { NodeSessionView, NodeView } from './node-view.ts'
+import type { NodeView, NodeWorkView } from './node-view.ts'
 import { useItems } from '../api/use-read.ts'
 
 // Events report changes; this poll is for lost events.
@@ -23,14 +23,14 @@ export function useNodes(): UseQueryResult<readonly NodeView[]> {
   })
 }
 
-/** Reads the sessions of a node, of all users, again and again while they are shown. */
-export function useNodeSessions(name: string): UseQueryResult<readonly NodeSessionView[]> {
+/** Reads the sessions and jobs of a node, of all users, again and again while they are shown. */
+export function useNodeSessions(name: string): UseQueryResult<NodeWorkView> {
   const { api } = useServices()
   return useQuery({
     queryKey: KEYS.nodeSessions(name),
     queryFn: async ({ signal }) => {
       const path = `/nodes/${encodeURIComponent(name)}/sessions`
-      return (await api.request<Items<NodeSessionView>>('GET', path, { signal })).items
+      return api.request<NodeWorkView>('GET', path, { signal })
     },
     refetchInterval: SESSIONS_MS,
   })
@@ -52,12 +52,13 @@ export function useStopHeld(
 /** Drains or undrains a node. */
 export function useDrainNode(
   verb: 'drain' | 'undrain',
+  body?: DeadlineChange,
 ): UseMutationResult<NodeView, Error, NodeView> {
   const { api } = useServices()
   const queries = useQueryClient()
   return useMutation({
     mutationFn: ({ name }: NodeView) =>
-      api.request<NodeView>('POST', `/nodes/${encodeURIComponent(name)}/${verb}`),
+      api.request<NodeView>('POST', `/nodes/${encodeURIComponent(name)}/${verb}`, body && { body }),
     onSuccess: (node) =>
       queries.setQueryData<readonly NodeView[]>(KEYS.nodes, (known) =>
         known?.map((each) => (each.name === node.name ? node : each)),

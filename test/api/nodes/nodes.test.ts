@@ -91,6 +91,7 @@ t.test('lists nodes with their times, state, sessions and jobs', async (t) => {
         state: 'Starting',
         createdAt: at(1).toISOString(),
         lastUsedAt: at(7).toISOString(),
+        cpuPercent: null,
         version: 1,
       },
     ],

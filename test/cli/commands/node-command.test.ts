@@ -1,5 +1,5 @@
 import t from 'tap'
-import { formatAgo } from '../../../src/cli/times.ts'
+import { formatAgo, parseDeadline } from '../../../src/cli/times.ts'
 import { fakeApi, type Answer } from '../fixtures/fake-api.ts'
 import { run, runWith } from '../fixtures/run.ts'
 
@@ -123,6 +123,59 @@ t.test(
     t.match(JSON.parse(asJson.stdout), { name: 'node-1', sessions: 0 })
   },
 )
+
+t.test('a deadline is a weekday, a time, a date or a duration', async (t) => {
+  const tuesday = (day: number, hour: number) => new Date(2026, 10, 24 + day, hour)
+  for (const [text, expected] of [
+    ['Tuesday 18:00', tuesday(0, 18)],
+    ['tue 9:00', tuesday(7, 9)],
+    ['Wednesday 09:00', tuesday(1, 9)],
+    ['Monday, 18:00', tuesday(6, 18)],
+    ['18:00', tuesday(0, 18)],
+    ['2026-11-25T18:00', tuesday(1, 18)],
+    ['2026-11-25T18:00:00Z', new Date('2026-11-25T18:00:00Z')],
+    ['2026-11-25 18:00+01:00', new Date('2026-11-25T17:00:00Z')],
+    ['2h', tuesday(0, 14)],
+    ['now', tuesday(0, 12)],
+  ] as const)
+    t.strictSame(parseDeadline(text, tuesday(0, 12)), expected, text)
+  for (const text of ['Tuesday', 'Someday 18:00', 'Tuesday 25:00', '30', ''])
+    t.throws(() => parseDeadline(text, tuesday(0, 12)), /Use a form like/, text)
+})
+
+t.test('node drain --wait waits for the deadline, and names what holds it up', async (t) => {
+  const steps = [
+    [false, 0],
+    [true, 1],
+    [true, 0],
+  ] as const
+  let step = 0
+  const { environment } = await fakeApi(t, (line) => {
+    if (line.endsWith('/sessions'))
+      return [200, { items: [{ id: 's1', user: 'ann', ide: 'rstudio', state: 'Stopping' }] }]
+    const [passed, sessions] = steps[step++] ?? [true, 0]
+    const now = {
+      ...node,
+      draining: true,
+      sessions,
+      deadline: { at: node.seenAt, reason: null, passed },
+    }
+    return [200, line.startsWith('POST') ? now : { items: [now] }]
+  })
+  t.match(await runWith(environment, 'node', 'drain', 'node-1', '--deadline', '1h', '--wait'), {
+    code: 0,
+    stdout: /^node-1 {2}alive, draining, deadline 2026-/,
+    stderr: /still has 1 session\.\n {2}s1 {2}ann {2}rstudio {2}Stopping\n$/,
+  })
+})
+
+t.test('node drain fails if the node that answers ignores the deadline', async (t) => {
+  const { environment } = await fakeApi(t, () => [200, { ...node, draining: true }])
+  t.match(await runWith(environment, 'node', 'drain', 'node-1', '--deadline', '1h'), {
+    code: 1,
+    stderr: /without a deadline/,
+  })
+})
 
 t.test('node drain --wait ends if the node cannot be drained', async (t) => {
   const cases: [answer: Answer, code: string][] = [

@@ -30,6 +30,14 @@ t.test('warns of the first end, and of memory', async (t) => {
     )
 })
 
+t.test('warns of a maintenance at once, and again shortly before it', async (t) => {
+  const maintenance = { at: minute(125), reason: 'Kernel', keeps: 'Files stay.', canMove: true }
+  const at = (minutes: number) =>
+    warningsOf({ lastUsedAt: minute(0), maintenance }, minutes * 60_000)[0]
+  t.match(at(0)?.text, /in 2 hours 5 minutes for maintenance \(Kernel\).*Files stay.*Move now/)
+  t.equal(new Set([0, 60, 100, 110, 121, 124].map((each) => at(each)?.occasion)).size, 4)
+})
+
 t.test('a warning reaches each interactive shell once, and else the client', async (t) => {
   const node = createServer((_request, response) => response.end(JSON.stringify(FULL)))
   await once(node.listen(0, '127.0.0.1'), 'listening')

@@ -22,6 +22,7 @@ function nodeWith(due: readonly Schedule[] = [storedSchedule()]) {
     now: at('10:00:01'),
     standings: {} as Record<string, AccountStanding>,
     isOpen: true,
+    maintenance: 'none' as 'none' | 'now' | 'over',
     /** The error with which the submission of jobs fails. */
     refusal: undefined as Error | undefined,
     /** The error with which changes of schedules fail. */
@@ -61,6 +62,10 @@ function nodeWith(due: readonly Schedule[] = [storedSchedule()]) {
     placement: { place: (wish, put) => (node.placed.push(wish), put('n2')) },
     gate: { isOpen: async () => node.isOpen },
     accounts: { check: async (user) => node.standings[user] ?? { admitted: true, role: 'user' } },
+    maintenance: {
+      holdsSchedules: () => node.maintenance === 'now',
+      covers: () => node.maintenance !== 'none',
+    },
     started: (job) => node.started.push(job),
     log,
   })
@@ -172,4 +177,14 @@ t.test('checks again when the next run is due, after 20 ms to 2 s', async (t) =>
   }
   t.strictSame(periods, [2000, 20, 700, 2000])
   t.equal(node.task.name, 'run-schedules', 'hints find the task by this name')
+})
+
+t.test('a schedule that skips missed runs makes up once for those of a maintenance', async (t) => {
+  const node = nodeWith([storedSchedule({ missed: 'skip' })])
+  Object.assign(node, { now: at('12:30:00'), maintenance: 'now' })
+  await node.activate()
+  t.strictSame(node.written, [])
+  node.maintenance = 'over'
+  await node.activate()
+  t.strictSame(node.written, [['run', 's1', at('13:00:00'), 5]])
 })

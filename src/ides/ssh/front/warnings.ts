@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { json } from 'node:stream/consumers'
+import { formatCount } from '../../../system/format-count.ts'
 import type { Connections } from './connections.ts'
 import { findShells, showIn } from './shells.ts'
 
@@ -16,6 +17,13 @@ export interface Watched {
   readonly stopsAt?: string | null
   readonly stopsFor?: string | null
   readonly endsAt?: string | null
+  readonly maintenance?: {
+    readonly at: string
+    readonly reason: string | null
+    readonly keeps: string
+    readonly canMove: boolean
+  }
+  readonly resumed?: string
   readonly memoryBytes?: number | null
   readonly limits?: { readonly memoryBytes: number | null }
 }
@@ -24,11 +32,28 @@ interface Warning {
   readonly text: string
   /** A terminal gets the same text again only for another occasion. */
   readonly occasion?: string | null | undefined
+  /** Stands for a text that changes while its occasion lasts. */
+  readonly subject?: string
 }
 
 /** Returns the warnings that are due at `now`. They name no time of day, because the user's time zone is unknown. */
 export function warningsOf(session: Watched, now: number): readonly Warning[] {
-  return [endWarning(session, now), memoryWarning(session)].filter((each) => each !== undefined)
+  const all = [endWarning(session, now), maintenanceWarning(session, now), memoryWarning(session)]
+  return all.filter((each) => each !== undefined)
+}
+
+function maintenanceWarning({ maintenance }: Watched, now: number): Warning | undefined {
+  if (maintenance === undefined) return undefined
+  const { at, reason, keeps, canMove } = maintenance
+  const left = Math.max(1, Math.floor((Date.parse(at) - now) / 60_000))
+  const hours = left < 60 ? '' : `${formatCount(Math.floor(left / 60), 'hour')} `
+  const why = reason === null ? '' : ` (${reason})`
+  const move = canMove ? ' To move it earlier, choose "Move now" on the home page.' : ''
+  return {
+    text: `This session stops in ${hours}${formatCount(left % 60, 'minute')} for maintenance${why}. It then starts again. ${keeps}${move}`,
+    subject: 'maintenance',
+    occasion: `${at} ${MINUTES.find((each) => left < each)}`,
+  }
 }
 
 function endWarning(session: Watched, now: number): Warning | undefined {
@@ -66,14 +91,21 @@ export function warner(
 ): () => Promise<void> {
   const shown = new Set<string>()
   let isRefused = false
+  let isLossTold = false
   return async () => {
     if (isRefused || connections.ids.length === 0) return shown.clear()
     const session = await readSession(environment)
     // After a lock of the user, the token stays invalid. Further attempts would count against this host.
     if (session === 'refused') return void (isRefused = true)
-    for (const { text, occasion } of session ? warningsOf(session, Date.now()) : []) {
+    if (session === undefined) return
+    const loss: Warning[] = session.resumed && !isLossTold ? [{ text: session.resumed }] : []
+    isLossTold ||= loss.length > 0
+    for (const { text, occasion, subject = text } of [
+      ...loss,
+      ...warningsOf(session, Date.now()),
+    ]) {
       const once = (place: string, show: () => boolean) => {
-        const key = `${place} ${text} ${occasion}`
+        const key = `${place} ${subject} ${occasion}`
         if (!shown.has(key) && show()) shown.add(key)
       }
       const shells = await findShells(environment['ATELIER_DIRECTORY'] ?? '')

@@ -6,6 +6,7 @@ import { keptOutput } from '../../service/plugin-requests.ts'
 import type { Log } from '../../../log.ts'
 import {
   INTERRUPTED_CODE,
+  SHUTDOWN_CODE,
   isFinalStatus,
   type JobOperation,
   withoutGpus,
@@ -253,6 +254,7 @@ export class LocalJob {
     await this.#end({
       pid,
       ...endingOf({ exitCode, killRequested, rebooted, isTerminated, trouble, isDiskFull }),
+      ...(rebooted && isTerminated && { statusCode: SHUTDOWN_CODE }),
       // Without its leader, a job runs until the plugin ends it.
       ...((rebooted || exitCode !== undefined) && { lastUpdateTime: this.#endTime() }),
     })

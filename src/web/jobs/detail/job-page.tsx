@@ -9,6 +9,7 @@ import { useNow } from '../../live/use-now.ts'
 import { NoOutput, ReadingOutput } from '../../output/no-output.tsx'
 import { OutputPanel } from '../../output/output-panel.tsx'
 import { useJobOutput } from '../../output/use-job-output.ts'
+import { MaintenanceNote } from '../../resources/maintenance-note.tsx'
 import { TimeLimit } from '../../resources/time-limit.tsx'
 import { CommandLine } from '../../shell/command-line.tsx'
 import { partLater } from '../../shell/load-later.tsx'
@@ -62,6 +63,7 @@ function JobParts({ job }: { job: JobView }): ReactNode {
     <Stack gap="lg">
       {reason !== null && <Text>{reason}</Text>}
       <TimeLimit work={job} now={now} />
+      <MaintenanceNote work={job} now={now} />
       <JobFacts job={job} />
       <JobText job={job} />
       {job.taskCount !== undefined && <JobTasks job={job} />}

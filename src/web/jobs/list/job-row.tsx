@@ -10,6 +10,7 @@ import { KindIcon } from '../kind-icon.tsx'
 import { RanFor } from '../ran-for.tsx'
 import { RowCheckbox } from '../../list/row-checkbox.tsx'
 import rows from '../../list/rows.module.css'
+import { MaintenanceNote } from '../../resources/maintenance-note.tsx'
 import { TimeLimit } from '../../resources/time-limit.tsx'
 import { Ago } from '../../shell/ago.tsx'
 import { Cell, Unknown } from '../../shell/card-cell.tsx'
@@ -67,6 +68,7 @@ export function JobRow({
           </Text>
         )}
         <TimeLimit work={job} now={now} />
+        <MaintenanceNote work={job} now={now} />
       </td>
       <Cell className={rows['place']} label="Where">
         {placeOf(job)}

@@ -1,0 +1,76 @@
+import type { JobStore } from '../../jobs/job-store.ts'
+import type { RunningJobs } from '../../jobs/running-jobs.ts'
+import type { Log } from '../../log.ts'
+import { stopToResume } from '../../sessions/maintenance-stops.ts'
+import type { SessionCache } from '../../sessions/session-cache.ts'
+import type { SessionStore } from '../../sessions/session-store.ts'
+import type { Task } from '../../system/task.ts'
+import type { KnownNodes } from '../known-nodes.ts'
+import { forMaintenance, hasPassed, stopsJob, stopsSession } from './deadlines.ts'
+import type { Maintenance } from './maintenance.ts'
+
+interface StopAtDeadlineParts {
+  readonly nodes: Pick<KnownNodes, 'all' | 'now' | 'readAll'>
+  readonly maintenance: Pick<Maintenance, 'ofJob'>
+  readonly sessions: Pick<SessionStore, 'update'>
+  readonly jobs: Pick<JobStore, 'update'>
+  readonly sessionCache: SessionCache
+  readonly unfinished: RunningJobs
+  readonly log: Log
+}
+
+/**
+ * Requests the stop of the sessions and jobs on nodes whose deadline has passed, which their reconcilers carry out. All
+ * nodes do it, because the drained one may be of a release without deadlines.
+ */
+export class StopAtDeadline implements Task {
+  readonly name = 'stop-at-deadline'
+  readonly period = 1000
+  readonly #parts: StopAtDeadlineParts
+
+  constructor(parts: StopAtDeadlineParts) {
+    this.#parts = parts
+  }
+
+  /** Checks once. Throws DATABASE_UNAVAILABLE. */
+  async activate(): Promise<void> {
+    const { nodes, sessions, jobs, sessionCache, unfinished, log } = this.#parts
+    if (this.#due().length === 0) return
+    // The deadline may have been changed or withdrawn.
+    await nodes.readAll()
+    for (const due of this.#due()) {
+      for (const { id, version } of due.sessions) {
+        const changed = await sessions.update(id, version, stopToResume(due.why))
+        if (changed === undefined) continue
+        sessionCache.apply([changed])
+        log.info({ session: id, node: changed.node }, 'stopping a session at the deadline')
+      }
+      const reason = `Stopped ${due.why}. It does not run again automatically.`
+      for (const { id, version } of due.jobs) {
+        const changed = await jobs.update(id, version, { desired: 'stopped', reason })
+        if (changed === undefined) continue
+        unfinished.apply([changed])
+        log.info({ job: id, node: changed.node }, 'stopping a job at the deadline')
+      }
+    }
+  }
+
+  /** Returns what must stop, for each node that has such work. */
+  #due() {
+    const { nodes, maintenance, sessionCache, unfinished } = this.#parts
+    const now = nodes.now()
+    return nodes.all().flatMap(({ name, deadline }) => {
+      if (deadline === undefined || !hasPassed(deadline, now)) return []
+      const sessions = sessionCache
+        .all()
+        .filter((session) => session.node === name && stopsSession(session, deadline, now))
+      const jobs = unfinished
+        .all()
+        .filter(
+          (job) => job.node === name && maintenance.ofJob(job) && stopsJob(job, deadline, now),
+        )
+      const why = forMaintenance(name, deadline)
+      return sessions.length + jobs.length === 0 ? [] : [{ why, sessions, jobs }]
+    })
+  }
+}

@@ -1,0 +1,39 @@
+import type { SessionChanges } from './session-store.ts'
+import { savesWorkspace, type Session } from './session.ts'
+
+const RETURNS = 'It starts again automatically.'
+
+/** The reason of a session that has ended with an orderly shutdown of its server. */
+export const SHUT_DOWN = `Stopped because its server shut down. ${RETURNS}`
+
+/** Returns the changes that stop a session so that it starts again. `why` completes "Stopped …". */
+export function stopToResume(why: string): SessionChanges {
+  const stopReason = `Stopped ${why}. ${RETURNS}`
+  const reason = `Stopping ${why}. ${RETURNS}`
+  return { desired: 'stopped', state: 'Stopping', reason, stopReason, stopCode: 'maintenance' }
+}
+
+/** True if the session is stopping or has stopped, and Atelier will start it again. */
+export function willResume({ state, stopCode }: Pick<Session, 'state' | 'stopCode'>): boolean {
+  return stopCode === 'maintenance' && (state === 'Stopping' || state === 'Stopped')
+}
+
+/** Tells the owner what a stop for maintenance keeps. JupyterLab shows at most 140 characters. */
+export function keptSentence(session: Pick<Session, 'ide'>): string {
+  if (savesWorkspace(session))
+    return 'Files, unsaved edits and the objects of R are kept. Running code ends.'
+  if (session.ide === 'jupyterlab' || session.ide === 'jupyter-notebook') {
+    return 'Files, unsaved edits and the output of notebooks are kept. Running code ends, and variables are lost.'
+  }
+  return session.ide === 'vscode'
+    ? 'Files and unsaved edits are kept. Running code ends, and variables are lost.'
+    : 'Saved files are kept. Programs end, and their unsaved work is lost.'
+}
+
+/** Tells the owner what a session has lost that Atelier has started again. */
+export function resumedSentence(session: Pick<Session, 'ide'>): string {
+  const lost = savesWorkspace(session)
+    ? 'R has its last saved workspace. Running code and programs in terminals have ended.'
+    : 'Running programs have ended, and variables are lost.'
+  return `This session was restarted for maintenance. ${lost}`
+}
