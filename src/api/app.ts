@@ -41,7 +41,6 @@ import { jobTaskRoutes } from './jobs/job-tasks.ts'
 import { jobUsageRoutes } from './jobs/job-usage.ts'
 import { metricsRoutes } from './nodes/metrics.ts'
 import { keepRoutes } from './sessions/keep.ts'
-import { moveRoutes } from './sessions/move.ts'
 import { restartRoutes } from './sessions/restart.ts'
 import { sessionRoutes } from './sessions/sessions.ts'
 import { sessionChoiceRoutes } from './sessions/cluster-choices.ts'
@@ -161,7 +160,6 @@ export function apiOf(parts: ControlParts): Api {
   webhookRoutes(api, jobs)
   keepRoutes(api, sessions)
   restartRoutes(api, sessions)
-  moveRoutes(api, sessions)
   outputRoutes(api, sessions)
   portRoutes(api, { ...sessions, accounts, clientOf })
   runningRoutes(api, sessions)

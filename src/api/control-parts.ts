@@ -23,7 +23,6 @@ import type { JobOutputAccess } from './jobs/job-access.ts'
 import type { JobOutputParts } from './jobs/job-output.ts'
 import type { MetricsParts } from './nodes/metrics.ts'
 import type { KeepParts } from './sessions/keep.ts'
-import type { MoveParts } from './sessions/move.ts'
 import type { RestartParts } from './sessions/restart.ts'
 import type { SshHostParts } from './sessions/ssh-hosts.ts'
 import type { SessionParts } from './sessions/sessions.ts'
@@ -91,7 +90,6 @@ export interface ControlParts {
     HolderParts &
     KeepParts &
     RestartParts &
-    MoveParts &
     OutputParts &
     Omit<PortParts, 'accounts' | 'clientOf'> &
     RunningParts &

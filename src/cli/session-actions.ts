@@ -114,17 +114,6 @@ export async function restartSession(
   await printStarted(context, options, { sessions, started })
 }
 
-/** `atelier session move` */
-export async function moveSession(
-  context: CliContext,
-  wanted: string,
-  options: Options,
-): Promise<void> {
-  const sessions = await ownSessions(context, options)
-  const moving = await sessions.move(await sessions.find(wanted))
-  print(context, options, { text: `${moving.id}  ${moving.state}`, json: moving })
-}
-
 async function printStarted(
   context: CliContext,
   options: Options & WaitOptions,

@@ -75,6 +75,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
   const canSee = () => Promise.all(Object.values(ready).map((look) => look()))
   const stopTimeout = () => live.config.sessions.stop_timeout_seconds * 1000
   const idle = { ...sessionServices, node, log, canSee }
+  const drained = { ...jobServices, nodes, maintenance, store, sessionCache, log }
   const limits = () => ({
     startTimeout: live.config.sessions.start_timeout_seconds * 1000,
     stopTimeout: stopTimeout(),
@@ -129,25 +130,8 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
       new GiveUpSessions({ node, checks: jobServices.checks, store, sessionCache, log }),
       new MarkIdle(idle),
       new StopIdle(idle),
-      new StopAtDeadline({
-        nodes,
-        maintenance,
-        sessions: store,
-        jobs: jobServices.store,
-        sessionCache,
-        unfinished: jobServices.unfinished,
-        log,
-      }),
-      new ResumeSessions({
-        nodes,
-        maintenance,
-        sessions: parts.sessions,
-        store,
-        sessionCache,
-        gate: jobServices.gate,
-        accounts,
-        log,
-      }),
+      new StopAtDeadline({ ...drained, jobs: jobServices.store }),
+      new ResumeSessions({ ...drained, sessions: parts.sessions, accounts }),
       new ReportUnsavedOutput({ ...sessionServices, node }),
       new WriteActivity(sessionServices),
       new SyncSessionCache({

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { AtelierError } from '../../errors.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
@@ -12,9 +13,9 @@ import {
   sessionJson,
 } from './session-json.ts'
 
-/** Dependencies of the restart route. */
+/** Dependencies of the routes that start a session again. */
 export interface RestartParts extends ClusterChoiceParts {
-  readonly sessions: Pick<Sessions, 'findSession' | 'restartSession'>
+  readonly sessions: Pick<Sessions, 'findSession' | 'restartSession' | 'moveSession'>
   readonly extras: SessionExtras
 }
 
@@ -58,7 +59,18 @@ const restartSession = {
   },
 } as const
 
-/** `POST /sessions/:id/restart`: starts a session again that has ended or is lost. */
+const moveSession = {
+  id: 'moveSession',
+  method: 'post',
+  path: '/sessions/{id}/move',
+  summary: 'Move a session away from a server whose maintenance is announced',
+  description: 'The session stops, and starts again on another node with the same id and URL.',
+  params: { id: z.string() },
+  errors: ['SESSION_NOT_FOUND', 'SESSION_ENDED', 'SESSION_NOT_MOVABLE', 'VERSION_CONFLICT'],
+  answers: { 202: { description: 'The session, in state Stopping.', body: sessionAnswer } },
+} as const
+
+/** Routes that start a session again: after its end, or on another node before a maintenance. */
 export function restartRoutes(api: Api, parts: RestartParts): void {
   const { sessions, extras } = parts
   api.add('sessions', restartSession, async ({ user, origin, params, headers }) => {
@@ -70,5 +82,12 @@ export function restartRoutes(api: Api, parts: RestartParts): void {
     const session = await sessions.restartSession(user, params.id, only, origin)
     const body = sessionJson(session, extras)
     return { status: 202, headers: { ETag: etagOf(session) }, body }
+  })
+
+  api.add('sessions', moveSession, async ({ user, origin, params }) => {
+    const session = await sessions.findSession(user, params.id)
+    if (!extras.maintenance?.canMove(session)) throw new AtelierError('SESSION_NOT_MOVABLE')
+    const moving = await sessions.moveSession(user, params.id, origin)
+    return { status: 202, body: sessionJson(moving, extras) }
   })
 }

@@ -116,11 +116,6 @@ export class OwnSessions {
     return sessionBody.parse(await this.#client.request('POST', path))
   }
 
-  /** Stops a session so that it starts again on another node. */
-  async move({ id }: OwnSession): Promise<OwnSession> {
-    return sessionBody.parse(await this.#client.request('POST', `/api/v1/sessions/${id}/move`))
-  }
-
   /** Returns the names of the site's apps. */
   async appNames(): Promise<readonly string[]> {
     const answer = await this.#client.request('GET', '/api/v1/apps').catch((error: unknown) => {

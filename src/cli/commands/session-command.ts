@@ -9,7 +9,6 @@ import {
   keepSession,
   listSessions,
   openSession,
-  moveSession,
   restartSession,
   showPorts,
   startSession,
@@ -114,15 +113,6 @@ export function sessionCommand(context: CliContext): Command {
       restartSession(context, wanted, options),
     )
 
-  const move = leaf('move', {
-    summary: 'move a session to another server before a maintenance',
-    description:
-      'Stops a session whose server has an announced maintenance, and starts it on another server at the same address.',
-    examples: [['atelier session move thesis', 'at a time that suits you']],
-  })
-    .addArgument(session)
-    .action((wanted: string, options: Options) => moveSession(context, wanted, options))
-
   const keep = leaf('keep', {
     summary: 'keep an unused session running',
     description:
@@ -163,6 +153,6 @@ export function sessionCommand(context: CliContext): Command {
     .description(
       'Your sessions on this machine, as on the home page. The account that runs Atelier needs no sign-in. After "atelier login", or with an API token in the environment, these commands work with any server.',
     )
-  for (const each of [list, start, open, keep, stop, restart, move, ports]) command.addCommand(each)
+  for (const each of [list, start, open, keep, stop, restart, ports]) command.addCommand(each)
   return command
 }

@@ -12,7 +12,7 @@ import type { Maintenance } from './maintenance.ts'
 interface StopAtDeadlineParts {
   readonly nodes: Pick<KnownNodes, 'all' | 'now' | 'readAll'>
   readonly maintenance: Pick<Maintenance, 'ofJob'>
-  readonly sessions: Pick<SessionStore, 'update'>
+  readonly store: Pick<SessionStore, 'update'>
   readonly jobs: Pick<JobStore, 'update'>
   readonly sessionCache: SessionCache
   readonly unfinished: RunningJobs
@@ -34,13 +34,13 @@ export class StopAtDeadline implements Task {
 
   /** Checks once. Throws DATABASE_UNAVAILABLE. */
   async activate(): Promise<void> {
-    const { nodes, sessions, jobs, sessionCache, unfinished, log } = this.#parts
+    const { nodes, store, jobs, sessionCache, unfinished, log } = this.#parts
     if (this.#due().length === 0) return
     // The deadline may have been changed or withdrawn.
     await nodes.readAll()
     for (const due of this.#due()) {
       for (const { id, version } of due.sessions) {
-        const changed = await sessions.update(id, version, stopToResume(due.why))
+        const changed = await store.update(id, version, stopToResume(due.why))
         if (changed === undefined) continue
         sessionCache.apply([changed])
         log.info({ session: id, node: changed.node }, 'stopping a session at the deadline')

@@ -50,8 +50,9 @@ export function DrainDialog({
       }}
     >
       <Text>
-        {at === '' ? `The node will get no new sessions. ${staying(sessions)}` : WITH_DEADLINE} You
-        can undo this at any time.
+        {at === ''
+          ? `The node will get no new sessions. ${staying(sessions)} You can undo this at any time.`
+          : WITH_DEADLINE}
       </Text>
       <TextInput
         type="datetime-local"

@@ -18,7 +18,7 @@ import { CardTable } from '../shell/card-table.tsx'
 /** The sessions of a node, with their owners. */
 export function NodeSessions({ name, now }: { name: string; now: number }): ReactNode {
   const { data, error, refetch } = useNodeSessions(name)
-  const sessions = data?.items.filter(({ state }) => !isFinal(state))
+  const sessions = data?.filter(({ state }) => !isFinal(state))
   if (sessions === undefined) {
     return error === null ? (
       <Skeleton height={48} radius="md" aria-hidden />
@@ -26,23 +26,14 @@ export function NodeSessions({ name, now }: { name: string; now: number }): Reac
       <LoadProblem title="The sessions could not be loaded" error={error} onRetry={refetch} />
     )
   }
-  const jobs = data?.jobs?.map((job) => `${job.name} of ${job.user}`) ?? []
-  return (
-    <>
-      {sessions.length === 0 ? (
-        <Text size="sm" c="dimmed">
-          No sessions.
-        </Text>
-      ) : (
-        <SessionsTable name={name} sessions={sessions} now={now} />
-      )}
-      {jobs.length > 0 && (
-        <Text size="sm" mt="xs">
-          Running jobs: {jobs.join(', ')}
-        </Text>
-      )}
-    </>
-  )
+  if (sessions.length === 0) {
+    return (
+      <Text size="sm" c="dimmed">
+        No sessions.
+      </Text>
+    )
+  }
+  return <SessionsTable name={name} sessions={sessions} now={now} />
 }
 
 function SessionsTable({
@@ -91,9 +82,7 @@ function SessionRow({
       <Cell label="IDE">{ideTitle({ ide })}</Cell>
       <Cell label="State">
         <StateSign state={state} />
-        {isComputing({ state, cpuPercent }) && (
-          <Text size="xs">Computing: {formatPercent(cpuPercent ?? 0)} CPU</Text>
-        )}
+        {isComputing(session) && <Text size="xs">{formatPercent(cpuPercent ?? 0)} CPU</Text>}
       </Cell>
       <Cell label="Started">
         <Ago time={createdAt} now={now} />

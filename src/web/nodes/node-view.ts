@@ -5,9 +5,3 @@ export type NodeView = NodeJson
 
 /** A session of a node, of any user. */
 export type NodeSessionView = NodeSessionJson
-
-/** The sessions and running jobs of a node. Nodes of release d66704e6 send no jobs. */
-export interface NodeWorkView {
-  readonly items: readonly NodeSessionView[]
-  readonly jobs?: readonly { readonly id: string; readonly user: string; readonly name: string }[]
-}

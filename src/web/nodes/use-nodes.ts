@@ -8,7 +8,8 @@ import {
 import type { DeadlineChange } from '../../nodes/cluster-node.ts'
 import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
-import type { NodeView, NodeWorkView } from './node-view.ts'
+import type { Items } from '../api/session-view.ts'
+import type { NodeSessionView, NodeView } from './node-view.ts'
 import { useItems } from '../api/use-read.ts'
 
 // Events report changes; this poll is for lost events.
@@ -23,14 +24,14 @@ export function useNodes(): UseQueryResult<readonly NodeView[]> {
   })
 }
 
-/** Reads the sessions and jobs of a node, of all users, again and again while they are shown. */
-export function useNodeSessions(name: string): UseQueryResult<NodeWorkView> {
+/** Reads the sessions of a node, of all users, again and again while they are shown. */
+export function useNodeSessions(name: string): UseQueryResult<readonly NodeSessionView[]> {
   const { api } = useServices()
   return useQuery({
     queryKey: KEYS.nodeSessions(name),
     queryFn: async ({ signal }) => {
       const path = `/nodes/${encodeURIComponent(name)}/sessions`
-      return api.request<NodeWorkView>('GET', path, { signal })
+      return (await api.request<Items<NodeSessionView>>('GET', path, { signal })).items
     },
     refetchInterval: SESSIONS_MS,
   })

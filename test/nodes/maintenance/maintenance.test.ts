@@ -41,7 +41,7 @@ async function clusterOf(t: Test, ...names: string[]) {
   const { sessions, sessionCache } = sessionsOn(store, { members, lastResorts })
   const unfinished = new RunningJobs()
   const shared = { nodes, maintenance, sessionCache, log: silent }
-  const stop = new StopAtDeadline({ ...shared, sessions: store, jobs, unfinished })
+  const stop = new StopAtDeadline({ ...shared, store, jobs, unfinished })
   const resume = new ResumeSessions({
     ...shared,
     sessions,
@@ -117,7 +117,9 @@ t.test('the deadline stops what runs on the node, and nothing else', async (t) =
   const [own, other] = [await start({ node: 'a' }), await start({ node: 'b' })]
   const far = await start({ node: 'a', cluster: 'Slurm' })
   for (const id of ['runs', 'waits', 'far']) {
-    await jobs.insert(newJob({ id, node: 'a', schedule: null, tick: null, cluster: id === 'far' ? 'Slurm' : null }))
+    await jobs.insert(
+      newJob({ id, node: 'a', schedule: null, tick: null, cluster: id === 'far' ? 'Slurm' : null }),
+    )
     if (id !== 'waits') await jobs.handOver(id, 1, null)
   }
   await drain('a', inHours(1))
