@@ -19,6 +19,7 @@ async function backedUp(t: Test, more = '') {
   await database.query(`
     insert into atelier.cluster (key_fingerprint, protocol) values ('key', 1);
     insert into atelier.nodes (name, installation, boot_id, url, version, lease_until) values ('n1', '', '', '', '', now());
+    insert into atelier.nodes (name, installation, boot_id, url, version, lease_until, draining, deadline) values ('n2', '', '', '', '', now(), true, now());
     insert into atelier.users (user_name, issuer, subject, refresh_token)
       select name, 'sso', name, 'first' from unnest('{ann,bob,cyd,dan,eve}'::text[]) as name;
     insert into atelier.api_tokens (id, user_name, name, scopes, token_hash)
@@ -192,4 +193,12 @@ t.test('a restore brings back neither a replaced cluster key nor its tokens', as
   t.match(carriedOverLines(await restore()).join('\n'), 'the old key was not restored')
   t.equal(await names('api_tokens'), '')
   t.strictSame(await database.query('select from atelier.cluster'), [])
+})
+
+t.test('a restore keeps the current deadlines, and brings no withdrawn one back', async (t) => {
+  const { database, restore } = await backedUp(t)
+  await database.query(`update atelier.nodes set draining = name = 'n1', deadline = now()`)
+  await restore()
+  const rows = await database.query('select name from atelier.nodes where deadline is not null')
+  t.strictSame(rows, [{ name: 'n1' }])
 })

@@ -5,6 +5,7 @@ import type { FieldValues } from '../../ides/apps/field-values.ts'
 import type { ResourceOptions } from '../../sessions/resource-options.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { ApiClient } from './api-client.ts'
+import { maintenanceBody } from './own-jobs.ts'
 import { CommandFailure } from '../failure.ts'
 
 const POLL_MS = 300
@@ -30,6 +31,7 @@ const sessionBody = z.looseObject({
   stateAt: z.string(),
   stopsAt: z.string().nullish(),
   keepUntil: z.string().nullish(),
+  maintenance: maintenanceBody,
 })
 
 const pageBody = z.object({ items: z.array(sessionBody), next: z.string().nullable() })

@@ -1,6 +1,8 @@
 import { Button, Skeleton, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import { isFinal } from '../../sessions/session.ts'
+import { formatPercent } from '../format/format-usage.ts'
+import { isComputing } from '../home/bulk-action.ts'
 import { StateSign } from '../home/state-sign.tsx'
 import { ideTitle } from '../ides/ide-title.ts'
 import { Ago } from '../shell/ago.tsx'
@@ -66,7 +68,7 @@ function SessionRow({
   now: number
 }): ReactNode {
   const [asking, setAsking] = useState(false)
-  const { user, name: called, ide, state, createdAt } = session
+  const { user, name: called, ide, state, createdAt, cpuPercent } = session
   return (
     <tr role="row" className={`${card['row']} ${styles['session']}`}>
       <Cell label="User">{user}</Cell>
@@ -80,6 +82,7 @@ function SessionRow({
       <Cell label="IDE">{ideTitle({ ide })}</Cell>
       <Cell label="State">
         <StateSign state={state} />
+        {isComputing(session) && <Text size="xs">{formatPercent(cpuPercent ?? 0)} CPU</Text>}
       </Cell>
       <Cell label="Started">
         <Ago time={createdAt} now={now} />

@@ -5,6 +5,7 @@ import {
   type UseMutationResult,
   type UseQueryResult,
 } from '@tanstack/react-query'
+import type { DeadlineChange } from '../../nodes/cluster-node.ts'
 import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
 import type { Items } from '../api/session-view.ts'
@@ -52,12 +53,13 @@ export function useStopHeld(
 /** Drains or undrains a node. */
 export function useDrainNode(
   verb: 'drain' | 'undrain',
+  body?: DeadlineChange,
 ): UseMutationResult<NodeView, Error, NodeView> {
   const { api } = useServices()
   const queries = useQueryClient()
   return useMutation({
     mutationFn: ({ name }: NodeView) =>
-      api.request<NodeView>('POST', `/nodes/${encodeURIComponent(name)}/${verb}`),
+      api.request<NodeView>('POST', `/nodes/${encodeURIComponent(name)}/${verb}`, body && { body }),
     onSuccess: (node) =>
       queries.setQueryData<readonly NodeView[]>(KEYS.nodes, (known) =>
         known?.map((each) => (each.name === node.name ? node : each)),
