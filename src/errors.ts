@@ -57,6 +57,7 @@ export const ERRORS = {
     status: 409,
     message: 'This user is locked. Unlock the user first, or release the name for another person.',
   },
+  USER_HAS_ACCESS: { status: 409, message: 'This user still has access. Lock the user first.' },
   USER_HAS_WORK: {
     status: 409,
     message:

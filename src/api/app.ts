@@ -71,6 +71,7 @@ import { signOutRoutes } from './sign-in/sign-out.ts'
 import { clientRoutes } from './sign-in/client.ts'
 import { sshHostRoutes } from './sessions/ssh-hosts.ts'
 import { tokenRoutes } from './sign-in/tokens.ts'
+import { personalDataRoutes } from './users/personal-data.ts'
 import { userChangeRoutes } from './users/user-changes.ts'
 import { userRoutes } from './users/users.ts'
 import { webhookRoutes } from './jobs/webhooks.ts'
@@ -190,6 +191,7 @@ export function apiOf(parts: ControlParts): Api {
   auditRoutes(api, admin)
   userRoutes(api, parts.users)
   userChangeRoutes(api, parts.users)
+  personalDataRoutes(api, parts.users)
   projectRoutes(api, sessions)
   return api
 }

@@ -47,7 +47,7 @@ import type { ProxiedParts } from './sign-in/sign-in-proxied.ts'
 import type { SamlParts } from './sign-in/sign-in-saml.ts'
 import type { SignOutParts } from './sign-in/sign-out.ts'
 import type { TokenParts } from './sign-in/tokens.ts'
-import type { UserChangeParts } from './users/user-changes.ts'
+import type { PersonalDataParts } from './users/personal-data.ts'
 import type { WebhookParts } from './jobs/webhooks.ts'
 import type { JobProgramRouteParts } from './jobs/job-programs.ts'
 import type { JobTextParts } from './jobs/job-text.ts'
@@ -117,7 +117,7 @@ export interface ControlParts {
     Pick<EventParts, 'nodeNews'> &
     Pick<AssetParts, 'peerAssets'> &
     PageParts & { readonly log: Log }
-  readonly users: UserChangeParts
+  readonly users: PersonalDataParts
   readonly admin: Omit<DashboardParts, 'nodes'> &
     HistoryParts &
     UsageParts &

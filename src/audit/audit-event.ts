@@ -12,6 +12,7 @@ export const AUDIT_ACTIONS = {
   'user.rebound': 'User bound to a new identity',
   'user.renamed': 'User renamed',
   'user.released': 'Name released for another person',
+  'user.erased': 'User erased',
   'user.access-ended': 'Access ended by the provider',
   'user.account-created': 'Account created',
   'user.group-lost': 'Group lost',

@@ -35,9 +35,22 @@ export function chained(
   })
 }
 
-/** True if a node with this key wrote the entry as it is, at its place. */
+/** True if a node with this key wrote or erased the entry as it is, at its place. */
 export function isGenuine(entry: AuditEntry, key: ChainKey): boolean {
-  return entry.hash === hashOf(entry, key)
+  const { erased } = entry.details
+  return (
+    entry.hash === hashOf(entry, key) || (erased !== undefined && erased === sealOf(entry, key))
+  )
+}
+
+/** Vouches for an entry whose personal fields were replaced. It keeps its hash, to which the next entry and anchors refer. */
+export function sealErased(entry: AuditEntry, key: ChainKey): AuditEntry {
+  const keyed = { ...entry, key: key.fingerprint }
+  return { ...keyed, details: { ...entry.details, erased: sealOf(keyed, key) } }
+}
+
+function sealOf(entry: AuditEntry, key: ChainKey): string {
+  return hashOf({ ...entry, details: { ...entry.details, erased: [entry.hash] } }, key).slice(0, 32)
 }
 
 // Stored hashes depend on this form, so it must never change.

@@ -67,6 +67,14 @@ export async function groupsOf(
   return [...new Set([...known.flat(), ...(await configuredGroups(known.flat(), configured))])]
 }
 
+/** Like `groupsOf`, but returns undefined if the account does not exist. */
+export async function findGroups(
+  name: string,
+  configured: readonly string[] = [],
+): Promise<readonly string[] | undefined> {
+  return (await findAccount(name)) && groupsOf(name, configured)
+}
+
 /** Returns those of the `configured` names that the name service resolves to one of `groups`, also in another letter case. */
 export async function configuredGroups(
   groups: readonly string[],

@@ -11,6 +11,8 @@ import { PostgresJobStore } from '../database/stores/job-store.ts'
 import { PostgresJobTexts } from '../database/stores/job-texts.ts'
 import { PostgresRunningWorkStore } from '../database/stores/running-work-store.ts'
 import { PostgresSampleStore } from '../database/stores/sample-store.ts'
+import { BillRuns } from '../database/bill-runs.ts'
+import { findGroups } from '../system/accounts.ts'
 import { PostgresUsageStore } from '../database/stores/usage-store.ts'
 import { PostgresScheduleStore } from '../database/stores/schedule-store.ts'
 import { PostgresWebhookSecrets } from '../database/stores/webhook-secrets.ts'
@@ -180,10 +182,12 @@ export type HistoryServices = ReturnType<typeof buildHistory>
 
 /** Creates the stores of ended and current work and of cluster samples. */
 export function buildHistory(database: Database) {
+  const pastUse = new PostgresUsageStore({ database })
   return {
     history: new PostgresHistoryStore({ database }),
     unfinished: new PostgresRunningWorkStore({ database }),
-    pastUse: new PostgresUsageStore({ database }),
+    pastUse,
+    billRuns: new BillRuns({ store: pastUse, groupsOf: (user) => findGroups(user) }),
     samples: new PostgresSampleStore({ database }),
   }
 }

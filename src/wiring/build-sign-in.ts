@@ -1,5 +1,6 @@
 import type { SignInWays } from '../api/sign-in/sign-in-ways.ts'
 import type { Audit } from '../audit/audit-event.ts'
+import { chainKey } from '../audit/chain.ts'
 import { recordLostGroups } from '../audit/lost-groups.ts'
 import { accountCache } from '../auth/account-access.ts'
 import { AppCookie } from '../auth/app-passes.ts'
@@ -20,12 +21,15 @@ import { EndSignIns, SignIns } from '../auth/sign-ins.ts'
 import { SignOuts } from '../auth/sign-outs.ts'
 import { followMethod } from '../auth/users/follow-method.ts'
 import { KnownUsers } from '../auth/users/known-users.ts'
+import { PersonalData } from '../auth/users/personal-data.ts'
 import { UserAccess } from '../auth/users/user-access.ts'
 import { UserAdministration } from '../auth/users/user-administration.ts'
 import type { User } from '../auth/users/user.ts'
 import { usesProvider } from '../config/tables/auth-table.ts'
+import { PostgresAuditStore } from '../database/stores/audit-store.ts'
 import { PostgresOpenIdSignIns } from '../database/stores/openid-sign-ins.ts'
 import { PostgresOpenIdUsers } from '../database/stores/openid-users.ts'
+import { PostgresPersonalRows } from '../database/stores/personal-rows.ts'
 import { PostgresProviderStore } from '../database/stores/provider-store.ts'
 import { PostgresSamlRequests } from '../database/stores/saml-requests.ts'
 import { PostgresSignInMethod } from '../database/stores/sign-in-method.ts'
@@ -140,6 +144,15 @@ export function buildSignIn(opened: SignInNode) {
       store: changes,
       signIns,
       findAccount,
+      audit,
+    }),
+    personalData: new PersonalData({
+      rows: new PostgresPersonalRows({ database }),
+      entries: new PostgresAuditStore({ database }),
+      store: changes,
+      users,
+      signIns,
+      key: chainKey(clusterKey),
       audit,
     }),
     arrivals: new Arrivals({

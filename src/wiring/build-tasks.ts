@@ -183,6 +183,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
       }),
       new NoteGpus({ node, cluster: gpuCluster(live.config), launcher, store: nodeStore, nodes }),
       new TakeSample(history),
+      history.billRuns,
       new KeepHistory({
         ...history,
         sessions: store,

@@ -43,12 +43,13 @@ export async function answerUsers(page: Page): Promise<void> {
     const hours = { jobHours: 2, memoryGibHours: 12_345.6, gpuHours: 8, busyGpuHours: 3 }
     const uses = users.map(({ name }, n) => ({
       user: name,
+      groups: name < 'user100' ? ['genomics'] : [],
       month,
       sessionHours: 300 - n,
       cpuHours: n,
       ...hours,
     }))
-    const items = usageRows(uses, by, (user) => (user < 'user100' ? ['genomics'] : []))
+    const items = usageRows(uses, by)
     return json(route, 200, { by, from: month, to: month, items, total: usageTotal(uses) })
   })
 }

@@ -51,7 +51,7 @@ async function backedUp(t: Test) {
 t.test('a restore gives no access back, and keeps drains and the audit log', async (t) => {
   const { database, audit, changes, restore, names } = await backedUp(t)
   await changes.lock('ann', 'boss', 'left')
-  await changes.release('cyd', 'cyd:former-1')
+  await changes.release('cyd', 'cyd:former-1', 'cyd:former-1')
   await database.query(`
     delete from atelier.api_tokens where id = 'bob';
     insert into atelier.sign_outs (id, user_name, expires_at) values ('cookie', 'bob', now() + interval '1 hour');

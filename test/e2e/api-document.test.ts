@@ -167,6 +167,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     for (const each of ['getUser', 'lockUser', 'unlockUser', 'rebindUser', 'releaseUser']) {
       await call(each, leaver)
     }
+    for (const each of ['exportUser', 'eraseUser']) await call(each, { name: 'leaver:former-1' })
     const notice = await call('createNotice', { body: { text: 'x' } })
     const ofNotice = { id: (JSON.parse(notice.text) as { id: string }).id }
     await call('listNotices', { query: '?all=true' })

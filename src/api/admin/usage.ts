@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream'
 import { z } from 'zod'
+import type { BillRuns } from '../../database/bill-runs.ts'
 import {
   MONTH,
   USAGE_KEYS,
@@ -9,17 +10,15 @@ import {
   usageTotal,
 } from '../../database/history/usage-report.ts'
 import { AtelierError } from '../../errors.ts'
-import { findAccount, groupsOf } from '../../system/accounts.ts'
 import type { Api } from '../api.ts'
 import { usageAnswer, usageCsv } from './usage-json.ts'
 
 /** Dependencies of the report of usage. */
 export interface UsageParts {
   readonly pastUse: Pick<UsageStore, 'monthly'>
+  readonly billRuns: Pick<BillRuns, 'activate'>
 }
 
-/** How many users are looked up at the same time. The name service gathers them into few calls. */
-const AT_ONCE = 100
 const month = z.string().regex(MONTH, 'must be a month such as 2026-11').optional()
 const name = z.string().min(1).max(300).optional()
 
@@ -36,7 +35,7 @@ const getUsage = {
     ),
     to: month.describe('The last month. The default is the current one.'),
     user: name.describe('Only this user.'),
-    group: name.describe('Only the members of this group.'),
+    group: name.describe('Only the runs of users who were in this group then.'),
     format: z.enum(['json', 'csv']).default('json'),
   },
   errors: ['NAME_SERVICE_UNAVAILABLE'],
@@ -53,16 +52,17 @@ const getUsage = {
 } as const
 
 /** The route for the usage of all users, for administrators. */
-export function usageRoutes(api: Api, { pastUse }: UsageParts): void {
+export function usageRoutes(api: Api, { pastUse, billRuns }: UsageParts): void {
   api.add('admin', getUsage, async ({ query }) => {
     const { by, user, group } = query
     const { from, to } = usagePeriod(query, new Date())
     if (from > to) throw new AtelierError('BAD_REQUEST', `from: must not be later than ${to}.`)
-    const all = (await pastUse.monthly(from, to)).filter((use) => use.user === (user ?? use.user))
-    const needsGroups = by === 'group' || group !== undefined
-    const groups = await groupsOfAll(needsGroups ? all.map((use) => use.user) : [])
-    const uses = all.filter((use) => group === undefined || groups.get(use.user)?.includes(group))
-    const items = [...usageRows(uses, by, (each) => groups.get(each) ?? [])]
+    if (by === 'group' || group !== undefined) await billRuns.activate()
+    const uses = (await pastUse.monthly(from, to)).filter(
+      (use) =>
+        use.user === (user ?? use.user) && (group === undefined || use.groups.includes(group)),
+    )
+    const items = [...usageRows(uses, by)]
     const report = { by, from, to, items, total: usageTotal(uses) }
     if (query.format === 'json') return { status: 200, body: report }
     const file = `atelier-usage-by-${by}-${from}-to-${to}.csv`
@@ -70,23 +70,4 @@ export function usageRoutes(api: Api, { pastUse }: UsageParts): void {
     const content = Readable.from([usageCsv(report)])
     return { status: 200, headers, text: { type: 'text/csv', content } }
   })
-}
-
-/** Returns the groups of each user, without the private group that has the user's name. A deleted account has none. */
-async function groupsOfAll(
-  users: readonly string[],
-): Promise<ReadonlyMap<string, readonly string[]>> {
-  const groups = new Map<string, readonly string[]>()
-  const lookUp = async (user: string) => {
-    if ((await findAccount(user)) === undefined) return
-    groups.set(
-      user,
-      (await groupsOf(user)).filter((group) => group !== user),
-    )
-  }
-  const distinct = [...new Set(users)]
-  for (let at = 0; at < distinct.length; at += AT_ONCE) {
-    await Promise.all(distinct.slice(at, at + AT_ONCE).map(lookUp))
-  }
-  return groups
 }

@@ -10,6 +10,7 @@ import type { RunningJobs } from '../../jobs/running-jobs.ts'
 import type { Schedules } from '../../jobs/schedules/schedules.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
+import { findGroups } from '../../system/accounts.ts'
 import type { Api } from '../api.ts'
 import { tokenJson } from '../sign-in/token-json.ts'
 import { userAnswer, userDetailsAnswer, type UserDetailsJson, userJson } from './user-json.ts'
@@ -32,6 +33,8 @@ export const USER_PARAMS = { user: z.string().min(1).max(300) }
 
 /** How many users are looked up in the name service at the same time. */
 const AT_ONCE = 4
+/** How many users' groups are looked up at the same time. The name service gathers them into few calls. */
+const GROUPS_AT_ONCE = 100
 
 const listUsers = {
   id: 'listUsers',
@@ -41,15 +44,18 @@ const listUsers = {
   summary: 'List the users, by name',
   query: {
     text: z.string().max(300).default('').describe('Text in the name or subject, ignoring case.'),
+    group: z.string().max(300).default('').describe('Only the members of this group.'),
     after: z.string().max(300).default('').describe('`next` of the previous page.'),
     limit: z.coerce.number().int().min(1).max(200).default(50),
   },
+  errors: ['NAME_SERVICE_UNAVAILABLE'],
   answers: {
     200: {
       description: 'Users who have signed in, or for whom Atelier stores anything.',
       body: z.object({
         items: z.array(userAnswer),
         next: z.string().nullable().describe('Null on the last page.'),
+        group: z.string().optional().describe('The group, which earlier releases ignore.'),
       }),
     },
   },
@@ -70,14 +76,15 @@ const getUser = {
 export function userRoutes(api: Api, parts: UserParts): void {
   const { users, userAdministration } = parts
 
-  api.add('admin', listUsers, async ({ query: { text, after, limit } }) => {
+  api.add('admin', listUsers, async ({ query: { text, group, after, limit } }) => {
     await users.readAll()
     const hasText = ({ name, person }: User) =>
       [name, person?.subject ?? ''].some((each) => each.toLowerCase().includes(text.toLowerCase()))
-    const rest = users
+    const named = users
       .all()
-      .filter((user) => user.name > after && hasText(user))
+      .filter((user) => user.name > after && hasText(user) && !user.isErased)
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+    const rest = group === '' ? named : await membersOf(group, named, limit + 1)
     const page = rest.slice(0, limit)
     const items = []
     for (let at = 0; at < page.length; at += AT_ONCE) {
@@ -85,13 +92,25 @@ export function userRoutes(api: Api, parts: UserParts): void {
       items.push(...(await Promise.all(some.map((user) => detailsOf(user, parts, 'check')))))
     }
     const next = rest.length > limit ? (page.at(-1)?.name ?? null) : null
-    return { status: 200, body: { items: items.map((item) => userAnswer.parse(item)), next } }
+    const shown = items.map((item) => userAnswer.parse(item))
+    return { status: 200, body: { items: shown, next, ...(group !== '' && { group }) } }
   })
 
   api.add('admin', getUser, async ({ params }) => ({
     status: 200,
     body: await detailsOf(await userAdministration.findUser(params.user), parts),
   }))
+}
+
+/** Returns the members of a group among `users`, and stops when it has `enough`. Throws NAME_SERVICE_UNAVAILABLE. */
+async function membersOf(group: string, users: readonly User[], enough: number): Promise<User[]> {
+  const members: User[] = []
+  for (let at = 0; at < users.length && members.length < enough; at += GROUPS_AT_ONCE) {
+    const some = users.slice(at, at + GROUPS_AT_ONCE)
+    const groups = await Promise.all(some.map(({ name }) => findGroups(name, [group])))
+    members.push(...some.filter((_, index) => groups[index]?.includes(group)))
+  }
+  return members
 }
 
 /** Returns the sessions and jobs of a user that have not ended. */

@@ -24,10 +24,10 @@ export interface UserChanges {
    */
   rename(name: string, to: string): Promise<User | undefined>
   /**
-   * Forgets all about the owner of a name, and moves the owner's data to `dataTo`. Changes nothing and returns undefined if
-   * sessions or jobs of the user have not ended.
+   * Forgets all about the owner of a name, and moves the owner's data to `dataTo`, without variables and webhooks. Its usage
+   * stays with the user `former`. Changes nothing and returns undefined if sessions or jobs of the user have not ended.
    */
-  release(name: string, dataTo: string): Promise<User | undefined>
+  release(name: string, dataTo: string, former: string): Promise<User | undefined>
 }
 
 /** The administrator who acts. */
@@ -147,12 +147,14 @@ export class UserAdministration {
       throw new AtelierError('BAD_REQUEST', message)
     }
     await users.readAll()
-    const dataTo = wanted ?? formerName(name, (each) => users.get(each) !== undefined)
+    const isTaken = (each: string) => users.get(each) !== undefined
+    const former = isFormerName(name) ? name : formerName(name, isTaken)
+    const dataTo = wanted ?? former
     // First, because an old cookie would otherwise bind the free name if this node failed in between.
     await this.#parts.signIns.signOutEverywhere(name)
-    const user = await store.release(name, dataTo)
+    const user = await store.release(name, dataTo, former)
     if (user === undefined) throw new AtelierError('USER_HAS_WORK')
-    const details = { dataTo, uid, ...person }
+    const details = { dataTo, ...(former !== dataTo && { former }), uid, ...person }
     audit.record({ action: 'user.released', user: name, ...by, details })
     users.apply([user])
     return dataTo
@@ -160,7 +162,8 @@ export class UserAdministration {
 
   async #read(name: string): Promise<User | undefined> {
     await this.#parts.users.readSome([name])
-    return this.#parts.users.get(name)
+    const user = this.#parts.users.get(name)
+    return user?.isErased ? undefined : user
   }
 }
 

@@ -48,6 +48,8 @@ export interface User {
   readonly deniedAt: Date | null
   /** Whether Atelier has a refresh token that outlives the user's session at the provider, or one that does not. */
   readonly renewal: 'offline' | 'session' | null
+  /** True for the empty row that an erased user leaves for a while. */
+  readonly isErased?: true
   readonly version: number
 }
 
@@ -129,6 +131,9 @@ export function userFor(
 export function withoutAlias(sent: string, users: readonly User[]): string {
   return users.find(({ alias }) => alias === sent)?.name ?? sent
 }
+
+/** The beginning of the pseudonyms of erased users. No account can have it. */
+export const ERASED = ':erased-'
 
 const FORMER = ':former-'
 

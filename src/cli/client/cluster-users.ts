@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { CommandFailure } from '../failure.ts'
 import type { ApiClient } from './api-client.ts'
 import { tokenBody } from './own-tokens.ts'
 
@@ -13,7 +14,8 @@ const userBody = z.looseObject({
   subject: z.string().nullable(),
   signedInAt: z.string().nullable(),
   accessEndsAt: z.string().nullable(),
-  // Nodes of earlier releases do not send these two.
+  // Nodes of earlier releases do not send these three.
+  lastActiveAt: z.string().nullish(),
   alias: z.string().nullish(),
   warning: z.string().nullish(),
   lock: z.looseObject({ at: z.string(), by: z.string(), reason: z.string().nullable() }).nullable(),
@@ -31,7 +33,11 @@ const detailsBody = userBody.extend({
   tokens: z.array(tokenBody),
   schedules: z.array(named.extend({ enabled: z.boolean() })),
 })
-const pageBody = z.object({ items: z.array(userBody), next: z.string().nullable() })
+const pageBody = z.object({
+  items: z.array(userBody),
+  next: z.string().nullable(),
+  group: z.string().optional(),
+})
 
 /** A user as the API lists it. */
 export type ClusterUser = z.infer<typeof userBody>
@@ -47,14 +53,18 @@ export class ClusterUsers {
     this.#client = options.client
   }
 
-  /** Returns all users, by name. */
-  async list(): Promise<readonly ClusterUser[]> {
+  /** Returns all users or the members of a group, by name. */
+  async list(group?: string): Promise<readonly ClusterUser[]> {
     const users: ClusterUser[] = []
     for (let after: string | null = ''; after !== null;) {
-      const path = `/api/v1/users?after=${encodeURIComponent(after)}`
-      const { items, next }: z.infer<typeof pageBody> = pageBody.parse(
+      const query: string = new URLSearchParams({ after, ...(group && { group }) }).toString()
+      const path = `/api/v1/users?${query}`
+      const { items, next, ...page }: z.infer<typeof pageBody> = pageBody.parse(
         await this.#client.request('GET', path),
       )
+      if (group !== undefined && page.group !== group) {
+        throw new CommandFailure('FAILED', 'This node cannot select by group. Upgrade it first.')
+      }
       users.push(...items)
       after = next
     }
@@ -95,6 +105,17 @@ export class ClusterUsers {
     const answer = await this.#client.request('POST', `${pathOf(name)}/release`, { dataTo })
     // Nodes of earlier releases send no warnings.
     return z.object({ dataTo: z.string(), warnings: z.array(z.string()).default([]) }).parse(answer)
+  }
+
+  /** Returns what Atelier stores about a user. */
+  async export(name: string): Promise<unknown> {
+    return this.#client.request('GET', `${pathOf(name)}/export`)
+  }
+
+  /** Erases a user, and returns warnings about what remains. */
+  async erase(name: string): Promise<readonly string[]> {
+    const answer = await this.#client.request('DELETE', pathOf(name))
+    return z.object({ warnings: z.array(z.string()) }).parse(answer).warnings
   }
 
   async revokeToken(name: string, id: string): Promise<void> {

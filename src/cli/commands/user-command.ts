@@ -8,21 +8,29 @@ import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption, type Teaching } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 import { print, textTable } from '../print.ts'
+import {
+  changeUsers,
+  isSelection,
+  type Selection,
+  selectUsers,
+  withSelection,
+} from '../user-selection.ts'
 
 type Options = ConfigOptions & JsonOption
+type Selecting = Options & Selection & { readonly yes?: true }
 
 const NAME = ['<name>', 'the name of the user'] as const
 
 /** `atelier user` */
 export function userCommand(context: CliContext): Command {
   const command = describe(new Command('user'), {
-    summary: 'list and lock users, and hand names over',
+    summary: 'list, lock and erase users, and hand names over',
     description:
       'The users of Atelier. On the server you need access to the database, elsewhere the token of an administrator.',
     examples: [['atelier user lock ada --stop', 'ends all access of a user who has left']],
   })
-  for (const each of [...showing(context), ...locking(context), ...handingOver(context)]) {
-    command.addCommand(each)
+  for (const commands of [showing, locking, handingOver, erasing]) {
+    for (const each of commands(context)) command.addCommand(each)
   }
   return command
 }
@@ -30,6 +38,13 @@ export function userCommand(context: CliContext): Command {
 function leaf(name: string, teaching: Teaching): Command {
   const command = describe(withJson(withConfig(new Command(name))), teaching)
   return command.addHelpText('after', CONNECT_HELP)
+}
+
+/** Like `leaf`, for one user or a selection of users. */
+function selecting(name: string, teaching: Teaching): Command {
+  return withSelection(leaf(name, teaching))
+    .argument('[name]', NAME[1])
+    .option('--yes', 'make the change; without it, a selection is only shown')
 }
 
 async function usersOf(context: CliContext, options: Options): Promise<ClusterUsers> {
@@ -41,8 +56,9 @@ function showing(context: CliContext): readonly Command[] {
     summary: 'show all users',
     description: 'Shows all users: whether they have access, who they are, and what they have.',
     examples: [['atelier user list', 'as a table']],
-  }).action(async (options: Options) => {
-    const items = await (await usersOf(context, options)).list()
+  })
+  withSelection(list).action(async (options: Selecting) => {
+    const items = await selectUsers(context, await usersOf(context, options), options)
     const headings = [
       'NAME',
       'ACCESS',
@@ -70,37 +86,52 @@ function showing(context: CliContext): readonly Command[] {
 }
 
 function locking(context: CliContext): readonly Command[] {
-  const lock = leaf('lock', {
+  const lock = selecting('lock', {
     summary: 'end all access of a user',
     description:
       'Ends the sign-ins and open connections of a user on every node, revokes the tokens, pauses the schedules, cancels the waiting jobs and closes the shared apps. The user cannot sign in until you unlock the name.',
     examples: [
       ['atelier user lock ada', 'running sessions and jobs continue'],
       ['atelier user lock ada --stop --reason "Has left."', 'stops them too'],
+      ['atelier user lock --group students --inactive-since 90d', 'shows whom --yes would lock'],
     ],
   })
-    .argument(...NAME)
     .option('--reason <text>', 'a note for other administrators')
     .option('--stop', 'stop the sessions and jobs of the user too')
-    .action(async (name: string, options: Options & { reason?: string; stop?: true }) => {
-      const wish = { reason: options.reason ?? null, stopWork: options.stop === true }
-      const user = await (await usersOf(context, options)).lock(name, wish)
-      const isRunning = !wish.stopWork && user.counts.sessions + user.counts.jobs > 0
-      const offer = `\nSessions or jobs are still running. To stop them: ${ownCommand(`user lock ${name} --stop`)}`
-      print(context, options, { text: `${name}  locked${isRunning ? offer : ''}`, json: user })
-    })
+    .action(
+      async (name: string | undefined, options: Selecting & { reason?: string; stop?: true }) => {
+        const wish = { reason: options.reason ?? null, stopWork: options.stop === true }
+        const isMany = isSelection(name, options)
+        const users = await usersOf(context, options)
+        if (isMany) {
+          return changeUsers(context, options, await selectUsers(context, users, options), {
+            done: 'locked',
+            apply: (each) => users.lock(each, wish).then(() => []),
+          })
+        }
+        const user = await users.lock(name, wish)
+        const isRunning = !wish.stopWork && user.counts.sessions + user.counts.jobs > 0
+        const offer = `\nSessions or jobs are still running. To stop them: ${ownCommand(`user lock ${name} --stop`)}`
+        print(context, options, { text: `${name}  locked${isRunning ? offer : ''}`, json: user })
+      },
+    )
 
-  const unlock = leaf('unlock', {
+  const unlock = selecting('unlock', {
     summary: 'let a locked user sign in again',
     description:
       'Lets a user sign in again. The tokens stay revoked, and the user must resume the schedules.',
     examples: [['atelier user unlock ada', 'ada can sign in again']],
+  }).action(async (name: string | undefined, options: Selecting) => {
+    const isMany = isSelection(name, options)
+    const users = await usersOf(context, options)
+    if (isMany) {
+      const locked = (await selectUsers(context, users, options)).filter((each) => each.lock)
+      const apply = (each: string) => users.unlock(each).then(() => [])
+      return changeUsers(context, options, locked, { done: 'unlocked', apply })
+    }
+    const user = await users.unlock(name)
+    print(context, options, { text: `${name}  unlocked`, json: user })
   })
-    .argument(...NAME)
-    .action(async (name: string, options: Options) => {
-      const user = await (await usersOf(context, options)).unlock(name)
-      print(context, options, { text: `${name}  unlocked`, json: user })
-    })
   return [lock, unlock]
 }
 
@@ -157,7 +188,7 @@ function handingOver(context: CliContext): readonly Command[] {
   const release = leaf('release', {
     summary: 'free a name for another person',
     description:
-      'Frees a name for another person. Sign-ins, tokens and a lock end. Ended sessions, jobs, history and schedules move to a former user, such as ada:former-1, and the schedules are paused. Home directories and volumes stay, and a warning names each of them.',
+      'Frees a name for another person. Sign-ins, tokens and a lock end. Ended sessions, jobs, history and schedules move to a former user, such as ada:former-1, and the schedules are paused. Variables and webhooks are removed. Home directories and volumes stay, and a warning names each of them.',
     examples: [
       ['atelier user release ada', 'the next ada begins without history and schedules'],
       ['atelier user release ada --data-to bob', 'bob gets the history and the schedules'],
@@ -176,6 +207,38 @@ function handingOver(context: CliContext): readonly Command[] {
       for (const warning of warnings) context.stderr.write(`Warning: ${warning}\n`)
     })
   return [rebind, rename, release]
+}
+
+function erasing(context: CliContext): readonly Command[] {
+  const exporting = leaf('export', {
+    summary: 'print what Atelier stores about a user',
+    description:
+      'Prints the records of a user as JSON: identity, sessions, jobs, schedules, tokens and audit entries. It leaves out secrets, files and the output of jobs.',
+    examples: [['atelier user export ada', 'for a request for access to personal data']],
+  })
+    .argument(...NAME)
+    .action(async (name: string, options: Options) => {
+      const json = await (await usersOf(context, options)).export(name)
+      print(context, options, { text: JSON.stringify(json, null, 2), json })
+    })
+
+  const erase = selecting('erase', {
+    summary: 'erase what Atelier stores about a user',
+    description:
+      'Erases the records of a user who has no access and no running work, for good. Usage and the audit log keep their figures and actions under a pseudonym. A lock ends too, so disable the account first. The home directory stays.',
+    examples: [
+      ['atelier user erase ada --yes', 'erases a user who has left'],
+      ['atelier user erase --list leavers.csv', 'shows whom --yes would erase'],
+    ],
+  }).action(async (name: string | undefined, options: Selecting) => {
+    const isMany = isSelection(name, options)
+    const users = await usersOf(context, options)
+    const selected = isMany ? await selectUsers(context, users, options) : [await users.get(name)]
+    const apply = (each: string) => users.erase(each)
+    const spares = ({ access }: ClusterUser) => isMany && access === 'admitted'
+    await changeUsers(context, options, selected, { done: 'erased', apply, spares })
+  })
+  return [exporting, erase]
 }
 
 function rowOf(user: ClusterUser): readonly string[] {

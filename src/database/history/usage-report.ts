@@ -28,9 +28,10 @@ export type UsageKey = (typeof USAGE_KEYS)[number]
 /** A month such as 2026-11. Months begin and end in UTC. */
 export const MONTH = /^20\d\d-(0[1-9]|1[0-2])$/
 
-/** What a user has used in a month. */
+/** What a user has used in a month, with the groups that the user had when those runs began. */
 export interface MonthlyUse extends UsageHours {
   readonly user: string
+  readonly groups: readonly string[]
   readonly month: string
 }
 
@@ -46,6 +47,10 @@ export interface UsageRow extends UsageHours {
 export interface UsageStore {
   /** Returns the use in the months `from` to `to`, including work that is still running. */
   monthly(from: string, to: string): Promise<readonly MonthlyUse[]>
+  /** Returns the users with runs whose groups are not recorded yet. */
+  unbilledUsers(): Promise<readonly string[]>
+  /** Records the groups in those runs of a user. Undefined means that the account is missing. */
+  bill(user: string, groups: readonly string[] | undefined): Promise<void>
   /** Returns when the user last signed in, used a session or a token, or submitted a job; null if that is unknown. */
   lastActive(user: string): Promise<Date | null>
 }
@@ -70,18 +75,11 @@ export function usagePeriod(
   return { from: asked.from ?? monthOf(new Date(to), asked.by === 'month' ? -11 : 0), to }
 }
 
-/**
- * Adds up the uses by user, group or month, sorted by name. A user counts fully in each of the groups that `groupsOf`
- * returns.
- */
-export function usageRows(
-  uses: readonly MonthlyUse[],
-  by: UsageKey,
-  groupsOf: (user: string) => readonly string[],
-): readonly UsageRow[] {
+/** Adds up the uses by user, group or month, sorted by name. A use counts fully in each of its groups. */
+export function usageRows(uses: readonly MonthlyUse[], by: UsageKey): readonly UsageRow[] {
   const rows = new Map<string | null, MonthlyUse[]>()
   for (const use of uses) {
-    const names = by === 'group' ? groupsOf(use.user) : [use[by]]
+    const names = by === 'group' ? use.groups : [use[by]]
     for (const name of names.length === 0 ? [null] : names) {
       const row = rows.get(name) ?? []
       row.push(use)

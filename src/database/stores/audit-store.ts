@@ -8,6 +8,7 @@ import {
 } from '../../audit/audit-entry.ts'
 import type { AuditEvent } from '../../audit/audit-event.ts'
 import type { AuditFilter, AuditPage, AuditStore, ChainEnd } from '../../audit/audit-store.ts'
+import { NAMING_ACTIONS, type PersonalEntries, type Tenure } from '../../audit/personal-entries.ts'
 import { systemCode } from '../../errors.ts'
 import type { Database } from '../connect.ts'
 import { storableText } from '../storable-text.ts'
@@ -25,7 +26,7 @@ const ENTRY = `json_build_object('number', number, ${FACTS}, 'node', node, 'addr
   'key', key, 'previous', previous, 'hash', hash)`
 
 /** Stores the audit log. */
-export class PostgresAuditStore implements AuditStore {
+export class PostgresAuditStore implements AuditStore, PersonalEntries {
   readonly #database: Pick<Database, 'query'>
 
   constructor(options: { readonly database: Pick<Database, 'query'> }) {
@@ -96,6 +97,21 @@ export class PostgresAuditStore implements AuditStore {
       [...texts, from, to, number, page.limit],
     )
     return rows.map(({ entry }) => entry)
+  }
+
+  async naming({ name, after, through }: Tenure): Promise<readonly AuditEntry[]> {
+    const rows = await this.#database.query<{ entry: AuditEntry }>(
+      `select ${ENTRY} as entry from atelier.audit_log
+       where number > $2 and number <= $3 and (user_name = $1 or actor = $1
+         or (action = any($4) and strpos(details::text, to_jsonb($1::text)::text) > 0))
+       order by number limit 2000`,
+      [storableText(name), after, through, NAMING_ACTIONS],
+    )
+    return rows.map(({ entry }) => entry)
+  }
+
+  async erase(entries: readonly AuditEntry[]): Promise<void> {
+    await this.#database.query('select atelier.erase_audit_entries($1)', [JSON.stringify(entries)])
   }
 
   async lastBefore(time: Date): Promise<AuditEntry | undefined> {

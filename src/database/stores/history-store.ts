@@ -11,6 +11,7 @@ import { DOCTOR_SESSION } from '../../sessions/session.ts'
 import type { Database } from '../connect.ts'
 import { ENDED_JOB_STATES, JOB_END_STATE, sqlWords } from './running-work-sql.ts'
 import { storableText } from '../storable-text.ts'
+import { IS_ERASED } from './user-row.ts'
 
 type EntryRow = {
   readonly kind: WorkKind
@@ -99,7 +100,7 @@ export class PostgresHistoryStore implements HistoryStore {
     return { session: of('session'), job: of('job') }
   }
 
-  /** Only deletes sessions; another task deletes the rows of jobs. */
+  /** Deletes sessions, and the names of erased users whose cookies have expired. Another task deletes the rows of jobs. */
   async prune(days: number): Promise<number> {
     const gone = await this.#database.query(
       `delete from atelier.session_history where ended_at < now() - make_interval(days => $1) returning id`,
@@ -108,6 +109,14 @@ export class PostgresHistoryStore implements HistoryStore {
     await this.#database.query(
       'delete from atelier.usage where at < now() - make_interval(days => $1)',
       [days],
+    )
+    await this.#database.query(
+      `with gone as (
+         delete from atelier.users where ${IS_ERASED} and erased_at < now() - interval '1 day' and not exists (
+           select from atelier.sign_outs where user_name = users.user_name and expires_at > now() - interval '1 day')
+         returning user_name),
+       sign_outs as (delete from atelier.sign_outs where user_name in (table gone))
+       delete from atelier.openid_users where user_name in (table gone)`,
     )
     return gone.length
   }

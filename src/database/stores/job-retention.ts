@@ -1,3 +1,4 @@
+import { ERASED } from '../../auth/users/user.ts'
 import { RETENTION_BATCH, type JobRetention, type OverdueOutput } from '../../jobs/job-retention.ts'
 import type { Database } from '../connect.ts'
 import { storableText } from '../storable-text.ts'
@@ -13,11 +14,11 @@ export class PostgresJobRetention implements JobRetention {
     this.#database = database
   }
 
-  /** Uses the database's clock. */
+  /** Uses the database's clock. The output of erased users is overdue at once. */
   async overdueOutputs(days: number, node: string | null): Promise<readonly OverdueOutput[]> {
     return this.#database.query<OverdueOutput>(
       `select id, version from atelier.jobs
-       where ${OVER} and output_removed_at is null and coalesce(node = $2, true) limit ${RETENTION_BATCH}`,
+       where (${OVER} or starts_with(user_name, '${ERASED}')) and output_removed_at is null and coalesce(node = $2, true) limit ${RETENTION_BATCH}`,
       [days, node === null ? null : storableText(node)],
     )
   }

@@ -2,10 +2,14 @@ import type { User } from '../../auth/users/user.ts'
 import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 
+/** True if the name has not been used or locked since its owner was erased. */
+export const IS_ERASED = `(users.erased_at is not null and users.uid is null and users.signed_in_at is null
+  and users.subject is null and users.locked_at is null)`
+
 /** The columns of `UserRow`. They leave out the refresh token. Numbers of the type bigint would arrive as text. */
 export const USER_COLUMNS = `users.user_name, users.uid::float8, users.is_inherited, users.signed_in_at, users.signed_in_by,
   users.locked_at, users.locked_by, users.lock_reason, users.issuer, users.subject, users.confirmed_at, users.denied_at,
-  users.ended_lock, users.revoked_at, users.alias, users.unchecked_since,
+  users.ended_lock, users.revoked_at, users.alias, users.unchecked_since, ${IS_ERASED} as is_erased,
   case when users.refresh_token is null then null when users.refresh_sign_in is null then 'offline' else 'session' end
     as renewal, users.version`
 
@@ -28,6 +32,7 @@ export type UserRow = {
   readonly confirmed_at: Date | null
   readonly denied_at: Date | null
   readonly renewal: User['renewal']
+  readonly is_erased: boolean
   readonly version: number
 }
 
@@ -55,6 +60,7 @@ export function toUser(row: UserRow): User {
     confirmedAt: row.confirmed_at,
     deniedAt: row.denied_at,
     renewal: row.renewal,
+    ...(row.is_erased && { isErased: true }),
     version: row.version,
   }
 }

@@ -97,7 +97,7 @@ function Usage(): ReactNode {
         Processor and memory hours are measured, and GPU hours are requested. Months begin and end
         in UTC.
         {filter.by === 'group' &&
-          ' Users count fully in each of the groups that they have now, and once in the total.'}
+          ' A run counts fully in each group that its user had then, and once in the total.'}
       </Text>
     </>
   )

@@ -65,7 +65,7 @@ export function HandOverDialog({
       {path === '/release' && (
         <TextInput
           label="Give history and schedules to this user"
-          description={`${isFormer ? '' : 'Optional. '}The schedules arrive paused.`}
+          description={`${isFormer ? '' : 'Optional. '}The schedules arrive paused, without variables and webhooks.`}
           maxLength={300}
           value={dataTo}
           onChange={(event) => setDataTo(event.currentTarget.value)}

@@ -14,9 +14,12 @@ import { useServices } from '../api/services.tsx'
 import type { Page } from '../api/session-view.ts'
 import { useRead } from '../api/use-read.ts'
 
-const KEY = 'users'
+/** The beginning of the keys of all queries about users. */
+export const USERS_KEY = 'users'
 /** No event reports the changes of other users. */
 const READ_MS = 5000
+
+type UserPage = Page<UserJson> & { readonly group?: string }
 
 /** A request below the path of a user. */
 interface UserChange {
@@ -30,17 +33,17 @@ export function userAddress(name: string): string {
   return `/admin/user?${new URLSearchParams({ name }).toString()}`
 }
 
-/** Reads the users whose name or subject contains `text`. It reads all pages, because the browser sorts them. */
-export function useUsers(text: string): UseInfiniteQueryResult<InfiniteData<Page<UserJson>>> {
+/** Reads the users whose name or subject contains `text`, of one group or of all. It reads all pages, because the browser sorts them. */
+export function useUsers(text: string, group = ''): UseInfiniteQueryResult<InfiniteData<UserPage>> {
   const { api } = useServices()
   const users = useInfiniteQuery({
-    queryKey: [KEY, 'list', text],
+    queryKey: [USERS_KEY, 'list', text, group],
     initialPageParam: '',
     queryFn: ({ pageParam: after, signal }) => {
-      const query = new URLSearchParams({ text, after, limit: '200' }).toString()
-      return api.request<Page<UserJson>>('GET', `/users?${query}`, { signal })
+      const query = new URLSearchParams({ text, group, after, limit: '200' }).toString()
+      return api.request<UserPage>('GET', `/users?${query}`, { signal })
     },
-    getNextPageParam: ({ next }: Page<UserJson>) => next,
+    getNextPageParam: ({ next }: UserPage) => next,
     placeholderData: keepPreviousData,
     // Each user costs a lookup in the name service.
     refetchOnWindowFocus: false,
@@ -54,7 +57,7 @@ export function useUsers(text: string): UseInfiniteQueryResult<InfiniteData<Page
 
 /** Reads a user with sessions, jobs, tokens and schedules. */
 export function useUser(name: string): UseQueryResult<UserDetailsJson> {
-  return useRead([KEY, 'one', name], pathOf(name), { refetchInterval: READ_MS })
+  return useRead([USERS_KEY, 'one', name], userPath(name), { refetchInterval: READ_MS })
 }
 
 /** Changes a user, and reads the users again. The caller reports a failure. */
@@ -63,11 +66,12 @@ export function useChangeUser(name: string): UseMutationResult<unknown, Error, U
   const queries = useQueryClient()
   return useMutation({
     mutationFn: ({ method, path, body }: UserChange) =>
-      api.request<unknown>(method, pathOf(name) + path, { body }),
-    onSettled: () => queries.invalidateQueries({ queryKey: [KEY] }),
+      api.request<unknown>(method, userPath(name) + path, { body }),
+    onSettled: () => queries.invalidateQueries({ queryKey: [USERS_KEY] }),
   })
 }
 
-function pathOf(name: string): string {
+/** Returns the path of a user in the API. */
+export function userPath(name: string): string {
   return `/users/${encodeURIComponent(name)}`
 }

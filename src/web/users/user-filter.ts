@@ -1,4 +1,5 @@
 import type { UserJson } from '../../api/users/user-json.ts'
+import { readNameList } from '../../auth/users/name-list.ts'
 import { readSort, sortedBy, sortWord, type Sort } from '../list/sort.ts'
 
 const DAY_MS = 86_400_000
@@ -52,16 +53,17 @@ export const ACTIVITY_CHOICES: readonly Choice[] = [
     label: 'Active in 7 days',
     has: (user, now) => isActiveSince(user, now - 7 * DAY_MS),
   },
-  ...[30, 90].map((days): Choice => ({
+  ...[30, 90, 180, 365].map((days): Choice => ({
     value: `inactive-${days}`,
     label: `Inactive for ${days} days`,
     has: (user, now) => !isActiveSince(user, now - days * DAY_MS),
   })),
 ]
 
-/** Which users the page shows, and in which order. The server searches for `text`. */
+/** Which users the page shows, and in which order. The server searches for `text` and `group`. */
 export interface UserFilter {
   readonly text: string
+  readonly group: string
   readonly access: string
   readonly activity: string
   readonly sort: Sort<UserColumn>
@@ -73,6 +75,7 @@ export function parseUserFilter(query: string): UserFilter {
   const columns = Object.keys(VALUES) as UserColumn[]
   return {
     text: values.get('text') ?? '',
+    group: values.get('group') ?? '',
     access: chosen(ACCESS_CHOICES, values.get('access'))?.value ?? '',
     activity: chosen(ACTIVITY_CHOICES, values.get('activity'))?.value ?? '',
     sort: readSort(values.get('sort'), columns) ?? { by: 'name', descending: false },
@@ -95,6 +98,23 @@ export function shownUsers(
   const choices = [chosen(ACCESS_CHOICES, access), chosen(ACTIVITY_CHOICES, activity)]
   const matching = users.filter((user) => choices.every((choice) => choice?.has(user, now)))
   return sortedBy(matching, VALUES[sort.by], sort.descending)
+}
+
+/** Returns the users that a file names, and a note about the file. */
+export function listedUsers(
+  users: readonly UserJson[],
+  file: { readonly name: string; readonly bytes: Uint8Array },
+): { readonly users: readonly UserJson[]; readonly note: string } {
+  try {
+    const known = users.map(({ name }) => name)
+    const { names, unknown } = readNameList(file.bytes, known)
+    const others = `${unknown.slice(0, 10).join(', ')}${unknown.length > 10 ? ', …' : ''}`
+    const rest = unknown.length > 0 ? ` Not found (${unknown.length}): ${others}` : ''
+    const note = `Found in ${file.name}: ${names.size}.${rest}`
+    return { users: users.filter(({ name }) => names.has(name)), note }
+  } catch (error) {
+    return { users: [], note: `${file.name}: ${(error as Error).message}` }
+  }
 }
 
 function chosen(choices: readonly Choice[], wanted: string | null): Choice | undefined {

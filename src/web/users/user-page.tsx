@@ -1,6 +1,6 @@
 import { Anchor, Button, Group, Paper, Skeleton, Text, Title } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
-import { Link, useSearchParams } from 'wouter'
+import { Link, useLocation, useSearchParams } from 'wouter'
 import type { UserDetailsJson } from '../../api/users/user-json.ts'
 import { AdministratorsOnly } from '../admin/administrators-only.tsx'
 import { useDashboard } from '../admin/use-dashboard.ts'
@@ -11,9 +11,10 @@ import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
 import { showProblem } from '../shell/show-problem.ts'
 import { AccessSign } from './access-sign.tsx'
+import { CHANGES, ChangeUsersDialog } from './change-users-dialog.tsx'
 import { HandOverDialog } from './hand-over-dialog.tsx'
 import { LockDialog } from './lock-dialog.tsx'
-import { useChangeUser, useUser } from './use-users.ts'
+import { useChangeUser, userPath, useUser } from './use-users.ts'
 import { UserBelongings } from './user-belongings.tsx'
 import styles from './users.module.css'
 
@@ -62,9 +63,10 @@ function GpusOf({ name }: { name: string }): ReactNode {
 }
 
 function Actions({ user }: { user: UserDetailsJson }): ReactNode {
-  const [asking, setAsking] = useState<'lock' | 'hand-over' | null>(null)
+  const [asking, setAsking] = useState<'lock' | 'hand-over' | 'erase' | null>(null)
   const unlock = useChangeUser(user.name)
   const isSelf = useMe().data?.user === user.name
+  const [, navigate] = useLocation()
   const isLocked = user.lock !== null
   const close = () => setAsking(null)
   const onUnlock = () =>
@@ -83,6 +85,22 @@ function Actions({ user }: { user: UserDetailsJson }): ReactNode {
       <Button variant="default" onClick={() => setAsking('hand-over')}>
         Hand over…
       </Button>
+      <Button variant="default" component="a" href={`/api/v1${userPath(user.name)}/export`}>
+        Export
+      </Button>
+      {CHANGES.Erase.fits(user) && (
+        <Button variant="default" onClick={() => setAsking('erase')}>
+          Erase…
+        </Button>
+      )}
+      {asking === 'erase' && (
+        <ChangeUsersDialog
+          change="Erase"
+          users={[user]}
+          onClose={close}
+          onDone={() => navigate('/admin/users')}
+        />
+      )}
       {/* One button for both, so that it keeps the focus. */}
       {user.access !== 'former' && (
         <Button

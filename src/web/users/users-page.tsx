@@ -1,6 +1,6 @@
-import { Anchor, NativeSelect, Text } from '@mantine/core'
+import { Anchor, NativeSelect, Text, TextInput } from '@mantine/core'
 import { useDebouncedValue } from '@mantine/hooks'
-import { useRef, type ReactNode } from 'react'
+import { useRef, useState, type ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { UserJson } from '../../api/users/user-json.ts'
 import { AdminHead } from '../admin/admin-head.tsx'
@@ -21,10 +21,12 @@ import card from '../shell/card-table.module.css'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
 import { AccessSign } from './access-sign.tsx'
+import { type ListFile, SelectionTools } from './selection-tools.tsx'
 import { userAddress, useUsers } from './use-users.ts'
 import {
   ACCESS_CHOICES,
   ACTIVITY_CHOICES,
+  listedUsers,
   parseUserFilter,
   shownUsers,
   type UserFilter,
@@ -66,15 +68,16 @@ function AllUsers(): ReactNode {
   const search = useRef<HTMLInputElement>(null)
   const [filter, change] = useAddressFilter(ADDRESS)
   const [wanted] = useDebouncedValue(filter.text.trim(), 200)
-  const { data, error, refetch, hasNextPage } = useUsers(wanted)
+  const [group] = useDebouncedValue(filter.group.trim(), 400)
+  const { data, error, refetch, hasNextPage, isPlaceholderData } = useUsers(wanted, group)
+  const [file, setFile] = useState<ListFile>()
   const now = useNow(30_000)
-  const users =
-    data &&
-    shownUsers(
-      data.pages.flatMap(({ items }) => items),
-      filter,
-      now,
-    )
+  const all = data?.pages.flatMap(({ items }) => items)
+  const listed = all && file && listedUsers(all, file)
+  const users = all && shownUsers(listed?.users ?? all, filter, now)
+  // A node of an earlier release ignores the group, and returns all users.
+  const isOfGroup = data?.pages.every((page) => (page.group ?? '') === filter.group.trim())
+  const isExact = isOfGroup && wanted === filter.text.trim() && !hasNextPage && !isPlaceholderData
   const order = { sort: filter.sort, onSort: (sort: UserFilter['sort']) => change({ sort }) }
   useShortcuts({ '/': () => search.current?.focus() })
   return (
@@ -88,6 +91,13 @@ function AllUsers(): ReactNode {
           onChange={(text) => change({ text })}
           search={search}
         />
+        <TextInput
+          aria-label="Group"
+          placeholder="Group"
+          maxLength={300}
+          value={filter.group}
+          onChange={({ currentTarget }) => change({ group: currentTarget.value })}
+        />
         {SELECTS.map(({ key, label, choices }) => (
           <NativeSelect
             key={key}
@@ -100,6 +110,7 @@ function AllUsers(): ReactNode {
         ))}
         <SortSelect columns={COLUMNS} {...order} />
       </search>
+      <SelectionTools users={(isExact && users) || []} note={listed?.note} onList={setFile} />
       {hasNextPage && error === null && (
         <Text c="dimmed" size="sm" mb="xs" role="status">
           More users are loading, so the list is not complete yet.

@@ -19,7 +19,7 @@ const usesOf = async (user: string, from: string, to: string) =>
   (await store.monthly(from, to)).filter((use) => use.user === user)
 /** Returns month, session, job, processor, memory, GPU and busy GPU hours. */
 const monthsOf = async (user: string, from: string, to: string) =>
-  usageRows(await usesOf(user, from, to), 'month', () => []).map((row) => [
+  usageRows(await usesOf(user, from, to), 'month').map((row) => [
     row.name,
     ...USAGE_FIGURES.map((figure) => row[figure]),
   ])
@@ -81,8 +81,9 @@ t.test(
 )
 
 t.test('a user counts in each group, and once in the total', async (t) => {
+  await store.bill('ann', ['all', 'lab'])
   const uses = await store.monthly('2024-01', '2024-12')
-  const rows = usageRows(uses, 'group', (user) => (user === 'ann' ? ['lab', 'all'] : []))
+  const rows = usageRows(uses, 'group')
   t.strictSame(
     rows.map(({ name, users, gpuHours }) => [name, users, gpuHours]),
     [

@@ -1,0 +1,83 @@
+import { Readable } from 'node:stream'
+import { z } from 'zod'
+import type { PersonalData } from '../../auth/users/personal-data.ts'
+import { AtelierError } from '../../errors.ts'
+import type { Api } from '../api.ts'
+import { leftHomes } from './left-homes.ts'
+import type { UserChangeParts } from './user-changes.ts'
+import { USER_PARAMS, workOf } from './users.ts'
+
+/** Dependencies of the export and the erasure of users. */
+export interface PersonalDataParts extends UserChangeParts {
+  readonly personalData: PersonalData
+}
+
+const exportUser = {
+  id: 'exportUser',
+  administrators: true,
+  audited: true,
+  method: 'get',
+  path: '/users/{user}/export',
+  summary: 'Export what Atelier stores about a user',
+  params: USER_PARAMS,
+  errors: ['USER_NOT_FOUND'],
+  answers: {
+    200: {
+      description: 'The records of the user, without secrets, files and the output of jobs.',
+      headers: { 'Content-Disposition': 'The file name.' },
+      texts: { 'application/octet-stream': 'A JSON object with a list for each kind of record.' },
+    },
+  },
+} as const
+
+const eraseUser = {
+  id: 'eraseUser',
+  administrators: true,
+  method: 'delete',
+  path: '/users/{user}',
+  summary: 'Erase what Atelier stores about a user who has no access',
+  description:
+    'Usage and the audit log keep their figures and actions under a pseudonym. A lock ends too. Files in the home directory stay.',
+  params: USER_PARAMS,
+  errors: ['USER_NOT_FOUND', 'USER_HAS_ACCESS', 'USER_HAS_WORK', 'NAME_SERVICE_UNAVAILABLE'],
+  answers: {
+    200: {
+      description: 'The user was erased.',
+      body: z.object({
+        pseudonym: z.string(),
+        warnings: z.array(z.string()).describe('What remains outside Atelier.'),
+      }),
+    },
+  },
+} as const
+
+/** Routes with which administrators export and erase users. */
+export function personalDataRoutes(api: Api, parts: PersonalDataParts): void {
+  const { userAdministration, personalData, accounts } = parts
+
+  api.add('admin', exportUser, async ({ params }) => {
+    const { name } = await userAdministration.findUser(params.user)
+    const file = `atelier-user-${name.replaceAll(/[^\w.@-]/g, '_')}.json`
+    const headers = { 'Content-Disposition': `attachment; filename="${file}"` }
+    const content = Readable.from(personalData.exportUser(name))
+    return { status: 200, headers, text: { type: 'application/octet-stream', content } }
+  })
+
+  api.add('admin', eraseUser, async ({ params, user, ctx }) => {
+    const { name } = await userAdministration.findUser(params.user)
+    if ((await accounts.judge(name, 'lookUpNow')).admitted) {
+      throw new AtelierError('USER_HAS_ACCESS')
+    }
+    const work = workOf(name, parts)
+    if (work.sessions.length + work.jobs.length > 0) throw new AtelierError('USER_HAS_WORK')
+    const warnings = [...(await leftHomes(name, parts.homes))]
+    const by = { actor: user, address: parts.clientOf(ctx.req).address }
+    const pseudonym = await personalData.eraseUser(name, by)
+    // The audit log records this request with its parameters.
+    ctx['params'].user = pseudonym
+    if ((await accounts.judge(name).catch(() => undefined))?.admitted) {
+      warnings.push(`The account ${name} can sign in again, as a new user. Disable or delete it.`)
+    }
+    return { status: 200, body: { pseudonym, warnings } }
+  })
+}

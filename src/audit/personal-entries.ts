@@ -1,0 +1,95 @@
+import type { AuditEntry } from './audit-entry.ts'
+import type { AuditAction, Detail } from './audit-event.ts'
+import { allEntries, type AuditStore } from './audit-store.ts'
+import { type ChainKey, isGenuine, sealErased } from './chain.ts'
+
+/** The actions whose details can name a third user. */
+export const NAMING_ACTIONS: readonly AuditAction[] = [
+  'app.shared',
+  'app.unshared',
+  'user.locked',
+  'user.renamed',
+  'user.released',
+  'admin.request',
+  'audit.omitted',
+  'sign-in.refusals-omitted',
+]
+const NAMING_DETAILS = new Set(['with', 'users', 'user', 'by', 'to', 'dataTo', 'former'])
+
+/** The entries `after` one number and up to another, in which a user name stands for one person. */
+export interface Tenure {
+  readonly name: string
+  readonly after: number
+  readonly through: number
+}
+
+/** Finds and changes the entries about a person. Every method throws DATABASE_UNAVAILABLE. */
+export interface PersonalEntries extends Pick<AuditStore, 'list'> {
+  /** Returns the oldest entries of a tenure that have its name as user or actor, or in details of `NAMING_ACTIONS`. */
+  naming(tenure: Tenure): Promise<readonly AuditEntry[]>
+  /** Replaces user, actor, address, details and key of these entries. */
+  erase(entries: readonly AuditEntry[]): Promise<void>
+}
+
+/** Returns the name under which a person's data continues after this entry, if the entry frees the person's name. */
+function nextName({ action, details }: AuditEntry): Detail | undefined {
+  if (action === 'user.released') return details['former'] ?? details['dataTo'] ?? null
+  return action === 'user.renamed' && details['keepAccount'] === false ? details['to'] : undefined
+}
+
+/** Returns the tenures of the person who has `name` at entry `through`, oldest first. `moves` free names, oldest first. */
+export function tenuresOf(name: string, moves: readonly AuditEntry[], through: number): Tenure[] {
+  const earlier = moves.filter(({ number }) => number < through)
+  const after = earlier.findLast(({ user }) => user === name)?.number ?? 0
+  // An heir gets the data of a release, but is another person.
+  const isSamePerson = ({ action }: AuditEntry) => action === 'user.renamed' || name.includes(':')
+  const came = earlier.findLast(
+    (move) => move.number > after && nextName(move) === name && isSamePerson(move),
+  )
+  const before = came?.user == null ? [] : tenuresOf(came.user, moves, came.number)
+  return [...before, { name, after, through }]
+}
+
+/** Reads the entries about the person who has this name now, in batches with the name that the person had then. */
+export async function* entriesAbout(
+  store: PersonalEntries,
+  user: string,
+): AsyncGenerator<{ readonly name: string; readonly entries: readonly AuditEntry[] }> {
+  const moves: AuditEntry[] = []
+  for (const action of ['user.released', 'user.renamed']) {
+    for await (const entry of allEntries(store, { action })) {
+      if (nextName(entry) !== undefined) moves.push(entry)
+    }
+  }
+  const inOrder = moves.toSorted((a, b) => a.number - b.number)
+  for (const tenure of tenuresOf(user, inOrder, Number.MAX_SAFE_INTEGER)) {
+    for (let after: number | undefined = tenure.after; after !== undefined;) {
+      const entries = await store.naming({ ...tenure, after })
+      yield { name: tenure.name, entries }
+      after = entries.at(-1)?.number
+    }
+  }
+}
+
+/**
+ * Returns an entry with `pseudonym` in place of `name`. An entry of that user loses its details, and one of that actor
+ * its address. An entry that fails its check gets no seal, so that an erasure hides no forgery.
+ */
+export function erasedEntry(
+  entry: AuditEntry,
+  { name, pseudonym, key }: { name: string; pseudonym: string; key: ChainKey },
+): AuditEntry {
+  const hide = <T>(value: T) => (value === name ? pseudonym : value)
+  const kept = Object.entries(entry.user === name ? {} : entry.details).map(([field, value]) => {
+    if (!NAMING_DETAILS.has(field)) return [field, value] as const
+    return [field, typeof value === 'object' && value ? value.map(hide) : hide(value)] as const
+  })
+  const erased = {
+    ...entry,
+    user: hide(entry.user),
+    actor: hide(entry.actor),
+    address: (entry.actor ?? entry.user) === name ? null : entry.address,
+    details: Object.fromEntries(kept),
+  }
+  return entry.key === key.fingerprint && !isGenuine(entry, key) ? erased : sealErased(erased, key)
+}

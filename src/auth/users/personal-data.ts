@@ -1,0 +1,103 @@
+import { randomBytes } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Audit } from '../../audit/audit-event.ts'
+import type { ChainKey } from '../../audit/chain.ts'
+import { entriesAbout, erasedEntry, type PersonalEntries } from '../../audit/personal-entries.ts'
+import { AtelierError } from '../../errors.ts'
+import type { SignIns } from '../sign-ins.ts'
+import type { KnownUsers } from './known-users.ts'
+import type { Administrator, UserChanges } from './user-administration.ts'
+import { ERASED } from './user.ts'
+
+/** How often and how long an erasure waits until the audit log has stored the waiting entries. */
+const WAITS = { times: 100, ms: 50 }
+
+/** Reads the rows of a user, without secrets. Throws DATABASE_UNAVAILABLE. */
+export interface PersonalRows {
+  /** Yields each kind of record with its rows, in batches. */
+  recordsOf(name: string): Iterable<readonly [string, AsyncIterable<readonly object[]>]>
+}
+
+interface PersonalDataParts {
+  readonly rows: PersonalRows
+  readonly entries: PersonalEntries
+  readonly store: Pick<UserChanges, 'revoke'> & {
+    /** Deletes the rows of a user, and keeps the figures of runs under `pseudonym`. Like `release` otherwise. */
+    erase(name: string, pseudonym: string): ReturnType<UserChanges['release']>
+  }
+  readonly users: Pick<KnownUsers, 'apply'>
+  readonly signIns: Pick<SignIns, 'signOutEverywhere'>
+  readonly key: ChainKey
+  readonly audit: Audit
+}
+
+/** Exports and erases what Atelier stores about a person. Every method throws DATABASE_UNAVAILABLE. */
+export class PersonalData {
+  readonly #parts: PersonalDataParts
+
+  constructor(parts: PersonalDataParts) {
+    this.#parts = parts
+  }
+
+  /** Writes one JSON object, piece by piece, with a list for each kind of record. */
+  async *exportUser(name: string): AsyncGenerator<string> {
+    const kinds = [...this.#parts.rows.recordsOf(name), ['audit', this.#entriesOf(name)] as const]
+    yield `{"name":${JSON.stringify(name)}`
+    for (const [kind, batches] of kinds) {
+      yield `,\n"${kind}":[`
+      let separator = ''
+      for await (const rows of batches) {
+        if (rows.length === 0) continue
+        yield separator + rows.map((row) => `\n${JSON.stringify(row)}`).join()
+        separator = ','
+      }
+      yield ']'
+    }
+    yield '}\n'
+  }
+
+  /** Erases a user, and returns the pseudonym. The user's row goes last, so a failed call can be repeated. Throws USER_HAS_WORK. */
+  async eraseUser(name: string, by: Administrator): Promise<string> {
+    const { entries, store, users, signIns, key, audit } = this.#parts
+    const pseudonym = ERASED + randomBytes(5).toString('hex')
+    // First, because both write entries with the name.
+    await signIns.signOutEverywhere(name)
+    await store.revoke(name)
+    audit.record({ action: 'user.erased', user: pseudonym, ...by })
+    await this.#untilStored(pseudonym)
+    for await (const about of entriesAbout(entries, name)) {
+      const how = { name: about.name, pseudonym, key }
+      await entries.erase(about.entries.map((entry) => erasedEntry(entry, how)))
+    }
+    const user = await store.erase(name, pseudonym)
+    if (user === undefined) throw new AtelierError('USER_HAS_WORK')
+    users.apply([user])
+    return pseudonym
+  }
+
+  /** Leaves out the details of entries that are about other users. */
+  async *#entriesOf(user: string): AsyncGenerator<readonly object[]> {
+    for await (const { name, entries } of entriesAbout(this.#parts.entries, user)) {
+      yield entries
+        .filter((entry) => entry.user === name || entry.actor === name)
+        .map(({ number, at, action, actor, address, details, ...entry }) => ({
+          number,
+          at,
+          action,
+          actor,
+          ...((actor ?? name) === name && { address }),
+          ...(entry.user === name && { details }),
+        }))
+    }
+  }
+
+  async #untilStored(pseudonym: string): Promise<void> {
+    const page = { after: 0, limit: 1 }
+    for (let tries = 0; tries < WAITS.times; tries += 1) {
+      if ((await this.#parts.entries.list({ user: pseudonym }, page)).length > 0) return
+      await sleep(WAITS.ms)
+    }
+    const message = 'The audit log is still storing earlier entries. Try again in a minute.'
+    throw new AtelierError('DATABASE_UNAVAILABLE', message)
+  }
+}
