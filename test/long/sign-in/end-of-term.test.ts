@@ -58,7 +58,7 @@ t.test('at the end of a term, an administrator locks and erases a class', async 
     const lock = (...args: string[]) => atelier('user', 'lock', '--group', students, ...args)
     t.match((await lock()).stdout, /skipped: administrator[^]*2 of 3 would be locked/)
     t.equal((await lock('--inactive-since', '1d', '--yes')).stdout, 'No user matches.')
-    t.match(await lock(ada.name), { exitCode: 2 })
+    t.match(await lock(ada.name), { exitCode: 1, stderr: /Give either/ })
     t.strictSame(await locked(), [])
     t.match((await lock('--yes')).stdout, /2 of 3 locked/)
     t.strictSame(await locked(), [ada.name, bob.name].toSorted())
