@@ -52,6 +52,10 @@ export const ERRORS = {
   JOB_NOT_FOUND: { status: 404, message: 'This job does not exist or is not yours.' },
   SCHEDULE_NOT_FOUND: { status: 404, message: 'This schedule does not exist or is not yours.' },
   TOKEN_NOT_FOUND: { status: 404, message: 'This API token does not exist or is not yours.' },
+  CREDENTIAL_REFUSED: { status: 403, message: 'You have no credential of this name.' },
+  NOT_CONNECTED: { status: 409, message: 'You have not connected this service.' },
+  CONNECTION_LAPSED: { status: 410, message: 'Your connection to this service has lapsed.' },
+  SERVICE_FAILED: { status: 424, message: 'The other service has failed.' },
   USER_NOT_FOUND: { status: 404, message: 'Atelier knows no user with this name.' },
   USER_LOCKED: {
     status: 409,

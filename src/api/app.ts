@@ -16,6 +16,8 @@ import {
 } from './middleware.ts'
 import { auditRoutes } from './admin/audit.ts'
 import { auditedRequests, auditedTokens } from './admin/audited-requests.ts'
+import { credentialRoutes } from './credentials/credentials.ts'
+import { runRoutes } from './credentials/run-routes.ts'
 import { dashboardRoutes } from './admin/dashboard.ts'
 import { documentRoutes } from './document.ts'
 import { eventRoutes } from './events.ts'
@@ -95,6 +97,7 @@ export function controlApp(parts: ControlParts): Koa {
   const health = new Router()
   healthRoutes(health, cluster)
   metricsRoutes(health, cluster, { isOpen: false })
+  runRoutes(health, parts.credentials)
   app.use(health.routes())
   app.use(peerRoutes({ ...cluster, isFromPeer, reports, usage }).routes())
 
@@ -173,6 +176,7 @@ export function apiOf(parts: ControlParts): Api {
     notices: admin.notices,
   })
   tokenRoutes(api, signIn)
+  credentialRoutes(api, parts.credentials)
   clientRoutes(api, signIn)
   launcherRoutes(api, cluster)
   jobOutputRoutes(api, sessions)

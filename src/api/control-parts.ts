@@ -6,6 +6,7 @@ import type { RunningParts } from './sessions/running.ts'
 import type { FallbackParts, HolderParts, JobHolderParts } from './middleware.ts'
 import type { AuditParts } from './admin/audit.ts'
 import type { AuditedParts } from './admin/audited-requests.ts'
+import type { CredentialParts } from './credentials/credentials.ts'
 import type { DashboardParts } from './admin/dashboard.ts'
 import type { DocumentParts } from './document.ts'
 import type { EventParts } from './events.ts'
@@ -117,6 +118,7 @@ export interface ControlParts {
     Pick<EventParts, 'nodeNews'> &
     Pick<AssetParts, 'peerAssets'> &
     PageParts & { readonly log: Log }
+  readonly credentials: CredentialParts
   readonly users: PersonalDataParts
   readonly admin: Omit<DashboardParts, 'nodes'> &
     HistoryParts &

@@ -20,6 +20,7 @@ const QUOTAS: Partial<Record<AuditAction, Quota>> = {
   'token.refused': REFUSALS_AN_HOUR,
   'session.refused': REFUSALS_AN_HOUR,
   'app.refused': REFUSALS_AN_HOUR,
+  'credential.refused': REFUSALS_AN_HOUR,
   'session.opened': USES_AN_HOUR,
   'app.opened': USES_AN_HOUR,
   'schedule.created': USES_AN_HOUR,

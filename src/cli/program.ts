@@ -6,6 +6,7 @@ import { clusterCommand } from './commands/cluster-command.ts'
 import { completionCommand } from './commands/completion-command.ts'
 import { configCommand } from './commands/config-command.ts'
 import type { CliContext } from './context.ts'
+import { credentialCommand } from './commands/credential-command.ts'
 import { doctorCommand } from './commands/doctor-command.ts'
 import { ideCommand } from './commands/ide-command.ts'
 import { jobCommand } from './commands/job-command.ts'
@@ -74,6 +75,7 @@ export function atelierProgram(context: CliContext): Command {
     versionsCommand(context),
     signInCommand(context),
     tokenCommand(context),
+    credentialCommand(context),
     configCommand(context),
     doctorCommand(context),
     backupCommand(context),

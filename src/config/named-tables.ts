@@ -52,9 +52,17 @@ const APPS: NamedTable = {
     'is not a valid name for an app; it must have up to 31 characters of a to z, 0 to 9 and -, begin with a letter, and differ from the names of the built-in IDEs',
 }
 
+const CREDENTIALS: NamedTable = {
+  ...PROFILES,
+  introduction:
+    'Credentials with which sessions and jobs reach other services as their user, one table each with a name of your choice.',
+  example: 'lake',
+}
+
 /** Returns the texts for this table, which must be one that exists once per name. */
 export function namedTable(table: string): NamedTable {
   if (table === 'limits') return LIMITS
+  if (table === 'credentials') return CREDENTIALS
   if (table === 'apps') return APPS
   if (table === 'jobs.commands') return COMMANDS
   return table === 'launcher.clusters' ? CLUSTERS : PROFILES

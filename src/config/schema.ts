@@ -11,6 +11,7 @@ import {
   placementTable,
   routingTable,
 } from './tables/cluster-tables.ts'
+import { credentialsTable, issuerTable, usesSource } from './tables/credentials-table.ts'
 import { idesTable, pythonTable, rTable } from './tables/ide-tables.ts'
 import { ABSOLUTE_PATH, absolutePath, KEY_FACTS, perMinute } from './key-facts.ts'
 import { jobsTable } from './tables/jobs-table.ts'
@@ -64,6 +65,8 @@ const tables = z.strictObject({
   profiles: profilesTable,
   jobs: jobsTable,
   limits: limitsTable,
+  credentials: credentialsTable,
+  issuer: issuerTable,
   api: z
     .strictObject({
       requests_per_minute: perMinute(
@@ -115,6 +118,11 @@ export const configSchema = tables
     path: ['routing', 'public_url'],
     error: 'is missing; the method saml needs the address to which the provider sends browsers',
     when: unlessWrong('auth', 'routing'),
+  })
+  .refine((all) => !usesSource(all, 'issuer') || (all.issuer.url ?? all.routing.public_url), {
+    path: ['routing', 'public_url'],
+    error: 'is missing; signed tokens need this address, or issuer.url',
+    when: unlessWrong('credentials', 'issuer', 'routing'),
   })
 
 /** Runs a check even if other tables have mistakes, so that the user sees all mistakes at once. */

@@ -20,17 +20,21 @@ export interface Mistake {
 export function readSecretFiles(raw: Table): readonly Mistake[] {
   const mistakes: Mistake[] = []
   const nodeUser = nodeUserIn(raw)
-  for (const { table, key, secret } of configKeys()) {
-    const values = raw[table]
-    const fileKey = `${key}_file`
-    if (!secret || !isTable(values) || !Object.hasOwn(values, fileKey)) continue
-    const file = values[fileKey]
-    delete values[fileKey]
-    const outcome = Object.hasOwn(values, key)
-      ? { says: `is set together with ${table}.${key}; keep only one of them` }
-      : readSecret(file, nodeUser)
-    if ('says' in outcome) mistakes.push({ path: [table, fileKey], ...outcome })
-    else values[key] = outcome.secret
+  for (const { table, key, named } of configKeys().filter(({ secret }) => secret)) {
+    const [whole, fileKey] = [raw[table], `${key}_file`]
+    const names = named && isTable(whole) ? Object.keys(whole) : [undefined]
+    for (const name of names) {
+      const values = name !== undefined && isTable(whole) ? whole[name] : whole
+      if (!isTable(values) || !Object.hasOwn(values, fileKey)) continue
+      const path = name === undefined ? [table] : [table, name]
+      const file = values[fileKey]
+      delete values[fileKey]
+      const outcome = Object.hasOwn(values, key)
+        ? { says: `is set together with ${path.join('.')}.${key}; keep only one of them` }
+        : readSecret(file, nodeUser)
+      if ('says' in outcome) mistakes.push({ path: [...path, fileKey], ...outcome })
+      else values[key] = outcome.secret
+    }
   }
   return mistakes
 }

@@ -15,7 +15,7 @@ import { endWithError, hasBody, isForwarded, isResponding, onResponses } from '.
 import { isFromHere, sendRedirect } from './redirects.ts'
 
 /** Paths that every node serves itself. */
-const OWN_PATHS = /^\/(?:(?:health|ready|metrics)(?:$|\?)|(?:peer|cluster)\/)/
+const OWN_PATHS = /^\/(?:(?:health|ready|metrics)(?:$|\?)|(?:peer|cluster|credentials)\/)/
 /** Headers that show that a load balancer forwarded the request. It may have changed Host too. */
 const FROM_BALANCERS = ['x-forwarded-for', 'x-forwarded-host', 'forwarded'] as const
 

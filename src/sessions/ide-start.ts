@@ -4,6 +4,11 @@ import type { JobSpec } from '../launcher/service/job.ts'
 
 const SCRIPT_VARIABLE = 'ATELIER_SESSION_SCRIPT'
 
+/** The variable with the shell program that gives a session or job its credentials. It is no argument, because it has a key. */
+export const SETUP_VARIABLE = 'ATELIER_CREDENTIAL_SETUP'
+/** The line that runs this program, and keeps it from the user's programs. */
+export const RUN_SETUP = `eval "unset ${SETUP_VARIABLE}; $${SETUP_VARIABLE}"`
+
 /** The time between two looks for a socket, in ms, and the number of looks before the caller decides anew. */
 const [STEP_MS, LOOKS] = [10, 50]
 

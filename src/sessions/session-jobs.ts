@@ -14,7 +14,7 @@ import type { RowCopies } from '../launcher/row-copies.ts'
 import { copyOfSession, runKey, type SessionCopy } from './take-back/session-copy.ts'
 import { jobLimits } from './grants.ts'
 import { idePlace, IdeProbe } from './ide-connection.ts'
-import { socketAppears, withScriptInEnvironment } from './ide-start.ts'
+import { RUN_SETUP, SETUP_VARIABLE, socketAppears, withScriptInEnvironment } from './ide-start.ts'
 import type { IdeName } from '../config/ide-names.ts'
 import type { Location, Session } from './session.ts'
 import { withinTime } from '../system/within-time.ts'
@@ -95,6 +95,8 @@ interface SessionJobsParts {
   readonly access: ApiAccess
   readonly copies: RowCopies<SessionCopy>
   readonly homeOf: (user: string) => Promise<string>
+  /** Returns the shell program that gives a session its credentials, if it has any. */
+  readonly setupOf?: (session: Session) => Promise<string | undefined>
   readonly versions: Pick<Versions, 'choose'>
   /** Distinguishes these jobs from those of other clusters that use the same Launcher. */
   readonly cluster: string
@@ -148,14 +150,16 @@ export class SessionJobs {
       publicUrl,
       versions: await this.#parts.versions.choose(session.user, session.ide, session),
     })
+    const setup = await this.#parts.setupOf?.(session)
     const spec = {
       user: session.user,
       ...(session.cluster !== null && { cluster: session.cluster }),
       name: session.name ?? session.ide,
       exe: '/bin/sh',
-      args: ['-c', script],
+      args: ['-c', setup === undefined ? script : `${RUN_SETUP}\n${script}`],
       environment: {
         ...environment,
+        ...(setup !== undefined && { [SETUP_VARIABLE]: setup }),
         ATELIER_ADDRESS: this.#parts.access.address(),
         ...(publicUrl !== undefined && { ATELIER_PUBLIC_URL: publicUrl }),
         ATELIER_TOKEN: this.#parts.access.tokenOf(session),

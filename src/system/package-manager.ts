@@ -6,6 +6,7 @@ export type PackageManager = 'apt-get' | 'dnf'
 /** The packages of Red Hat 9 for those of Debian, where the names differ. Its python3 is 3.9, which only runs an older Jupyter. */
 const RED_HAT: Readonly<Record<string, string>> = {
   'g++': 'gcc-c++',
+  'krb5-user': 'krb5-workstation',
   'python3-venv': 'python3.12',
   'slurm-client': 'slurm',
   'tigervnc-standalone-server': 'tigervnc-server-minimal',

@@ -25,7 +25,8 @@ import { JobOutputs } from '../jobs/output/job-outputs.ts'
 import { OutputDirectories } from '../jobs/output/output-directories.ts'
 import { outputFiles } from '../jobs/output/output-files.ts'
 import { RunningJobs } from '../jobs/running-jobs.ts'
-import type { JobRequest } from '../jobs/workbench-job.ts'
+import { withSetup } from '../jobs/job-command.ts'
+import type { JobRequest, WorkbenchJob } from '../jobs/workbench-job.ts'
 import { expectedPrograms } from '../jobs/expected-programs.ts'
 import { environmentKeeper } from '../jobs/schedules/kept-environment.ts'
 import { RunSchedules } from '../jobs/schedules/run-schedules.ts'
@@ -60,6 +61,7 @@ export function buildJobs(
     readonly versions: Versions
     readonly usage: Pick<Usage, 'take'>
     readonly externalClusters: Pick<ExternalClusters, 'has'>
+    readonly setupOf: (job: WorkbenchJob) => Promise<string | undefined>
   },
 ) {
   const { launcher, ides, versions, usage, externalClusters } = parts
@@ -96,7 +98,7 @@ export function buildJobs(
     commands,
     runs: new JobRuns({
       launcher,
-      commandOf: (job) => resolver.of(job),
+      commandOf: async (job) => withSetup(await resolver.of(job), await parts.setupOf(job)),
       copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of jobs' }) }),
       cluster: clusterKey.fingerprint,
       // Keep a little more than the limit, so that readers can detect that the output exceeds it.

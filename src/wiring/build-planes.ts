@@ -41,6 +41,7 @@ import type { Sessions } from '../sessions/sessions.ts'
 import { WebAppPorts } from '../sessions/web-apps/web-app-ports.ts'
 import { findAccount } from '../system/accounts.ts'
 import type { AuditServices } from './build-audit.ts'
+import type { CredentialServices } from './build-credentials.ts'
 import { homeOf } from './build-homes.ts'
 import type { HistoryServices, JobServices, ScheduleServices } from './build-jobs.ts'
 import type { MetricsServices } from './build-metrics.ts'
@@ -62,6 +63,7 @@ interface PlaneParts {
   readonly scheduleServices: ScheduleServices
   readonly placementServices: PlacementServices
   readonly signInServices: SignInServices
+  readonly credentialServices: CredentialServices
   readonly history: HistoryServices
   readonly notices: Notices
   readonly metrics: MetricsServices
@@ -218,6 +220,7 @@ export function buildControlPlane(
     sessions: sessionsGroup(common, parts),
     jobs: jobsGroup(common, parts),
     cluster: clusterGroup(common, parts),
+    credentials: { ...common, ...parts.signInServices, ...parts.credentialServices },
     users: {
       ...parts,
       ...parts.signInServices,
@@ -246,7 +249,7 @@ type CommonParts = OpenedNode &
 
 function signInGroup(
   common: CommonParts,
-  { signInServices, apiTokens, signInLinks, sessionServices }: PlaneParts,
+  { signInServices, apiTokens, signInLinks, sessionServices, credentialServices }: PlaneParts,
 ): ControlParts['signIn'] {
   const { live, node } = common
   return {
@@ -255,6 +258,7 @@ function signInGroup(
     apiTokens,
     signInLinks,
     sessionTokens: sessionServices.sessionTokens,
+    tickets: credentialServices.tickets,
     host: node,
     homeOf,
     terms: new Terms({ live, store: new PostgresAcceptedTerms(common) }),

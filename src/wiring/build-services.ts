@@ -20,6 +20,7 @@ import { Sessions } from '../sessions/sessions.ts'
 import { addressOf } from '../supervisor/address.ts'
 import { OutageLog } from '../log/repeated-errors.ts'
 import { buildAudit } from './build-audit.ts'
+import { buildCredentials, type CredentialServices, runOf } from './build-credentials.ts'
 import { buildHistory, buildJobs, buildSchedules } from './build-jobs.ts'
 import { buildMetrics } from './build-metrics.ts'
 import {
@@ -64,6 +65,9 @@ export function buildServices(opened: OpenedNode) {
     keyFile: launcherKey,
     outages: new OutageLog({ log, service: 'the Launcher' }),
   })
+  const address = (): string => addressOf(config.server.host, servers.port)
+  const setupOf = (work: Parameters<typeof runOf>[0]): Promise<string | undefined> =>
+    credentialServices.credentials.setupOf(runOf(work))
   const sessionServices = buildSessions(opened, {
     store: new PostgresSessionStore({
       database,
@@ -75,11 +79,19 @@ export function buildServices(opened: OpenedNode) {
     launcher,
     requireSameAccount,
     isRevoked,
-    address: () => addressOf(config.server.host, servers.port),
+    address,
+    setupOf,
   })
   const { ides, userLimits, watch } = sessionServices
   live.onChange(() => watch.restart())
-  const jobServices = buildJobs(opened, { ...sessionServices, launcher })
+  const jobServices = buildJobs(opened, { ...sessionServices, launcher, setupOf })
+  const credentialServices: CredentialServices = buildCredentials(opened, {
+    ...signInServices,
+    ...sessionServices,
+    unfinished: jobServices.unfinished,
+    audit: auditServices.audit,
+    address,
+  })
   const history = buildHistory(database)
   const notices = new Notices({ store: new PostgresNotices({ database }), log })
   const apiTokens = new ApiTokens({ store: new PostgresApiTokens({ database }), isRevoked })
@@ -132,6 +144,7 @@ export function buildServices(opened: OpenedNode) {
     scheduleServices,
     placementServices,
     signInServices,
+    credentialServices,
     history,
     notices,
     links: new PeerLinks({ membership, lease: joined.lease, log }),

@@ -29,7 +29,7 @@ import { SessionJobs } from '../sessions/session-jobs.ts'
 import { SessionPorts } from '../sessions/web-apps/session-ports.ts'
 import { SessionReports } from '../sessions/session-reports.ts'
 import type { SessionStore } from '../sessions/session-store.ts'
-import { isFinal } from '../sessions/session.ts'
+import { isFinal, type Session } from '../sessions/session.ts'
 import { Usage } from '../sessions/usage.ts'
 import { groupsOf } from '../system/accounts.ts'
 import { buildHomes, homeOf } from './build-homes.ts'
@@ -59,6 +59,7 @@ export function buildSessions(
     readonly address: () => string
     readonly requireSameAccount: (user: string) => Promise<void>
     readonly isRevoked: IsRevoked
+    readonly setupOf: (session: Session) => Promise<string | undefined>
   },
 ) {
   const { live, node, clusterKey, program, log } = opened
@@ -109,6 +110,7 @@ export function buildSessions(
     },
     copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of sessions' }) }),
     homeOf,
+    setupOf: parts.setupOf,
     cluster: clusterKey.fingerprint,
   })
   const watch = new IdleWatch({

@@ -33,6 +33,7 @@ import type { Sessions } from '../sessions/sessions.ts'
 import { SyncSessionCache } from '../sessions/session-cache.ts'
 import { WriteActivity } from '../sessions/idle/activity.ts'
 import type { AuditServices } from './build-audit.ts'
+import type { CredentialServices } from './build-credentials.ts'
 import { externalTasks } from './build-external.ts'
 import type { HistoryServices, JobServices, ScheduleServices } from './build-jobs.ts'
 import type { PlacementServices, SessionServices } from './build-sessions.ts'
@@ -54,6 +55,7 @@ interface TaskParts {
   readonly scheduleServices: Pick<ScheduleServices, 'tasks'>
   readonly placementServices: PlacementServices
   readonly signInServices: Pick<SignInServices, 'tasks' | 'signOuts' | 'users'>
+  readonly credentialServices: Pick<CredentialServices, 'tasks'>
   readonly history: HistoryServices
   readonly notices: Notices
   readonly links: PeerLinks
@@ -170,6 +172,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
       ...sessionServices.homes.tasks,
       ...parts.signInServices.tasks,
       ...parts.scheduleServices.tasks,
+      ...parts.credentialServices.tasks,
       new PublishNodes({ membership, launcher }),
       new LogRejections({ membership, log }),
       parts.links,

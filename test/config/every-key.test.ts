@@ -6,6 +6,8 @@ import t, { type Test } from 'tap'
 import { chooseSessionAccount } from '../../src/system/accounts.ts'
 import { loginFlags, type LoginFlags, loginOf, withLoginFlags } from '../../src/cli/login-flags.ts'
 import { ClusterKey } from '../../src/auth/cluster-key.ts'
+import { endpointsOf } from '../../src/auth/oauth/oauth-client.ts'
+import { runSetup } from '../../src/credentials/run-setup.ts'
 import { LiveConfig } from '../../src/config/live-config.ts'
 import { configKeys } from '../../src/config/keys.ts'
 import { loadConfig } from '../../src/config/load.ts'
@@ -623,6 +625,27 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'site.sign_in_text': { file: 'apps.test.ts', sets: /site.*\bsign_in_text:/s },
   'site.terms': { file: 'apps.test.ts', sets: /site.*\bterms:/s },
   'site.terms_version': { file: 'apps.test.ts', sets: /site.*\bterms_version:/s },
+  'credentials.<name>.kind': { file: 'lake.test.ts', sets: /kind: 'aws'/ },
+  'credentials.<name>.groups': { file: 'lake.test.ts', sets: /groups: \[analysts]/ },
+  'credentials.<name>.audience': { file: 'lake.test.ts', sets: /audience: 'lake'/ },
+  'credentials.<name>.role': { file: 'lake.test.ts', sets: /role: LAKE_ROLE/ },
+  'credentials.<name>.tenant_id': (t) => {
+    const facts = { user: 'a', key: 'k', addresses: [], renewSeconds: 1 }
+    t.match(
+      runSetup([['a', { kind: 'azure', tenant_id: 'ours' }]], facts),
+      /AZURE_TENANT_ID=\W*ours/,
+    )
+  },
+  'credentials.<name>.url': { file: 'git.test.ts', sets: /url: gitea\.url/ },
+  'credentials.<name>.client_id': { file: 'git.test.ts', sets: /client_id,/ },
+  'credentials.<name>.client_secret': { file: 'git.test.ts', sets: /client_secret_file }/ },
+  'credentials.<name>.scopes': { file: 'git.test.ts', sets: /scopes: \[/ },
+  'credentials.<name>.authorize_url': (t) =>
+    t.equal(endpointsOf({ kind: 'github', authorize_url: 'a' }).authorize, 'a'),
+  'credentials.<name>.token_url': (t) =>
+    t.equal(endpointsOf({ kind: 'github', token_url: 'a' }).token, 'a'),
+  'issuer.url': { file: 'lake.test.ts', sets: /url: issuer/ },
+  'issuer.token_seconds': { file: 'lake.test.ts', sets: /token_seconds: 60/ },
   'metrics.host': { file: 'prometheus.test.ts', sets: /host: '127\.0\.0\.2'/ },
   'metrics.port': { file: 'prometheus.test.ts', sets: /port: 0/ },
   'metrics.token': { file: 'prometheus.test.ts', sets: /token: TOKEN/ },

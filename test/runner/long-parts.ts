@@ -39,6 +39,13 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'test/fixtures/kubernetes/',
   ],
   cluster: ['cluster/', 'nginx/', 'src/gateway/', 'src/wiring/', 'src/nodes/'],
+  credentials: [
+    'src/api/credentials/',
+    'src/auth/oauth/',
+    'src/credentials/',
+    'src/database/stores/credential-stores.ts',
+    'src/web/credentials/',
+  ],
   failover: [
     'src/config/database-url.ts',
     'src/database/primary-watch.ts',

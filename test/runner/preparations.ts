@@ -15,6 +15,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^browser\/web-apps\./, 'test/long/browser/install-frameworks.js'],
   [/^(chaos|installation\/deb\.|tour\/|upgrade\/)/, 'test/fixtures/releases/build.sh'],
   [/^chart\//, IMAGES, 'atelier'],
+  [/^(credentials\/|kubernetes-jobs\/credentials\.)/, 'test/long/credentials/install.sh'],
   [/^grid-engine\//, 'test/long/grid-engine/fixtures/install.sh'],
   [
     /^identity\/directory\./,

@@ -39,7 +39,7 @@ const isolated = (name, command) =>
 
 const TERMINALS = 'mount -t devpts -o gid=5,mode=620,ptmxmode=666 devpts /dev/pts && exec "$@"'
 const withTerminals = (name, command) =>
-  needsOf(name).includes('terminals')
+  needsOf(name).some((need) => need === 'terminals' || need === 'kerberos')
     ? ['unshare', '--mount', 'sh', '-c', TERMINALS, 'sh', ...command]
     : command
 

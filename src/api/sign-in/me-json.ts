@@ -11,6 +11,7 @@ export const meAnswer = z.object({
   host: z.string().describe('The name of the node.'),
   version: z.string().describe('The Atelier version.'),
   signIn: waysAnswer,
+  hasCredentials: z.literal(true).optional().describe('Set if the site offers credentials.'),
   accessEndsAt: z.iso
     .datetime()
     .nullable()

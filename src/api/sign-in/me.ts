@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { UserAccess } from '../../auth/users/user-access.ts'
+import type { LiveConfig } from '../../config/live-config.ts'
 import type { Api } from '../api.ts'
 import { meAnswer } from './me-json.ts'
 import { type SignInWays, withProvider } from './sign-in-ways.ts'
@@ -7,6 +8,7 @@ import { type SignInWays, withProvider } from './sign-in-ways.ts'
 /** Dependencies of the routes for the signed-in user. */
 export interface MeParts {
   readonly host: string
+  readonly live: Pick<LiveConfig, 'config'>
   readonly version: string
   readonly ways: () => SignInWays
   readonly accounts: Pick<UserAccess, 'accessEnd'>
@@ -18,7 +20,7 @@ const homeAnswer = z.object({
 })
 
 /** Returns the signed-in user with role and sign-in method, and the server; and the user's home directory. */
-export function meRoutes(api: Api, { host, version, ways, accounts, homeOf }: MeParts): void {
+export function meRoutes(api: Api, { host, live, version, ways, accounts, homeOf }: MeParts): void {
   api.add(
     'read',
     {
@@ -36,6 +38,7 @@ export function meRoutes(api: Api, { host, version, ways, accounts, homeOf }: Me
         host,
         version,
         signIn: withProvider(ways()),
+        ...(Object.keys(live.config.credentials).length > 0 && { hasCredentials: true as const }),
         accessEndsAt: accounts.accessEnd(user)?.toISOString() ?? null,
       },
     }),

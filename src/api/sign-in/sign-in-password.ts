@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import type { Context, Middleware } from 'koa'
 import { z } from 'zod'
+import type { Tickets } from '../../credentials/kerberos/tickets.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Launcher, SignInStep } from '../../launcher/service/launcher.ts'
 import type { Api } from '../api.ts'
@@ -13,6 +14,7 @@ import { SIGNED_IN } from './sign-in.ts'
 /** Dependencies of password sign-in. */
 export interface PasswordParts extends SignInParts {
   readonly launcher: Pick<Launcher, 'authenticate' | 'answerPrompt'>
+  readonly tickets: Pick<Tickets, 'isWanted' | 'keep'>
   /** The name of this node. */
   readonly node: string
   readonly apiForwarder: Pick<ApiForwarder, 'toNode'>
@@ -78,7 +80,8 @@ export function passwordRoutes(api: Api, parts: PasswordParts): void {
     },
     ({ body, query, ctx }) => {
       const remoteHost = clientOf(ctx.req).address
-      const ask = { ...body, remoteHost, converses: query.prompts === 'true' }
+      const wish = parts.tickets.isWanted && { wantsTicket: true }
+      const ask = { ...body, remoteHost, converses: query.prompts === 'true', ...wish }
       return respond(ctx, parts, body.user, () => launcher.authenticate(ask))
     },
   )
@@ -120,8 +123,9 @@ async function respond(
     ctx.set('Cache-Control', 'no-store')
     return { status: 202, body: { node, conversation, messages, prompt } } as const
   }
-  const { user } = step
+  const { user, ticket } = step
   const cookie = await arrivals.asAccount(user, arrival)
+  if (ticket !== undefined) await parts.tickets.keep(user, Buffer.from(ticket, 'base64'))
   log.info({ user, address: clientOf(ctx.req).address }, 'signed in with a password')
   return { status: 204, headers: { 'Set-Cookie': cookie } } as const
 }

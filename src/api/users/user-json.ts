@@ -22,6 +22,7 @@ export const userAnswer = z
     issuer: z.string().nullable().describe('The identity provider to which the name is bound.'),
     subject: z.string().nullable().describe('The id of the person there.'),
     alias: z.string().nullable().describe('Another name there, with which the person signs in.'),
+    tokenSubject: z.string().optional().describe('The subject of the tokens that Atelier signs.'),
     signedInAt: time.nullable(),
     lastActiveAt: time
       .nullable()
@@ -85,6 +86,7 @@ export function userJson(user: User, facts: UserFacts): UserJson {
     issuer: person?.issuer ?? null,
     subject: person?.subject ?? null,
     alias,
+    tokenSubject: user.publicId,
     signedInAt: user.signedInAt?.toISOString() ?? null,
     lastActiveAt: lastActive?.toISOString() ?? null,
     signedInBy,

@@ -44,10 +44,15 @@ export class AttemptCookies<Attempt extends { readonly state: string } = SignInA
   readonly #prefix: string
   readonly #key: Uint8Array
 
-  constructor(parts: { readonly clusterKey: ClusterKey; readonly method?: 'openid' | 'saml' }) {
+  constructor(parts: {
+    readonly clusterKey: ClusterKey
+    readonly method?: 'openid' | 'saml' | 'connect'
+  }) {
     const { clusterKey, method = 'openid' } = parts
     this.#prefix = `atelier-${clusterKey.fingerprint}-${method}-`
-    this.#key = clusterKey.derive(method === 'openid' ? 'sign-in attempts' : 'SAML attempts')
+    this.#key = clusterKey.derive(
+      method === 'openid' ? 'sign-in attempts' : `${method.toUpperCase()} attempts`,
+    )
   }
 
   /** Returns the Set-Cookie headers that store a new attempt and delete the oldest ones if there are too many. */

@@ -48,6 +48,8 @@ export interface User {
   readonly deniedAt: Date | null
   /** Whether Atelier has a refresh token that outlives the user's session at the provider, or one that does not. */
   readonly renewal: 'offline' | 'session' | null
+  /** The subject of the tokens that Atelier signs for this person. */
+  readonly publicId?: string
   /** True for the empty row that an erased user leaves for a while. */
   readonly isErased?: true
   readonly version: number

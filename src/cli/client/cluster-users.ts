@@ -14,7 +14,8 @@ const userBody = z.looseObject({
   subject: z.string().nullable(),
   signedInAt: z.string().nullable(),
   accessEndsAt: z.string().nullable(),
-  // Nodes of earlier releases do not send these three.
+  // Nodes of earlier releases do not send these four.
+  tokenSubject: z.string().optional(),
   lastActiveAt: z.string().nullish(),
   alias: z.string().nullish(),
   warning: z.string().nullish(),

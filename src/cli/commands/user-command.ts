@@ -258,6 +258,7 @@ function detailsText(user: UserDetails): string {
     ['Uid', user.uid?.toString()],
     ['Identity', subject && `${subject} at ${user.issuer ?? ''}`],
     ['Signs in as', user.alias],
+    ['Token subject', user.tokenSubject],
     ['Signed in', signedInAt && formatTime(signedInAt)],
     ['Access ends', accessEndsAt && formatTime(accessEndsAt)],
     ...user.sessions.map(({ id, name, state }) => ['Session', `${id}  ${state}  ${name ?? ''}`]),

@@ -14,6 +14,7 @@ export const PERSONAL_TABLES: Readonly<Record<string, readonly [key: string, row
   openid_users: ['user_name', 'to_jsonb(own)'],
   openid_sign_ins: ['id', `to_jsonb(own) - 'id_token' - 'id'`],
   api_tokens: ['id', `to_jsonb(own) - 'token_hash'`],
+  kept_credentials: ['id', `to_jsonb(own) - 'sealed'`],
   sessions: ['id', `to_jsonb(own) - 'log_tail' - 'location' - 'site_app'`],
   session_history: ['id', 'to_jsonb(own)'],
   jobs: ['id', `to_jsonb(own) - 'batch' - 'webhook' || ${names('environment')}`],

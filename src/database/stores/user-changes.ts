@@ -73,17 +73,18 @@ const vacate = ({
     returning id, version),
   sessions as (table own union all table shared)
   update atelier.users set ${user} ${UNBOUND}, ${UNLOCKED}, signed_in_at = null, signed_in_by = null, confirmed_at = null,
-    denied_at = null, unchecked_since = null, revoked_at = now(), version = version + 1
+    denied_at = null, unchecked_since = null, revoked_at = now(), public_id = default, version = version + 1
   where user_name in (table owner) returning ${USER_COLUMNS}, ${HINTS}`
 
-const NO_DELIVERIES = `deliveries as (delete from atelier.webhook_deliveries where user_name in (table owner))`
+const NO_SECRETS = `deliveries as (delete from atelier.webhook_deliveries where user_name in (table owner)),
+  kept as (delete from atelier.kept_credentials where user_name in (table owner))`
 const BILLED = 'billed_to = coalesce(billed_to, nullif($3, $2)),'
 const FROM_EARLIER =
   'This schedule is from an earlier user, without its variables and webhook. Check it before you resume it.'
 
 // Schedules are paused, because they would run one person's commands as another person.
 const RELEASE = `
-  with owner as (select $1::text where ${HAS_NO_WORK}), ${REVOKE}, ${MOVE_SESSIONS}, ${NO_DELIVERIES},
+  with owner as (select $1::text where ${HAS_NO_WORK}), ${REVOKE}, ${MOVE_SESSIONS}, ${NO_SECRETS},
   heirs as (
     insert into atelier.users (user_name) select distinct heir from owner, unnest(array[$2, $3]::text[]) as heir
     where heir <> $1 on conflict do nothing),
@@ -98,7 +99,7 @@ const RELEASE = `
 
 // The rows of runs stay for the sums. A node would also take a missing job back from its Launcher.
 const ERASE = `
-  with owner as (select $1::text where ${HAS_NO_WORK}), ${REVOKE}, ${NO_DELIVERIES},
+  with owner as (select $1::text where ${HAS_NO_WORK}), ${REVOKE}, ${NO_SECRETS},
   own as (delete from atelier.sessions where user_name in (table owner) returning id, version + 1 as version),
   schedules as (delete from atelier.schedules where user_name in (table owner)),
   sign_ins as (delete from atelier.openid_sign_ins where user_name in (table owner)),
@@ -117,7 +118,7 @@ const ERASE = `
   })}`
 
 /** The columns of a user that a rename keeps. */
-const KEPT = `uid, signed_in_at, signed_in_by, locked_at, locked_by, lock_reason, revoked_at, issuer, subject, confirmed_at,
+const KEPT = `public_id, uid, signed_in_at, signed_in_by, locked_at, locked_by, lock_reason, revoked_at, issuer, subject, confirmed_at,
   denied_at, unchecked_since, refresh_token, refresh_sign_in, refresh_ends_at, renewal_tried_at, is_renewing, accepted_terms`
 
 const RENAME = `
@@ -129,6 +130,7 @@ const RENAME = `
     returning user_name),
   owner as (select $1::text from heir), ${MOVE_SESSIONS},
   deliveries as (update atelier.webhook_deliveries set user_name = $2 where user_name in (table owner)),
+  kept as (update atelier.kept_credentials set user_name = $2 where user_name in (table owner)),
   tokens as (update atelier.api_tokens set user_name = $2 where user_name in (table owner) returning id),
   links as (delete from atelier.sign_in_links where user_name in (table owner)),
   schedules as (update atelier.schedules set user_name = $2, version = version + 1 where user_name in (table owner)),

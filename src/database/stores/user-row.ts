@@ -9,7 +9,7 @@ export const IS_ERASED = `(users.erased_at is not null and users.uid is null and
 /** The columns of `UserRow`. They leave out the refresh token. Numbers of the type bigint would arrive as text. */
 export const USER_COLUMNS = `users.user_name, users.uid::float8, users.is_inherited, users.signed_in_at, users.signed_in_by,
   users.locked_at, users.locked_by, users.lock_reason, users.issuer, users.subject, users.confirmed_at, users.denied_at,
-  users.ended_lock, users.revoked_at, users.alias, users.unchecked_since, ${IS_ERASED} as is_erased,
+  users.public_id, users.ended_lock, users.revoked_at, users.alias, users.unchecked_since, ${IS_ERASED} as is_erased,
   case when users.refresh_token is null then null when users.refresh_sign_in is null then 'offline' else 'session' end
     as renewal, users.version`
 
@@ -33,6 +33,7 @@ export type UserRow = {
   readonly denied_at: Date | null
   readonly renewal: User['renewal']
   readonly is_erased: boolean
+  readonly public_id: string
   readonly version: number
 }
 
@@ -61,6 +62,7 @@ export function toUser(row: UserRow): User {
     deniedAt: row.denied_at,
     renewal: row.renewal,
     ...(row.is_erased && { isErased: true }),
+    publicId: row.public_id,
     version: row.version,
   }
 }

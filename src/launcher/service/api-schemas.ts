@@ -45,7 +45,7 @@ export const jobUsage = z.object({
 
 /** The response to a step of a sign-in that has not failed. */
 export const signInStep = z.union([
-  z.object({ user: z.string().min(1) }),
+  z.object({ user: z.string().min(1), ticket: z.base64().optional() }),
   z.object({
     conversation: z.string(),
     messages: z.array(z.object({ text: z.string(), isError: z.boolean() })),

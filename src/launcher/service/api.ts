@@ -33,6 +33,7 @@ const passwordSignIn = z.object({
   password: z.string().min(1).max(4096),
   remoteHost: z.string().max(256),
   converses: z.boolean().optional(),
+  wantsTicket: z.boolean().optional(),
 }) satisfies z.ZodType<PasswordSignIn>
 
 /** The body that continues a sign-in. */

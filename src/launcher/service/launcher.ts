@@ -21,6 +21,8 @@ export interface PasswordSignIn {
   readonly remoteHost: string
   /** True if the user can answer further prompts. Launchers of release b05062c4 ignore it. */
   readonly converses?: boolean | undefined
+  /** True if the result should have the Kerberos `ticket`, a credential cache in base64. */
+  readonly wantsTicket?: boolean | undefined
 }
 
 /** A sign-in that PAM has not decided yet. */
@@ -35,7 +37,9 @@ export interface OpenSignIn {
 }
 
 /** The account that has signed in, in the system's spelling, or what PAM needs first. */
-export type SignInStep = { readonly user: string } | OpenSignIn
+export type SignInStep =
+  | { readonly user: string; readonly ticket?: string | undefined }
+  | OpenSignIn
 
 /** The continuation of an `OpenSignIn`. It must never appear in a log. */
 export interface PromptAnswer {

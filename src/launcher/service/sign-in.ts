@@ -83,7 +83,7 @@ export class SignIn {
   /** Begins a sign-in. Throws like Launcher.authenticate, and TOO_MANY_REQUESTS. */
   async authenticate(ask: PasswordSignIn): Promise<SignInStep> {
     const { service, minimumUid, program, throttle, limit = 15_000 } = this.#options
-    const { user, password, remoteHost, converses = false } = ask
+    const { user, password, remoteHost, converses = false, wantsTicket = false } = ask
     // The attempt stays counted until it succeeds, because some services prompt only after a wrong password.
     throttle.begin(user)
     // PAM would ignore everything after a zero byte.
@@ -91,7 +91,7 @@ export class SignIn {
     const attempt: Attempt = { service, minimumUid, user, password, remoteHost, converses }
     const running = new RunningAttempt()
     const outcome = await this.#inTurn(() => {
-      running.start(program, attempt, limit)
+      running.start(program, { ...attempt, ...(wantsTicket && { wantsTicket }) }, limit)
       return running.next()
     })
     return this.#stepOf({ user, remoteHost, running }, outcome)
@@ -135,7 +135,7 @@ export class SignIn {
     if (outcome.outcome === 'signed in') {
       throttle.forgive(user)
       log.info({ user: outcome.user, remoteHost }, 'Signed in by PAM')
-      return { user: outcome.user }
+      return { user: outcome.user, ...(outcome.ticket && { ticket: outcome.ticket }) }
     }
     const error = refusalOf(outcome, running.isAnswered)
     if (error.code === 'SIGN_IN_UNAVAILABLE')

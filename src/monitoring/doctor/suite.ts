@@ -41,6 +41,7 @@ import { slurmCommands } from './slurm/slurm-commands.ts'
 import { slurmJob, slurmPorts, slurmReturn } from './slurm/slurm-jobs.ts'
 import { slurmPartitions } from './slurm/slurm-partitions.ts'
 import { confirmations } from './users/confirmations.ts'
+import { credentials } from './users/credentials.ts'
 import { home } from './users/home.ts'
 import { homeMarker } from './users/home-marker.ts'
 import { identityProvider } from './users/identity-provider.ts'
@@ -82,6 +83,7 @@ export const SUITE: readonly Check[] = [
   accountProgram,
   identityProvider,
   confirmations,
+  credentials,
   user,
   signIn,
   homeMarker,

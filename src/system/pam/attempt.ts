@@ -15,6 +15,8 @@ export interface Attempt {
    * `CONVERSATION_DESCRIPTOR`, and reads each answer from it, both as lines of JSON.
    */
   readonly converses?: boolean
+  /** True if the result should have the Kerberos ticket that the modules get. */
+  readonly wantsTicket?: boolean
 }
 
 /** Not standard input and output, because Launchers of release b05062c4 close the one and parse all of the other. */
@@ -46,6 +48,8 @@ export type AttemptOutcome =
       readonly outcome: 'signed in'
       /** The account's name in the system's spelling. */
       readonly user: string
+      /** The credential cache in base64. */
+      readonly ticket?: string
     }
   | {
       readonly outcome: 'refused'

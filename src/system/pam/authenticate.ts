@@ -1,9 +1,9 @@
 // Handles one sign-in attempt. The attempt comes on standard input, which other users cannot read, and the result goes
 // to standard output, both as JSON. The process then exits, which frees everything that PAM's modules left in memory.
-import { readFileSync, readSync, writeSync } from 'node:fs'
+import { constants, fstatSync, openSync, readFileSync, readSync, writeSync } from 'node:fs'
 import { exit, kill, pid } from 'node:process'
 import { makeRoom, passwdEntry } from '../linux/libc.ts'
-import { type PamText, startPam } from '../linux/pam.ts'
+import { type PamText, type PamTransaction, startPam } from '../linux/pam.ts'
 import { PAM } from '../linux/pam-codes.ts'
 import { serviceTrouble } from './service-files.ts'
 import {
@@ -19,6 +19,9 @@ import {
  * nothing.
  */
 const IMPOSSIBLE = '\b\n\r\x7fINCORRECT'
+
+/** Tickets of Active Directory list their user's groups, and have up to 48 kB. */
+const TICKET_BYTES = 64 * 1024
 
 /** Returns a function that answers one prompt with the password, and passes all other texts to the user if it can. */
 function conversation({ password, converses }: Attempt): (said: PamText) => string | undefined {
@@ -58,6 +61,21 @@ function readLine(): string {
   return line.toString()
 }
 
+/** Returns the file of Kerberos tickets that the modules write, which the end of the transaction may delete. */
+function ticketOf(pam: PamTransaction): string | undefined {
+  if (pam.establishCredentials() !== PAM.success) return undefined
+  const [, path = ''] = /^KRB5CCNAME=(?:FILE:)?(\/.*)$/m.exec(pam.environment().join('\n')) ?? []
+  try {
+    // The user can replace that file, and root must not read another one for the user.
+    const file = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK)
+    const found = fstatSync(file)
+    const isOwn = found.isFile() && found.uid === passwdEntry(pam.user)?.uid
+    return isOwn && found.size <= TICKET_BYTES ? readFileSync(file, 'base64') : undefined
+  } catch {
+    return undefined
+  }
+}
+
 function attempt(given: Attempt): AttemptOutcome {
   const { service, remoteHost, minimumUid } = given
   // Modules such as pam_oath and pam_faillock compare names exactly, so another spelling would escape their rules.
@@ -83,6 +101,7 @@ function attempt(given: Attempt): AttemptOutcome {
   }
   const name = pam.user
   const words = pam.describe(code)
+  const ticket = code === PAM.success && given.wantsTicket ? ticketOf(pam) : undefined
   pam.end(code)
   const account = passwdEntry(name)
   const facts = { step, code, words, told: pam.told, failDelayMs: pam.failDelay / 1000 }
@@ -93,7 +112,7 @@ function attempt(given: Attempt): AttemptOutcome {
   if (code !== PAM.success || isBarred || account === undefined || mayNot(name)) {
     return { outcome: 'refused', isBarred: isBarred || mayNot(name), ...facts }
   }
-  return { outcome: 'signed in', user: account.name }
+  return { outcome: 'signed in', user: account.name, ...(ticket && { ticket }) }
 }
 
 makeRoom()

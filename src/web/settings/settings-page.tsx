@@ -2,6 +2,7 @@ import { Stack, Title, useMantineColorScheme } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import { useMe } from '../api/queries.ts'
+import { CredentialsSection } from '../credentials/credentials-section.tsx'
 import { ShortcutList } from '../keyboard/shortcut-list.tsx'
 import { usePageHeading } from '../shell/page.tsx'
 import { NewSessionsSection } from './new-sessions-section.tsx'
@@ -19,6 +20,7 @@ export function SettingsPage(): ReactNode {
       <Title order={1} size="h2" ref={heading} tabIndex={-1}>
         Settings
       </Title>
+      {useMe().data?.hasCredentials && <CredentialsSection />}
       <AppearanceSection />
       <NewSessionsSection />
       <Section title="Tabs and notifications">

@@ -4,6 +4,7 @@ import { type ReactNode, useEffect, useState } from 'react'
 import { useLocation, Link } from 'wouter'
 import { useMe } from '../api/queries.ts'
 import type { Me } from '../api/session-view.ts'
+import { CredentialWarning } from '../credentials/credentials-section.tsx'
 import { ShortcutsDialog } from '../keyboard/shortcuts-dialog.tsx'
 import { useShortcuts } from '../keyboard/use-shortcuts.ts'
 import { useServerEvents } from '../live/use-server-events.ts'
@@ -31,6 +32,7 @@ export function Shell({ children }: { children: ReactNode }): ReactNode {
       <Header me={me.data} onShortcuts={help.open} />
       <ConnectionBanner lost={lost} onRetry={retry} />
       <Notices />
+      {me.data?.hasCredentials && <CredentialWarning />}
       {me.data?.accessEndsAt != null && <AccessEndWarning endsAt={me.data.accessEndsAt} />}
       <ErrorBoundary key={path}>
         <main id="main" tabIndex={-1} className={styles['main']}>

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { parse } from 'smol-toml'
-import { configKeys } from '../../../config/keys.ts'
+import { type ConfigKey, configKeys } from '../../../config/keys.ts'
 import { isTable } from '../../../config/settings.ts'
 import { dataPaths, type Config } from '../../../config.ts'
 
@@ -43,16 +43,15 @@ function there(files: readonly (string | undefined)[]): readonly string[] {
 function secretsIn(configFile: string | undefined) {
   const tables = configFile === undefined ? {} : parse(readFileSync(configFile, 'utf8'))
   const secrets = configKeys().filter(({ secret }) => secret === true)
-  const valueOf = (table: string, key: string) => {
-    const values = tables[table]
-    return isTable(values) ? values[key] : undefined
+  const valuesOf = ({ table, key, named }: ConfigKey, suffix = '') => {
+    const whole = tables[table]
+    const all = named && isTable(whole) ? Object.values(whole) : [whole]
+    return all.flatMap((values) => (isTable(values) ? (values[key + suffix] ?? []) : []))
   }
   return {
-    inline: secrets
-      .filter(({ table, key }) => valueOf(table, key) !== undefined)
-      .map(({ name }) => name),
+    inline: secrets.filter((key) => valuesOf(key).length > 0).map(({ name }) => name),
     named: secrets
-      .map(({ table, key }) => valueOf(table, `${key}_file`))
+      .flatMap((key) => valuesOf(key, '_file'))
       .filter((file) => typeof file === 'string'),
   }
 }

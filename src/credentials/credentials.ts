@@ -1,0 +1,118 @@
+import type { Audit } from '../audit/audit-event.ts'
+import { Repeats } from '../audit/repeats.ts'
+import type { KnownUsers } from '../auth/users/known-users.ts'
+import type { UserAccess } from '../auth/users/user-access.ts'
+import type { LiveConfig } from '../config/live-config.ts'
+import { type CredentialTable, sourceOf } from '../config/tables/credentials-table.ts'
+import { AtelierError } from '../errors.ts'
+import type { Connections } from './connections/connections.ts'
+import { claimsOf } from './issuer/issuer.ts'
+import type { SigningKeys } from './issuer/signing-keys.ts'
+import type { Tickets } from './kerberos/tickets.ts'
+import type { Run, RunKeys } from './run-keys.ts'
+import { runSetup } from './run-setup.ts'
+
+/** A credential of the configuration, with its name. */
+export type NamedCredential = readonly [name: string, table: CredentialTable]
+
+interface CredentialsParts {
+  readonly live: Pick<LiveConfig, 'config'>
+  readonly runKeys: RunKeys
+  readonly signingKeys: Pick<SigningKeys, 'sign'>
+  readonly connections: Pick<Connections, 'tokenOf'>
+  readonly tickets: Pick<Tickets, 'cacheOf'>
+  readonly accounts: Pick<UserAccess, 'check' | 'isRevoked'>
+  readonly users: Pick<KnownUsers, 'get'>
+  /** Returns the groups of an account, with those of `configured` that it is in. Throws NAME_SERVICE_UNAVAILABLE. */
+  readonly groupsOf: (
+    user: string,
+    configured: readonly string[],
+  ) => Promise<readonly string[] | undefined>
+  /** Returns where a run in this Launcher cluster reaches nodes. */
+  readonly addresses: (cluster: string | null) => readonly string[]
+  readonly audit: Audit
+}
+
+/** Decides which credentials a user has, and hands them to the user's sessions and jobs only. */
+export class Credentials {
+  readonly #parts: CredentialsParts
+  readonly #recorded = new Repeats()
+
+  constructor(parts: CredentialsParts) {
+    this.#parts = parts
+  }
+
+  /** Returns the credentials that a user's groups allow, with these groups. Throws NAME_SERVICE_UNAVAILABLE. */
+  async of(
+    user: string,
+  ): Promise<{ allowed: readonly NamedCredential[]; groups: readonly string[] }> {
+    const all = Object.entries(this.#parts.live.config.credentials)
+    if (all.length === 0) return { allowed: [], groups: [] }
+    const named = all.flatMap(([, table]) => table.groups ?? [])
+    const groups = (await this.#parts.groupsOf(user, named)) ?? []
+    const allowed = all.filter(
+      ([, table]) => table.groups?.some((each) => groups.includes(each)) ?? true,
+    )
+    return { allowed, groups }
+  }
+
+  /** Returns the shell program that a new run evaluates first; undefined if its user has no credentials. */
+  async setupOf(run: Run): Promise<string | undefined> {
+    const { live, runKeys, addresses } = this.#parts
+    const { allowed } = await this.of(run.user)
+    if (allowed.length === 0) return undefined
+    return runSetup(allowed, {
+      user: run.user,
+      key: runKeys.keyOf(run),
+      addresses: addresses(run.cluster),
+      renewSeconds: Math.floor(live.config.issuer.token_seconds / 6),
+    })
+  }
+
+  /** Returns a credential to the run whose key is in the header. Throws TOKEN_INVALID, CREDENTIAL_REFUSED and the errors of its source. */
+  async read(authorization: string, name: string, address: string): Promise<string | Buffer> {
+    const { runKeys, audit } = this.#parts
+    const run = runKeys.verify(authorization)
+    if (run === undefined) throw new AtelierError('TOKEN_INVALID')
+    const record = (action: 'credential.issued' | 'credential.refused', reason?: string) => {
+      // A run may ask for any name, so refusals count as one.
+      if (!this.#recorded.isNew(`${action} ${run.id} ${reason ? '' : name}`)) return
+      audit.record({
+        action,
+        user: run.user,
+        address,
+        details: { name, [run.kind]: run.id, reason },
+      })
+    }
+    try {
+      const content = await this.#contentOf(run, name)
+      record('credential.issued')
+      return content
+    } catch (error) {
+      const isRefusal = error instanceof AtelierError && error.code === 'CREDENTIAL_REFUSED'
+      if (isRefusal) record('credential.refused', error.message)
+      throw error
+    }
+  }
+
+  async #contentOf(run: Run, name: string): Promise<string | Buffer> {
+    const { live, accounts, users, signingKeys, connections, tickets } = this.#parts
+    const standing = await accounts.check(run.user)
+    if (!standing.admitted) throw new AtelierError('CREDENTIAL_REFUSED', standing.why)
+    if (accounts.isRevoked(run.user, run.since)) {
+      throw new AtelierError(
+        'CREDENTIAL_REFUSED',
+        `Your access has ended since this ${run.kind} began. Start it again.`,
+      )
+    }
+    const { allowed, groups } = await this.of(run.user)
+    const credential = allowed.find(([each]) => each === name)
+    if (credential === undefined) throw new AtelierError('CREDENTIAL_REFUSED')
+    const source = sourceOf(credential[1])
+    if (source === 'oauth') return connections.tokenOf(run.user, credential)
+    if (source === 'kerberos') return tickets.cacheOf(run.user, name)
+    const subject = users.get(run.user)?.publicId
+    if (subject === undefined) throw new AtelierError('DATABASE_UNAVAILABLE')
+    return signingKeys.sign(claimsOf(live.config, credential, { run, subject, groups }))
+  }
+}

@@ -1,0 +1,139 @@
+import { once } from 'node:events'
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
+import { execa } from 'execa'
+import t, { type Test } from 'tap'
+import type { CredentialTable } from '../../src/config/tables/credentials-table.ts'
+import { runSetup } from '../../src/credentials/run-setup.ts'
+import { withSetup } from '../../src/jobs/job-command.ts'
+import { until } from '../fixtures/until.ts'
+
+const LAKE = { kind: 'aws', role: "arn:$(x)'" } as const
+const FORGE = { kind: 'gitea', url: 'https://git.example.org' } as const
+
+/** Starts a FAKE node, and returns a function that runs a script as a job with these credentials. */
+async function stage(t: Test, tables: Record<string, CredentialTable>) {
+  const home = t.testdir()
+  const node = { status: 200, count: 0 }
+  const server = createServer(({ url = '', headers }, response) => {
+    response.statusCode = headers.authorization === 'Bearer the-key' ? node.status : 401
+    const refusal = JSON.stringify({ error: { code: 'X', message: 'Choose "Connect".' } })
+    response.end(response.statusCode === 200 ? `${url.split('/').at(-1)}-${++node.count}` : refusal)
+  }).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  t.teardown(() => server.close().closeAllConnections())
+  const addresses = [
+    'http://127.0.0.1:1',
+    `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+  ]
+  const setup = runSetup(Object.entries(tables), {
+    user: 'a b',
+    key: 'the-key',
+    addresses,
+    renewSeconds: 1,
+  })
+  const run = (script: string, own: Record<string, string> = {}) => {
+    const command = {
+      exe: '/bin/sh',
+      args: ['-c', script],
+      environment: {},
+      workingDirectory: home,
+    }
+    const { exe, args, environment } = withSetup(command, setup)
+    const env = {
+      PATH: '/usr/bin:/bin',
+      HOME: home,
+      TMPDIR: home,
+      http_proxy: 'http://127.0.0.1:1',
+      ...own,
+      ...environment,
+    }
+    return execa(exe, args, { env, extendEnv: false, reject: false, input: 'input', cwd: home })
+  }
+  return { home, node, run }
+}
+
+t.test('each kind gets its variables and a private file outside the home', async (t) => {
+  const { run, home } = await stage(t, {
+    lake: LAKE,
+    blob: { kind: 'azure', client_id: 'c', tenant_id: 't' },
+    gcs: { kind: 'google', audience: '//pool' },
+    bricks: { kind: 'databricks', url: 'https://w.example.org', audience: 'a' },
+    lab: { kind: 'kerberos' },
+  })
+  const { stdout } =
+    await run(`echo "$ATELIER_CREDENTIAL_DIR"; cat "$GOOGLE_APPLICATION_CREDENTIALS"
+    echo "$AWS_ROLE_ARN $AWS_ROLE_SESSION_NAME $AZURE_CLIENT_ID $AZURE_TENANT_ID $DATABRICKS_HOST $(cat)"
+    stat -c %a "$ATELIER_CREDENTIAL_DIR" "$AWS_WEB_IDENTITY_TOKEN_FILE"; env | grep -c the-key
+    cut -d- -f1 "$AZURE_FEDERATED_TOKEN_FILE" "$DATABRICKS_OIDC_TOKEN_FILEPATH" "\${KRB5CCNAME#FILE:}"`)
+  const [folder = '', json = '', ...rest] = stdout.split('\n')
+  t.notOk(folder.startsWith(home))
+  t.match(JSON.parse(json), { audience: '//pool', credential_source: { file: `${folder}/gcs` } })
+  const variables = "arn:$(x)' a-b c t https://w.example.org input"
+  t.strictSame(rest, [variables, '700', '600', '0', 'blob', 'bricks', 'lab'])
+})
+
+t.test("the user's own settings and choice win", async (t) => {
+  const { run, home } = await stage(t, { lake: LAKE, archive: { kind: 'aws', role: 'second' } })
+  const role = async (own = {}) => (await run('echo "$AWS_ROLE_ARN"', own)).stdout
+  t.equal(await role({ ATELIER_CREDENTIAL: 'archive' }), 'second')
+  t.equal(await role({ AWS_PROFILE: 'mine' }), '')
+  mkdirSync(join(home, '.aws'))
+  writeFileSync(join(home, '.aws/config'), '[default]\nregion = x\n[profile a]\nrole_arn = y\n')
+  t.equal(await role(), LAKE.role)
+  writeFileSync(join(home, '.aws/credentials'), '[default]\r\naws_access_key_id = x\r\n')
+  t.equal(await role(), '')
+})
+
+t.test('a token outlasts an outage and a signal, and ends with a lock', async (t) => {
+  const { run, home, node } = await stage(t, { lake: LAKE })
+  const job = run(
+    'echo "$AWS_WEB_IDENTITY_TOKEN_FILE" > path.new; mv path.new path; until [ -e end ]; do sleep 0.1; done',
+  )
+  const file = await until(
+    () => existsSync(join(home, 'path')) && readFileSync(join(home, 'path'), 'utf8').trim(),
+  )
+  const renewed = (old = readFileSync(file, 'utf8')) =>
+    until(() => readFileSync(file, 'utf8') !== old)
+  await renewed()
+  node.status = 503
+  await until(() => /Choose/.test(readFileSync(join(file, '../.problem'), 'utf8')))
+  t.match(readFileSync(file, 'utf8'), /^lake-/)
+  node.status = 200
+  await renewed()
+  node.status = 403
+  await until(() => !existsSync(file))
+  writeFileSync(join(home, 'end'), '')
+  await job
+  await until(() => !existsSync(join(file, '..')))
+})
+
+t.test('without curl, Python fetches the token', async (t) => {
+  const { run, home } = await stage(t, { lake: LAKE })
+  for (const name of 'sh cat cp mv rm sed grep cmp find id mktemp sleep python3'.split(' '))
+    symlinkSync(`/usr/bin/${name}`, join(home, name))
+  t.match((await run('cat "$AWS_WEB_IDENTITY_TOKEN_FILE"', { PATH: home })).stdout, /^lake-\d+$/)
+})
+
+t.test("Git gets the token, and the user's own helper gets everything else", async (t) => {
+  const { run, home, node } = await stage(t, { forge: FORGE })
+  const own = {
+    GIT_CONFIG_COUNT: '1',
+    GIT_CONFIG_KEY_0: 'credential.helper',
+    GIT_CONFIG_VALUE_0: 'store',
+    GIT_TERMINAL_PROMPT: '0',
+  }
+  const use = () =>
+    run(
+      `echo url=${FORGE.url}/a.git | git credential fill | tee got | git credential approve; cat got`,
+      own,
+    )
+  t.match((await use()).stdout, /password=forge-1/)
+  t.notOk(existsSync(join(home, '.git-credentials')))
+  node.status = 409
+  t.match((await use()).stderr, 'atelier: forge: Choose "Connect".')
+  await run(`echo url=https://me:mine@git.example.org | git credential approve`, own)
+  t.match(await use(), { stdout: /password=mine/, stderr: /^$/ })
+})

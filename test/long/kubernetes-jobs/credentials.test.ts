@@ -1,0 +1,57 @@
+import t from 'tap'
+import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
+import {
+  freePort,
+  LAKE_ROLE,
+  lakeVariables,
+  PREFIX,
+  readLake,
+  runJob,
+  startLake,
+} from '../../fixtures/credentials/services.ts'
+import { JobScripts } from '../../fixtures/jobs/jobs.ts'
+import { kubernetesNamespace } from '../../fixtures/kubernetes/cluster.ts'
+import { tcpRelay } from '../../fixtures/network/tcp-relay.ts'
+import { until } from '../../fixtures/until.ts'
+
+t.test("a job in a pod reads its user's data with a renewed token", async (t) => {
+  const volumes = [{ name: 'clients', hostPath: { path: PREFIX } }]
+  const volumeMounts = [{ name: 'clients', mountPath: PREFIX, readOnly: true }]
+  // Nodes and MinIO listen on loopback.
+  const patch = {
+    spec: { hostNetwork: true, volumes, containers: [{ name: 'job', volumeMounts }] },
+  }
+  const { configFile, directory, kubectl } = await kubernetesNamespace(t, { patch })
+  const [port, front] = [await freePort(), await tcpRelay(t, { to: { port: 1 } })]
+  const issuer = `http://127.0.0.1:${front.port}/credentials`
+  const cluster = await startTestCluster(t, {
+    nodes: 1,
+    settings: {
+      launcher: { clusters: { pods: { type: 'kubernetes', config_file: configFile } } },
+      credentials: { lake: { kind: 'aws', role: LAKE_ROLE, audience: 'lake' } },
+      issuer: { url: issuer, token_seconds: 60 },
+    },
+  })
+  const [node] = cluster.nodes as [TestNode]
+  front.leadTo({ port: Number(new URL(node.address).port) })
+  const user = await cluster.signIn(node)
+  const { own } = await until(
+    async () =>
+      (await cluster.db.query<{ own: string }>('select public_id as own from atelier.users'))[0],
+  )
+  await startLake(t, port, issuer, { [own]: 'mine', other: 'of a colleague' })
+  const script = await (
+    await JobScripts.in(directory)
+  ).write(
+    'read.sh',
+    `first=$(cat "$AWS_WEB_IDENTITY_TOKEN_FILE"); while [ "$(cat "$AWS_WEB_IDENTITY_TOKEN_FILE")" = "$first" ]; do sleep 1; done
+    ${readLake(own, 'other')}`,
+  )
+  const output = runJob(user, { script, cluster: 'pods', environment: lakeVariables(port) })
+  const pods = await until(async () => {
+    const text = await kubectl('get', 'pods,jobs', '--output=json')
+    return text.includes('read.sh') && text
+  })
+  t.notMatch(pods, /atl_run|eyJ/)
+  t.equal(await output, 'mine\ndenied\n')
+})
