@@ -640,10 +640,12 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'credentials.<name>.client_id': { file: 'git.test.ts', sets: /client_id,/ },
   'credentials.<name>.client_secret': { file: 'git.test.ts', sets: /client_secret_file }/ },
   'credentials.<name>.scopes': { file: 'git.test.ts', sets: /scopes: \[/ },
-  'credentials.<name>.authorize_url': (t) =>
-    t.equal(endpointsOf({ kind: 'github', authorize_url: 'a' }).authorize, 'a'),
-  'credentials.<name>.token_url': (t) =>
-    t.equal(endpointsOf({ kind: 'github', token_url: 'a' }).token, 'a'),
+  'credentials.<name>.authorize_url': (t) => {
+    t.equal(endpointsOf({ kind: 'github', authorize_url: 'a' }).authorize, 'a')
+  },
+  'credentials.<name>.token_url': (t) => {
+    t.equal(endpointsOf({ kind: 'github', token_url: 'a' }).token, 'a')
+  },
   'issuer.url': { file: 'lake.test.ts', sets: /url: issuer/ },
   'issuer.token_seconds': { file: 'lake.test.ts', sets: /token_seconds: 60/ },
   'metrics.host': { file: 'prometheus.test.ts', sets: /host: '127\.0\.0\.2'/ },
