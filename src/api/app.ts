@@ -16,6 +16,8 @@ import {
 } from './middleware.ts'
 import { auditRoutes } from './admin/audit.ts'
 import { auditedRequests, auditedTokens } from './admin/audited-requests.ts'
+import { credentialRoutes } from './credentials/credentials.ts'
+import { runRoutes } from './credentials/run-routes.ts'
 import { dashboardRoutes } from './admin/dashboard.ts'
 import { documentRoutes } from './document.ts'
 import { eventRoutes } from './events.ts'
@@ -73,6 +75,7 @@ import { clientRoutes } from './sign-in/client.ts'
 import { sshHostRoutes } from './sessions/ssh-hosts.ts'
 import { tokenRoutes } from './sign-in/tokens.ts'
 import { sessionLogRoutes } from './users/session-log.ts'
+import { personalDataRoutes } from './users/personal-data.ts'
 import { userChangeRoutes } from './users/user-changes.ts'
 import { userRoutes } from './users/users.ts'
 import { webhookRoutes } from './jobs/webhooks.ts'
@@ -96,6 +99,7 @@ export function controlApp(parts: ControlParts): Koa {
   const health = new Router()
   healthRoutes(health, cluster)
   metricsRoutes(health, cluster, { isOpen: false })
+  runRoutes(health, parts.credentials)
   app.use(health.routes())
   app.use(peerRoutes({ ...cluster, isFromPeer, reports, usage }).routes())
 
@@ -177,6 +181,7 @@ export function apiOf(parts: ControlParts): Api {
     notices: admin.notices,
   })
   tokenRoutes(api, signIn)
+  credentialRoutes(api, parts.credentials)
   clientRoutes(api, signIn)
   launcherRoutes(api, cluster)
   jobOutputRoutes(api, sessions)
@@ -196,6 +201,7 @@ export function apiOf(parts: ControlParts): Api {
   userRoutes(api, parts.users)
   sessionLogRoutes(api, parts.users)
   userChangeRoutes(api, parts.users)
+  personalDataRoutes(api, parts.users)
   projectRoutes(api, sessions)
   return api
 }

@@ -6,6 +6,7 @@ import type { RunningParts } from './sessions/running.ts'
 import type { FallbackParts, HolderParts, JobHolderParts } from './middleware.ts'
 import type { AuditParts } from './admin/audit.ts'
 import type { AuditedParts } from './admin/audited-requests.ts'
+import type { CredentialParts } from './credentials/credentials.ts'
 import type { DashboardParts } from './admin/dashboard.ts'
 import type { DocumentParts } from './document.ts'
 import type { EventParts } from './events.ts'
@@ -48,7 +49,7 @@ import type { ProxiedParts } from './sign-in/sign-in-proxied.ts'
 import type { SamlParts } from './sign-in/sign-in-saml.ts'
 import type { SignOutParts } from './sign-in/sign-out.ts'
 import type { TokenParts } from './sign-in/tokens.ts'
-import type { UserChangeParts } from './users/user-changes.ts'
+import type { PersonalDataParts } from './users/personal-data.ts'
 import type { WebhookParts } from './jobs/webhooks.ts'
 import type { JobProgramRouteParts } from './jobs/job-programs.ts'
 import type { JobTextParts } from './jobs/job-text.ts'
@@ -120,7 +121,8 @@ export interface ControlParts {
     Pick<EventParts, 'nodeNews'> &
     Pick<AssetParts, 'peerAssets'> &
     PageParts & { readonly log: Log }
-  readonly users: UserChangeParts
+  readonly credentials: CredentialParts
+  readonly users: PersonalDataParts
   readonly admin: Omit<DashboardParts, 'nodes'> &
     HistoryParts &
     UsageParts &

@@ -11,6 +11,8 @@ import { PostgresJobStore } from '../database/stores/job-store.ts'
 import { PostgresJobTexts } from '../database/stores/job-texts.ts'
 import { PostgresRunningWorkStore } from '../database/stores/running-work-store.ts'
 import { PostgresSampleStore } from '../database/stores/sample-store.ts'
+import { BillRuns } from '../database/bill-runs.ts'
+import { findGroups } from '../system/accounts.ts'
 import { PostgresUsageStore } from '../database/stores/usage-store.ts'
 import { PostgresScheduleStore } from '../database/stores/schedule-store.ts'
 import { PostgresWebhookSecrets } from '../database/stores/webhook-secrets.ts'
@@ -23,7 +25,8 @@ import { JobOutputs } from '../jobs/output/job-outputs.ts'
 import { OutputDirectories } from '../jobs/output/output-directories.ts'
 import { outputFiles } from '../jobs/output/output-files.ts'
 import { RunningJobs } from '../jobs/running-jobs.ts'
-import type { JobRequest } from '../jobs/workbench-job.ts'
+import { withSetup } from '../jobs/job-command.ts'
+import type { JobRequest, WorkbenchJob } from '../jobs/workbench-job.ts'
 import { expectedPrograms } from '../jobs/expected-programs.ts'
 import { environmentKeeper } from '../jobs/schedules/kept-environment.ts'
 import { RunSchedules } from '../jobs/schedules/run-schedules.ts'
@@ -59,6 +62,7 @@ export function buildJobs(
     readonly versions: Versions
     readonly usage: Pick<Usage, 'take'>
     readonly externalClusters: Pick<ExternalClusters, 'has'>
+    readonly setupOf: (job: WorkbenchJob) => Promise<string | undefined>
   },
 ) {
   const { launcher, ides, versions, usage, externalClusters } = parts
@@ -95,7 +99,7 @@ export function buildJobs(
     commands,
     runs: new JobRuns({
       launcher,
-      commandOf: (job) => resolver.of(job),
+      commandOf: async (job) => withSetup(await resolver.of(job), await parts.setupOf(job)),
       copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of jobs' }) }),
       cluster: clusterKey.fingerprint,
       // Keep a little more than the limit, so that readers can detect that the output exceeds it.
@@ -183,10 +187,12 @@ export type HistoryServices = ReturnType<typeof buildHistory>
 
 /** Creates the stores of ended and current work and of cluster samples. */
 export function buildHistory(database: Database) {
+  const pastUse = new PostgresUsageStore({ database })
   return {
     history: new PostgresHistoryStore({ database }),
     unfinished: new PostgresRunningWorkStore({ database }),
-    pastUse: new PostgresUsageStore({ database }),
+    pastUse,
+    billRuns: new BillRuns({ store: pastUse, groupsOf: (user) => findGroups(user) }),
     samples: new PostgresSampleStore({ database }),
   }
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { UserAccess } from '../../auth/users/user-access.ts'
+import type { LiveConfig } from '../../config/live-config.ts'
 import { RIGHTS } from '../../config/tables/roles-table.ts'
 import type { Api } from '../api.ts'
 import { reachOf } from '../others.ts'
@@ -9,6 +10,7 @@ import { type SignInWays, withProvider } from './sign-in-ways.ts'
 /** Dependencies of the routes for the signed-in user. */
 export interface MeParts {
   readonly host: string
+  readonly live: Pick<LiveConfig, 'config'>
   readonly version: string
   readonly ways: () => SignInWays
   readonly accounts: Pick<UserAccess, 'accessEnd' | 'isDoubted'>
@@ -20,7 +22,7 @@ const homeAnswer = z.object({
 })
 
 /** Returns the signed-in user with role and sign-in method, and the server; and the user's home directory. */
-export function meRoutes(api: Api, { host, version, ways, accounts, homeOf }: MeParts): void {
+export function meRoutes(api: Api, { host, live, version, ways, accounts, homeOf }: MeParts): void {
   api.add(
     'read',
     {
@@ -40,6 +42,7 @@ export function meRoutes(api: Api, { host, version, ways, accounts, homeOf }: Me
         host,
         version,
         signIn: withProvider(ways()),
+        ...(Object.keys(live.config.credentials).length > 0 && { hasCredentials: true as const }),
         accessEndsAt: accounts.accessEnd(request.user)?.toISOString() ?? null,
         mustSignInAgain: accounts.isDoubted(request.user),
       },

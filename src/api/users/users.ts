@@ -10,6 +10,7 @@ import type { RunningJobs } from '../../jobs/running-jobs.ts'
 import type { Schedules } from '../../jobs/schedules/schedules.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
+import { findGroups } from '../../system/accounts.ts'
 import type { Api } from '../api.ts'
 import { type Asking, reachedUsers, reachOf, type RoleParts } from '../others.ts'
 import { tokenJson } from '../sign-in/token-json.ts'
@@ -33,6 +34,8 @@ export const USER_PARAMS = { user: z.string().min(1).max(300) }
 
 /** How many users are looked up in the name service at the same time. */
 const AT_ONCE = 4
+/** How many users' groups are looked up at the same time. The name service gathers them into few calls. */
+const GROUPS_AT_ONCE = 100
 
 const listUsers = {
   id: 'listUsers',
@@ -43,15 +46,18 @@ const listUsers = {
   summary: 'List the users, by name',
   query: {
     text: z.string().max(300).default('').describe('Text in the name or subject, ignoring case.'),
+    group: z.string().max(300).default('').describe('Only the members of this group.'),
     after: z.string().max(300).default('').describe('`next` of the previous page.'),
     limit: z.coerce.number().int().min(1).max(200).default(50),
   },
+  errors: ['NAME_SERVICE_UNAVAILABLE'],
   answers: {
     200: {
       description: 'Users who have signed in, or for whom Atelier stores anything.',
       body: z.object({
         items: z.array(userAnswer),
         next: z.string().nullable().describe('Null on the last page.'),
+        group: z.string().optional().describe('The group, which earlier releases ignore.'),
       }),
     },
   },
@@ -81,14 +87,15 @@ export function userRoutes(api: Api, parts: UserParts): void {
   }
 
   api.add('admin', listUsers, async (request) => {
-    const { text, after, limit } = request.query
+    const { text, group, after, limit } = request.query
     await users.readAll()
     const reached = (await reachedUsers(request))?.flatMap((name) => users.get(name) ?? [])
     const hasText = ({ name, person }: User) =>
       [name, person?.subject ?? ''].some((each) => each.toLowerCase().includes(text.toLowerCase()))
-    const rest = (reached ?? users.all())
-      .filter((user) => user.name > after && hasText(user))
+    const named = (reached ?? users.all())
+      .filter((user) => user.name > after && hasText(user) && !user.isErased)
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+    const rest = group === '' ? named : await membersOf(group, named, limit + 1)
     const page = rest.slice(0, limit)
     const items = []
     for (let at = 0; at < page.length; at += AT_ONCE) {
@@ -96,13 +103,25 @@ export function userRoutes(api: Api, parts: UserParts): void {
       items.push(...(await Promise.all(some.map((user) => shownTo(request, user, 'check')))))
     }
     const next = rest.length > limit ? (page.at(-1)?.name ?? null) : null
-    return { status: 200, body: { items: items.map((item) => userAnswer.parse(item)), next } }
+    const shown = items.map((item) => userAnswer.parse(item))
+    return { status: 200, body: { items: shown, next, ...(group !== '' && { group }) } }
   })
 
   api.add('admin', getUser, async (request) => ({
     status: 200,
     body: await shownTo(request, await userAdministration.findUser(request.params.user)),
   }))
+}
+
+/** Returns the members of a group among `users`, and stops when it has `enough`. Throws NAME_SERVICE_UNAVAILABLE. */
+async function membersOf(group: string, users: readonly User[], enough: number): Promise<User[]> {
+  const members: User[] = []
+  for (let at = 0; at < users.length && members.length < enough; at += GROUPS_AT_ONCE) {
+    const some = users.slice(at, at + GROUPS_AT_ONCE)
+    const groups = await Promise.all(some.map(({ name }) => findGroups(name, [group])))
+    members.push(...some.filter((_, index) => groups[index]?.includes(group)))
+  }
+  return members
 }
 
 /** Returns the sessions and jobs of a user that have not ended. */

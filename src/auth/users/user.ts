@@ -56,6 +56,10 @@ export interface User {
   readonly doubtedAt?: Date
   /** Whether Atelier has a refresh token that outlives the user's session at the provider, or one that does not. */
   readonly renewal: 'offline' | 'session' | null
+  /** The subject of the tokens that Atelier signs for this person. */
+  readonly publicId?: string
+  /** True for the empty row that an erased user leaves for a while. */
+  readonly isErased?: true
   readonly version: number
 }
 
@@ -143,6 +147,9 @@ export function userFor(
 export function withoutAlias(sent: string, users: readonly User[]): string {
   return users.find(({ alias }) => alias === sent)?.name ?? sent
 }
+
+/** The beginning of the pseudonyms of erased users. No account can have it. */
+export const ERASED = ':erased-'
 
 const FORMER = ':former-'
 

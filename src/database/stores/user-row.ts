@@ -2,10 +2,14 @@ import type { User } from '../../auth/users/user.ts'
 import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 
+/** True if the name has not been used or locked since its owner was erased. */
+export const IS_ERASED = `(users.erased_at is not null and users.uid is null and users.signed_in_at is null
+  and users.subject is null and users.locked_at is null)`
+
 /** The columns of `UserRow`. They leave out the refresh token. Numbers of the type bigint would arrive as text. */
 export const USER_COLUMNS = `users.user_name, users.uid::float8, users.is_inherited, users.signed_in_at, users.signed_in_by,
   users.locked_at, users.locked_by, users.lock_reason, users.issuer, users.subject, users.confirmed_at, users.denied_at,
-  users.ended_lock, users.revoked_at, users.alias, users.unchecked_since,
+  users.public_id, users.ended_lock, users.revoked_at, users.alias, users.unchecked_since, ${IS_ERASED} as is_erased,
   case when users.doubted_at >= users.confirmed_at then users.doubted_at end as doubted_at,
   case when users.refresh_token is null then null when users.refresh_sign_in is null then 'offline' else 'session' end
     as renewal, users.version`
@@ -30,6 +34,8 @@ export type UserRow = {
   readonly denied_at: Date | null
   readonly doubted_at: Date | null
   readonly renewal: User['renewal']
+  readonly is_erased: boolean
+  readonly public_id: string
   readonly version: number
 }
 
@@ -58,6 +64,8 @@ export function toUser(row: UserRow): User {
     deniedAt: row.denied_at,
     ...(row.doubted_at !== null && { doubtedAt: row.doubted_at }),
     renewal: row.renewal,
+    ...(row.is_erased && { isErased: true }),
+    publicId: row.public_id,
     version: row.version,
   }
 }
