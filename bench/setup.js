@@ -1,8 +1,9 @@
-// Installs nginx, wrk, curl, OpenSSH, network tools, Slurm and Chromium for the benchmarks, if they are missing.
+// Installs nginx, HAProxy, wrk, curl, OpenSSH, network tools, Slurm and Chromium for the benchmarks, if they are missing.
 import { spawnSync } from 'node:child_process'
 
 const NEEDED = [
   { program: 'nginx', package: 'nginx-light' },
+  { program: 'haproxy', package: 'haproxy' },
   { program: 'wrk', package: 'wrk' },
   { program: 'curl', package: 'curl' },
   { program: 'sshd', package: 'openssh-server' },

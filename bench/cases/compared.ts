@@ -32,7 +32,8 @@ export function hopFigures(series: readonly Series[]): readonly Figure[] {
   ]
 }
 
-function comparison(
+/** Returns the ratios of rate and CPU cost of two contenders, if the run has measured both. */
+export function comparison(
   series: readonly Series[],
   what: string,
   one: ContenderName,

@@ -23,7 +23,7 @@ import { type Locations, NO_APPS, NO_SSH, sessionsFor } from './bench-sessions.t
 
 const USER = 'ada'
 const [, , places = '{}', others = '0', place = '{}'] = process.argv
-const { node = 'bench', key, holder } = JSON.parse(place) as BenchNode
+const { node = 'bench', key, holder, ports, holders } = JSON.parse(place) as BenchNode
 
 const log = createLog('info', 'node')
 const clusterKey = new ClusterKey(key === undefined ? randomBytes(32) : Buffer.from(key, 'hex'))
@@ -43,6 +43,7 @@ const sessionProxy = new SessionProxy({
   access: new SessionAccess({
     signIns,
     isSecure: () => false,
+    hintsNode: ports !== undefined,
     sessions: sessionCache,
     appCookie: new AppCookie({ clusterKey }),
     audience: new AppSharing({ allowed: () => 'nobody' }),
@@ -55,22 +56,23 @@ const sessionProxy = new SessionProxy({
   facts: { node, ides, secretOf: sessionSecrets(clusterKey), agentKeyOf: agentKey(clusterKey) },
   hops,
   peerTargets: new PeerTargets({ hops }),
-  peers: peersOf(holder),
+  peers: peersOf(holder, ports),
 })
 const owner = { user: USER, node: holder?.name ?? node }
-sessionCache.apply(sessionsFor(owner, JSON.parse(places) as Locations, Number(others)))
+const sessions = sessionsFor(owner, JSON.parse(places) as Locations, Number(others))
+sessionCache.apply(sessions.map((each) => ({ ...each, node: holders?.[each.id] ?? each.node })))
 await sessionProxy.start()
 const routing = { mode: 'load-balancer', isPublicNode: false, ownUrl: '' } as const
 connectPlanes(
   server,
-  (_request, response) => {
-    response.statusCode = 404
+  ({ url }, response) => {
+    response.statusCode = url === '/health' ? 200 : 404
     response.end()
   },
   sessionProxy,
   { redirectOf: (request) => browserAddress(request, routing) },
 )
-const { port } = await listen(server, '127.0.0.1', 0)
+const { port } = await listen(server, '127.0.0.1', ports?.[node] ?? 0)
 const [pair] = (await signIns.begin(USER, false)).split(';')
 process.send?.({ port, cookie: pair })
 process.once('disconnect', () => process.exit())

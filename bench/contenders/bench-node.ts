@@ -8,13 +8,23 @@ export interface BenchNode {
   readonly key?: string
   /** The other node, which holds all sessions. */
   readonly holder?: { readonly name: string; readonly url: string }
+  /** The ports of all nodes by name, if several of them hold sessions. */
+  readonly ports?: Readonly<Record<string, number>>
+  /** The names of these nodes by the ids of their sessions. */
+  readonly holders?: Readonly<Record<string, string>>
 }
 
-/** Creates a peer list that is empty, or has one other node that never moves or fails. */
-export function peersOf(holder?: BenchNode['holder']): Peers {
-  const peer = holder && { ...holder, failed: false }
+/** Creates a peer list whose nodes never move or fail. */
+export function peersOf(holder?: BenchNode['holder'], ports: BenchNode['ports'] = {}): Peers {
+  const all = Object.entries(ports).map(([name, port]) => ({
+    name,
+    url: `http://127.0.0.1:${port}`,
+  }))
+  const peers = new Map(
+    (holder ? [holder] : all).map((peer) => [peer.name, { ...peer, failed: false }]),
+  )
   return {
-    get: (name) => (name === peer?.name ? peer : undefined),
+    get: (name) => peers.get(name),
     refresh: () => Promise.reject(new Error('no session moves in a benchmark')),
   }
 }

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
-import { answers, type Upstreams } from '../upstream/upstream.ts'
+import { answers, type Upstream, type Upstreams } from '../upstream/upstream.ts'
 import { freePort, type Workplace } from '../workplace.ts'
 import type { Contender } from './contender.ts'
 
@@ -12,6 +12,7 @@ import type { Contender } from './contender.ts'
 export async function startConfigurableHttpProxy(
   workplace: Workplace,
   { files, echo }: Upstreams,
+  idsOf = ({ id }: Upstream): readonly string[] => [id],
 ): Promise<Contender> {
   const manifest = createRequire(import.meta.url).resolve('configurable-http-proxy/package.json')
   const script = join(dirname(manifest), 'bin', 'configurable-http-proxy')
@@ -30,7 +31,10 @@ export async function startConfigurableHttpProxy(
   )
   await answers(port, program)
   await answers(apiPort, program)
-  for (const upstream of [files, echo]) {
+  const routes = [files, echo].flatMap((upstream) =>
+    idsOf(upstream).map((id) => ({ ...upstream, id })),
+  )
+  for (const upstream of routes) {
     const { status } = await fetch(`http://127.0.0.1:${apiPort}/api/routes/s/${upstream.id}`, {
       method: 'POST',
       headers: { authorization: `token ${token}` },

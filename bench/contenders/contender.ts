@@ -14,6 +14,7 @@ export type ContenderName =
   | 'nginx'
   | 'plugin'
   | 'direct'
+  | `${'nginx' | 'haproxy'}-${'atelier' | 'earlier' | 'hub'}`
 
 /** A running proxy with routes to both upstreams under `/s/<id>/`. */
 export interface Contender {

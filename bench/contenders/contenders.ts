@@ -1,6 +1,7 @@
 import type { Upstreams } from '../upstream/upstream.ts'
 import type { Workplace } from '../workplace.ts'
 import { startAtelier, startEarlier } from './atelier.ts'
+import { balanced } from './balanced.ts'
 import { startConfigurableHttpProxy } from './configurable-http-proxy.ts'
 import type { Contender, ContenderName, StartContender } from './contender.ts'
 import { startFloor, startTwoFloors } from './floor.ts'
@@ -19,6 +20,12 @@ const START: Readonly<Record<ContenderName, StartContender>> = {
   'configurable-http-proxy': startConfigurableHttpProxy,
   nginx: startNginx,
   plugin: startPlugin,
+  'nginx-atelier': balanced('nginx', 'atelier'),
+  'nginx-earlier': balanced('nginx', 'earlier'),
+  'nginx-hub': balanced('nginx', 'hub'),
+  'haproxy-atelier': balanced('haproxy', 'atelier'),
+  'haproxy-earlier': balanced('haproxy', 'earlier'),
+  'haproxy-hub': balanced('haproxy', 'hub'),
   direct: (_workplace, { files, echo }) =>
     Promise.resolve({
       name: 'direct',

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto'
-import type { Program } from '../processes.ts'
 import type { Upstreams } from '../upstream/upstream.ts'
 import type { Workplace } from '../workplace.ts'
 import { startProcess } from './atelier.ts'
@@ -21,14 +20,13 @@ export async function startTwoHops(workplace: Workplace, upstreams: Upstreams): 
   }
 }
 
-/** Measures and stops two programs as one. */
-export function together(first: Program, second: Program): Contender['program'] {
+type Measurable = NonNullable<Contender['program']>
+
+/** Measures and stops several programs as one. */
+export function together(...programs: readonly Measurable[]): Measurable {
   return {
-    cpuMicroseconds: () => first.cpuMicroseconds() + second.cpuMicroseconds(),
-    residentBytes: () => first.residentBytes() + second.residentBytes(),
-    stop: () => {
-      first.stop()
-      second.stop()
-    },
+    cpuMicroseconds: () => programs.reduce((sum, each) => sum + each.cpuMicroseconds(), 0),
+    residentBytes: () => programs.reduce((sum, each) => sum + each.residentBytes(), 0),
+    stop: () => programs.forEach((each) => each.stop()),
   }
 }

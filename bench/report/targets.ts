@@ -123,6 +123,20 @@ const TARGETS: readonly Target[] = [
     value: figure('two hops compared with configurable-http-proxy: rate'),
     holds: (value) => value >= 1.35,
   },
+  ...(['nginx', 'haproxy'] as const).map((balancer): Target => ({
+    target: `behind ${balancer}: at most 0.6 times the CPU time of release 0.2.0`,
+    benchmark: 'balanced-http',
+    unit: 'x',
+    value: figure(`${balancer} compared with earlier: CPU`),
+    holds: (value) => value <= 0.6,
+  })),
+  ...(['nginx', 'haproxy'] as const).map((balancer): Target => ({
+    target: `behind ${balancer}: at least 1.8 times the rate of configurable-http-proxy`,
+    benchmark: 'balanced-http',
+    unit: 'x',
+    value: figure(`${balancer} compared with hub: rate`),
+    holds: (value) => value >= 1.8,
+  })),
   {
     target: 'routing: at 10,000 sessions at most 1.25 times the time of 10',
     benchmark: 'routing',

@@ -52,6 +52,7 @@ async function startFiles(workplace: Workplace): Promise<Upstream> {
     listen unix:${socket};
     default_type application/octet-stream;
     location = /s/${id}/small { return 200 "${'s'.repeat(SMALL_BYTES)}"; }
+    location ~ ^/s/${id}-node-./small$ { return 200 "${'s'.repeat(SMALL_BYTES)}"; }
     location / { root ${join(directory, 'root')}; }
   }`
   const file = join(directory, 'nginx.conf')

@@ -1,7 +1,9 @@
 import type { IncomingMessage } from 'node:http'
+import { serialize } from 'cookie'
 import { AtelierError } from '../errors.ts'
 import { isHostOf, type WebApp } from '../sessions/web-apps/app-address.ts'
 import type { Session } from '../sessions/session.ts'
+import { NODE_HINT, nodeHint } from '../system/node-hint.ts'
 import type { Role } from './account-access.ts'
 import type { AppCookie } from './app-passes.ts'
 import type { AuditedAccess } from './audited-access.ts'
@@ -44,6 +46,8 @@ interface SessionAccessParts {
   readonly appCookie: Pick<AppCookie, 'open' | 'seal'>
   readonly audience: AppAudience
   readonly fence?: EpochFence
+  /** True if a load balancer chooses among several nodes, so that responses name the node of their session. */
+  readonly hintsNode?: boolean
   readonly audited?: Pick<AuditedAccess, 'opened' | 'refused'>
 }
 
@@ -82,7 +86,8 @@ export class SessionAccess {
       // A response has room for one cookie. The next one renews the sign-in.
       renewal: async () =>
         fence?.cookieFor(session, request.headers, () => isSecure(request)) ??
-        signIns.renewal(visitor.signIn, isSecure(request)),
+        (await signIns.renewal(visitor.signIn, isSecure(request))) ??
+        this.#hintFor(request, session, `/s/${id}/`),
     }
   }
 
@@ -112,7 +117,8 @@ export class SessionAccess {
       follow: (end) => this.#followApp(session, app, { visitor, owner }, end),
       renewal: async () => {
         const renewed = signIns.renewed(signIn)
-        return renewed && appCookie.seal(app, { ...pass, signIn: renewed }, secure)
+        if (renewed === undefined) return this.#hintFor(request, session, '/')
+        return appCookie.seal(app, { ...pass, signIn: renewed }, secure)
       },
     }
   }
@@ -120,6 +126,14 @@ export class SessionAccess {
   /** Returns the session of a web app that the user of this sign-in may open. Throws SESSION_NOT_FOUND. */
   async sessionOfApp(request: IncomingMessage, app: WebApp, signIn: SignIn): Promise<Session> {
     return (await this.#opened(request, app, signIn)).session
+  }
+
+  /** Returns the Set-Cookie header with the session's node, unless the browser has sent it. */
+  #hintFor(request: IncomingMessage, { node }: Session, path: string): string | undefined {
+    const { hintsNode, isSecure } = this.#parts
+    if (!hintsNode || `${request.headers.cookie};`.includes(`${nodeHint(node)};`)) return undefined
+    const secure = isSecure(request)
+    return serialize(NODE_HINT, node, { path, httpOnly: true, sameSite: 'lax', secure })
   }
 
   /** An app is open only while its owner has access. `owner` is the owner's role. */

@@ -1,5 +1,12 @@
 import { createLog } from '../log.ts'
-import { Debounced, liveNodes, Nginx, Upstreams } from '../gateway/nginx.ts'
+import {
+  Debounced,
+  liveNodes,
+  type NamedNodes,
+  namedNodes,
+  Nginx,
+  Upstreams,
+} from '../gateway/nginx.ts'
 import type { CliContext } from './context.ts'
 import type { JsonOption } from './describe.ts'
 import { reasonOf } from './failure.ts'
@@ -35,9 +42,9 @@ export async function watchUpstreams(
   const upstreams = upstreamsOf(options)
   let printed = ''
   let problem = ''
-  const tell = async (nodes: readonly string[]) => {
+  const tell = async (nodes: readonly string[], named: NamedNodes) => {
     if (!options.print) {
-      if (await upstreams.update(nodes)) log.info({ nodes }, 'updated the nodes in nginx')
+      if (await upstreams.update(nodes, named)) log.info({ nodes }, 'updated the nodes in nginx')
       return
     }
     const text = options.json ? JSON.stringify({ nodes }) : nodes.join(' ')
@@ -56,7 +63,7 @@ export async function watchUpstreams(
     async onNodes(all) {
       const nodes = liveNodes(all, options.port)
       if (nodes.length === 0 || !settled.isStable(nodes.join(' '))) return
-      await tell(nodes).then(
+      await tell(nodes, namedNodes(all, options.port)).then(
         () => (problem = ''),
         (error: unknown) => warn('could not update nginx', error),
       )

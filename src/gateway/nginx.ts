@@ -3,12 +3,20 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { systemCode } from '../errors.ts'
+import { nodeHint } from '../system/node-hint.ts'
 
 const HEAD = `# The nodes of the cluster, for /etc/nginx/conf.d/. "atelier nginx upstreams --watch" updates this file automatically.
 # Each node is listed twice. nginx avoids a failed node for a while. If all nodes have failed, the backup entries make
 # nginx try each of them again, so that no request is refused while one node responds.
 # Sessions have their own list. One error of the API can make all nodes count as failed, and nginx then ignores the probes.
 `
+
+const HOLDERS = `# The cookie of a session has the name of its node, as "atelier node list" shows it. Without a match, any node forwards the
+# request. The backup entries get the requests that a node refuses between two probes.
+`
+
+/** The addresses (`host:port`) of nodes by their names. */
+export type NamedNodes = Readonly<Record<string, string>>
 
 const LIMIT_MS = 60_000
 /**
@@ -21,7 +29,7 @@ const FRESH_MS = 6000
  * Returns the nginx configuration of the upstreams with these nodes (`host:port`). Throws
  * if there are none, because nginx rejects an empty upstream.
  */
-export function upstreamFile(nodes: readonly string[]): string {
+export function upstreamFile(nodes: readonly string[], named: NamedNodes = {}): string {
   if (nodes.length === 0) throw new Error('There is no node to write to the file.')
   const lines = [
     ...nodes.map((node) => `server ${node} max_fails=1 fail_timeout=30s;`),
@@ -35,7 +43,28 @@ ${lines.map((line) => `  ${line}\n`).join('')}  # Sends a request to the node th
   keepalive 64;
 }
 `
-  return `${HEAD}${upstream('atelier')}\n${upstream('atelier-sessions')}`
+  return `${HEAD}${upstream('atelier')}\n${upstream('atelier-sessions')}\n${holders(nodes, named)}`
+}
+
+/** Returns the map from the hint of a session to an upstream of its node, and these upstreams. */
+function holders(nodes: readonly string[], named: NamedNodes): string {
+  const known = Object.entries(named).filter(([, place]) => nodes.includes(place))
+  const matches = known.map(([name], at) => {
+    const hint = nodeHint(name).replaceAll(/[.*()]/g, '[$&]')
+    return `  "~(?:^|; ?)${hint}(?:;|$)" atelier-node-${at + 1};\n`
+  })
+  const upstreams = known.map(([, place], at) => {
+    const own = nodes.indexOf(place)
+    const others = [...nodes.slice(own + 1), ...nodes.slice(0, own)].slice(0, 2)
+    const servers = [
+      `${place} max_fails=0`,
+      ...others.map((other) => `${other} max_fails=0 backup`),
+    ]
+    const lines = servers.map((server) => `  server ${server};\n`).join('')
+    return `\nupstream atelier-node-${at + 1} {\n${lines}  keepalive 64;\n}\n`
+  })
+  const map = `map $http_cookie $atelier_holder {\n  default atelier-sessions;\n${matches.join('')}}\n`
+  return HOLDERS + map + upstreams.join('')
 }
 
 /**
@@ -60,8 +89,8 @@ export class Upstreams {
    * Writes these nodes (`host:port`) for nginx. Returns true if they have changed. If it throws,
    * the old file stays in place.
    */
-  async update(nodes: readonly string[]): Promise<boolean> {
-    const text = upstreamFile(nodes)
+  async update(nodes: readonly string[], named?: NamedNodes): Promise<boolean> {
+    const text = upstreamFile(nodes, named)
     if (text === this.#loaded) return false
     if (text !== (await this.#read())) {
       await this.#nginx.check(text)
@@ -143,6 +172,7 @@ async function call([program = '', ...args]: readonly string[]): Promise<void> {
 
 /** The facts in the API that decide whether browsers can be sent to a node. */
 export interface NodeFacts {
+  readonly name: string
   readonly state: string
   readonly url: string
   /** When the node last renewed its lease, by the database's clock. */
@@ -160,11 +190,16 @@ export function liveNodes(nodes: readonly NodeFacts[], port?: number): readonly 
     state === 'alive' ||
     state === 'suspect' ||
     (state === 'failed' && newest - Date.parse(seenAt) < FRESH_MS)
-  const places = nodes.filter(isLive).map(({ url }) => {
+  return [...new Set(Object.values(namedNodes(nodes.filter(isLive), port)))].sort()
+}
+
+/** Returns the addresses of nodes for browsers, in the order of the names. */
+export function namedNodes(nodes: readonly NodeFacts[], port?: number): NamedNodes {
+  const entries = nodes.map(({ name, url }) => {
     const { protocol, hostname, port: own } = new URL(url)
-    return `${hostname}:${port ?? (own || (protocol === 'https:' ? 443 : 80))}`
+    return [name, `${hostname}:${port ?? (own || (protocol === 'https:' ? 443 : 80))}`] as const
   })
-  return [...new Set(places)].sort()
+  return Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1)))
 }
 
 /**

@@ -96,6 +96,7 @@ export function buildWebApps(
     isSecure,
     appCookie,
     fence,
+    hintsNode: live.config.cluster.enabled && live.config.routing.mode === 'load-balancer',
     audited: new AuditedAccess({ ...signInServices, audit: auditServices.audit }),
     audience: sessionServices.sharing,
     sessions: { get: (id) => sessions.lookUp(id) },

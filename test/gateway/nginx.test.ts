@@ -3,12 +3,20 @@ import { join } from 'node:path'
 import t from 'tap'
 import { Debounced, liveNodes, Nginx, upstreamFile, Upstreams } from '../../src/gateway/nginx.ts'
 
-const TWO = ['node-1.example.org:8787', 'node-2.example.org:8787']
+const NAMED = { 'node-1': 'node-1.example.org:8787', 'node-2': 'node-2.example.org:8787' }
+const TWO = Object.values(NAMED)
 
 t.test('the shipped upstream file is identical to a generated one', async (t) => {
   const shipped = new URL('../../nginx/conf.d/atelier-upstreams.conf', import.meta.url)
-  t.equal(await readFile(shipped, 'utf8'), upstreamFile(TWO))
+  t.equal(await readFile(shipped, 'utf8'), upstreamFile(TWO, NAMED))
   t.throws(() => upstreamFile([]), /no node/)
+})
+
+t.test('the name of a node stays text in the map, and only running nodes are in it', async (t) => {
+  const text = upstreamFile(['a:1'], { 'x.(y)";}$': 'a:1', gone: 'b:1' })
+  t.strictSame(text.match(/"~.*/g), [
+    '"~(?:^|; ?)atelier-node=x[.][(]y[)]%22%3B%7D%24(?:;|$)" atelier-node-1;',
+  ])
 })
 
 t.test('a value counts as stable after the settle time', async (t) => {
@@ -83,6 +91,7 @@ t.test('the error contains the nginx command that failed', async (t) => {
 
 const NOW = Date.parse('2030-01-01T12:00:00Z')
 const node = (name: string, state: string, secondsAgo = 0, url = `http://${name}:8787`) => ({
+  name,
   state,
   url,
   seenAt: new Date(NOW - secondsAgo * 1000).toISOString(),

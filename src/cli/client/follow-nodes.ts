@@ -9,7 +9,9 @@ const SILENCE_MS = 8000
 const AGAIN_MS = 1000
 
 const nodesEvent = z.object({
-  items: z.array(z.object({ state: z.string(), url: z.string(), seenAt: z.string() })),
+  items: z.array(
+    z.object({ name: z.string(), state: z.string(), url: z.string(), seenAt: z.string() }),
+  ),
 })
 const problemEvent = z.object({ error: z.object({ code: z.string(), message: z.string() }) })
 

@@ -1,5 +1,4 @@
 import { Command, InvalidArgumentError } from 'commander'
-import type { NodeFacts } from '../../gateway/nginx.ts'
 import { namedAtelier } from '../client/connect.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson } from '../describe.ts'
@@ -76,25 +75,22 @@ async function updateNginx(context: CliContext, options: UpstreamOptions): Promi
     return watchUpstreams(context, options, asked)
   }
   const { askNodes } = await import('../client/follow-nodes.ts')
-  const nodes = await placesOf(await askNodes(asked), options)
+  const { liveNodes, namedNodes } = await import('../../gateway/nginx.ts')
+  const all = await askNodes(asked)
+  const nodes = liveNodes(all, options.port)
+  if (nodes.length === 0) {
+    throw new CommandFailure(
+      'NO_NODE',
+      'The cluster has no running node. The file stays unchanged.',
+    )
+  }
   if (options.print) return print(context, options, { text: nodes.join('\n'), json: { nodes } })
   const { upstreamsOf } = await import('../watch-upstreams.ts')
-  const isNew = await upstreamsOf(options).update(nodes)
+  const isNew = await upstreamsOf(options).update(nodes, namedNodes(all, options.port))
   print(context, options, {
     text: `nginx uses ${nodes.length === 1 ? 'one node' : `${nodes.length} nodes`}: ${nodes.join(' ')}`,
     json: { nodes, isNew },
   })
-}
-
-/** Returns the addresses for browsers. Throws a CommandFailure if there are none. */
-async function placesOf(
-  nodes: readonly NodeFacts[],
-  { port }: UpstreamOptions,
-): Promise<readonly string[]> {
-  const { liveNodes } = await import('../../gateway/nginx.ts')
-  const places = liveNodes(nodes, port)
-  if (places.length > 0) return places
-  throw new CommandFailure('NO_NODE', 'The cluster has no running node. The file stays unchanged.')
 }
 
 function nodesToAsk(

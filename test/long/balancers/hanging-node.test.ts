@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
 import t, { type Test } from 'tap'
 import { request } from 'undici'
@@ -33,7 +34,7 @@ async function startSite(t: Test) {
     t.strictSame([...heard], ['HEAD /health'], 'the node gets only probes')
     t.strictSame(answers, paths, 'the other node answers, and gets each body')
   }
-  return { address, hang, avoids }
+  return { address, sick, well, hang, avoids }
 }
 
 t.test('nginx sends no request to a node that hangs', needs('nginx'), async (t) => {
@@ -53,6 +54,47 @@ for (const [what, path, host] of [
     await avoids(Array<string>(40).fill(path), { host })
   })
 }
+
+t.test(
+  'with a hint, nginx probes rarely, and still avoids a node that hangs',
+  needs('nginx'),
+  async (t) => {
+    const { address, sick, well, hang, avoids } = await startSite(t)
+    const headers = { cookie: 'a=b; atelier-node=node-1; c=d' }
+    const post = async () => {
+      const response = await fetch(`${address}/s/x/a%2Fb?c`, { method: 'POST', body: 'x', headers })
+      return response.text()
+    }
+    const urls: (string | undefined)[] = []
+    sick.server.on('request', ({ url }) => urls.push(url))
+    // nginx keeps a result for at most two seconds.
+    await until(async () => {
+      urls.length = 0
+      for (let at = 0; at < 10; at++) await post()
+      return urls.length === 10
+    })
+    t.strictSame([new Set(urls), well.asked], [new Set(['/s/x/a%2Fb?c']), 0])
+
+    await delay(2100)
+    hang()
+    await avoids(Array<string>(40).fill('/s/x/run'), headers)
+  },
+)
+
+t.test(
+  'with a hint for a node that has just died, another one answers',
+  needs('nginx'),
+  async (t) => {
+    const { address, sick } = await startSite(t)
+    const headers = { cookie: 'atelier-node=node-1' }
+    for (const body of ['before', 'between two probes', 'after a probe']) {
+      const response = await fetch(`${address}/s/x/`, { method: 'PUT', body, headers })
+      t.equal(await response.text(), body)
+      sick.server.close().closeAllConnections()
+      await delay(body === 'before' ? 100 : 2100)
+    }
+  },
+)
 
 t.test('nginx watches connections that a probe has opened', needs('nginx', 'ss'), async (t) => {
   const node = await fakeNode(t)

@@ -65,6 +65,7 @@ async function serve(
   )
   for (const site of sites) {
     const text = (await readFile(join(SHIPPED, 'sites-available', site), 'utf8'))
+      .replace('/var/lib/nginx', cwd)
       .replace(/(ssl_certificate) .*;/, `$1 ${signed.certificate_file};`)
       .replace(/(ssl_certificate_key) .*;/, `$1 ${signed.key_file};`)
     await appendFile(file, released.includes(site) ? text.replace(INCLUDE, RELEASED) : text)

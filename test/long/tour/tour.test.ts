@@ -116,7 +116,7 @@ t.test('a notebook computes through two nodes, and survives the end of each', as
   const session = await ada.start('jupyterlab')
   const other = session.node === 'node-1' ? 'node-2' : 'node-1'
   const holder = site.server(session.node)
-  const withoutHolder = `sed -i.all '/ ${holder.address}:/d' ${UPSTREAMS} && systemctl restart nginx`
+  const withoutHolder = `sed -i.all '1,/^map / { / ${holder.address}:/d }; /atelier-node=/d' ${UPSTREAMS} && systemctl restart nginx`
   await on('balancer', withoutHolder)
   await page.goto(`${ada.address}${session.url}`)
   await openNotebook(page)

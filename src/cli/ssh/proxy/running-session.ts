@@ -9,17 +9,18 @@ const OUTAGE_MS = 60_000
 
 interface Host {
   readonly id: string
+  readonly node: string
   readonly state: string
   readonly reason: string | null
   readonly waitsFor?: string | null
 }
 
-/** Returns the id of a session once it runs. Starts it again if it has ended, and says what it waits for. */
+/** Returns a session once it runs. Starts it again if it has ended, and says what it waits for. */
 export async function runningSession(
   server: Pick<Server, 'request'>,
   name: string,
   say: (line: string) => void,
-): Promise<string> {
+): Promise<Pick<Host, 'id' | 'node'>> {
   const read = async (wanted: string) =>
     (await server.request('GET', `/ssh-hosts/${encodeURIComponent(wanted)}`)) as Host
   let host = await read(name)
@@ -27,7 +28,7 @@ export async function runningSession(
   let said = ''
   for (let answeredAt = Date.now(); ;) {
     const { id, state, reason, waitsFor } = host
-    if (state === 'Active' || state === 'Idle') return id
+    if (state === 'Active' || state === 'Idle') return host
     if (state === 'Lost') {
       const advice = `To start it on another server, run: ${ownCommand(`session restart ${id}`)}`
       throw new CommandFailure('SESSION_LOST', `The server of session ${name} is lost. ${advice}`)

@@ -7,6 +7,7 @@ import { OWN_NODE_HEADER } from '../../../nodes/peers/own-node-header.ts'
 import type { Access } from '../../client/login.ts'
 import { certificateFailure, send, type Transport } from '../../client/transport.ts'
 import { CommandFailure } from '../../failure.ts'
+import { nodeHint } from '../../../system/node-hint.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 
 /** How long a request may take, in ms. A first WebSocket also waits for the session's front. */
@@ -44,14 +45,14 @@ export class Server {
 
   /** Opens the WebSocket of a connection, and returns it paused. Throws a CommandFailure. */
   async open(
-    session: string,
+    session: { readonly id: string; readonly node: string },
     query: { readonly stream: string; readonly key?: string },
   ): Promise<{ readonly socket: WebSocket; readonly hostKey: string }> {
-    const path = `/s/${session}${SSH_PATH}?${new URLSearchParams(query).toString()}`
+    const path = `/s/${session.id}${SSH_PATH}?${new URLSearchParams(query).toString()}`
     const socket = new WebSocket(new URL(path, this.#address), {
       ...this.#transport,
       ...SOCKET_OPTIONS,
-      headers: this.#headers,
+      headers: { ...this.#headers, cookie: nodeHint(session.node) },
       // With a mask of zeros, both ends save a pass over the data. Masks hide chosen bytes from caches, and SSH's are random.
       generateMask: (mask) => mask.fill(0),
     })
