@@ -11,7 +11,7 @@ import { FirstAccounts } from '../auth/first-accounts.ts'
 import { provideAccounts, requireAccount } from '../auth/openid/account-sources.ts'
 import { OpenIdSignIn } from '../auth/openid/openid-sign-in.ts'
 import { OpenIdSignOut } from '../auth/openid/openid-sign-out.ts'
-import { OpenIdProvider } from '../auth/openid/provider.ts'
+import { configuredProvider } from '../auth/openid/provider.ts'
 import { RenewClaims } from '../auth/openid/renew-claims.ts'
 import { ProviderUsers } from '../auth/openid/users.ts'
 import { Roles } from '../auth/roles/roles.ts'
@@ -195,7 +195,7 @@ function buildOpenId(
     readonly renewals: PostgresProviderStore
   },
 ) {
-  const common = { ...opened, ...parts, provider: new OpenIdProvider(opened) }
+  const common = { ...opened, ...parts, provider: configuredProvider(opened) }
   const openId = new OpenIdSignIn(common)
   return {
     openId,

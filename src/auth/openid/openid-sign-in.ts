@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { nanoid } from 'nanoid'
 import type { LiveConfig } from '../../config/live-config.ts'
+import { renewsOffline } from '../../config/tables/auth-table.ts'
 import type { Log } from '../../log.ts'
 import type { ProviderProof } from '../arrivals.ts'
 import type { ClusterKey } from '../cluster-key.ts'
@@ -92,7 +93,7 @@ export class OpenIdSignIn {
       log.warn({ user, reason }, 'the UserInfo endpoint of the identity provider failed')
     }
     const signIn = nanoid()
-    const isOffline = live.config.auth.openid_scopes.includes('offline_access')
+    const isOffline = renewsOffline(live.config.auth)
     return {
       identity,
       claims,

@@ -1,4 +1,3 @@
-import { readFileSync, statSync } from 'node:fs'
 import type {
   Configuration,
   ServerMetadata,
@@ -7,9 +6,10 @@ import type {
 } from 'openid-client'
 import { AtelierError } from '../../errors.ts'
 import type { LiveConfig } from '../../config/live-config.ts'
-import { closeToOthers, letNodeRead } from '../../system/secret-access.ts'
+import { PlainProvider } from '../oauth/plain-provider.ts'
 import type { ProviderPerson } from '../users/user.ts'
 import type { SignInAttempt } from './attempts.ts'
+import { clientSecret } from './client-secret.ts'
 import { explainFailure, Misconfigured } from './failures.ts'
 import { claimRules, type Claims, lacksAddress } from './identity.ts'
 import { LogoutTokens, type ProviderLogout } from './logout-token.ts'
@@ -47,6 +47,15 @@ interface ProvenUser extends ProviderAnswer {
 /** Returns the address to which the provider sends browsers back. Administrators register it there. */
 export function redirectUri(address: string): string {
   return new URL('/sign-in', address).href
+}
+
+/** An identity provider with OpenID Connect or with plain OAuth. */
+export type Provider = Pick<OpenIdProvider, keyof OpenIdProvider>
+
+/** Returns the provider of the method openid. */
+export function configuredProvider(parts: { readonly live: Pick<LiveConfig, 'config'> }): Provider {
+  const isPlain = parts.live.config.auth.oauth_service !== undefined
+  return isPlain ? new PlainProvider(parts) : new OpenIdProvider(parts)
 }
 
 /**
@@ -215,7 +224,7 @@ export class OpenIdProvider {
     const client = await import('openid-client')
     const id = this.#live.config.auth.openid_client_id ?? ''
     const metadata = await this.#metadata(age)
-    const secret = this.#secret()
+    const secret = clientSecret(this.#live.config)
     // This is the default of the specification. Some providers do not decode the secret in that header correctly.
     const methods = metadata.token_endpoint_auth_methods_supported ?? ['client_secret_basic']
     const proof =
@@ -248,27 +257,6 @@ export class OpenIdProvider {
       this.#known = undefined
       throw error
     }
-  }
-
-  #secret(): string | undefined {
-    const { config } = this.#live
-    const { node } = config
-    const file = config.auth.openid_client_secret_file
-    if (file === undefined) return undefined
-    let secret: string
-    try {
-      if ((statSync(file).mode & 0o007) !== 0) {
-        const fix = closeToOthers(file, node.user)
-        throw new Misconfigured(`Every user of this server can read ${file}. To fix this: ${fix}`)
-      }
-      secret = readFileSync(file, 'utf8').trim()
-    } catch (error) {
-      if (error instanceof Misconfigured) throw error
-      const fix = `To let the node read it: ${letNodeRead(file, node.user)}`
-      throw new Misconfigured(`The node cannot read ${file}. ${fix}`, { cause: error })
-    }
-    if (secret === '') throw new Misconfigured(`${file} is empty. Write the client secret into it.`)
-    return secret
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Config } from '../../config.ts'
-import { usesProvider } from '../../config/tables/auth-table.ts'
+import { renewsOffline, usesProvider } from '../../config/tables/auth-table.ts'
 import { OVERDUE_MS, type User } from './user.ts'
 
 /** The sentences for administrators about users whom the identity provider does not confirm, by cause. */
@@ -13,7 +13,10 @@ export const UNCONFIRMED = {
 /** Returns why Atelier would not notice that the provider has disabled a user, although the configuration promises it. */
 export function whyUnconfirmed(
   { person, confirmedAt, uncheckedSince, doubtedAt, renewal }: User,
-  auth: Pick<Config['auth'], 'method' | 'openid_issuer' | 'openid_scopes' | 'openid_renew_seconds'>,
+  auth: Pick<
+    Config['auth'],
+    'method' | 'oauth_service' | 'openid_issuer' | 'openid_scopes' | 'openid_renew_seconds'
+  >,
   now: number,
 ): keyof typeof UNCONFIRMED | undefined {
   if (!usesProvider(auth.method)) return undefined
@@ -21,7 +24,7 @@ export function whyUnconfirmed(
   if (doubtedAt !== undefined) return 'doubt'
   if (auth.method !== 'openid' || confirmedAt === null) return undefined
   if (person !== null && bare(person.issuer) !== bare(auth.openid_issuer ?? '')) return 'issuer'
-  if (!auth.openid_scopes.includes('offline_access')) return undefined
+  if (!renewsOffline(auth)) return undefined
   const isOverdue = now - confirmedAt.getTime() > auth.openid_renew_seconds * 1000 + OVERDUE_MS
   return renewal === null || isOverdue ? 'renewal' : undefined
 }

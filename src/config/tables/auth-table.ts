@@ -15,6 +15,18 @@ export function usesProvider(method: SignInMethod): boolean {
   return !['link', 'pam', 'proxied'].includes(method)
 }
 
+/** Returns whether the provider's tokens outlast the user's session there. */
+export function renewsOffline(auth: {
+  readonly openid_scopes: readonly string[]
+  readonly oauth_service?: string | undefined
+}): boolean {
+  return hasOrganisations(auth) || auth.openid_scopes.includes('offline_access')
+}
+
+function hasOrganisations(auth: { readonly oauth_service?: string | undefined }): boolean {
+  return auth.oauth_service === 'github' || auth.oauth_service === 'gitea'
+}
+
 /** Where Atelier finds the accounts of users who sign in at an identity provider. */
 const ACCOUNT_SOURCES = ['system', 'files', 'claims', 'shared'] as const
 
@@ -29,6 +41,19 @@ const ISSUER =
 export const PROVIDER_URL = new RegExp(ISSUER.source.replace(/\$$/, String.raw`(?:\?[^\s#]*)?$`))
 
 const attribute = z.string().min(1).max(255)
+
+const endpoint = (description: string, path: string) =>
+  z
+    .string()
+    .regex(ISSUER)
+    .optional()
+    .register(KEY_FACTS, {
+      description,
+      otherwise: 'that of GitHub or Gitea; the service "other" needs one',
+      example: `https://sso.example.com/${path}`,
+      right: 'a URL of https',
+      reloadable: true,
+    })
 
 const lasting = (standard: number, least: number, description: string) =>
   z
@@ -251,6 +276,26 @@ export const authTable = z
       right: ABSOLUTE_PATH,
       reloadable: true,
     }),
+    oauth_service: z.enum(['github', 'gitea', 'other']).optional().register(KEY_FACTS, {
+      description:
+        'For the method openid, a provider that has only OAuth 2. auth.openid_issuer is then its address, such as https://github.com.',
+      otherwise: 'the provider has OpenID Connect',
+      example: 'github',
+    }),
+    oauth_organisations: z
+      .array(z.string().regex(/^[\w.-]{1,100}$/))
+      .default([])
+      .register(KEY_FACTS, {
+        description:
+          'The organisations at GitHub or Gitea whose members may sign in. They count as groups, and their teams as ORGANISATION:TEAM.',
+        otherwise: 'none; these services need one',
+        example: ['example-lab'],
+        right: 'a list of names, such as ["example-lab"]',
+        reloadable: true,
+      }),
+    oauth_authorize_url: endpoint('The page at which users approve the sign-in.', 'authorize'),
+    oauth_token_url: endpoint('The endpoint that issues access tokens.', 'token'),
+    oauth_user_url: endpoint('The endpoint that describes the user of a token in JSON.', 'user'),
     saml_metadata_url: z.string().regex(PROVIDER_URL).optional().register(KEY_FACTS, {
       description:
         'The URL of the metadata of the SAML identity provider. The node reads it at each sign-in, so new certificates need no change here.',
@@ -337,6 +382,27 @@ export const authTable = z
     error: 'is missing; the method openid needs the client id of Atelier at the identity provider',
     when: unlessWrong('method', 'openid_client_id'),
   })
+  .refine((auth) => !hasOrganisations(auth) || auth.oauth_organisations.length > 0, {
+    path: ['oauth_organisations'],
+    error: 'is missing; without it, every user of the service could sign in',
+    when: unlessWrong('oauth_service', 'oauth_organisations'),
+  })
+  .refine(
+    (auth) =>
+      auth.oauth_service !== 'other' ||
+      (auth.oauth_authorize_url && auth.oauth_token_url && auth.oauth_user_url) !== undefined,
+    {
+      path: ['oauth_service'],
+      error:
+        'is "other", which needs auth.oauth_authorize_url, auth.oauth_token_url and auth.oauth_user_url',
+      when: unlessWrong(
+        'oauth_service',
+        'oauth_authorize_url',
+        'oauth_token_url',
+        'oauth_user_url',
+      ),
+    },
+  )
   .refine(
     (auth) => !auth.openid_accounts.includes('files') || auth.openid_passwd_file !== undefined,
     {

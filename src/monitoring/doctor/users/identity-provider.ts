@@ -1,5 +1,6 @@
 import { reasonOf } from '../../../auth/openid/failures.ts'
-import { OpenIdProvider, redirectUri } from '../../../auth/openid/provider.ts'
+import { configuredProvider, redirectUri } from '../../../auth/openid/provider.ts'
+import { renewsOffline } from '../../../config/tables/auth-table.ts'
 import { failed, ok, skipped, warning, type Check } from '../check.ts'
 import { unreadableByNode } from './provider-files.ts'
 import { checkSamlProvider } from './saml-provider.ts'
@@ -14,7 +15,7 @@ export const identityProvider: Check = {
     if (method === 'saml') return checkSamlProvider(config, account.root)
     if (method !== 'openid') return skipped('Users do not sign in at an identity provider.')
     try {
-      await new OpenIdProvider({ live: { config } }).check()
+      await configuredProvider({ live: { config } }).check()
     } catch (error) {
       return failed(
         `Nobody can sign in at ${issuer}: ${reasonOf(error)}`,
@@ -30,7 +31,7 @@ export const identityProvider: Check = {
         'Set routing.public_url, and register this address with the path /sign-in at the provider.',
       )
     }
-    const leaving = config.auth.openid_scopes.includes('offline_access')
+    const leaving = renewsOffline(config.auth)
       ? ''
       : ' Without offline_access in auth.openid_scopes, users whom it disables may keep access for auth.lifetime_seconds.'
     return ok(
