@@ -17,6 +17,7 @@ export const RESTORE_RULES: Readonly<Record<string, RestoreRule>> = {
   cluster: { step: 'keepKey' },
   job_texts: { harmless: 'A text runs only with its job.' },
   jobs: { step: 'stopWork' },
+  kept_credentials: { followLater: 'id' },
   migrations: { harmless: 'It describes the schema.' },
   nodes: { step: 'drainNodes' },
   notices: { followLater: 'id' },
@@ -32,6 +33,8 @@ export const RESTORE_RULES: Readonly<Record<string, RestoreRule>> = {
   sign_in_links: { harmless: 'Backups leave it out.' },
   sign_in_method: { step: 'keepUsers' },
   sign_outs: { step: 'copyRows' },
+  // Services must keep trusting the current key, and never a withdrawn one.
+  signing_keys: { addLater: 'id', followLater: 'id' },
   usage: { harmless: 'It only records the past.' },
   used_app_codes: { addLater: 'nonce' },
   users: { step: 'lockUsers, endChangedOwners and keepUsers' },

@@ -141,13 +141,30 @@ async function untilRunning(onWait) {
   }
 }
 
-/** Returns a notice if the user must sign in again, because some users see only their IDE for days. */
+/** Returns notices if access or a credential ends soon, because some users see only their IDE for days. */
 async function signInNotices() {
-  const { mustSignInAgain, accessEndsAt } = await ask('GET', '/me').catch(() => ({}))
-  if (!mustSignInAgain) return []
-  const end = new Date(accessEndsAt).toLocaleString([], { dateStyle: 'short', timeStyle: 'short' })
-  const text = `Your identity provider could not confirm you. Your access stops at ${end}, unless you sign in again at ${location.origin}/sign-in before.`
-  return [{ id: 'sign-in', version: accessEndsAt, text, severity: 'warning', dismissible: true }]
+  const { mustSignInAgain, accessEndsAt, hasCredentials } = await ask('GET', '/me').catch(
+    () => ({}),
+  )
+  const { items = [] } = hasCredentials ? await ask('GET', '/credentials').catch(() => ({})) : {}
+  const at = (time) => new Date(time).toLocaleString([], { dateStyle: 'short', timeStyle: 'short' })
+  const warning = (id, version, text) => ({
+    id,
+    version,
+    text,
+    severity: 'warning',
+    dismissible: true,
+  })
+  const ending = items
+    .filter(({ endsAt }) => endsAt !== null && Date.parse(endsAt) < Date.now() + 86_400_000)
+    .map(({ name, state, endsAt }) => {
+      const what = state === 'lapsed' ? 'has lapsed' : `ends at ${at(endsAt)}`
+      const text = `Your credential ${name} ${what}. See ${location.origin}/settings.`
+      return warning(`credential-${name}`, `${state}.${endsAt}`, text)
+    })
+  if (!mustSignInAgain) return ending
+  const text = `Your identity provider could not confirm you. Your access stops at ${at(accessEndsAt)}, unless you sign in again at ${location.origin}/sign-in before.`
+  return [...ending, warning('sign-in', accessEndsAt, text)]
 }
 
 /** Returns the notices that the user has not dismissed. `dismiss` hides one on all pages, if it allows that. */

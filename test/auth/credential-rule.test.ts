@@ -68,6 +68,8 @@ const STEPS = {
       cookie,
       token: await site.token(user),
       session: await site.sessionToken(user),
+      'run key': await site.runKey(user),
+      connection: await site.connection(user),
       schedule: await site.schedule(user),
     }
     for (const [kind, actsFor] of Object.entries(credentials)) {
@@ -172,7 +174,7 @@ const STEPS = {
     await world.site.changeKey()
     await renewable()
     ok((await renewable()) === before, 'the provider is not asked about some users any more')
-    mark(world, 'ended', ({ kind }) => kind !== 'schedule')
+    mark(world, 'ended', ({ kind }) => !['schedule', 'connection'].includes(kind))
   },
   /** The key of a page must not help a script in the sessions of a name's later owner. */
   async loadPage({ site, issued }, { person }) {

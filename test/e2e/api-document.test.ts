@@ -178,6 +178,8 @@ t.test('the API matches its OpenAPI document', async (t) => {
       body: { name: 'x', scopes: ['read'], expiresInDays: 1 },
     })
     await call('listTokens')
+    await call('listCredentials')
+    await call('disconnect', { name: 'none' })
     await call('getClient')
     const { publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
     const key = publicKey.export({ type: 'spki', format: 'der' }).toString('base64url')
@@ -286,10 +288,22 @@ t.test('the API matches its OpenAPI document', async (t) => {
       getSiteLogo: {},
       getAppIcon: { name: 'none' },
       acceptTerms: { body: { version: '1' } },
+      // This site has no credentials; see test/long/credentials.
+      beginConnection: { name: 'none' },
+      finishConnection: { body: { state: 'x', code: 'x' } },
+      rotateSigningKey: { body: { afterSeconds: 0 } },
     }
     for (const [other, request] of Object.entries(elsewhere)) {
       const status =
-        { sharePort: 403, stopJobTask: 404, getSiteLogo: 404, getAppIcon: 404 }[other] ?? 409
+        {
+          beginConnection: 403,
+          finishConnection: 400,
+          rotateSigningKey: 403,
+          sharePort: 403,
+          stopJobTask: 404,
+          getSiteLogo: 404,
+          getAppIcon: 404,
+        }[other] ?? 409
       t.equal((await call(other, request)).status, status, other)
     }
     const expected = all

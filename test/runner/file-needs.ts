@@ -31,6 +31,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/cluster/dead-links': ['network', 'balancers'],
   'long/cluster/network': ['network'],
   'long/cluster/node-without-service': ['network', 'balancers'],
+  'long/cluster/one-hop': ['network', 'balancers'],
   'long/cluster/rolling-': ['network', 'nginx'],
   'long/credentials/': ['accounts'],
   'long/credentials/kerberos': ['kerberos'],

@@ -67,6 +67,7 @@ const ofConnection = {
 const beginConnection = {
   ...ofConnection,
   id: 'beginConnection',
+  ownPagesOnly: true,
   method: 'post',
   summary: 'Begin to connect an OAuth service',
   errors: ['CREDENTIAL_REFUSED'],
@@ -80,6 +81,7 @@ const beginConnection = {
 
 const finishConnection = {
   id: 'finishConnection',
+  ownPagesOnly: true,
   method: 'post',
   path: '/credentials/connections',
   summary: 'Finish connecting an OAuth service, in the browser that began it',

@@ -2,6 +2,7 @@ import { Button, FileButton, Group, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import type { UserJson } from '../../api/users/user-json.ts'
 import { LIST_BYTES } from '../../auth/users/name-list.ts'
+import { useMay } from '../admin/use-may.ts'
 import { CHANGES, ChangeUsersDialog } from './change-users-dialog.tsx'
 
 /** A file with user names. */
@@ -22,6 +23,7 @@ export function SelectionTools({
   onList: (list: ListFile | undefined) => void
 }): ReactNode {
   const [asking, setAsking] = useState<keyof typeof CHANGES>()
+  const may = useMay()
   const read = async (file: File) => {
     const bytes = new Uint8Array(await file.slice(0, LIST_BYTES + 1).arrayBuffer())
     onList({ name: file.name, bytes })
@@ -42,6 +44,7 @@ export function SelectionTools({
         </Button>
       )}
       {(Object.keys(CHANGES) as (keyof typeof CHANGES)[]).map((change) => {
+        if (!may(change === 'Erase' ? undefined : 'lock')) return null
         const count = users.filter(CHANGES[change].fits).length
         return (
           <Button

@@ -15,6 +15,7 @@ import { signInByPassword } from '../../fixtures/identity/sign-in.ts'
 import { JobScripts } from '../../fixtures/jobs/jobs.ts'
 import { tcpRelay } from '../../fixtures/network/tcp-relay.ts'
 import { leaksOf } from '../../fixtures/secrets.ts'
+import { until } from '../../fixtures/until.ts'
 
 const TOKEN_SECONDS = 20
 
@@ -116,6 +117,12 @@ t.test('a user connects a real Gitea once, and Git works in her jobs', async (t)
     await page.locator('#authorize-app').click()
     await disconnect.click()
     await page.getByText('Not connected.').waitFor()
+    const entries = `select action from atelier.audit_log where action like 'credential.%'`
+    for (const action of ['credential.connected', 'credential.disconnected']) {
+      await until(async () =>
+        (await cluster.db.query(entries)).some((row) => row.action === action),
+      )
+    }
     t.strictSame(await leaksOf(cluster, [client_secret]), [])
   })
 })
