@@ -28,6 +28,8 @@ export interface MemberMeta {
   readonly servesIdeFiles?: true | undefined
   /** True if it can start the apps of the site; undefined for an older version. */
   readonly runsApps?: true | undefined
+  /** True if its pages get a key; undefined for an older version. */
+  readonly givesPageKeys?: true | undefined
 }
 
 /** A node as gossip sees it. */

@@ -45,6 +45,8 @@ export const wireMetaSchema = z
     f: z.literal(1).optional(),
     /** starts the apps of the site */
     p: z.literal(1).optional(),
+    /** gives its pages a key */
+    k: z.literal(1).optional(),
     /** shutdown: 1 if it leaves soon, 2 if it is gone */
     g: z.literal([1, 2]).optional(),
   })
@@ -94,6 +96,7 @@ export function toWire(
     ...(unreachable.length > 0 && { x: unreachable.join('\n') }),
     ...(meta.servesIdeFiles && { f: 1 as const }),
     ...(meta.runsApps && { p: 1 as const }),
+    ...(meta.givesPageKeys && { k: 1 as const }),
     ...(going && { g: going }),
   }
   // Measure with the longest possible numbers, so that the size cannot exceed the limit later.
@@ -115,7 +118,7 @@ export function rounded<Meta extends Pick<MemberMeta, 'load'>>(meta: Meta): Meta
 }
 
 /** Converts the wire format back to a member's properties. */
-export function metaFromWire({ v, s, l, d, m, x, f, p }: WireMeta): MemberMeta {
+export function metaFromWire({ v, s, l, d, m, x, f, p, k }: WireMeta): MemberMeta {
   return {
     version: v,
     sessions: s,
@@ -125,6 +128,7 @@ export function metaFromWire({ v, s, l, d, m, x, f, p }: WireMeta): MemberMeta {
     ...(x !== undefined && { unreachable: x.split('\n') }),
     ...(f === 1 && { servesIdeFiles: true as const }),
     ...(p === 1 && { runsApps: true as const }),
+    ...(k === 1 && { givesPageKeys: true as const }),
   }
 }
 

@@ -13,7 +13,7 @@ t.test('ends a stream that is requested while the node shuts down', async (t) =>
   const api = new Api({
     signedIn: async (ctx, next) => {
       const state = { user: 'ann', role: 'administrator', scopes: ['admin'] } as const
-      ctx.state = { ...state, expiresAt: null, session: null }
+      ctx.state = { ...state, mayUsePower: true, expiresAt: null, session: null }
       await next()
     },
     limited: pass,

@@ -22,7 +22,14 @@ function library(events: AuditEvent[]): Koa {
     signedIn: (ctx, next) => {
       const user = ctx.get('user')
       const role = user === 'boss' ? 'administrator' : 'user'
-      ctx.state = { user, role, scopes: ['admin'], expiresAt: null, session: null }
+      ctx.state = {
+        user,
+        role,
+        scopes: ['admin'],
+        mayUsePower: true,
+        expiresAt: null,
+        session: null,
+      }
       return next()
     },
     audited: auditedRequests({

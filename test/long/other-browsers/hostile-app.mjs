@@ -27,4 +27,4 @@ const server = createServer(({ url }, response) => {
   const policy = url === '/by-header' && POLICY
   response.writeHead(200, { ...PAGE, ...policy }).end('<p>a session')
 })
-server.listen(0, '127.0.0.1', () => console.log(server.address().port))
+server.listen(0, '127.0.0.1', () => process.stdout.write(`${server.address().port}\n`))

@@ -175,6 +175,14 @@ t.test('access ends when the identity provider ends it', async (t) => {
     t.match(await read('/me', token), { mustSignInAgain: false })
   })
 
+  await t.test("in a cluster too, a session's page creates no token", async (t) => {
+    const { cookie } = await arrive('script')
+    const request = { method: 'POST', headers: { ...cookie, 'sec-fetch-site': 'same-origin' } }
+    for (const address of addresses) {
+      t.match(await (await fetch(`${address}/api/v1/tokens`, request)).text(), 'OWN_PAGES_ONLY')
+    }
+  })
+
   await t.test('without a refresh token, claims last auth.lifetime_seconds', async (t) => {
     provider.issuesRefreshTokens = false
     t.teardown(() => (provider.issuesRefreshTokens = true))
