@@ -102,6 +102,13 @@ const FAULTS: Readonly<Record<FaultKind, (scene: Scene) => Promise<void>>> = {
     await lasting()
     await ask('undrain')
   },
+  async deadline({ administrator, server: { name }, fault, lasting }) {
+    const path = `/nodes/${name}`
+    const body = { deadline: new Date(Date.now() + fault.lasts / 3).toISOString(), reason: 'Chaos' }
+    await administrator.change({ action: 'drain', target: name }, 'POST', `${path}/drain`, { body })
+    await lasting()
+    await administrator.change({ action: 'undrain', target: name }, 'POST', `${path}/undrain`)
+  },
   upgrade: ({ site, server }) => server.upgrade(site.current(server)),
 }
 

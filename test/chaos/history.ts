@@ -6,7 +6,16 @@ import type { Fault } from './plan.ts'
 
 export type SeenSession = Pick<
   SessionJson,
-  'id' | 'user' | 'name' | 'node' | 'state' | 'desired' | 'reason' | 'startedAt' | 'version'
+  | 'id'
+  | 'user'
+  | 'name'
+  | 'node'
+  | 'state'
+  | 'desired'
+  | 'reason'
+  | 'startedAt'
+  | 'version'
+  | 'willResume'
 >
 
 /** The name of a job is the mark with which its process signs its output. */

@@ -26,6 +26,7 @@ export const FAULT_KINDS = [
   'full-disk',
   'stalled-home',
   'drain',
+  'deadline',
 ] as const
 
 export type FaultKind = (typeof FAULT_KINDS)[number] | 'upgrade'
@@ -67,6 +68,7 @@ const DURING_UPGRADE: readonly FaultKind[] = [
   'pause-node',
   'loss',
   'drain',
+  'deadline',
 ]
 
 /**

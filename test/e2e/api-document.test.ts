@@ -248,7 +248,6 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await jobOperations(t)
     await fileOperations(t)
     t.equal((await call('restartSession', { id })).status, 409)
-    t.equal((await call('moveSession', { id })).status, 409)
     await until(async () => {
       await lose(atelier.directory, id)
       return (await call('restartSession', { id })).status === 202
@@ -275,6 +274,8 @@ t.test('the API matches its OpenAPI document', async (t) => {
       sharePort: { id, body: { everyone: true } },
       // Only Slurm runs arrays; see test/long/slurm/like-sbatch.test.ts.
       stopJobTask: { id: 'none' },
+      // A move needs a second node; see test/long/maintenance/.
+      moveSession: { id: (await start()).id },
       // This site has no pictures and no terms; see configuration/apps.test.ts.
       getSiteLogo: {},
       getAppIcon: { name: 'none' },

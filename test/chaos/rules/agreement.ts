@@ -102,6 +102,7 @@ function troubles({ nodes, sessions, jobs, answers }: NodeView): readonly Proble
 export function unsettled({ by, began }: View, ides: readonly Ide[]): readonly Problem[] {
   const seen = Object.values(by).find((each) => typeof each !== 'string')
   if (seen === undefined) return []
+  const hasOpenNode = seen.nodes.some(({ draining }) => !draining)
   const running = ides.filter((ide) => ide.began < began && ide.ended > began)
   const isWanted = (ide: Ide) =>
     seen.sessions.some(({ id, state, node }) => {
@@ -111,6 +112,9 @@ export function unsettled({ by, began }: View, ides: readonly Ide[]): readonly P
     ...[...seen.sessions, ...seen.jobs]
       .filter(({ state }) => ['Starting', 'Stopping', 'Pending'].includes(state))
       .map(({ id, state, reason }) => ({ subject: id, text: `It stays ${state}: ${reason}` })),
+    ...seen.sessions
+      .filter(({ state, willResume }) => state === 'Stopped' && willResume && hasOpenNode)
+      .map(({ id, reason }) => ({ subject: id, text: `It does not start again: ${reason}` })),
     ...running
       .filter((ide) => !isWanted(ide))
       .map(({ session, pid, server }) => ({

@@ -1,5 +1,6 @@
 import { isFinal } from '../../../src/sessions/session.ts'
 import { type Event, eventsOf, type History, type NodeView } from '../history.ts'
+import { SERVERS } from '../plan.ts'
 import {
   calmsOf,
   changesOf,
@@ -10,6 +11,7 @@ import {
   isPossible,
   jobRunsOf,
   mayBeLost,
+  metDeadline,
   type Span,
 } from './facts.ts'
 
@@ -93,7 +95,7 @@ function writesOf(history: History): readonly Write[] {
         restart.began < began &&
         !calms.some(({ at }) => at > restart.at && at < began),
     )
-  return eventsOf(history, 'change')
+  const asked = eventsOf(history, 'change')
     .filter(isPossible)
     .flatMap((change) =>
       Object.entries(valuesOf(change)).map(([property, value]) => ({
@@ -104,6 +106,23 @@ function writesOf(history: History): readonly Write[] {
         isDurable: isAcknowledged(change) && !mayBeLost(faults, change) && !mayMissRun(change),
       })),
     )
+  // A deadline starts a session again without a request, but not one that its user has stopped.
+  const resumed = changesOf(history, 'start', 'restart')
+    .filter(({ session, began }) =>
+      SERVERS.some(
+        (name) =>
+          (session?.node ?? name) === name &&
+          metDeadline(history, name, { began, ended: Infinity }),
+      ),
+    )
+    .map(({ target, began }) => ({
+      key: `${target} start`,
+      value: ANY,
+      began,
+      ended: Infinity,
+      isDurable: false,
+    }))
+  return [...asked, ...resumed]
 }
 
 function valuesOf(change: Event<'change'>): Readonly<Record<string, string>> {

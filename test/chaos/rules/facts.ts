@@ -71,6 +71,21 @@ export function wasHit(
   return faults.some((each) => each.kind === kind && each.target === target && overlap(each, span))
 }
 
+/**
+ * Returns true if a deadline of this server can have stopped work in the span. It lasts until an undrain that no failover
+ * can have lost. The stop may be late, because the node that carries it out may be away.
+ */
+export function metDeadline(history: History, server: string, span: Span): boolean {
+  const faults = faultsOf(history)
+  const undrains = changesOf(history, 'undrain').filter(
+    (each) => each.target === server && isAcknowledged(each) && !mayBeLost(faults, each),
+  )
+  return faultsOf(history, 'deadline').some(({ target, began, lasts }) => {
+    const lifted = undrains.find(({ at }) => at >= began + lasts)?.at ?? Infinity
+    return target === server && overlap({ began: began + lasts / 3, ended: lifted }, span)
+  })
+}
+
 /** Returns true if a process ended when its server was killed. */
 export function diedWithServer(
   faults: readonly (Fault & Span)[],

@@ -9,6 +9,7 @@ import {
   isAcknowledged,
   jobRunsOf,
   mayBeLost,
+  metDeadline,
   wasHit,
 } from './facts.ts'
 
@@ -48,6 +49,7 @@ function countRuns(history: History) {
     }
     return runs
       .filter((run) => run.ended < Infinity && !run.isDone && !diedWithServer(faults, run))
+      .filter((run) => !metDeadline(history, run.server, run))
       .filter((run) => !stops.some(({ target, began }) => target === mark && began < run.ended))
       .map(({ ended, pid }) => ({
         at: ended,
@@ -73,7 +75,10 @@ function checkEnd(history: History) {
       const { at, job } = read
       if (job === undefined) return undefined
       // Shells report a signal, and Atelier why a job cannot start.
-      const hasMessages = isStopped || runs.length === 0
+      const isDrained =
+        /for maintenance/.test(job.reason ?? '') &&
+        metDeadline(history, job.node, { began, ended: at })
+      const hasMessages = isStopped || isDrained || runs.length === 0
       const output = hasMessages ? read.output?.replaceAll(/^(?!job-).*\n/gm, '') : read.output
       const wrong = firstDifference(output ?? '', whole)
       if (wrong !== undefined) return `Its output has a gap, a repetition or other text: ${wrong}`
@@ -88,6 +93,7 @@ function checkEnd(history: History) {
       }
       const hasCause =
         isStopped ||
+        isDrained ||
         wasHit(faults, 'kill-server', job.node, span) ||
         (runs.length === 0 && couldNotStart(faults, job, span))
       if (isSuccess || hasCause) return undefined

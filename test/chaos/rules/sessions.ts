@@ -12,6 +12,7 @@ import {
   ideWith,
   isAcknowledged,
   mayBeLost,
+  metDeadline,
   overlap,
   wasHit,
 } from './facts.ts'
@@ -40,8 +41,11 @@ function endedIdes(history: History): readonly Finding[] {
     const since = (asked[ide.epoch - 1] ?? first).began
     const isEnded =
       asked.length > ide.epoch ||
+      // After a deadline, there are more epochs than requests.
+      asked.some(({ began }) => began > ide.began) ||
       stops.some((stop) => appliesBetween(stop, since, ide.ended)) ||
       isTooOld(history, ide.user, ide.ended - since) ||
+      metDeadline(history, ide.server, { began: since, ended: ide.ended }) ||
       diedWithServer(faults, ide)
     const text = `Its IDE (pid ${ide.pid}, epoch ${ide.epoch}, ${ide.server}) ended without a cause.`
     return isEnded ? [] : [{ at: ide.ended, subject: ide.session, text }]
@@ -67,6 +71,8 @@ function endedRows(history: History): readonly Finding[] {
       isTooOld(history, session.user, at - start.began) ||
       wasHit(faults, 'kill-server', session.node, span) ||
       couldNotStart(faults, session, span) ||
+      (/for maintenance .* again automatically/.test(session.reason ?? '') &&
+        metDeadline(history, session.node, span)) ||
       // A failover may bring back the row of a session that was replaced and then ended. `endedIdes` judges that end.
       (own.length > 0 &&
         own.every(({ ended }) => ended <= at) &&
@@ -87,6 +93,7 @@ function unaskedStarts(history: History): readonly Finding[] {
       .filter(({ session, began }) => session === ide.session && began < ide.began)
       // A session that had not become ready starts again when its server returns.
       .filter((each) => answered.has(each) || !diedWithServer(faults, each))
+      .filter((each) => !metDeadline(history, each.server, each))
     const asked = restarts.filter(({ target, began }) => target === ide.session && began < ide.at)
     const text = `Its IDE started again (pid ${ide.pid}, ${ide.server}) without a request.`
     return earlier.length > asked.length ? [{ at: ide.began, subject: ide.session, text }] : []

@@ -51,7 +51,19 @@ export function errorOf({ status, body }: Answer): string {
 /** Returns the fields of a session that the history keeps. */
 export function seenSession(session: SeenSession): SeenSession {
   const { id, user, name, node, state, desired, reason, startedAt, version } = session
-  return { id, user, name, node, state, desired, reason, startedAt, version }
+  const { willResume } = session
+  return {
+    id,
+    user,
+    name,
+    node,
+    state,
+    desired,
+    reason,
+    startedAt,
+    version,
+    ...(willResume && { willResume }),
+  }
 }
 
 /** Returns the fields of a job that the history keeps. */
