@@ -37,7 +37,7 @@ export function checkRequest(
     if (!/^[A-Za-z_][A-Za-z0-9_]*$/.test(name)) {
       throw wrong(`${name} is not a valid name for an environment variable.`)
     }
-    if (name.startsWith('ATELIER_') && name !== 'ATELIER_R_START')
+    if (name.startsWith('ATELIER_') && !['ATELIER_R_START', 'ATELIER_CREDENTIAL'].includes(name))
       throw wrong(`${name} is reserved: Atelier sets variables that begin with ATELIER_.`)
   }
   const texts = [script, workingDirectory, ...args, ...Object.values(environment)]

@@ -33,7 +33,7 @@ for (const name of ['nginx', 'haproxy'] as const) {
       t.strictSame(await visit(user, session, hintOf(session)), { status: 200, given: undefined })
       const stranger = new ApiUser({ address: user.address, cookie: 'a=b' })
       t.strictSame(await visit(stranger, session, hintOf(session)), {
-        status: 401,
+        status: 404,
         given: undefined,
       })
     }

@@ -8,7 +8,7 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { GITEA_PASSWORD, startGitea } from '../../fixtures/credentials/gitea.ts'
-import { runJob } from '../../fixtures/credentials/services.ts'
+import { writeScript, runJob } from '../../fixtures/credentials/services.ts'
 import { makeAccount, runAs } from '../../fixtures/identity/accounts.ts'
 import { BY_PASSWORD, makePamService } from '../../fixtures/identity/pam-service.ts'
 import { signInByPassword } from '../../fixtures/identity/sign-in.ts'
@@ -56,15 +56,17 @@ t.test('a user connects a real Gitea once, and Git works in her jobs', async (t)
     await runAs(account, [
       'sh',
       '-c',
-      'printf "[credential]\\nhelper=store\\n[user]\\nname=A\\nemail=a@example.org\\n" > ~/.gitconfig',
+      'printf "[credential]\\nhelper=store\\n[user]\\nname=A\\nemail=a@example.org\\n" > "$0"/.gitconfig',
+      account.home,
     ])
   }
   const push = (owner: string) =>
-    scripts.write(
+    writeScript(
+      scripts.directory,
       `${owner}.sh`,
       `cd "$(mktemp -d)"; git clone -q ${gitea.url}/${owner}/secret.git . && git commit -q --allow-empty -m x && git push -q && echo pushed`,
     )
-  const [ofAda, ofBob] = [await push('ada'), await push('bob')]
+  const [ofAda, ofBob] = [push('ada'), push('bob')]
   t.match(await runJob(user, { script: ofAda }), /You have not connected forge. Choose "Connect"/)
 
   const { page, signIn, screenshot } = await openBrowser(t)
@@ -90,14 +92,15 @@ t.test('a user connects a real Gitea once, and Git works in her jobs', async (t)
 
   await t.test('a stored password still works for a user who has not connected', async (t) => {
     const line = gitea.url.replace('//', `//bob:${GITEA_PASSWORD}@`)
-    await runAs(bob, ['sh', '-c', `echo ${line} > ~/.git-credentials`])
+    await runAs(bob, ['sh', '-c', `echo ${line} > ${bob.home}/.git-credentials`])
     t.equal(await runJob(colleague, { script: ofBob }), 'pushed\n')
   })
 
   await t.test('after an expiry, requests at both nodes use the refresh token once', async (t) => {
     const ask = (address: string) =>
       `curl -s -H "Authorization: Bearer $(cat "$ATELIER_CREDENTIAL_DIR/.key")" -w ' %{http_code}\\n' ${address}/credentials/files/forge | cksum &`
-    const script = await scripts.write(
+    const script = writeScript(
+      scripts.directory,
       'many.sh',
       `for _ in 1 2 3; do ${ask(one.address)} ${ask(two.address)} done; wait`,
     )

@@ -11,6 +11,7 @@ import {
   freePort,
   outputOf,
   PREFIX,
+  writeScript,
   runJob,
   serve,
 } from '../../fixtures/credentials/services.ts'
@@ -85,7 +86,11 @@ ticket_lifetime = ${TICKET_SECONDS}s\nrenew_lifetime = 1h\nclockskew = 5
   const colleague = await signInByPassword(two.address, bob)
   const query = (role: string) =>
     `${BIN}/psql -Atc 'select current_user' 'host=localhost hostaddr=127.0.0.1 port=${port} dbname=postgres user=${role}' 2>/dev/null || echo denied`
-  const script = await scripts.write('query.sh', `${query(ada.name)}\n${query(bob.name)}`)
+  const script = writeScript(
+    scripts.directory,
+    'query.sh',
+    `${query(ada.name)}\n${query(bob.name)}`,
+  )
   await until(async () => {
     const { items } = (await user.ask<{ items: { state: string }[] }>('GET', '/api/v1/nodes')).body
     return items?.some(({ state }) => state === 'failed' || state === 'lost') ?? true

@@ -13,6 +13,7 @@ import {
   outputOf,
   PREFIX,
   readLake,
+  writeScript,
   runJob,
   startLake,
 } from '../../fixtures/credentials/services.ts'
@@ -77,7 +78,7 @@ t.test('unchanged clients of AWS read a real MinIO as their user', async (t) => 
     JSON.parse((await atelier('user', 'show', name, '--json')).stdout).tokenSubject
   const [own, others] = [await subjectOf(ada.name), await subjectOf(bob.name)]
   await startLake(t, port, issuer, { [own]: 'of ada', [others]: 'of bob' })
-  const script = await scripts.write('read.sh', readLake(own, others))
+  const script = writeScript(scripts.directory, 'read.sh', readLake(own, others))
 
   await t.test('in jobs, with R, on Slurm and by a schedule', async (t) => {
     t.equal(await runJob(colleague, { script, environment }), 'denied\nof bob\n')
@@ -100,7 +101,8 @@ t.test('unchanged clients of AWS read a real MinIO as their user', async (t) => 
   })
 
   await t.test("groups, the user's choice and the user's own settings decide", async (t) => {
-    const role = await scripts.write(
+    const role = writeScript(
+      scripts.directory,
       'role.sh',
       'echo "[${AWS_ROLE_ARN:-}]"; env | grep -c atl_run; echo "$ATELIER_CREDENTIAL_DIR"',
     )
@@ -115,7 +117,8 @@ t.test('unchanged clients of AWS read a real MinIO as their user', async (t) => 
     await runAs(bob, [
       'sh',
       '-c',
-      'mkdir -p ~/.aws; printf "[default]\\r\\naws_access_key_id = x\\r\\n" > ~/.aws/credentials',
+      'cd "$0"; mkdir -p .aws; printf "[default]\\r\\naws_access_key_id = x\\r\\n" > .aws/credentials',
+      bob.home,
     ])
     t.match(await runJob(colleague, { script: role }), /^\[]\n/)
   })
@@ -123,7 +126,9 @@ t.test('unchanged clients of AWS read a real MinIO as their user', async (t) => 
   await t.test(
     'in a notebook, across an expiry, a new key, a killed node and an outage',
     async (t) => {
-      const session = await user.start('jupyterlab', 'Active', { node: one.name })
+      await atelier('node', 'drain', two.name)
+      const session = await user.start('jupyterlab')
+      t.equal(session.node, one.name)
       const kernel = await startKernel(user, session.url)
       const file = (
         await kernel.run('import os; print(os.environ["AWS_WEB_IDENTITY_TOKEN_FILE"])')
