@@ -64,7 +64,7 @@ t.test('a user connects a real Gitea once, and Git works in her jobs', async (t)
     writeScript(
       scripts.directory,
       `${owner}.sh`,
-      `cd "$(mktemp -d)"; git clone -q ${gitea.url}/${owner}/secret.git . && git commit -q --allow-empty -m x && git push -q && echo pushed`,
+      `cd "$(mktemp -d)"; git clone -q ${gitea.url}/${owner}/secret.git . && git commit -q --allow-empty -m x && git push -q 2>/dev/null && echo pushed`,
     )
   const [ofAda, ofBob] = [push('ada'), push('bob')]
   t.match(await runJob(user, { script: ofAda }), /You have not connected forge. Choose "Connect"/)
@@ -98,14 +98,15 @@ t.test('a user connects a real Gitea once, and Git works in her jobs', async (t)
 
   await t.test('after an expiry, requests at both nodes use the refresh token once', async (t) => {
     const ask = (address: string) =>
-      `curl -s -H "Authorization: Bearer $(cat "$ATELIER_CREDENTIAL_DIR/.key")" -w ' %{http_code}\\n' ${address}/credentials/files/forge | cksum &`
+      `curl -s -H "Authorization: Bearer $(cat "$ATELIER_CREDENTIAL_DIR/.key")" -o /dev/null -w '%{http_code}\\n' ${address}/credentials/files/forge &`
     const script = writeScript(
       scripts.directory,
       'many.sh',
       `for _ in 1 2 3; do ${ask(one.address)} ${ask(two.address)} done; wait`,
     )
     await delay(TOKEN_SECONDS * 1000)
-    t.equal(new Set((await runJob(user, { script })).trim().split('\n')).size, 1)
+    // Gitea would refuse a second use, and the connection would lapse.
+    t.equal(await runJob(user, { script }), '200\n'.repeat(6))
     await delay(TOKEN_SECONDS * 1000)
     t.equal(await runJob(user, { script: ofAda }), 'pushed\n')
   })
