@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type * as Nginx from '../../src/gateway/nginx.ts'
 import type { Program } from '../processes.ts'
 import { nginxCommand, nginxConfig } from '../upstream/nginx-config.ts'
 import { answers } from '../upstream/upstream.ts'
@@ -33,7 +34,7 @@ const COMMANDS = {
     const read = (file: string) => readFileSync(join(checkout, 'nginx', file), 'utf8')
     const { upstreamFile } = (await import(
       join(checkout, 'dist/src/gateway/nginx.js')
-    )) as typeof import('../../src/gateway/nginx.ts')
+    )) as typeof Nginx
     const places = ports.map((each) => `127.0.0.1:${each}`)
     const named = Object.fromEntries(places.map((place, at) => [`node-${at + 1}`, place]))
     const site = read('sites-available/atelier')

@@ -63,7 +63,7 @@ export function claimsOf(
     .parse(answers.teams)
     .filter(({ organization }) => orgs.includes(organization))
     .map(({ organization, slug, name }) => `${organization}:${(slug ?? name).toLowerCase()}`)
-  const name = String(person?.['login'] ?? '').toLowerCase()
+  const name = z.string().parse(person?.['login']).toLowerCase()
   // Users write the other fields of their profiles themselves.
   return { sub, preferred_username: name, groups: [...orgs, ...teams] }
 }

@@ -6,7 +6,6 @@ import type {
 } from 'openid-client'
 import { AtelierError } from '../../errors.ts'
 import type { LiveConfig } from '../../config/live-config.ts'
-import { PlainProvider } from '../oauth/plain-provider.ts'
 import type { ProviderPerson } from '../users/user.ts'
 import type { SignInAttempt } from './attempts.ts'
 import { clientSecret } from './client-secret.ts'
@@ -51,12 +50,6 @@ export function redirectUri(address: string): string {
 
 /** An identity provider with OpenID Connect or with plain OAuth. */
 export type Provider = Pick<OpenIdProvider, keyof OpenIdProvider>
-
-/** Returns the provider of the method openid. */
-export function configuredProvider(parts: { readonly live: Pick<LiveConfig, 'config'> }): Provider {
-  const isPlain = parts.live.config.auth.oauth_service !== undefined
-  return isPlain ? new PlainProvider(parts) : new OpenIdProvider(parts)
-}
 
 /**
  * The configured identity provider. Every method but `renew` throws SIGN_IN_UNAVAILABLE if it does not answer or if the

@@ -86,7 +86,7 @@ t.test('the answer of another service counts as claims', async (t) => {
     oauth_token_url: `${url}/login/oauth/access_token`,
     oauth_user_url: `${url}/api/v3/user`,
   })
-  t.has(claims, { sub: '7', login: 'Ann', groups: ['sudo'] })
+  t.strictSame(claims, { id: 7, sub: '7', login: 'Ann', name: 'root', groups: ['sudo'] })
 })
 
 t.test(

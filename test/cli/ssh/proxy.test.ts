@@ -63,7 +63,7 @@ function newProxy(t: Test) {
     },
   })
   t.intercept(Server.prototype, 'open', {
-    value: async (session: string, query: { stream: string }) => {
+    value: async ({ id: session }: { id: string }, query: { stream: string }) => {
       proxy.attempts.push({ session, query, at: Date.now() })
       if (proxy.failure !== undefined) throw proxy.failure
       proxy.sockets.push(new Socket())

@@ -9,6 +9,7 @@ import { fakeTimers } from '../../fixtures/fake-timers.ts'
 import { agentOf } from '../../ides/ssh/fixtures.ts'
 
 const ACCESS = { address: 'http://localhost', token: 'secret' }
+const SESSION = { id: 's1', node: 'node-1' }
 const STREAM = { stream: 'a' }
 
 const serverWith = (listener: RequestListener, access = {}) =>
@@ -40,7 +41,7 @@ t.test(
       requests.push(request)
       socket.send('early')
     })
-    const opening = new Server(ACCESS, { agent: agentOf(server) }).open('s1', {
+    const opening = new Server(ACCESS, { agent: agentOf(server) }).open(SESSION, {
       stream: 'a',
       key: '+',
     })
@@ -67,7 +68,7 @@ t.test('retries only what may pass: outages, rate limits and a moved session', a
   ] as const) {
     const body = JSON.stringify({ error: { code, message: 'No.' } })
     const server = serverWith((_request, response) => response.writeHead(status).end(body))
-    for (const attempt of [() => server.open('s1', STREAM), () => server.request('GET', '/')])
+    for (const attempt of [() => server.open(SESSION, STREAM), () => server.request('GET', '/')])
       t.strictSame(await failureOf(attempt()), { code, message: 'No.', isRetried })
   }
 })
@@ -85,7 +86,7 @@ t.test('retries if something else answers, such as a balancer', async (t) => {
   fakeTimers(t)
   for (const body of ['<html>', '{}', '{"error":{"code":"A"}}', '{"error":{"message":"No."}}']) {
     const server = serverWith((_request, response) => response.writeHead(403).end(body))
-    t.strictSame(await failureOf(server.open('s1', STREAM)), {
+    t.strictSame(await failureOf(server.open(SESSION, STREAM)), {
       code: 'NOT_ATELIER',
       message: 'http://localhost responded with status 403, and not as an Atelier server.',
       isRetried: true,
@@ -102,7 +103,7 @@ t.test('retries without a network, and behind an untrusted certificate', async (
     const createConnection = (_options: unknown, done: (error: Error) => void) =>
       done(Object.assign(new Error('reason'), { code }))
     const server = new Server(ACCESS, { agent: Object.assign(new Agent(), { createConnection }) })
-    for (const attempt of [() => server.open('s1', STREAM), () => server.request('GET', '/')])
+    for (const attempt of [() => server.open(SESSION, STREAM), () => server.request('GET', '/')])
       t.strictSame(await failureOf(attempt()), { code: 'NOT_RUNNING', message, isRetried: true })
   }
 })
@@ -115,7 +116,7 @@ t.test('waits 10 s to resume, and 40 s for a first WebSocket', async (t) => {
     [{ ...STREAM, key: 'k' }, 40_000],
   ] as const) {
     const retried: boolean[] = []
-    failureOf(silent.open('s1', query)).then(({ isRetried }) => retried.push(isRetried))
+    failureOf(silent.open(SESSION, query)).then(({ isRetried }) => retried.push(isRetried))
     await pass(limit - 1)
     t.strictSame(retried, [])
     await pass(1)

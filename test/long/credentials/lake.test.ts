@@ -181,7 +181,10 @@ t.test('unchanged clients of AWS read a real MinIO as their user', async (t) => 
         (await atelier('audit', 'list', '--action', 'credential')).stdout,
         /credential.issued/,
       )
-      t.match((await atelier('audit', 'list', '--action', 'admin.request')).stdout, /operation=rotateSigningKey/)
+      t.match(
+        (await atelier('audit', 'list', '--action', 'admin.request')).stdout,
+        /operation=rotateSigningKey/,
+      )
       t.strictSame(await leaksOf(cluster, [first, 'atl_run.']), [])
     },
   )

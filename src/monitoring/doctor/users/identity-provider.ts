@@ -1,5 +1,6 @@
 import { reasonOf } from '../../../auth/openid/failures.ts'
-import { configuredProvider, redirectUri } from '../../../auth/openid/provider.ts'
+import { configuredProvider } from '../../../auth/openid/configured-provider.ts'
+import { redirectUri } from '../../../auth/openid/provider.ts'
 import { renewsOffline } from '../../../config/tables/auth-table.ts'
 import { failed, ok, skipped, warning, type Check } from '../check.ts'
 import { unreadableByNode } from './provider-files.ts'
