@@ -13,7 +13,10 @@ const IMAGES = 'test/long/chart/chart-images.sh'
 const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] = [
   [/^(apps\/(examples|real-checks|slurm)|kubernetes\/apps)\./, 'test/long/apps/install.sh'],
   [/^browser\/web-apps\./, 'test/long/browser/install-frameworks.js'],
-  [/^(chaos|installation\/deb\.|tour\/|upgrade\/)/, 'test/fixtures/releases/build.sh'],
+  [
+    /^(chaos|installation\/deb\.|maintenance\/earlier|tour\/|upgrade\/)/,
+    'test/fixtures/releases/build.sh',
+  ],
   [/^chart\//, IMAGES, 'atelier'],
   [/^grid-engine\//, 'test/long/grid-engine/fixtures/install.sh'],
   [
@@ -32,6 +35,13 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
     OF_LIMITS.join(' '),
     '',
     'trixie',
+  ],
+  [
+    /^maintenance\/reboots\./,
+    'test/fixtures/hosts/debian-root.sh',
+    TEST_CACHE,
+    'python3 r-base-core',
+    'openssh-server postgresql',
   ],
   [/^notebooks\//, 'test/long/notebooks/download-wheels.js'],
   [/^notebooks\/server-extensions\./, 'test/long/notebooks/install-extensions.js'],

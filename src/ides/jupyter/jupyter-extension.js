@@ -197,8 +197,10 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
     })
     void dialog.launch().catch(() => undefined)
     const session = await untilRunning(say).finally(() => dialog.dispose())
-    run = session.startedAt
     await startKernels()
+    // If the connection has failed meanwhile, this throws, and the next look starts the kernels.
+    await ask('GET', `/sessions/${SESSION}`)
+    run = session.startedAt
     sayLoss(session)
     Notification.success('The session runs again. You can save your changes now.')
   }

@@ -1,0 +1,57 @@
+import t from 'tap'
+import type { NodeJson } from '../../../src/api/nodes/node-json.ts'
+import type { SessionJson } from '../../../src/api/sessions/session-json.ts'
+import { dataDirectory } from '../../fixtures/atelier.ts'
+import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
+import { startTestCluster } from '../../fixtures/cluster.ts'
+import { JobScripts } from '../../fixtures/jobs/jobs.ts'
+import { programOf } from '../../fixtures/releases/releases.ts'
+import { until } from '../../fixtures/until.ts'
+
+const program = programOf('d66704e6')
+const cluster = await startTestCluster(t, { nodes: 1, inheriting: true, program })
+const [old] = cluster.nodes
+if (old === undefined) throw new Error('there is no node')
+const atOld = await cluster.signIn(old)
+const added = await cluster.add('node-2')
+await added.revive()
+const user = atOld.at(added.address)
+await untilAllSeeAll(user, { ...cluster, nodes: [old, added] })
+const drain = (name: string, body: object) =>
+  user.ask<NodeJson>('POST', `/api/v1/nodes/${name}/drain`, body)
+const now = () => ({ deadline: new Date().toISOString() })
+
+await t.test('a mistaken deadline is refused, and drains nothing', async (t) => {
+  for (const [body, message] of [
+    [{ deadline: '2020-01-01T18:00:00Z' }, /deadline: must not be in the past/],
+    [{ deadline: 'Tuesday' }, /deadline: must be a time such as/],
+    [{ reason: 'New kernel' }, /reason: needs a deadline/],
+    [{ ...now(), reason: '\u001B[2J' }, /reason: must not contain control characters/],
+  ] as const)
+    t.match(await drain(old.name, body), { status: 400, body: { error: { message } } })
+  t.strictSame(await cluster.db.query('select name from atelier.nodes where draining'), [])
+})
+
+await t.test('a node of release d66704e6 respects deadlines, also its own', async (t) => {
+  const { id } = await user.start('jupyterlab', 'Active', { node: old.name })
+  const resumedOn = (node: string) =>
+    until(async () => {
+      const { body } = await user.ask<SessionJson>('GET', `/api/v1/sessions/${id}`)
+      return body.node === node && body.resumed !== undefined
+    })
+  await drain(old.name, now())
+  await resumedOn(added.name)
+
+  await drain(added.name, now())
+  await user.untilState(id, 'Stopped')
+  const script = await (await JobScripts.in(await dataDirectory(t))).write('late.sh', 'true')
+  for (const [path, body] of [
+    ['sessions', { ide: 'jupyterlab' }],
+    [`sessions/${id}/restart`, undefined],
+    ['jobs', { script }],
+  ] as const)
+    t.match((await atOld.ask('POST', `/api/v1/${path}`, body)).body, { error: { code: 'NO_NODE' } })
+
+  await atOld.ask('POST', `/api/v1/nodes/${old.name}/undrain`)
+  await resumedOn(old.name)
+})
