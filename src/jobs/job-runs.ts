@@ -4,6 +4,7 @@ import { type RowCopies, submissionKey } from '../launcher/row-copies.ts'
 import { keepOutputTag } from '../launcher/service/plugin-requests.ts'
 import type { Job, JobSpec } from '../launcher/service/job.ts'
 import type { Launcher, LauncherClusters } from '../launcher/service/launcher.ts'
+import { LOCAL_CLUSTER } from '../launcher/service/service.ts'
 import { jobLimits } from '../sessions/grants.ts'
 import type { JobCommand } from './job-command.ts'
 import { copyOfJob, type JobCopy, jobKey } from './job-copy.ts'
@@ -158,7 +159,10 @@ export class JobRuns {
       ],
       ...(job.limits !== null && jobLimits(job.profile, job.limits)),
     }
-    const whole = withSbatchOptions(withOptions(spec, job.options), job.batch?.applied?.sbatch)
+    // The local plugin refuses a time limit, which only decides whether the job starts before a maintenance.
+    const isLocal = (job.cluster ?? LOCAL_CLUSTER) === LOCAL_CLUSTER
+    const options = isLocal ? { ...job.options, timeLimitSeconds: null } : job.options
+    const whole = withSbatchOptions(withOptions(spec, options), job.batch?.applied?.sbatch)
     const key = jobKey(job)
     return this.#launcher.submit(await this.#copies.attach(whole, key, copyOfJob(job)), key)
   }

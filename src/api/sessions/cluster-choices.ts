@@ -13,6 +13,7 @@ import type { ResourceOptions } from '../../sessions/resource-options.ts'
 import type { GpuPool } from '../../sessions/gpu-pool.ts'
 import type { Profiles } from '../../sessions/grants.ts'
 import type { Limits } from '../../sessions/limits.ts'
+import { LOCAL_CLUSTER } from '../../launcher/service/service.ts'
 import type { Api } from '../api.ts'
 
 const amount = (what: string) =>
@@ -154,7 +155,7 @@ export async function checkChoice(
     throw new AtelierError('CLUSTER_UNKNOWN', message)
   }
   // On Atelier's own servers, the time limit of a job decides whether it starts before a maintenance.
-  const unchecked = what === 'jobs' && !cluster.isElsewhere && { timeLimitSeconds: null }
+  const unchecked = what === 'jobs' && cluster.name === LOCAL_CLUSTER && { timeLimitSeconds: null }
   const problems = optionProblems(cluster, { ...options, ...unchecked })
   if (problems.length === 0) return
   const said = problems.map(({ field, message }) => `options.${field}: ${message}`)

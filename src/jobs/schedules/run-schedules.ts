@@ -38,21 +38,18 @@ const LONGEST_PERIOD_MS = 2000
 /** Minimum interval between checks while something is due. */
 const SHORTEST_PERIOD_MS = 20
 
+/** Returns whether a user has access, and else the reason. */
+export interface OwnerAccess {
+  check(user: string): Promise<{ readonly admitted: boolean; readonly why?: string }>
+}
+
 interface RunSchedulesParts {
   readonly store: Pick<ScheduleStore, 'now' | 'claim' | 'untilDue' | 'run' | 'pass' | 'postpone'>
   readonly jobs: Pick<Jobs, 'prepare'>
   readonly placement: Pick<Placement, 'place'>
   readonly gate: Pick<TakeBackGate, 'isOpen'>
-  readonly accounts: {
-    /** Returns whether a user has access, and else the reason. */
-    check(user: string): Promise<{ readonly admitted: boolean; readonly why?: string }>
-  }
-  readonly maintenance?: {
-    /** True while a maintenance leaves no node that could start a job. */
-    holdsSchedules(): boolean
-    /** True if a server was in maintenance at this time. */
-    covers(time: Date): boolean
-  }
+  readonly accounts: OwnerAccess
+  readonly maintenance?: { holdsSchedules(): boolean; covers(time: Date): boolean }
   /** Called for each new job. */
   readonly started: (job: WorkbenchJob) => void
   readonly log: Log

@@ -1,4 +1,5 @@
 import { asAtelierError, AtelierError, type ErrorCode } from '../../errors.ts'
+import type { OwnerAccess } from '../../jobs/schedules/run-schedules.ts'
 import type { TakeBackGate } from '../../jobs/take-back-jobs.ts'
 import type { Log } from '../../log.ts'
 import type { SessionCache } from '../../sessions/session-cache.ts'
@@ -32,10 +33,7 @@ interface ResumeSessionsParts {
   readonly store: Pick<SessionStore, 'update'>
   readonly sessionCache: SessionCache
   readonly gate: Pick<TakeBackGate, 'isOpen'>
-  readonly accounts: {
-    /** Returns whether a user has access, and else the reason. */
-    check(user: string): Promise<{ readonly admitted: boolean; readonly why?: string }>
-  }
+  readonly accounts: OwnerAccess
   readonly log: Log
 }
 

@@ -48,6 +48,12 @@ t.test('a job submitted to one node can be read from the other', async (t) => {
   )
 })
 
+t.test('a job with a time limit runs on a node', async (t) => {
+  const script = await scripts.write('limited.sh', 'exit 0')
+  const { id } = await submit(user, { script, options: { timeLimitSeconds: 3600 } })
+  t.equal((await untilJob(user, id, { state: 'Finished' })).exitCode, 0)
+})
+
 t.test('a repeated request with the same idempotency key creates one job', async (t) => {
   const script = await scripts.write('once.sh', 'exit 0')
   const send = (at: typeof user, body: object) =>
