@@ -70,7 +70,10 @@ await t.test('the affected users are told, and can move a session', async (t) =>
   await user.untilTerminal(/stops in 2\d minutes/)
   await on('node-1', 'atelier node undrain node-2 --user ada')
   await page.getByText('Stops for maintenance').first().waitFor({ state: 'detached' })
-  await lab.getByText(/This session stops/).waitFor({ state: 'detached' })
+  await lab
+    .getByText(/This session stops/)
+    .first()
+    .waitFor({ state: 'detached' })
   await until(async () =>
     /drainNode.*New kernel|New kernel.*drainNode/.test(await on('node-1', 'atelier audit export')),
   )

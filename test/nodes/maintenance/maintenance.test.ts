@@ -61,7 +61,7 @@ async function clusterOf(t: Test, ...names: string[]) {
     row: (id: string) => sessionCache.get(id),
     start: async (more: object = {}, user = 'ann') =>
       (await sessions.startSession(user, { ...WANTED, ...more })).session,
-    async drain(name: string, deadline?: Date | null) {
+    drain: async (name: string, deadline?: Date | null) => {
       await nodeStore.setDraining(
         name,
         true,
@@ -69,18 +69,18 @@ async function clusterOf(t: Test, ...names: string[]) {
       )
       await nodes.readAll()
     },
-    async undrain(name: string) {
+    undrain: async (name: string) => {
       // As a node of release d66704e6 does it.
       await database.query('update atelier.nodes set draining = false where name = $1', [name])
       await nodes.readAll()
     },
     /** Does the work of the reconciler. */
-    async settle() {
+    settle: async () => {
       await database.query(`update atelier.sessions set version = version + 1, reason = stop_reason,
         state = case state when 'Stopping' then 'Stopped' else 'Active' end where state in ('Stopping', 'Starting')`)
       sessionCache.apply(await store.all())
     },
-    async run() {
+    run: async () => {
       unfinished.apply(await jobs.unfinished())
       await stop.activate()
       await resume.activate(new AbortController().signal)
