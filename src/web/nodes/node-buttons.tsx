@@ -47,11 +47,6 @@ export function NodeButtons({
             Drain
           </Button>
         )}
-        {node.draining && isHere(node) && (
-          <Button {...look} aria-label={`Deadline of ${name}`} onClick={drain.open}>
-            Deadline…
-          </Button>
-        )}
         {actions.includes('undrain') && (
           <Button
             {...look}
@@ -66,6 +61,11 @@ export function NodeButtons({
             }
           >
             Undrain
+          </Button>
+        )}
+        {node.draining && isHere(node) && (
+          <Button {...look} aria-label={`Deadline of ${name}`} onClick={drain.open}>
+            Deadline…
           </Button>
         )}
         {actions.includes('remove') && (
