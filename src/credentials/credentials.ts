@@ -2,8 +2,9 @@ import type { Audit } from '../audit/audit-event.ts'
 import { Repeats } from '../audit/repeats.ts'
 import type { KnownUsers } from '../auth/users/known-users.ts'
 import type { UserAccess } from '../auth/users/user-access.ts'
+import type { Config } from '../config.ts'
 import type { LiveConfig } from '../config/live-config.ts'
-import { type CredentialTable, sourceOf } from '../config/tables/credentials-table.ts'
+import { sourceOf } from '../config/tables/credentials-table.ts'
 import { AtelierError } from '../errors.ts'
 import type { Connections } from './connections/connections.ts'
 import { claimsOf } from './issuer/issuer.ts'
@@ -13,7 +14,7 @@ import type { Run, RunKeys } from './run-keys.ts'
 import { runSetup } from './run-setup.ts'
 
 /** A credential of the configuration, with its name. */
-export type NamedCredential = readonly [name: string, table: CredentialTable]
+export type NamedCredential = readonly [name: string, table: Config['credentials'][string]]
 
 interface CredentialsParts {
   readonly live: Pick<LiveConfig, 'config'>

@@ -17,6 +17,10 @@ const PRINTS_NO_ANSWER = [
   'atelier plugin grid-engine',
   'atelier plugin kubernetes',
   'atelier completion',
+  // They print a token or a document, or write files.
+  'atelier credential token',
+  'atelier credential policy',
+  'atelier credential documents',
   // Prints the output of a job.
   'atelier job logs',
 ]

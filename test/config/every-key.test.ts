@@ -227,6 +227,11 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'auth.openid_passwd_file': { file: 'openid-accounts.test.ts', sets: /openid_passwd_file=\$\{/ },
   'auth.openid_group_file': { file: 'openid-accounts.test.ts', sets: /openid_group_file=\$\{/ },
   'auth.openid_trust_plain_names': { file: 'assertion.test.ts', sets: /trust_plain_names: true/ },
+  'auth.oauth_service': { file: 'sign-in.test.ts', sets: /oauth_service: 'gitea'/ },
+  'auth.oauth_organisations': { file: 'sign-in.test.ts', sets: /oauth_organisations: \[/ },
+  'auth.oauth_authorize_url': { file: 'plain-provider.test.ts', sets: /oauth_authorize_url: `/ },
+  'auth.oauth_token_url': { file: 'plain-provider.test.ts', sets: /oauth_token_url: `/ },
+  'auth.oauth_user_url': { file: 'plain-provider.test.ts', sets: /oauth_user_url: `/ },
   'auth.saml_metadata_url': { file: 'saml.test.ts', sets: /saml_metadata_url: `/ },
   'auth.saml_metadata_file': { file: 'provider.test.ts', sets: /saml_metadata_file: private/ },
   'auth.saml_entity_id': { file: 'response.test.ts', sets: /saml_entity_id: 'urn/ },
@@ -645,7 +650,7 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   },
   'credentials.<name>.url': { file: 'git.test.ts', sets: /url: gitea\.url/ },
   'credentials.<name>.client_id': { file: 'git.test.ts', sets: /client_id,/ },
-  'credentials.<name>.client_secret': { file: 'git.test.ts', sets: /client_secret_file }/ },
+  'credentials.<name>.client_secret': { file: 'git.test.ts', sets: /client_secret_file,/ },
   'credentials.<name>.scopes': { file: 'git.test.ts', sets: /scopes: \[/ },
   'credentials.<name>.authorize_url': (t) => {
     t.equal(endpointsOf({ kind: 'github', authorize_url: 'a' }).authorize, 'a')
@@ -682,8 +687,8 @@ t.test('every configuration key has a proof that it is used', async (t) => {
 })
 
 const tests = join(import.meta.dirname, '..')
-/** The files that a proof can name: tests with real processes, their fixtures, and tests with real SAML responses. */
-const FILES = ['e2e', 'long', 'fixtures', 'auth/saml'].flatMap((folder) =>
+/** The files that a proof can name: tests with real processes, their fixtures, and tests with a provider's responses. */
+const FILES = ['e2e', 'long', 'fixtures', 'auth/saml', 'auth/oauth'].flatMap((folder) =>
   readdirSync(join(tests, folder), { encoding: 'utf8', recursive: true }).map((path) =>
     join(folder, path),
   ),

@@ -10,7 +10,11 @@ t.test('each metric on the pages exists', (t) => {
     [...text.matchAll(/\batelier_[a-z_]+\b(?!\.deb|\*)/g)].map(([name]) => ({ file, name })),
   )
   t.ok(named.length >= known.length)
-  for (const { file, name } of named) t.ok(known.includes(name), `${file}: ${name}`)
+  for (const { file, name } of named) {
+    // A histogram also has a series with its count.
+    const isKnown = known.includes(name.replace(/(?<=_seconds)_count$/, ''))
+    t.ok(isKnown, `${file}: ${name}`)
+  }
   t.end()
 })
 

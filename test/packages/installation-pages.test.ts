@@ -7,7 +7,7 @@ import { pageNamed } from '../docs/fixtures/pages.ts'
 
 /** The pages for running a cluster, with the servers that each names. */
 const OPERATION_PAGES = {
-  'nodes.md': ['database', 'node-1', 'node-2', 'balancer'],
+  'nodes.md': ['database', 'node-1', 'node-2', 'balancer', 'workstation'],
   'upgrade.md': ['node-1', 'node-2', 'balancer'],
   'backup.md': ['node-1', 'node-2'],
   'keys.md': ['database', 'node-1', 'node-2'],

@@ -3,15 +3,12 @@ import type { Config } from '../../config.ts'
 import { AtelierError } from '../../errors.ts'
 import { Misconfigured } from '../openid/failures.ts'
 
-/** The settings of a provider without OpenID Connect. */
-export type PlainSettings = Config['auth']
-
 const SCOPES = { github: ['read:org'], gitea: ['read:user', 'read:organization'] }
 
 /** Returns the configured service, with its scopes and the address that describes the user. */
-export function serviceOf(auth: PlainSettings) {
-  const { oauth_service: kind = 'other' } = auth
-  const url = (auth.openid_issuer ?? '').replace(/\/+$/, '')
+export function serviceOf(config: Pick<Config, 'auth'>) {
+  const { oauth_service: kind = 'other' } = config.auth
+  const url = (config.auth.openid_issuer ?? '').replace(/\/+$/, '')
   const api =
     url === 'https://github.com'
       ? 'https://api.github.com'
@@ -19,11 +16,11 @@ export function serviceOf(auth: PlainSettings) {
   return {
     kind,
     url,
-    client_id: auth.openid_client_id,
-    authorize_url: auth.oauth_authorize_url,
-    token_url: auth.oauth_token_url,
-    user: auth.oauth_user_url ?? `${api}/user`,
-    scopes: kind === 'other' ? auth.openid_scopes : SCOPES[kind],
+    client_id: config.auth.openid_client_id,
+    authorize_url: config.auth.oauth_authorize_url,
+    token_url: config.auth.oauth_token_url,
+    user: config.auth.oauth_user_url ?? `${api}/user`,
+    scopes: kind === 'other' ? config.auth.openid_scopes : SCOPES[kind],
     hasOrganisations: kind !== 'other',
   }
 }
@@ -38,16 +35,16 @@ const team = z.object({ organization: organisation, slug: z.string().optional(),
 
 /** Turns the answers of a service's API into claims. Throws ACCOUNT_REFUSED for a user outside the listed organisations. */
 export function claimsOf(
-  auth: Pick<PlainSettings, 'oauth_service' | 'oauth_organisations'>,
+  config: Pick<Config, 'auth'>,
   answers: { person: unknown; orgs: readonly unknown[]; teams: readonly unknown[] },
 ): Readonly<Record<string, unknown>> & { readonly sub: string } {
   const person = personAnswer.safeParse(answers.person).data
   const subject = person?.id ?? person?.sub
   if (subject === undefined) throw new Misconfigured('The service sent a user without id or sub.')
   const sub = String(subject)
-  if (auth.oauth_service === 'other') return { ...person, sub }
+  if (config.auth.oauth_service === 'other') return { ...person, sub }
   // Anybody can found an organisation that is named like a group of administrators.
-  const listed = auth.oauth_organisations.map((name) => name.toLowerCase())
+  const listed = config.auth.oauth_organisations.map((name) => name.toLowerCase())
   const orgs = z
     .array(organisation)
     .parse(answers.orgs)

@@ -6,7 +6,7 @@ import { clientSecret } from '../openid/client-secret.ts'
 import { explainFailure } from '../openid/failures.ts'
 import { fetchFromProvider } from '../openid/provider-fetch.ts'
 import type { Provider, ProviderAnswer } from '../openid/provider.ts'
-import { claimsOf, type PlainSettings, serviceOf } from './plain-claims.ts'
+import { claimsOf, serviceOf } from './plain-claims.ts'
 import { beginAuthorization, codeGrant, type OAuthTokens, requestTokens } from './oauth-client.ts'
 
 const ANSWER_MS = 10_000
@@ -24,7 +24,7 @@ export class PlainProvider implements Provider {
   }
 
   async begin(redirectUri: string, { mayChange }: { readonly mayChange: boolean }) {
-    const service = serviceOf(this.#auth)
+    const service = serviceOf(this.#live.config)
     const { url, attempt } = beginAuthorization(service, { redirectUri, scopes: service.scopes })
     const choice = mayChange ? '&prompt=select_account' : ''
     return { url: url + choice, attempt: { ...attempt, nonce: '' } }
@@ -39,7 +39,7 @@ export class PlainProvider implements Provider {
       throw failed('This sign-in has expired or was already used. Sign in again.')
     }
     const claims = await this.#claims(tokens).catch((error) => Promise.reject(this.#explain(error)))
-    const person = { issuer: this.#auth.openid_issuer ?? '', subject: claims.sub }
+    const person = { issuer: this.#live.config.auth.openid_issuer ?? '', subject: claims.sub }
     return { claims, refresh: refreshOf(tokens), userInfoFailure: undefined, person, idToken: '' }
   }
 
@@ -80,26 +80,22 @@ export class PlainProvider implements Provider {
     await this.#request({ grant_type: 'refresh_token', refresh_token: 'none' })
   }
 
-  get #auth(): PlainSettings {
-    return this.#live.config.auth
-  }
-
   #explain(error: unknown): AtelierError {
     const isExplained = error instanceof AtelierError && error.code !== 'SERVICE_FAILED'
-    return isExplained ? error : explainFailure(error, this.#auth)
+    return isExplained ? error : explainFailure(error, this.#live.config.auth)
   }
 
   async #request(grant: Readonly<Record<string, string>>): Promise<OAuthTokens | undefined> {
     try {
       const secret = clientSecret(this.#live.config)
-      return await requestTokens({ ...serviceOf(this.#auth), client_secret: secret }, grant)
+      return await requestTokens({ ...serviceOf(this.#live.config), client_secret: secret }, grant)
     } catch (error) {
       throw this.#explain(error)
     }
   }
 
   async #claims({ access_token: token }: OAuthTokens) {
-    const { kind, user, hasOrganisations } = serviceOf(this.#auth)
+    const { kind, user, hasOrganisations } = serviceOf(this.#live.config)
     const read = async (url: string) => {
       const response = await fetchFromProvider(url, {
         method: 'GET',
@@ -127,7 +123,11 @@ export class PlainProvider implements Provider {
       return items
     }
     const person = await read(user)
-    return claimsOf(this.#auth, { person, orgs: await list('orgs'), teams: await list('teams') })
+    return claimsOf(this.#live.config, {
+      person,
+      orgs: await list('orgs'),
+      teams: await list('teams'),
+    })
   }
 }
 

@@ -9,8 +9,8 @@ import { ALGORITHM } from './signing-keys.ts'
 export const DOCUMENTS = { discovery: '/.well-known/openid-configuration', keys: '/keys.json' }
 
 /** Returns the address that tokens name as their issuer. */
-export function issuerOf({ issuer, routing }: Pick<Config, 'issuer' | 'routing'>): string {
-  return issuer.url ?? `${routing.public_url}/credentials`
+export function issuerOf(config: Pick<Config, 'issuer' | 'routing'>): string {
+  return config.issuer.url ?? `${config.routing.public_url}/credentials`
 }
 
 /** Returns the document by which other services find the keys (OpenID Connect Discovery 1.0). */

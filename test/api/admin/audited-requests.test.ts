@@ -118,5 +118,6 @@ t.test('no route checks the role itself, which would bypass the audit log', asyn
   const checking = readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts'))
     .filter((file) => /\brole [!=]==/.test(readFileSync(new URL(file, folder), 'utf8')))
-  t.strictSame(checking.toSorted(), ['others.ts'])
+  // The second only chooses the code of a refusal.
+  t.strictSame(checking.toSorted(), ['others.ts', 'sign-in/signed-in.ts'])
 })

@@ -7,7 +7,7 @@ t.test(
     for (const allHaveKeys of [false, true]) {
       const parts = {
         signIns: {
-          visitor: async () => ({ user: 'boss', role: 'administrator' }),
+          visitor: async () => ({ signIn: { id: 'a' }, user: 'boss', role: 'administrator' }),
           renewal: async () => undefined,
           follow: () => () => undefined,
         },

@@ -45,9 +45,11 @@ async function startGitHub(t: Test) {
     const provider = new PlainProvider({
       live: { config: configOf({ openid_issuer: url, ...auth }) },
     })
-    const { attempt } = await provider.begin('https://atelier/sign-in', { mayChange: false })
+    const { attempt, url: page } = await provider.begin('https://atelier/sign-in', {
+      mayChange: false,
+    })
     const answer = await provider.finish(attempt, new URLSearchParams({ code: 'x' }))
-    return { ...answer, renew: () => provider.renew(answer.refresh?.token ?? '', '7') }
+    return { ...answer, page, renew: () => provider.renew(answer.refresh?.token ?? '', '7') }
   }
   return { url, state, signIn }
 }
@@ -80,12 +82,13 @@ t.test('a renewal tells a user who has left from a failure of the service', asyn
 
 t.test('the answer of another service counts as claims', async (t) => {
   const { url, signIn } = await startGitHub(t)
-  const { claims } = await signIn({
+  const { claims, page } = await signIn({
     oauth_service: 'other',
     oauth_authorize_url: `${url}/authorize`,
     oauth_token_url: `${url}/login/oauth/access_token`,
     oauth_user_url: `${url}/api/v3/user`,
   })
+  t.match(page, `${url}/authorize?`)
   t.strictSame(claims, { id: 7, sub: '7', login: 'Ann', name: 'root', groups: ['sudo'] })
 })
 

@@ -48,7 +48,7 @@ t.test(
     const { socket, hostKey } = await opening
     await pass()
     const url = '/s/s1/.atelier/ssh?stream=a&key=%2B'
-    t.has(requests[0]?.headers, { authorization: 'Bearer secret' })
+    t.has(requests[0]?.headers, { authorization: 'Bearer secret', cookie: 'atelier-node=node-1' })
     t.strictSame([requests[0]?.url, hostKey, socket.extensions, count()], [url, 'KEY', '', 0])
     socket.resume()
     t.equal(String((await once(socket, 'message'))[0]), 'early')
