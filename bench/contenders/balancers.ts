@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { tsImport } from 'tsx/esm/api'
 import type * as Nginx from '../../src/gateway/nginx.ts'
 import type { Program } from '../processes.ts'
 import { nginxCommand, nginxConfig } from '../upstream/nginx-config.ts'
@@ -8,7 +9,7 @@ import { freePort, type Workplace } from '../workplace.ts'
 
 /** What a load balancer stands in front of. */
 export interface Behind {
-  /** The checkout whose files configure the balancer, with a build in `dist/src`. */
+  /** The checkout whose files configure the balancer. */
   readonly checkout: string
   /** The ports of node-1, node-2 and so on. */
   readonly ports: readonly number[]
@@ -32,9 +33,9 @@ export async function startBalancer(
 const COMMANDS = {
   async nginx(directory: string, port: number, { checkout, ports, isChecked }: Behind) {
     const read = (file: string) => readFileSync(join(checkout, 'nginx', file), 'utf8')
-    const { upstreamFile } = (await import(
-      join(checkout, 'dist/src/gateway/nginx.js')
-    )) as typeof Nginx
+    // The build of an earlier benchmark lacks this module.
+    const source = join(checkout, 'src/gateway/nginx.ts')
+    const { upstreamFile } = (await tsImport(source, import.meta.url)) as typeof Nginx
     const places = ports.map((each) => `127.0.0.1:${each}`)
     const named = Object.fromEntries(places.map((place, at) => [`node-${at + 1}`, place]))
     const site = read('sites-available/atelier')
