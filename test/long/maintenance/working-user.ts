@@ -123,8 +123,10 @@ export async function workingUser(t: Test, site: Awaited<ReturnType<typeof reboo
       await browser.screenshot(notebook.page, 'maintenance-jupyter-resumed')
       t.equal((await notebook.run(0)).trim(), '42', 'the notebook has a new kernel')
       await notebook.save()
-      t.match(file('study.ipynb'), `'${mark}' + '_output'`, 'it has its edit')
-      t.match(file('study.ipynb'), `${mark}_output`, 'and its output')
+      // Jupyter empties the file while it saves.
+      const saved = await until(() => file('study.ipynb') || undefined)
+      t.match(saved, `'${mark}' + '_output'`, 'it has its edit')
+      t.match(saved, `${mark}_output`, 'and its output')
 
       // VS Code hides a message after some seconds.
       const bell = code.locator('[id="status.notifications"]')
