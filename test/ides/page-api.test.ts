@@ -1,0 +1,36 @@
+import { readFileSync } from 'node:fs'
+import { runInNewContext } from 'node:vm'
+import t from 'tap'
+
+const SOURCE = readFileSync(new URL('../../src/ides/page-api.js', import.meta.url), 'utf8')
+const inHours = (hours: number) => new Date(Date.now() + hours * 3_600_000).toISOString()
+
+/** Returns the texts of the notices that an IDE shows if the API gives these answers. */
+async function noticesWith(answers: Record<string, object>): Promise<string> {
+  const notices: { text: string }[] = await runInNewContext(`${SOURCE}\nopenNotices()`, {
+    location: { origin: 'https://bench' },
+    localStorage: { getItem: () => null },
+    fetch: async (url: string) =>
+      Response.json(answers[url.replace('https://bench/api/v1', '')] ?? { items: [] }),
+  })
+  return notices.map(({ text }) => text).join('\n')
+}
+
+t.test('an IDE warns a user whom the provider could not confirm', async (t) => {
+  const me = { accessEndsAt: inHours(70) }
+  t.equal(await noticesWith({ '/me': me }), '')
+  t.match(await noticesWith({ '/me': { ...me, mustSignInAgain: true } }), 'https://bench/sign-in')
+})
+
+t.test('an IDE warns of credentials that have lapsed, or end within a day', async (t) => {
+  const items = [
+    { name: 'lake', state: 'ready', endsAt: null },
+    { name: 'far', state: 'ready', endsAt: inHours(30) },
+    { name: 'lab', state: 'ready', endsAt: inHours(2) },
+    { name: 'forge', state: 'lapsed', endsAt: inHours(-1) },
+  ]
+  t.match(
+    await noticesWith({ '/me': { hasCredentials: true }, '/credentials': { items } }),
+    /^Your credential lab ends at .*\nYour credential forge has lapsed\. .*$/,
+  )
+})
