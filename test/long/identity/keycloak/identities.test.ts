@@ -66,10 +66,10 @@ t.test('credentials stay with their person while identities change at Keycloak',
 
   await t.test('a lost answer with the next refresh token ends no access', async (t) => {
     relay.trap(/grant_type=refresh_token/, 'after', () => relay.reset())
-    const line = await logged(/refresh token of a user has expired/)
+    const line = await logged(/may have left the identity provider/)
     t.comment(`Keycloak says: ${String(line['reason'])}`)
     t.equal(await userOf(ada.token), ada.name)
-    t.match(await asRoot('user', 'show', ada.name), /Warning +Atelier has no working refresh token/)
+    t.match(await asRoot('user', 'show', ada.name), /Warning +The user may have left/)
   })
 
   await t.test('a renamed person is refused until an administrator decides', async (t) => {
