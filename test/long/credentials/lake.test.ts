@@ -163,7 +163,8 @@ t.test('unchanged clients of AWS read a real MinIO as their user', async (t) => 
       })
       t.match((await atelier('doctor', '--only', 'credentials')).stdout, /has the current keys/)
       await atelier('credential', 'documents', join(place, 'public'))
-      t.equal(JSON.parse(readFileSync(join(place, 'public/keys.json'), 'utf8')).keys.length, 2)
+      const exported = readFileSync(join(place, 'public/keys.json'), 'utf8')
+      for (const each of [first, token()]) t.match(exported, `"${decodeProtectedHeader(each).kid}"`)
 
       await one.kill()
       two.database.cut()
