@@ -6,7 +6,7 @@ import { goTo, sharedBrowser } from '../shared-browser.ts'
 async function lose(page: Page, name: string, untilLoad: number): Promise<void> {
   let loads = 0
   page.on('request', (request) => {
-    if (request.isNavigationRequest()) loads += 1
+    if (request.isNavigationRequest() && request.redirectedFrom() === null) loads += 1
   })
   await page.route(`**/assets/${name}-*.js`, (route) =>
     loads < untilLoad
