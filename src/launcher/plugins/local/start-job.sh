@@ -45,6 +45,12 @@ start_time() { shift 19; echo "$1"; }
     fi
   fi
 
+  # Notes a full disk, because it may have space again when a plugin sees the end. A link needs no space.
+  if [ "$code" != 0 ] && free=$(stat -f -c '%a * %S' . 2> /dev/null); then
+    # shellcheck disable=SC2004 # dash evaluates only the expanded text.
+    [ $(($free)) -ge 1048576 ] || ln ending disk-was-full 2> /dev/null
+  fi
+
   # systemd signals one cgroup after the other, so the job may end before this shell gets its SIGTERM.
   [ ! -e unit-stopping ] || terminated=yes
 

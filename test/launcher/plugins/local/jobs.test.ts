@@ -351,6 +351,17 @@ t.test(
   },
 )
 
+t.test('a full disk is remembered for a plugin that returns later', needs('mounts'), async (t) => {
+  const scratch = shortDirectory(t)
+  mountSmall(t, scratch, '4m')
+  const directory = JobDirectory.create(scratch, record(), null)
+  const ballast = join(scratch, 'ballast')
+  truncateSync(ballast, fill(ballast) - 200_000)
+  await runLeader(directory.path, 'exit 1')
+  rmSync(ballast)
+  t.strictSame([directory.readExitCode(), directory.isDiskFull()], [1, true])
+})
+
 t.test('a disk that fills while a job starts adds nothing to its output', async (t) => {
   const { path } = JobDirectory.create(shortDirectory(t), record(), null)
   rmSync(join(path, 'trouble'))
