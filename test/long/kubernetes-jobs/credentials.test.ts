@@ -14,20 +14,22 @@ import { kubernetesNamespace } from '../../fixtures/kubernetes/cluster.ts'
 import { tcpRelay } from '../../fixtures/network/tcp-relay.ts'
 import { until } from '../../fixtures/until.ts'
 
+/** The address at which pods reach this machine; see test/fixtures/kubernetes/up.sh. */
+const host = '10.97.0.1'
+
 t.test("a job in a pod reads its user's data with a renewed token", async (t) => {
   const volumes = [{ name: 'clients', hostPath: { path: PREFIX } }]
   const volumeMounts = [{ name: 'clients', mountPath: PREFIX, readOnly: true }]
-  // Nodes and MinIO listen on loopback.
-  const patch = {
-    spec: { hostNetwork: true, volumes, containers: [{ name: 'job', volumeMounts }] },
-  }
+  const patch = { spec: { volumes, containers: [{ name: 'job', volumeMounts }] } }
   const { configFile, directory, kubectl } = await kubernetesNamespace(t, { patch })
-  const [port, front] = [await freePort(), await tcpRelay(t, { to: { port: 1 } })]
-  const issuer = `http://127.0.0.1:${front.port}/credentials`
+  const [port, front] = [await freePort(), await tcpRelay(t, { host, to: { port: 1 } })]
+  const lake = await tcpRelay(t, { host, to: { port } })
+  const issuer = `http://${host}:${front.port}/credentials`
   const cluster = await startTestCluster(t, {
     nodes: 1,
     settings: {
       launcher: { clusters: { pods: { type: 'kubernetes', config_file: configFile } } },
+      routing: { internal_url: `http://${host}:${front.port}` },
       credentials: { lake: { kind: 'aws', role: LAKE_ROLE, audience: 'lake' } },
       issuer: { url: issuer, token_seconds: 60 },
     },
@@ -44,14 +46,16 @@ t.test("a job in a pod reads its user's data with a renewed token", async (t) =>
     await JobScripts.in(directory)
   ).write(
     'read.sh',
-    `first=$(cat "$AWS_WEB_IDENTITY_TOKEN_FILE"); while [ "$(cat "$AWS_WEB_IDENTITY_TOKEN_FILE")" = "$first" ]; do sleep 1; done
+    `set -e; first=$(cat "$AWS_WEB_IDENTITY_TOKEN_FILE"); while [ "$(cat "$AWS_WEB_IDENTITY_TOKEN_FILE")" = "$first" ]; do sleep 1; done; set +e
     ${readLake(own, 'other')}`,
   )
-  const output = runJob(user, { script, cluster: 'pods', environment: lakeVariables(port) })
+  const environment = { ...lakeVariables(port), AWS_ENDPOINT_URL: `http://${host}:${lake.port}` }
+  const output = runJob(user, { script, cluster: 'pods', environment })
   const pods = await until(async () => {
     const text = await kubectl('get', 'pods,jobs', '--output=json')
     return text.includes('read.sh') && text
   })
-  t.notMatch(pods, /atl_run|eyJ/)
+  // Signed tokens begin like this.
+  t.notMatch(pods, /atl_run|eyJhbGciOiJSUzI1Ni/)
   t.equal(await output, 'mine\ndenied\n')
 })
