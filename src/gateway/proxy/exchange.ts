@@ -2,6 +2,7 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import type { Socket } from 'node:net'
 import type { Dispatcher } from 'undici'
 import { AtelierError, systemCode } from '../../errors.ts'
+import { NODE_HINT } from '../../system/node-hint.ts'
 import { hasBody } from '../http-server.ts'
 import { afterReads } from './after-reads.ts'
 import { noteSpent } from './spent-buffers.ts'
@@ -147,8 +148,9 @@ export class Exchange implements Dispatcher.DispatchHandler {
     if (isEmpty) delete headers['content-length']
     if (cookie !== undefined) {
       headers['set-cookie'] = [...(headers['set-cookie'] ?? []), cookie]
-      // The cookie is for this browser only, so caches must not store the response.
-      headers['cache-control'] = 'private, no-store'
+      // The cookie is for this browser only, so caches must not store the response. A hint is no secret, and
+      // comes with every static file outside the session's path.
+      if (!cookie.startsWith(`${NODE_HINT}=`)) headers['cache-control'] = 'private, no-store'
     }
     response.writeHead(statusCode, headers)
     this.#hasBegun = true
