@@ -110,7 +110,10 @@ function locking(context: CliContext): readonly Command[] {
     examples: [
       ['atelier user lock ada', 'running sessions and jobs continue'],
       ['atelier user lock ada --stop --reason "Has left."', 'stops them too'],
-      ['atelier user lock --group students --inactive-since 90d', 'shows whom --yes would lock'],
+      [
+        'atelier user lock --group students --inactive-since 90d',
+        'lists the users that --yes would lock',
+      ],
     ],
   })
     .option('--reason <text>', 'a note for other administrators')
@@ -245,7 +248,7 @@ function erasing(context: CliContext): readonly Command[] {
       'Erases the records of a user who has no access and no running work, for good. Usage and the audit log keep their figures and actions under a pseudonym. A lock ends too, so disable the account first. The home directory stays.',
     examples: [
       ['atelier user erase ada --yes', 'erases a user who has left'],
-      ['atelier user erase --list leavers.csv', 'shows whom --yes would erase'],
+      ['atelier user erase --list leavers.csv', 'lists the users that --yes would erase'],
     ],
   }).action(async (name: string | undefined, options: Selecting) => {
     const isMany = isSelection(name, options)
