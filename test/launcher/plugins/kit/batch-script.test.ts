@@ -157,15 +157,23 @@ t.test('a job notes SIGTERM for all its processes, but not its own `kill 0`', as
     await startScript(t, `trap 'exit 0' TERM; kill 0; sleep 1000`).ended
     t.strictSame(causes(t.testdirName), [])
   })
-  await t.test('that of a shutdown', async (t) => {
-    const { pid, read, ended } = startScript(
-      t,
-      `trap 'exit 0' TERM; (echo up; exec sleep 1000) & wait`,
-    )
-    await until(() => read('stdout') !== '')
-    await until(() => spawnSync('pkill', ['--session', String(pid), 'tail']).status === 0)
-    process.kill(-pid, 'SIGTERM')
-    t.equal((await ended)[2], '0\n')
-    t.strictSame(causes(t.testdirName), ['cause-.signal'])
-  })
+  t.jobs = 4
+  // A shutdown signals one process after the other. Bash loses the end of a child if its own signal follows closely.
+  for (let microseconds = 0; microseconds < 600; microseconds += 50) {
+    t.test(`that of a shutdown, ${microseconds} µs after that of the witness`, async (t) => {
+      const { pid, read, ended } = startScript(
+        t,
+        `trap 'exit 0' TERM; (echo up; exec sleep 1000) & wait`,
+      )
+      const witness = () => Number(spawnSync('pgrep', ['--session', String(pid), 'tail']).stdout)
+      await until(() => read('stdout') !== '' && witness() > 0)
+      process.kill(witness(), 'SIGTERM')
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, microseconds / 1000)
+      process.kill(-pid, 'SIGTERM')
+      t.teardown(() => void spawnSync('pkill', ['-KILL', '--session', String(pid)]))
+      await until(() => read('exit-code') !== '')
+      t.equal((await ended)[2], '0\n')
+      t.strictSame(causes(t.testdirName), ['cause-.signal'])
+    })
+  }
 })

@@ -12,9 +12,12 @@ atelier_start_witness() {
 # Ends the witness, and returns whether both it and this shell got SIGTERM.
 atelier_was_terminated() {
   [ -n "$ATELIER_WITNESS" ] || return 1
-  kill -KILL -- "-$ATELIER_WITNESS"
-  wait "$ATELIER_WITNESS"
-  [ $? = 143 ] && [ -n "${ATELIER_RECEIVED[15]}" ]
+  # If a signal arrives just as bash collects the witness, bash forgets that. `wait` would then never return.
+  if kill -KILL -- "-$ATELIER_WITNESS"; then
+    wait "$ATELIER_WITNESS"
+    [ $? = 143 ] || return 1
+  fi
+  [ -n "${ATELIER_RECEIVED[15]}" ]
 }
 
 # Stores the cause as a name in the job's folder, if there is one. end-causes.ts has the words.
