@@ -22,6 +22,7 @@ import { rolesTable } from './tables/roles-table.ts'
 import { serverTable } from './tables/server-table.ts'
 import { profilesTable, sessionsTable } from './tables/session-tables.ts'
 import { siteTable } from './tables/site-table.ts'
+import { teamsTable } from './tables/storage-tables.ts'
 
 const tables = z.strictObject({
   server: serverTable,
@@ -69,6 +70,7 @@ const tables = z.strictObject({
   limits: limitsTable,
   credentials: credentialsTable,
   issuer: issuerTable,
+  teams: teamsTable,
   api: z
     .strictObject({
       requests_per_minute: perMinute(

@@ -1,0 +1,22 @@
+import { z } from 'zod'
+import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
+import { LIMITS_NAME } from './limits-table.ts'
+
+/** `[teams]`: folders that users share. */
+export const teamsTable = z
+  .strictObject({
+    directory: absolutePath.optional().register(KEY_FACTS, {
+      description:
+        'The directory of team folders, outside the homes. It needs POSIX or NFS 4 ACLs, and the same path on all servers.',
+      otherwise: 'no team folders',
+      example: '/srv/teams',
+      right: ABSOLUTE_PATH,
+    }),
+    creators: z.array(z.string().regex(LIMITS_NAME)).default(['*']).register(KEY_FACTS, {
+      description:
+        'Who may create team folders besides administrators: all users ("*"), groups ("@" and the name), and single users.',
+      right: 'a list of "*", "@" and the name of a group, or the name of a user',
+      reloadable: true,
+    }),
+  })
+  .prefault({})
