@@ -13,7 +13,7 @@ const TAGS = [
     'sessions session-choices ssh-hosts ides apps versions profiles limits gpus projects shared-apps',
   ],
   ['Jobs', 'Jobs, schedules and webhooks.', 'jobs job-choices schedules webhook-secret'],
-  ['Files', 'The files of your account.', 'files'],
+  ['Files', 'The files of your account, and team folders.', 'files teams'],
   [
     'Account',
     'Signing in, the terms of use, and the API tokens.',
@@ -83,8 +83,9 @@ function describe(operation: AddedOperation, schemas: JsonSchemas): JsonSchema {
   const byRole = operation.right
     ? ` Roles with the right \`${operation.right}\` can use it on their users.`
     : ''
+  const other = operation.fromSessions ? ', or the token of a session' : ''
   const needs =
-    scope === null ? 'No sign-in required.' : `Requires the scope \`${scope}\`.${byRole}`
+    scope === null ? 'No sign-in required.' : `Requires the scope \`${scope}\`${other}.${byRole}`
   const parameters = [
     ...parametersOf('path', params, schemas),
     ...parametersOf('query', query, schemas),

@@ -150,9 +150,9 @@ export class Api {
   }
 }
 
-function allowed(scope: Scope, { right }: RequestShape): Middleware<SignedIn> {
+function allowed(scope: Scope, { right, fromSessions }: RequestShape): Middleware<SignedIn> {
   return async (ctx, next) => {
-    requireScope(ctx.state.scopes, scope)
+    if (!fromSessions || ctx.state.session === null) requireScope(ctx.state.scopes, scope)
     ctx.state.right = right
     await next()
   }

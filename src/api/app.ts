@@ -73,6 +73,7 @@ import { samlReturn } from './sign-in/saml-return.ts'
 import { signOutRoutes } from './sign-in/sign-out.ts'
 import { clientRoutes } from './sign-in/client.ts'
 import { sshHostRoutes } from './sessions/ssh-hosts.ts'
+import { teamRoutes } from './teams/teams.ts'
 import { tokenRoutes } from './sign-in/tokens.ts'
 import { sessionLogRoutes } from './users/session-log.ts'
 import { personalDataRoutes } from './users/personal-data.ts'
@@ -165,6 +166,7 @@ export function apiOf(parts: ControlParts): Api {
   jobDirectiveRoutes(api, jobs)
   fileRoutes(api, { ...sessions, clientOf, audit })
   transferRoutes(api, { ...sessions, clientOf, audit })
+  teamRoutes(api, parts.teams)
   scheduleRoutes(api, { ...jobs, clientOf, audit })
   webhookRoutes(api, jobs)
   keepRoutes(api, sessions)

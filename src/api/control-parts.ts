@@ -48,6 +48,7 @@ import type { PasswordParts } from './sign-in/sign-in-password.ts'
 import type { ProxiedParts } from './sign-in/sign-in-proxied.ts'
 import type { SamlParts } from './sign-in/sign-in-saml.ts'
 import type { SignOutParts } from './sign-in/sign-out.ts'
+import type { TeamRouteParts } from './teams/teams.ts'
 import type { TokenParts } from './sign-in/tokens.ts'
 import type { PersonalDataParts } from './users/personal-data.ts'
 import type { WebhookParts } from './jobs/webhooks.ts'
@@ -122,6 +123,7 @@ export interface ControlParts {
     Pick<AssetParts, 'peerAssets'> &
     PageParts & { readonly log: Log }
   readonly credentials: CredentialParts
+  readonly teams: TeamRouteParts
   readonly users: PersonalDataParts
   readonly admin: Omit<DashboardParts, 'nodes'> &
     HistoryParts &

@@ -53,6 +53,8 @@ export interface RequestShape {
   readonly administrators?: true
   /** True if a browser must send the request from Atelier's own pages, not from those of a session. */
   readonly ownPagesOnly?: true
+  /** True if the token of a session may use it, although that token lacks the scope. */
+  readonly fromSessions?: true
   /**
    * The right with which a role may do what administrators do here. A `user` in the path is checked before the handler
    * runs. The handler must limit everything else with the functions of `others.ts`.

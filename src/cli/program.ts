@@ -21,6 +21,7 @@ import { scheduleCommand } from './commands/schedule-command.ts'
 import { sessionCommand } from './commands/session-command.ts'
 import { signInCommand } from './commands/sign-in-command.ts'
 import { startCommand } from './commands/start-command.ts'
+import { teamCommand } from './commands/team-command.ts'
 import { tokenCommand } from './commands/token-command.ts'
 import { usageCommand } from './commands/usage-command.ts'
 import { userCommand } from './commands/user-command.ts'
@@ -68,6 +69,7 @@ export function atelierProgram(context: CliContext): Command {
     sessionCommand(context),
     jobCommand(context),
     scheduleCommand(context),
+    teamCommand(context),
     ...sshCommands(context),
     ...loginCommands(context),
     ideCommand(context),

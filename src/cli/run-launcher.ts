@@ -76,6 +76,12 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
     },
     signIn,
     accountProgram: new AccountProgram({ path: () => live.config.launcher.account_program, log }),
+    teams: {
+      program: [context.execPath, context.script, 'launcher', '--team-folder'],
+      directory: config.teams.directory,
+      keeper: node,
+      minimumUid: config.launcher.minimum_uid,
+    },
   })
   const systemd = systemdLink(context.environment, pid, systemdNotifier)
   await launcher.start()

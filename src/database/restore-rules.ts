@@ -35,6 +35,9 @@ export const RESTORE_RULES: Readonly<Record<string, RestoreRule>> = {
   sign_outs: { step: 'copyRows' },
   // Services must keep trusting the current key, and never a withdrawn one.
   signing_keys: { addLater: 'id', followLater: 'id' },
+  // The folders are not in the backup, and have the later members. The teams must come first.
+  teams: { addLater: 'name', followLater: 'name' },
+  team_members: { addLater: 'team, user_name', followLater: 'team, user_name' },
   usage: { harmless: 'It only records the past.' },
   used_app_codes: { addLater: 'nonce' },
   users: { step: 'lockUsers, endChangedOwners and keepUsers' },

@@ -1,23 +1,23 @@
 import { constants } from 'node:fs'
-import {
-  lstat,
-  open,
-  readdir,
-  readFile,
-  realpath,
-  rename,
-  rm,
-  stat,
-  unlink,
-} from 'node:fs/promises'
+import { lstat, open, readdir, readFile, rename, stat, unlink } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError, systemCode } from '../errors.ts'
 import { makeFolder } from '../system/make-folder.ts'
-import { type Bytes, onDisk, readPath, shownText, writePath } from './path-text.ts'
-import { moveTo } from './changes.ts'
+import { TEAM_BIN } from '../teams/team.ts'
+import {
+  type Bytes,
+  contains,
+  onDisk,
+  readPath,
+  realPath,
+  shownText,
+  writePath,
+} from './path-text.ts'
+import { exists, moveTo, removeTree } from './changes.ts'
 import { entryOf } from './folder-listing.ts'
 import { about, problemWith } from './problems.ts'
 import type { BinEntry, Moved, Paths, Removal } from './protocol.ts'
+import { makeFolderIn, share, type Shared, sharedFolderOf, within } from './shared-folder.ts'
 
 /** Names in the bin are shortened to this, because the name of the file about them is longer. */
 const NAME_BYTES = 200
@@ -30,11 +30,13 @@ const INFO = '.trashinfo'
 interface Bin {
   readonly path: Bytes
   readonly top: Bytes
+  readonly shared?: Shared
 }
 
 /**
  * The bin of the freedesktop.org trash specification 1.0, which file managers and `gio trash` use too: one in the home
- * directory, and one at the top of each other file system, so that removing never copies.
+ * directory, and one at the top of each other file system, so that removing never copies. A shared folder has one bin
+ * for all its users, whose entries are untrusted.
  */
 export class FileBin {
   readonly #userHome: Bytes
@@ -53,15 +55,16 @@ export class FileBin {
     return eachOf(paths, (path) => (forGood ? this.#delete(path) : this.#put(path)))
   }
 
-  /** Lists the bin of the home directory, and that of the file system of a folder, the last removed entry first. */
+  /** Lists the bin of a folder's team or else of the home, and that of its file system, the last removed entry first. */
   async list({ near }: { readonly near?: string | undefined }): Promise<readonly BinEntry[]> {
-    const bins = new Set([this.#home])
-    if (near !== undefined) {
-      const folder = readPath(near)
+    const folder = near === undefined ? undefined : readPath(near)
+    const shared = folder === undefined ? undefined : await sharedFolderOf(folder)
+    const bins = [shared === undefined ? this.#home : posix.join(shared.top, TEAM_BIN)]
+    if (folder !== undefined) {
       const other = await this.#binOf(folder, { create: false }).catch(() => undefined)
-      if (other !== undefined) bins.add(other.path)
+      if (other !== undefined && other.path !== this.#home) bins.push(other.path)
     }
-    const lists = await Promise.all([...bins].map((bin) => entriesOf(bin)))
+    const lists = await Promise.all(bins.map((bin) => entriesOf(bin)))
     return lists.flat().toSorted((a, b) => (a.removedAt > b.removedAt ? -1 : 1))
   }
 
@@ -72,8 +75,7 @@ export class FileBin {
 
   /** Moves what is at a path to the bin, and then calls `put`. If that fails, the old entry comes back. */
   async replacing(path: Bytes, put: () => Promise<void>): Promise<void> {
-    const isTaken = (await lstat(onDisk(path)).catch(() => undefined)) !== undefined
-    const old = isTaken ? await this.#put(path) : undefined
+    const old = (await exists(path)) ? await this.#put(path) : undefined
     try {
       await put()
     } catch (error) {
@@ -85,8 +87,8 @@ export class FileBin {
   /** Deletes entries of the bin for good. */
   async erase({ paths }: Paths): Promise<readonly Moved[]> {
     return eachOf(paths, async (path) => {
-      const { info } = await infoOf(path)
-      await about(path, () => rm(onDisk(path), { recursive: true, force: true }))
+      const { info, shared } = await infoOf(path)
+      if (await exists(path)) await about(path, () => within(shared, path, removeTree))
       await unlink(onDisk(info)).catch(() => undefined)
       return null
     })
@@ -94,12 +96,14 @@ export class FileBin {
 
   async #put(path: Bytes): Promise<Bytes> {
     await about(path, () => lstat(onDisk(path)))
-    const bin = await this.#binOf(posix.dirname(path), { create: true })
-    if (contains(path, bin.path)) {
+    const folder = posix.dirname(path)
+    const bin = (await sharedBinOf(folder)) ?? (await this.#binOf(folder, { create: true }))
+    const own = bin.shared ? posix.join(await realPath(folder), posix.basename(path)) : path
+    if (contains(own, bin.path)) {
       const message = `${shownText(path)} contains the bin, so it cannot be removed.`
       throw new AtelierError('FILE_CLOSED', message)
     }
-    const from = bin.path === this.#home ? path : posix.relative(bin.top, path)
+    const from = bin.path === this.#home ? path : posix.relative(bin.top, own)
     const { name, info } = await reserve(bin.path, posix.basename(path), infoText(from)).catch(
       (error: unknown) => {
         if (!(error instanceof AtelierError) || error.code !== 'DISK_FULL') throw error
@@ -109,7 +113,8 @@ export class FileBin {
     )
     const target = posix.join(bin.path, 'files', name)
     try {
-      await rename(onDisk(path), onDisk(target))
+      await share(bin.shared, info)
+      await within(bin.shared, target, (at) => rename(onDisk(path), onDisk(at)))
       return target
     } catch (error) {
       await unlink(onDisk(info)).catch(() => undefined)
@@ -126,7 +131,7 @@ export class FileBin {
         const message = `${shownText(path)} contains your home directory, so it cannot be removed.`
         throw new AtelierError('FILE_CLOSED', message)
       }
-      await rm(onDisk(path), { recursive: true })
+      await removeTree(path)
     })
     return null
   }
@@ -153,23 +158,26 @@ export class FileBin {
   }
 }
 
+/** Returns the bin of the shared folder that a folder is in, and creates it. */
+async function sharedBinOf(folder: Bytes): Promise<Bin | undefined> {
+  const shared = await sharedFolderOf(folder)
+  if (shared === undefined) return undefined
+  const path = posix.join(shared.top, TEAM_BIN)
+  for (const name of ['files', 'info']) {
+    await about(folder, () => makeFolderIn({ ...shared, others: 0 }, posix.join(path, name)))
+  }
+  return { path, top: shared.top, shared }
+}
+
 /** Moves an entry of the bin to where it was, and returns that path. */
 async function takeBack(path: Bytes): Promise<Bytes> {
-  const { info, from } = await infoOf(path)
-  await about(from, () => makeFolder(onDisk(posix.dirname(from))))
-  await moveTo(path, from)
+  const { info, from, shared } = await infoOf(path)
+  await about(from, async () => {
+    await makeFolderIn(shared, posix.dirname(from))
+    await within(shared, path, (entry) => within(shared, from, (to) => moveTo(entry, to)))
+  })
   await unlink(onDisk(info)).catch(() => undefined)
   return from
-}
-
-/** Returns true if a folder is `inner` or above it. */
-export function contains(folder: Bytes, inner: Bytes): boolean {
-  return folder === '/' || `${inner}/`.startsWith(`${folder}/`)
-}
-
-/** Returns a path without links. */
-export async function realPath(path: Bytes): Promise<Bytes> {
-  return (await realpath(onDisk(path), { encoding: 'buffer' })).toString('latin1')
 }
 
 /** Returns the highest folder on the same file system. */
@@ -204,8 +212,7 @@ async function reserve(
   for (let n = 1; ; n++) {
     const free = n === 1 ? short : `${short}.${n}`
     const info = posix.join(bin, 'info', free + INFO)
-    const isTaken = await lstat(onDisk(posix.join(bin, 'files', free))).catch(() => undefined)
-    if (isTaken !== undefined) continue
+    if (await exists(posix.join(bin, 'files', free))) continue
     try {
       const { O_CREAT, O_EXCL, O_WRONLY } = constants
       const file = await open(onDisk(info), O_CREAT | O_EXCL | O_WRONLY, 0o600)
@@ -243,15 +250,16 @@ function decoded(text: string): Bytes {
 }
 
 /** Reads where an entry of a bin was. Throws FILE_NOT_FOUND for other paths, so that only a bin can be emptied. */
-async function infoOf(
-  path: Bytes,
-): Promise<{ readonly info: Bytes; readonly from: Bytes; readonly removedAt: string }> {
+async function infoOf(path: Bytes) {
   const files = posix.dirname(path)
   const bin = posix.dirname(files)
   const info = posix.join(bin, 'info', posix.basename(path) + INFO)
   const isBin =
-    posix.basename(files) === 'files' && /^(Trash|\.Trash-\d+|\d+)$/.test(posix.basename(bin))
-  const text = isBin ? await readFile(onDisk(info), 'latin1').catch(() => '') : ''
+    posix.basename(files) === 'files' &&
+    /^(Trash|\.Trash-(\d+|team)|\d+)$/.test(posix.basename(bin))
+  // Does not wait if a colleague has put a pipe there.
+  const how = { encoding: 'latin1', flag: constants.O_NONBLOCK } as const
+  const text = isBin ? await readFile(onDisk(info), how).catch(() => '') : ''
   const from = /^Path=(.+)$/m.exec(text)?.[1]
   if (from === undefined) {
     throw new AtelierError('FILE_NOT_FOUND', `${shownText(path)} is not in your bin.`)
@@ -259,7 +267,9 @@ async function infoOf(
   const top = posix.dirname(/^\d+$/.test(posix.basename(bin)) ? posix.dirname(bin) : bin)
   const at = new Date(/^DeletionDate=(\S+)$/m.exec(text)?.[1] ?? '')
   const removedAt = (Number.isNaN(at.getTime()) ? new Date(0) : at).toISOString()
-  return { info, from: posix.resolve(top, decoded(from)), removedAt }
+  const shared =
+    posix.basename(bin) === TEAM_BIN ? { top: await realPath(top), others: 0 } : undefined
+  return { info, from: posix.resolve(top, decoded(from)), removedAt, shared }
 }
 
 async function entriesOf(bin: Bytes): Promise<readonly BinEntry[]> {

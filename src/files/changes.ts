@@ -1,10 +1,12 @@
-import { link, lstat, mkdir, rename, unlink } from 'node:fs/promises'
+import { constants } from 'node:fs'
+import { link, lstat, mkdir, readdir, rename, rmdir, unlink } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError, systemCode } from '../errors.ts'
-import { makeFolder } from '../system/make-folder.ts'
+import { PIN, withPinned } from '../system/pinned.ts'
 import { type Bytes, onDisk, readName, readPath, shownText, writePath } from './path-text.ts'
 import { about, problemWith } from './problems.ts'
 import type { Place } from './protocol.ts'
+import { makeFolderIn, share, sharedFolderOf } from './shared-folder.ts'
 
 /** File systems without hard links report one of these. Linux also refuses links to some files of other accounts. */
 const WITHOUT_LINKS = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK', 'EACCES'])
@@ -20,8 +22,10 @@ export class OtherFileSystem extends AtelierError {
 export async function createFolder(ask: { folder: string; name: string }): Promise<Place> {
   const path = posix.join(readPath(ask.folder), readName(ask.name, { isDeep: true }))
   await about(path, async () => {
-    await makeFolder(onDisk(posix.dirname(path)))
+    const shared = await sharedFolderOf(posix.dirname(path))
+    await makeFolderIn(shared, posix.dirname(path))
     await mkdir(onDisk(path))
+    await share(shared, path)
   })
   return { path: writePath(path), name: shownText(posix.basename(path)) }
 }
@@ -42,15 +46,32 @@ export async function moveTo(from: Bytes, to: Bytes): Promise<void> {
     return { isFolder: found.isDirectory() }
   })
   if (!isFolder && (await moveByLink(from, to))) return
-  const isTaken = await lstat(onDisk(to)).then(
-    () => true,
-    () => false,
-  )
-  if (isTaken) throw new AtelierError('FILE_EXISTS', `${shownText(to)} already exists.`)
+  if (await exists(to)) throw new AtelierError('FILE_EXISTS', `${shownText(to)} already exists.`)
   // A folder that appears just now is replaced only if it is empty.
   await rename(onDisk(from), onDisk(to)).catch((error: unknown) => {
     throw systemCode(error) === 'EXDEV' ? new OtherFileSystem(to) : problemWith(from, error)
   })
+}
+
+/** Returns whether there is a file, folder or link at a path. */
+export async function exists(path: Bytes): Promise<boolean> {
+  return (await lstat(onDisk(path)).catch(() => undefined)) !== undefined
+}
+
+/** Deletes a file, link or folder. Node's own `rm` would follow a link that replaces a folder meanwhile. */
+export async function removeTree(path: Bytes): Promise<void> {
+  if (!(await lstat(onDisk(path))).isDirectory()) return unlink(onDisk(path))
+  await withPinned(onDisk(path), PIN | constants.O_DIRECTORY, async (folder) => {
+    const paths = (await readdir(folder, 'latin1')).map((name) => `${folder}/${name}`)
+    // Files first, side by side. No call may outlast the descriptor, whose number then leads elsewhere.
+    const results = await Promise.allSettled(paths.map((each) => unlink(onDisk(each))))
+    for (const [n, each] of paths.entries()) {
+      const result = results[n]
+      if (result?.status === 'rejected' && systemCode(result.reason) !== 'ENOENT')
+        await removeTree(each)
+    }
+  })
+  await rmdir(onDisk(path))
 }
 
 /** Unlike rename(2), link(2) fails if the target exists. Returns false if the file system has no hard links. */

@@ -2,6 +2,7 @@ import { constants, type Stats } from 'node:fs'
 import {
   access,
   chmod,
+  chown,
   copyFile,
   lstat,
   lutimes,
@@ -9,16 +10,27 @@ import {
   open,
   readdir,
   readlink,
+  stat,
   symlink,
 } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
+import { PIN, withPinned } from '../system/pinned.ts'
 import { type Bytes, onDisk, shownText } from './path-text.ts'
-import { about, problemWith } from './problems.ts'
+import { about } from './problems.ts'
+import { SET_GROUP, type Shared, sharedMode } from './shared-folder.ts'
 
 const PERMISSIONS = 0o777
-/** New files in a folder with this bit get the folder's group. Folders inherit it. */
-const SET_GROUP = 0o2000
+
+/** `target` is the final path of the copy. With `isMove`, the original must be removable, and the copy reaches the disk. */
+export interface CopyParts {
+  readonly from: Bytes
+  readonly target: Bytes
+  readonly isMove: boolean
+  /** The shared folders of the original and of the copy. */
+  readonly leaves?: Shared | undefined
+  readonly enters?: Shared | undefined
+}
 
 /** An entry of the original, by its path below the original's top. */
 interface Original {
@@ -26,31 +38,43 @@ interface Original {
   readonly found: Stats
 }
 
-/** Copies a file, link or folder with its permissions and times. Links stay links. */
+/**
+ * Copies a file, link or folder with its permissions and times. Links stay links, also one that replaces an entry during
+ * the copy. In a shared folder, colleagues get the owner's permissions.
+ */
 export class TreeCopy {
-  readonly #parts: { readonly from: Bytes; readonly target: Bytes; readonly isMove: boolean }
+  readonly #parts: CopyParts
   readonly #originals: Original[] = []
 
-  /** `target` is the final path of the copy. With `isMove`, the original must be removable, and the copy reaches the disk. */
-  constructor(parts: { readonly from: Bytes; readonly target: Bytes; readonly isMove: boolean }) {
+  constructor(parts: CopyParts) {
     this.#parts = parts
   }
 
   /** Writes the copy to `draft`. Its folders stay writable until `finish`, so that the caller can remove it. */
-  async write(draft: Bytes, below: Bytes = ''): Promise<void> {
-    const from = this.#parts.from + below
-    const found = await about(from, () => lstat(onDisk(from)))
-    // A socket has no content, and its program creates it again.
-    if (found.isSocket() && below !== '') return
-    await this.#requireCopyable(from, found)
-    this.#originals.push({ below, found })
-    await this.#create(from, draft + below, found).catch((error: unknown) => {
-      throw problemWith(this.#parts.target + below, error)
-    })
-    if (!found.isDirectory()) return
-    for (const name of await about(from, () => readdir(onDisk(from), 'latin1'))) {
-      await this.write(draft, `${below}/${name}`)
+  async write(draft: Bytes, from = this.#parts.from, below: Bytes = ''): Promise<void> {
+    const [original, target] = [this.#parts.from + below, this.#parts.target + below]
+    const copy = async (source: Bytes): Promise<void> => {
+      const found = await stat(source)
+      // A socket has no content, and its program creates it again.
+      if (found.isSocket() && below !== '') return
+      await this.#requireCopyable(original, found)
+      this.#originals.push({ below, found })
+      if (!found.isDirectory()) {
+        await about(target, async () => {
+          if (found.isFile()) await this.#copyFile(source, draft, found)
+          else await symlink(await readlink(onDisk(from), 'buffer'), onDisk(draft))
+        })
+        return keepTimes(onDisk(draft), found)
+      }
+      await about(target, () => mkdir(onDisk(draft), this.#modeOf(found) | 0o700))
+      await withPinned(onDisk(draft), PIN | constants.O_DIRECTORY, async (folder) => {
+        if (this.#parts.enters) await this.#setMode(folder, found)
+        for (const name of await readdir(source, 'latin1')) {
+          await this.write(`${folder}/${name}`, `${source}/${name}`, `${below}/${name}`)
+        }
+      })
     }
+    await about(original, () => withPinned(onDisk(from), PIN, copy))
   }
 
   /** Throws FILE_CLOSED if a program has changed the original since it was copied. */
@@ -69,9 +93,7 @@ export class TreeCopy {
     for (const { below, found } of this.#originals.toReversed()) {
       if (!found.isDirectory()) continue
       const path = onDisk(this.#parts.target + below)
-      await lstat(path)
-        .then(({ mode }) => chmod(path, (found.mode & PERMISSIONS) | (mode & SET_GROUP)))
-        .catch(() => undefined)
+      if (!this.#parts.enters) await this.#setMode(path, found)
       await keepTimes(path, found)
     }
   }
@@ -91,23 +113,30 @@ export class TreeCopy {
     }
   }
 
-  async #create(from: Bytes, to: Bytes, found: Stats): Promise<void> {
-    if (found.isDirectory()) {
-      return mkdir(onDisk(to), (found.mode & PERMISSIONS) | 0o700)
-    }
-    if (found.isSymbolicLink()) {
-      await symlink(await readlink(onDisk(from), 'buffer'), onDisk(to))
-    } else {
-      const { COPYFILE_EXCL, COPYFILE_FICLONE } = constants
-      await copyFile(onDisk(from), onDisk(to), COPYFILE_EXCL | COPYFILE_FICLONE)
+  async #copyFile(source: Bytes, to: Bytes, found: Stats): Promise<void> {
+    const { O_CREAT, O_EXCL, COPYFILE_FICLONE } = constants
+    await withPinned(onDisk(to), O_CREAT | O_EXCL, async (copy) => {
+      const inherited = this.#parts.enters && (await stat(copy)).gid
+      await copyFile(source, copy, COPYFILE_FICLONE)
+      // Node also copies the group.
+      if (inherited !== undefined) await chown(copy, -1, inherited).catch(() => undefined)
       // The copy has another owner, whose rights a setuid program would get.
-      if ((found.mode & 0o6000) !== 0) await chmod(onDisk(to), found.mode & PERMISSIONS)
-      if (this.#parts.isMove) {
-        const file = await open(onDisk(to))
-        await file.sync().finally(() => file.close())
-      }
-    }
-    await keepTimes(onDisk(to), found)
+      if ((found.mode & 0o7777) !== this.#modeOf(found)) await chmod(copy, this.#modeOf(found))
+      if (!this.#parts.isMove) return
+      const file = await open(copy)
+      await file.sync().finally(() => file.close())
+    })
+  }
+
+  #modeOf(found: Stats): number {
+    const { leaves, enters } = this.#parts
+    return (enters ? sharedMode(enters, found) : found.mode & (leaves ? ~0o022 : ~0)) & PERMISSIONS
+  }
+
+  async #setMode(folder: Buffer | string, found: Stats): Promise<void> {
+    await stat(folder)
+      .then(({ mode }) => chmod(folder, this.#modeOf(found) | (mode & SET_GROUP)))
+      .catch(() => undefined)
   }
 }
 

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto'
-import { lstat, readdir, rm } from 'node:fs/promises'
+import { lstat, readdir } from 'node:fs/promises'
 import { posix } from 'node:path'
+import { removeTree } from './changes.ts'
 import { type Bytes, onDisk } from './path-text.ts'
 
 /** The start of the names of incomplete uploads. */
@@ -18,7 +19,7 @@ export function draftIn(folder: Bytes): Bytes {
 
 /** Deletes a draft. Never throws: `removeAbandoned` deletes what remains. */
 export async function discard(draft: Bytes): Promise<void> {
-  await rm(onDisk(draft), { recursive: true, force: true }).catch(() => undefined)
+  await removeTree(draft).catch(() => undefined)
 }
 
 /** Removes the incomplete uploads and copies that closed pages and killed file servers have left in a folder. */

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer'
+import { realpath } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
 
@@ -37,6 +38,16 @@ export function onDisk(path: Bytes): Buffer {
 /** Returns a path or name as text for people, in which each invalid byte is replaced. */
 export function shownText(path: Bytes): string {
   return onDisk(path).toString()
+}
+
+/** Returns true if a folder is `inner` or above it. */
+export function contains(folder: Bytes, inner: Bytes): boolean {
+  return folder === '/' || `${inner}/`.startsWith(`${folder}/`)
+}
+
+/** Returns a path without links. */
+export async function realPath(path: Bytes): Promise<Bytes> {
+  return (await realpath(onDisk(path), { encoding: 'buffer' })).toString('latin1')
 }
 
 const NAME_BYTES = 255

@@ -2,13 +2,14 @@ import { constants } from 'node:fs'
 import { access, lstat, rename, stat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
-import { contains, eachOf, type FileBin, realPath } from './bin.ts'
-import { moveTo, OtherFileSystem } from './changes.ts'
-import { TreeCopy } from './copy-tree.ts'
+import { eachOf, type FileBin } from './bin.ts'
+import { exists, moveTo, OtherFileSystem } from './changes.ts'
+import { type CopyParts, TreeCopy } from './copy-tree.ts'
 import { discard, draftIn, removeAbandoned } from './drafts.ts'
-import { type Bytes, onDisk, readPath, shownText } from './path-text.ts'
+import { type Bytes, contains, onDisk, readPath, realPath, shownText } from './path-text.ts'
 import { about } from './problems.ts'
 import type { Moved, Relocation } from './protocol.ts'
+import { type Shared, sharedFolderOf } from './shared-folder.ts'
 
 const NAME_BYTES = 255
 const EXTENSION = /(?<=.)(?:\.tar)?\.\w{1,10}$/
@@ -32,8 +33,11 @@ export class Relocations {
         throw new AtelierError('FILE_CLOSED', message)
       }
       const target = await targetOf(own, folder, ask.ifExists)
-      if (!(await this.#rename(from, target, ask))) {
-        await this.#copy({ from, target, isMove: true }, ask)
+      const sharing = await sharingOf(own, folder)
+      // A renamed file would keep its group and its ACL.
+      const isAlike = sharing.leaves?.top === sharing.enters?.top
+      if (!isAlike || !(await this.#rename(from, target, ask))) {
+        await this.#copy({ from, target, isMove: true, ...sharing }, ask)
       }
       return target
     })
@@ -45,7 +49,7 @@ export class Relocations {
     return eachOf(ask.paths, async (from) => {
       const { own, isThere } = await locate(from, folder)
       const target = await targetOf(own, folder, isThere ? 'keepBoth' : ask.ifExists)
-      await this.#copy({ from, target, isMove: false }, ask)
+      await this.#copy({ from, target, isMove: false, ...(await sharingOf(own, folder)) }, ask)
       return target
     })
   }
@@ -63,10 +67,7 @@ export class Relocations {
     }
   }
 
-  async #copy(
-    parts: { from: Bytes; target: Bytes; isMove: boolean },
-    ask: Relocation,
-  ): Promise<void> {
+  async #copy(parts: CopyParts, ask: Relocation): Promise<void> {
     const { from, target, isMove } = parts
     const copy = new TreeCopy(parts)
     const draft = draftIn(posix.dirname(target))
@@ -100,6 +101,7 @@ export class Relocations {
 interface Folder {
   readonly path: Bytes
   readonly real: Bytes
+  readonly shared: Shared | undefined
 }
 
 async function destination(ask: Relocation): Promise<Folder> {
@@ -109,7 +111,14 @@ async function destination(ask: Relocation): Promise<Folder> {
   }
   await about(path, () => access(onDisk(path), constants.W_OK | constants.X_OK))
   await removeAbandoned(path)
-  return { path, real: await about(path, () => realPath(path)) }
+  return { path, real: await about(path, () => realPath(path)), shared: await sharedFolderOf(path) }
+}
+
+async function sharingOf(
+  own: Bytes,
+  folder: Folder,
+): Promise<Pick<CopyParts, 'leaves' | 'enters'>> {
+  return { leaves: await sharedFolderOf(posix.dirname(own)), enters: folder.shared }
 }
 
 /** Resolves the links above an entry. Throws BAD_REQUEST if the entry contains the folder. */
@@ -158,8 +167,4 @@ function numbered(name: Bytes, n: number, isFolder: boolean): Bytes {
 
 async function deviceOf(entry: Bytes): Promise<number> {
   return (await about(entry, () => stat(onDisk(posix.dirname(entry))))).dev
-}
-
-async function exists(path: Bytes): Promise<boolean> {
-  return (await lstat(onDisk(path)).catch(() => undefined)) !== undefined
 }

@@ -14,13 +14,13 @@ import {
 import { posix } from 'node:path'
 import type { Readable } from 'node:stream'
 import { AtelierError } from '../errors.ts'
-import { makeFolder } from '../system/make-folder.ts'
 import { type Bytes, onDisk, readName, readPath, shownText, writePath } from './path-text.ts'
 import type { FileBin } from './bin.ts'
 import { moveTo } from './changes.ts'
 import { PARTIAL, removeAbandoned } from './drafts.ts'
 import { about, problemWith } from './problems.ts'
 import type { UploadPart, UploadPlace } from './protocol.ts'
+import { makeFolderIn, share, sharedFolderOf } from './shared-folder.ts'
 
 /**
  * The data reaches the disk before the file grows past a multiple of this, in bytes. So everything before the last
@@ -94,8 +94,9 @@ export class Uploads {
     const { offset, size, replace } = part
     if (replace === false) await requireFree(target)
     const folder = posix.dirname(partial)
+    const shared = await sharedFolderOf(folder)
     if (offset === 0) {
-      await about(folder, () => makeFolder(onDisk(folder)))
+      await about(folder, () => makeFolderIn(shared, folder))
       await this.#tidy(folder)
     }
     const known = await this.#offset(partial)
@@ -134,6 +135,7 @@ export class Uploads {
     } finally {
       await file.close()
     }
+    await share(shared, partial)
     await finish({ partial, target, replace }, this.#bin)
     this.#written.delete(partial)
     return { offset: size, path: writePath(target) }

@@ -73,7 +73,13 @@ export class NameService {
 
   /** Returns the name of a group as the name service spells it, or undefined if there is no such group. */
   async groupName(name: string): Promise<string | undefined> {
-    return (await this.#entry('group', name))?.split(':')[0]
+    return (await this.findGroup(name))?.name
+  }
+
+  /** Returns a group, whose name a directory may spell in another letter case. */
+  async findGroup(wanted: string): Promise<{ name: string; gid: number } | undefined> {
+    const [name, , gid] = (await this.#entry('group', wanted))?.split(':') ?? []
+    return name === undefined ? undefined : { name, gid: Number(gid) }
   }
 
   /** Returns the names of the account's groups, or undefined if there is no such account. */

@@ -47,6 +47,7 @@ import type { HistoryServices, JobServices, ScheduleServices } from './build-job
 import type { MetricsServices } from './build-metrics.ts'
 import type { PlacementServices, SessionServices } from './build-sessions.ts'
 import type { SignInServices } from './build-sign-in.ts'
+import type { TeamServices } from './build-teams.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import { FailureLimit, RateLimit } from '../api/rate-limit.ts'
 import { SshAccess } from '../auth/ssh-access.ts'
@@ -64,6 +65,7 @@ interface PlaneParts {
   readonly placementServices: PlacementServices
   readonly signInServices: SignInServices
   readonly credentialServices: CredentialServices
+  readonly teamServices: TeamServices
   readonly history: HistoryServices
   readonly notices: Notices
   readonly metrics: MetricsServices
@@ -222,6 +224,7 @@ export function buildControlPlane(
     jobs: jobsGroup(common, parts),
     cluster: clusterGroup(common, parts),
     credentials: { ...common, ...parts.signInServices, ...parts.credentialServices },
+    teams: parts.teamServices,
     users: {
       ...parts,
       ...parts.signInServices,

@@ -33,6 +33,7 @@ import {
 import { buildPlacement, buildSessions } from './build-sessions.ts'
 import { buildSignIn } from './build-sign-in.ts'
 import { actOnChanges, buildTasks } from './build-tasks.ts'
+import { buildTeams } from './build-teams.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import { NodeServers } from './servers.ts'
 import type { TaskDriver } from '../system/task.ts'
@@ -146,6 +147,11 @@ export function buildServices(opened: OpenedNode) {
     placementServices,
     signInServices,
     credentialServices,
+    teamServices: buildTeams(opened, {
+      launcher,
+      audit: auditServices.audit,
+      reconcile: (team): void => tasks.hint('reconcile-teams', team),
+    }),
     history,
     notices,
     links: new PeerLinks({ membership, lease: joined.lease, log }),

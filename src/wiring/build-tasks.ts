@@ -40,6 +40,7 @@ import { externalTasks } from './build-external.ts'
 import type { HistoryServices, JobServices, ScheduleServices } from './build-jobs.ts'
 import type { PlacementServices, SessionServices } from './build-sessions.ts'
 import type { SignInServices } from './build-sign-in.ts'
+import type { TeamServices } from './build-teams.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import { TaskDriver } from '../system/task.ts'
 
@@ -59,6 +60,7 @@ interface TaskParts {
   readonly placementServices: PlacementServices
   readonly signInServices: Pick<SignInServices, 'tasks' | 'signOuts' | 'users' | 'accounts'>
   readonly credentialServices: Pick<CredentialServices, 'tasks'>
+  readonly teamServices: Pick<TeamServices, 'task'>
   readonly history: HistoryServices
   readonly notices: Notices
   readonly links: PeerLinks
@@ -180,6 +182,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
       ...parts.signInServices.tasks,
       ...parts.scheduleServices.tasks,
       ...parts.credentialServices.tasks,
+      parts.teamServices.task,
       new PublishNodes({ membership, launcher }),
       new LogRejections({ membership, log }),
       parts.links,

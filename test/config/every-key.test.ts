@@ -586,6 +586,8 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'roles.<name>.group': { file: 'scene.ts', sets: /helpdesk: \{ group:/ },
   'roles.<name>.over': { file: 'scene.ts', sets: /over: `@/ },
   'roles.<name>.may': { file: 'scene.ts', sets: /may: \[/ },
+  'teams.directory': { file: 'scene.ts', sets: /teams: \{ directory:/ },
+  'teams.creators': { file: 'scene.ts', sets: /creators: \[/ },
   'audit.retention_days': (t) => {
     t.equal(configOf('audit.retention_days=7').audit.retention_days, 7)
   },

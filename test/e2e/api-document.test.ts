@@ -44,7 +44,8 @@ t.test('the API matches its OpenAPI document', async (t) => {
       method: located.method.toUpperCase(),
       path: `/api/v1${located.path
         .replace('{id}', id)
-        .replace(/\{(name|user)\}/, name)
+        .replace(/\{(name|user|team)\}/, name)
+        .replace('{member}', id)
         .replace('{index}', '1')
         .replace('{port}', '8050')}${query}`,
       headers: { ...signedIn, 'content-type': 'application/json', ...headers },
@@ -179,6 +180,7 @@ t.test('the API matches its OpenAPI document', async (t) => {
     })
     await call('listTokens')
     await call('listCredentials')
+    await call('listTeams')
     await call('disconnect', { name: 'none' })
     await call('getClient')
     const { publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
@@ -293,6 +295,12 @@ t.test('the API matches its OpenAPI document', async (t) => {
       beginConnection: { name: 'none' },
       finishConnection: { body: { state: 'x', code: 'x' } },
       rotateSigningKey: { body: { afterSeconds: 0 } },
+      // Teams need several accounts; see test/e2e/access.
+      createTeam: { body: { name: 'none' } },
+      setTeamMember: { name: 'none', id: 'ann', body: { role: 'reader' } },
+      removeTeamMember: { name: 'none', id: 'ann' },
+      repairTeam: { name: 'none' },
+      deleteTeam: { name: 'none' },
     }
     for (const [other, request] of Object.entries(elsewhere)) {
       const status =
@@ -300,6 +308,11 @@ t.test('the API matches its OpenAPI document', async (t) => {
           beginConnection: 403,
           finishConnection: 400,
           rotateSigningKey: 403,
+          createTeam: 403,
+          setTeamMember: 404,
+          removeTeamMember: 404,
+          repairTeam: 404,
+          deleteTeam: 404,
           sharePort: 403,
           stopJobTask: 404,
           getSiteLogo: 404,

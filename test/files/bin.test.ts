@@ -2,7 +2,8 @@ import { chmodSync, lstatSync } from 'node:fs'
 import type { FileHandle } from 'node:fs/promises'
 import { env, geteuid } from 'node:process'
 import t, { type Test } from 'tap'
-import { contains, FileBin } from '../../src/files/bin.ts'
+import { FileBin } from '../../src/files/bin.ts'
+import { contains } from '../../src/files/path-text.ts'
 import { systemError, TestHome, type Tree } from './fixtures.ts'
 
 const UID = geteuid?.() ?? 0

@@ -104,7 +104,7 @@ t.test('only a move needs an original that can be deleted', async (t) => {
 
 t.test('moves a file with another device than its folder, as in an overlay', async (t) => {
   const home = new TestHome(t, { 'a/file': '1' })
-  home.around('lstat', /file/, async (call) => Object.assign((await call()) as Stats, { dev: 7 }))
+  home.around('stat', /file/, async (call) => Object.assign((await call()) as Stats, { dev: 7 }))
   await copyOf(home, 'a', { isMove: true })
   t.strictSame(home.tree('draft'), { file: '1' })
 })
@@ -143,7 +143,10 @@ t.test('notices a change of the original that keeps its size and its date', asyn
 
 t.test('notices a longer or missing original within one step of the clock', async (t) => {
   const home = new TestHome(t, { log: '1' })
-  home.around('lstat', /./, async (call) => Object.assign((await call()) as Stats, { ctimeMs: 1 }))
+  for (const operation of ['stat', 'lstat'] as const)
+    home.around(operation, /./, async (call) =>
+      Object.assign((await call()) as Stats, { ctimeMs: 1 }),
+    )
   const copy = await copyOf(home, 'log')
   home.write({ log: '12' })
   await t.rejects(copy.requireUnchanged(), closed(/log changed during the move/))

@@ -39,7 +39,7 @@ t.test('keeps the new copy of an old file', async (t) => {
 
 t.test('ignores drafts and folders that it cannot read or delete', async (t) => {
   const home = new TestHome(t, { '.atelier-copy-1': '', '.atelier-upload-1': '' })
-  home.fail('rm', /copy/, 'EACCES')
+  home.fail('unlink', /copy/, 'EACCES')
   home.fail('lstat', /upload/, 'ENOENT')
   await t.resolves(discard(home.at('.atelier-copy-1')))
   await t.resolves(removeAbandoned(home.path))

@@ -25,6 +25,7 @@ export type Tree = Readonly<Record<string, string>>
 const CHANGED = {
   access: [],
   chmod: [0],
+  chown: [0],
   copyFile: [1],
   link: [0, 1],
   lstat: [],
@@ -33,7 +34,7 @@ const CHANGED = {
   open: [0],
   readdir: [],
   rename: [0, 1],
-  rm: [0],
+  rmdir: [0],
   stat: [],
   symlink: [1],
   unlink: [0],
@@ -123,7 +124,9 @@ export class TestHome {
   #wrap(operation: Operation): Call {
     const real = promises[operation] as Call
     return async (...args) => {
-      const paths = args.map((each) => resolve(String(each)))
+      const paths = args.map((each) =>
+        resolve(String(each).replace(/^\/proc\/self\/fd\/\d+/, (fd) => readlinkSync(fd))),
+      )
       if (CHANGED[operation].some((place) => !isIn(this.#root, paths[place] ?? '/')))
         throw systemError('OUTSIDE_OF_THE_TEST')
       const call = () => this.#imitate(operation, paths, args, () => real(...args))

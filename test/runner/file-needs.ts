@@ -55,6 +55,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/maintenance/': ['systemd', 'network', 'ssh'],
   'long/nfs/homes': ['nfs'],
   'long/nfs/ide-files': ['accounts', 'r'],
+  'long/nfs/teams': ['nfs'],
   'long/notebooks/': ['accounts'],
   'long/operations/cluster-doctor': ['network'],
   'long/operations/doctor-own-server': ['accounts'],
@@ -96,6 +97,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/systems/nginx': ['nginx'],
   'long/systems/python': ['accounts'],
   'long/systems/rpm': ['systemd', 'network', 'rpm'],
+  'long/teams/folders': ['accounts', 'acl', 'mounts'],
   'long/tour/': ['systemd', 'network'],
   'long/upgrade/slurm': ['slurm'],
   'long/slurm/ended': ['accounts', 'cgroups', 'r'],
@@ -104,6 +106,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'monitoring/doctor/identity-provider': ['accounts'],
   'monitoring/doctor/user-faults': ['accounts'],
   'system/leave-root': ['accounts'],
+  'teams/folder': ['accounts'],
 }
 
 /** Returns the needs of a test file together with those of its single tests, whose calls of `needs()` are in its text. */

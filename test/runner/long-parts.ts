@@ -126,6 +126,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/launcher/plugins/kit/batch/silent-homes.ts',
     'src/launcher/plugins/kit/process-files.ts',
     'src/monitoring/doctor/users/home',
+    'src/teams/folder/',
     'test/fixtures/nfs/',
   ],
   nodes: [
@@ -227,6 +228,13 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/jobs/take-back-jobs.ts',
     'src/launcher/row-copies.ts',
     'src/sessions/take-back/',
+  ],
+  teams: [
+    'src/api/teams/',
+    'src/cli/commands/team-command.ts',
+    'src/files/shared-folder.ts',
+    'src/teams/',
+    'src/web/teams/',
   ],
   tour: ['nginx/', 'packaging/', 'systemd/'],
   upgrade: ['src/database/', 'src/supervisor/', 'test/fixtures/releases/'],

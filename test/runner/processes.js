@@ -8,7 +8,7 @@ const { LOADING_TEST } = await importSource('test/runner/outcome.ts')
 
 /** Test files with a process of their own, because they take long or change settings of the whole process. */
 const SEPARATE =
-  /^test\/(e2e\/[^/]*$|(cluster|long|monitoring\/doctor)\/|database\/embedded\/embedded)/
+  /^test\/(e2e\/[^/]*$|(cluster|long|monitoring\/doctor)\/|database\/embedded\/embedded|teams\/folder)/
 /** Long tests that share one process for each part nevertheless, and with it their Atelier, browser, cluster or Keycloak. */
 const TOGETHER = [
   'balancers/',

@@ -133,7 +133,9 @@ const listBin = {
   query: {
     near: filePath
       .optional()
-      .describe('A folder. If it is on another file system than your home, list that bin too.'),
+      .describe(
+        'A folder. In a team folder, list its bin instead. On another file system, list that bin too.',
+      ),
   },
   errors: ['LAUNCHER_UNAVAILABLE'],
   answers: { 200: { description: 'At most 1000 for each bin.', body: binAnswer } },

@@ -1,6 +1,8 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeSync } from 'node:fs'
 import { pid } from 'node:process'
+import { json } from 'node:stream/consumers'
 import { Command } from 'commander'
+import type { TeamWork } from '../../launcher/service/team-folders.ts'
 import { createLog } from '../../log.ts'
 import { formatCount } from '../../system/format-count.ts'
 import { systemdLink } from '../../system/systemd-link.ts'
@@ -32,13 +34,33 @@ export function launcherCommand(context: CliContext): Command {
       '--stop-rstudio',
       'run no Launcher, but stop the sessions of RStudio in the unit of --unit-cgroup-file, and wait until R has saved; that unit does this when it stops',
     )
-    .action((options: LauncherOptions) => (options.stopRstudio ? save : run)(context, options))
+    .option(
+      '--team-folder',
+      'run no Launcher, but change a team folder as standard input says; the Launcher does this',
+    )
+    .action((options: LauncherOptions) => {
+      if (options.teamFolder) return changeTeamFolder(context)
+      return (options.stopRstudio ? save : run)(context, options)
+    })
 }
 
 interface LauncherOptions extends ConfigOptions {
   readonly unitCgroupFile?: string
   readonly makeNodeFiles?: boolean
   readonly stopRstudio?: boolean
+  readonly teamFolder?: boolean
+}
+
+async function changeTeamFolder({ stdin }: CliContext): Promise<void> {
+  const { workOnTeamFolder } = await import('../../teams/folder/team-folder.ts')
+  workOnTeamFolder((await json(stdin)) as TeamWork, (report) => {
+    try {
+      writeSync(1, `${JSON.stringify(report)}\n`)
+    } catch {
+      // Without a code, which would count as the problem of one file.
+      if (!report.isDone) throw new Error('The Launcher has closed the output.')
+    }
+  })
 }
 
 /** How much more time each report asks systemd for. */

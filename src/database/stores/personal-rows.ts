@@ -22,6 +22,7 @@ export const PERSONAL_TABLES: Readonly<Record<string, readonly [key: string, row
     'id',
     `jsonb_set(to_jsonb(own), '{request}', request - 'webhook' || ${names(`request -> 'environment'`)})`,
   ],
+  team_members: ['team', 'to_jsonb(own)'],
   webhook_deliveries: ['id', `to_jsonb(own) - 'url'`],
 }
 

@@ -76,15 +76,16 @@ const vacate = ({
     denied_at = null, unchecked_since = null, revoked_at = now(), public_id = default, version = version + 1
   where user_name in (table owner) returning ${USER_COLUMNS}, ${HINTS}`
 
-const NO_SECRETS = `deliveries as (delete from atelier.webhook_deliveries where user_name in (table owner)),
-  kept as (delete from atelier.kept_credentials where user_name in (table owner))`
+const NOT_INHERITED = `deliveries as (delete from atelier.webhook_deliveries where user_name in (table owner)),
+  kept as (delete from atelier.kept_credentials where user_name in (table owner)),
+  teams as (delete from atelier.team_members where user_name in (table owner))`
 const BILLED = 'billed_to = coalesce(billed_to, nullif($3, $2)),'
 const FROM_EARLIER =
   'This schedule is from an earlier user, without its variables and webhook. Check it before you resume it.'
 
 // Schedules are paused, because they would run one person's commands as another person.
 const RELEASE = `
-  with owner as (select $1::text where ${HAS_NO_WORK}), ${REVOKE}, ${MOVE_SESSIONS}, ${NO_SECRETS},
+  with owner as (select $1::text where ${HAS_NO_WORK}), ${REVOKE}, ${MOVE_SESSIONS}, ${NOT_INHERITED},
   heirs as (
     insert into atelier.users (user_name) select distinct heir from owner, unnest(array[$2, $3]::text[]) as heir
     where heir <> $1 on conflict do nothing),
@@ -99,7 +100,7 @@ const RELEASE = `
 
 // The rows of runs stay for the sums. A node would also take a missing job back from its Launcher.
 const ERASE = `
-  with owner as (select $1::text where ${HAS_NO_WORK}), ${REVOKE}, ${NO_SECRETS},
+  with owner as (select $1::text where ${HAS_NO_WORK}), ${REVOKE}, ${NOT_INHERITED},
   own as (delete from atelier.sessions where user_name in (table owner) returning id, version + 1 as version),
   schedules as (delete from atelier.schedules where user_name in (table owner)),
   sign_ins as (delete from atelier.openid_sign_ins where user_name in (table owner)),
@@ -132,6 +133,9 @@ const RENAME = `
   owner as (select $1::text from heir), ${MOVE_SESSIONS},
   deliveries as (update atelier.webhook_deliveries set user_name = $2 where user_name in (table owner)),
   kept as (update atelier.kept_credentials set user_name = $2 where user_name in (table owner)),
+  teams as (
+    update atelier.team_members set user_name = $2
+    where user_name in (table owner) and team not in (select team from atelier.team_members where user_name = $2)),
   tokens as (update atelier.api_tokens set user_name = $2 where user_name in (table owner) returning id),
   links as (delete from atelier.sign_in_links where user_name in (table owner)),
   schedules as (update atelier.schedules set user_name = $2, version = version + 1 where user_name in (table owner)),

@@ -12,6 +12,7 @@ import type { NewUser, PasswordSignIn, PromptAnswer } from './launcher.ts'
 import { fromPluginError, PluginError } from './plugin-error.ts'
 import { OUTPUT_TYPES } from './protocol.ts'
 import type { SignIn } from './sign-in.ts'
+import { runTeamOrder, type TeamFolderParts, teamOrder } from './team-folders.ts'
 
 /** The query for a Launcher cluster: its name, `*` for all, or nothing for the default one. */
 const clusterQuery = z.object({ cluster: z.string().optional() })
@@ -55,14 +56,18 @@ const newUser = z.object({
 export function launcherApi({
   signIn,
   accountProgram,
+  teams,
   ...more
-}: Omit<RouteParts, 'router'> & SignInRouteParts): Koa {
+}: Omit<RouteParts, 'router'> & SignInRouteParts & { teams?: TeamFolderParts | undefined }): Koa {
   const router = new Router()
   const parts = { router, ...more }
   signInRoutes(router, { signIn, accountProgram })
   clusterRoutes(parts)
   jobStreamRoutes(parts)
   jobRoutes(parts)
+  router.post('/team-folders', (ctx) => {
+    sendLines(ctx, runTeamOrder(teams, parse(teamOrder, ctx.request.body)), more.log)
+  })
 
   const app = new Koa()
   // Atelier logs errors where it handles them, and Koa would print them again.

@@ -34,6 +34,7 @@ import type {
   SignInStep,
 } from './launcher.ts'
 import type { OutputType } from './protocol.ts'
+import { type TeamOrder, type TeamReport, teamReport } from './team-folders.ts'
 
 /** The address of the Launcher or a connection to it, and the user of the requests (default: `*`). */
 type LauncherClientOptions = {
@@ -97,6 +98,12 @@ export class LauncherClient implements Launcher, LauncherClusters {
       const message = `The account ${body.user} could not be created, because the Launcher has no program for that. Ask your administrator to restart the Launcher with launcher.account_program.`
       throw new AtelierError('ACCOUNT_REFUSED', message)
     }
+  }
+
+  /** Streams the progress of an order for a team's folder. The order stops if the stream is closed. */
+  orderForTeam(body: TeamOrder, signal: AbortSignal): AsyncIterable<TeamReport> {
+    const ask = { user: this.#user, method: 'POST', body, signal } as const
+    return this.#http.lines('/team-folders', teamReport, ask)
   }
 
   async submit(spec: JobSpec, key: string): Promise<Job> {

@@ -19,6 +19,7 @@ import type { ClusterOptions } from './cluster.ts'
 import { LauncherJobs } from './launcher-jobs.ts'
 import type { PrivatePortsOptions } from './private-ports/private-ports.ts'
 import type { SignIn } from './sign-in.ts'
+import type { TeamFolderParts } from './team-folders.ts'
 import { listenOnUnixSocket, ownDirectory } from './unix-socket.ts'
 
 /** The name of the Launcher cluster that runs jobs on this machine. */
@@ -38,6 +39,7 @@ type LauncherServiceOptions = {
   /** Handles sign-ins with a password. Without it, users cannot sign in with one. */
   readonly signIn?: Pick<SignIn, 'authenticate' | 'answerPrompt'> | undefined
   readonly accountProgram?: Pick<AccountProgram, 'create'> | undefined
+  readonly teams?: TeamFolderParts | undefined
   /** Identifies the Launcher in the jobs that it submits. */
   readonly instanceId?: string | undefined
   readonly privatePorts?: PrivatePortsOptions | undefined
@@ -66,7 +68,7 @@ export class LauncherService {
    * key is invalid, or a required plugin cannot start.
    */
   async start(): Promise<void> {
-    const { socket, keyFile, nodeAccount, signIn, accountProgram, log } = this.#options
+    const { socket, keyFile, nodeAccount, log } = this.#options
     ownDirectory(dirname(socket), nodeAccount?.gid)
     const gate = new Gate({
       key: launcherKey(keyFile, nodeAccount?.gid),
@@ -74,7 +76,7 @@ export class LauncherService {
       readPeer: peerCredentialsReader(),
       log,
     })
-    const answer = launcherApi({ jobs: this.#jobs, signIn, accountProgram, log }).callback()
+    const answer = launcherApi({ signIn: undefined, ...this.#options, jobs: this.#jobs }).callback()
     // Runs before the HTTP server's own listener, so that the server reads nothing from a refused connection.
     this.#server.prependListener('connection', (peer) => gate.checkPeer(peer))
     this.#server.on('request', (request, response) => {

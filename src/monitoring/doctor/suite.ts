@@ -46,6 +46,7 @@ import { home } from './users/home.ts'
 import { homeMarker } from './users/home-marker.ts'
 import { identityProvider } from './users/identity-provider.ts'
 import { jobOutput } from './users/job-output.ts'
+import { teamFolders } from './users/team-folders.ts'
 import { accountProgram } from './users/account-program.ts'
 import { pamService } from './users/pam-service.ts'
 import { signIn } from './users/sign-in.ts'
@@ -89,6 +90,7 @@ export const SUITE: readonly Check[] = [
   homeMarker,
   home,
   jobOutput,
+  teamFolders,
   nodeAnswers,
   launcher,
   limits,

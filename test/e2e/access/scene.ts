@@ -80,6 +80,7 @@ export async function startScene(t: Test) {
       api: { requests_per_minute: 1_000_000, sign_ins_per_minute: 1_000_000 },
       ides: { directory: await placeIde(folder) },
       metrics: { token: crypto.randomUUID() },
+      teams: { directory: join(folder, 'teams'), creators: [`@${admins}-class`] },
       python: { paths: [PYTHON_WITH_KERNEL] },
     },
   })
@@ -119,6 +120,7 @@ export async function startScene(t: Test) {
     ...apps.values,
     ...(await fileValues(owner)),
     ...(await workValues(folder, owner, admin)),
+    ...(await teamValues(owner, locked)),
     secret: SECRET,
     failedSession,
     owner: owner.account.name,
@@ -290,6 +292,24 @@ async function fileValues(owner: Person): Promise<Values> {
     upload: 'abcdefgh',
     newFile,
     newRemovedFile: () => remove(newFile()),
+  }
+}
+
+/** Creates the owner's team, to which `member` can be added. */
+async function teamValues(owner: Person, { account: { name: member } }: Person): Promise<Values> {
+  let count = 0
+  const create = async (name: string) =>
+    (await call<{ name: string }>(owner, 'POST', '/teams', { name })).name
+  const team = await create(SECRET)
+  return {
+    team,
+    member,
+    ownTeamName: () => `team-${++count}`,
+    newTeam: () => create(`team-${++count}`),
+    async newMember() {
+      await call(owner, 'PUT', `/teams/${team}/members/${member}`, { role: 'reader' })
+      return member
+    },
   }
 }
 

@@ -20,6 +20,7 @@ import { LoadProblem } from '../../shell/load-problem.tsx'
 import { PendingNote } from '../../shell/pending-note.tsx'
 import { usePageHeading } from '../../shell/page.tsx'
 import { showProblem } from '../../shell/show-problem.ts'
+import { TeamsBar } from '../../teams/teams-bar.tsx'
 import type { NewFile, UploadQueue } from '../upload/upload-queue.ts'
 import { ActionBar } from './action-bar.tsx'
 import { downloadAll, folderAddress, isTextPath } from './addresses.ts'
@@ -120,6 +121,7 @@ export function FolderSection({
         </Button>
         <UploadButton disabled={folder?.writable !== true} onFiles={upload} />
       </HomeHead>
+      <TeamsBar />
       <div className={styles['place']}>
         <Trail trail={folder?.trail ?? []} />
         {folder !== undefined && isTextPath(folder.path) && (

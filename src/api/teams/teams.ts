@@ -1,0 +1,175 @@
+import { join } from 'node:path'
+import { z } from 'zod'
+import type { AuditEvent } from '../../audit/audit-event.ts'
+import { LIMITS_NAME } from '../../config/tables/limits-table.ts'
+import { TEAM_NAME } from '../../launcher/service/team-folders.ts'
+import { aboutMember } from '../../teams/reconcile-teams.ts'
+import { stateOf, type Team, TEAM_ROLES, type TeamRole } from '../../teams/team.ts'
+import type { Teams, TeamUser } from '../../teams/teams.ts'
+import type { Api } from '../api.ts'
+import { type Asking, reachOf, requireAdministrator } from '../others.ts'
+import type { SignedIn } from '../sign-in/signed-in.ts'
+
+/** Dependencies of the routes for teams. */
+export interface TeamRouteParts {
+  readonly teams: Teams
+  readonly directory: string | undefined
+}
+
+const teamName = z
+  .string()
+  .regex(TEAM_NAME, 'use up to 40 small letters, digits, - and _, and begin with no - or _')
+const role = z.enum(TEAM_ROLES)
+
+const teamAnswer = z.object({
+  name: z.string(),
+  path: z.string(),
+  role: role.nullable().describe('Your role.'),
+  members: z.array(
+    z.object({
+      name: z.string().describe('A user, or @ and a group.'),
+      role,
+      isAbsent: z.boolean().describe('The account or group is gone, and has no access.'),
+    }),
+  ),
+  state: z.enum(['ready', 'changing', 'failed']).describe('Whether the files follow the members.'),
+  note: z.string().nullable().describe('The progress, the problem, or which files were left out.'),
+})
+
+/** A team as the API returns it. */
+export type TeamJson = z.infer<typeof teamAnswer>
+
+const listTeams = {
+  id: 'listTeams',
+  method: 'get',
+  path: '/teams',
+  summary: 'List your team folders',
+  query: {
+    all: z.enum(['true', 'false']).default('false').describe('For administrators: all teams.'),
+  },
+  errors: ['ADMINISTRATORS_ONLY'],
+  answers: {
+    200: {
+      description: 'The teams.',
+      body: z.object({ mayCreate: z.boolean(), items: z.array(teamAnswer) }),
+    },
+  },
+} as const
+
+const change = {
+  description: 'It waits up to ten seconds until the files follow.',
+  fromSessions: true,
+  params: { team: teamName },
+  errors: ['TEAM_NOT_FOUND', 'TEAM_REFUSED'],
+  answers: { 200: { description: 'The team.', body: teamAnswer } },
+} as const
+
+const createTeam = {
+  id: 'createTeam',
+  method: 'post',
+  path: '/teams',
+  summary: 'Create a team folder, with you as its owner',
+  fromSessions: true,
+  body: z.object({ name: teamName }),
+  errors: ['TEAM_REFUSED', 'TEAM_EXISTS', 'TEAM_FOLDER', 'LAUNCHER_UNAVAILABLE'],
+  answers: { 201: change.answers[200] },
+} as const
+
+const removeMember = {
+  ...change,
+  id: 'removeTeamMember',
+  method: 'delete',
+  path: '/teams/{team}/members/{member}',
+  summary: 'Remove a member, or leave the team',
+  params: { team: teamName, member: z.string().regex(LIMITS_NAME) },
+} as const
+
+const setMember = {
+  ...removeMember,
+  id: 'setTeamMember',
+  method: 'put',
+  summary: 'Add a user or @group, or change a role',
+  body: z.object({ role }),
+} as const
+
+const repairTeam = {
+  ...change,
+  id: 'repairTeam',
+  method: 'post',
+  path: '/teams/{team}/repair',
+  summary: "Give all files in a team folder the team's permissions",
+} as const
+
+const deleteTeam = {
+  ...change,
+  id: 'deleteTeam',
+  method: 'delete',
+  path: '/teams/{team}',
+  summary: 'Delete an empty team folder',
+  description: 'Its bin must be empty too.',
+  errors: [...change.errors, 'TEAM_FOLDER', 'LAUNCHER_UNAVAILABLE'],
+  answers: { 204: { description: 'The folder is gone.' } },
+} as const
+
+/** Routes to create team folders and manage their members. */
+export function teamRoutes(api: Api, { teams, directory = '' }: TeamRouteParts): void {
+  const json = ({ team, role }: { team: Team; role: TeamRole | null }): TeamJson => ({
+    name: team.name,
+    path: join(directory, team.name),
+    role,
+    members: team.members.map(({ id: _id, ...member }) => member),
+    state: stateOf(team),
+    note: noteOf(team),
+  })
+  const changed = async (request: SignedIn, team: string, event: AuditEvent) => {
+    request.record?.({ user: request.user, details: { team }, ...event })
+    return { status: 200, body: json(await teams.settled(userOf(request), team)) } as const
+  }
+  const set = async (
+    request: SignedIn & { params: Record<'team' | 'member', string> },
+    role: TeamRole | null,
+  ) => {
+    const { team, member } = request.params
+    const name = await teams.setMember(userOf(request), team, member, role)
+    const action = role === null ? 'team.member-removed' : 'team.member-changed'
+    return changed(request, team, { action, ...aboutMember(team, { name, role }) })
+  }
+  api.add('read', listTeams, async (request) => {
+    const isAll = request.query.all === 'true'
+    if (isAll) requireAdministrator(request)
+    const found = await teams.list(userOf(request), isAll)
+    return { status: 200, body: { mayCreate: found.mayCreate, items: found.teams.map(json) } }
+  })
+  api.add('files', createTeam, async (request) => {
+    await teams.create(userOf(request), request.body.name)
+    const { body } = await changed(request, request.body.name, { action: 'team.created' })
+    return { status: 201, body }
+  })
+  api.add('files', setMember, (request) => set(request, request.body.role))
+  api.add('files', removeMember, (request) => set(request, null))
+  api.add('files', repairTeam, async (request) => {
+    await teams.repair(userOf(request), request.params.team)
+    return changed(request, request.params.team, { action: 'team.repaired' })
+  })
+  api.add('files', deleteTeam, async (request) => {
+    const { team } = request.params
+    await teams.remove(userOf(request), team)
+    request.record?.({ action: 'team.deleted', user: request.user, details: { team } })
+    return { status: 204 }
+  })
+}
+
+function userOf(asking: Asking): TeamUser {
+  const isAdministrator = reachOf(asking) !== undefined
+  return { name: asking.user, isAdministrator, usesPower: () => asking.usesPower?.(undefined) }
+}
+
+function noteOf(team: Team): string | null {
+  const { checked = 0, left = 0, examples = [], problem = null } = team.report ?? {}
+  if (stateOf(team) === 'changing') return `Updating the permissions: ${checked} files so far.`
+  if (problem !== null) return `${problem} Atelier tries again every 30 seconds.`
+  if (left === 0) return null
+  const paths =
+    examples.join(', ') + (left > examples.length ? ` and ${left - examples.length} more` : '')
+  return `These keep other permissions: ${paths}. They may be private or in use. Their owners can repair them.`
+}

@@ -1,0 +1,89 @@
+import { chownSync } from 'node:fs'
+import { setegid, seteuid, setgroups } from 'node:process'
+import { getSystemErrorName } from 'node:util'
+import koffi from 'koffi'
+import type { TeamWork } from '../../launcher/service/team-folders.ts'
+import { loadLibrary } from '../../system/linux/libc.ts'
+
+const libc = loadLibrary('libc.so.6')
+const getxattr = libc.func('getxattr', 'long', ['str', 'str', 'void *', 'size_t'])
+const setxattr = libc.func('setxattr', 'int', ['str', 'str', 'void *', 'size_t', 'int'])
+const capget = libc.func('capget', 'int', ['void *', 'void *'])
+const capset = libc.func('capset', 'int', ['void *', 'void *'])
+const lseek = libc.func('lseek', 'long', ['int', 'long', 'int'])
+const lockf = libc.func('lockf', 'int', ['int', 'int', 'long'])
+
+/** The values of capget(2) and lockf(3). */
+const [CAPABILITIES_V3, ONLY_CHOWN, F_LOCK] = [0x20_08_05_22, 1, 1]
+const attribute = Buffer.alloc(65_536)
+
+/**
+ * Lets a process of root act as the keeper of the team folders, and for single calls as the owner of an open file. So no
+ * call on a file has root's permissions, and NFS with root squash works. Only a file's owner can change its ACL.
+ */
+export class Keeper {
+  readonly uid: number
+
+  constructor({ uid, gid }: TeamWork['keeper']) {
+    if (!setgroups || !setegid || !seteuid) throw new Error('This system cannot switch accounts.')
+    this.uid = uid
+    setgroups([])
+    setegid(gid)
+    seteuid(uid)
+  }
+
+  /** Calls `act` as the account with this uid. It must not resolve a path that users can change. */
+  as<T>(uid: number, act: () => T): T {
+    switchTo(uid)
+    try {
+      return act()
+    } finally {
+      switchTo(this.uid)
+    }
+  }
+
+  /** Makes the keeper the owner of an open file. Returns false if the file system refuses, as NFS does. */
+  take(pinned: string): boolean {
+    return this.as(this.uid, () => {
+      const [header, sets] = [Uint32Array.of(CAPABILITIES_V3, 0), new Uint32Array(6)]
+      capget(header, sets)
+      sets[0] = ONLY_CHOWN
+      capset(header, sets)
+      try {
+        chownSync(pinned, this.uid, -1)
+        return true
+      } catch {
+        return false
+      }
+    })
+  }
+}
+
+/** Also drops the capabilities that are in effect. */
+function switchTo(uid: number): void {
+  seteuid?.(0)
+  seteuid?.(uid)
+}
+
+/** Returns an extended attribute. It is empty if the file or its file system has none. */
+export function readAttribute(path: string, name: string): Buffer {
+  const length = Number(getxattr(path, name, attribute, attribute.length))
+  return Buffer.from(attribute.subarray(0, Math.max(length, 0)))
+}
+
+/** Sets extended attributes. Throws errors with a code, as node:fs does. */
+export function writeAttributes(path: string, all: Iterable<readonly [string, Buffer]>): void {
+  for (const [name, value] of all) check(setxattr(path, name, value, value.length, 0))
+}
+
+/** Waits for the lock of one byte of an open file, and keeps it until the process ends. */
+export function lockByte(descriptor: number, offset: number): void {
+  lseek(descriptor, offset, 0)
+  check(lockf(descriptor, F_LOCK, 1))
+}
+
+function check(result: number): void {
+  if (result === 0) return
+  const code = getSystemErrorName(-koffi.errno())
+  throw Object.assign(new Error(code), { code })
+}

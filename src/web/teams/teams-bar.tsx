@@ -1,0 +1,110 @@
+import { Anchor, Button, Checkbox, Group, Modal, Stack, Text, TextInput } from '@mantine/core'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { IconUsers } from '@tabler/icons-react'
+import { type ReactNode, useState } from 'react'
+import { Link } from 'wouter'
+import type { TeamJson } from '../../api/teams/teams.ts'
+import { useMe } from '../api/queries.ts'
+import { useServices } from '../api/services.tsx'
+import { useRead } from '../api/use-read.ts'
+import { folderAddress } from '../files/page/addresses.ts'
+import { Problem } from '../shell/load-problem.tsx'
+import { type TeamChange, TeamMembers } from './team-members.tsx'
+
+function useTeams(isAll: boolean) {
+  return useRead<{ mayCreate: boolean; items: TeamJson[] }>(
+    ['teams', isAll],
+    `/teams?all=${isAll}`,
+    {
+      refetchInterval: ({ state }) =>
+        state.data?.items.some((team) => team.state !== 'ready') === true && 2000,
+    },
+  )
+}
+
+/** Links to the user's team folders, and the button that manages them. Shows nothing on servers without team folders. */
+export function TeamsBar(): ReactNode {
+  const { data } = useTeams(false)
+  const [isOpen, setOpen] = useState(false)
+  if (data === undefined || (!data.mayCreate && data.items.length === 0 && !isOpen)) return null
+  return (
+    <Group component="nav" aria-label="Team folders" gap="sm" mb="sm">
+      <Button
+        size="compact-md"
+        fz="sm"
+        variant="default"
+        leftSection={<IconUsers size={16} />}
+        onClick={() => setOpen(true)}
+      >
+        Team folders…
+      </Button>
+      {data.items.map(({ name, path }) => (
+        <Anchor key={name} component={Link} href={folderAddress(path)} size="sm" py={2}>
+          {name}
+        </Anchor>
+      ))}
+      <Modal opened={isOpen} onClose={() => setOpen(false)} title="Team folders" size="lg">
+        <Teams />
+      </Modal>
+    </Group>
+  )
+}
+
+function Teams(): ReactNode {
+  const { api } = useServices()
+  const queries = useQueryClient()
+  const me = useMe().data
+  const [isAll, setAll] = useState(false)
+  const [name, setName] = useState('')
+  const { data, error } = useTeams(isAll)
+  const change = useMutation({
+    mutationFn: ({ method, path, body }: TeamChange) =>
+      api.request(method, `/teams${path}`, { ...(body && { body }) }),
+    onSettled: () => queries.invalidateQueries({ queryKey: ['teams'] }),
+  })
+  const problem = change.error ?? error
+  const isAdministrator = me?.role === 'administrator'
+  return (
+    <Stack aria-busy={change.isPending}>
+      {problem !== null && <Problem>{problem.message}</Problem>}
+      {data?.mayCreate === true && (
+        <Group
+          component="form"
+          align="flex-end"
+          onSubmit={(event) => {
+            event.preventDefault()
+            const request = { method: 'POST', path: '', body: { name } } as const
+            change.mutate(request, { onSuccess: () => setName('') })
+          }}
+        >
+          <TextInput
+            label="New team folder"
+            description="Small letters, digits, - and _"
+            flex="1 1 12rem"
+            value={name}
+            autoCapitalize="none"
+            required
+            data-autofocus
+            onChange={(event) => setName(event.currentTarget.value)}
+          />
+          <Button type="submit" loading={change.isPending && change.variables.path === ''}>
+            Create
+          </Button>
+        </Group>
+      )}
+      {isAdministrator && (
+        <Checkbox label="Show all teams" checked={isAll} onChange={() => setAll(!isAll)} />
+      )}
+      {data?.items.length === 0 && <Text c="dimmed">You are in no team.</Text>}
+      {data?.items.map((team) => (
+        <TeamMembers
+          key={team.name}
+          team={team}
+          user={me?.user}
+          mayManage={isAdministrator || team.role === 'owner'}
+          change={change}
+        />
+      ))}
+    </Stack>
+  )
+}

@@ -1,0 +1,194 @@
+import { chmodSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { execa } from 'execa'
+import t from 'tap'
+import type { TeamJson } from '../../../src/api/teams/teams.ts'
+import { SignInLinks } from '../../../src/database/stores/sign-in-links.ts'
+import { checkPage } from '../../browser/scene-check.ts'
+import { type ApiUser, signIn } from '../../fixtures/api.ts'
+import { dataDirectory } from '../../fixtures/atelier.ts'
+import { auditEntries } from '../../fixtures/audit.ts'
+import { openBrowser } from '../../fixtures/browser.ts'
+import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
+import { makeAccount, runAs, type TestAccount } from '../../fixtures/identity/accounts.ts'
+import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
+import { placePlainIde, runInSession } from '../../fixtures/sessions/plain-ide.ts'
+import { until } from '../../fixtures/until.ts'
+import { examined } from '../../monitoring/doctor/doctor.ts'
+
+t.test('users share team folders on two nodes', async (t) => {
+  const base = await dataDirectory(t)
+  const [directory, group] = [join(base, 'teams'), `t-${crypto.randomUUID().slice(0, 8)}`]
+  // Outside the range of useradd, so that no other test gets the uid of the leaver.
+  const leaversUid = String(200_000 + process.pid)
+  const owner = await makeAccount(t)
+  const editor = await makeAccount(t, { options: ['--uid', leaversUid] })
+  const reader = await makeAccount(t, { groups: [group] })
+  const stranger = await makeAccount(t, { groups: [`${group}-admins`] })
+  const cluster = await startTestCluster(t, {
+    nodes: 2,
+    settings: {
+      ides: { directory: await placePlainIde(base) },
+      auth: { method: 'pam', admin_group: `${group}-admins` },
+      teams: { directory },
+    },
+  })
+  const [first, second] = cluster.nodes as [TestNode, TestNode]
+  const signInAs = async ({ name }: TestAccount): Promise<ApiUser> => {
+    const token = await new SignInLinks({ database: cluster.db }).create(name, 600_000)
+    return signIn(`${first.address}/sign-in#${token}`)
+  }
+  const [ann, bob, cat] = [await signInAs(owner), await signInAs(editor), await signInAs(reader)]
+  const admin = await signInAs(stranger)
+  const folder = join(directory, 'survey')
+  const members = '/api/v1/teams/survey/members'
+  const settled = () =>
+    until(async () => {
+      const { body } = await admin.ask<{ items: TeamJson[] }>('GET', '/api/v1/teams?all=true')
+      return body.items.find(({ name, state }) => name === 'survey' && state === 'ready')
+    })
+  const TRY = `cat ${folder}/data >/dev/null 2>&1 && echo reads; { : >>${folder}/data; } 2>/dev/null && echo writes`
+  const inShell = async (account: TestAccount) => (await runAs(account, ['bash', '-c', TRY])).output
+
+  await t.test('an owner creates a folder and adds members in a terminal', async (t) => {
+    const session = await ann.start('jupyterlab')
+    const lines = [
+      'create survey',
+      `add survey ${editor.name}`,
+      `add survey @${group} --role reader`,
+    ]
+    for (const line of lines)
+      t.match(await runInSession(ann, session, `atelier team ${line}`), folder)
+    t.match(await runInSession(ann, session, 'atelier team add survey none 2>&1'), 'no user none')
+    await settled()
+    await runInSession(ann, session, `umask 077; echo 1 >${folder}/data`)
+  })
+
+  await t.test('the ACL is the one that setfacl gives', async (t) => {
+    const twin = join(base, 'twin')
+    const users = [owner.uid, editor.uid, statSync(folder).uid].map((uid) => `u:${uid}:rwx`)
+    const entries = ['u::rwx', ...users, `g:${group}:rx`, 'g::-', 'o::-']
+    await execa('mkdir', [twin])
+    await execa('setfacl', ['-m', entries.flatMap((each) => [each, `d:${each}`]).join(), twin])
+    const aclOf = async (path: string) => (await execa('getfacl', ['-cn', path])).stdout
+    t.equal(await aclOf(folder), await aclOf(twin))
+  })
+
+  await t.test('each account has its role in a job, and in a shell without Atelier', async (t) => {
+    const script = join(base, 'try.sh')
+    writeFileSync(script, `${TRY}; true`, { mode: 0o755 })
+    const cases = [
+      [bob, editor, 'reads\nwrites'],
+      [cat, reader, 'reads'],
+      [admin, stranger, ''],
+    ] as const
+    for (const [user, account, expected] of cases) {
+      const { id } = await submit(user, { script })
+      await untilJob(user, id, { state: 'Finished' })
+      t.equal((await user.ask<string>('GET', `/api/v1/jobs/${id}/output`)).body.trim(), expected)
+      t.equal(await inShell(account), expected)
+    }
+  })
+
+  await t.test('only owners manage members, and the last one cannot leave', async (t) => {
+    const statusOf = async (user: ApiUser, method: string, path: string, body?: object) =>
+      (await user.ask(method, path, body)).status
+    t.equal(await statusOf(bob, 'PUT', `${members}/${editor.name}`, { role: 'owner' }), 403)
+    t.equal(await statusOf(cat, 'POST', '/api/v1/teams/survey/repair'), 403)
+    t.equal(await statusOf(ann, 'DELETE', `${members}/${owner.name}`), 403)
+    t.equal(await statusOf(ann, 'PUT', `${members}/root`, { role: 'reader' }), 400)
+    t.equal(await statusOf(bob, 'POST', '/api/v1/teams', { name: 'survey' }), 409)
+    t.equal(await statusOf(bob, 'POST', '/api/v1/teams', { name: '../x' }), 400)
+    t.equal(await statusOf(ann, 'DELETE', '/api/v1/teams/survey'), 409)
+  })
+
+  await t.test(
+    'on the page Files, a user creates, shares, repairs and opens a folder',
+    async (t) => {
+      const browser = await openBrowser(t)
+      const { page, screenshot } = browser
+      await browser.signIn(ann)
+      await page.goto(`${first.address}/files`)
+      await page.getByRole('button', { name: 'Team folders…' }).click()
+      await page.getByLabel('New team folder').fill('paper')
+      await page.keyboard.press('Enter')
+      const team = page.getByRole('region', { name: 'paper' })
+      await team.getByLabel('New member', { exact: true }).fill(reader.name)
+      await page.keyboard.press('Enter')
+      await team.getByLabel(`Role of ${reader.name}`).waitFor()
+      const complete = () => team.getByText('The permissions are applied.').waitFor()
+      await complete()
+      const moved = join(directory, 'paper/moved')
+      await runAs(owner, [
+        'sh',
+        '-c',
+        `umask 077; : >${owner.home}/moved; mv ${owner.home}/moved ${moved}`,
+      ])
+      const writes = async () => (await runAs(reader, ['test', '-w', moved])).exitCode === 0
+      t.notOk(await writes())
+      await team.getByRole('button', { name: 'Repair permissions' }).click()
+      await until(writes)
+      await checkPage(t, { screenshot, page, name: 'team-folders', complete })
+      await page.keyboard.press('Escape')
+      await page.getByRole('link', { name: 'paper', exact: true }).click()
+      await page.getByRole('link', { name: 'moved', exact: true }).waitFor()
+      await screenshot(page, 'team-folder')
+    },
+  )
+
+  await t.test('another node finishes a change whose node was killed', async (t) => {
+    const many = `mkdir ${folder}/many; cd ${folder}/many; seq 60000 | xargs touch`
+    await execa('setpriv', [`--reuid=${owner.uid}`, 'sh', '-c', many])
+    const at = ann.at(second.address)
+    const change = at.ask('PUT', `${members}/@${group}`, { role: 'editor' }).catch(() => undefined)
+    await until(async () => (await runAs(reader, ['test', '-w', folder])).exitCode === 0)
+    await second.kill()
+    await change
+    await settled()
+    const closed = await runAs(reader, ['find', folder, '!', '-writable'])
+    t.strictSame(closed, { exitCode: 0, output: '' })
+    await execa('rm', ['-r', `${folder}/many`])
+  })
+
+  await t.test("a newcomer with a leaver's uid or name inherits nothing", async (t) => {
+    await execa('pkill', ['-KILL', '-u', editor.name], { reject: false })
+    await execa('userdel', ['--remove', '--force', editor.name])
+    const withUid = await makeAccount(t, { options: ['--uid', leaversUid] })
+    await until(async () => (await inShell(withUid)) === '')
+    await execa('userdel', ['--remove', withUid.name])
+    const released = await admin.ask('POST', `/api/v1/users/${editor.name}/release`, {})
+    t.equal(released.status, 200)
+    t.notOk((await settled()).members.some(({ name }) => name === editor.name))
+  })
+
+  await t.test(
+    'an administrator gives the folder a new owner, and the log has it all',
+    async (t) => {
+      t.equal((await admin.ask('PUT', `${members}/${reader.name}`, { role: 'owner' })).status, 200)
+      t.equal((await cat.ask('DELETE', `${members}/${owner.name}`)).status, 200)
+      await settled()
+      t.equal(await inShell(owner), '')
+      t.equal(readFileSync(join(folder, 'data'), 'utf8'), '1\n')
+      for (const [action, user] of [
+        ['member-suspended', editor],
+        ['member-changed', reader],
+        ['member-removed', owner],
+      ] as const) {
+        const entries = await auditEntries(admin, { action: `team.${action}`, user: user.name })
+        t.match(entries.at(-1), { details: { team: 'survey' } })
+      }
+    },
+  )
+
+  await t.test('the doctor tries ACLs, and names a file system without them', async (t) => {
+    const keys = { 'data.directory': first.directory, 'teams.directory': directory }
+    const found = async () => (await examined(['team-folders'], keys)).of('team-folders')
+    t.match(await found(), /^ok: ACLs work in/)
+    await execa('mount', ['-t', 'ramfs', 'ramfs', directory])
+    t.teardown(() => execa('umount', [directory]))
+    chmodSync(directory, 0o755)
+    t.match(await found(), /^failed: ACLs do not work on the file system of .* \(ENOTSUP\)/)
+    t.equal((await cat.ask('POST', '/api/v1/teams', { name: 'none' })).status, 409)
+    t.notOk(existsSync(join(directory, 'none')))
+  })
+})

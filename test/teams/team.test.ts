@@ -1,0 +1,52 @@
+import t from 'tap'
+import { type Entry, entryStep } from '../../src/teams/folder/entry-step.ts'
+import { type Member, orderOf, roleIn, stateOf, type Team, wishOf } from '../../src/teams/team.ts'
+
+const member = (name: string, role: Member['role'], isAbsent = false) => ({
+  name,
+  id: 7,
+  role,
+  isAbsent,
+})
+const teamOf = (...members: Member[]): Team => ({
+  name: 'a',
+  members,
+  repairs: 0,
+  asker: null,
+  tried: null,
+  report: null,
+})
+
+t.test("a user's own role wins, then the highest of the groups", async (t) => {
+  const team = teamOf(member('ann', 'reader'), member('@a', 'reader'), member('@b', 'editor'))
+  t.equal(roleIn(team, 'ann', ['b']), 'reader')
+  t.equal(roleIn(team, 'bob', ['a', 'b']), 'editor')
+  t.equal(roleIn(team, 'a', ['ann']), null)
+})
+
+t.test('a member whose account is gone has no role and no entry', async (t) => {
+  const team = teamOf(member('ann', 'owner', true), member('@lab', 'reader'))
+  t.equal(roleIn(team, 'ann', []), null)
+  t.strictSame(orderOf(team).grants, [{ isGroup: true, id: 7, canWrite: false }])
+})
+
+t.test('a folder is ready until its access changes or a repair is requested', async (t) => {
+  const ready = {
+    ...teamOf(member('ann', 'editor')),
+    tried: wishOf(teamOf(member('ann', 'owner'))),
+  }
+  t.equal(stateOf(ready), 'ready')
+  t.equal(stateOf({ ...ready, repairs: 1 }), 'changing')
+  t.equal(stateOf({ ...ready, members: [member('ann', 'reader')] }), 'changing')
+  const report = { isDone: true, checked: 0, left: 0, examples: [], problem: 'EIO' }
+  t.equal(stateOf({ ...ready, report }), 'failed')
+})
+
+t.test('the files of system accounts and of missing accounts keep their owner', async (t) => {
+  const usual = { isFolder: false, mode: 0o660, links: 1, isAskers: false, isCurrent: false }
+  const stepOf = (owner: Entry['owner']) => entryStep({ ...usual, isBornInTeam: true, owner })
+  t.strictSame(
+    [stepOf('system'), stepOf('unknown'), stepOf('stranger')],
+    ['leave', 'share', 'take'],
+  )
+})
