@@ -1,5 +1,5 @@
 import { chownSync } from 'node:fs'
-import { setegid, seteuid, setgroups } from 'node:process'
+import { arch, setegid, seteuid, setgroups } from 'node:process'
 import { getSystemErrorName } from 'node:util'
 import koffi from 'koffi'
 import type { TeamWork } from '../../launcher/service/team-folders.ts'
@@ -12,7 +12,10 @@ const capget = libc.func('capget', 'int', ['void *', 'void *'])
 const capset = libc.func('capset', 'int', ['void *', 'void *'])
 const lseek = libc.func('lseek', 'long', ['int', 'long', 'int'])
 const lockf = libc.func('lockf', 'int', ['int', 'int', 'long'])
+const syscall = libc.func('syscall', 'long', ['long', 'long', 'long', 'long'])
 
+/** The number of setresuid(2). As a plain system call it changes one thread, while the C library wakes all of them. */
+const SET_UIDS = ({ x64: 117, arm64: 147 } as Partial<Record<string, number>>)[arch]
 /** The values of capget(2) and lockf(3). */
 const [CAPABILITIES_V3, ONLY_CHOWN, F_LOCK] = [0x20_08_05_22, 1, 1]
 const attribute = Buffer.alloc(65_536)
@@ -61,8 +64,10 @@ export class Keeper {
 
 /** Also drops the capabilities that are in effect. */
 function switchTo(uid: number): void {
-  seteuid?.(0)
-  seteuid?.(uid)
+  for (const next of [0, uid]) {
+    if (SET_UIDS === undefined) seteuid?.(next)
+    else check(Number(syscall(SET_UIDS, -1, next, -1)))
+  }
 }
 
 /** Returns an extended attribute. It is empty if the file or its file system has none. */

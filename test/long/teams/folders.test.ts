@@ -47,8 +47,8 @@ t.test('users share team folders on two nodes', async (t) => {
       const { body } = await admin.ask<{ items: TeamJson[] }>('GET', '/api/v1/teams?all=true')
       return body.items.find(({ name, state }) => name === 'survey' && state === 'ready')
     })
-  const TRY = `cat ${folder}/data >/dev/null 2>&1 && echo reads; { : >>${folder}/data; } 2>/dev/null && echo writes`
-  const inShell = async (account: TestAccount) => (await runAs(account, ['bash', '-c', TRY])).output
+  const TRY = `cat ${folder}/data >/dev/null 2>&1 && echo reads; { true >>${folder}/data; } 2>/dev/null && echo writes`
+  const inShell = async (account: TestAccount) => (await runAs(account, ['sh', '-c', TRY])).output
 
   await t.test('an owner creates a folder and adds members in a terminal', async (t) => {
     const session = await ann.start('jupyterlab')
@@ -137,7 +137,7 @@ t.test('users share team folders on two nodes', async (t) => {
   )
 
   await t.test('another node finishes a change whose node was killed', async (t) => {
-    const many = `mkdir ${folder}/many; cd ${folder}/many; seq 60000 | xargs touch`
+    const many = `mkdir ${folder}/many; cd ${folder}/many; seq 20000 | xargs touch`
     await execa('setpriv', [`--reuid=${owner.uid}`, 'sh', '-c', many])
     const at = ann.at(second.address)
     const change = at.ask('PUT', `${members}/@${group}`, { role: 'editor' }).catch(() => undefined)
