@@ -1,17 +1,11 @@
 import type { AcceptedTerms } from '../../auth/terms.ts'
-import type { Database } from '../connect.ts'
 import { storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 
 /** Stores which terms of use each user has accepted. */
-export class PostgresAcceptedTerms implements AcceptedTerms {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor(options: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = options.database
-  }
-
+export class PostgresAcceptedTerms extends PostgresStore implements AcceptedTerms {
   async versionOf(user: string): Promise<string | null> {
-    const [row] = await this.#database.query<{ accepted_terms: string | null }>(
+    const [row] = await this.database.query<{ accepted_terms: string | null }>(
       'select accepted_terms from atelier.users where user_name = $1',
       [storableText(user)],
     )
@@ -19,7 +13,7 @@ export class PostgresAcceptedTerms implements AcceptedTerms {
   }
 
   async accept(user: string, version: string): Promise<boolean> {
-    const rows = await this.#database.query(
+    const rows = await this.database.query(
       `insert into atelier.users (user_name, accepted_terms) values ($1, $2)
        on conflict (user_name) do update set accepted_terms = $2 where users.accepted_terms is distinct from $2
        returning user_name`,

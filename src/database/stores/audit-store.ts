@@ -12,6 +12,7 @@ import { NAMING_ACTIONS, type PersonalEntries, type Tenure } from '../../audit/p
 import { systemCode } from '../../errors.ts'
 import type { Database } from '../connect.ts'
 import { storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 
 const NO_LOGIN = '4294967295'
 const INBOX_AT_ONCE = 500
@@ -26,15 +27,9 @@ const ENTRY = `json_build_object('number', number, ${FACTS}, 'node', node, 'addr
   'key', key, 'previous', previous, 'hash', hash)`
 
 /** Stores the audit log. */
-export class PostgresAuditStore implements AuditStore, PersonalEntries {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor(options: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = options.database
-  }
-
+export class PostgresAuditStore extends PostgresStore implements AuditStore, PersonalEntries {
   async end({ ids, number }: Parameters<AuditStore['end']>[0]): Promise<ChainEnd> {
-    const [row] = await this.#database.query<{
+    const [row] = await this.database.query<{
       last: ChainEnd['last'] | null
       inbox: readonly WaitingEntry[]
       found: readonly AuditEntry[]
@@ -61,7 +56,7 @@ export class PostgresAuditStore implements AuditStore, PersonalEntries {
   async append(entries: readonly AuditEntry[]): Promise<boolean> {
     try {
       // Rows are inserted in order, so the slower of two nodes fails before it holds any other row.
-      await this.#database.query(
+      await this.database.query(
         `with added as (
            insert into atelier.audit_log
              (number, id, at, stored_at, node, action, user_name, actor, address, details, key, previous, hash)
@@ -85,7 +80,7 @@ export class PostgresAuditStore implements AuditStore, PersonalEntries {
     const [beyond, order, number] =
       'after' in page ? ['>', 'asc', page.after] : ['<', 'desc', page.before ?? null]
     const has = (text: string) => `strpos(lower(${text}), lower($3)) > 0`
-    const rows = await this.#database.query<{ entry: AuditEntry }>(
+    const rows = await this.database.query<{ entry: AuditEntry }>(
       `select ${ENTRY} as entry from atelier.audit_log
        where ($1::text is null or user_name = $1 or actor = $1)
          and ($2::text is null or action = $2 or split_part(action, '.', 1) = $2)
@@ -101,7 +96,7 @@ export class PostgresAuditStore implements AuditStore, PersonalEntries {
   }
 
   async naming({ name, after, through }: Tenure): Promise<readonly AuditEntry[]> {
-    const rows = await this.#database.query<{ entry: AuditEntry }>(
+    const rows = await this.database.query<{ entry: AuditEntry }>(
       `select ${ENTRY} as entry from atelier.audit_log
        where number > $2 and number <= $3 and (user_name = $1 or actor = $1
          or (action = any($4) and strpos(details::text, to_jsonb($1::text)::text) > 0))
@@ -112,11 +107,11 @@ export class PostgresAuditStore implements AuditStore, PersonalEntries {
   }
 
   async erase(entries: readonly AuditEntry[]): Promise<void> {
-    await this.#database.query('select atelier.erase_audit_entries($1)', [JSON.stringify(entries)])
+    await this.database.query('select atelier.erase_audit_entries($1)', [JSON.stringify(entries)])
   }
 
   async lastBefore(time: Date): Promise<AuditEntry | undefined> {
-    const [row] = await this.#database.query<{ entry: AuditEntry }>(
+    const [row] = await this.database.query<{ entry: AuditEntry }>(
       `select ${ENTRY} as entry from atelier.audit_log where stored_at < $1
        order by stored_at desc, number desc limit 1`,
       [time],
@@ -125,7 +120,7 @@ export class PostgresAuditStore implements AuditStore, PersonalEntries {
   }
 
   async prune(through: number): Promise<void> {
-    const deleted = await this.#database.query(
+    const deleted = await this.database.query(
       `delete from atelier.audit_log where number in (
          select number from atelier.audit_log where number <= $1 order by number limit ${DELETED_AT_ONCE})
        returning 1`,

@@ -8,34 +8,19 @@ import type {
 } from '../history/history-entry.ts'
 import type { HistoryStore } from '../history/history-store.ts'
 import { DOCTOR_SESSION } from '../../sessions/session.ts'
-import type { Database } from '../connect.ts'
 import { ENDED_JOB_STATES, JOB_END_STATE, sqlWords } from './running-work-sql.ts'
 import { storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 import { IS_ERASED } from './user-row.ts'
 
-type EntryRow = {
-  readonly kind: WorkKind
-  readonly id: string
-  readonly run: string
-  readonly user_name: string
-  readonly name: string | null
-  readonly ide: HistoryEntry['ide']
-  readonly job_kind: HistoryEntry['jobKind']
-  readonly node: string
-  readonly profile: string | null
-  readonly created_at: Date
-  readonly started_at: Date | null
-  readonly ended_at: Date
-  /** As text, because `pg` does not parse large integers. */
-  readonly ended_micros: string
-  readonly state: HistoryEntry['state']
-  readonly reason: string | null
-  readonly exit_code: number | null
-  readonly cpu_seconds: number | null
-  readonly peak_memory_bytes: number | null
-}
+/** `micros` is a text, because `pg` does not parse large integers. */
+type EntryRow = HistoryEntry & { readonly micros: string }
 
-const MICROS = '(extract(epoch from ended_at) * 1000000)::bigint as ended_micros'
+const ENTRY = `kind, id, run, user_name as user, name, ide, job_kind as "jobKind", node, profile, created_at as "createdAt",
+  started_at as "startedAt", ended_at as "endedAt", state, reason, exit_code as "exitCode", cpu_seconds as "cpuSeconds",
+  peak_memory_bytes as "peakMemoryBytes", micros`
+
+const MICROS = '(extract(epoch from ended_at) * 1000000)::bigint as micros'
 const SESSIONS = `select 'session' as kind, session as id, id as run, user_name, name, ide, null as job_kind, node, profile,
   created_at, active_at as started_at, ended_at, ${MICROS}, state, reason, null::integer as exit_code, cpu_seconds,
   peak_memory_bytes::float8 from atelier.session_history`
@@ -46,29 +31,23 @@ const JOBS = `select 'job' as kind, id, id as run, user_name, name, null as ide,
 const NOT_OF_DOCTOR = `(name is distinct from '${DOCTOR_SESSION}' or ended_at - created_at > interval '5 minutes')`
 const LATEST = 'order by ended_at desc, run desc'
 
-/** Stores the history of sessions, and reads ended jobs. Implements HistoryStore. */
-export class PostgresHistoryStore implements HistoryStore {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor({ database }: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = database
-  }
-
+/** Stores the history of sessions, and reads ended jobs. */
+export class PostgresHistoryStore extends PostgresStore implements HistoryStore {
   /** Uses a separate index for each source. */
   async list(query: HistoryQuery): Promise<readonly PlacedEntry[]> {
     // Jobs have no IDE.
     if (query.kind === 'job' && query.ide !== undefined) return []
     const { sql, values } = listStatement(query)
-    const rows = await this.#database.query<EntryRow>(sql, values)
-    return rows.map((row) => ({
-      entry: toEntry(row),
-      place: { endedAtMicros: Number(row.ended_micros), run: row.run },
+    const rows = await this.database.query<EntryRow>(sql, values)
+    return rows.map(({ micros, ...entry }) => ({
+      entry,
+      place: { endedAtMicros: Number(micros), run: entry.run },
     }))
   }
 
   /** Uses the database's clock. */
   async use(user: string, since: Date): Promise<UserUse> {
-    const rows = await this.#database.query<{ kind: WorkKind } & KindUse>(
+    const rows = await this.database.query<{ kind: WorkKind } & KindUse>(
       `select kind, count(*)::int as count, coalesce(sum(cpu_seconds), 0) as "cpuSeconds",
          coalesce(sum(extract(epoch from greatest(ended - greatest(began, $2), interval '0')))::float8, 0) as seconds
        from (
@@ -102,15 +81,15 @@ export class PostgresHistoryStore implements HistoryStore {
 
   /** Deletes sessions, and the names of erased users whose cookies have expired. Another task deletes the rows of jobs. */
   async prune(days: number): Promise<number> {
-    const gone = await this.#database.query(
+    const gone = await this.database.query(
       `delete from atelier.session_history where ended_at < now() - make_interval(days => $1) returning id`,
       [days],
     )
-    await this.#database.query(
+    await this.database.query(
       'delete from atelier.usage where at < now() - make_interval(days => $1)',
       [days],
     )
-    await this.#database.query(
+    await this.database.query(
       `with gone as (
          delete from atelier.users where ${IS_ERASED} and erased_at < now() - interval '1 day' and not exists (
            select from atelier.sign_outs where user_name = users.user_name and expires_at > now() - interval '1 day')
@@ -155,33 +134,11 @@ function listStatement(query: HistoryQuery): { sql: string; values: readonly unk
     ...(query.kind === 'session' || query.ide !== undefined ? [] : [`${JOBS} ${where(ofJobs)}`]),
   ].map((source) => `(${source} order by ended_at desc, id desc limit $1)`)
   return {
-    sql: `select * from (${sources.join(' union all ')}) as runs ${LATEST} limit $1`,
+    sql: `select ${ENTRY} from (${sources.join(' union all ')}) as runs ${LATEST} limit $1`,
     values,
   }
 }
 
 function where(conditions: readonly string[]): string {
   return conditions.length === 0 ? '' : `where ${conditions.join(' and ')}`
-}
-
-function toEntry(row: EntryRow): HistoryEntry {
-  return {
-    kind: row.kind,
-    id: row.id,
-    run: row.run,
-    user: row.user_name,
-    name: row.name,
-    ide: row.ide,
-    jobKind: row.job_kind,
-    node: row.node,
-    profile: row.profile,
-    createdAt: row.created_at,
-    startedAt: row.started_at,
-    endedAt: row.ended_at,
-    state: row.state,
-    reason: row.reason,
-    exitCode: row.exit_code,
-    cpuSeconds: row.cpu_seconds,
-    peakMemoryBytes: row.peak_memory_bytes,
-  }
 }

@@ -1,22 +1,16 @@
 import { ERASED } from '../../auth/users/user.ts'
 import { RETENTION_BATCH, type JobRetention, type OverdueOutput } from '../../jobs/job-retention.ts'
-import type { Database } from '../connect.ts'
 import { storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 
 const OVER =
   "ended_at < now() - make_interval(days => $1) and state in ('Finished', 'Failed', 'Killed', 'Canceled')"
 
-/** Finds and deletes expired jobs. Implements JobRetention. */
-export class PostgresJobRetention implements JobRetention {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor({ database }: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = database
-  }
-
+/** Finds and deletes expired jobs. */
+export class PostgresJobRetention extends PostgresStore implements JobRetention {
   /** Uses the database's clock. The output of erased users is overdue at once. */
   async overdueOutputs(days: number, node: string | null): Promise<readonly OverdueOutput[]> {
-    return this.#database.query<OverdueOutput>(
+    return this.database.query<OverdueOutput>(
       `select id, version from atelier.jobs
        where (${OVER} or starts_with(user_name, '${ERASED}')) and output_removed_at is null and coalesce(node = $2, true) limit ${RETENTION_BATCH}`,
       [days, node === null ? null : storableText(node)],
@@ -25,7 +19,7 @@ export class PostgresJobRetention implements JobRetention {
 
   /** Uses the database's clock. If several nodes do it at once, each row is deleted only once. */
   async removeRows(days: number): Promise<number> {
-    const removed = await this.#database.query(
+    const removed = await this.database.query(
       `delete from atelier.jobs where id in (
          select id from atelier.jobs where ${OVER} limit ${RETENTION_BATCH} for update skip locked)
        returning id`,
@@ -36,7 +30,7 @@ export class PostgresJobRetention implements JobRetention {
 
   /** Keeps new texts, because a text is stored before its job. */
   async removeTexts(): Promise<void> {
-    await this.#database.query(
+    await this.database.query(
       `delete from atelier.job_texts where stored_at < now() - interval '10 minutes'
          and not exists (select from atelier.jobs where text_digest = digest)`,
     )
@@ -44,7 +38,7 @@ export class PostgresJobRetention implements JobRetention {
 
   /** Uses a single statement. */
   async known(ids: readonly string[]): Promise<ReadonlySet<string>> {
-    const rows = await this.#database.query<{ readonly id: string }>(
+    const rows = await this.database.query<{ readonly id: string }>(
       'select id from atelier.jobs where id = any($1)',
       [ids.map(storableText)],
     )

@@ -1,54 +1,15 @@
-import type { JobBatch } from '../../jobs/batch/job-batch.ts'
 import type { JobChanges, NewJob } from '../../jobs/job-store.ts'
 import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
-import type { SessionLimits } from '../../sessions/session.ts'
-import { storableText } from '../storable-text.ts'
+import { storable } from '../storable-text.ts'
+import { assignmentsOf, type Columns } from './columns.ts'
 
 /** A row of the table `atelier.jobs` as `pg` reads it. Eight-byte integers are strings. */
-export type JobRow = {
-  readonly id: string
-  readonly user_name: string
-  readonly name: string
-  readonly kind: WorkbenchJob['kind']
-  readonly script: string | null
-  readonly command: string | null
-  readonly args: readonly string[]
-  readonly environment: Readonly<Record<string, string>>
-  readonly working_directory: string | null
-  readonly python: string | null
-  readonly kept_environment: string | null
-  readonly r: string | null
-  readonly cluster: string | null
-  readonly options: WorkbenchJob['options']
-  readonly profile: string | null
-  readonly limits: SessionLimits | null
-  readonly batch: JobBatch | null
-  readonly text_digest: string | null
-  readonly webhook: string | null
-  readonly schedule: string | null
-  readonly tick: Date | null
-  readonly session: string | null
-  readonly node: string
-  readonly epoch: number
-  readonly version: number
-  readonly desired: WorkbenchJob['desired']
-  readonly state: WorkbenchJob['state']
-  readonly reason: string | null
-  readonly submitted_at: Date | null
+export type JobRow = Columns<
+  Omit<WorkbenchJob, 'once' | 'standsAside' | 'peakMemoryBytes' | 'outputBytes'>
+> & {
   readonly stands_aside: boolean
-  readonly job_id: string | null
-  readonly cluster_job_id: string | null
-  readonly tasks: WorkbenchJob['tasks'] | null
-  readonly host: string | null
-  readonly exit_code: number | null
-  readonly created_at: Date
-  readonly state_at: Date
-  readonly started_at: Date | null
-  readonly ended_at: Date | null
-  readonly cpu_seconds: number | null
   readonly peak_memory_bytes: string | null
   readonly output_bytes: string | null
-  readonly output_removed_at: Date | null
   readonly idempotency_key: string | null
   readonly idempotency_fingerprint: string | null
 }
@@ -128,28 +89,11 @@ const COLUMNS = {
   outputRemovedAt: 'output_removed_at',
 } as const satisfies Record<keyof JobChanges, keyof JobRow>
 
-/**
- * Builds the assignments of an UPDATE, with values numbered from `first`. A new state also sets
- * `state_at`.
- */
-export function jobAssignments(
-  changes: JobChanges,
-  first: number,
-): { readonly sql: string; readonly values: readonly unknown[] } {
-  const parts = ['version = version + 1']
-  const values: unknown[] = []
-  for (const key of Object.keys(COLUMNS) as (keyof typeof COLUMNS)[]) {
-    // pg would send a list as an array of Postgres.
-    const value = key === 'tasks' ? changes.tasks && JSON.stringify(changes.tasks) : changes[key]
-    if (value === undefined) continue
-    const place = `$${first + values.length}`
-    values.push(typeof value === 'string' ? storableText(value) : value)
-    parts.push(`${COLUMNS[key]} = ${place}`)
-    if (key === 'state') {
-      parts.push(`state_at = case when state = ${place} then state_at else now() end`)
-    }
-  }
-  return { sql: parts.join(', '), values }
+/** Like `assignmentsOf`, for the changes of a job. */
+export function jobAssignments(changes: JobChanges, first: number) {
+  // pg would send a list as an array of Postgres.
+  const tasks = changes.tasks && JSON.stringify(changes.tasks)
+  return assignmentsOf(COLUMNS, { ...changes, tasks }, first)
 }
 
 /** Returns the values of a new row by column, with their SQL types. */
@@ -184,25 +128,14 @@ export function newJobColumns(
   }
   const { args, environment, limits, options, batch = null } = job
   return [
-    ...columnsOf(texts, 'text', (text) => (text === null ? null : storableText(text))),
-    ...columnsOf({ args, environment, limits, options, batch }, 'jsonb', toJson),
+    ...columnsOf(texts, 'text'),
+    ...columnsOf({ args, environment, limits, options, batch }, 'jsonb'),
     { name: 'tick', type: 'timestamptz', value: job.tick },
   ]
 }
 
-function columnsOf<K extends string, V>(
-  values: Readonly<Record<K, V>>,
-  type: string,
-  store: (value: V) => unknown,
-): readonly { readonly name: K; readonly type: string; readonly value: unknown }[] {
-  return (Object.keys(values) as K[]).map((name) => ({ name, type, value: store(values[name]) }))
-}
-
-function toJson(value: unknown): string | null {
-  if (value === null) return null
-  return JSON.stringify(value, (_key, part: unknown) =>
-    typeof part === 'string' ? storableText(part) : part,
-  )
+function columnsOf<K extends string>(values: Readonly<Record<K, unknown>>, type: string) {
+  return (Object.keys(values) as K[]).map((name) => ({ name, type, value: storable(values[name]) }))
 }
 
 /** Returns how many more jobs than one a new job counts for. */

@@ -10,13 +10,13 @@ import type {
 } from '../../jobs/job-store.ts'
 import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
 import type { Idempotency, TakenShare } from '../../sessions/session-store.ts'
-import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 import { jobListStatement } from './job-list.ts'
 import { jobAssignments, furtherTasks, type JobRow, newJobColumns, toJob } from './job-row.ts'
 import { takeBackJob } from './job-take-back.ts'
 import { originSetting, originValue } from './origin-setting.ts'
 import { storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 
 const KEY_LIFE = "interval '24 hours'"
 const LIVING = "state not in ('Finished', 'Failed', 'Killed', 'Canceled')"
@@ -32,17 +32,11 @@ const ONCE = 'on conflict (user_name, idempotency_key) where idempotency_key is 
 /** The result of an insert with a limit: the new row, or none, and the previous number of jobs. */
 type CountedRow = Partial<JobRow> & { readonly used: number | null; readonly closed?: boolean }
 
-/** Stores jobs. Implements JobStore. */
-export class PostgresJobStore implements JobStore {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor(options: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = options.database
-  }
-
+/** Stores jobs. */
+export class PostgresJobStore extends PostgresStore implements JobStore {
   async list(query: JobListQuery): Promise<readonly WorkbenchJob[]> {
     const { sql, values } = jobListStatement(query)
-    return (await this.#database.query<JobRow>(sql, values)).map(toJob)
+    return (await this.database.query<JobRow>(sql, values)).map(toJob)
   }
 
   async get(id: string): Promise<WorkbenchJob | undefined> {
@@ -50,7 +44,7 @@ export class PostgresJobStore implements JobStore {
   }
 
   async some(ids: readonly string[]): Promise<readonly WorkbenchJob[]> {
-    const rows = await this.#database.query<JobRow>(
+    const rows = await this.database.query<JobRow>(
       'select * from atelier.jobs where id = any($1)',
       [ids.map(storableText)],
     )
@@ -58,7 +52,7 @@ export class PostgresJobStore implements JobStore {
   }
 
   async unfinished(node?: string): Promise<readonly WorkbenchJob[]> {
-    const rows = await this.#database.query<JobRow>(
+    const rows = await this.database.query<JobRow>(
       `select * from atelier.jobs where ${LIVING} and coalesce(node = $1, true) order by created_at, id`,
       [node === undefined ? null : storableText(node)],
     )
@@ -85,7 +79,7 @@ export class PostgresJobStore implements JobStore {
     once: Idempotency,
     maxUnfinished: number | null = null,
   ): Promise<WorkbenchJob | undefined> {
-    await this.#database.query(
+    await this.database.query(
       `update atelier.jobs set idempotency_key = null
        where user_name = $1 and idempotency_key = $2 and created_at <= now() - ${KEY_LIFE}`,
       [job.user, once.key].map(storableText),
@@ -98,7 +92,7 @@ export class PostgresJobStore implements JobStore {
     user: string,
     key: string,
   ): Promise<{ readonly job: WorkbenchJob; readonly fingerprint: string } | undefined> {
-    const [row] = await this.#database.query<JobRow>(
+    const [row] = await this.database.query<JobRow>(
       `select * from atelier.jobs
        where user_name = $1 and idempotency_key = $2 and created_at > now() - ${KEY_LIFE}`,
       [user, key].map(storableText),
@@ -113,7 +107,7 @@ export class PostgresJobStore implements JobStore {
     changes: JobChanges,
   ): Promise<WorkbenchJob | undefined> {
     const { sql, values } = jobAssignments(changes, 3)
-    const rows = await this.#database.query<JobRow>(
+    const rows = await this.database.query<JobRow>(
       `update atelier.jobs set ${sql} where id = $1 and version = $2 returning *`,
       [storableText(id), version, ...values],
     )
@@ -130,7 +124,7 @@ export class PostgresJobStore implements JobStore {
     most: number | null,
   ): Promise<WorkbenchJob | 'waits' | undefined> {
     const isOpen = "id = $1 and version = $2 and submitted_at is null and state = 'Pending'"
-    const [row] = await this.#database.query<CountedRow>(
+    const [row] = await this.database.query<CountedRow>(
       `with job as materialized (
            select id, user_name, least(atelier.job_weight(jobs, true), $3::int) as weight from atelier.jobs where ${isOpen}
              and not exists (select from atelier.users where user_name = jobs.user_name and locked_at is not null)),
@@ -148,7 +142,7 @@ export class PostgresJobStore implements JobStore {
 
   /** Compares the version and checks the node in one statement. */
   async move(id: string, version: number, node: string): Promise<WorkbenchJob | undefined> {
-    const rows = await this.#database.query<JobRow>(
+    const rows = await this.database.query<JobRow>(
       `${nodeOf('$3')} update atelier.jobs set
          node = $3, epoch = epoch + 1, version = version + 1, reason = null, stands_aside = false
        where id = $1 and version = $2 and submitted_at is null and state = 'Pending'
@@ -164,7 +158,7 @@ export class PostgresJobStore implements JobStore {
    * nothing.
    */
   async lose(node: string, external: readonly string[] = []): Promise<readonly WorkbenchJob[]> {
-    const rows = await this.#database.query<JobRow>(
+    const rows = await this.database.query<JobRow>(
       `update atelier.jobs set version = version + 1, state_at = now(),
          state = case when desired = 'running' then 'Lost' else 'Killed' end,
          reason = case when desired = 'running' then $2 else reason end,
@@ -185,7 +179,7 @@ export class PostgresJobStore implements JobStore {
     most,
     clusters,
   }: TakenShare & { readonly clusters: readonly string[] }): Promise<readonly WorkbenchJob[]> {
-    const rows = await this.#database.query<JobRow>(
+    const rows = await this.database.query<JobRow>(
       `with taken as (
          select id from atelier.jobs
          where node = $1 and cluster = any($4) and ${LIVING}
@@ -199,7 +193,7 @@ export class PostgresJobStore implements JobStore {
   }
 
   async takeBack(copy: JobCopy, submission: FoundSubmission): Promise<WorkbenchJob | undefined> {
-    return this.#hint(await takeBackJob(this.#database, copy, submission))[0]
+    return this.#hint(await takeBackJob(this.database, copy, submission))[0]
   }
 
   async #insert(
@@ -211,7 +205,7 @@ export class PostgresJobStore implements JobStore {
     const [key = null, fingerprint = null] = marks
     const columns = newJobColumns(job, { key, fingerprint })
     const places = columns.map(({ type }, place) => `$${place + 5}::${type}`)
-    const [row] = await this.#database.query<CountedRow>(
+    const [row] = await this.database.query<CountedRow>(
       `${nodeOf('$1')},
          used as materialized (select case when $3::int is not null then atelier.count_jobs($2) + ${furtherTasks(job)} end as count),
          inserted as (
@@ -238,7 +232,7 @@ export class PostgresJobStore implements JobStore {
   }
 
   async #requireNode(node: string): Promise<void> {
-    const [row] = await this.#database.query<{ closed: boolean | null }>(
+    const [row] = await this.database.query<{ closed: boolean | null }>(
       `${nodeOf('$1')} select closed from node`,
       [storableText(node)],
     )
@@ -246,7 +240,7 @@ export class PostgresJobStore implements JobStore {
   }
 
   #hint(rows: readonly JobRow[]): readonly WorkbenchJob[] {
-    for (const { id, version } of rows) sendHint(this.#database, { kind: 'job', id, version })
+    for (const { id, version } of rows) sendHint(this.database, { kind: 'job', id, version })
     return rows.map(toJob)
   }
 }

@@ -1,19 +1,13 @@
 import { createHash } from 'node:crypto'
 import type { JobTexts } from '../../jobs/submitted-text.ts'
-import type { Database } from '../connect.ts'
+import { PostgresStore } from './postgres-store.ts'
 
-/** Stores the submitted texts of jobs. Implements JobTexts. */
-export class PostgresJobTexts implements JobTexts {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor({ database }: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = database
-  }
-
+/** Stores the submitted texts of jobs. */
+export class PostgresJobTexts extends PostgresStore implements JobTexts {
   /** Renews the time of an existing row, which protects it from removal until its job is inserted. */
   async store(text: Buffer): Promise<string> {
     const digest = createHash('sha256').update(text).digest('hex')
-    await this.#database.query(
+    await this.database.query(
       `insert into atelier.job_texts (digest, content) values ($1, $2)
        on conflict (digest) do update set stored_at = now()`,
       [digest, text],
@@ -23,7 +17,7 @@ export class PostgresJobTexts implements JobTexts {
 
   async get(digest: string | undefined): Promise<Buffer | undefined> {
     if (digest === undefined) return undefined
-    const [row] = await this.#database.query<{ readonly content: Buffer }>(
+    const [row] = await this.database.query<{ readonly content: Buffer }>(
       'select content from atelier.job_texts where digest = $1',
       [digest],
     )

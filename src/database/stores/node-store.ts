@@ -7,35 +7,17 @@ import type {
   NodeStore,
   Renewal,
 } from '../../nodes/cluster-node.ts'
-import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 import { storableText } from '../storable-text.ts'
+import type { Columns } from './columns.ts'
+import { PostgresStore } from './postgres-store.ts'
 
 /** A row of the table `atelier.nodes` with the columns of `NODE_COLUMNS`. */
-type NodeTableRow = {
-  readonly name: string
-  readonly installation: string
-  readonly boot_id: string
-  readonly url: string
-  readonly gossip_address: string | null
-  readonly version: string
-  readonly epoch: number
-  readonly draining: boolean
+type NodeTableRow = Columns<Omit<NodeRow, 'deadline' | 'maintained' | 'gpus'>> & {
   readonly deadline: Date | null
   readonly deadline_reason: string | null
   readonly maintained_from: Date | null
   readonly maintained_until: Date | null
-  readonly joined_at: Date
-  readonly started_at: Date
-  readonly renewed_at: Date
-  readonly lease_until: Date
-  readonly leased: boolean
-  readonly now: Date
-  readonly left_at: Date | null
-  readonly lost_at: Date | null
-  readonly database_ms: number | null
-  readonly listening: boolean | null
-  readonly clock_ahead_ms: number | null
   readonly gpus: unknown
 }
 
@@ -77,25 +59,19 @@ function toNode(row: NodeTableRow): NodeRow {
 
 const LEASE = (place: string): string => `now() + ${place} * interval '1 millisecond'`
 
-/** Stores nodes and the identity of their cluster. Implements NodeStore. */
-export class PostgresNodeStore implements NodeStore {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor(options: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = options.database
-  }
-
+/** Stores nodes and the identity of their cluster. */
+export class PostgresNodeStore extends PostgresStore implements NodeStore {
   async cluster(own: {
     keyFingerprint: string
     protocol: number
     id?: string
   }): Promise<ClusterRow> {
-    await this.#database.query(
+    await this.database.query(
       `insert into atelier.cluster (key_fingerprint, protocol, id)
        values ($1, $2, coalesce($3, gen_random_uuid())) on conflict do nothing`,
       [own.keyFingerprint, own.protocol, own.id ?? null],
     )
-    const [row] = await this.#database.query<ClusterRow>(
+    const [row] = await this.database.query<ClusterRow>(
       `select id, key_fingerprint as "keyFingerprint", protocol, clock_timestamp() as now
        from atelier.cluster`,
     )
@@ -104,7 +80,7 @@ export class PostgresNodeStore implements NodeStore {
   }
 
   async resetCluster(): Promise<boolean> {
-    const rows = await this.#database.query(
+    const rows = await this.database.query(
       `delete from atelier.cluster
        where not exists (select from atelier.nodes where ${LEASED}) returning id`,
     )
@@ -112,7 +88,7 @@ export class PostgresNodeStore implements NodeStore {
   }
 
   async all(): Promise<readonly NodeRow[]> {
-    const rows = await this.#database.query<NodeTableRow>(
+    const rows = await this.database.query<NodeTableRow>(
       `select ${NODE_COLUMNS} from atelier.nodes order by name`,
     )
     return rows.map(toNode)
@@ -161,7 +137,7 @@ export class PostgresNodeStore implements NodeStore {
     const { url = null, gossipAddress = null, databaseMs = null, listening = null } = state
     const { clockAheadMs = null } = state
     // Send no hint, because leases are renewed every few seconds.
-    const [row] = await this.#database.query<NodeTableRow>(
+    const [row] = await this.database.query<NodeTableRow>(
       `update atelier.nodes set renewed_at = now(), lease_until = ${LEASE('$3')},
          lost_at = null, left_at = null, database_ms = $4, listening = $5,
          url = coalesce($6, url), gossip_address = coalesce($7, gossip_address),
@@ -175,7 +151,7 @@ export class PostgresNodeStore implements NodeStore {
   async noteGpus(name: string, gpus: GpuReport | undefined, isNews: boolean): Promise<void> {
     const sql = `update atelier.nodes set gpus = $2::jsonb where name = $1 returning ${NODE_COLUMNS}`
     const values = [storableText(name), gpus === undefined ? null : JSON.stringify(gpus)]
-    await (isNews ? this.#change(sql, values) : this.#database.query(sql, values))
+    await (isNews ? this.#change(sql, values) : this.database.query(sql, values))
   }
 
   async release({ name, bootId }: Pick<NodeRow, 'name' | 'bootId'>): Promise<void> {
@@ -226,9 +202,9 @@ export class PostgresNodeStore implements NodeStore {
   }
 
   async #change(sql: string, values: readonly unknown[]): Promise<NodeRow | undefined> {
-    const [row] = await this.#database.query<NodeTableRow>(sql, values)
+    const [row] = await this.database.query<NodeTableRow>(sql, values)
     if (row === undefined) return undefined
-    sendHint(this.#database, { kind: 'node', id: row.name, version: row.epoch })
+    sendHint(this.database, { kind: 'node', id: row.name, version: row.epoch })
     return toNode(row)
   }
 }

@@ -1,18 +1,12 @@
 import type { Identity } from '../../auth/openid/identity.ts'
 import type { IdentityStore } from '../../auth/openid/users.ts'
-import type { Database } from '../connect.ts'
 import { storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 
 /** Stores what the identity provider said about users. */
-export class PostgresOpenIdUsers implements IdentityStore {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor(options: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = options.database
-  }
-
+export class PostgresOpenIdUsers extends PostgresStore implements IdentityStore {
   async save({ user, groups, uid, gid, home }: Identity): Promise<void> {
-    await this.#database.query(
+    await this.database.query(
       `insert into atelier.openid_users (user_name, groups, uid, gid, home)
        values ($1, $2, $3, $4, $5)
        on conflict (user_name) do update set groups = excluded.groups, uid = excluded.uid,
@@ -23,7 +17,7 @@ export class PostgresOpenIdUsers implements IdentityStore {
 
   async list(seconds?: number): Promise<readonly Identity[]> {
     // Numbers of the type bigint arrive as text.
-    return this.#database.query<Identity>(
+    return this.database.query<Identity>(
       `select user_name as user, groups, uid::float8, gid::float8, home from atelier.openid_users
        where $1::float8 is null or written_at > now() - $1 * interval '1 second'`,
       [seconds ?? null],

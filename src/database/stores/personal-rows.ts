@@ -1,6 +1,6 @@
 import type { PersonalRows } from '../../auth/users/personal-data.ts'
-import type { Database } from '../connect.ts'
 import { storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 
 const BATCH = 1000
 
@@ -25,14 +25,8 @@ export const PERSONAL_TABLES: Readonly<Record<string, readonly [key: string, row
   webhook_deliveries: ['id', `to_jsonb(own) - 'url'`],
 }
 
-/** Reads all rows of a user. Implements PersonalRows. */
-export class PostgresPersonalRows implements PersonalRows {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor({ database }: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = database
-  }
-
+/** Reads all rows of a user. */
+export class PostgresPersonalRows extends PostgresStore implements PersonalRows {
   recordsOf(name: string): ReturnType<PersonalRows['recordsOf']> {
     return Object.entries(PERSONAL_TABLES).map(([table, [key, row]]) => [
       table,
@@ -47,7 +41,7 @@ export class PostgresPersonalRows implements PersonalRows {
   async *#batches(statement: string, name: string): AsyncGenerator<readonly object[]> {
     for (let after: string | undefined = ''; after !== undefined;) {
       const values: unknown[] = [name, after]
-      const rows = await this.#database.query<{ key: string; row: object }>(statement, values)
+      const rows = await this.database.query<{ key: string; row: object }>(statement, values)
       yield rows.map(({ row }) => row)
       after = rows.at(BATCH - 1)?.key
     }

@@ -7,7 +7,6 @@ import type {
   TokenEnd,
 } from '../../auth/users/provider-store.ts'
 import type { ProviderPerson, User } from '../../auth/users/user.ts'
-import type { Database } from '../connect.ts'
 import { storableText } from '../storable-text.ts'
 import {
   endCredentials,
@@ -16,6 +15,7 @@ import {
   HINTS,
   NEW_IDENTITY,
 } from './end-credentials.ts'
+import { PostgresStore } from './postgres-store.ts'
 import {
   changedUser,
   NO_PERSON,
@@ -49,16 +49,10 @@ const CONFIRM = `
   where users.subject is null or users.is_rebound or ${IS_SAME}
   returning ${USER_COLUMNS}, ${HINTS}, not exists (table same) as "isNew", exists (table owner) as "isTakenOver"`
 
-/** Stores who users are at the identity provider. Implements ProviderStore. */
-export class PostgresProviderStore implements ProviderStore {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor(options: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = options.database
-  }
-
+/** Stores who users are at the identity provider. */
+export class PostgresProviderStore extends PostgresStore implements ProviderStore {
   async usersOf({ issuer, subject }: ProviderPerson): Promise<readonly User[]> {
-    const rows = await this.#database.query<UserRow>(
+    const rows = await this.database.query<UserRow>(
       `select ${USER_COLUMNS} from atelier.users where ${IS_SAME} order by user_name`,
       [issuer, subject].map(storableText),
     )
@@ -71,7 +65,7 @@ export class PostgresProviderStore implements ProviderStore {
     refresh: FirstRefresh | undefined,
   ): Promise<Confirmation | undefined> {
     const { sealed = null, signIn = null, endsIn = null } = refresh ?? {}
-    const [row] = await this.#database.query<HintedUserRow & Omit<Confirmation, 'user'>>(CONFIRM, [
+    const [row] = await this.database.query<HintedUserRow & Omit<Confirmation, 'user'>>(CONFIRM, [
       ...[issuer, subject, name].map(storableText),
       sealed,
       signIn,
@@ -79,7 +73,7 @@ export class PostgresProviderStore implements ProviderStore {
     ])
     return (
       row && {
-        user: hintedUser(this.#database, row),
+        user: hintedUser(this.database, row),
         isNew: row.isNew,
         isTakenOver: row.isTakenOver,
       }
@@ -91,7 +85,7 @@ export class PostgresProviderStore implements ProviderStore {
   }
 
   async due(issuer: string, seconds: number, most: number): Promise<readonly DueRenewal[]> {
-    return this.#database.query<DueRenewal>(
+    return this.database.query<DueRenewal>(
       // Providers round the end of a token, and their clock may differ. A renewal ends within a minute, and a second
       // one beside it would use the same token.
       `with due as (
@@ -122,7 +116,7 @@ export class PostgresProviderStore implements ProviderStore {
   }
 
   async unused({ name, sealed, mayBeUsed }: DueRenewal): Promise<void> {
-    await this.#database.query(
+    await this.database.query(
       'update atelier.users set is_renewing = $3 where user_name = $1 and refresh_token = $2',
       [name, sealed, mayBeUsed],
     )
@@ -142,7 +136,7 @@ export class PostgresProviderStore implements ProviderStore {
   }
 
   async renewSoon(name: string): Promise<void> {
-    await this.#database.query(
+    await this.database.query(
       'update atelier.users set is_logged_out = true where user_name = $1',
       [storableText(name)],
     )
@@ -153,10 +147,10 @@ export class PostgresProviderStore implements ProviderStore {
     condition: string,
     values: readonly unknown[],
   ): Promise<User | undefined> {
-    const [row] = await this.#database.query<UserRow>(
+    const [row] = await this.database.query<UserRow>(
       `update atelier.users set ${assigned}, version = version + 1 where ${condition} returning ${USER_COLUMNS}`,
       values,
     )
-    return row && changedUser(this.#database, row)
+    return row && changedUser(this.database, row)
   }
 }

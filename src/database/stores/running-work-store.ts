@@ -6,9 +6,9 @@ import type {
   RunningWork,
 } from '../history/running-work.ts'
 import type { MeasuredUse } from '../../sessions/usage.ts'
-import type { Database } from '../connect.ts'
 import { UNFINISHED_WORK } from './running-work-sql.ts'
 import { storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 
 const TOTALS = `count(*) filter (where kind = 'session')::int as sessions,
   count(*) filter (where kind = 'job' and state <> 'Pending')::int as jobs,
@@ -17,14 +17,8 @@ const TOTALS = `count(*) filter (where kind = 'session')::int as sessions,
 
 const ELAPSED = 'least(greatest(extract(epoch from now() - known.at), 0), 300)'
 
-/** Stores the resource use of current work. Implements RunningWorkStore. */
-export class PostgresRunningWorkStore implements RunningWorkStore {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor({ database }: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = database
-  }
-
+/** Stores the resource use of current work. */
+export class PostgresRunningWorkStore extends PostgresStore implements RunningWorkStore {
   /**
    * Writes in the order of the keys, so that two nodes cannot deadlock. A measurement of memory or GPUs counts for the time
    * since the previous one, but for at most five minutes: the run may have been unreachable.
@@ -32,7 +26,7 @@ export class PostgresRunningWorkStore implements RunningWorkStore {
   async note(uses: readonly MeasuredUse[]): Promise<void> {
     if (uses.length === 0) return
     const of = <K extends keyof MeasuredUse>(key: K) => uses.map((use) => use[key])
-    await this.#database.query(
+    await this.database.query(
       `with reported as (
          select * from unnest($1::text[], $2::text[], $3::integer[], $4::float8[], $5::float8[], $6::float8[], $7::float8[])
            as reported (kind, id, epoch, cpu_percent, memory_bytes, cpu_seconds, gpu_percent)
@@ -66,7 +60,7 @@ export class PostgresRunningWorkStore implements RunningWorkStore {
     users,
     limit,
   }: Parameters<RunningWorkStore['list']>[0]): Promise<readonly RunningWork[]> {
-    return this.#database.query<RunningWork>(
+    return this.database.query<RunningWork>(
       `select kind, id, user_name as user, name, what, state, node, created_at as "createdAt", started_at as "startedAt",
          cpu_percent as "cpuPercent", memory_bytes as "memoryBytes"
        from (${UNFINISHED_WORK}) as unfinished
@@ -80,7 +74,7 @@ export class PostgresRunningWorkStore implements RunningWorkStore {
     limit: number,
     first: 'cpuPercent' | 'memoryBytes' = 'cpuPercent',
   ): Promise<readonly RunningUser[]> {
-    return this.#database.query<RunningUser>(
+    return this.database.query<RunningUser>(
       `select user_name as user, ${TOTALS} from (${UNFINISHED_WORK}) as unfinished
        group by user_name order by "${first}" desc, "memoryBytes" desc, user_name limit $1`,
       [limit],
@@ -88,7 +82,7 @@ export class PostgresRunningWorkStore implements RunningWorkStore {
   }
 
   async capacity(external: readonly string[]): Promise<readonly NodeCapacity[]> {
-    return this.#database.query<NodeCapacity>(
+    return this.database.query<NodeCapacity>(
       `select nodes.name as node, processors, nodes.memory_bytes::float8 as "memoryBytes",
          coalesce(sum(cpu_percent), 0) as "usedCpuPercent", coalesce(sum(work.memory_bytes), 0) as "usedMemoryBytes"
        from atelier.nodes left join (${UNFINISHED_WORK}) as work
@@ -100,7 +94,7 @@ export class PostgresRunningWorkStore implements RunningWorkStore {
   }
 
   async totals(): Promise<RunningTotals & { readonly users: number }> {
-    const [row] = await this.#database.query<RunningTotals & { readonly users: number }>(
+    const [row] = await this.database.query<RunningTotals & { readonly users: number }>(
       `select count(distinct user_name)::int as users, ${TOTALS} from (${UNFINISHED_WORK}) as unfinished`,
     )
     return row ?? { users: 0, sessions: 0, jobs: 0, waiting: 0, cpuPercent: 0, memoryBytes: 0 }

@@ -5,7 +5,7 @@ import {
   type SampleStore,
   type Thinning,
 } from '../history/cluster-sample.ts'
-import type { Database } from '../connect.ts'
+import { PostgresStore } from './postgres-store.ts'
 import { UNFINISHED_WORK } from './running-work-sql.ts'
 
 const count = (kind: 'session' | 'job', state: string): string =>
@@ -40,20 +40,14 @@ const MEANS = COLUMNS.map((column) => `sum(${column} * seconds) / sum(seconds)`)
 const binned = (seconds: string, at: string): string =>
   `date_bin(make_interval(secs => ${seconds}), ${at}, timestamptz '2000-01-01T00:00:00Z')`
 
-/** Stores samples. Implements SampleStore. */
-export class PostgresSampleStore implements SampleStore {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor({ database }: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = database
-  }
-
+/** Stores samples. */
+export class PostgresSampleStore extends PostgresStore implements SampleStore {
   /**
    * The primary key allows only one sample per interval. If it exists, the values are not computed
    * again.
    */
   async take(seconds: number): Promise<boolean> {
-    const taken = await this.#database.query(
+    const taken = await this.database.query(
       `with span as (select ${binned('$1', 'now()')} as at)
        insert into atelier.samples (seconds, at, ${COLUMNS.join(', ')})
        select $1::integer, (select at from span), ${SAMPLE_FIGURES.map((each) => FIGURES[each][1]).join(', ')}
@@ -69,7 +63,7 @@ export class PostgresSampleStore implements SampleStore {
    * Uses a single statement, so that no sample is lost or counted twice if several nodes run it.
    */
   async thin({ seconds, into, afterDays }: Thinning): Promise<void> {
-    await this.#database.query(
+    await this.database.query(
       `with old as (
          delete from atelier.samples where seconds = $1
            and at < ${binned('$2', 'now() - make_interval(days => $3)')} returning *)
@@ -83,7 +77,7 @@ export class PostgresSampleStore implements SampleStore {
   /** Computes weighted averages, because old samples cover longer intervals. */
   async between(from: Date, to: Date, step: number): Promise<readonly ClusterSample[]> {
     const named = SAMPLE_FIGURES.map((figure, index) => `${MEANS[index]} as "${figure}"`)
-    return this.#database.query<ClusterSample>(
+    return this.database.query<ClusterSample>(
       `select ${binned('$3', 'at')} as at, ${named.join(', ')} from atelier.samples
        where at >= $1 and at < $2 group by 1 order by 1`,
       [from, to, step],
@@ -92,7 +86,7 @@ export class PostgresSampleStore implements SampleStore {
 
   /** Uses the database's clock. */
   async prune(days: number): Promise<void> {
-    await this.#database.query(
+    await this.database.query(
       'delete from atelier.samples where at < now() - make_interval(days => $1)',
       [days],
     )

@@ -1,27 +1,10 @@
 import type { ScheduleChanges } from '../../jobs/schedules/schedule-store.ts'
 import type { Schedule } from '../../jobs/schedules/schedule.ts'
-import { storableText } from '../storable-text.ts'
+import { storable } from '../storable-text.ts'
+import type { Columns } from './columns.ts'
 
 /** A row of the table `atelier.schedules` as `pg` reads it. */
-export type ScheduleRow = {
-  readonly id: string
-  readonly user_name: string
-  readonly name: string
-  readonly cron: string
-  readonly time_zone: string
-  readonly missed: Schedule['missed']
-  readonly overlap: Schedule['overlap']
-  readonly enabled: boolean
-  readonly request: Schedule['request']
-  readonly next_at: Date | null
-  readonly last_at: Date | null
-  readonly last_job: string | null
-  readonly last_problem: string | null
-  readonly last_problem_at: Date | null
-  readonly attempts: number
-  readonly created_at: Date
-  readonly version: number
-}
+export type ScheduleRow = Columns<Schedule>
 
 /** Converts a row to a schedule. */
 export function toSchedule(row: ScheduleRow): Schedule {
@@ -65,12 +48,4 @@ export function scheduleColumns(
   return (Object.keys(COLUMNS) as (keyof typeof COLUMNS)[])
     .filter((key) => changes[key] !== undefined)
     .map((key) => [COLUMNS[key], storable(changes[key])])
-}
-
-function storable(value: ScheduleChanges[keyof ScheduleChanges]): unknown {
-  if (typeof value === 'string') return storableText(value)
-  if (typeof value !== 'object' || value === null || value instanceof Date) return value
-  return JSON.stringify(value, (_key, part: unknown) =>
-    typeof part === 'string' ? storableText(part) : part,
-  )
 }

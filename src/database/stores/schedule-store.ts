@@ -8,31 +8,25 @@ import type {
   TickOutcome,
 } from '../../jobs/schedules/schedule-store.ts'
 import type { Schedule } from '../../jobs/schedules/schedule.ts'
-import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 import { scheduleColumns, type ScheduleRow, toSchedule } from './schedule-row.ts'
 import { storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 import { runTick } from './tick-statement.ts'
 
 /** The database's current time: that of the statement, not of its transaction. */
 const NOW = 'clock_timestamp()'
 
-/** Stores schedules. Implements ScheduleStore. */
-export class PostgresScheduleStore implements ScheduleStore {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor(options: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = options.database
-  }
-
+/** Stores schedules. */
+export class PostgresScheduleStore extends PostgresStore implements ScheduleStore {
   async now(): Promise<Date> {
-    const [row] = await this.#database.query<{ now: Date }>(`select ${NOW} as now`)
+    const [row] = await this.database.query<{ now: Date }>(`select ${NOW} as now`)
     if (row === undefined) throw new Error('the database returned no time')
     return row.now
   }
 
   async list(user?: string): Promise<readonly Schedule[]> {
-    const rows = await this.#database.query<ScheduleRow>(
+    const rows = await this.database.query<ScheduleRow>(
       `select * from atelier.schedules where coalesce(user_name = $1, true) order by created_at, id`,
       [user === undefined ? null : storableText(user)],
     )
@@ -40,7 +34,7 @@ export class PostgresScheduleStore implements ScheduleStore {
   }
 
   async get(id: string): Promise<Schedule | undefined> {
-    const [row] = await this.#database.query<ScheduleRow>(
+    const [row] = await this.database.query<ScheduleRow>(
       'select * from atelier.schedules where id = $1',
       [storableText(id)],
     )
@@ -49,7 +43,7 @@ export class PostgresScheduleStore implements ScheduleStore {
 
   async insert({ id, user, ...choice }: NewSchedule, most: number | null): Promise<Schedule> {
     const columns = scheduleColumns(choice)
-    const [row] = await this.#database.query<ScheduleRow & { readonly used: number | null }>(
+    const [row] = await this.database.query<ScheduleRow & { readonly used: number | null }>(
       `with used as materialized (
          select case when $3::int is not null then atelier.count_schedules($2) end as count),
        inserted as (
@@ -78,7 +72,7 @@ export class PostgresScheduleStore implements ScheduleStore {
       assigned.push('held_until = null', 'attempts = 0', 'last_problem = null')
       assigned.push('last_problem_at = null')
     }
-    const [row] = await this.#database.query<ScheduleRow>(
+    const [row] = await this.database.query<ScheduleRow>(
       `update atelier.schedules set ${['version = version + 1', ...assigned].join(', ')}
        where id = $1 and version = $2 returning *`,
       [storableText(id), version, ...columns.map(([, value]) => value)],
@@ -87,7 +81,7 @@ export class PostgresScheduleStore implements ScheduleStore {
   }
 
   async remove(id: string): Promise<boolean> {
-    const [row] = await this.#database.query<ScheduleRow>(
+    const [row] = await this.database.query<ScheduleRow>(
       'delete from atelier.schedules where id = $1 returning *',
       [storableText(id)],
     )
@@ -96,7 +90,7 @@ export class PostgresScheduleStore implements ScheduleStore {
   }
 
   async ran(id: string, job: string): Promise<void> {
-    const [row] = await this.#database.query<ScheduleRow>(
+    const [row] = await this.database.query<ScheduleRow>(
       'update atelier.schedules set last_job = $2, version = version + 1 where id = $1 returning *',
       [storableText(id), job],
     )
@@ -104,7 +98,7 @@ export class PostgresScheduleStore implements ScheduleStore {
   }
 
   async claim(most: number, lease: number): Promise<readonly DueSchedule[]> {
-    const rows = await this.#database.query<ScheduleRow & { readonly now: Date }>(
+    const rows = await this.database.query<ScheduleRow & { readonly now: Date }>(
       `with due as (
          select id from atelier.schedules
          where enabled and next_at <= ${NOW} and coalesce(held_until <= ${NOW}, true)
@@ -117,7 +111,7 @@ export class PostgresScheduleStore implements ScheduleStore {
   }
 
   async untilDue(): Promise<number | null> {
-    const [row] = await this.#database.query<{ ms: number | null }>(
+    const [row] = await this.database.query<{ ms: number | null }>(
       `select extract(epoch from min(greatest(next_at, held_until)) - ${NOW})::float8 * 1000 as ms
        from atelier.schedules where enabled and next_at is not null`,
     )
@@ -130,11 +124,11 @@ export class PostgresScheduleStore implements ScheduleStore {
     job: NewJob,
     maxUnfinished: number | null,
   ): Promise<TickOutcome> {
-    const outcome = await runTick(this.#database, { schedule, next, job, maxUnfinished })
+    const outcome = await runTick(this.database, { schedule, next, job, maxUnfinished })
     if (outcome.did === 'run') {
       const { id, version } = outcome.job
-      sendHint(this.#database, { kind: 'job', id, version })
-      sendHint(this.#database, { kind: 'schedule', id: schedule.id })
+      sendHint(this.database, { kind: 'job', id, version })
+      sendHint(this.database, { kind: 'schedule', id: schedule.id })
     }
     return outcome
   }
@@ -154,7 +148,7 @@ export class PostgresScheduleStore implements ScheduleStore {
     assigned: string,
     value: Date | number | null,
   ): Promise<boolean> {
-    const [row] = await this.#database.query<ScheduleRow>(
+    const [row] = await this.database.query<ScheduleRow>(
       `update atelier.schedules set version = version + 1, ${assigned},
          last_problem = coalesce($4, last_problem),
          last_problem_at = case when $4::text is null then last_problem_at else ${NOW} end
@@ -166,7 +160,7 @@ export class PostgresScheduleStore implements ScheduleStore {
   }
 
   #hinted(row: ScheduleRow): Schedule {
-    sendHint(this.#database, { kind: 'schedule', id: row.id })
+    sendHint(this.database, { kind: 'schedule', id: row.id })
     return toSchedule(row)
   }
 }

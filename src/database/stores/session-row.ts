@@ -1,52 +1,19 @@
 import type { SessionChanges } from '../../sessions/session-store.ts'
-import type {
-  Location,
-  ReasonCode,
-  Session,
-  SessionLimits,
-  StopCode,
-} from '../../sessions/session.ts'
-import { storableText } from '../storable-text.ts'
+import type { ReasonCode, Session, StopCode } from '../../sessions/session.ts'
+import { assignmentsOf, type Columns } from './columns.ts'
 import { type Coded, coded, reasonCodeOf, stopCodeOf } from './reason-codes.ts'
 
 /** A row of the table `atelier.sessions` as `pg` reads it. */
-export type SessionRow = {
-  readonly id: string
-  readonly user_name: string
-  readonly name: string | null
-  readonly ide: Session['ide']
+export type SessionRow = Columns<
+  Omit<Session, 'app' | 'reasonCode' | 'stopCode' | 'startedAt' | 'isResumed'>
+> & {
   readonly site_app: Session['app'] | null
-  readonly python: string | null
-  readonly r: string | null
-  readonly profile: string | null
-  readonly cluster: string | null
-  readonly options: Session['options']
-  readonly folder: string | null
-  readonly limits: SessionLimits | null
-  readonly desired: Session['desired']
-  readonly state: Session['state']
-  readonly reason: string | null
   readonly coded_reason: Coded<ReasonCode> | null
-  readonly log_tail: string | null
-  readonly node: string
-  readonly epoch: number
-  readonly version: number
-  readonly job_id: string | null
-  readonly cluster_job_id: string | null
-  readonly location: Location | null
-  readonly created_at: Date
+  readonly coded_stop_reason: Coded<StopCode> | null
   /** Null until the first restart. */
   readonly begun_at: Date | null
-  readonly state_at: Date
-  readonly last_used_at: Date
-  readonly idempotency_fingerprint: string | null
-  readonly last_busy_at: Date | null
-  readonly keep_until: Date | null
-  readonly stop_reason: string | null
-  readonly coded_stop_reason: Coded<StopCode> | null
   readonly resumed_epoch: number | null
-  readonly shared_apps: Session['sharedApps']
-  readonly programs: Session['programs']
+  readonly idempotency_fingerprint: string | null
 }
 
 /** Converts a row to a session. */
@@ -113,40 +80,12 @@ const COLUMNS = {
   programs: 'programs',
 } as const satisfies Record<keyof SessionChanges, keyof SessionRow>
 
-/**
- * Builds the assignments of an UPDATE, with values numbered from `first`. A new state also sets
- * `state_at`.
- */
-export function assignments(
-  changes: SessionChanges,
-  first: number,
-): { readonly sql: string; readonly values: readonly unknown[] } {
-  const parts = ['version = version + 1']
-  const values: unknown[] = []
+/** Like `assignmentsOf`, for the changes of a session. */
+export function assignments(changes: SessionChanges, first: number) {
   const { reason, reasonCode, stopReason, stopCode } = changes
-  const columns = {
-    ...changes,
+  const codes = {
     reasonCode: reason === undefined ? undefined : coded(reason, reasonCode),
     stopCode: stopReason === undefined ? undefined : coded(stopReason, stopCode),
   }
-  for (const key of Object.keys(COLUMNS) as (keyof typeof COLUMNS)[]) {
-    const value = columns[key]
-    if (value === undefined) continue
-    const place = `$${first + values.length}`
-    values.push(storable(value))
-    parts.push(`${COLUMNS[key]} = ${place}`)
-    if (key === 'state') {
-      parts.push(`state_at = case when state = ${place} then state_at else now() end`)
-    }
-  }
-  return { sql: parts.join(', '), values }
-}
-
-/** Converts a value for a statement: objects become JSON. */
-export function storable(value: string | number | object | null): unknown {
-  if (typeof value === 'string') return storableText(value)
-  if (typeof value !== 'object' || value === null || value instanceof Date) return value
-  return JSON.stringify(value, (_key, part: unknown) =>
-    typeof part === 'string' ? storableText(part) : part,
-  )
+  return assignmentsOf(COLUMNS, { ...changes, ...codes }, first)
 }

@@ -15,10 +15,11 @@ import { AtelierError } from '../../errors.ts'
 import type { Session } from '../../sessions/session.ts'
 import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
-import { assignments, type SessionRow, storable, storedIde, toSession } from './session-row.ts'
+import { assignments, type SessionRow, storedIde, toSession } from './session-row.ts'
 import { SKIPPED_VERSIONS, takeBackSession } from './session-take-back.ts'
 import { originSetting, originValue } from './origin-setting.ts'
-import { storableText } from '../storable-text.ts'
+import { storable, storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 
 const KEY_LIFE = "interval '24 hours'"
 /**
@@ -39,26 +40,25 @@ type InsertedRow = SessionRow & {
   readonly reached: keyof Capacity | null
 }
 
-/** Stores sessions. Implements SessionStore. */
-export class PostgresSessionStore implements SessionStore {
-  readonly #database: Pick<Database, 'query'>
+/** Stores sessions. */
+export class PostgresSessionStore extends PostgresStore implements SessionStore {
   readonly #capacity: () => Capacity
 
   constructor(options: {
     readonly database: Pick<Database, 'query'>
     readonly capacity?: () => Capacity
   }) {
-    this.#database = options.database
+    super(options)
     this.#capacity = options.capacity ?? (() => ({ site: null, node: null }))
   }
 
   async all(): Promise<readonly Session[]> {
-    const rows = await this.#database.query<SessionRow>('select * from atelier.sessions')
+    const rows = await this.database.query<SessionRow>('select * from atelier.sessions')
     return rows.map(toSession)
   }
 
   async some(ids: readonly string[]): Promise<readonly Session[]> {
-    const rows = await this.#database.query<SessionRow>(
+    const rows = await this.database.query<SessionRow>(
       'select * from atelier.sessions where id = any($1)',
       [ids.map(storableText)],
     )
@@ -85,7 +85,7 @@ export class PostgresSessionStore implements SessionStore {
     once: Idempotency,
     most: number | null = null,
   ): Promise<Session | undefined> {
-    await this.#database.query(
+    await this.database.query(
       `update atelier.sessions set idempotency_key = null
        where user_name = $1 and idempotency_key = $2 and created_at <= now() - ${KEY_LIFE}`,
       [session.user, once.key].map(storableText),
@@ -95,7 +95,7 @@ export class PostgresSessionStore implements SessionStore {
 
   /** Finds by user and key, within 24 hours. */
   async startedWith(user: string, key: string): Promise<EarlierStart | undefined> {
-    const [row] = await this.#database.query<SessionRow>(
+    const [row] = await this.database.query<SessionRow>(
       `select * from atelier.sessions
        where user_name = $1 and idempotency_key = $2 and created_at > now() - ${KEY_LIFE}`,
       [user, key].map(storableText),
@@ -111,7 +111,7 @@ export class PostgresSessionStore implements SessionStore {
     origin?: Origin,
   ): Promise<Session | undefined> {
     const { sql, values } = assignments(changes, 4)
-    const rows = await this.#database.query<SessionRow>(
+    const rows = await this.database.query<SessionRow>(
       `update atelier.sessions set ${sql} where id = $1 and version = $2 returning *, ${originSetting(3)}`,
       [storableText(id), version, originValue(origin), ...values],
     )
@@ -124,7 +124,7 @@ export class PostgresSessionStore implements SessionStore {
    */
   async lose(node: string): Promise<readonly Session[]> {
     const mayRun = `desired = 'running' or ${FOR_MAINTENANCE}`
-    const rows = await this.#database.query<SessionRow>(
+    const rows = await this.database.query<SessionRow>(
       `update atelier.sessions set version = version + 1, state_at = now(),
          state = case when ${mayRun} then 'Lost' else 'Stopped' end,
          reason = case when ${mayRun} then $2 else coalesce(stop_reason, $3) end,
@@ -140,7 +140,7 @@ export class PostgresSessionStore implements SessionStore {
 
   /** Checks the node in the same statement, so that a node that returns keeps its sessions. */
   async takeOver({ from, to, most }: TakenShare): Promise<readonly Session[]> {
-    const rows = await this.#database.query<SessionRow>(
+    const rows = await this.database.query<SessionRow>(
       `with taken as (
          select id from atelier.sessions
          where node = $1 and cluster is not null and state not in ('Stopped', 'Failed')
@@ -167,7 +167,7 @@ export class PostgresSessionStore implements SessionStore {
     )
     const granted = [profile, limits ?? null, cluster, options ?? null]
     const capacity = this.#capacityIn(cluster)
-    const [row] = await this.#database.query<InsertedRow>(
+    const [row] = await this.database.query<InsertedRow>(
       `${nodeOf('$3')},
          used as materialized (select case when $4::int is not null then atelier.count_sessions($5) end as count,
            atelier.reached_capacity($1, $3, $12, $13) as reached),
@@ -215,7 +215,7 @@ export class PostgresSessionStore implements SessionStore {
   }
 
   async remove(id: string, version: number): Promise<boolean> {
-    const rows = await this.#database.query<SessionRow>(
+    const rows = await this.database.query<SessionRow>(
       'delete from atelier.sessions where id = $1 and version = $2 returning *',
       [storableText(id), version],
     )
@@ -223,7 +223,7 @@ export class PostgresSessionStore implements SessionStore {
   }
 
   async removals(ids: readonly string[]): Promise<ReadonlyMap<string, number>> {
-    const rows = await this.#database.query<{ id: string; epoch: number }>(
+    const rows = await this.database.query<{ id: string; epoch: number }>(
       'select id, epoch from atelier.removed_sessions where id = any($1)',
       [ids.map(storableText)],
     )
@@ -231,11 +231,11 @@ export class PostgresSessionStore implements SessionStore {
   }
 
   async takeBack(session: Session): Promise<Session | undefined> {
-    return this.#hint(await takeBackSession(this.#database, session))[0]
+    return this.#hint(await takeBackSession(this.database, session))[0]
   }
 
   async skipVersion(id: string, lost: number): Promise<void> {
-    const rows = await this.#database.query<SessionRow>(
+    const rows = await this.database.query<SessionRow>(
       `update atelier.sessions set version = $2::int + ${SKIPPED_VERSIONS} where id = $1 and version <= $2 returning *`,
       [storableText(id), lost],
     )
@@ -244,7 +244,7 @@ export class PostgresSessionStore implements SessionStore {
 
   /** Deletes up to 200 rows. Several nodes can do it at once, with different rows. */
   async prune(days: number): Promise<readonly Session[]> {
-    const rows = await this.#database.query<SessionRow>(
+    const rows = await this.database.query<SessionRow>(
       `with expired as (delete from atelier.removed_sessions where removed_at < now() - interval '1 year')
        delete from atelier.sessions where id in (
          select id from atelier.sessions
@@ -264,7 +264,7 @@ export class PostgresSessionStore implements SessionStore {
     if (times.size === 0) return
     const column = what === 'used' ? 'last_used_at' : 'last_busy_at'
     const isOlder = `(${column} is null or ${column} < at or ${column} > now())`
-    await this.#database.query(
+    await this.database.query(
       `with touched as (select id, least(at, now()) as at
                         from unnest($1::text[], $2::timestamptz[]) as touched (id, at)),
             locked as (select id, at from atelier.sessions join touched using (id)
@@ -302,7 +302,7 @@ export class PostgresSessionStore implements SessionStore {
       folder,
     ]
     const capacity = this.#capacityIn(cluster)
-    const [row] = await this.#database.query<InsertedRow>(
+    const [row] = await this.database.query<InsertedRow>(
       `${nodeOf('$8', '$14::boolean')},
          used as materialized (select case when $13::int is not null then atelier.count_sessions($2) end as count,
            atelier.reached_capacity($1, $8, $18, $19) as reached),
@@ -343,7 +343,7 @@ export class PostgresSessionStore implements SessionStore {
 
   #hint(rows: readonly SessionRow[]): readonly Session[] {
     for (const { id, version } of rows) {
-      sendHint(this.#database, { kind: 'session', id, version })
+      sendHint(this.database, { kind: 'session', id, version })
     }
     return rows.map(toSession)
   }

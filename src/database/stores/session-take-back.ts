@@ -1,7 +1,8 @@
 import type { Session } from '../../sessions/session.ts'
 import type { Database } from '../connect.ts'
+import { storable } from '../storable-text.ts'
 import { coded } from './reason-codes.ts'
-import { type SessionRow, storable, storedIde } from './session-row.ts'
+import { type SessionRow, storedIde } from './session-row.ts'
 
 /** A row that is taken back skips this many versions, because open pages ignore versions below those that they have seen. */
 export const SKIPPED_VERSIONS = 1000

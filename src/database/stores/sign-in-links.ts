@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto'
-import type { Database } from '../connect.ts'
 import { storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 
 /** Validity of a sign-in link in ms. */
 export const SIGN_IN_LINK_MS = 24 * 3600 * 1000
@@ -9,20 +9,14 @@ export const SIGN_IN_LINK_MS = 24 * 3600 * 1000
  * Stores one-time sign-in links. The table contains only SHA-256 hashes of the tokens, so a copy of
  * it is useless for signing in.
  */
-export class SignInLinks {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor(options: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = options.database
-  }
-
+export class SignInLinks extends PostgresStore {
   /**
    * Creates a token of 256 random bits in base64url, which signs in `user` once within
    * `lifetimeMs`.
    */
   async create(user: string, lifetimeMs: number, prefix = ''): Promise<string> {
     const token = prefix + randomBytes(32).toString('base64url')
-    await this.#database.query(
+    await this.database.query(
       `with purged as (delete from atelier.sign_in_links where expires_at <= now())
        insert into atelier.sign_in_links (token_hash, user_name, expires_at)
        values ($1, $2, now() + $3 * interval '1 millisecond')`,
@@ -36,7 +30,7 @@ export class SignInLinks {
    * several simultaneous calls, only one succeeds.
    */
   async redeem(token: string): Promise<string | undefined> {
-    const [link] = await this.#database.query<{ user_name: string }>(
+    const [link] = await this.database.query<{ user_name: string }>(
       `update atelier.sign_in_links set used_at = now()
        where token_hash = $1 and used_at is null and expires_at > now() returning user_name`,
       [hash(token)],

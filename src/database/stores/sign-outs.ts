@@ -1,18 +1,12 @@
 import type { SignOut, SignOutStore } from '../../auth/sign-outs.ts'
-import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 import { storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 
 /** Stores sign-outs. */
-export class PostgresSignOuts implements SignOutStore {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor(options: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = options.database
-  }
-
+export class PostgresSignOuts extends PostgresStore implements SignOutStore {
   async insert({ id, user, before, expiresAt }: SignOut): Promise<void> {
-    await this.#database.query(
+    await this.database.query(
       // Keep them a day longer, because the clocks of nodes may differ.
       `with purged as (delete from atelier.sign_outs where expires_at < now() - interval '1 day')
        insert into atelier.sign_outs (id, user_name, before, expires_at)
@@ -24,11 +18,11 @@ export class PostgresSignOuts implements SignOutStore {
         expiresAt / 1000,
       ],
     )
-    sendHint(this.#database, { kind: 'sign-out', id })
+    sendHint(this.database, { kind: 'sign-out', id })
   }
 
   async find(id: string): Promise<SignOut | undefined> {
-    const [row] = await this.#database.query<SignOutRow>(
+    const [row] = await this.database.query<SignOutRow>(
       `select ${COLUMNS} from atelier.sign_outs where id = $1`,
       [storableText(id)],
     )
@@ -36,7 +30,7 @@ export class PostgresSignOuts implements SignOutStore {
   }
 
   async list(seconds?: number): Promise<readonly SignOut[]> {
-    const rows = await this.#database.query<SignOutRow>(
+    const rows = await this.database.query<SignOutRow>(
       `select ${COLUMNS} from atelier.sign_outs where expires_at > now() - interval '1 day'
        and ($1::float8 is null or written_at > now() - $1 * interval '1 second')`,
       [seconds ?? null],

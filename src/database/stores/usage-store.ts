@@ -1,6 +1,6 @@
-import type { Database } from '../connect.ts'
 import { type MonthlyUse, monthOf, type UsageStore } from '../history/usage-report.ts'
 import { storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 
 const measured = (kind: string, id: string) =>
   `left join atelier.usage on usage.kind = '${kind}' and usage.id = work.${id} and usage.epoch = work.epoch`
@@ -42,21 +42,15 @@ const USE_BETWEEN = `
     coalesce(sum(gpu_seconds * share), 0) / 3600 as "busyGpuHours"
   from shares group by 1, 2`
 
-/** Reads what users have done from the rows of their sessions and jobs. Implements UsageStore. */
-export class PostgresUsageStore implements UsageStore {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor({ database }: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = database
-  }
-
+/** Reads what users have done from the rows of their sessions and jobs. */
+export class PostgresUsageStore extends PostgresStore implements UsageStore {
   /** Divides a run that spans several months in proportion to its time in each. */
   async monthly(from: string, to: string): Promise<readonly MonthlyUse[]> {
     const uses: MonthlyUse[] = []
     // One statement for each month, so that a year of a large site does not exceed the time limit of a statement.
     for (let month = from; month <= to; month = monthOf(new Date(month), 1)) {
       const limits = [new Date(month), new Date(monthOf(new Date(month), 1))]
-      const rows = await this.#database.query<Omit<MonthlyUse, 'month'>>(USE_BETWEEN, limits)
+      const rows = await this.database.query<Omit<MonthlyUse, 'month'>>(USE_BETWEEN, limits)
       for (const row of rows) uses.push({ ...row, month })
     }
     return uses
@@ -65,7 +59,7 @@ export class PostgresUsageStore implements UsageStore {
   async unbilledUsers(): Promise<readonly string[]> {
     const each = (table: string) =>
       `select user_name from atelier.${table} where billed_groups is null`
-    const rows = await this.#database.query<{ user_name: string }>(
+    const rows = await this.database.query<{ user_name: string }>(
       BILLED_TABLES.map(each).join(' union '),
     )
     return rows.map((row) => row.user_name)
@@ -82,13 +76,13 @@ export class PostgresUsageStore implements UsageStore {
           limit ${BILLED_AT_ONCE} for update skip locked)
         returning 1`
       const values = [user, groups?.map(storableText) ?? null]
-      while ((await this.#database.query(statement, values)).length === BILLED_AT_ONCE);
+      while ((await this.database.query(statement, values)).length === BILLED_AT_ONCE);
     }
   }
 
   /** A job of a schedule is no activity, and neither is the end of a session, which a limit may cause. */
   async lastActive(user: string): Promise<Date | null> {
-    const [row] = await this.#database.query<{ at: Date | null }>(
+    const [row] = await this.database.query<{ at: Date | null }>(
       `select greatest(
          (select signed_in_at from atelier.users where user_name = $1),
          (select max(last_used_at) from atelier.sessions where user_name = $1),

@@ -1,7 +1,6 @@
 import type { UserChanges } from '../../auth/users/user-administration.ts'
 import type { User } from '../../auth/users/user.ts'
 import { AtelierError } from '../../errors.ts'
-import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 import { storableText } from '../storable-text.ts'
 import {
@@ -13,6 +12,7 @@ import {
   paused,
   REVOKE,
 } from './end-credentials.ts'
+import { PostgresStore } from './postgres-store.ts'
 import { NO_PERSON, USER_COLUMNS } from './user-row.ts'
 
 const UNBOUND = `uid = null, is_inherited = false, accepted_terms = null, ${NO_PERSON}`
@@ -140,14 +140,8 @@ const RENAME = `
     on conflict (user_name) do update set groups = excluded.groups, written_at = now()),
   ${vacate({ sharedWith: `((app -> 'users') - $1 - $2) || to_jsonb($2::text)` })}`
 
-/** Changes users with all that belongs to them, each time in one statement. Implements UserChanges. */
-export class PostgresUserChanges implements UserChanges {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor(options: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = options.database
-  }
-
+/** Changes users with all that belongs to them, each time in one statement. */
+export class PostgresUserChanges extends PostgresStore implements UserChanges {
   async lock(name: string, by: string, reason: string | null): Promise<User> {
     return found(await this.#change(LOCK, [name, by, reason]))
   }
@@ -175,13 +169,13 @@ export class PostgresUserChanges implements UserChanges {
 
   async rename(name: string, to: string): Promise<User | undefined> {
     const user = await this.#change(RENAME, [name, to])
-    if (user !== undefined) sendHint(this.#database, { kind: 'user', id: storableText(to) })
+    if (user !== undefined) sendHint(this.database, { kind: 'user', id: storableText(to) })
     return user
   }
 
   async release(name: string, dataTo: string, former: string): Promise<User | undefined> {
     const user = await this.#change(RELEASE, [name, dataTo, former])
-    if (user !== undefined) sendHint(this.#database, { kind: 'user', id: storableText(former) })
+    if (user !== undefined) sendHint(this.database, { kind: 'user', id: storableText(former) })
     return user
   }
 
@@ -196,11 +190,11 @@ export class PostgresUserChanges implements UserChanges {
   }
 
   async #change(statement: string, texts: readonly (string | null)[]): Promise<User | undefined> {
-    const [row] = await this.#database.query<HintedUserRow>(
+    const [row] = await this.database.query<HintedUserRow>(
       statement,
       texts.map((text) => text && storableText(text)),
     )
-    return row && hintedUser(this.#database, row)
+    return row && hintedUser(this.database, row)
   }
 }
 

@@ -1,6 +1,7 @@
 import type { User } from '../../auth/users/user.ts'
 import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
+import type { Columns } from './columns.ts'
 
 /** True if the name has not been used or locked since its owner was erased. */
 export const IS_ERASED = `(users.erased_at is not null and users.uid is null and users.signed_in_at is null
@@ -15,28 +16,15 @@ export const USER_COLUMNS = `users.user_name, users.uid::float8, users.is_inheri
     as renewal, users.version`
 
 /** A row of the table `users`. */
-export type UserRow = {
+export type UserRow = Columns<Omit<User, 'name' | 'lock' | 'person' | 'isErased' | 'publicId'>> & {
   readonly user_name: string
-  readonly uid: number | null
-  readonly is_inherited: boolean
-  readonly signed_in_at: Date | null
-  readonly signed_in_by: string | null
   readonly locked_at: Date | null
   readonly locked_by: string | null
   readonly lock_reason: string | null
-  readonly ended_lock: Date | null
-  readonly revoked_at: Date | null
   readonly issuer: string | null
   readonly subject: string | null
-  readonly alias: string | null
-  readonly unchecked_since: Date | null
-  readonly confirmed_at: Date | null
-  readonly denied_at: Date | null
-  readonly doubted_at: Date | null
-  readonly renewal: User['renewal']
   readonly is_erased: boolean
   readonly public_id: string
-  readonly version: number
 }
 
 /** Assignments that delete the refresh token of a user. */

@@ -1,19 +1,13 @@
 import type { NameUse, UserStore } from '../../auth/users/known-users.ts'
 import type { User } from '../../auth/users/user.ts'
-import type { Database } from '../connect.ts'
 import { storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 import { changedUser, toUser, USER_COLUMNS, type UserRow } from './user-row.ts'
 
-/** Stores the owners of user names. Implements UserStore. */
-export class PostgresUserStore implements UserStore {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor(options: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = options.database
-  }
-
+/** Stores the owners of user names. */
+export class PostgresUserStore extends PostgresStore implements UserStore {
   async list(names?: readonly string[]): Promise<readonly User[]> {
-    const rows = await this.#database.query<UserRow>(
+    const rows = await this.database.query<UserRow>(
       `select ${USER_COLUMNS} from atelier.users where $1::text[] is null or user_name = any ($1) order by user_name`,
       [names?.map(storableText) ?? null],
     )
@@ -21,7 +15,7 @@ export class PostgresUserStore implements UserStore {
   }
 
   async noteUse(name: string, { uid, signedInBy }: NameUse): Promise<User> {
-    const [row] = await this.#database.query<UserRow>(
+    const [row] = await this.database.query<UserRow>(
       // During an upgrade, a node of b05062c4 stores the claims of a new user without this row.
       `insert into atelier.users (user_name, uid, signed_in_by, signed_in_at, confirmed_at)
        values ($1, $2, $3, case when $3::text is not null then now() end,
@@ -34,6 +28,6 @@ export class PostgresUserStore implements UserStore {
       [storableText(name), uid, signedInBy ?? null],
     )
     if (row === undefined) throw new Error('the insert returned no user')
-    return changedUser(this.#database, row)
+    return changedUser(this.database, row)
   }
 }

@@ -1,22 +1,16 @@
 import { randomBytes } from 'node:crypto'
 import type { SecretSeeds, SecretStore } from '../../jobs/webhooks/webhook-secrets.ts'
-import type { Database } from '../connect.ts'
 import { storableText } from '../storable-text.ts'
+import { PostgresStore } from './postgres-store.ts'
 
 /** Stores the seeds of webhook secrets. */
-export class PostgresWebhookSecrets implements SecretStore {
-  readonly #database: Pick<Database, 'query'>
-
-  constructor(options: { readonly database: Pick<Database, 'query'> }) {
-    this.#database = options.database
-  }
-
+export class PostgresWebhookSecrets extends PostgresStore implements SecretStore {
   async of(user: string): Promise<SecretSeeds> {
     return (await this.#find(user)) ?? (await this.#make(user))
   }
 
   async replace(user: string): Promise<SecretSeeds> {
-    const [row] = await this.#database.query<SecretSeeds>(
+    const [row] = await this.database.query<SecretSeeds>(
       `insert into atelier.webhook_secrets as old (user_name, seed) values ($1, $2)
        on conflict (user_name) do update
        set seed = excluded.seed, seed_before = old.seed, made_at = now() returning ${SEEDS}`,
@@ -27,7 +21,7 @@ export class PostgresWebhookSecrets implements SecretStore {
   }
 
   async #find(user: string): Promise<SecretSeeds | undefined> {
-    const [row] = await this.#database.query<SecretSeeds>(
+    const [row] = await this.database.query<SecretSeeds>(
       `select ${SEEDS} from atelier.webhook_secrets where user_name = $1`,
       [storableText(user)],
     )
@@ -35,7 +29,7 @@ export class PostgresWebhookSecrets implements SecretStore {
   }
 
   async #make(user: string): Promise<SecretSeeds> {
-    await this.#database.query(
+    await this.database.query(
       'insert into atelier.webhook_secrets (user_name, seed) values ($1, $2) on conflict do nothing',
       [storableText(user), newSeed()],
     )
