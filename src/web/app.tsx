@@ -1,11 +1,11 @@
 import { type ReactNode, Suspense } from 'react'
-import { Button, Skeleton, Stack, Text, Title } from '@mantine/core'
+import { Button, Skeleton, Stack, Text } from '@mantine/core'
 import { Link, Route, Switch } from 'wouter'
 import { ClusterPage } from './nodes/cluster-page.tsx'
 import { HomePage } from './home/home-page.tsx'
 import { SettingsPage } from './settings/settings-page.tsx'
 import { pageLater } from './shell/load-later.tsx'
-import { usePageHeading } from './shell/page.tsx'
+import { PageTitle, usePageHeading } from './shell/page.tsx'
 import { Shell } from './shell/shell.tsx'
 import { SignInPage } from './sign-in/sign-in-page.tsx'
 import { TermsPage } from './site/terms.tsx'
@@ -138,9 +138,7 @@ function NotFoundPage(): ReactNode {
   const heading = usePageHeading('Page not found')
   return (
     <Stack align="flex-start" gap="md" maw={560}>
-      <Title order={1} size="h2" ref={heading} tabIndex={-1}>
-        Page not found
-      </Title>
+      <PageTitle ref={heading}>Page not found</PageTitle>
       <Text>The link may be old or incomplete. Your sessions are on the home page:</Text>
       <Button component={Link} href="/">
         Go to my sessions

@@ -1,9 +1,9 @@
-import { Button, Stack, Text, Title } from '@mantine/core'
+import { Button, Stack, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { Right } from '../../config/tables/roles-table.ts'
 import { useMe } from '../api/queries.ts'
-import { usePageHeading } from '../shell/page.tsx'
+import { PageTitle, usePageHeading } from '../shell/page.tsx'
 import { useMay } from './use-may.ts'
 
 /** Shows a page to administrators and to roles with this right, and an explanation to other users. */
@@ -16,19 +16,25 @@ export function AdministratorsOnly({
 }): ReactNode {
   const me = useMe()
   const may = useMay()
-  return me.data === undefined || may(right) ? children : <NotForYou />
+  if (me.data === undefined || may(right)) return children
+  return (
+    <NotForYou title="Dashboard" href="/history" button="Go to my history">
+      Your history shows your own sessions and jobs, and how much they used:
+    </NotForYou>
+  )
 }
 
-function NotForYou(): ReactNode {
-  const heading = usePageHeading('Dashboard')
+/** Says that a page is for administrators, and leads to the page at `href` instead. */
+export function NotForYou(
+  props: Record<'title' | 'href' | 'button' | 'children', string>,
+): ReactNode {
+  const heading = usePageHeading(props.title)
   return (
     <Stack align="flex-start" gap="md" maw={560}>
-      <Title order={1} size="h2" ref={heading} tabIndex={-1}>
-        This page is for administrators
-      </Title>
-      <Text>Your history shows your own sessions and jobs, and how much they used:</Text>
-      <Button component={Link} href="/history">
-        Go to my history
+      <PageTitle ref={heading}>This page is for administrators</PageTitle>
+      <Text>{props.children}</Text>
+      <Button component={Link} href={props.href}>
+        {props.button}
       </Button>
     </Stack>
   )

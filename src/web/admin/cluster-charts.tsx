@@ -42,15 +42,13 @@ export function ClusterCharts(): ReactNode {
           ))}
         </Button.Group>
       </div>
-      {error !== null && (
-        <LoadProblem
-          title={
-            data === undefined ? 'The charts could not be loaded' : 'The charts may be out of date'
-          }
-          error={error}
-          onRetry={refetch}
-        />
-      )}
+      <LoadProblem
+        title={
+          data === undefined ? 'The charts could not be loaded' : 'The charts may be out of date'
+        }
+        error={error}
+        onRetry={refetch}
+      />
       {data === undefined && error === null && <Skeleton height={320} radius="md" aria-hidden />}
       {data?.items.length === 0 && (
         <Text c="dimmed" className={styles['empty'] ?? ''}>

@@ -31,9 +31,7 @@ function AllNotices(): ReactNode {
         <Title order={2} size="h3" mb="sm" id="all-notices">
           All notices
         </Title>
-        {error !== null && (
-          <LoadProblem title="The notices could not be loaded" error={error} onRetry={refetch} />
-        )}
+        <LoadProblem title="The notices could not be loaded" error={error} onRetry={refetch} />
         {data === undefined && error === null && <Skeleton height={64} radius="md" aria-hidden />}
         {data?.length === 0 && (
           <Text c="dimmed" className={styles['empty'] ?? ''}>

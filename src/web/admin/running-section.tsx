@@ -62,13 +62,11 @@ export function RunningSection(): ReactNode {
           />
         </div>
       </div>
-      {error !== null && (
-        <LoadProblem
-          title="The sessions and jobs could not be loaded"
-          error={error}
-          onRetry={refetch}
-        />
-      )}
+      <LoadProblem
+        title="The sessions and jobs could not be loaded"
+        error={error}
+        onRetry={refetch}
+      />
       {items === undefined && error === null && <Skeleton height={120} radius="md" aria-hidden />}
       {items !== undefined && <Items items={items} more={data?.more === true} now={now} />}
     </section>

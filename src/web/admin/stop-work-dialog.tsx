@@ -1,7 +1,7 @@
 import { Checkbox, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import type { RunningJson } from '../../api/admin/dashboard-json.ts'
-import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
 import { useStopWork } from './use-dashboard.ts'
 import { workName } from './work-words.ts'
 
@@ -10,11 +10,7 @@ export function StopWorkDialog({
   work,
   opened,
   onClose,
-}: {
-  work: RunningJson
-  opened: boolean
-  onClose: () => void
-}): ReactNode {
+}: DialogProps & { work: RunningJson }): ReactNode {
   const stop = useStopWork()
   const [force, setForce] = useState(false)
   const { kind, user } = work

@@ -1,12 +1,6 @@
-import {
-  useMutation,
-  useQueryClient,
-  type UseMutationResult,
-  type UseQueryResult,
-} from '@tanstack/react-query'
+import type { UseMutationResult, UseQueryResult } from '@tanstack/react-query'
 import type { NoticeJson } from '../../api/admin/notice-json.ts'
-import { useServices } from '../api/services.tsx'
-import { useItems } from '../api/use-read.ts'
+import { useChange, useItems } from '../api/use-read.ts'
 
 const ALL = ['notices-all'] as const
 
@@ -22,20 +16,10 @@ export function useAllNotices(): UseQueryResult<readonly NoticeJson[]> {
 
 /** Publishes a notice to all users. */
 export function useCreateNotice(): UseMutationResult<NoticeJson, Error, NoticeWish> {
-  const { api } = useServices()
-  const queries = useQueryClient()
-  return useMutation({
-    mutationFn: (body: NoticeWish) => api.request<NoticeJson>('POST', '/notices', { body }),
-    onSettled: () => queries.invalidateQueries({ queryKey: ALL }),
-  })
+  return useChange(ALL, (api, body) => api.request<NoticeJson>('POST', '/notices', { body }))
 }
 
 /** Removes a notice. */
 export function useDeleteNotice(): UseMutationResult<null, Error, NoticeJson> {
-  const { api } = useServices()
-  const queries = useQueryClient()
-  return useMutation({
-    mutationFn: ({ id }: NoticeJson) => api.request<null>('DELETE', `/notices/${id}`),
-    onSettled: () => queries.invalidateQueries({ queryKey: ALL }),
-  })
+  return useChange(ALL, (api, { id }) => api.request<null>('DELETE', `/notices/${id}`))
 }

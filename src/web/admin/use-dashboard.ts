@@ -1,14 +1,13 @@
 import {
   keepPreviousData,
-  useMutation,
   useQuery,
-  useQueryClient,
   type UseMutationResult,
   type UseQueryResult,
 } from '@tanstack/react-query'
 import type { DashboardJson, RunningJson, SeriesJson } from '../../api/admin/dashboard-json.ts'
 import { ApiError } from '../api/api.ts'
 import { useServices } from '../api/services.tsx'
+import { useChange, useRead } from '../api/use-read.ts'
 import type { SpanName } from './chart-points.ts'
 import { SPANS } from './chart-points.ts'
 import type { LauncherState } from './cluster-problems.ts'
@@ -56,11 +55,8 @@ export function useLauncher(): UseQueryResult<LauncherState> {
 
 /** Reads the sessions and jobs that have not ended, of one user or of all. */
 export function useWork(user: string | null): UseQueryResult<WorkList> {
-  const { api } = useServices()
   const query = user === null ? '' : `?user=${encodeURIComponent(user)}`
-  return useQuery({
-    queryKey: ['dashboard', 'work', user],
-    queryFn: ({ signal }) => api.request<WorkList>('GET', `/dashboard/work${query}`, { signal }),
+  return useRead<WorkList>(['dashboard', 'work', user], `/dashboard/work${query}`, {
     refetchInterval: NOW_MS,
     placeholderData: keepPreviousData,
   })
@@ -92,13 +88,9 @@ export function useStopWork(): UseMutationResult<
   Error,
   { readonly work: RunningJson; readonly force: boolean }
 > {
-  const { api } = useServices()
-  const queries = useQueryClient()
-  return useMutation({
-    mutationFn: ({ work: { kind, id }, force }: { work: RunningJson; force: boolean }) =>
-      kind === 'session'
-        ? api.request('DELETE', `/sessions/${encodeURIComponent(id)}${force ? '?force=true' : ''}`)
-        : api.request('POST', `/jobs/${encodeURIComponent(id)}/stop`, { body: { force } }),
-    onSettled: () => queries.invalidateQueries({ queryKey: ['dashboard'] }),
-  })
+  return useChange(['dashboard'], (api, { work: { kind, id }, force }) =>
+    kind === 'session'
+      ? api.request('DELETE', `/sessions/${encodeURIComponent(id)}${force ? '?force=true' : ''}`)
+      : api.request('POST', `/jobs/${encodeURIComponent(id)}/stop`, { body: { force } }),
+  )
 }

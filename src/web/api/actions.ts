@@ -85,7 +85,7 @@ export function useRenameSession(): UseMutationResult<
   const { api, cache } = useServices()
   return useMutation({
     // Without a version: the last rename wins, even if the session has changed since.
-    mutationFn: ({ session, name }: { session: SessionView; name: string }) =>
+    mutationFn: ({ session, name }) =>
       api.request<SessionView>('PATCH', `/sessions/${session.id}`, {
         body: { name: name === '' ? null : name },
       }),
@@ -105,7 +105,7 @@ export function useStopSession(): UseMutationResult<
 > {
   const { api, cache } = useServices()
   return useMutation({
-    mutationFn: ({ session, force = false }: { session: SessionView; force?: boolean }) =>
+    mutationFn: ({ session, force = false }) =>
       api.request<SessionView | null>(
         'DELETE',
         `/sessions/${session.id}${force ? '?force=true' : ''}`,

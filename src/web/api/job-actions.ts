@@ -14,7 +14,7 @@ export function useStopJob(): UseMutationResult<
 > {
   const { api, jobs } = useServices()
   return useMutation({
-    mutationFn: ({ job, force = false }: { readonly job: JobView; readonly force?: boolean }) =>
+    mutationFn: ({ job, force = false }) =>
       api.request<JobView>('POST', `/jobs/${job.id}/stop`, { body: { force } }),
     onSuccess: (job) => jobs.apply(job),
     onError: (error, { job }) => {

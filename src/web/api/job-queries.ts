@@ -14,6 +14,7 @@ import type { UsedProgram } from '../../ides/environments/used-programs.ts'
 import type { JobView, UsageSample } from './job-view.ts'
 import { useServices } from './services.tsx'
 import type { Page } from './session-view.ts'
+import { useItems } from './use-read.ts'
 
 // Events report changes; this poll is for lost events.
 const SLOW_MS = 60_000
@@ -46,12 +47,7 @@ export function useJobPrograms({
   kind,
   startedAt,
 }: JobView): UseQueryResult<readonly UsedProgram[]> {
-  const { api } = useServices()
-  const path = `/jobs/${encodeURIComponent(id)}/programs`
-  return useQuery({
-    queryKey: ['job-programs', id, state],
-    queryFn: async ({ signal }) =>
-      (await api.request<{ items: readonly UsedProgram[] }>('GET', path, { signal })).items,
+  return useItems(['job-programs', id, state], `/jobs/${encodeURIComponent(id)}/programs`, {
     enabled: startedAt !== null && kind !== 'command',
     staleTime: Infinity,
     placeholderData: (before, query) => (query?.queryKey[1] === id ? before : undefined),
@@ -62,12 +58,7 @@ export function useJobPrograms({
 
 /** Reads the tasks of an array, again after each change of its job. */
 export function useJobTasks({ id, version }: JobView): UseQueryResult<readonly JobTask[]> {
-  const { api } = useServices()
-  const path = `/jobs/${encodeURIComponent(id)}/tasks`
-  return useQuery({
-    queryKey: ['job-tasks', id, version],
-    queryFn: async ({ signal }) =>
-      (await api.request<{ items: readonly JobTask[] }>('GET', path, { signal })).items,
+  return useItems(['job-tasks', id, version], `/jobs/${encodeURIComponent(id)}/tasks`, {
     staleTime: Infinity,
     gcTime: 0,
     placeholderData: (before, query) => (query?.queryKey[1] === id ? before : undefined),

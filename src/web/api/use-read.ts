@@ -1,9 +1,13 @@
 import {
   type QueryKey,
+  useMutation,
+  type UseMutationResult,
   useQuery,
+  useQueryClient,
   type UseQueryOptions,
   type UseQueryResult,
 } from '@tanstack/react-query'
+import type { Api } from './api.ts'
 import { useServices } from './services.tsx'
 import type { Items } from './session-view.ts'
 
@@ -34,5 +38,18 @@ export function useItems<T>(
     queryKey,
     queryFn: async ({ signal }) => (await api.request<Items<T>>('GET', path, { signal })).items,
     ...options,
+  })
+}
+
+/** Sends a change, and then reads the queries below `queryKey` again. Also after a failure, which may come from outdated data. */
+export function useChange<T, Wish>(
+  queryKey: QueryKey,
+  send: (api: Api, wish: Wish) => Promise<T>,
+): UseMutationResult<T, Error, Wish> {
+  const { api } = useServices()
+  const queries = useQueryClient()
+  return useMutation({
+    mutationFn: (wish) => send(api, wish),
+    onSettled: () => queries.invalidateQueries({ queryKey }),
   })
 }

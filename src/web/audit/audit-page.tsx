@@ -1,4 +1,4 @@
-import { Button, Skeleton, Text } from '@mantine/core'
+import { Skeleton, Text } from '@mantine/core'
 import { useDebouncedValue } from '@mantine/hooks'
 import { IconRefresh } from '@tabler/icons-react'
 import { keepPreviousData, useInfiniteQuery } from '@tanstack/react-query'
@@ -16,10 +16,10 @@ import { AuditFilterBar } from './audit-filter-bar.tsx'
 import { apiFilter, type AuditPageFilter, parseAuditFilter, queryOf } from './audit-filter.ts'
 import { AuditTable } from './audit-table.tsx'
 import { DownloadButton, MoreButton } from '../list/list-buttons.tsx'
+import { SmallButton } from '../shell/small-button.ts'
 
 /** A search may read the whole log, so it waits for a pause in typing. */
 const SEARCH_AFTER_MS = 250
-const TOOL = { variant: 'default', size: 'compact-md', fz: 'sm' } as const
 const DOWNLOADS = { csv: 'CSV', jsonl: 'JSON lines' }
 
 /** The audit log, for administrators. */
@@ -48,17 +48,16 @@ function AuditList(): ReactNode {
       <AuditFilterBar filter={filter} onChange={change} />
       <div className={styles['tools']}>
         {isFiltered && (
-          <Button {...TOOL} variant="subtle" onClick={() => change(parseAuditFilter(''))}>
+          <SmallButton variant="subtle" onClick={() => change(parseAuditFilter(''))}>
             Clear filters
-          </Button>
+          </SmallButton>
         )}
-        <Button
-          {...TOOL}
+        <SmallButton
           leftSection={<IconRefresh size={16} aria-hidden />}
           onClick={() => void refetch()}
         >
           Refresh
-        </Button>
+        </SmallButton>
         {Object.entries(DOWNLOADS).map(([format, title]) => (
           <DownloadButton
             key={format}
@@ -67,9 +66,7 @@ function AuditList(): ReactNode {
           />
         ))}
       </div>
-      {error !== null && (
-        <LoadProblem title="The audit log could not be loaded" error={error} onRetry={refetch} />
-      )}
+      <LoadProblem title="The audit log could not be loaded" error={error} onRetry={refetch} />
       {items === undefined && error === null && <Skeleton height={240} radius="md" aria-hidden />}
       {items?.length === 0 && (
         <Text c="dimmed" className={styles['empty'] ?? ''} role="status">

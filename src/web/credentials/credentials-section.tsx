@@ -46,9 +46,7 @@ export function CredentialsSection(): ReactNode {
     location.assign((await api.request<{ url: string }>('POST', path)).url)
   return (
     <Section title="Credentials">
-      {error && (
-        <LoadProblem title="The credentials could not be loaded" error={error} onRetry={refetch} />
-      )}
+      <LoadProblem title="The credentials could not be loaded" error={error} onRetry={refetch} />
       {change.error && (
         <Problem title="The connection has not changed">{change.error.message}</Problem>
       )}

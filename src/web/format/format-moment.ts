@@ -1,3 +1,5 @@
+import { formatCount } from '../../system/format-count.ts'
+
 const MINUTE = 60_000
 const HOUR = 60 * MINUTE
 const DAY = 24 * HOUR
@@ -38,11 +40,7 @@ export function has24Hours(): boolean {
 /** Formats the time that is left, rounded down: `12 minutes`, `less than a minute`, `3 hours`. */
 export function formatLeft(ms: number): string {
   if (ms < MINUTE) return 'less than a minute'
-  if (ms < HOUR) return plural(Math.floor(ms / MINUTE), 'minute')
-  if (ms < 2 * DAY) return plural(Math.floor(ms / HOUR), 'hour')
-  return plural(Math.floor(ms / DAY), 'day')
-}
-
-function plural(count: number, unit: string): string {
-  return `${count} ${unit}${count === 1 ? '' : 's'}`
+  if (ms < HOUR) return formatCount(Math.floor(ms / MINUTE), 'minute')
+  if (ms < 2 * DAY) return formatCount(Math.floor(ms / HOUR), 'hour')
+  return formatCount(Math.floor(ms / DAY), 'day')
 }

@@ -1,9 +1,9 @@
-import { Button, Group, Stack, Table, Text, Title } from '@mantine/core'
+import { Button, Group, Stack, Table, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Link, useLocation } from 'wouter'
 import { useCreateSession } from '../api/actions.ts'
 import { useSessions } from '../api/queries.ts'
-import { usePageHeading } from '../shell/page.tsx'
+import { PageTitle, usePageHeading } from '../shell/page.tsx'
 import { type GitLink, pullPath, readGitLink } from './git-link.ts'
 import { Problem } from '../shell/load-problem.tsx'
 
@@ -15,9 +15,7 @@ export function GitLinkPage(): ReactNode {
   const heading = usePageHeading(title)
   return (
     <Stack gap="md" maw={640}>
-      <Title order={1} size="h2" ref={heading} tabIndex={-1}>
-        {title}
-      </Title>
+      <PageTitle ref={heading}>{title}</PageTitle>
       {'problem' in link ? (
         <Text>{link.problem} Ask its author for a new link.</Text>
       ) : (

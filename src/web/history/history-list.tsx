@@ -1,4 +1,4 @@
-import { Button, Skeleton, Text } from '@mantine/core'
+import { Skeleton, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { useAddressFilter } from '../list/use-address-filter.ts'
 import { useNow } from '../live/use-now.ts'
@@ -14,6 +14,7 @@ import { HistoryTable } from './history-table.tsx'
 import styles from './history.module.css'
 import { useHistory } from './use-history.ts'
 import { DownloadButton, MoreButton } from '../list/list-buttons.tsx'
+import { SmallButton } from '../shell/small-button.ts'
 
 /** The history of all users or the current one, with filters that the address at `path` keeps. */
 export function HistoryList({ path, everybody }: { path: string; everybody: boolean }): ReactNode {
@@ -32,23 +33,16 @@ export function HistoryList({ path, everybody }: { path: string; everybody: bool
       <HistoryFilterBar filter={filter} onChange={change} everybody={everybody} />
       <div className={styles['tools']}>
         {isFiltered && (
-          <Button
-            variant="subtle"
-            size="compact-md"
-            fz="sm"
-            onClick={() => change(NO_HISTORY_FILTER)}
-          >
+          <SmallButton variant="subtle" onClick={() => change(NO_HISTORY_FILTER)}>
             Clear filters
-          </Button>
+          </SmallButton>
         )}
         <DownloadButton
           path={`/history?${apiQuery(filter, everybody, { format: 'csv' })}`}
           as="CSV"
         />
       </div>
-      {error !== null && (
-        <LoadProblem title="The history could not be loaded" error={error} onRetry={refetch} />
-      )}
+      <LoadProblem title="The history could not be loaded" error={error} onRetry={refetch} />
       {items === undefined && error === null && <Skeleton height={240} radius="md" aria-hidden />}
       {items?.length === 0 && (
         <Text c="dimmed" className={styles['empty'] ?? ''}>

@@ -1,9 +1,9 @@
-import { Title, Text } from '@mantine/core'
+import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { AdminHead } from '../admin/admin-head.tsx'
 import { AdministratorsOnly } from '../admin/administrators-only.tsx'
 import { formatElapsed } from '../format/format-time.ts'
-import { usePageHeading } from '../shell/page.tsx'
+import { PageTitle, usePageHeading } from '../shell/page.tsx'
 import { HistoryList } from './history-list.tsx'
 import { useMonth } from './use-history.ts'
 
@@ -12,9 +12,9 @@ export function HistoryPage(): ReactNode {
   const heading = usePageHeading('History')
   return (
     <>
-      <Title order={1} size="h2" mb="xs" ref={heading} tabIndex={-1}>
+      <PageTitle ref={heading} mb="xs">
         History
-      </Title>
+      </PageTitle>
       <MonthUse />
       <HistoryList path="/history" everybody={false} />
     </>

@@ -3,17 +3,14 @@ import type { ReactNode } from 'react'
 import { useStopSession } from '../api/actions.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { labelOf } from '../ides/ide-title.ts'
+import type { DialogProps } from '../shell/question-dialog.tsx'
 
 /** Asks for confirmation before a forced stop, which loses unsaved work. */
 export function ForceStopDialog({
   session,
   opened,
   onClose,
-}: {
-  session: SessionView
-  opened: boolean
-  onClose: () => void
-}): ReactNode {
+}: DialogProps & { session: SessionView }): ReactNode {
   const stop = useStopSession()
   return (
     <Modal opened={opened} onClose={onClose} title={`Force stop ${labelOf(session)}?`} centered>

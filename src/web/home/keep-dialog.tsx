@@ -4,6 +4,7 @@ import type { SessionView } from '../api/session-view.ts'
 import { formatMoment } from '../format/format-moment.ts'
 import { labelOf } from '../ides/ide-title.ts'
 import { useNow } from '../live/use-now.ts'
+import type { DialogProps } from '../shell/question-dialog.tsx'
 import { keepChoices, toInput } from './keep-choices.ts'
 import { useKeepSession } from './keep-session.ts'
 
@@ -14,11 +15,7 @@ export function KeepDialog({
   session,
   opened,
   onClose,
-}: {
-  session: SessionView
-  opened: boolean
-  onClose: () => void
-}): ReactNode {
+}: DialogProps & { session: SessionView }): ReactNode {
   return (
     <Modal opened={opened} onClose={onClose} title={`Keep ${labelOf(session)} until…`} centered>
       <Choices session={session} onClose={onClose} />

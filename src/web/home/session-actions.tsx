@@ -12,6 +12,7 @@ import { EndedMenu, RunningMenu } from './session-menus.tsx'
 import { useStop } from './stop-dialog.tsx'
 import styles from '../list/rows.module.css'
 import { useKeptFocus } from '../list/use-kept-focus.ts'
+import { SmallButton } from '../shell/small-button.ts'
 
 /** The actions for a session, depending on its state. */
 export function SessionActions({ session }: { session: SessionView }): ReactNode {
@@ -49,30 +50,25 @@ function RunningActions({ session }: { session: SessionView }): ReactNode {
         </Button>
       )}
       {session.state === 'Starting' && (
-        <Button
+        <SmallButton
           component={Link}
           href={`/sessions/${session.id}`}
-          size="compact-md"
-          fz="sm"
           variant="outline"
           leftSection={<IconProgress size={16} />}
           aria-label={`Progress of ${label}`}
         >
           Progress
-        </Button>
+        </SmallButton>
       )}
       {!stopping && (
-        <Button
-          size="compact-md"
-          fz="sm"
-          variant="default"
+        <SmallButton
           leftSection={<IconPlayerStop size={16} />}
           loading={isPending}
           onClick={stop}
           aria-label={`Stop ${label}`}
         >
           Stop
-        </Button>
+        </SmallButton>
       )}
       <RunningMenu session={session} />
       {dialog}
@@ -84,9 +80,7 @@ function EndedActions({ session }: { session: SessionView }): ReactNode {
   const restart = useRestartSession()
   return (
     <>
-      <Button
-        size="compact-md"
-        fz="sm"
+      <SmallButton
         variant="outline"
         leftSection={<IconRotate size={16} />}
         loading={restart.isPending}
@@ -94,7 +88,7 @@ function EndedActions({ session }: { session: SessionView }): ReactNode {
         aria-label={`Start again ${labelOf(session)}`}
       >
         Start again
-      </Button>
+      </SmallButton>
       <EndedMenu session={session} />
     </>
   )

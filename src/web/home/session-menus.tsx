@@ -1,10 +1,9 @@
-import { ActionIcon, Group, Menu, Modal, Text } from '@mantine/core'
+import { Group, Menu, Modal, Text } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
 import {
   IconAppWindow,
   IconClockPlus,
   IconDeviceLaptop,
-  IconDots,
   IconFileText,
   IconHandStop,
   IconTrash,
@@ -16,8 +15,9 @@ import { useStopSession } from '../api/actions.ts'
 import { useLimits } from '../api/queries.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { labelOf } from '../ides/ide-title.ts'
+import { MoreMenu } from '../list/more-menu.tsx'
 import { CopyButton } from '../shell/copy-button.tsx'
-import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
 import { LogText } from '../start/log-text.tsx'
 import { plainText } from '../start/output-text.ts'
 import { ForceStopDialog } from './force-stop-dialog.tsx'
@@ -33,7 +33,7 @@ export function RunningMenu({ session }: { session: SessionView }): ReactNode {
   const isReady = session.state === 'Active' || session.state === 'Idle'
   return (
     <>
-      <MoreMenu session={session}>
+      <MoreMenu name={labelOf(session)}>
         {canServe(session) && (
           <Menu.Item leftSection={<IconAppWindow size={16} />} onClick={showApps.open}>
             Web apps…
@@ -76,7 +76,7 @@ export function EndedMenu({ session }: { session: SessionView }): ReactNode {
   const hasWorkspace = savesWorkspace(session)
   return (
     <>
-      <MoreMenu session={session}>
+      <MoreMenu name={labelOf(session)}>
         <Menu.Item leftSection={<IconFileText size={16} />} onClick={read.open}>
           Show log
         </Menu.Item>
@@ -108,35 +108,12 @@ export function EndedMenu({ session }: { session: SessionView }): ReactNode {
   )
 }
 
-function MoreMenu({ session, children }: { session: SessionView; children: ReactNode }): ReactNode {
-  return (
-    <Menu position="bottom-end">
-      <Menu.Target>
-        <ActionIcon
-          variant="subtle"
-          color="gray"
-          c="var(--mantine-color-text)"
-          aria-label={`More actions for ${labelOf(session)}`}
-          title="More actions"
-        >
-          <IconDots size={18} />
-        </ActionIcon>
-      </Menu.Target>
-      <Menu.Dropdown>{children}</Menu.Dropdown>
-    </Menu>
-  )
-}
-
 /** Shows the last log lines of an ended session. */
 function LogDialog({
   session,
   opened,
   onClose,
-}: {
-  session: SessionView
-  opened: boolean
-  onClose: () => void
-}): ReactNode {
+}: DialogProps & { session: SessionView }): ReactNode {
   const log = plainText(session.logTail ?? '')
   return (
     <Modal opened={opened} onClose={onClose} title={`Log of ${labelOf(session)}`} size="xl">

@@ -1,15 +1,10 @@
 import { Modal } from '@mantine/core'
 import type { ReactNode } from 'react'
+import type { DialogProps } from '../shell/question-dialog.tsx'
 import { ShortcutList } from './shortcut-list.tsx'
 
 /** The dialog with all keyboard shortcuts. */
-export function ShortcutsDialog({
-  opened,
-  onClose,
-}: {
-  opened: boolean
-  onClose: () => void
-}): ReactNode {
+export function ShortcutsDialog({ opened, onClose }: DialogProps): ReactNode {
   return (
     <Modal opened={opened} onClose={onClose} title="Keyboard shortcuts" centered>
       <ShortcutList />

@@ -6,6 +6,7 @@ import { counted, type Bulk, type Item } from './bulk.ts'
 import styles from './list-tools.module.css'
 import type { BulkRun } from './use-bulk.ts'
 import { Problem } from '../shell/load-problem.tsx'
+import type { DialogProps } from '../shell/question-dialog.tsx'
 
 /** Asks for confirmation of a bulk action, then shows its progress and failures. */
 export function BulkDialog<T extends Item, A extends string>({
@@ -17,14 +18,12 @@ export function BulkDialog<T extends Item, A extends string>({
   onConfirm,
   onClose,
   onGone,
-}: {
+}: DialogProps & {
   bulk: Bulk<T, A>
-  opened: boolean
   action: A
   targets: readonly T[]
   run: BulkRun<T, A> | null
   onConfirm: (targets: readonly T[]) => void
-  onClose: () => void
   onGone: () => void
 }): ReactNode {
   const { button, doing } = bulk.words[action]

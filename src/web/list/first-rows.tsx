@@ -1,5 +1,6 @@
-import { Button, Group, Text } from '@mantine/core'
+import { Group, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
+import { SmallButton } from '../shell/small-button.ts'
 
 /** How many rows the button adds. */
 const MORE = 100
@@ -25,14 +26,9 @@ export function FirstRows<T>({
       {children(shown)}
       {items.length > first && (
         <Group mt="sm" gap="sm">
-          <Button
-            variant="default"
-            size="compact-md"
-            fz="sm"
-            onClick={() => setMost(isAll ? first : most + MORE)}
-          >
+          <SmallButton onClick={() => setMost(isAll ? first : most + MORE)}>
             {isAll ? 'Show fewer' : 'Show more'}
-          </Button>
+          </SmallButton>
           <Text c="dimmed" size="sm" role="status">
             {shown.length} of {items.length} {noun}
           </Text>

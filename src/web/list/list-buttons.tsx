@@ -2,21 +2,19 @@ import { Button } from '@mantine/core'
 import { IconDownload } from '@tabler/icons-react'
 import type { UseInfiniteQueryResult } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
+import { SmallButton } from '../shell/small-button.ts'
 
 /** Downloads a list from this path of the API. */
 export function DownloadButton({ path, as }: { path: string; as: string }): ReactNode {
   return (
-    <Button
+    <SmallButton
       component="a"
       href={`/api/v1${path}`}
       download
-      variant="default"
-      size="compact-md"
-      fz="sm"
       leftSection={<IconDownload size={16} aria-hidden />}
     >
       Download as {as}
-    </Button>
+    </SmallButton>
   )
 }
 

@@ -1,5 +1,5 @@
-import { Button } from '@mantine/core'
 import { useEffect, useRef, useState, type ReactNode } from 'react'
+import { SmallButton } from '../shell/small-button.ts'
 import { counted, type Bulk, type Item } from './bulk.ts'
 import { BulkDialog } from './bulk-dialog.tsx'
 import styles from './list-tools.module.css'
@@ -75,23 +75,18 @@ export function SelectionBar<T extends Item, A extends string>({
           const meant = selected.filter((item) => kind.isMeant(action, item)).length
           return (
             meant > 0 && (
-              <Button
+              <SmallButton
                 key={action}
-                size="compact-md"
-                fz="sm"
-                variant="default"
                 aria-label={`${kind.words[action].button} ${counted(kind.noun, meant)}…`}
                 onClick={() => ask(action)}
               >
                 {kind.words[action].button} {meant}…
-              </Button>
+              </SmallButton>
             )
           )
         })}
       {some && (
-        <Button
-          size="compact-md"
-          fz="sm"
+        <SmallButton
           variant="subtle"
           onClick={() => {
             onClear()
@@ -99,7 +94,7 @@ export function SelectionBar<T extends Item, A extends string>({
           }}
         >
           Clear
-        </Button>
+        </SmallButton>
       )}
       <span className={styles['count']} role="status">
         {count}

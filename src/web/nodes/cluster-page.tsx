@@ -1,10 +1,10 @@
-import { Alert, Button, List, Skeleton, Stack, Text, Title } from '@mantine/core'
+import { Alert, List, Skeleton, Text } from '@mantine/core'
 import { useDocumentVisibility } from '@mantine/hooks'
 import { IconInfoCircle } from '@tabler/icons-react'
 import { useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useEffect, useState } from 'react'
-import { Link } from 'wouter'
 import { AdminHead } from '../admin/admin-head.tsx'
+import { NotForYou } from '../admin/administrators-only.tsx'
 import { useMe } from '../api/queries.ts'
 import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
@@ -21,21 +21,11 @@ import { useNodes } from './use-nodes.ts'
 /** The live list of nodes for administrators, and an explanation for other users. */
 export function ClusterPage(): ReactNode {
   const me = useMe()
-  return me.data?.role === 'user' ? <NotForYou /> : <LiveCluster />
-}
-
-function NotForYou(): ReactNode {
-  const heading = usePageHeading('Cluster')
+  if (me.data?.role !== 'user') return <LiveCluster />
   return (
-    <Stack align="flex-start" gap="md" maw={560}>
-      <Title order={1} size="h2" ref={heading} tabIndex={-1}>
-        This page is for administrators
-      </Title>
-      <Text>Your own sessions are on the home page:</Text>
-      <Button component={Link} href="/">
-        Go to my sessions
-      </Button>
-    </Stack>
+    <NotForYou title="Cluster" href="/" button="Go to my sessions">
+      Your own sessions are on the home page:
+    </NotForYou>
   )
 }
 
@@ -52,13 +42,11 @@ function LiveCluster(): ReactNode {
   return (
     <>
       <AdminHead title="Cluster" heading={heading} />
-      {problem !== null && (
-        <LoadProblem
-          title={nodes === undefined ? 'The nodes could not be loaded' : 'This may be out of date'}
-          error={problem}
-          onRetry={refetch}
-        />
-      )}
+      <LoadProblem
+        title={nodes === undefined ? 'The nodes could not be loaded' : 'This may be out of date'}
+        error={problem}
+        onRetry={refetch}
+      />
       {nodes === undefined && problem === null && <Skeleton height={160} radius="md" aria-hidden />}
       {nodes !== undefined && <Nodes nodes={nodes} />}
       <Announcement text={announcement} />

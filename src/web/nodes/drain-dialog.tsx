@@ -2,7 +2,7 @@ import { Text, TextInput } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
 import { formatTime } from '../../system/format-time.ts'
 import { sessionCount } from '../home/bulk-words.ts'
-import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
 import type { NodeView } from './node-view.ts'
 import { useDrainNode } from './use-nodes.ts'
 
@@ -16,12 +16,10 @@ export function DrainDialog({
   opened,
   onClose,
   onGone,
-}: {
+}: DialogProps & {
   node: NodeView
   /** True if no other node accepts new sessions. */
   isLast: boolean
-  opened: boolean
-  onClose: () => void
   onGone: () => void
 }): ReactNode {
   const { name, sessions, draining, deadline } = node

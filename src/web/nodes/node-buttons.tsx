@@ -1,9 +1,10 @@
-import { Button, Group } from '@mantine/core'
+import { Group } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
 import { IconPlayerPlay, IconPlugConnectedX, IconTrash } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import { useKeptFocus } from '../list/use-kept-focus.ts'
 import { showProblem } from '../shell/show-problem.ts'
+import { SmallButton } from '../shell/small-button.ts'
 import styles from './nodes.module.css'
 import { DrainDialog } from './drain-dialog.tsx'
 import type { NodeView } from './node-view.ts'
@@ -33,23 +34,20 @@ export function NodeButtons({
       kept.ref.current?.querySelector('button')?.focus()
     })
   }
-  const look = { size: 'compact-md', fz: 'sm', variant: 'default' } as const
   return (
     <>
       <Group gap={6} className={styles['buttons']} {...kept}>
         {actions.includes('drain') && (
-          <Button
-            {...look}
+          <SmallButton
             leftSection={<IconPlugConnectedX size={16} />}
             aria-label={`Drain ${name}`}
             onClick={drain.open}
           >
             Drain
-          </Button>
+          </SmallButton>
         )}
         {actions.includes('undrain') && (
-          <Button
-            {...look}
+          <SmallButton
             leftSection={<IconPlayerPlay size={16} />}
             loading={undrain.isPending}
             aria-label={`Undrain ${name}`}
@@ -61,22 +59,21 @@ export function NodeButtons({
             }
           >
             Undrain
-          </Button>
+          </SmallButton>
         )}
         {node.draining && isHere(node) && (
-          <Button {...look} aria-label={`Deadline of ${name}`} onClick={drain.open}>
+          <SmallButton aria-label={`Deadline of ${name}`} onClick={drain.open}>
             Deadline…
-          </Button>
+          </SmallButton>
         )}
         {actions.includes('remove') && (
-          <Button
-            {...look}
+          <SmallButton
             leftSection={<IconTrash size={16} />}
             aria-label={`Remove ${name}`}
             onClick={remove.open}
           >
             Remove
-          </Button>
+          </SmallButton>
         )}
       </Group>
       <DrainDialog

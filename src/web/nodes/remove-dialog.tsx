@@ -1,7 +1,7 @@
 import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { sessionCount } from '../home/bulk-words.ts'
-import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
 import type { NodeView } from './node-view.ts'
 import { useRemoveNode } from './use-nodes.ts'
 
@@ -11,12 +11,7 @@ export function RemoveDialog({
   opened,
   onClose,
   onGone,
-}: {
-  node: NodeView
-  opened: boolean
-  onClose: () => void
-  onGone: () => void
-}): ReactNode {
+}: DialogProps & { node: NodeView; onGone: () => void }): ReactNode {
   const remove = useRemoveNode()
   const { name, sessions } = node
   return (

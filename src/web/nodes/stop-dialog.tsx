@@ -1,7 +1,7 @@
 import { Checkbox, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import { ideTitle } from '../ides/ide-title.ts'
-import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
 import type { NodeSessionView } from './node-view.ts'
 import { useStopHeld } from './use-nodes.ts'
 
@@ -11,12 +11,7 @@ export function StopDialog({
   node,
   opened,
   onClose,
-}: {
-  session: NodeSessionView
-  node: string
-  opened: boolean
-  onClose: () => void
-}): ReactNode {
+}: DialogProps & { session: NodeSessionView; node: string }): ReactNode {
   const stop = useStopHeld(node)
   const [force, setForce] = useState(false)
   const { id, user, name, ide } = session

@@ -1,6 +1,5 @@
 import {
   useMutation,
-  useQuery,
   useQueryClient,
   type UseMutationResult,
   type UseQueryResult,
@@ -8,9 +7,8 @@ import {
 import type { DeadlineChange } from '../../nodes/cluster-node.ts'
 import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
-import type { Items } from '../api/session-view.ts'
 import type { NodeSessionView, NodeView } from './node-view.ts'
-import { useItems } from '../api/use-read.ts'
+import { useChange, useItems } from '../api/use-read.ts'
 
 // Events report changes; this poll is for lost events.
 const SLOW_MS = 30_000
@@ -26,28 +24,17 @@ export function useNodes(): UseQueryResult<readonly NodeView[]> {
 
 /** Reads the sessions of a node, of all users, again and again while they are shown. */
 export function useNodeSessions(name: string): UseQueryResult<readonly NodeSessionView[]> {
-  const { api } = useServices()
-  return useQuery({
-    queryKey: KEYS.nodeSessions(name),
-    queryFn: async ({ signal }) => {
-      const path = `/nodes/${encodeURIComponent(name)}/sessions`
-      return (await api.request<Items<NodeSessionView>>('GET', path, { signal })).items
-    },
-    refetchInterval: SESSIONS_MS,
-  })
+  const path = `/nodes/${encodeURIComponent(name)}/sessions`
+  return useItems(KEYS.nodeSessions(name), path, { refetchInterval: SESSIONS_MS })
 }
 
 /** Stops a user's session on this node, by force if wanted. */
 export function useStopHeld(
   node: string,
 ): UseMutationResult<unknown, Error, { readonly id: string; readonly force: boolean }> {
-  const { api } = useServices()
-  const queries = useQueryClient()
-  return useMutation({
-    mutationFn: ({ id, force }: { readonly id: string; readonly force: boolean }) =>
-      api.request('DELETE', `/sessions/${encodeURIComponent(id)}${force ? '?force=true' : ''}`),
-    onSettled: () => queries.invalidateQueries({ queryKey: KEYS.nodeSessions(node) }),
-  })
+  return useChange(KEYS.nodeSessions(node), (api, { id, force }) =>
+    api.request('DELETE', `/sessions/${encodeURIComponent(id)}${force ? '?force=true' : ''}`),
+  )
 }
 
 /** Drains or undrains a node. */
@@ -69,12 +56,7 @@ export function useDrainNode(
 
 /** Removes a node. */
 export function useRemoveNode(): UseMutationResult<null, Error, NodeView> {
-  const { api } = useServices()
-  const queries = useQueryClient()
-  return useMutation({
-    mutationFn: ({ name }: NodeView) =>
-      api.request<null>('DELETE', `/nodes/${encodeURIComponent(name)}`),
-    // After a failure too: the node may be online again, or already removed.
-    onSettled: () => queries.invalidateQueries({ queryKey: KEYS.nodes }),
-  })
+  return useChange(KEYS.nodes, (api, { name }) =>
+    api.request<null>('DELETE', `/nodes/${encodeURIComponent(name)}`),
+  )
 }

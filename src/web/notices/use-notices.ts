@@ -1,9 +1,7 @@
 import { useLocalStorage } from '@mantine/hooks'
-import { useQuery } from '@tanstack/react-query'
 import type { NoticeJson } from '../../api/admin/notice-json.ts'
-import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
-import type { Items } from '../api/session-view.ts'
+import { useItems } from '../api/use-read.ts'
 
 // Events report changes; this poll is for lost events.
 const SLOW_MS = 60_000
@@ -16,13 +14,7 @@ export function useNotices(): readonly [
   notices: readonly NoticeJson[],
   dismiss: (notice: NoticeJson) => void,
 ] {
-  const { api } = useServices()
-  const { data = [] } = useQuery({
-    queryKey: KEYS.notices,
-    queryFn: async ({ signal }) =>
-      (await api.request<Items<NoticeJson>>('GET', '/notices', { signal })).items,
-    refetchInterval: SLOW_MS,
-  })
+  const { data = [] } = useItems<NoticeJson>(KEYS.notices, '/notices', { refetchInterval: SLOW_MS })
   const [marks, setMarks] = useLocalStorage<readonly string[]>({
     key: 'atelier-notices-put-away',
     defaultValue: [],

@@ -14,6 +14,7 @@ import type { ScheduleView } from './schedule-view.ts'
 import { TimingFields, type TimingDraft } from './timing-fields.tsx'
 import { useChangeSchedule } from './use-schedules.ts'
 import { Problem } from '../shell/load-problem.tsx'
+import type { DialogProps } from '../shell/question-dialog.tsx'
 
 const FIELDS = [...JOB_FIELDS, 'cron', 'timeZone'] as const
 
@@ -22,11 +23,7 @@ export function EditScheduleDialog({
   schedule,
   opened,
   onClose,
-}: {
-  schedule: ScheduleView
-  opened: boolean
-  onClose: () => void
-}): ReactNode {
+}: DialogProps & { schedule: ScheduleView }): ReactNode {
   return (
     <Modal
       opened={opened}

@@ -31,17 +31,13 @@ export function SchedulesSection(): ReactNode {
         </Button>
       </HomeHead>
       {schedules === undefined && error === null && <ListLoading what="schedules" />}
-      {error !== null && (
-        <LoadProblem
-          title={
-            schedules === undefined
-              ? 'Your schedules could not be loaded'
-              : 'This may be out of date'
-          }
-          error={error}
-          onRetry={refetch}
-        />
-      )}
+      <LoadProblem
+        title={
+          schedules === undefined ? 'Your schedules could not be loaded' : 'This may be out of date'
+        }
+        error={error}
+        onRetry={refetch}
+      />
       {count === 0 && <EmptySchedules />}
       {schedules !== undefined && schedules.length > 0 && (
         <ScheduleTable schedules={schedules} onGone={rescueFocus} />

@@ -68,13 +68,8 @@ export function useChangeSchedule({ quiet = false }: { quiet?: boolean } = {}): 
   const { api } = useServices()
   const read = useRead()
   return useMutation({
-    mutationFn: ({
-      schedule,
-      changes,
-    }: {
-      readonly schedule: ScheduleView
-      readonly changes: ScheduleChanges
-    }) => api.request<ScheduleView>('PATCH', `/schedules/${schedule.id}`, { body: changes }),
+    mutationFn: ({ schedule, changes }) =>
+      api.request<ScheduleView>('PATCH', `/schedules/${schedule.id}`, { body: changes }),
     onSettled: read,
     onError: (error, { schedule }) => {
       if (!quiet) showProblem(`${schedule.name} could not be changed`, error)

@@ -1,10 +1,10 @@
-import { Stack, Title, useMantineColorScheme } from '@mantine/core'
+import { Stack, useMantineColorScheme } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import { useMe } from '../api/queries.ts'
 import { CredentialsSection } from '../credentials/credentials-section.tsx'
 import { ShortcutList } from '../keyboard/shortcut-list.tsx'
-import { usePageHeading } from '../shell/page.tsx'
+import { PageTitle, usePageHeading } from '../shell/page.tsx'
 import { NewSessionsSection } from './new-sessions-section.tsx'
 import { NotifySetting } from './notify-setting.tsx'
 import { Section } from './section.tsx'
@@ -17,9 +17,7 @@ export function SettingsPage(): ReactNode {
   const heading = usePageHeading('Settings')
   return (
     <Stack gap="lg" maw="46rem" mx="auto">
-      <Title order={1} size="h2" ref={heading} tabIndex={-1}>
-        Settings
-      </Title>
+      <PageTitle ref={heading}>Settings</PageTitle>
       {useMe().data?.hasCredentials && <CredentialsSection />}
       <AppearanceSection />
       <NewSessionsSection />

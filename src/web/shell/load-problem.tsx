@@ -1,29 +1,29 @@
-import { Alert, Button, Stack, Text } from '@mantine/core'
+import { Alert, Stack, Text } from '@mantine/core'
 import { IconAlertTriangle } from '@tabler/icons-react'
 import type { ComponentProps, ReactNode } from 'react'
+import { SmallButton } from './small-button.ts'
 
 /** An error message, which screen readers announce. */
 export function Problem(props: ComponentProps<typeof Alert>): ReactNode {
   return <Alert color="var(--atelier-bad)" icon={<IconAlertTriangle />} role="alert" {...props} />
 }
 
-/** An error message with a button to try again. */
+/** An error message with a button to try again; nothing without an error. */
 export function LoadProblem({
   title,
   error,
   onRetry,
 }: {
   title: string
-  error: Error
+  error: Error | null
   onRetry: () => unknown
 }): ReactNode {
+  if (error === null) return null
   return (
     <Problem mb="md" title={title}>
       <Stack gap="sm" align="flex-start">
         <Text size="sm">{error.message}</Text>
-        <Button size="compact-md" fz="sm" variant="default" onClick={() => void onRetry()}>
-          Try again
-        </Button>
+        <SmallButton onClick={() => void onRetry()}>Try again</SmallButton>
       </Stack>
     </Problem>
   )

@@ -1,6 +1,6 @@
-import { VisuallyHidden } from '@mantine/core'
+import { Title, VisuallyHidden } from '@mantine/core'
 import { useDocumentTitle } from '@mantine/hooks'
-import { useEffect, useRef, type ReactNode } from 'react'
+import { type ComponentProps, type ReactNode, useEffect, useRef } from 'react'
 import { useSite } from '../site/use-site.ts'
 
 /** Sets the title of the document and moves the focus to the page's heading when the page opens. */
@@ -9,6 +9,11 @@ export function usePageHeading(title: string): React.RefObject<HTMLHeadingElemen
   useDocumentTitle(`${title} · ${useSite().name}`)
   useEffect(() => heading.current?.focus({ preventScroll: true }), [])
   return heading
+}
+
+/** The heading of a page, which takes the `ref` of `usePageHeading`. */
+export function PageTitle(props: ComponentProps<typeof Title>): ReactNode {
+  return <Title order={1} size="h2" tabIndex={-1} {...props} />
 }
 
 /** Text for screen readers, announced each time it changes. */

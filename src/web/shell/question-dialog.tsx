@@ -2,6 +2,11 @@ import { Button, Group, Modal, Stack } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Problem } from './load-problem.tsx'
 
+export interface DialogProps {
+  opened: boolean
+  onClose: () => void
+}
+
 /** Asks for confirmation of an action, and shows its failure; calls `onGone` after the closing animation. */
 export function QuestionDialog({
   title,
@@ -15,7 +20,7 @@ export function QuestionDialog({
   onConfirm,
   onClose,
   onGone,
-}: {
+}: DialogProps & {
   title: string
   children: ReactNode
   /** The label of the confirm button. */
@@ -25,9 +30,7 @@ export function QuestionDialog({
   error: Error | null
   /** The title of the error message. */
   problem: string
-  opened: boolean
   onConfirm: () => void
-  onClose: () => void
   onGone?: () => void
 }): ReactNode {
   return (

@@ -1,7 +1,8 @@
-import { Button, Text } from '@mantine/core'
+import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { ApiError } from '../api/api.ts'
 import { CommandLine } from '../shell/command-line.tsx'
+import { SmallButton } from '../shell/small-button.ts'
 import { SignInProblem } from './sign-in-problem.tsx'
 
 /** Explains how to get a sign-in link, and why the last one failed. */
@@ -41,11 +42,7 @@ export function LinkProblem({
   const mayRetry = error instanceof ApiError && error.code !== 'SIGN_IN_LINK_INVALID'
   return (
     <SignInProblem error={error}>
-      {mayRetry && onRetry !== undefined && (
-        <Button size="compact-md" fz="sm" variant="default" onClick={onRetry}>
-          Try again
-        </Button>
-      )}
+      {mayRetry && onRetry !== undefined && <SmallButton onClick={onRetry}>Try again</SmallButton>}
     </SignInProblem>
   )
 }

@@ -1,10 +1,10 @@
-import { Loader, Paper, Stack, Text, Title } from '@mantine/core'
+import { Loader, Paper, Stack, Text } from '@mantine/core'
 import { type UseQueryResult } from '@tanstack/react-query'
 import { useCallback, useState, type ReactNode } from 'react'
 import { useHistoryState } from 'wouter/use-browser-location'
 import type { SignInWays } from '../../api/sign-in/sign-in-ways.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
-import { usePageHeading } from '../shell/page.tsx'
+import { PageTitle, usePageHeading } from '../shell/page.tsx'
 import { LinkProblem, LinkSignIn } from './link-sign-in.tsx'
 import { PasswordSignIn } from './password-sign-in.tsx'
 import { ProviderSignIn } from './provider-sign-in.tsx'
@@ -43,9 +43,9 @@ export function SignInPage(): ReactNode {
       <Paper withBorder p="xl" radius="lg" maw={460} w="100%">
         <Stack gap="md">
           <SiteLogo height={44} />
-          <Title order={1} size="h2" ref={heading} tabIndex={-1}>
+          <PageTitle ref={heading}>
             {working && !isForm ? 'Signing in…' : `Sign in to ${name}`}
-          </Title>
+          </PageTitle>
           {signInText !== null && (
             <Text style={{ whiteSpace: 'pre-wrap', overflowWrap: 'anywhere' }}>{signInText}</Text>
           )}

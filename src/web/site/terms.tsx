@@ -1,10 +1,10 @@
-import { Button, Skeleton, Stack, Text, Title } from '@mantine/core'
+import { Button, Skeleton, Stack, Text } from '@mantine/core'
 import { useMutation, type UseQueryResult } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import type { TermsJson } from '../../api/site/site-json.ts'
 import { useServices } from '../api/services.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
-import { usePageHeading } from '../shell/page.tsx'
+import { PageTitle, usePageHeading } from '../shell/page.tsx'
 import { showProblem } from '../shell/show-problem.ts'
 import { useSite } from './use-site.ts'
 import { useRead } from '../api/use-read.ts'
@@ -29,9 +29,7 @@ export function TermsPage(): ReactNode {
   const terms = data?.terms
   return (
     <Stack align="flex-start" gap="md" maw={720}>
-      <Title order={1} size="h2" ref={heading} tabIndex={-1}>
-        Terms of use
-      </Title>
+      <PageTitle ref={heading}>Terms of use</PageTitle>
       {terms === undefined && error === null && <Skeleton height={120} radius="md" aria-hidden />}
       {terms === undefined && error !== null && (
         <LoadProblem title="The terms could not be loaded" error={error} onRetry={refetch} />

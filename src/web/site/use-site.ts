@@ -1,6 +1,5 @@
-import { useQuery } from '@tanstack/react-query'
 import type { SiteJson } from '../../api/site/site-json.ts'
-import { useServices } from '../api/services.tsx'
+import { useRead } from '../api/use-read.ts'
 
 const PLAIN: SiteJson = {
   name: 'Atelier',
@@ -13,11 +12,6 @@ const PLAIN: SiteJson = {
 
 /** Reads the name and look of the site. They are those of Atelier until `isKnown`, and if the request fails. */
 export function useSite(): SiteJson & { readonly isKnown: boolean } {
-  const { api } = useServices()
-  const { data = PLAIN, isPending } = useQuery({
-    queryKey: ['site'],
-    queryFn: ({ signal }) => api.request<SiteJson>('GET', '/site', { signal }),
-    retry: false,
-  })
+  const { data = PLAIN, isPending } = useRead<SiteJson>(['site'], '/site', { retry: false })
   return { ...data, isKnown: !isPending }
 }

@@ -1,4 +1,4 @@
-import { Button, Group, Stack, Text, Title } from '@mantine/core'
+import { Button, Group, Stack, Text } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
@@ -6,7 +6,7 @@ import { CLIENT_DAYS } from '../../auth/api-token.ts'
 import { useServices } from '../api/services.tsx'
 import { CommandLine } from '../shell/command-line.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
-import { usePageHeading } from '../shell/page.tsx'
+import { PageTitle, usePageHeading } from '../shell/page.tsx'
 
 const TITLE = 'Allow this computer?'
 
@@ -29,17 +29,13 @@ export function ClientPage(): ReactNode {
   })
   return (
     <Stack gap="md" maw={640}>
-      <Title order={1} size="h2" ref={heading} tabIndex={-1}>
-        {TITLE}
-      </Title>
+      <PageTitle ref={heading}>{TITLE}</PageTitle>
       <Text style={{ overflowWrap: 'anywhere' }}>
         The computer <b>{name}</b> asks to use your sessions and jobs for {CLIENT_DAYS} days. It can
         then read and change all your files. You can revoke its API token at any time.
       </Text>
       <Text>Continue only if you have just run "atelier login" yourself.</Text>
-      {allow.error !== null && (
-        <LoadProblem title="No token was created" error={allow.error} onRetry={allow.mutate} />
-      )}
+      <LoadProblem title="No token was created" error={allow.error} onRetry={allow.mutate} />
       {allow.data !== undefined && port === undefined ? (
         <>
           <Text role="status">Paste this code into your terminal. Never give it to others.</Text>

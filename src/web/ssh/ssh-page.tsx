@@ -9,7 +9,7 @@ import { useFolder } from '../files/use-folder.ts'
 import { labelOf } from '../ides/ide-title.ts'
 import { CommandLine } from '../shell/command-line.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
-import { usePageHeading } from '../shell/page.tsx'
+import { PageTitle, usePageHeading } from '../shell/page.tsx'
 
 const TITLE = 'Connect from your computer'
 
@@ -20,12 +20,8 @@ export function SshPage({ id }: { id: string }): ReactNode {
   const isOff = useLimits().data?.ssh === false
   return (
     <Stack gap="md" maw={720}>
-      <Title order={1} size="h2" ref={heading} tabIndex={-1}>
-        {TITLE}
-      </Title>
-      {error !== null && (
-        <LoadProblem title="The session could not be loaded" error={error} onRetry={refetch} />
-      )}
+      <PageTitle ref={heading}>{TITLE}</PageTitle>
+      <LoadProblem title="The session could not be loaded" error={error} onRetry={refetch} />
       {isOff && <Text>Your administrator does not allow you to use SSH.</Text>}
       {!isOff && session !== undefined && <Steps session={session} />}
       {session === undefined && error === null && <Skeleton height={320} radius="md" />}

@@ -1,4 +1,4 @@
-import { Alert, Button, Group, Skeleton, Stack, Text, Title } from '@mantine/core'
+import { Alert, Button, Group, Skeleton, Stack, Text } from '@mantine/core'
 import { IconCloudOff } from '@tabler/icons-react'
 import { type ReactNode, useEffect } from 'react'
 import { Link } from 'wouter'
@@ -13,7 +13,7 @@ import { labelOf } from '../ides/ide-title.ts'
 import { useNow } from '../live/use-now.ts'
 import { ClusterWarning } from '../resources/cluster-warning.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
-import { Announcement, usePageHeading } from '../shell/page.tsx'
+import { Announcement, PageTitle, usePageHeading } from '../shell/page.tsx'
 import { MissingView, OpenAnyway, ReadyView, StoppedView, StoppingView } from './ended-view.tsx'
 import { FailedView } from './failed-view.tsx'
 import { outputAsText, plainText, type OutputText } from './output-text.ts'
@@ -56,9 +56,7 @@ export function StartPage({ id }: { id: string }): ReactNode {
     <div className={styles['page']}>
       <Group mb="lg" wrap="nowrap">
         {session !== undefined && <IdeIcon ide={session.ide} size={44} />}
-        <Title order={1} size="h2" ref={heading} tabIndex={-1}>
-          {title}
-        </Title>
+        <PageTitle ref={heading}>{title}</PageTitle>
       </Group>
       {session?.clusterJobId !== undefined && (
         <Text c="dimmed" mb="md">

@@ -2,18 +2,13 @@ import { Modal, Alert, Button, Group, Stack, Text } from '@mantine/core'
 import { IconInfoCircle } from '@tabler/icons-react'
 import { useState, type ReactNode } from 'react'
 import { CommandLine } from '../shell/command-line.tsx'
+import type { DialogProps } from '../shell/question-dialog.tsx'
 import { NewTokenForm } from './new-token-form.tsx'
 import type { CreatedToken } from './token-view.ts'
 import { curlExample } from './token-words.ts'
 
 /** The dialog that creates a token and shows it once; closing the dialog discards it. */
-export function NewTokenDialog({
-  opened,
-  onClose,
-}: {
-  opened: boolean
-  onClose: () => void
-}): ReactNode {
+export function NewTokenDialog({ opened, onClose }: DialogProps): ReactNode {
   const [created, setCreated] = useState<CreatedToken | null>(null)
   return (
     <Modal

@@ -1,4 +1,4 @@
-import { Badge, Button, Text } from '@mantine/core'
+import { Badge, Text } from '@mantine/core'
 import { IconAlertTriangle, IconTrash } from '@tabler/icons-react'
 import { useState, type ReactNode } from 'react'
 import { formatDay } from '../format/format-moment.ts'
@@ -6,12 +6,13 @@ import { useNow } from '../live/use-now.ts'
 import { Ago } from '../shell/ago.tsx'
 import { Cell } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
-import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
 import type { TokenView } from './token-view.ts'
 import { expiryOf, SCOPE_WORDS } from './token-words.ts'
 import styles from './tokens.module.css'
 import { useRevokeToken } from './use-tokens.ts'
 import { CardTable } from '../shell/card-table.tsx'
+import { SmallButton } from '../shell/small-button.ts'
 
 const COLUMNS = ['Name', 'Permissions', 'Created', 'Expires', 'Last used'] as const
 
@@ -47,10 +48,7 @@ export function TokenTable({
               {token.lastUsedAt === null ? 'Never' : <Ago time={token.lastUsedAt} now={now} />}
             </Cell>
             <td role="cell" className={card['actions']}>
-              <Button
-                size="compact-md"
-                fz="sm"
-                variant="default"
+              <SmallButton
                 leftSection={<IconTrash size={16} />}
                 aria-label={`Revoke ${token.name}`}
                 onClick={() => {
@@ -59,7 +57,7 @@ export function TokenTable({
                 }}
               >
                 Revoke
-              </Button>
+              </SmallButton>
             </td>
           </tr>
         ))}
@@ -119,12 +117,7 @@ function RevokeDialog({
   opened,
   onClose,
   onGone,
-}: {
-  token: TokenView
-  opened: boolean
-  onClose: () => void
-  onGone: () => void
-}): ReactNode {
+}: DialogProps & { token: TokenView; onGone: () => void }): ReactNode {
   const revoke = useRevokeToken()
   return (
     <QuestionDialog

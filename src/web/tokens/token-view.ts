@@ -1,25 +1,11 @@
-import type { Scope } from '../../auth/api-token.ts'
-
-/** An API token as its owner sees it; times are ISO 8601. */
-export interface TokenView {
-  readonly id: string
-  readonly name: string
-  readonly scopes: readonly Scope[]
-  readonly createdAt: string
-  /** Null if it never expires. */
-  readonly expiresAt: string | null
-  /** Null if it was never used. */
-  readonly lastUsedAt: string | null
-}
+import type { z } from 'zod'
+import type { DeepReadonly } from '../../api/deep-readonly.ts'
+import type { createdTokenAnswer, createTokenBody } from '../../api/sign-in/token-json.ts'
 
 /** A token right after its creation, the only time that it is shown. */
-export interface CreatedToken extends TokenView {
-  readonly token: string
-}
+export type CreatedToken = DeepReadonly<z.input<typeof createdTokenAnswer>>
 
-/** The content of a new token. */
-export interface NewToken {
-  readonly name: string
-  readonly scopes: readonly Scope[]
-  readonly expiresInDays: number | null
-}
+/** An API token as its owner sees it; times are ISO 8601. */
+export type TokenView = Omit<CreatedToken, 'token'>
+
+export type NewToken = DeepReadonly<z.input<typeof createTokenBody>>

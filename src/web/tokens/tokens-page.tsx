@@ -3,7 +3,7 @@ import { useDisclosure } from '@mantine/hooks'
 import { IconPlus } from '@tabler/icons-react'
 import { useEffect, type ReactNode } from 'react'
 import { LoadProblem } from '../shell/load-problem.tsx'
-import { Announcement, usePageHeading } from '../shell/page.tsx'
+import { Announcement, PageTitle, usePageHeading } from '../shell/page.tsx'
 import { NewTokenDialog } from './new-token-dialog.tsx'
 import { TokenTable } from './token-table.tsx'
 import { useTokens } from './use-tokens.ts'
@@ -26,17 +26,13 @@ export function TokensPage(): ReactNode {
   return (
     <>
       <Group justify="space-between" mb="xs">
-        <Title order={1} size="h2" ref={heading} tabIndex={-1}>
-          API tokens
-        </Title>
+        <PageTitle ref={heading}>API tokens</PageTitle>
         {count !== 0 && newButton}
       </Group>
       <Text c="dimmed" mb="lg" maw="46rem">
         With a token, a script or program can use Atelier as you. Treat it like a password.
       </Text>
-      {error !== null && (
-        <LoadProblem title="Your tokens could not be loaded" error={error} onRetry={refetch} />
-      )}
+      <LoadProblem title="Your tokens could not be loaded" error={error} onRetry={refetch} />
       {tokens === undefined && error === null && <Skeleton height={120} radius="md" aria-hidden />}
       {count === 0 && <NoToken button={newButton} />}
       {tokens !== undefined && tokens.length > 0 && (

@@ -7,7 +7,7 @@ import {
 import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
 import type { CreatedToken, NewToken, TokenView } from './token-view.ts'
-import { useItems } from '../api/use-read.ts'
+import { useChange, useItems } from '../api/use-read.ts'
 
 /** Reads the user's API tokens. */
 export function useTokens(): UseQueryResult<readonly TokenView[]> {
@@ -27,12 +27,7 @@ export function useCreateToken(): UseMutationResult<CreatedToken, Error, NewToke
 
 /** Revokes a token. */
 export function useRevokeToken(): UseMutationResult<null, Error, TokenView> {
-  const { api } = useServices()
-  const queries = useQueryClient()
-  return useMutation({
-    mutationFn: ({ id }: TokenView) =>
-      api.request<null>('DELETE', `/tokens/${encodeURIComponent(id)}`),
-    // After a failure too: the token may already have been removed.
-    onSettled: () => queries.invalidateQueries({ queryKey: KEYS.tokens }),
-  })
+  return useChange(KEYS.tokens, (api, { id }) =>
+    api.request<null>('DELETE', `/tokens/${encodeURIComponent(id)}`),
+  )
 }

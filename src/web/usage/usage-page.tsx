@@ -1,13 +1,12 @@
-import { Button, NativeSelect, Text } from '@mantine/core'
+import { NativeSelect, Text } from '@mantine/core'
 import { IconX } from '@tabler/icons-react'
-import { useQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import type { UsageJson } from '../../api/admin/usage-json.ts'
 import { USAGE_KEYS, usagePeriod } from '../../database/history/usage-report.ts'
 import { AdminHead } from '../admin/admin-head.tsx'
 import admin from '../admin/admin.module.css'
 import { AdministratorsOnly } from '../admin/administrators-only.tsx'
-import { useServices } from '../api/services.tsx'
+import { useRead } from '../api/use-read.ts'
 import history from '../history/history.module.css'
 import { ListLoading } from '../list/list-loading.tsx'
 import { SortSelect } from '../list/sort-select.tsx'
@@ -25,6 +24,7 @@ import {
 } from './usage-filter.ts'
 import { USAGE_TITLES, usageSort, UsageTable } from './usage-table.tsx'
 import { DownloadButton } from '../list/list-buttons.tsx'
+import { SmallButton } from '../shell/small-button.ts'
 
 const ADDRESS = { path: '/admin/usage', parse: parseUsageFilter, write: usageQuery }
 
@@ -39,13 +39,9 @@ export function UsagePage(): ReactNode {
 
 function Usage(): ReactNode {
   const heading = usePageHeading('Usage')
-  const { api } = useServices()
   const [filter, change] = useAddressFilter(ADDRESS)
   const path = `/usage?${usageQuery({ ...filter, sort: null })}`
-  const { data, error, refetch } = useQuery({
-    queryKey: ['usage', path],
-    queryFn: ({ signal }) => api.request<UsageJson>('GET', path, { signal }),
-  })
+  const { data, error, refetch } = useRead<UsageJson>(['usage', path], path)
   return (
     <>
       <AdminHead title="Usage" heading={heading} />
@@ -54,11 +50,8 @@ function Usage(): ReactNode {
         {(['user', 'group'] as const)
           .filter((key) => filter[key] !== null)
           .map((key) => (
-            <Button
+            <SmallButton
               key={key}
-              variant="default"
-              size="compact-md"
-              fz="sm"
               maw="100%"
               aria-label={`Remove the filter: only the ${key} ${filter[key]}`}
               rightSection={<IconX size={14} aria-hidden />}
@@ -68,13 +61,11 @@ function Usage(): ReactNode {
               }}
             >
               Only the {key} {filter[key]}
-            </Button>
+            </SmallButton>
           ))}
         <DownloadButton path={`${path}&format=csv`} as="CSV" />
       </div>
-      {error !== null && (
-        <LoadProblem title="The usage could not be loaded" error={error} onRetry={refetch} />
-      )}
+      <LoadProblem title="The usage could not be loaded" error={error} onRetry={refetch} />
       {data === undefined && error === null && <ListLoading what="usage" />}
       {data?.items.length === 0 && (
         <Text c="dimmed" className={admin['empty'] ?? ''}>

@@ -2,7 +2,7 @@ import { Radio, Stack, Text, TextInput } from '@mantine/core'
 import { notifications } from '@mantine/notifications'
 import { useState, type ReactNode } from 'react'
 import type { UserJson } from '../../api/users/user-json.ts'
-import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
 import { useChangeUser } from './use-users.ts'
 
 /** Hands a name to the new identity of the same person, or to another person. A former user has only data to hand over. */
@@ -10,11 +10,7 @@ export function HandOverDialog({
   user: { name, access },
   opened,
   onClose,
-}: {
-  user: UserJson
-  opened: boolean
-  onClose: () => void
-}): ReactNode {
+}: DialogProps & { user: UserJson }): ReactNode {
   const change = useChangeUser(name)
   const isFormer = access === 'former'
   // The default gives a stranger nothing.

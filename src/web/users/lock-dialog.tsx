@@ -1,8 +1,9 @@
 import { Checkbox, Text, TextInput } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import type { UserJson } from '../../api/users/user-json.ts'
+import { formatCount } from '../../system/format-count.ts'
 import { useMay } from '../admin/use-may.ts'
-import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
 import { useChangeUser } from './use-users.ts'
 
 const STOPPING = 'Unsaved work may be lost.'
@@ -12,18 +13,14 @@ export function LockDialog({
   user: { name, lock, counts },
   opened,
   onClose,
-}: {
-  user: UserJson
-  opened: boolean
-  onClose: () => void
-}): ReactNode {
+}: DialogProps & { user: UserJson }): ReactNode {
   const change = useChangeUser(name)
   const mayStop = useMay()('stop')
   const [reason, setReason] = useState('')
   const [stopWork, setStopWork] = useState(false)
   const isLocked = lock !== null
   const body = { reason: reason.trim() || null, stopWork: stopWork || isLocked }
-  const work = `${counted(counts.sessions, 'session')} and ${counted(counts.jobs, 'job')}`
+  const work = `${formatCount(counts.sessions, 'session')} and ${formatCount(counts.jobs, 'job')}`
   return (
     <QuestionDialog
       title={isLocked ? `Stop the work of ${name}?` : `Lock ${name}?`}
@@ -72,8 +69,4 @@ export function LockDialog({
       )}
     </QuestionDialog>
   )
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`
 }

@@ -1,8 +1,6 @@
 import {
   keepPreviousData,
   useInfiniteQuery,
-  useMutation,
-  useQueryClient,
   type InfiniteData,
   type UseInfiniteQueryResult,
   type UseMutationResult,
@@ -12,7 +10,7 @@ import { useEffect } from 'react'
 import type { UserDetailsJson, UserJson } from '../../api/users/user-json.ts'
 import { useServices } from '../api/services.tsx'
 import type { Page } from '../api/session-view.ts'
-import { useRead } from '../api/use-read.ts'
+import { useChange, useRead } from '../api/use-read.ts'
 
 /** The beginning of the keys of all queries about users. */
 export const USERS_KEY = 'users'
@@ -62,13 +60,9 @@ export function useUser(name: string): UseQueryResult<UserDetailsJson> {
 
 /** Changes a user, and reads the users again. The caller reports a failure. */
 export function useChangeUser(name: string): UseMutationResult<unknown, Error, UserChange> {
-  const { api } = useServices()
-  const queries = useQueryClient()
-  return useMutation({
-    mutationFn: ({ method, path, body }: UserChange) =>
-      api.request<unknown>(method, userPath(name) + path, { body }),
-    onSettled: () => queries.invalidateQueries({ queryKey: [USERS_KEY] }),
-  })
+  return useChange([USERS_KEY], (api, { method, path, body }) =>
+    api.request<unknown>(method, userPath(name) + path, { body }),
+  )
 }
 
 /** Returns the path of a user in the API. */

@@ -44,9 +44,7 @@ function OneUser({ name }: { name: string }): ReactNode {
         </Title>
         {user !== undefined && may('lock') && <Actions user={user} />}
       </Group>
-      {error !== null && (
-        <LoadProblem title="The user could not be loaded" error={error} onRetry={refetch} />
-      )}
+      <LoadProblem title="The user could not be loaded" error={error} onRetry={refetch} />
       {user === undefined && error === null && <Skeleton height={160} radius="md" aria-hidden />}
       {user !== undefined && (
         <>

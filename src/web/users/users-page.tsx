@@ -116,9 +116,7 @@ function AllUsers(): ReactNode {
           More users are loading, so the list is not complete yet.
         </Text>
       )}
-      {error !== null && (
-        <LoadProblem title="The users could not be loaded" error={error} onRetry={refetch} />
-      )}
+      <LoadProblem title="The users could not be loaded" error={error} onRetry={refetch} />
       {users === undefined && error === null && <ListLoading what="users" />}
       {users?.length === 0 && !hasNextPage && (
         <Text c="dimmed" className={admin['empty'] ?? ''}>

@@ -2,6 +2,7 @@ import { Anchor, Button, Group, Stack, Switch, Text, TextInput } from '@mantine/
 import { useState, type FormEvent, type ReactNode } from 'react'
 import { openingPath } from '../../sessions/web-apps/app-address.ts'
 import { CopyButton } from '../shell/copy-button.tsx'
+import { SmallButton } from '../shell/small-button.ts'
 import { useShareApp, type AppAudience, type WebAppList } from './use-web-apps.ts'
 
 /** A web app of a session, with its link and the users who can open it. */
@@ -40,30 +41,18 @@ export function WebAppRow({
           </Text>
         </span>
         {audience === undefined && sharing !== 'nobody' && !asking && (
-          <Button
-            variant="default"
-            size="compact-md"
-            fz="sm"
-            aria-label={`Open port ${port} for others`}
-            onClick={() => setAsking(true)}
-          >
+          <SmallButton aria-label={`Open port ${port} for others`} onClick={() => setAsking(true)}>
             Open for others…
-          </Button>
+          </SmallButton>
         )}
       </Group>
       {audience !== undefined && (
         <Group gap="xs">
           <Text size="sm">{audienceWords(audience)}</Text>
           <CopyButton text={new URL(path, window.location.origin).href} label="Copy link" />
-          <Button
-            variant="default"
-            size="compact-md"
-            fz="sm"
-            aria-label={`Close port ${port} for others`}
-            onClick={() => open(null)}
-          >
+          <SmallButton aria-label={`Close port ${port} for others`} onClick={() => open(null)}>
             Close for others
-          </Button>
+          </SmallButton>
         </Group>
       )}
       {asking && (
@@ -129,9 +118,7 @@ function AudienceForm({
           >
             Open for them
           </Button>
-          <Button variant="default" size="compact-md" fz="sm" onClick={onCancel}>
-            Cancel
-          </Button>
+          <SmallButton onClick={onCancel}>Cancel</SmallButton>
         </Group>
       </Stack>
     </form>

@@ -5,6 +5,7 @@ import type { SessionView } from '../api/session-view.ts'
 import { labelOf } from '../ides/ide-title.ts'
 import { CommandLine } from '../shell/command-line.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
+import type { DialogProps } from '../shell/question-dialog.tsx'
 import { useWebApps, type WebAppList } from './use-web-apps.ts'
 import { WebAppRow } from './web-app-row.tsx'
 
@@ -23,18 +24,12 @@ export function WebAppsDialog({
   session,
   opened,
   onClose,
-}: {
-  session: SessionView
-  opened: boolean
-  onClose: () => void
-}): ReactNode {
+}: DialogProps & { session: SessionView }): ReactNode {
   const { data, error, refetch } = useWebApps(session.id, opened)
   const isEmpty = data?.items.length === 0 && data.shared.length === 0
   return (
     <Modal opened={opened} onClose={onClose} title={`Web apps of ${labelOf(session)}`} size="lg">
-      {error !== null && (
-        <LoadProblem title="The web apps could not be loaded" error={error} onRetry={refetch} />
-      )}
+      <LoadProblem title="The web apps could not be loaded" error={error} onRetry={refetch} />
       <div aria-live="polite">
         {data === undefined && error === null && <Text c="dimmed">Looking for web apps…</Text>}
         {isEmpty && <NoWebApps />}

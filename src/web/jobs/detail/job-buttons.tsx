@@ -7,7 +7,7 @@ import { isEnded } from '../../api/job-state.ts'
 import { useMe } from '../../api/queries.ts'
 import type { JobView } from '../../api/job-view.ts'
 import { CopyButton } from '../../shell/copy-button.tsx'
-import { QuestionDialog } from '../../shell/question-dialog.tsx'
+import { type DialogProps, QuestionDialog } from '../../shell/question-dialog.tsx'
 import { JobResult } from './job-result.tsx'
 
 /** The actions for a job: stop it, force it to stop, run it again if it is the user's own, copy its link. */
@@ -50,12 +50,7 @@ function StopDialog({
   force,
   opened,
   onClose,
-}: {
-  job: JobView
-  force: boolean
-  opened: boolean
-  onClose: () => void
-}): ReactNode {
+}: DialogProps & { job: JobView; force: boolean }): ReactNode {
   const stop = useStopJob()
   return (
     <QuestionDialog

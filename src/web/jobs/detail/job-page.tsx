@@ -14,7 +14,7 @@ import { TimeLimit } from '../../resources/time-limit.tsx'
 import { CommandLine } from '../../shell/command-line.tsx'
 import { partLater } from '../../shell/load-later.tsx'
 import { LoadProblem } from '../../shell/load-problem.tsx'
-import { Announcement, usePageHeading } from '../../shell/page.tsx'
+import { Announcement, PageTitle, usePageHeading } from '../../shell/page.tsx'
 import { JobSign } from '../job-sign.tsx'
 import { isStopping, reasonOf } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
@@ -38,9 +38,7 @@ export function JobPage({ id }: { id: string }): ReactNode {
       <Group mb="md" gap="sm" justify="space-between">
         <Group gap="md">
           {job !== undefined && <KindIcon kind={job.kind} size={40} />}
-          <Title order={1} size="h2" ref={heading} tabIndex={-1}>
-            {title}
-          </Title>
+          <PageTitle ref={heading}>{title}</PageTitle>
           {job !== undefined && <JobSign job={job} />}
         </Group>
         {job !== undefined && <JobButtons job={job} />}

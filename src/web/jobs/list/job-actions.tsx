@@ -1,14 +1,16 @@
-import { ActionIcon, Button, Group, Menu, Text } from '@mantine/core'
+import { Group, Menu, Text } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
-import { IconDots, IconEdit, IconHandStop, IconPlayerStop, IconRotate } from '@tabler/icons-react'
+import { IconEdit, IconHandStop, IconPlayerStop, IconRotate } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import { Link, useSearch } from 'wouter'
 import { useRunAgain, useStopJob } from '../../api/job-actions.ts'
 import type { JobView } from '../../api/job-view.ts'
 import { useMe } from '../../api/queries.ts'
+import { MoreMenu } from '../../list/more-menu.tsx'
 import rows from '../../list/rows.module.css'
 import { useKeptFocus } from '../../list/use-kept-focus.ts'
 import { QuestionDialog } from '../../shell/question-dialog.tsx'
+import { SmallButton } from '../../shell/small-button.ts'
 import { isMeant } from './job-bulk.ts'
 
 /** The actions for a job, depending on its state. */
@@ -23,65 +25,46 @@ export function JobActions({ job }: { job: JobView }): ReactNode {
   return (
     <Group gap={6} className={rows['buttons']} {...useKeptFocus(`${job.state} ${job.desired}`)}>
       {isMeant('stop', job, me) && (
-        <Button
-          size="compact-md"
-          fz="sm"
-          variant="default"
+        <SmallButton
           leftSection={<IconPlayerStop size={16} />}
           loading={stop.isPending}
           onClick={() => stop.mutate({ job })}
           aria-label={`Stop ${job.name}`}
         >
           Stop
-        </Button>
+        </SmallButton>
       )}
       {isMeant('again', job, me) && (
-        <Button
-          size="compact-md"
-          fz="sm"
-          variant="default"
+        <SmallButton
           leftSection={<IconRotate size={16} />}
           loading={again.isPending}
           onClick={() => again.mutate(job)}
           aria-label={`Run again ${job.name}`}
         >
           Run again
-        </Button>
+        </SmallButton>
       )}
       {(canForce || isOwn) && (
-        <Menu position="bottom-end" width={230}>
-          <Menu.Target>
-            <ActionIcon
-              variant="subtle"
-              color="gray"
-              c="var(--mantine-color-text)"
-              aria-label={`More actions for ${job.name}`}
-              title="More actions"
+        <MoreMenu name={job.name} width={230}>
+          {isOwn && (
+            <Menu.Item
+              component={Link}
+              href={`/jobs?${againQuery(search, job.id)}`}
+              leftSection={<IconEdit size={16} />}
             >
-              <IconDots size={18} />
-            </ActionIcon>
-          </Menu.Target>
-          <Menu.Dropdown>
-            {isOwn && (
-              <Menu.Item
-                component={Link}
-                href={`/jobs?${againQuery(search, job.id)}`}
-                leftSection={<IconEdit size={16} />}
-              >
-                Run with changes…
-              </Menu.Item>
-            )}
-            {canForce && (
-              <Menu.Item
-                c="var(--mantine-color-error)"
-                leftSection={<IconHandStop size={16} />}
-                onClick={ask.open}
-              >
-                Force stop…
-              </Menu.Item>
-            )}
-          </Menu.Dropdown>
-        </Menu>
+              Run with changes…
+            </Menu.Item>
+          )}
+          {canForce && (
+            <Menu.Item
+              c="var(--mantine-color-error)"
+              leftSection={<IconHandStop size={16} />}
+              onClick={ask.open}
+            >
+              Force stop…
+            </Menu.Item>
+          )}
+        </MoreMenu>
       )}
       <QuestionDialog
         title={`Force stop ${job.name}?`}

@@ -15,6 +15,7 @@ import { useSchedules } from '../../schedules/use-schedules.ts'
 import { CommandLine } from '../../shell/command-line.tsx'
 import { LoadProblem } from '../../shell/load-problem.tsx'
 import { Announcement } from '../../shell/page.tsx'
+import { SmallButton } from '../../shell/small-button.ts'
 import { useJobChoices } from '../new/use-job-choices.ts'
 import { computes, isMeant, JOB_ACTIONS, JOB_WORDS, type JobAction } from './job-bulk.ts'
 import { JobFilterBar } from './job-filter-bar.tsx'
@@ -73,15 +74,13 @@ export function JobList({
         clusters={choices?.clusters.map(({ name }) => name) ?? []}
         isAdministrator={me?.role === 'administrator'}
       />
-      {list.error !== null && (
-        <LoadProblem
-          title={
-            list.jobs === undefined ? 'Your jobs could not be loaded' : 'This may be out of date'
-          }
-          error={list.error}
-          onRetry={list.retry}
-        />
-      )}
+      <LoadProblem
+        title={
+          list.jobs === undefined ? 'Your jobs could not be loaded' : 'This may be out of date'
+        }
+        error={list.error}
+        onRetry={list.retry}
+      />
       {list.jobs === undefined && list.error === null && <ListLoading what="jobs" />}
       {list.jobs !== undefined && (
         <SelectionBar
@@ -158,9 +157,7 @@ function ScheduleNotice({ id, onClear }: { id: string; onClear: () => void }): R
   return (
     <Group gap="md" mb="sm">
       <Text>{name === undefined ? 'Runs of a schedule' : `Runs of the schedule “${name}”`}</Text>
-      <Button size="compact-md" fz="sm" variant="default" onClick={onClear}>
-        Show all jobs
-      </Button>
+      <SmallButton onClick={onClear}>Show all jobs</SmallButton>
     </Group>
   )
 }

@@ -1,6 +1,7 @@
-import { ActionIcon, Button, Input, PasswordInput, Text, TextInput } from '@mantine/core'
+import { ActionIcon, Input, PasswordInput, Text, TextInput } from '@mantine/core'
 import { IconPlus, IconTrash } from '@tabler/icons-react'
 import { useEffect, useRef, type ReactNode } from 'react'
+import { SmallButton } from '../../shell/small-button.ts'
 import type { VariableDraft } from './job-draft.ts'
 import styles from './new-job.module.css'
 
@@ -74,11 +75,9 @@ export function EnvironmentField({
           {error}
         </Text>
       )}
-      <Button
+      <SmallButton
         ref={add}
         mt="xs"
-        size="compact-md"
-        fz="sm"
         variant="subtle"
         leftSection={<IconPlus size={16} aria-hidden />}
         onClick={() => {
@@ -88,7 +87,7 @@ export function EnvironmentField({
         }}
       >
         Add variable
-      </Button>
+      </SmallButton>
     </div>
   )
 }

@@ -1,3 +1,4 @@
+import type { ScheduleJson } from '../../../api/jobs/schedule-json.ts'
 import type { JobKind } from '../../../jobs/workbench-job.ts'
 import type { ResourceOptions } from '../../../sessions/resource-options.ts'
 import { kindOfFile } from '../../../jobs/file-kinds.ts'
@@ -28,21 +29,9 @@ export interface JobDraft {
 }
 
 /** The request of an existing job or schedule, to fill the form with. */
-export interface KnownRequest {
-  readonly name: string
-  readonly kind: JobKind
-  readonly script: string | null
-  readonly command: string | null
-  readonly args: readonly string[]
-  readonly environmentNames: readonly string[]
-  readonly workingDirectory: string | null
-  readonly python: string | null
-  readonly r: string | null
-  readonly cluster: string | null
+export interface KnownRequest extends Omit<ScheduleJson['request'], 'options'> {
   /** Missing in the response of release e6071a9. */
   readonly options?: ResourceOptions | null
-  readonly profile: string | null
-  readonly webhook: string | null
 }
 
 /** The body of the API request for a new job. */

@@ -2,6 +2,7 @@ import { Modal, Skeleton, Stack } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { useJob } from '../../api/job-queries.ts'
 import { LoadProblem } from '../../shell/load-problem.tsx'
+import type { DialogProps } from '../../shell/question-dialog.tsx'
 import type { JobDraft } from './job-draft.ts'
 import { JobForm } from './job-form.tsx'
 
@@ -12,14 +13,12 @@ export function NewJobDialog({
   like,
   start,
   onClose,
-}: {
-  opened: boolean
+}: DialogProps & {
   scheduled: boolean
   /** The id of the job to copy; null for an empty form. */
   like: string | null
   /** Fields that an empty form starts with. */
   start?: Partial<JobDraft>
-  onClose: () => void
 }): ReactNode {
   return (
     <Modal
