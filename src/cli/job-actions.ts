@@ -9,7 +9,7 @@ import { absolutePath, clusterText, jobText, maintenanceText, variablesOf } from
 import type { OwnJob } from './client/own-jobs.ts'
 import { print, textTable } from './print.ts'
 import { askProgramNotes } from './program-notes.ts'
-import { resourcesOf, type ResourceFlags } from './resource-flags.ts'
+import { type ResourceFlags, resourcesOf, withoutMissing } from './resource-flags.ts'
 import { loginInUse } from './client/connect.ts'
 
 /** The options of `atelier job submit`. */
@@ -61,9 +61,8 @@ export async function submitJob(
     throw new CommandFailure('USAGE', 'Name a file to run, or use --command NAME.')
   }
   const here = loginInUse(context, options) === undefined ? cwd() : undefined
-  const chosen = { command, name, kind, python, r, webhook }
   const body = {
-    ...Object.fromEntries(Object.entries(chosen).filter(([, value]) => value !== undefined)),
+    ...withoutMissing({ command, name, kind, python, r, webhook }),
     ...resourcesOf(options),
     ...(file !== undefined && { script: absolutePath(file, here) }),
     ...(options.workdir !== undefined && { workingDirectory: absolutePath(options.workdir, here) }),

@@ -1,25 +1,10 @@
-import type { Readable } from 'node:stream'
 import { Command } from 'commander'
-import { createLog } from '../log.ts'
 import type { CliContext } from './context.ts'
 import { describe } from './describe.ts'
 import { type PluginFlags, withPluginFlags } from './plugin-flags.ts'
+import { pluginParts } from './plugin-parts.ts'
 
-interface KubernetesFlags extends PluginFlags {
-  readonly pluginName: string
-  readonly user?: string
-  readonly minimumUid: number
-  readonly serverUser?: string
-}
-
-/**
- * `atelier plugin kubernetes`. `requestsUntil` yields the data of a stream, and ends without an error if the signal destroys
- * the stream.
- */
-export function kubernetesPlugin(
-  context: CliContext,
-  requestsUntil: (signal: AbortSignal, stdin: Readable) => AsyncIterable<Buffer>,
-): Command {
+export function kubernetesPlugin(context: CliContext): Command {
   return describe(withPluginFlags(new Command('kubernetes')), {
     summary: 'run the plugin for jobs on a Kubernetes cluster',
     description:
@@ -39,26 +24,11 @@ export function kubernetesPlugin(
     )
     .option('--minimum-uid <n>', 'the smallest uid that is not a system account', Number, 1000)
     .option('--server-user <name>', 'the account of the nodes, which cannot have jobs')
-    .action(async (options: KubernetesFlags) => {
+    .action(async (options: PluginFlags) => {
       const { runKubernetesPlugin } = await import('../launcher/plugins/kubernetes/plugin.ts')
-      const signal = context.stopSignal()
-      // Same as when the Launcher exits.
-      signal.addEventListener('abort', () => context.stdin.destroy())
       await runKubernetesPlugin({
-        stdin: requestsUntil(signal, context.stdin),
-        stdout: context.stdout,
-        log: createLog(
-          options.enableDebugLogging ? 'debug' : options.logLevel,
-          'plugin kubernetes',
-        ),
-        pluginName: options.pluginName,
+        ...pluginParts(context, 'kubernetes', options),
         user: options.user,
-        minimumUid: options.minimumUid,
-        serverUser: options.serverUser,
-        jobExpiryHours: options.jobExpiryHours ?? 24,
-        configFile: options.configFile,
-        metricsIntervalSeconds: options.pluginMetricsIntervalSeconds,
-        maxMessageBytes: options.maxMessageSize,
       })
     })
 }

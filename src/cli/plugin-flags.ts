@@ -1,12 +1,16 @@
 import { InvalidArgumentError, Option, type Command } from 'commander'
 import { LOG_LEVELS } from '../log.ts'
 
-/** The flags of Posit's Launcher that Atelier uses as they are. */
+/** The flags that Atelier's plugins have in common. Most are those of Posit's Launcher. */
 export interface PluginFlags {
+  readonly pluginName: string
+  readonly user?: string
+  readonly minimumUid: number
+  readonly serverUser?: string
   readonly enableDebugLogging?: boolean
   readonly unprivileged?: boolean
   readonly configFile?: string
-  readonly jobExpiryHours?: number
+  readonly jobExpiryHours: number
   readonly maxMessageSize?: number
   readonly pluginMetricsIntervalSeconds: number
   readonly logLevel: (typeof LOG_LEVELS)[number]

@@ -64,7 +64,8 @@ export function resourcesOf(options: ResourceFlags): {
   }
 }
 
-function withoutMissing(options: object): object {
+/** Leaves out the fields that are undefined. */
+export function withoutMissing(options: object): object {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined))
 }
 

@@ -8,7 +8,7 @@ import type { JsonOption } from './describe.ts'
 import { CommandFailure } from './failure.ts'
 import { OwnSchedules, type OwnSchedule } from './client/own-schedules.ts'
 import { print, textTable } from './print.ts'
-import { resourcesOf, type ResourceFlags } from './resource-flags.ts'
+import { type ResourceFlags, resourcesOf, withoutMissing } from './resource-flags.ts'
 import type { UserOption } from './user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
@@ -49,7 +49,7 @@ export async function createSchedule(
   const request = {
     ...(command === undefined ? { script: resolve(file ?? '') } : { command }),
     args: words,
-    ...given({ webhook }),
+    ...withoutMissing({ webhook }),
     ...resourcesOf(options),
     ...(workdir !== undefined && { workingDirectory: resolve(workdir) }),
   }
@@ -175,11 +175,7 @@ function line({ id, enabled, nextAt }: OwnSchedule): string {
 }
 
 function timing({ cron, timeZone, name, missed, overlap }: TimingOptions): object {
-  return given({ cron, timeZone, name, missed, overlap })
-}
-
-function given(options: object): object {
-  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined))
+  return withoutMissing({ cron, timeZone, name, missed, overlap })
 }
 
 function timeOrNever(time: string | null): string {

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { DeadlineChange } from '../../nodes/cluster-node.ts'
-import type { ApiClient } from './api-client.ts'
 import { CommandFailure } from '../failure.ts'
+import { ApiCalls } from './api-calls.ts'
 
 // A loose object, so that --json prints all fields of the API.
 const nodeBody = z.looseObject({
@@ -39,16 +39,10 @@ export type NodeWork = z.infer<typeof workItem>
 export type ClusterNode = z.infer<typeof nodeBody>
 
 /** Calls the API for the nodes of the cluster. */
-export class ClusterNodes {
-  readonly #client: Pick<ApiClient, 'request'>
-
-  constructor(options: { readonly client: Pick<ApiClient, 'request'> }) {
-    this.#client = options.client
-  }
-
+export class ClusterNodes extends ApiCalls {
   /** Returns all nodes, including those that are offline. */
   async list(): Promise<readonly ClusterNode[]> {
-    const answer = await this.#client.request('GET', '/api/v1/nodes')
+    const answer = await this.client.request('GET', '/api/v1/nodes')
     return z.object({ items: z.array(nodeBody) }).parse(answer).items
   }
 
@@ -61,7 +55,7 @@ export class ClusterNodes {
 
   /** Returns the sessions and jobs of a node that have not ended. */
   async workOf(name: string): Promise<readonly NodeWork[]> {
-    const answer = await this.#client.request('GET', `${pathOf(name)}/sessions`)
+    const answer = await this.client.request('GET', `${pathOf(name)}/sessions`)
     const { items, jobs } = z
       .object({ items: z.array(workItem), jobs: z.array(workItem).default([]) })
       .parse(answer)
@@ -70,7 +64,7 @@ export class ClusterNodes {
 
   /** Stops placing new sessions on a node, which keeps its current ones. Throws a CommandFailure if a deadline is ignored. */
   async drain(name: string, change?: DeadlineChange): Promise<ClusterNode> {
-    const node = nodeBody.parse(await this.#client.request('POST', `${pathOf(name)}/drain`, change))
+    const node = nodeBody.parse(await this.client.request('POST', `${pathOf(name)}/drain`, change))
     if (!change?.deadline || node.deadline !== undefined) return node
     const message = `${name} is draining without a deadline, because the node that answered needs an upgrade.`
     throw new CommandFailure('DEADLINE_IGNORED', message)
@@ -78,12 +72,12 @@ export class ClusterNodes {
 
   /** Allows new sessions on a drained node again. */
   async undrain(name: string): Promise<ClusterNode> {
-    return nodeBody.parse(await this.#client.request('POST', `${pathOf(name)}/undrain`))
+    return nodeBody.parse(await this.client.request('POST', `${pathOf(name)}/undrain`))
   }
 
   /** Removes a node that is offline. */
   async remove(name: string): Promise<void> {
-    await this.#client.request('DELETE', pathOf(name))
+    await this.client.request('DELETE', pathOf(name))
   }
 }
 

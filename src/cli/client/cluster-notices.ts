@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { ApiClient } from './api-client.ts'
+import { ApiCalls } from './api-calls.ts'
 
 // A loose object, so that --json prints all fields of the API.
 const noticeBody = z.looseObject({
@@ -24,26 +24,20 @@ interface NoticeWish {
 }
 
 /** Calls the API for the notices of the cluster. */
-export class ClusterNotices {
-  readonly #client: Pick<ApiClient, 'request'>
-
-  constructor(options: { readonly client: Pick<ApiClient, 'request'> }) {
-    this.#client = options.client
-  }
-
+export class ClusterNotices extends ApiCalls {
   /** Returns all notices, including future and expired ones. */
   async list(): Promise<readonly ClusterNotice[]> {
-    const answer = await this.#client.request('GET', '/api/v1/notices?all=true')
+    const answer = await this.client.request('GET', '/api/v1/notices?all=true')
     return z.object({ items: z.array(noticeBody) }).parse(answer).items
   }
 
   /** Creates a notice, which all users see. */
   async create(wish: NoticeWish): Promise<ClusterNotice> {
-    return noticeBody.parse(await this.#client.request('POST', '/api/v1/notices', wish))
+    return noticeBody.parse(await this.client.request('POST', '/api/v1/notices', wish))
   }
 
   /** Deletes a notice. */
   async remove(id: string): Promise<void> {
-    await this.#client.request('DELETE', `/api/v1/notices/${encodeURIComponent(id)}`)
+    await this.client.request('DELETE', `/api/v1/notices/${encodeURIComponent(id)}`)
   }
 }

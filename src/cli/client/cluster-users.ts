@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { CommandFailure } from '../failure.ts'
-import type { ApiClient } from './api-client.ts'
+import { ApiCalls } from './api-calls.ts'
 import { tokenBody } from './own-tokens.ts'
 
 // Loose objects, so that --json prints all fields of the API.
@@ -53,13 +53,7 @@ export type ClusterUser = z.infer<typeof userBody>
 export type UserDetails = z.infer<typeof detailsBody>
 
 /** Calls the API for the users of the cluster, as an administrator. */
-export class ClusterUsers {
-  readonly #client: Pick<ApiClient, 'request'>
-
-  constructor(options: { readonly client: Pick<ApiClient, 'request'> }) {
-    this.#client = options.client
-  }
-
+export class ClusterUsers extends ApiCalls {
   /** Returns all users or the members of a group, by name. */
   async list(group?: string): Promise<readonly ClusterUser[]> {
     const users: ClusterUser[] = []
@@ -67,7 +61,7 @@ export class ClusterUsers {
       const query: string = new URLSearchParams({ after, ...(group && { group }) }).toString()
       const path = `/api/v1/users?${query}`
       const { items, next, ...page }: z.infer<typeof pageBody> = pageBody.parse(
-        await this.#client.request('GET', path),
+        await this.client.request('GET', path),
       )
       if (group !== undefined && page.group !== group) {
         throw new CommandFailure('FAILED', 'This node cannot select by group. Upgrade it first.')
@@ -79,35 +73,35 @@ export class ClusterUsers {
   }
 
   async get(name: string): Promise<UserDetails> {
-    return detailsBody.parse(await this.#client.request('GET', pathOf(name)))
+    return detailsBody.parse(await this.client.request('GET', pathOf(name)))
   }
 
   /** Returns why a session of the user has failed. */
   async log(name: string, id: string): Promise<z.infer<typeof logBody>> {
     const path = `${pathOf(name)}/sessions/${encodeURIComponent(id)}/log`
-    return logBody.parse(await this.#client.request('GET', path))
+    return logBody.parse(await this.client.request('GET', path))
   }
 
   async lock(
     name: string,
     wish: { readonly reason: string | null; readonly stopWork: boolean },
   ): Promise<UserDetails> {
-    return detailsBody.parse(await this.#client.request('PUT', `${pathOf(name)}/lock`, wish))
+    return detailsBody.parse(await this.client.request('PUT', `${pathOf(name)}/lock`, wish))
   }
 
   async unlock(name: string): Promise<UserDetails> {
-    return detailsBody.parse(await this.#client.request('DELETE', `${pathOf(name)}/lock`))
+    return detailsBody.parse(await this.client.request('DELETE', `${pathOf(name)}/lock`))
   }
 
   async rebind(name: string): Promise<UserDetails> {
-    return detailsBody.parse(await this.#client.request('POST', `${pathOf(name)}/rebind`))
+    return detailsBody.parse(await this.client.request('POST', `${pathOf(name)}/rebind`))
   }
 
   async rename(
     name: string,
     wish: { readonly to: string; readonly keepAccount: boolean },
   ): Promise<UserDetails> {
-    return detailsBody.parse(await this.#client.request('POST', `${pathOf(name)}/rename`, wish))
+    return detailsBody.parse(await this.client.request('POST', `${pathOf(name)}/rename`, wish))
   }
 
   /** Frees a name, and returns the user who has its data now, and warnings about files that stay. */
@@ -115,24 +109,24 @@ export class ClusterUsers {
     name: string,
     dataTo: string | null,
   ): Promise<{ readonly dataTo: string; readonly warnings: readonly string[] }> {
-    const answer = await this.#client.request('POST', `${pathOf(name)}/release`, { dataTo })
+    const answer = await this.client.request('POST', `${pathOf(name)}/release`, { dataTo })
     // Nodes of earlier releases send no warnings.
     return z.object({ dataTo: z.string(), warnings: z.array(z.string()).default([]) }).parse(answer)
   }
 
   /** Returns what Atelier stores about a user. */
   async export(name: string): Promise<unknown> {
-    return this.#client.request('GET', `${pathOf(name)}/export`)
+    return this.client.request('GET', `${pathOf(name)}/export`)
   }
 
   /** Erases a user, and returns warnings about what remains. */
   async erase(name: string): Promise<readonly string[]> {
-    const answer = await this.#client.request('DELETE', pathOf(name))
+    const answer = await this.client.request('DELETE', pathOf(name))
     return z.object({ warnings: z.array(z.string()) }).parse(answer).warnings
   }
 
   async revokeToken(name: string, id: string): Promise<void> {
-    await this.#client.request('DELETE', `${pathOf(name)}/tokens/${encodeURIComponent(id)}`)
+    await this.client.request('DELETE', `${pathOf(name)}/tokens/${encodeURIComponent(id)}`)
   }
 }
 

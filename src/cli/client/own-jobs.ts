@@ -3,8 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import { jobTask } from '../../launcher/job-array.ts'
 import type { JobTask } from '../../launcher/service/job.ts'
-import type { ApiClient } from './api-client.ts'
 import { CommandFailure } from '../failure.ts'
+import { ApiCalls } from './api-calls.ts'
 import type { Outage } from './outage.ts'
 
 const POLL_MS = 300
@@ -75,13 +75,7 @@ interface WantedJobs {
 }
 
 /** Calls the API for the jobs of one user. */
-export class OwnJobs {
-  readonly #client: Pick<ApiClient, 'request'>
-
-  constructor(options: { readonly client: Pick<ApiClient, 'request'> }) {
-    this.#client = options.client
-  }
-
+export class OwnJobs extends ApiCalls {
   /** Submits a job exactly once, even if the connection breaks. */
   async submit(body: object): Promise<OwnJob> {
     return this.#post('/api/v1/jobs', body)
@@ -98,7 +92,7 @@ export class OwnJobs {
     for (let cursor: string | null = ''; cursor !== null && jobs.length < limit;) {
       const page = String(Math.min(200, limit - jobs.length))
       const query = new URLSearchParams({ ...wanted, limit: page, ...(cursor && { cursor }) })
-      const answer = await this.#client.request('GET', `/api/v1/jobs?${query.toString()}`)
+      const answer = await this.client.request('GET', `/api/v1/jobs?${query.toString()}`)
       const { items, next }: z.infer<typeof pageBody> = pageBody.parse(answer)
       jobs.push(...items)
       cursor = next
@@ -107,26 +101,24 @@ export class OwnJobs {
   }
 
   async get(id: string): Promise<OwnJob> {
-    return jobBody.parse(
-      await this.#client.request('GET', `/api/v1/jobs/${encodeURIComponent(id)}`),
-    )
+    return jobBody.parse(await this.client.request('GET', `/api/v1/jobs/${encodeURIComponent(id)}`))
   }
 
   /** Stops a job, which may take a moment to end. */
   async stop({ id }: Pick<OwnJob, 'id'>, force: boolean): Promise<OwnJob> {
     const path = `/api/v1/jobs/${encodeURIComponent(id)}/stop`
-    return jobBody.parse(await this.#client.request('POST', path, { force }))
+    return jobBody.parse(await this.client.request('POST', path, { force }))
   }
 
   async tasks(id: string): Promise<readonly JobTask[]> {
     const path = `/api/v1/jobs/${encodeURIComponent(id)}/tasks`
-    return tasksBody.parse(await this.#client.request('GET', path)).items
+    return tasksBody.parse(await this.client.request('GET', path)).items
   }
 
   /** Stops one task of an array, which may take a moment to end. */
   async stopTask(id: string, index: string): Promise<void> {
     const task = `${encodeURIComponent(id)}/tasks/${encodeURIComponent(index)}`
-    await this.#client.request('POST', `/api/v1/jobs/${task}/stop`)
+    await this.client.request('POST', `/api/v1/jobs/${task}/stop`)
   }
 
   /** Waits until a job has ended or is lost, and returns it. It also waits for a server that does not answer. */
@@ -148,7 +140,7 @@ export class OwnJobs {
 
   async #post(path: string, body?: object): Promise<OwnJob> {
     const headers = { 'idempotency-key': randomUUID() }
-    return jobBody.parse(await this.#client.request('POST', path, body, headers))
+    return jobBody.parse(await this.client.request('POST', path, body, headers))
   }
 }
 

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { z } from 'zod'
 import { ownCommand } from '../../system/own-command.ts'
-import type { ApiClient } from './api-client.ts'
 import { CommandFailure } from '../failure.ts'
+import { ApiCalls } from './api-calls.ts'
 
 // A loose object, so that --json prints all fields of the API.
 const scheduleBody = z.looseObject({
@@ -31,16 +31,10 @@ const secretBody = z.object({ secret: z.string() })
 export type OwnSchedule = z.infer<typeof scheduleBody>
 
 /** Calls the API for the schedules and the webhook secret of one user. */
-export class OwnSchedules {
-  readonly #client: Pick<ApiClient, 'request'>
-
-  constructor(options: { readonly client: Pick<ApiClient, 'request'> }) {
-    this.#client = options.client
-  }
-
+export class OwnSchedules extends ApiCalls {
   /** Returns all schedules, oldest first. */
   async list(): Promise<readonly OwnSchedule[]> {
-    const answer = await this.#client.request('GET', '/api/v1/schedules')
+    const answer = await this.client.request('GET', '/api/v1/schedules')
     return z.object({ items: z.array(scheduleBody) }).parse(answer).items
   }
 
@@ -48,7 +42,7 @@ export class OwnSchedules {
   async accessEnd(): Promise<string | null> {
     const me = z.object({ accessEndsAt: z.string().nullable().default(null) })
     // A token need not have the scope to read this.
-    const answer = await this.#client.request('GET', '/api/v1/me').catch(() => ({}))
+    const answer = await this.client.request('GET', '/api/v1/me').catch(() => ({}))
     return me.parse(answer).accessEndsAt
   }
 
@@ -74,28 +68,28 @@ export class OwnSchedules {
 
   async create(body: object): Promise<OwnSchedule> {
     const headers = { 'idempotency-key': randomUUID() }
-    const answer = await this.#client.request('POST', '/api/v1/schedules', body, headers)
+    const answer = await this.client.request('POST', '/api/v1/schedules', body, headers)
     return scheduleBody.parse(answer)
   }
 
   async change({ id }: OwnSchedule, body: object): Promise<OwnSchedule> {
-    return scheduleBody.parse(await this.#client.request('PATCH', `/api/v1/schedules/${id}`, body))
+    return scheduleBody.parse(await this.client.request('PATCH', `/api/v1/schedules/${id}`, body))
   }
 
   async remove({ id }: OwnSchedule): Promise<void> {
-    await this.#client.request('DELETE', `/api/v1/schedules/${id}`)
+    await this.client.request('DELETE', `/api/v1/schedules/${id}`)
   }
 
   /** Submits the job of a schedule now. */
   async run({ id }: OwnSchedule): Promise<z.infer<typeof jobBody>> {
     const headers = { 'idempotency-key': randomUUID() }
     const path = `/api/v1/schedules/${id}/run`
-    return jobBody.parse(await this.#client.request('POST', path, undefined, headers))
+    return jobBody.parse(await this.client.request('POST', path, undefined, headers))
   }
 
   /** Returns the secret that signs webhooks, after replacing it if `replace` is true. */
   async webhookSecret(replace: boolean): Promise<string> {
     const method = replace ? 'POST' : 'GET'
-    return secretBody.parse(await this.#client.request(method, '/api/v1/webhook-secret')).secret
+    return secretBody.parse(await this.client.request(method, '/api/v1/webhook-secret')).secret
   }
 }

@@ -4,9 +4,9 @@ import { z } from 'zod'
 import type { FieldValues } from '../../ides/apps/field-values.ts'
 import type { ResourceOptions } from '../../sessions/resource-options.ts'
 import { ownCommand } from '../../system/own-command.ts'
-import type { ApiClient } from './api-client.ts'
 import { maintenanceBody } from './own-jobs.ts'
 import { CommandFailure } from '../failure.ts'
+import { ApiCalls } from './api-calls.ts'
 
 const POLL_MS = 300
 
@@ -66,20 +66,14 @@ type OwnPort = z.infer<typeof portBody>
 const appsBody = z.object({ items: z.array(z.object({ name: z.string() })) })
 
 /** Calls the API for the sessions of one user. */
-export class OwnSessions {
-  readonly #client: Pick<ApiClient, 'request'>
-
-  constructor(options: { readonly client: Pick<ApiClient, 'request'> }) {
-    this.#client = options.client
-  }
-
+export class OwnSessions extends ApiCalls {
   /** Returns all sessions, oldest first. Administrators and roles may name another `user`. */
   async list(user?: string): Promise<readonly OwnSession[]> {
     const sessions: OwnSession[] = []
     for (let next: string | null = ''; next !== null;) {
       const query = new URLSearchParams({ limit: '200', ...(next !== '' && { cursor: next }) })
       if (user !== undefined) query.set('user', user)
-      const answer = await this.#client.request('GET', `/api/v1/sessions?${query.toString()}`)
+      const answer = await this.client.request('GET', `/api/v1/sessions?${query.toString()}`)
       const page: z.infer<typeof pageBody> = pageBody.parse(answer)
       sessions.push(...page.items)
       next = page.next
@@ -110,18 +104,18 @@ export class OwnSessions {
   /** Starts a session, which is not ready yet when this returns. */
   async start(body: WantedSession): Promise<OwnSession> {
     const headers = { 'idempotency-key': randomUUID() }
-    return sessionBody.parse(await this.#client.request('POST', '/api/v1/sessions', body, headers))
+    return sessionBody.parse(await this.client.request('POST', '/api/v1/sessions', body, headers))
   }
 
   /** Starts a session again that has ended or is lost. It keeps its id. */
   async restart({ id }: OwnSession): Promise<OwnSession> {
     const path = `/api/v1/sessions/${id}/restart`
-    return sessionBody.parse(await this.#client.request('POST', path))
+    return sessionBody.parse(await this.client.request('POST', path))
   }
 
   /** Returns the names of the site's apps. */
   async appNames(): Promise<readonly string[]> {
-    const answer = await this.#client.request('GET', '/api/v1/apps').catch((error: unknown) => {
+    const answer = await this.client.request('GET', '/api/v1/apps').catch((error: unknown) => {
       // Nodes of release 17db7533 have no apps.
       if (error instanceof CommandFailure && error.code === 'NOT_FOUND') return { items: [] }
       throw error
@@ -138,7 +132,7 @@ export class OwnSessions {
     let now = session
     while (!isMet(now)) {
       await delay(POLL_MS, undefined, { signal })
-      now = sessionBody.parse(await this.#client.request('GET', `/api/v1/sessions/${now.id}`))
+      now = sessionBody.parse(await this.client.request('GET', `/api/v1/sessions/${now.id}`))
     }
     return now
   }
@@ -162,19 +156,19 @@ export class OwnSessions {
   /** Keeps a session until this time despite its limits; null ends that. */
   async keep({ id }: OwnSession, until: Date | null): Promise<OwnSession> {
     const body = { until: until?.toISOString() ?? null }
-    return sessionBody.parse(await this.#client.request('PUT', `/api/v1/sessions/${id}/keep`, body))
+    return sessionBody.parse(await this.client.request('PUT', `/api/v1/sessions/${id}/keep`, body))
   }
 
   /** Returns the ports on which programs of a session listen now. */
   async ports({ id }: OwnSession): Promise<readonly OwnPort[]> {
-    const answer = await this.#client.request('GET', `/api/v1/sessions/${id}/ports`)
+    const answer = await this.client.request('GET', `/api/v1/sessions/${id}/ports`)
     return z.object({ items: z.array(portBody) }).parse(answer).items
   }
 
   /** Stops a session. Returns undefined if the session had already ended, in which case it was removed from the list. */
   async stop({ id }: OwnSession, force: boolean): Promise<OwnSession | undefined> {
     const query = force ? '?force=true' : ''
-    const answer = await this.#client.request('DELETE', `/api/v1/sessions/${id}${query}`)
+    const answer = await this.client.request('DELETE', `/api/v1/sessions/${id}${query}`)
     return answer === null ? undefined : sessionBody.parse(answer)
   }
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { ApiClient } from './api-client.ts'
+import { ApiCalls } from './api-calls.ts'
 
 /** A token in the API. A loose object, so that --json prints all fields. */
 export const tokenBody = z.looseObject({
@@ -19,16 +19,10 @@ type OwnToken = z.infer<typeof tokenBody>
 type CreatedToken = z.infer<typeof createdBody>
 
 /** Calls the API for the API tokens of one user. */
-export class OwnTokens {
-  readonly #client: Pick<ApiClient, 'request'>
-
-  constructor(options: { readonly client: Pick<ApiClient, 'request'> }) {
-    this.#client = options.client
-  }
-
+export class OwnTokens extends ApiCalls {
   /** Returns all tokens, oldest first. */
   async list(): Promise<readonly OwnToken[]> {
-    const answer = await this.#client.request('GET', '/api/v1/tokens')
+    const answer = await this.client.request('GET', '/api/v1/tokens')
     return z.object({ items: z.array(tokenBody) }).parse(answer).items
   }
 
@@ -38,11 +32,11 @@ export class OwnTokens {
     readonly scopes: readonly string[]
     readonly expiresInDays: number | null
   }): Promise<CreatedToken> {
-    return createdBody.parse(await this.#client.request('POST', '/api/v1/tokens', wanted))
+    return createdBody.parse(await this.client.request('POST', '/api/v1/tokens', wanted))
   }
 
   /** Revokes the token with this id. */
   async revoke(id: string): Promise<void> {
-    await this.#client.request('DELETE', `/api/v1/tokens/${encodeURIComponent(id)}`)
+    await this.client.request('DELETE', `/api/v1/tokens/${encodeURIComponent(id)}`)
   }
 }

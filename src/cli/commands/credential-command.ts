@@ -6,8 +6,8 @@ import type { CredentialJson } from '../../api/credentials/credentials.ts'
 import { sourceOf } from '../../config/tables/credentials-table.ts'
 import { DOCUMENTS, issuerOf, trustPolicy } from '../../credentials/issuer/issuer.ts'
 import { formatTime } from '../../system/format-time.ts'
-import { connect, CONNECT_HELP, connectAsAdministrator } from '../client/connect.ts'
-import { withLocalServer } from '../client/local-server.ts'
+import { apiCommand } from '../api-command.ts'
+import { connect, connectAsAdministrator } from '../client/connect.ts'
 import { type ConfigOptions, readConfig, withConfig } from '../config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, type JsonOption, withJson } from '../describe.ts'
@@ -31,25 +31,23 @@ export function credentialCommand(context: CliContext): Command {
 }
 
 function forUsers(context: CliContext): readonly Command[] {
-  const list = describe(withJson(withLocalServer(new Command('list'))), {
+  const list = apiCommand('list', {
     summary: 'show your credentials',
     description: 'Shows your credentials and their state. Connect services on the page Settings.',
     examples: [['atelier credential list', 'as a table']],
-  })
-    .addHelpText('after', CONNECT_HELP)
-    .action(async (options: ConfigOptions & JsonOption & UserOption) => {
-      const client = await connect(context, options)
-      const json = (await client.request('GET', '/api/v1/credentials')) as {
-        items: CredentialJson[]
-      }
-      const rows = json.items.map(({ name, kind, state, endsAt, service }) => {
-        return [name, kind, state, endsAt ? formatTime(endsAt) : '-', service ?? '-']
-      })
-      print(context, options, {
-        text: textTable(['NAME', 'KIND', 'STATE', 'ENDS', 'FOR'], rows),
-        json,
-      })
+  }).action(async (options: ConfigOptions & JsonOption & UserOption) => {
+    const client = await connect(context, options)
+    const json = (await client.request('GET', '/api/v1/credentials')) as {
+      items: CredentialJson[]
+    }
+    const rows = json.items.map(({ name, kind, state, endsAt, service }) => {
+      return [name, kind, state, endsAt ? formatTime(endsAt) : '-', service ?? '-']
     })
+    print(context, options, {
+      text: textTable(['NAME', 'KIND', 'STATE', 'ENDS', 'FOR'], rows),
+      json,
+    })
+  })
 
   const token = describe(new Command('token'), {
     summary: 'print a fresh token',

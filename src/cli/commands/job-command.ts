@@ -1,9 +1,10 @@
 import { Argument, Command, InvalidArgumentError, Option } from 'commander'
 import { JOB_STATES } from '../../jobs/workbench-job.ts'
+import { apiCommand } from '../api-command.ts'
 import { CONNECT_HELP } from '../client/connect.ts'
 import { withLocalServer } from '../client/local-server.ts'
 import type { CliContext } from '../context.ts'
-import { describe, withJson, type Teaching } from '../describe.ts'
+import { describe } from '../describe.ts'
 import {
   listJobs,
   runAgain,
@@ -22,14 +23,9 @@ import { webhookSecretCommand } from './webhook-command.ts'
 
 /** `atelier job` */
 export function jobCommand(context: CliContext): Command {
-  const leaf = (name: string, teaching: Teaching) =>
-    describe(withJson(withLocalServer(new Command(name))), teaching).addHelpText(
-      'after',
-      CONNECT_HELP,
-    )
   const job = new Argument('<job>', 'the id of the job, from "atelier job list"')
 
-  const submitLeaf = leaf('submit', {
+  const submitLeaf = apiCommand('submit', {
     summary: 'run a file or an allowed command as a job',
     description:
       'Submits a job that runs an R script (.R), a Python script (.py), a shell script (.sh), a notebook (.ipynb), a report (.qmd, .Rmd) or a command that an administrator allows. Put arguments for the job that begin with a dash after --. The job keeps running if you close this terminal. In the terminal of a session, you need no API token.',
@@ -78,7 +74,7 @@ export function jobCommand(context: CliContext): Command {
       submitJob(context, { file, args, options }),
     )
 
-  const list = leaf('list', {
+  const list = apiCommand('list', {
     summary: 'show your jobs',
     description:
       'Shows your jobs, newest first: id, name, state, exit code, submission time, run time and the reason for the state.',
@@ -100,7 +96,7 @@ export function jobCommand(context: CliContext): Command {
     .option('--limit <number>', 'the maximum number of jobs', wholeNumber, 50)
     .action((options: Options & ListOptions) => listJobs(context, options))
 
-  const show = leaf('show', {
+  const show = apiCommand('show', {
     summary: 'show the details of a job',
     description: 'Shows what a job runs, its state, where and when it ran, and its resource usage.',
     examples: [['atelier job show 4f0q2m8x1c7z', 'as text']],
@@ -130,7 +126,7 @@ export function jobCommand(context: CliContext): Command {
       followLogs(context, id, options),
     )
 
-  const stop = leaf('stop', {
+  const stop = apiCommand('stop', {
     summary: 'stop a job',
     description: 'Stops a job with SIGTERM, or kills it. A waiting job is canceled.',
     examples: [
@@ -143,7 +139,7 @@ export function jobCommand(context: CliContext): Command {
     .addOption(new Option('--task <index>', 'stop only this task of an array').conflicts('force'))
     .action((id: string, options: Options & StopOptions) => stopJob(context, id, options))
 
-  const again = leaf('run-again', {
+  const again = apiCommand('run-again', {
     summary: 'submit a job again',
     description: 'Submits a new job with the same file, arguments and variables.',
     examples: [['atelier job run-again 4f0q2m8x1c7z', 'prints the id of the new job']],

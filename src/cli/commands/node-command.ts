@@ -1,12 +1,13 @@
 import { Command } from 'commander'
 import { NOTABLE_CLOCK_DIFFERENCE_MS } from '../../nodes/cluster-node.ts'
 import { formatTime } from '../../system/format-time.ts'
+import { apiCommand } from '../api-command.ts'
 import { formatAgo, parseDeadline } from '../times.ts'
 import { ClusterNodes, type ClusterNode } from '../client/cluster-nodes.ts'
 import { withConfig, type ConfigOptions } from '../config-options.ts'
-import { connect, CONNECT_HELP } from '../client/connect.ts'
+import { connect } from '../client/connect.ts'
 import type { CliContext } from '../context.ts'
-import { describe, withJson, type JsonOption, type Teaching } from '../describe.ts'
+import { describe, type JsonOption, type Teaching } from '../describe.ts'
 import { Outage } from '../client/outage.ts'
 import { print, textTable } from '../print.ts'
 import { withUser, type UserOption } from '../user-option.ts'
@@ -17,10 +18,7 @@ type Options = ConfigOptions & JsonOption & UserOption
 /** `atelier node` runs a node. Its subcommands manage the nodes of a cluster. */
 export function nodeCommand(context: CliContext): Command {
   const leaf = (name: string, teaching: Teaching) =>
-    describe(withJson(withUser(withConfig(new Command(name)))), teaching).addHelpText(
-      'after',
-      CONNECT_HELP,
-    )
+    apiCommand(name, teaching, (command) => withUser(withConfig(command)))
 
   const list = leaf('list', {
     summary: 'show the nodes of the cluster',

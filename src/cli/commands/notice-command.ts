@@ -1,11 +1,12 @@
 import { Command, Option } from 'commander'
 import { formatTime } from '../../system/format-time.ts'
 import { SEVERITIES } from '../../notices/notice.ts'
+import { apiCommand } from '../api-command.ts'
 import { ClusterNotices, type ClusterNotice } from '../client/cluster-notices.ts'
 import { withConfig, type ConfigOptions } from '../config-options.ts'
-import { connect, CONNECT_HELP } from '../client/connect.ts'
+import { connect } from '../client/connect.ts'
 import type { CliContext } from '../context.ts'
-import { describe, withJson, type JsonOption, type Teaching } from '../describe.ts'
+import { describe, type JsonOption, type Teaching } from '../describe.ts'
 import { parseMoment } from '../times.ts'
 import { print, textTable } from '../print.ts'
 import { withUser, type UserOption } from '../user-option.ts'
@@ -22,10 +23,7 @@ interface CreateOptions {
 /** `atelier notice`: notices that all users see above every page. */
 export function noticeCommand(context: CliContext): Command {
   const leaf = (name: string, teaching: Teaching) =>
-    describe(withJson(withUser(withConfig(new Command(name)))), teaching).addHelpText(
-      'after',
-      CONNECT_HELP,
-    )
+    apiCommand(name, teaching, (command) => withUser(withConfig(command)))
   const moment = (text: string) => parseMoment(text, new Date())
 
   const create = leaf('create', {

@@ -1,7 +1,5 @@
 import { join } from 'node:path'
-import type { Readable } from 'node:stream'
 import { Command, Option } from 'commander'
-import { createLog } from '../../log.ts'
 import type { CliContext } from '../context.ts'
 import { describe } from '../describe.ts'
 import { gridEnginePlugin } from '../grid-engine-plugin.ts'
@@ -9,6 +7,7 @@ import { kubernetesPlugin } from '../kubernetes-plugin.ts'
 import { pluginCheckCommand } from './plugin-check-command.ts'
 import { UNIT_CGROUP_FILE, withPluginFlags, type PluginFlags } from '../plugin-flags.ts'
 import { loginOf, withLoginFlags, type LoginFlags } from '../login-flags.ts'
+import { pluginParts } from '../plugin-parts.ts'
 
 /** `atelier plugin` */
 export function pluginCommand(context: CliContext): Command {
@@ -74,17 +73,13 @@ export function pluginCommand(context: CliContext): Command {
     )
     .addCommand(local)
     .addCommand(slurm)
-    .addCommand(kubernetesPlugin(context, requestsUntil))
+    .addCommand(kubernetesPlugin(context))
     .addCommand(gridEnginePlugin())
     .addCommand(pluginCheckCommand(context))
 }
 
 interface PluginOptions extends PluginFlags, LoginFlags {
   readonly scratchPath: string
-  readonly pluginName: string
-  readonly user?: string
-  readonly minimumUid: number
-  readonly serverUser?: string
   readonly unitCgroupFile?: string
   readonly gpus: 'share' | 'assign' | 'deny'
   readonly nvidiaSmi: string
@@ -92,70 +87,32 @@ interface PluginOptions extends PluginFlags, LoginFlags {
 
 async function runPlugin(context: CliContext, options: PluginOptions): Promise<void> {
   const { runLocalPlugin } = await import('../../launcher/plugins/local/plugin.ts')
-  const { stdin, account } = context
-  const signal = context.stopSignal()
-  // Same as when the Launcher exits.
-  signal.addEventListener('abort', () => stdin.destroy())
   await runLocalPlugin({
-    stdin: requestsUntil(signal, stdin),
-    stdout: context.stdout,
-    log: createLog(options.enableDebugLogging ? 'debug' : options.logLevel, 'plugin local'),
+    ...pluginParts(context, 'local', options),
     scratchPath: options.scratchPath,
-    pluginName: options.pluginName,
-    user: options.user ?? (options.unprivileged ? account.name : undefined),
-    minimumUid: options.minimumUid,
-    serverUser: options.serverUser,
+    user: options.user ?? (options.unprivileged ? context.account.name : undefined),
     unitCgroupFile: options.unitCgroupFile,
     gpus: options.gpus,
     nvidiaSmi: options.nvidiaSmi,
-    jobExpiryHours: options.jobExpiryHours,
-    configFile: options.configFile,
-    metricsIntervalSeconds: options.pluginMetricsIntervalSeconds,
-    maxMessageBytes: options.maxMessageSize,
     login: loginOf(options, context.execPath),
   })
 }
 
 interface SlurmOptions extends PluginFlags {
   readonly scratchPath: string
-  readonly pluginName: string
-  readonly user?: string
-  readonly minimumUid: number
   readonly umask: string
   readonly idesDirectory?: string
-  readonly serverUser?: string
 }
 
 async function runSlurm(context: CliContext, options: SlurmOptions): Promise<void> {
   const { runSlurmPlugin } = await import('../../launcher/plugins/slurm/plugin.ts')
-  const { stdin, account } = context
-  const signal = context.stopSignal()
-  signal.addEventListener('abort', () => stdin.destroy())
   await runSlurmPlugin({
-    stdin: requestsUntil(signal, stdin),
-    stdout: context.stdout,
-    log: createLog(options.enableDebugLogging ? 'debug' : options.logLevel, 'plugin slurm'),
+    ...pluginParts(context, 'slurm', options),
     scratchPath: options.scratchPath,
-    pluginName: options.pluginName,
-    user: options.user ?? (options.unprivileged ? account.name : undefined),
-    minimumUid: options.minimumUid,
+    user: options.user ?? (options.unprivileged ? context.account.name : undefined),
     // The entry file is in dist/src.
     installation: join(context.script, '../../..'),
     idesDirectory: options.idesDirectory,
     umask: options.umask,
-    serverUser: options.serverUser,
-    jobExpiryHours: options.jobExpiryHours ?? 24,
-    configFile: options.configFile,
-    metricsIntervalSeconds: options.pluginMetricsIntervalSeconds,
-    maxMessageBytes: options.maxMessageSize,
   })
-}
-
-/** Yields the data of a stream, and ends without an error if `signal` destroys the stream. */
-async function* requestsUntil(signal: AbortSignal, stdin: Readable): AsyncGenerator<Buffer> {
-  try {
-    yield* stdin
-  } catch (error) {
-    if (!signal.aborted) throw error
-  }
 }

@@ -1,10 +1,9 @@
 import { Argument, Command, Option } from 'commander'
 import { MISSED_RULES, OVERLAP_RULES } from '../../jobs/schedules/schedule.ts'
+import { apiCommand } from '../api-command.ts'
 import type { ConfigOptions } from '../config-options.ts'
-import { CONNECT_HELP } from '../client/connect.ts'
-import { withLocalServer } from '../client/local-server.ts'
 import type { CliContext } from '../context.ts'
-import { describe, withJson, type JsonOption, type Teaching } from '../describe.ts'
+import type { JsonOption, Teaching } from '../describe.ts'
 import {
   createSchedule,
   deleteSchedule,
@@ -23,16 +22,13 @@ type Options = ConfigOptions & JsonOption & UserOption
 
 /** `atelier schedule` */
 export function scheduleCommand(context: CliContext): Command {
-  const leaf = (name: string, teaching: Teaching) =>
-    describe(withJson(withLocalServer(new Command(name))), teaching).addHelpText(
-      'after',
-      CONNECT_HELP,
-    )
   const one = (name: string, teaching: Teaching) =>
-    leaf(name, teaching).addArgument(new Argument('<schedule>', 'the id or name of the schedule'))
+    apiCommand(name, teaching).addArgument(
+      new Argument('<schedule>', 'the id or name of the schedule'),
+    )
 
   const createLeaf = withTiming(
-    leaf('create', {
+    apiCommand('create', {
       summary: 'run a job repeatedly',
       description:
         'Creates a schedule that runs a file or an allowed command as a job at the times of a cron expression (minute hour day month weekday). In a cluster, each run happens only once. When clocks go forward, runs in the skipped hour start at its end. When clocks go back, runs in the repeated hour happen once.',
@@ -62,7 +58,7 @@ export function scheduleCommand(context: CliContext): Command {
       createSchedule(context, { file, args, options }),
     )
 
-  const list = leaf('list', {
+  const list = apiCommand('list', {
     summary: 'show your schedules',
     description:
       'Shows your schedules, oldest first, with the next run and the last problem of each.',

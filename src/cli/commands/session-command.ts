@@ -1,9 +1,7 @@
 import { Argument, Command, Option } from 'commander'
 import { IDE_NAMES } from '../../config/ide-names.ts'
-import { CONNECT_HELP } from '../client/connect.ts'
-import { withLocalServer } from '../client/local-server.ts'
+import { apiCommand } from '../api-command.ts'
 import type { CliContext } from '../context.ts'
-import { describe, withJson, type Teaching } from '../describe.ts'
 import { parseDuration, parseMoment } from '../times.ts'
 import {
   keepSession,
@@ -24,14 +22,9 @@ import { withFields } from '../field-option.ts'
 
 /** `atelier session` */
 export function sessionCommand(context: CliContext): Command {
-  const leaf = (name: string, teaching: Teaching) =>
-    describe(withJson(withLocalServer(new Command(name))), teaching).addHelpText(
-      'after',
-      CONNECT_HELP,
-    )
   const session = new Argument('<session>', 'the id or name of the session')
 
-  const list = leaf('list', {
+  const list = apiCommand('list', {
     summary: 'show your sessions',
     description:
       'Shows your sessions, oldest first: id, name, IDE, state, since when, when Atelier will stop an unused session, and the reason for the state.',
@@ -41,7 +34,7 @@ export function sessionCommand(context: CliContext): Command {
     ],
   }).action((options: Options) => listSessions(context, options))
 
-  const startLeaf = leaf('start', {
+  const startLeaf = apiCommand('start', {
     summary: 'start a session',
     description:
       'Starts a session, which is a running IDE. It survives restarts of Atelier. Open it with "atelier session open" or from the home page.',
@@ -74,7 +67,7 @@ export function sessionCommand(context: CliContext): Command {
       startSession(context, name, options, command),
     )
 
-  const open = leaf('open', {
+  const open = apiCommand('open', {
     summary: 'print a link that opens a session in a browser',
     description:
       'Prints a link that signs in a browser and opens the session. The link works once, within a day. With an API token, or if users sign in another way, it prints the plain address of the session, for a browser that is already signed in.',
@@ -83,7 +76,7 @@ export function sessionCommand(context: CliContext): Command {
     .addArgument(session)
     .action((wanted: string, options: Options) => openSession(context, wanted, options))
 
-  const stop = leaf('stop', {
+  const stop = apiCommand('stop', {
     summary: 'stop a session',
     description:
       'Stops the IDE of a session, and kills it if that takes longer than sessions.stop_timeout_seconds. RStudio gets more time while R saves its workspace. If the session has already ended, the command removes it from the list, and deletes a saved workspace.',
@@ -99,7 +92,7 @@ export function sessionCommand(context: CliContext): Command {
       stopSession(context, wanted, options),
     )
 
-  const restart = leaf('restart', {
+  const restart = apiCommand('restart', {
     summary: 'start a session again that has ended or is lost',
     description:
       'Starts a session again that was stopped, has failed or is lost. It keeps its id, so that an open browser tab connects again and can save its work. A lost session starts on another node if one is available.',
@@ -114,7 +107,7 @@ export function sessionCommand(context: CliContext): Command {
       restartSession(context, wanted, options),
     )
 
-  const keep = leaf('keep', {
+  const keep = apiCommand('keep', {
     summary: 'keep an unused session running',
     description:
       'Keeps a session running until a given time, despite sessions.stop_idle_after_seconds and sessions.maximum_age_seconds. The maximum is sessions.keep_at_most_seconds.',
@@ -140,7 +133,7 @@ export function sessionCommand(context: CliContext): Command {
       keepSession(context, wanted, options),
     )
 
-  const ports = leaf('ports', {
+  const ports = apiCommand('ports', {
     summary: 'show the web apps of a session',
     description:
       'Shows the programs of a session that listen on a loopback port, such as Shiny, Streamlit or TensorBoard, and the address that opens each of them in the browser. It does not show programs started outside the session.',

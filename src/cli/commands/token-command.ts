@@ -2,12 +2,12 @@ import { Command, InvalidArgumentError, Option } from 'commander'
 import { SCOPE_HELP, SCOPES } from '../../auth/api-token.ts'
 import { formatTime } from '../../system/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
+import { apiCommand } from '../api-command.ts'
 import type { ConfigOptions } from '../config-options.ts'
 import { ClusterUsers } from '../client/cluster-users.ts'
-import { connect, CONNECT_HELP, connectAsAdministrator } from '../client/connect.ts'
-import { withLocalServer } from '../client/local-server.ts'
+import { connect, connectAsAdministrator } from '../client/connect.ts'
 import type { CliContext } from '../context.ts'
-import { describe, withJson, type JsonOption, type Teaching } from '../describe.ts'
+import type { JsonOption } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 import { readLifetime } from '../times.ts'
 import { OwnTokens } from '../client/own-tokens.ts'
@@ -18,13 +18,7 @@ type Options = ConfigOptions & JsonOption & UserOption
 
 /** `atelier token` */
 export function tokenCommand(context: CliContext): Command {
-  const leaf = (name: string, teaching: Teaching) =>
-    describe(withJson(withLocalServer(new Command(name))), teaching).addHelpText(
-      'after',
-      CONNECT_HELP,
-    )
-
-  const create = leaf('create', {
+  const create = apiCommand('create', {
     summary: 'create an API token',
     description:
       'Creates an API token and prints only the token on standard output. You cannot see it again, because Atelier stores only its hash. Programs send it as "Authorization: Bearer TOKEN". It gives access to the API, but does not open sessions in a browser.',
@@ -49,7 +43,7 @@ export function tokenCommand(context: CliContext): Command {
     )
     .action((options: Options & CreateOptions) => createToken(context, options))
 
-  const list = leaf('list', {
+  const list = apiCommand('list', {
     summary: 'show your API tokens',
     description:
       'Shows your API tokens, oldest first: id, name, scopes, expiry and last use. It cannot show the tokens themselves.',
@@ -59,7 +53,7 @@ export function tokenCommand(context: CliContext): Command {
     ],
   }).action((options: Options) => listTokens(context, options))
 
-  const revoke = leaf('revoke', {
+  const revoke = apiCommand('revoke', {
     summary: 'revoke an API token',
     description: 'Revokes an API token permanently and at once.',
     examples: [['atelier token revoke 4f0q2m8x1c7z', 'with the id from "atelier token list"']],

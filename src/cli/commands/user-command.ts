@@ -3,11 +3,12 @@ import { Command } from 'commander'
 import { visibleText } from '../../log/visible-text.ts'
 import { formatTime } from '../../system/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
+import { apiCommand } from '../api-command.ts'
 import { type ClusterUser, ClusterUsers, type UserDetails } from '../client/cluster-users.ts'
-import { CONNECT_HELP, connectAsAdministrator } from '../client/connect.ts'
+import { connectAsAdministrator } from '../client/connect.ts'
 import { withConfig, type ConfigOptions } from '../config-options.ts'
 import type { CliContext } from '../context.ts'
-import { describe, withJson, type JsonOption, type Teaching } from '../describe.ts'
+import { describe, type JsonOption, type Teaching } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 import { print, textTable } from '../print.ts'
 import {
@@ -38,8 +39,7 @@ export function userCommand(context: CliContext): Command {
 }
 
 function leaf(name: string, teaching: Teaching): Command {
-  const command = describe(withJson(withConfig(new Command(name))), teaching)
-  return command.addHelpText('after', CONNECT_HELP)
+  return apiCommand(name, teaching, withConfig)
 }
 
 /** Like `leaf`, for one user or a selection of users. */

@@ -1,9 +1,9 @@
-import { Command } from 'commander'
+import type { Command } from 'commander'
+import { apiCommand } from '../api-command.ts'
 import type { ConfigOptions } from '../config-options.ts'
-import { connect, CONNECT_HELP } from '../client/connect.ts'
-import { withLocalServer } from '../client/local-server.ts'
+import { connect } from '../client/connect.ts'
 import type { CliContext } from '../context.ts'
-import { describe, withJson, type JsonOption } from '../describe.ts'
+import type { JsonOption } from '../describe.ts'
 import { OwnSchedules } from '../client/own-schedules.ts'
 import { print } from '../print.ts'
 import type { UserOption } from '../user-option.ts'
@@ -12,7 +12,7 @@ type Options = ConfigOptions & JsonOption & UserOption & { readonly replace?: bo
 
 /** `atelier job webhook-secret` */
 export function webhookSecretCommand(context: CliContext): Command {
-  return describe(withJson(withLocalServer(new Command('webhook-secret'))), {
+  return apiCommand('webhook-secret', {
     summary: 'show the secret that signs your webhooks',
     description:
       'Prints the secret that signs the webhooks of your jobs, as specified by Standard Webhooks. Receivers use it to verify that a message comes from this server. Keep it secret.',
@@ -24,7 +24,6 @@ export function webhookSecretCommand(context: CliContext): Command {
       ],
     ],
   })
-    .addHelpText('after', CONNECT_HELP)
     .option('--replace', 'replace the secret with a new one')
     .action(async (options: Options) => {
       const schedules = new OwnSchedules({ client: await connect(context, options) })
