@@ -34,6 +34,20 @@ export function queryInteger(least: number, most: number, standard: number) {
   )
 }
 
+/** Schema of `true` or `false` in the query, with the default `false`. */
+export function queryFlag(description: string) {
+  return z.enum(['true', 'false']).default('false').describe(description)
+}
+
+/** Schema of a name or a similar text of one line, without the spaces around it. */
+export function lineOfText(most: number) {
+  return z
+    .string()
+    .trim()
+    .max(most)
+    .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
+}
+
 /** Schema of one or more of these words, separated by commas. */
 export function queryList<const T extends readonly [string, ...string[]]>(words: T) {
   return z.preprocess(

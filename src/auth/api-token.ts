@@ -57,15 +57,6 @@ export interface NewApiToken {
   readonly origin?: Origin | undefined
 }
 
-/**
- * Receives hints about revocations. Hints may arrive late, twice or never. `resync` means that all cached tokens may be
- * outdated.
- */
-export interface TokenHints {
-  changed(id: string): void
-  resync(): void
-}
-
 /** Stores API tokens. Every method throws DATABASE_UNAVAILABLE if the database does not answer. */
 export interface ApiTokenStore {
   /** Stores a token, and deletes tokens that expired more than 30 days ago. */

@@ -2,7 +2,7 @@ import { customAlphabet } from 'nanoid'
 import type { Origin } from '../audit/audit-event.ts'
 import { AtelierError } from '../errors.ts'
 import { formatTime } from '../system/format-time.ts'
-import type { ApiToken, ApiTokenStore, IsRevoked, Scope, TokenHints } from './api-token.ts'
+import type { ApiToken, ApiTokenStore, IsRevoked, Scope } from './api-token.ts'
 import { bearerTokenHash, newBearerToken, readBearer } from './bearer.ts'
 import { TokenConnections } from './token-connections.ts'
 
@@ -29,7 +29,7 @@ interface KnownToken {
 }
 
 /** Manages API tokens and verifies those in requests. */
-export class ApiTokens implements TokenHints {
+export class ApiTokens {
   readonly #store: ApiTokenStore
   readonly #now: () => number
   readonly #isRevoked: IsRevoked

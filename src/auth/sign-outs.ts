@@ -12,12 +12,6 @@ export interface SignOut {
   readonly expiresAt: number
 }
 
-/** Receives hints about sign-outs. Hints may arrive late, twice or never. `resync` means: read all of them. */
-export interface SignOutHints {
-  changed(id: string): void
-  resync(): void
-}
-
 /** Stores sign-outs. Every method throws DATABASE_UNAVAILABLE if the database does not answer. */
 export interface SignOutStore {
   /** Stores a sign-out once, notifies the other nodes, and deletes expired records. */
@@ -39,7 +33,7 @@ const CLOCKS_MS = 60_000
  * start, single ones after each hint, and recent ones periodically in case a hint was lost. If the database does not
  * answer, a sign-out applies on this node at once and is stored later.
  */
-export class SignOuts implements SignOutHints {
+export class SignOuts {
   readonly #store: SignOutStore
   readonly #now: () => number
   readonly #onSignedOut: (signOut: SignOut) => void

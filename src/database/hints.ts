@@ -1,15 +1,7 @@
 import pgListen, { type Subscriber } from 'pg-listen'
 import type pg from 'pg'
 import { z } from 'zod'
-import type { TokenHints } from '../auth/api-token.ts'
-import type { SignOutHints } from '../auth/sign-outs.ts'
-import type { JobHints } from '../jobs/job-store.ts'
 import type { Log } from '../log.ts'
-import type { NodeHints } from '../nodes/cluster-node.ts'
-import type { NoticeHints } from '../notices/notice-store.ts'
-import type { ScheduleHints } from '../jobs/schedules/schedule-store.ts'
-import type { SessionHints } from '../sessions/session-store.ts'
-import type { HintedReader } from '../system/hinted-reader.ts'
 import type { Database } from './connect.ts'
 import { describeError } from './database-errors.ts'
 
@@ -68,18 +60,14 @@ const LISTEN_AGAIN = 2000
 /** After this time in ms without the connection for hints, the loss is logged. */
 const LOG_AFTER_MS = 5000
 
-/** The receivers of hints by kind. Hints without a receiver are ignored. */
-interface HintFollowers {
-  readonly session?: SessionHints
-  readonly job?: JobHints
-  readonly schedule?: ScheduleHints
-  readonly token?: TokenHints
-  readonly 'sign-out'?: SignOutHints
-  readonly user?: Pick<HintedReader, 'changed' | 'resync'>
-  readonly node?: NodeHints
-  readonly notice?: NoticeHints
-  readonly missed?: Pick<HintedReader, 'changed' | 'resync'>
+/** Receives hints about changes. Hints can be late, duplicated or lost; `resync` means: read everything again. */
+interface HintFollower {
+  changed(id: string): void
+  resync(): void
 }
+
+/** The receivers of hints by kind. Hints without a receiver are ignored. */
+type HintFollowers = Readonly<Partial<Record<Hint['kind'], HintFollower>>>
 
 /** Listens for hints on one connection, and reconnects whenever it is lost. */
 export class HintListener {

@@ -168,9 +168,3 @@ export interface NodeStore {
   /** Removes a node whose lease has ended; false if it has not, or if there is no such node. */
   remove(name: string): Promise<boolean>
 }
-
-/** Receives hints about nodes; see SessionHints. */
-export interface NodeHints {
-  changed(name: string): void
-  resync(): void
-}

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Config } from '../config.ts'
-import type { NodeHints, NodeRow, NodeStore } from './cluster-node.ts'
+import type { NodeRow, NodeStore } from './cluster-node.ts'
 
 const RETRY_MS = 1000
 
@@ -9,7 +9,7 @@ const RETRY_MS = 1000
  * Caches the nodes table for routing and for gossip seeds. Reads it again after each hint, and
  * whenever hints may have been lost. The cache stays available while the database is down.
  */
-export class KnownNodes extends EventEmitter<{ changed: [] }> implements NodeHints {
+export class KnownNodes extends EventEmitter<{ changed: [] }> {
   readonly #store: Pick<NodeStore, 'all'>
   readonly #stopping = new AbortController()
   #rows: ReadonlyMap<string, NodeRow> = new Map()

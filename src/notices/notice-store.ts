@@ -16,12 +16,3 @@ export interface NoticeStore {
   /** Deletes a notice; false if there is none with this id. */
   remove(id: string): Promise<boolean>
 }
-
-/**
- * Receives hints about changes. Hints can be late, duplicated or lost; `resync` means: read
- * everything again.
- */
-export interface NoticeHints {
-  changed(id: string): void
-  resync(): void
-}

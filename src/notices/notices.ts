@@ -3,7 +3,7 @@ import { customAlphabet } from 'nanoid'
 import { AtelierError } from '../errors.ts'
 import type { Log } from '../log.ts'
 import { inOrder, isShown, type NewNotice, type Notice } from './notice.ts'
-import type { NoticeHints, NoticeStore } from './notice-store.ts'
+import type { NoticeStore } from './notice-store.ts'
 
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
 /** Maximum time in ms until a change is read if its hint was lost. */
@@ -13,7 +13,7 @@ const READ_AGAIN_MS = 30_000
  * Caches the notices, so that pages get them immediately. Emits `changed` when the visible notices
  * change.
  */
-export class Notices extends EventEmitter<{ changed: [] }> implements NoticeHints {
+export class Notices extends EventEmitter<{ changed: [] }> {
   readonly #store: NoticeStore
   readonly #log: Log
   readonly #now: () => number

@@ -4,6 +4,7 @@ import type { GpuSupply } from './gpu-pool.ts'
 import type { ResourceOptions } from './resource-options.ts'
 import { mayChooseFreely, mayUseImage, type Profile } from './chosen-resources.ts'
 import { durationWords } from '../system/duration-words.ts'
+import { formatCount } from '../system/format-count.ts'
 import type { UserLimits } from './limits.ts'
 
 /** The most that one session or job can have; null means unlimited or unknown. */
@@ -234,7 +235,7 @@ export function optionProblems(
       add(field, `${cluster.name} does not support this option.`)
     }
   }
-  atMost('cpus', most.maxCpus, (value) => counted(value, 'processor'))
+  atMost('cpus', most.maxCpus, (value) => formatCount(value, 'processor'))
   atMost('memoryMib', most.maxMemoryMib, (value) => `${value} MiB of memory`)
   atMost('timeLimitSeconds', most.maxSeconds, durationWords)
   const knowsGpus = !decides || cluster.queues.includes(queue ?? '')
@@ -246,7 +247,7 @@ export function optionProblems(
     else if (types.length === 0) {
       const has = known.length === 0 ? 'Leave the type out.' : `Available: ${known.join(', ')}.`
       add('gpuType', `${where} has no GPUs of the type ${gpuType}. ${has}`)
-    } else if ((gpus ?? 1) > max) add('gpus', `${where} allows at most ${counted(max, 'GPU')}.`)
+    } else if ((gpus ?? 1) > max) add('gpus', `${where} allows at most ${formatCount(max, 'GPU')}.`)
   }
   if (image !== null && !cluster.anyImage && !cluster.images.includes(image)) {
     const has =
@@ -268,7 +269,3 @@ function certainIn(cluster: ClusterChoice, queue: string | null): MostResources 
 }
 
 const ELSEWHERE = ['account', 'qos', 'constraint', 'timeLimitSeconds'] as const
-
-function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? '' : 's'}`
-}

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Log } from '../log.ts'
 import type { Task } from '../system/task.ts'
 import { HintedReader } from '../system/hinted-reader.ts'
-import type { SessionHints, SessionStore } from './session-store.ts'
+import type { SessionStore } from './session-store.ts'
 import { isBehind } from './take-back/orphan-step.ts'
 import { isFinal, type Session } from './session.ts'
 
@@ -191,7 +191,7 @@ interface SessionCacheSyncParts {
 }
 
 /** Keeps the session cache equal to the sessions table. */
-export class SessionCacheSync extends HintedReader implements SessionHints {
+export class SessionCacheSync extends HintedReader {
   readonly #parts: SessionCacheSyncParts
 
   constructor(parts: SessionCacheSyncParts) {

@@ -146,12 +146,3 @@ export interface SessionStore {
    */
   touch(times: ReadonlyMap<string, Date>, what?: 'used' | 'busy'): Promise<void>
 }
-
-/**
- * Receives hints about changes. Hints can be late, duplicated or lost; `resync` means: read
- * everything again.
- */
-export interface SessionHints {
-  changed(id: string): void
-  resync(): void
-}

@@ -73,8 +73,8 @@ interface JoinedNode {
   leave(): Promise<void>
 }
 
-/** A node that has opened its database and joined its cluster, and does not serve requests yet. */
-export interface OpenedNode {
+/** What a node gets from its process. */
+export interface NodeProcess {
   readonly live: LiveConfig
   readonly files: NodeFiles
   readonly log: Log
@@ -83,6 +83,10 @@ export interface OpenedNode {
   readonly webDirectory: string
   /** The program that the command `atelier` runs in sessions. */
   readonly program: OwnProgram
+}
+
+/** A node that has opened its database and joined its cluster, and does not serve requests yet. */
+export interface OpenedNode extends NodeProcess {
   /** The name of this node. */
   readonly node: string
   readonly clusterKey: ClusterKey

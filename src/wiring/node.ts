@@ -1,10 +1,8 @@
 import type { SendHandle } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { OwnProgram } from '../ides/ide.ts'
 import type { Membership } from '../../cluster/index.ts'
 import { singleUser } from '../config/session-users.ts'
 import type { Config } from '../config.ts'
-import type { LiveConfig } from '../config/live-config.ts'
 import { awaitDatabase } from '../database/await-database.ts'
 import { HintListener } from '../database/hints.ts'
 import { migrate } from '../database/migrate.ts'
@@ -12,7 +10,6 @@ import { PostgresNodeStore } from '../database/stores/node-store.ts'
 import { SIGN_IN_LINK_MS } from '../database/stores/sign-in-links.ts'
 import type { InheritedSocket } from '../gateway/inherited-socket.ts'
 import { workbenchId } from '../jobs/job-runs.ts'
-import type { Log } from '../log.ts'
 import { PeerClient, resolvedByPeers } from '../nodes/peers/peer-client.ts'
 import { SealedHops } from '../nodes/peers/sealed-hops.ts'
 import { follow } from '../launcher/service/live-stream.ts'
@@ -21,8 +18,7 @@ import { reconcilerOf } from '../sessions/reconcile-sessions.ts'
 import { WriteActivity } from '../sessions/idle/activity.ts'
 import { ownCommand } from '../system/own-command.ts'
 import { buildServices, type NodeServices } from './build-services.ts'
-import type { NodeFiles } from './files.ts'
-import { joinCluster, type OpenedNode } from './joined-cluster.ts'
+import { joinCluster, type NodeProcess, type OpenedNode } from './joined-cluster.ts'
 import type { UnavailableServer } from './unavailable-server.ts'
 import { nameService } from '../system/accounts.ts'
 import { lookupShells } from '../system/lookup-shells.ts'
@@ -36,15 +32,7 @@ const STOP_GRACE_MS = 10_000
 const MIGRATION_MS = 3_600_000
 
 /** Options of a node, supplied by its process. */
-export interface NodeOptions {
-  readonly live: LiveConfig
-  readonly files: NodeFiles
-  readonly log: Log
-  readonly version: string
-  /** Folder of the built pages. */
-  readonly webDirectory: string
-  /** The program that the command `atelier` runs in sessions. */
-  readonly program: OwnProgram
+export interface NodeOptions extends NodeProcess {
   /** True for the first node of `atelier start`, which creates a sign-in link. */
   readonly withSignInLink: boolean
   /**

@@ -10,6 +10,7 @@ import {
   noticesAnswer,
 } from './notice-json.ts'
 import { requireAdministrator } from '../others.ts'
+import { queryFlag } from '../request-fields.ts'
 
 /** Dependencies of the notice routes. */
 export interface NoticeParts {
@@ -27,10 +28,7 @@ const listNotices = {
   path: '/notices',
   summary: 'List the current notices, highest severity first',
   query: {
-    all: z
-      .enum(['true', 'false'])
-      .default('false')
-      .describe('For administrators: include past and future notices.'),
+    all: queryFlag('For administrators: include past and future notices.'),
   },
   errors: ['ADMINISTRATORS_ONLY'],
   answers: { 200: { description: 'The notices.', body: noticesAnswer } },

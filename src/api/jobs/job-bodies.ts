@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { JOB_KINDS } from '../../jobs/workbench-job.ts'
 import { describedAs } from '../json-schemas.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
+import { lineOfText } from '../request-fields.ts'
 
 const text = (most: number) =>
   z
@@ -21,11 +22,7 @@ const KIND =
 const script = path.describe('Path of the script to run.')
 const command = text(200).min(1).describe('Name of an allowed command to run.')
 const common = {
-  name: z
-    .string()
-    .trim()
-    .max(100)
-    .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
+  name: lineOfText(100)
     .default('')
     .describe('A name of your choice. Default: the name of the script or command.'),
   args: z

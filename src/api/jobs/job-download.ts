@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { OutputReader } from '../../jobs/output/output-reader.ts'
 import type { Api } from '../api.ts'
 import { OUTPUT_ERRORS, type JobOutputAccess, type NamedJob } from './job-access.ts'
-import { LAST_PLACE, queryPlace } from '../request-fields.ts'
+import { LAST_PLACE, queryFlag, queryPlace } from '../request-fields.ts'
 
 const readJobOutput = {
   id: 'readJobOutput',
@@ -16,10 +16,7 @@ const readJobOutput = {
     to: queryPlace(LAST_PLACE).describe(
       'The byte after the last one. Default: the end of the output.',
     ),
-    download: z
-      .enum(['true', 'false'])
-      .default('false')
-      .describe('`true` to download the output as a file.'),
+    download: queryFlag('`true` to download the output as a file.'),
   },
   errors: OUTPUT_ERRORS,
   atHolder: 'job',

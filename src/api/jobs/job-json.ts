@@ -141,6 +141,6 @@ export function jobJson(job: WorkbenchJob, extras: JobExtras): JobJson {
   }
 }
 
-function iso(date: Date | null): string | null {
+export function iso(date: Date | null): string | null {
   return date?.toISOString() ?? null
 }

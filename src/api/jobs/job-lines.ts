@@ -4,7 +4,7 @@ import { readLines, type OutputLines } from '../../jobs/output/read-lines.ts'
 import { searchLines, type FoundLines } from '../../jobs/output/search-lines.ts'
 import type { Api } from '../api.ts'
 import { OUTPUT_ERRORS, type JobOutputAccess } from './job-access.ts'
-import { queryInteger, queryPlace } from '../request-fields.ts'
+import { queryFlag, queryInteger, queryPlace } from '../request-fields.ts'
 
 /** Time limit of one search in ms. The client continues it with another request. */
 const SEARCH_MS = 1500
@@ -65,10 +65,7 @@ const searchJobOutput = {
       .describe('The text to find; not a regular expression.'),
     from: queryPlace().describe('The first line to search, counted from 0.'),
     limit: queryInteger(1, 1000, 100).describe('Maximum number of lines.'),
-    case: z
-      .enum(['true', 'false'])
-      .default('false')
-      .describe('`true` for a case-sensitive search.'),
+    case: queryFlag('`true` for a case-sensitive search.'),
   },
   errors: OUTPUT_ERRORS,
   atHolder: 'job',

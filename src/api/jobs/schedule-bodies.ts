@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { MISSED_RULES, OVERLAP_RULES } from '../../jobs/schedules/schedule.ts'
 import type { RequestEdit } from '../../jobs/schedules/schedules.ts'
+import { lineOfText } from '../request-fields.ts'
 import { jobBody } from './job-bodies.ts'
 
 const cron = z
@@ -26,12 +27,7 @@ const overlap = z
   .enum(OVERLAP_RULES)
   .describe('What to do if the previous run is still going: skip the new run, or run both.')
 const enabled = z.boolean().describe('False if the schedule is paused.')
-const name = z
-  .string()
-  .trim()
-  .max(100)
-  .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
-  .describe('A name of your choice. Default: the name of what it runs.')
+const name = lineOfText(100).describe('A name of your choice. Default: the name of what it runs.')
 
 /** A new schedule. */
 export const createScheduleBody = z

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { MISSED_RULES, OVERLAP_RULES, type Schedule } from '../../jobs/schedules/schedule.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
-import { jobAnswer } from './job-json.ts'
+import { iso, jobAnswer } from './job-json.ts'
 
 const time = z.iso.datetime()
 
@@ -74,8 +74,4 @@ export function scheduleJson(schedule: Schedule, reader: string): ScheduleJson {
     lastProblemAt: iso(lastProblemAt),
     createdAt: createdAt.toISOString(),
   }
-}
-
-function iso(time: Date | null): string | null {
-  return time?.toISOString() ?? null
 }

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import type { Nodes } from '../../nodes/nodes.ts'
 import type { Api } from '../api.ts'
+import { lineOfText } from '../request-fields.ts'
 import { nodeAnswer, nodeJson, nodesAnswer, nodeSessionJson, nodeWorkAnswer } from './node-json.ts'
 import type { SessionExtras } from '../sessions/session-json.ts'
 
@@ -56,11 +57,7 @@ const drainBody = z
       .describe(
         'When the remaining sessions and jobs are stopped; null to withdraw the deadline. If it is missing, an earlier one stays.',
       ),
-    reason: z
-      .string()
-      .trim()
-      .max(200)
-      .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
+    reason: lineOfText(200)
       .nullish()
       .describe('What the affected users are told. If it is missing, an earlier one stays.'),
   })

@@ -10,6 +10,7 @@ import { ideName } from './ide-name.ts'
 import { titleOfApp } from '../../ides/apps/chosen-app.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
+import { lineOfText } from '../request-fields.ts'
 import { type ClusterOutlook, NO_OUTLOOK, type Outlook, outlookFields } from './cluster-outlook.ts'
 import { usedProgramAnswer } from './versions.ts'
 
@@ -226,11 +227,7 @@ export function reportJson({ cpuPercent, memoryBytes, ...report }: Omit<SessionR
   }
 }
 
-const name = z
-  .string()
-  .trim()
-  .max(100)
-  .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
+const name = lineOfText(100)
   .transform((text) => (text === '' ? null : text))
   .nullable()
   .describe('A name of your choice.')

@@ -5,7 +5,13 @@ import { isFinal, type Session, SESSION_STATES } from '../../sessions/session.ts
 import { ideName } from './ide-name.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
-import { fingerprintOf, idempotencyKey, queryInteger, queryList } from '../request-fields.ts'
+import {
+  fingerprintOf,
+  idempotencyKey,
+  queryFlag,
+  queryInteger,
+  queryList,
+} from '../request-fields.ts'
 import { checkChoice, type ClusterChoiceParts } from './cluster-choices.ts'
 import {
   amongAll,
@@ -154,10 +160,7 @@ const stopSession = {
   description: 'Administrators with the scope "admin" can stop the sessions of other users.',
   params,
   query: {
-    force: z
-      .enum(['true', 'false'])
-      .default('false')
-      .describe('Kill it at once, without asking it to stop first.'),
+    force: queryFlag('Kill it at once, without asking it to stop first.'),
   },
   headers: { 'if-match': ifMatch },
   errors: ['SESSION_NOT_FOUND', 'VERSION_CONFLICT', 'PRECONDITION_FAILED'],

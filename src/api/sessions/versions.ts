@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { versionJson } from '../../ides/environments/language-version.ts'
 import type { Versions } from '../../ides/environments/versions.ts'
 import type { Api } from '../api.ts'
+import { queryFlag } from '../request-fields.ts'
 
 /** Dependencies of the version list. */
 export interface VersionParts {
@@ -84,10 +85,7 @@ export function versionRoutes(api: Api, { versions }: VersionParts): void {
       path: '/versions',
       summary: 'List the Python and R versions for sessions',
       query: {
-        rescan: z
-          .enum(['true', 'false'])
-          .default('false')
-          .describe('`true` to search again instead of using results from the last minute.'),
+        rescan: queryFlag('`true` to search again instead of using results from the last minute.'),
       },
       errors: ['LAUNCHER_UNAVAILABLE'],
       answers: {

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { type ApiToken, SCOPE_HELP, SCOPES } from '../../auth/api-token.ts'
+import { lineOfText } from '../request-fields.ts'
 
 const time = z.iso.datetime()
 const scopes = z.array(z.enum(SCOPES)).min(1).describe(SCOPE_HELP)
@@ -7,13 +8,7 @@ const scopes = z.array(z.enum(SCOPES)).min(1).describe(SCOPE_HELP)
 /** A new API token. */
 export const createTokenBody = z
   .strictObject({
-    name: z
-      .string()
-      .trim()
-      .min(1)
-      .max(100)
-      .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
-      .describe('A name of your choice.'),
+    name: lineOfText(100).min(1).describe('A name of your choice.'),
     scopes,
     expiresInDays: z
       .int()

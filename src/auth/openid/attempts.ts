@@ -36,6 +36,12 @@ export function atPublicAddress(
   return url.href
 }
 
+export interface RequestingBrowser {
+  readonly headers: IncomingHttpHeaders
+  /** Whether it uses TLS. */
+  readonly secure: boolean
+}
+
 /**
  * Keeps each attempt in an encrypted cookie of the browser that began it. Any node can finish it, and no other browser
  * can. Each attempt has its own cookie, so that several tabs can sign in at the same time.
@@ -58,7 +64,7 @@ export class AttemptCookies<Attempt extends { readonly state: string } = SignInA
   /** Returns the Set-Cookie headers that store a new attempt and delete the oldest ones if there are too many. */
   async store(
     attempt: Attempt,
-    { headers, secure }: { readonly headers: IncomingHttpHeaders; readonly secure: boolean },
+    { headers, secure }: RequestingBrowser,
   ): Promise<readonly string[]> {
     const { state, ...rest } = attempt
     const sealed = await new EncryptJWT(rest)
@@ -77,10 +83,7 @@ export class AttemptCookies<Attempt extends { readonly state: string } = SignInA
   }
 
   /** Returns the attempt with this state if this browser began it and it has not expired. */
-  async find(
-    state: string,
-    { headers, secure }: { readonly headers: IncomingHttpHeaders; readonly secure: boolean },
-  ): Promise<Attempt | undefined> {
+  async find(state: string, { headers, secure }: RequestingBrowser): Promise<Attempt | undefined> {
     if (!STATE.test(state)) return undefined
     const sealed = parse(headers.cookie ?? '')[this.#nameOf(state, secure)]
     if (!sealed) return undefined

@@ -1,4 +1,3 @@
-import type { IncomingHttpHeaders } from 'node:http'
 import { nanoid } from 'nanoid'
 import type { LiveConfig } from '../../config/live-config.ts'
 import { renewsOffline } from '../../config/tables/auth-table.ts'
@@ -9,18 +8,16 @@ import { SealedText } from '../sealed-text.ts'
 import type { KnownUsers } from '../users/known-users.ts'
 import { withoutAlias } from '../users/user.ts'
 import { withCanonicalName } from './account-sources.ts'
-import { atPublicAddress, AttemptCookies, type SignInAttempt } from './attempts.ts'
+import {
+  atPublicAddress,
+  AttemptCookies,
+  type RequestingBrowser,
+  type SignInAttempt,
+} from './attempts.ts'
 import { reasonOf } from './failures.ts'
 import { claimRules, type Identity, identityOf, lacksGroups, tooManyGroups } from './identity.ts'
 import { type OpenIdProvider, type ProviderAnswer, redirectUri } from './provider.ts'
 import type { ProviderUsers } from './users.ts'
-
-/** The browser of a request. */
-interface RequestingBrowser {
-  readonly headers: IncomingHttpHeaders
-  /** Whether it uses TLS. */
-  readonly secure: boolean
-}
 
 /** A finished sign-in at the provider. */
 export interface OpenIdProof extends ProviderProof {

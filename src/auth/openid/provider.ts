@@ -11,6 +11,7 @@ import type { SignInAttempt } from './attempts.ts'
 import { clientSecret } from './client-secret.ts'
 import { explainFailure, Misconfigured } from './failures.ts'
 import { claimRules, type Claims, lacksAddress } from './identity.ts'
+import { KnownMetadata } from './known-metadata.ts'
 import { LogoutTokens, type ProviderLogout } from './logout-token.ts'
 import { fetchFromProvider } from './provider-fetch.ts'
 import { mayHaveUsedToken } from './refusals.ts'
@@ -58,7 +59,7 @@ export type Provider = Pick<OpenIdProvider, keyof OpenIdProvider>
 export class OpenIdProvider {
   readonly #live: Pick<LiveConfig, 'config'>
   readonly #logoutTokens = new LogoutTokens()
-  #known: KnownMetadata | undefined
+  readonly #known = new KnownMetadata(discover)
 
   constructor({ live }: { readonly live: Pick<LiveConfig, 'config'> }) {
     this.#live = live
@@ -236,20 +237,7 @@ export class OpenIdProvider {
 
   /** Returns the provider's metadata, at most `age` ms old. */
   async #metadata(age: number): Promise<ServerMetadata> {
-    const issuer = this.#live.config.auth.openid_issuer ?? ''
-    const known = this.#known
-    if (known?.issuer === issuer && performance.now() - known.readAt < age) return known.metadata
-    // Until the provider answers, everybody waits for the same request.
-    const asked: KnownMetadata = { issuer, readAt: Infinity, metadata: discover(issuer) }
-    this.#known = asked
-    try {
-      const metadata = await asked.metadata
-      asked.readAt = performance.now()
-      return metadata
-    } catch (error) {
-      this.#known = undefined
-      throw error
-    }
+    return this.#known.at(this.#live.config.auth.openid_issuer ?? '', age)
   }
 }
 
@@ -258,13 +246,6 @@ export const SIGNED_OUT = 'signed-out'
 
 function canSignOut(configuration: Configuration): boolean {
   return configuration.serverMetadata().end_session_endpoint !== undefined
-}
-
-interface KnownMetadata {
-  readonly issuer: string
-  /** In ms of the monotonic clock; Infinity until the provider answers. */
-  readAt: number
-  readonly metadata: Promise<ServerMetadata>
 }
 
 async function discover(issuer: string): Promise<ServerMetadata> {

@@ -1,6 +1,7 @@
 import type { LiveConfig } from '../../config/live-config.ts'
 import { AtelierError } from '../../errors.ts'
 import { explainFailure } from '../openid/failures.ts'
+import { KnownMetadata } from '../openid/known-metadata.ts'
 import { ownOptions } from './own-side.ts'
 import { metadataPlace, type ProviderMetadata, readMetadata } from './provider-metadata.ts'
 import { UnknownSignature, verifyResponse } from './response.ts'
@@ -8,13 +9,6 @@ import type { XmlElement } from './xml.ts'
 
 /** How long the provider's metadata is used, and with it a certificate that the provider has withdrawn. */
 const FRESH_MS = 60_000
-
-interface KnownMetadata {
-  readonly place: string
-  /** In ms of the monotonic clock; Infinity until it is read. */
-  readAt: number
-  readonly metadata: Promise<ProviderMetadata>
-}
 
 /** Dependencies of the SAML identity provider. */
 export interface SamlProviderParts {
@@ -29,7 +23,7 @@ export interface SamlProviderParts {
  */
 export class SamlProvider {
   readonly #parts: SamlProviderParts
-  #known: KnownMetadata | undefined
+  readonly #known = new KnownMetadata(readMetadata)
 
   constructor(parts: SamlProviderParts) {
     this.#parts = parts
@@ -106,19 +100,6 @@ export class SamlProvider {
 
   /** Returns the provider's metadata, at most `age` ms old. */
   async #metadata(age: number): Promise<ProviderMetadata> {
-    const place = metadataPlace(this.#parts.live.config.auth)
-    const known = this.#known
-    if (known?.place === place && performance.now() - known.readAt < age) return known.metadata
-    // Until the provider responds, all callers wait for the same request.
-    const asked: KnownMetadata = { place, readAt: Infinity, metadata: readMetadata(place) }
-    this.#known = asked
-    try {
-      const metadata = await asked.metadata
-      asked.readAt = performance.now()
-      return metadata
-    } catch (error) {
-      this.#known = undefined
-      throw error
-    }
+    return this.#known.at(metadataPlace(this.#parts.live.config.auth), age)
   }
 }

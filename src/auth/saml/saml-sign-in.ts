@@ -1,10 +1,14 @@
 import { randomBytes } from 'node:crypto'
-import type { IncomingHttpHeaders } from 'node:http'
 import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import type { ProviderProof } from '../arrivals.ts'
 import type { ClusterKey } from '../cluster-key.ts'
-import { ATTEMPT_SECONDS, AttemptCookies, atPublicAddress } from '../openid/attempts.ts'
+import {
+  atPublicAddress,
+  ATTEMPT_SECONDS,
+  AttemptCookies,
+  type RequestingBrowser,
+} from '../openid/attempts.ts'
 import { tooManyGroups } from '../openid/identity.ts'
 import { userIn } from './assertion.ts'
 import { SamlProvider, type SamlProviderParts } from './provider.ts'
@@ -13,13 +17,6 @@ import { SamlProvider, type SamlProviderParts } from './provider.ts'
 export interface AnsweredRequests {
   /** Adds a request for `seconds`. Returns false if it is already there. Throws DATABASE_UNAVAILABLE. */
   add(requestId: string, seconds: number): Promise<boolean>
-}
-
-/** The browser of a request. */
-interface RequestingBrowser {
-  readonly headers: IncomingHttpHeaders
-  /** Whether it uses TLS. */
-  readonly secure: boolean
 }
 
 /** An attempt, whose state is the id of its request. */

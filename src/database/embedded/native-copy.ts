@@ -1,9 +1,10 @@
-import { cp, mkdir, readFile, rename, rm, stat, symlink } from 'node:fs/promises'
+import { cp, mkdir, readFile, rename, rm, symlink } from 'node:fs/promises'
 import { dirname, extname, join, relative } from 'node:path'
 import { nanoid } from 'nanoid'
 import { z } from 'zod'
 import { systemCode } from '../../errors.ts'
 import { openToAll } from '../../system/open-to-all.ts'
+import { exists } from './server-directory.ts'
 
 const packageSchema = z.object({ version: z.string().regex(/^[\w.-]+$/) })
 const linksSchema = z.array(z.object({ source: z.string(), target: z.string() }))
@@ -56,11 +57,4 @@ async function makeLinks(native: string): Promise<void> {
       if (systemCode(error) !== 'EEXIST') throw error
     })
   }
-}
-
-async function exists(path: string): Promise<boolean> {
-  return stat(path).then(
-    () => true,
-    () => false,
-  )
 }

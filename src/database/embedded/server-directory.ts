@@ -96,7 +96,7 @@ export async function removeStaleFiles(directory: ServerDirectory): Promise<bool
   return pid !== undefined
 }
 
-async function exists(path: string): Promise<boolean> {
+export async function exists(path: string): Promise<boolean> {
   return access(path).then(
     () => true,
     () => false,

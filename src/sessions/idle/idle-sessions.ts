@@ -176,14 +176,7 @@ function stoppingSentence(cause: StopCause, limits: IdleLimits): string {
 }
 
 /** The dependencies of `StopIdle`. */
-interface StopIdleParts {
-  readonly node: string
-  readonly sessionCache: SessionCache
-  readonly watch: IdleWatch
-  readonly signs: BusySigns
-  readonly store: Pick<SessionStore, 'some' | 'update'>
-  /** Throws while the Launcher or the database does not respond. */
-  readonly canSee: () => Promise<unknown>
+interface StopIdleParts extends Omit<MarkIdleParts, 'activity'> {
   readonly log: Log
 }
 
