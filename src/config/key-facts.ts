@@ -27,6 +27,10 @@ export const absolutePath = z.string().startsWith('/')
 /** Describes `absolutePath` in messages. */
 export const ABSOLUTE_PATH = 'an absolute path, such as "/srv/atelier"'
 
+/** An absolute path that may be left out. */
+export const optionalPath = (facts: KeyFacts) =>
+  absolutePath.optional().register(KEY_FACTS, { ...facts, right: ABSOLUTE_PATH })
+
 /** A Linux account name that findAccount accepts. */
 export const accountName = z.string().regex(/^[^-\0:/\s][^\0:/\s]*$/)
 /** Describes `accountName` in messages. */

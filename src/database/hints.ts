@@ -67,7 +67,7 @@ interface HintFollower {
 }
 
 /** The receivers of hints by kind. Hints without a receiver are ignored. */
-type HintFollowers = Readonly<Partial<Record<Hint['kind'], HintFollower>>>
+type HintFollowers = Readonly<Partial<Record<Exclude<Hint['kind'], 'echo'>, HintFollower>>>
 
 /** Listens for hints on one connection, and reconnects whenever it is lost. */
 export class HintListener {

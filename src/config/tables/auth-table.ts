@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
+import { KEY_FACTS, optionalPath } from '../key-facts.ts'
 import { A_NETWORK, networks } from '../networks.ts'
 
 const YEAR_SECONDS = 365 * 86_400
@@ -178,12 +178,11 @@ export const authTable = z
       example: 'atelier',
       reloadable: true,
     }),
-    openid_client_secret_file: absolutePath.optional().register(KEY_FACTS, {
+    openid_client_secret_file: optionalPath({
       description:
         'A file that contains the client secret. The node reads it at each sign-in. Other users must not be able to read it.',
       otherwise: 'none, for a client that has no secret',
       example: '/etc/atelier/openid-client-secret',
-      right: ABSOLUTE_PATH,
       reloadable: true,
     }),
     openid_scopes: z
@@ -255,25 +254,22 @@ export const authTable = z
         'The user id and group id of all users whose accounts come from the source shared of auth.openid_accounts.',
       right: 'a whole number from 1 to 2147483647',
     }),
-    openid_accounts_directory: absolutePath.optional().register(KEY_FACTS, {
+    openid_accounts_directory: optionalPath({
       description:
         'A directory in which the node writes the accounts of these users to the files passwd and group. In a container, the name service of the Launcher reads them there (libnss-extrausers).',
       otherwise: 'none',
       example: '/var/lib/extrausers',
-      right: ABSOLUTE_PATH,
     }),
-    openid_passwd_file: absolutePath.optional().register(KEY_FACTS, {
+    openid_passwd_file: optionalPath({
       description: 'A file of accounts in the format of passwd(5), for auth.openid_accounts.',
       otherwise: 'none; the source files needs one',
       example: '/etc/atelier/passwd',
-      right: ABSOLUTE_PATH,
       reloadable: true,
     }),
-    openid_group_file: absolutePath.optional().register(KEY_FACTS, {
+    openid_group_file: optionalPath({
       description: 'A file with the groups of these accounts, in the format of group(5).',
       otherwise: 'none',
       example: '/etc/atelier/group',
-      right: ABSOLUTE_PATH,
       reloadable: true,
     }),
     oauth_service: z.enum(['github', 'gitea', 'other']).optional().register(KEY_FACTS, {
@@ -304,12 +300,11 @@ export const authTable = z
       right: 'a URL of https',
       reloadable: true,
     }),
-    saml_metadata_file: absolutePath.optional().register(KEY_FACTS, {
+    saml_metadata_file: optionalPath({
       description:
         'A file with the metadata of the SAML identity provider, instead of auth.saml_metadata_url. The node reads it at each sign-in.',
       otherwise: 'none',
       example: '/etc/atelier/saml-provider.xml',
-      right: ABSOLUTE_PATH,
       reloadable: true,
     }),
     saml_entity_id: z.string().max(1024).regex(/^\S+$/).optional().register(KEY_FACTS, {
@@ -338,19 +333,17 @@ export const authTable = z
       example: 'urn:oasis:names:tc:SAML:attribute:subject-id',
       reloadable: true,
     }),
-    saml_key_file: absolutePath.optional().register(KEY_FACTS, {
+    saml_key_file: optionalPath({
       description:
         'A file with an RSA key in PEM, with which Atelier signs its SAML requests and decrypts assertions. All nodes need the same key, and other users must not be able to read it.',
       otherwise: 'requests are not signed, and assertions must not be encrypted',
       example: '/etc/atelier/saml.key',
-      right: ABSOLUTE_PATH,
       reloadable: true,
     }),
-    saml_certificate_file: absolutePath.optional().register(KEY_FACTS, {
+    saml_certificate_file: optionalPath({
       description: "The certificate of auth.saml_key_file in PEM, for Atelier's own metadata.",
       otherwise: 'none; auth.saml_key_file needs one',
       example: '/etc/atelier/saml.pem',
-      right: ABSOLUTE_PATH,
       reloadable: true,
     }),
   })

@@ -1,13 +1,5 @@
 import { z } from 'zod'
-import {
-  A_URL,
-  ABSOLUTE_PATH,
-  absolutePath,
-  accountName,
-  AN_ACCOUNT,
-  KEY_FACTS,
-  nodeUrl,
-} from '../key-facts.ts'
+import { A_URL, accountName, AN_ACCOUNT, KEY_FACTS, nodeUrl, optionalPath } from '../key-facts.ts'
 
 /** `[node]`: this node. */
 export const nodeTable = z
@@ -39,12 +31,11 @@ export const clusterTable = z
       description:
         'Whether this node forms a cluster with all other nodes that have the same database (database.url) and cluster key.',
     }),
-    key_file: absolutePath.optional().register(KEY_FACTS, {
+    key_file: optionalPath({
       description:
         'The file with the cluster key, the same on every node. The first node creates it. Copy it to the others.',
       otherwise: 'cluster.key in data.directory',
       example: '/etc/atelier/cluster.key',
-      right: ABSOLUTE_PATH,
     }),
     seeds: z
       .array(z.string().regex(/^[^\s/]+:\d{1,5}$/))
@@ -76,12 +67,11 @@ export const gossipTable = z
     port: z.int().min(0).max(65_535).default(7946).register(KEY_FACTS, {
       description: 'The UDP port for gossip; 0 selects any free port.',
     }),
-    key_file: absolutePath.optional().register(KEY_FACTS, {
+    key_file: optionalPath({
       description:
         'A file with keys of 32 bytes in base64, one per line. The first key encrypts gossip, and all keys decrypt it, so you can change the key while the cluster runs.',
       otherwise: 'a key derived from the cluster key',
       example: '/etc/atelier/gossip.keys',
-      right: ABSOLUTE_PATH,
     }),
   })
   .prefault({})
@@ -96,25 +86,22 @@ export const peerTable = z
         'none: nodes reach each other at server.port, over TLS if server.certificate_file is set',
       example: 8788,
     }),
-    certificate_file: absolutePath.optional().register(KEY_FACTS, {
+    certificate_file: optionalPath({
       description:
         'The certificate of this node for other nodes, in PEM. It must name the host of node.url.',
       otherwise: 'none',
       example: '/etc/atelier/node.pem',
-      right: ABSOLUTE_PATH,
     }),
-    key_file: absolutePath.optional().register(KEY_FACTS, {
+    key_file: optionalPath({
       description: 'The private key of peer.certificate_file, in PEM.',
       otherwise: 'none',
       example: '/etc/atelier/node.key',
-      right: ABSOLUTE_PATH,
     }),
-    ca_file: absolutePath.optional().register(KEY_FACTS, {
+    ca_file: optionalPath({
       description:
         "The certificates of the authorities that sign the nodes' certificates, in PEM. With peer.port, use an authority that signs certificates for nodes only.",
       otherwise: 'the authorities that this system trusts; peer.port needs one',
       example: '/etc/atelier/nodes-ca.pem',
-      right: ABSOLUTE_PATH,
     }),
   })
   .prefault({})
@@ -162,7 +149,6 @@ export const routingTable = z
         'Whether a node serves browsers that use its own address. If not, it redirects them to the address of the cluster.',
       otherwise: 'true in load-balancer mode, false in single-node mode',
       example: true,
-      right: 'true or false',
     }),
   })
   .prefault({})
@@ -177,12 +163,11 @@ export const placementTable = z
         description:
           'Which node gets a new session. sessions: the node with the fewest sessions. system-load: the node with the least load per processor. user-hash: always the same node for the same user. random: any node. custom: the node that placement.program chooses.',
       }),
-    program: absolutePath.optional().register(KEY_FACTS, {
+    program: optionalPath({
       description:
         'The program that chooses a node. Its environment has ATELIER_USER and ATELIER_NODES (names separated by commas), and it prints one of the names.',
       otherwise: 'none; the strategy custom needs one',
       example: '/usr/local/bin/place-session',
-      right: ABSOLUTE_PATH,
     }),
     timeout_seconds: z.number().positive().max(60).default(2).register(KEY_FACTS, {
       description:

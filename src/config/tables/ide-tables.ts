@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { IDE_NAMES } from '../ide-names.ts'
-import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
+import { KEY_FACTS, optionalPath } from '../key-facts.ts'
 
 /** A package for pip, with its extras and versions. URLs are not allowed, because they could contain a password. */
 const REQUIREMENT = /^[A-Za-z\d][\w.-]*(?:\[[\w,. -]+\])?(?: ?[<>=!~][\w<>=!~.*+, ]+)?$/
@@ -43,11 +43,10 @@ const repository = (description: string, example: string) =>
 /** `[ides]`: which IDEs are available. */
 export const idesTable = z
   .strictObject({
-    directory: absolutePath.optional().register(KEY_FACTS, {
+    directory: optionalPath({
       description: 'Where IDEs are installed.',
       otherwise: 'the folder ides in data.directory',
       example: '/opt/atelier/ides',
-      right: ABSOLUTE_PATH,
     }),
     install: z.boolean().default(true).register(KEY_FACTS, {
       description: 'Whether atelier start installs the IDEs that are missing.',
@@ -103,20 +102,18 @@ export const idesTable = z
         right:
           'a URL that begins with http:// or https:// and has no password, because users can read it',
       }),
-    vscode_vsix_directory: absolutePath.optional().register(KEY_FACTS, {
+    vscode_vsix_directory: optionalPath({
       description:
         'A folder of .vsix files. The installer then installs all of them for all users, and uses no gallery.',
       otherwise: 'the installer uses the gallery',
       example: '/srv/vscode-extensions',
-      right: ABSOLUTE_PATH,
     }),
-    rserver: absolutePath.optional().register(KEY_FACTS, {
+    rserver: optionalPath({
       description:
         'The program of RStudio Server 2024.12 or newer. Sessions then use only this server, and "atelier start" does not install RStudio.',
       otherwise:
         "rserver on the system's PATH or in /usr/lib/rstudio-server/bin, else the RStudio that Atelier installs",
       example: '/opt/rstudio-server/bin/rserver',
-      right: ABSOLUTE_PATH,
     }),
   })
   .prefault({})

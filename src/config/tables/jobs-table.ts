@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { jobCommandsTable } from './job-commands-table.ts'
-import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
+import { KEY_FACTS, optionalPath } from '../key-facts.ts'
 
 const DECADE_DAYS = 3650
 
@@ -15,11 +15,10 @@ const days = (standard: number, least: number, description: string) =>
 
 /** The keys of `[jobs]` that decide where and how long job output is kept. */
 const outputKeys = {
-  directory: absolutePath.optional().register(KEY_FACTS, {
+  directory: optionalPath({
     description: "The directory for job output. Only the node's account may have access to it.",
     otherwise: 'the folder job-output in data.directory',
     example: '/srv/atelier/job-output',
-    right: ABSOLUTE_PATH,
   }),
   shared: z.boolean().default(false).register(KEY_FACTS, {
     description:

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { AGENT_PORTS, isPortRange } from '../../launcher/agent/agent-protocol.ts'
 import { LOG_LEVELS } from '../../log.ts'
-import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
+import { KEY_FACTS, optionalPath } from '../key-facts.ts'
 
 const oneLine = z.string().regex(/^[^\r\n]*$/)
 /** The keys that only apply to some types. */
@@ -25,11 +25,10 @@ export const launcherClustersTable = z
             description:
               "What runs its jobs. local: this machine. slurm: a Slurm cluster. kubernetes: a Kubernetes cluster. grid-engine: a Grid Engine cluster. plugin: any program that implements Posit's Launcher Plugin API 3.",
           }),
-        exe: absolutePath.optional().register(KEY_FACTS, {
+        exe: optionalPath({
           description: 'The program of its plugin, for type "plugin".',
           otherwise: "Atelier's own plugin, for all other types",
           example: '/opt/plugins/slurm-plugin',
-          right: ABSOLUTE_PATH,
         }),
         args: z
           .array(oneLine)
@@ -41,17 +40,15 @@ export const launcherClustersTable = z
             example: ['--verbose=1'],
             right: 'a list of arguments, such as ["--verbose=1"]',
           }),
-        config_file: absolutePath.optional().register(KEY_FACTS, {
+        config_file: optionalPath({
           description: "Its plugin's own configuration file, passed as --config-file.",
           otherwise: "the plugin's own default; --config-file is not passed",
           example: '/etc/atelier/launcher.slurm.conf',
-          right: ABSOLUTE_PATH,
         }),
-        scratch_path: absolutePath.optional().register(KEY_FACTS, {
+        scratch_path: optionalPath({
           description: 'The directory in which its plugin keeps its state.',
           otherwise: 'jobs-NAME in data.directory, or jobs for the cluster Local',
           example: '/var/lib/atelier/slurm',
-          right: ABSOLUTE_PATH,
         }),
         shared_jobs: z.boolean().optional().register(KEY_FACTS, {
           description:
@@ -59,19 +56,17 @@ export const launcherClustersTable = z
           otherwise: 'false: the jobs of a lost node are lost',
           example: true,
         }),
-        node_path: absolutePath.optional().register(KEY_FACTS, {
+        node_path: optionalPath({
           description:
             'The program Node on the hosts that run its sessions, for the types "plugin" and "grid-engine".',
           otherwise: 'the same path as on this server',
           example: '/shared/node/bin/node',
-          right: ABSOLUTE_PATH,
         }),
-        installation_path: absolutePath.optional().register(KEY_FACTS, {
+        installation_path: optionalPath({
           description:
             'The directory of Atelier, which contains dist, on the hosts that run its sessions, for the types "plugin" and "grid-engine".',
           otherwise: 'the same path as on this server',
           example: '/shared/atelier',
-          right: ABSOLUTE_PATH,
         }),
         agent_ports: z.string().refine(isPortRange).optional().register(KEY_FACTS, {
           description:

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { launcherClustersTable } from './launcher-clusters-table.ts'
 import { SERVICE_NAME } from '../../system/pam/service-files.ts'
-import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
+import { KEY_FACTS, optionalPath } from '../key-facts.ts'
 
 /** `[launcher]`: the service that starts jobs. */
 export const launcherTable = z
@@ -16,12 +16,11 @@ export const launcherTable = z
       description:
         'The smallest uid that may have sessions, if every user has their own account. Smaller uids belong to system accounts.',
     }),
-    key_file: absolutePath.optional().register(KEY_FACTS, {
+    key_file: optionalPath({
       description:
         'The file with the key that nodes send to the Launcher with each request. The Launcher creates it, readable by root and the group of node.user.',
       otherwise: 'launcher/launcher.key in data.directory',
       example: '/etc/atelier/launcher.key',
-      right: ABSOLUTE_PATH,
     }),
     pam_service: z.string().regex(SERVICE_NAME).default('atelier').register(KEY_FACTS, {
       description:
@@ -32,20 +31,18 @@ export const launcherTable = z
       description:
         "Whether each session opens a PAM session for its account, which applies the account's limits, creates a missing home directory and so on. Only a Launcher that runs as root can do so.",
     }),
-    account_program: absolutePath.optional().register(KEY_FACTS, {
+    account_program: optionalPath({
       description:
         'A program that the Launcher runs as root to create the account of a user who signs in for the first time at an identity provider or a proxy. It gets the name as its argument and the claims as JSON on standard input. It runs on one node only, so in a cluster it must create the account for all nodes.',
       otherwise: 'none: Atelier creates no accounts',
       example: '/etc/atelier/create-account',
-      right: ABSOLUTE_PATH,
       reloadable: true,
     }),
-    home_marker: absolutePath.optional().register(KEY_FACTS, {
+    home_marker: optionalPath({
       description:
         'A file that exists only while the home directories are mounted. While it is missing, no session starts. Create it on the shared file system.',
       otherwise: 'none: Atelier does not check',
       example: '/home/.atelier-homes',
-      right: ABSOLUTE_PATH,
     }),
     umask: z
       .string()

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
+import { KEY_FACTS, optionalPath } from '../key-facts.ts'
 import { A_NETWORK, networks } from '../networks.ts'
 
 const atMost = (standard: number, least: number, description: string) =>
@@ -21,19 +21,17 @@ export const serverTable = z
       description:
         'The port to listen on; 0 selects any free port. Under systemd, set the same port in atelier.socket, and restart that unit.',
     }),
-    certificate_file: absolutePath.optional().register(KEY_FACTS, {
+    certificate_file: optionalPath({
       description:
         'The certificate for browsers, followed by its intermediate certificates, in PEM. With it, server.port uses HTTPS. Atelier reloads the file when it changes.',
       otherwise: 'none: plain HTTP',
       example: '/etc/atelier/tls/fullchain.pem',
-      right: ABSOLUTE_PATH,
     }),
-    key_file: absolutePath.optional().register(KEY_FACTS, {
+    key_file: optionalPath({
       description:
         'The private key of server.certificate_file, in PEM. Only its owner and group may be able to read it.',
       otherwise: 'none',
       example: '/etc/atelier/tls/privkey.pem',
-      right: ABSOLUTE_PATH,
     }),
     redirect_port: z.int().min(1).max(65_535).optional().register(KEY_FACTS, {
       description: 'A port for plain HTTP that redirects browsers to HTTPS and serves /health.',

@@ -1,16 +1,15 @@
 import { z } from 'zod'
-import { ABSOLUTE_PATH, absolutePath, KEY_FACTS } from '../key-facts.ts'
+import { KEY_FACTS, optionalPath } from '../key-facts.ts'
 import { LIMITS_NAME } from './limits-table.ts'
 
 /** `[teams]`: folders that users share. */
 export const teamsTable = z
   .strictObject({
-    directory: absolutePath.optional().register(KEY_FACTS, {
+    directory: optionalPath({
       description:
         'The directory of team folders, outside the homes. It needs POSIX or NFS 4 ACLs, and the same path on all servers.',
       otherwise: 'no team folders',
       example: '/srv/teams',
-      right: ABSOLUTE_PATH,
     }),
     creators: z.array(z.string().regex(LIMITS_NAME)).default(['*']).register(KEY_FACTS, {
       description:

@@ -92,9 +92,7 @@ export function EndedMenu({ session }: { session: SessionView }): ReactNode {
         title={`Remove ${labelOf(session)}?`}
         button="Remove"
         dangerous
-        problem="The session could not be removed"
         pending={remove.isPending}
-        error={null}
         opened={asking}
         onConfirm={() => remove.mutate({ session }, { onSettled: ask.close })}
         onClose={ask.close}

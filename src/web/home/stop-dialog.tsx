@@ -36,9 +36,7 @@ export function useStop(session: SessionView): {
     <QuestionDialog
       title={`Stop ${labelOf(session)}?`}
       button="Stop"
-      problem="The session could not be stopped"
       pending={false}
-      error={null}
       opened={asking}
       onConfirm={confirm}
       onClose={ask.close}

@@ -14,7 +14,7 @@ export function QuestionDialog({
   button,
   dangerous = false,
   pending,
-  error,
+  error = null,
   problem,
   opened,
   onConfirm,
@@ -27,9 +27,9 @@ export function QuestionDialog({
   button: string
   dangerous?: boolean
   pending: boolean
-  error: Error | null
+  error?: Error | null
   /** The title of the error message. */
-  problem: string
+  problem?: string
   onConfirm: () => void
   onGone?: () => void
 }): ReactNode {

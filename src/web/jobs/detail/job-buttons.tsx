@@ -58,8 +58,6 @@ function StopDialog({
       button={force ? 'Force stop' : 'Stop job'}
       dangerous
       pending={stop.isPending}
-      error={null}
-      problem=""
       opened={opened}
       onConfirm={() => stop.mutate({ job, force }, { onSettled: onClose })}
       onClose={onClose}

@@ -52,8 +52,6 @@ function StopTask({ job, task: { index } }: { job: JobView; task: JobTask }): Re
         button="Stop task"
         dangerous
         pending={stop.isPending}
-        error={null}
-        problem=""
         opened={asking}
         onConfirm={() => stop.mutate(undefined, { onSettled: ask.close })}
         onClose={ask.close}

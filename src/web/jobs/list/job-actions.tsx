@@ -71,8 +71,6 @@ export function JobActions({ job }: { job: JobView }): ReactNode {
         button="Force stop"
         dangerous
         pending={stop.isPending}
-        error={null}
-        problem=""
         opened={asking}
         onConfirm={() => {
           stop.mutate({ job, force: true })
