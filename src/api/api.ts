@@ -28,7 +28,6 @@ export type StreamOf<O extends StreamOperation> = Omit<EventStream, 'send'> & {
 /** Sends events to a stream that a request has opened. */
 type FollowOf<O extends StreamOperation> = (stream: StreamOf<O>) => void
 
-/** Dependencies of all API operations. */
 interface ApiParts {
   /** Identifies the user; throws NOT_SIGNED_IN. */
   readonly signedIn: Middleware<SignedIn>
@@ -46,7 +45,6 @@ interface ApiParts {
    * before the body is read.
    */
   readonly atFallbackNode: Middleware
-  /** Reads the request body. */
   readonly readBody: Middleware
   /** Forwards a request to the node that holds the session `id` of the path. */
   readonly atHolder: Middleware<SignedIn>

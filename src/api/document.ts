@@ -3,7 +3,6 @@ import type { SignInCookie } from '../auth/credentials.ts'
 import type { Api } from './api.ts'
 import { apiDocument } from './api-document.ts'
 
-/** Dependencies of the OpenAPI document. */
 export interface DocumentParts {
   readonly version: string
   readonly cookie: Pick<SignInCookie, 'name'>

@@ -20,7 +20,6 @@ import {
   sessionJson,
 } from './sessions/session-json.ts'
 
-/** Dependencies of the event stream. */
 export interface EventParts extends NoticeParts {
   readonly sessionCache: SessionCache
   readonly reports: Pick<SessionReports, 'on' | 'off'>

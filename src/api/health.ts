@@ -2,7 +2,6 @@ import type Router from '@koa/router'
 import { type Needs, readiness } from '../nodes/node-checks.ts'
 import type { FallbackNode } from '../nodes/peers/peer-client.ts'
 
-/** Dependencies of the health checks. */
 export interface HealthParts {
   readonly ready: Needs
   readonly fallbackNode: Pick<FallbackNode, 'name' | 'find'>

@@ -83,7 +83,6 @@ export function allowedMethods(): Middleware {
   }
 }
 
-/** Dependencies of forwarding requests to a fallback node. */
 export interface FallbackParts {
   readonly fallbackNode: Pick<FallbackNode, 'name' | 'find'>
   readonly apiForwarder: Pick<ApiForwarder, 'toNode'>
@@ -159,13 +158,11 @@ export interface ApiForwarder {
   toNode(request: IncomingMessage, response: ServerResponse, nodeOf: () => string): void
 }
 
-/** Dependencies of forwarding requests about sessions. */
 export interface HolderParts {
   readonly sessions: Pick<Sessions, 'findSession' | 'getSession'>
   readonly apiForwarder: Pick<ApiForwarder, 'toHolder'>
 }
 
-/** Dependencies of forwarding requests for job output. */
 export interface JobHolderParts extends Pick<HolderParts, 'apiForwarder'> {
   /** Returns a job to its owner or an administrator. Throws JOB_NOT_FOUND. */
   readonly jobFor: (asking: SignedIn, id: string) => Promise<WorkbenchJob>

@@ -14,7 +14,6 @@ export interface Owners {
   readonly users?: readonly string[] | undefined
 }
 
-/** Dependencies of `withRoles`. */
 export interface RoleParts {
   readonly roles: Pick<Roles, 'heldBy'>
 }

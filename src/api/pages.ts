@@ -16,7 +16,6 @@ export interface PageParts {
   readonly webDirectory: string
 }
 
-/** Dependencies of giving a page its key. */
 export interface PageKeyParts {
   readonly signIns: Pick<SignIns, 'signInOf'>
   readonly pageKeys: Pick<PageKeys, 'keyOf' | 'newTicket' | 'redeem'>

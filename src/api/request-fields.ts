@@ -69,7 +69,6 @@ export function queryPlace(standard = 0) {
 
 /** The end of a page: the last item's sort value and id. */
 interface Cursor {
-  /** The sort order of the list. */
   readonly sort: string
   /** Milliseconds since 1970. */
   readonly time: number

@@ -9,13 +9,11 @@ const TEXT_MOST = 4096
 /** Maximum number of details, and of texts in a list. */
 const ITEMS_MOST = 200
 
-/** The details of an entry. */
 export const detailsSchema = z.record(
   z.string(),
   z.union([z.string(), z.number(), z.boolean(), z.null(), z.array(z.string()).readonly()]),
 )
 
-/** The schema of a `WaitingEntry`. */
 export const waitingSchema = z.object({
   id: z.uuid(),
   /** When it happened. */

@@ -10,7 +10,6 @@ import type { Spool } from './spool.ts'
 /** Maximum size of the entries that wait for the database on one node. */
 export const WAITING_BYTES = 20 * 1024 * 1024
 
-/** Dependencies of a node's audit log. */
 interface AuditLogParts {
   readonly node: string
   readonly key: ChainKey

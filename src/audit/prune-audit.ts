@@ -6,7 +6,6 @@ import { chained, type ChainKey, isGenuine } from './chain.ts'
 
 const DAY_MS = 86_400_000
 
-/** Dependencies of the retention. */
 interface PruneParts {
   readonly node: string
   readonly key: ChainKey

@@ -1,4 +1,3 @@
-/** An hour in ms. */
 export const HOUR_MS = 3_600_000
 const REMEMBERED = 50_000
 

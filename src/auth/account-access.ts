@@ -24,7 +24,6 @@ const REMEMBERED = 10_000
 /** The roles of users. Administrators manage the nodes, and can see and stop all sessions. */
 export const ROLES = ['user', 'administrator'] as const
 
-/** One of `ROLES`. */
 export type Role = (typeof ROLES)[number]
 
 /** An account in the name service. */

@@ -4,7 +4,6 @@ import { AtelierError } from '../errors.ts'
 /** What a request may do. */
 export const SCOPES = ['read', 'sessions', 'jobs', 'files', 'ssh', 'admin'] as const
 
-/** One of `SCOPES`. */
 export type Scope = (typeof SCOPES)[number]
 
 /** The scopes and the lifetime of the token that `atelier login` gets. */

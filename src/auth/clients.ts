@@ -16,7 +16,6 @@ export interface Clients {
   readonly isFromPeer: (request: IncomingMessage) => boolean
   /** Returns whether a browser sent this request over TLS. */
   readonly isSecure: (request: IncomingMessage) => boolean
-  /** Returns whether a trusted proxy has this address. */
   readonly isTrusted: (address: string) => boolean
   /** Returns the user that an authenticating proxy names in this request. */
   readonly proxiedUser: (request: IncomingMessage) => ProxiedUser

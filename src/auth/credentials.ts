@@ -38,7 +38,6 @@ export interface Lifetimes {
   readonly absolute: number
 }
 
-/** Returns a function that reads the configured lifetimes. */
 export function configuredLifetimes(live: Pick<LiveConfig, 'config'>): () => Lifetimes {
   return () => ({
     idle: live.config.auth.idle_seconds * 1000,

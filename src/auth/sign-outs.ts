@@ -16,7 +16,6 @@ export interface SignOut {
 export interface SignOutStore {
   /** Stores a sign-out once, notifies the other nodes, and deletes expired records. */
   insert(signOut: SignOut): Promise<void>
-  /** Returns the sign-out with this id, if it exists. */
   find(id: string): Promise<SignOut | undefined>
   /** Returns the sign-outs of the last `seconds` that have not expired, or all of them without `seconds`. */
   list(seconds?: number): Promise<readonly SignOut[]>

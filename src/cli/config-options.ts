@@ -12,7 +12,6 @@ import type { CliContext } from './context.ts'
 /** The default path of a server's configuration file. */
 const SYSTEM_CONFIG = '/etc/atelier/atelier.toml'
 
-/** The options of `withConfig`. */
 export interface ConfigOptions {
   readonly config?: string
   readonly set?: readonly string[]

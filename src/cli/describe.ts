@@ -24,7 +24,6 @@ export function withJson(command: Command): Command {
   return command.option('--json', 'print JSON, for programs')
 }
 
-/** The option of `withJson`. */
 export interface JsonOption {
   readonly json?: boolean
 }

@@ -12,7 +12,6 @@ import { askProgramNotes } from './program-notes.ts'
 import { type ResourceFlags, resourcesOf, withoutMissing } from './resource-flags.ts'
 import { loginInUse } from './client/connect.ts'
 
-/** The options of `atelier job submit`. */
 export interface SubmitOptions extends ResourceFlags {
   readonly command?: string
   readonly name?: string
@@ -25,7 +24,6 @@ export interface SubmitOptions extends ResourceFlags {
   readonly follow?: boolean
 }
 
-/** The options of `atelier job list`. */
 export interface ListOptions {
   readonly state?: readonly string[]
   readonly failed?: boolean
@@ -33,13 +31,11 @@ export interface ListOptions {
   readonly limit: number
 }
 
-/** The options of `atelier job stop`. */
 export interface StopOptions {
   readonly force?: boolean
   readonly task?: string
 }
 
-/** The options of `atelier job run-again`. */
 export interface RunAgainOptions {
   readonly follow?: boolean
 }
@@ -88,7 +84,6 @@ export async function runAgain(
   await printSubmitted(context, options, await clients.jobs.runAgain(id), clients)
 }
 
-/** Prints a list of jobs. */
 export async function listJobs(context: CliContext, options: Options & ListOptions): Promise<void> {
   const { state, failed, allUsers, limit } = options
   const { jobs } = await connectJobs(context, options)
@@ -118,7 +113,6 @@ export async function listJobs(context: CliContext, options: Options & ListOptio
   print(context, options, { text, json: { items } })
 }
 
-/** Prints the details of a job. */
 export async function showJob(context: CliContext, id: string, options: Options): Promise<void> {
   const { jobs } = await connectJobs(context, options)
   const job = await jobs.get(id)
@@ -134,7 +128,6 @@ export async function showJob(context: CliContext, id: string, options: Options)
   print(context, options, { text, json: { ...job, tasks } })
 }
 
-/** Stops a job. */
 export async function stopJob(
   context: CliContext,
   id: string,

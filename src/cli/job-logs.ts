@@ -14,7 +14,6 @@ const EXIT_INTERRUPTED = 130
 const PATIENCE_MS = 15_000
 const linesBody = z.looseObject({ total: z.int(), at: z.int() })
 
-/** The options of `atelier job logs`. */
 export interface LogOptions {
   readonly follow?: boolean
   readonly tail?: number

@@ -31,7 +31,6 @@ import type { CliContext } from './context.ts'
 import { ended } from './ended.ts'
 import { loginFlags, pamProgram } from './login-flags.ts'
 
-/** The options of `runLauncher`. */
 export interface LauncherRun {
   readonly live: LiveConfig
   readonly log: Log

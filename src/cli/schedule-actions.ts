@@ -30,7 +30,6 @@ export interface CreateOptions extends TimingOptions, ResourceFlags {
   readonly paused?: boolean
 }
 
-/** `atelier schedule create` */
 export async function createSchedule(
   context: CliContext,
   wanted: {
@@ -65,7 +64,6 @@ export async function createSchedule(
   await warnOfEnd(context, schedules)
 }
 
-/** `atelier schedule list` */
 export async function listSchedules(context: CliContext, options: Options): Promise<void> {
   const schedules = await own(context, options)
   const items = await schedules.list()
@@ -85,7 +83,6 @@ export async function listSchedules(context: CliContext, options: Options): Prom
   if (items.some(({ enabled }) => enabled)) await warnOfEnd(context, schedules)
 }
 
-/** `atelier schedule show` */
 export async function showSchedule(
   context: CliContext,
   wanted: string,
@@ -111,7 +108,6 @@ export async function showSchedule(
   print(context, options, { text: text.join('\n'), json: schedule })
 }
 
-/** `atelier schedule edit` */
 export async function editSchedule(
   context: CliContext,
   wanted: string,
@@ -134,7 +130,6 @@ export async function setEnabled(
   print(context, options, { text: line(changed), json: changed })
 }
 
-/** `atelier schedule run` */
 export async function runSchedule(
   context: CliContext,
   wanted: string,
@@ -145,7 +140,6 @@ export async function runSchedule(
   print(context, options, { text: `${job.id}  ${job.state}`, json: job })
 }
 
-/** `atelier schedule delete` */
 export async function deleteSchedule(
   context: CliContext,
   wanted: string,

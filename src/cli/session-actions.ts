@@ -25,7 +25,6 @@ export interface WaitOptions {
   readonly wait?: boolean
 }
 
-/** The options of `atelier session start`. */
 export interface StartOptions
   extends
     Omit<WantedSession, 'ide' | 'fields' | 'profile' | 'cluster' | 'options'>,
@@ -34,20 +33,17 @@ export interface StartOptions
   readonly field?: FieldValues
 }
 
-/** The options of `atelier session keep`. */
 export interface KeepOptions {
   readonly until?: Date
   readonly for?: number
   readonly longer: boolean
 }
 
-/** The options of `atelier session stop`. */
 export interface StopOptions {
   readonly force?: boolean
   readonly ofUser?: string
 }
 
-/** `atelier session list` */
 export async function listSessions(context: CliContext, options: Options): Promise<void> {
   const items = await (await ownSessions(context, options)).list()
   const hasIds = items.some(({ clusterJobId }) => clusterJobId !== undefined)
@@ -77,7 +73,6 @@ function stopsIn({ stopsAt, endsAt, maintenance }: OwnSession): string {
   return times.length === 0 ? '' : formatLeft(Math.min(...times) - Date.now())
 }
 
-/** `atelier session start` */
 export async function startSession(
   context: CliContext,
   ide: string,
@@ -104,7 +99,6 @@ export function wantedSession(ide: string, options: StartOptions): WantedSession
   return { ide, ...Object.fromEntries(chosen), ...resourcesOf(options) }
 }
 
-/** `atelier session restart` */
 export async function restartSession(
   context: CliContext,
   wanted: string,
@@ -126,7 +120,6 @@ async function printStarted(
   print(context, options, { text: `${session.id}  ${session.state}`, json: session })
 }
 
-/** `atelier session open` */
 export async function openSession(
   context: CliContext,
   wanted: string,
@@ -142,7 +135,6 @@ export async function openSession(
   print(context, options, { text: url, json: { url } })
 }
 
-/** `atelier session keep` */
 export async function keepSession(
   context: CliContext,
   wanted: string,
@@ -162,7 +154,6 @@ function keepUntil({ until, for: duration, longer }: KeepOptions): Date | null {
   throw new CommandFailure('USAGE', 'Use --until 18:00, --for 4h or --no-longer.')
 }
 
-/** `atelier session stop` */
 export async function stopSession(
   context: CliContext,
   wanted: string,
@@ -175,7 +166,6 @@ export async function stopSession(
   print(context, options, { text, json: stopped ?? { id: session.id, state: null } })
 }
 
-/** `atelier session ports` */
 export async function showPorts(
   context: CliContext,
   wanted: string,

@@ -1,6 +1,5 @@
 import type { Command } from 'commander'
 
-/** The option of `withUser`. */
 export interface UserOption {
   readonly user?: string
 }

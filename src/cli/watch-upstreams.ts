@@ -12,7 +12,6 @@ import type { JsonOption } from './describe.ts'
 import { reasonOf } from './failure.ts'
 import { followNodes, type NodeFollower } from './client/follow-nodes.ts'
 
-/** The options of `atelier nginx upstreams`. */
 export interface UpstreamOptions extends JsonOption {
   readonly node?: readonly string[]
   readonly port?: number

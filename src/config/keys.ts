@@ -5,7 +5,6 @@ import { rightValue } from './diagnostics/right-value.ts'
 import { KEY_FACTS, type KeyFacts } from './key-facts.ts'
 import { configSchema } from './schema.ts'
 
-/** One key of the configuration file. */
 export interface ConfigKey extends KeyFacts {
   /** Table and key, such as `server.port`. */
   readonly name: string
@@ -49,7 +48,6 @@ export function keyAt(path: TomlPath): ConfigKey | undefined {
   })
 }
 
-/** Returns the names of the tables. */
 export function configTables(): readonly string[] {
   const withKeys = configKeys().map(({ table }) => table)
   return [...new Set([...withKeys, ...Object.keys(configSchema.shape)])]

@@ -122,7 +122,6 @@ export function namedClusters(config: Config): readonly [string, ClusterKeys][] 
   return all.toSorted((a, b) => rank(a) - rank(b))
 }
 
-/** Returns the names of the Launcher clusters of one type. */
 export function clustersOfType(config: Config, wanted: ClusterKeys['type']): readonly string[] {
   return namedClusters(config).flatMap(([name, { type }]) => (type === wanted ? [name] : []))
 }

@@ -6,7 +6,6 @@ import { configSchema, type Config } from './schema.ts'
 import { readSecretFiles, type Mistake } from './secret-files.ts'
 import { isTable, merge, readSetting, sets, type Setting } from './settings.ts'
 
-/** The sources of the configuration. */
 interface ConfigSources {
   readonly file?: string | undefined
   /** `key=value` each. Settings override the file, and later settings override earlier ones. */

@@ -11,7 +11,6 @@ export interface Setting {
   readonly table: Table
 }
 
-/** Returns whether this value is a TOML table. */
 export function isTable(value: unknown): value is Table {
   return (
     typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Date)

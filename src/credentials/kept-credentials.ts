@@ -32,7 +32,6 @@ export interface KeptStore {
   remove(user: string, name: string): Promise<boolean>
 }
 
-/** The dependencies of all that keeps credentials. */
 export interface KeptParts {
   readonly store: KeptStore
   readonly seal: SealedText

@@ -5,7 +5,6 @@ import type { Log } from '../log.ts'
 import type { Database } from './connect.ts'
 import { describeError } from './database-errors.ts'
 
-/** The channel for all hints. */
 export const HINT_CHANNEL = 'atelier'
 
 const id = z.string().min(1).max(200)

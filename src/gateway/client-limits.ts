@@ -135,7 +135,6 @@ export class StalledBodies {
     this.#longestMs = longestMs
   }
 
-  /** Starts the checks. */
   start(): void {
     this.#timer = setInterval(() => this.#check(), this.#longestMs / BODY_CHECKS).unref()
   }
@@ -146,7 +145,6 @@ export class StalledBodies {
     this.#waiting.set(socket, { request, bytes: socket.bytesRead, since: runningTime() })
   }
 
-  /** Stops the checks. */
   stop(): void {
     clearInterval(this.#timer)
   }

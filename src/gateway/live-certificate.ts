@@ -47,13 +47,11 @@ export class LiveCertificate {
     this.#listeners.push(listener)
   }
 
-  /** Starts checking the files. */
   start(): void {
     this.#logExpired()
     this.#timer = setInterval(() => this.check(), CHECK_MS).unref()
   }
 
-  /** Stops checking the files. */
   stop(): void {
     clearInterval(this.#timer)
   }

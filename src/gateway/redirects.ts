@@ -6,7 +6,6 @@ import { endWithError } from './http-server.ts'
 import { escapeHtml } from './proxy/error-answers.ts'
 import type { CertificatePair } from './certificate-pair.ts'
 
-/** The HTTPS address of this node. */
 interface HttpsAddress {
   /** The public URL of the cluster, if configured. */
   readonly publicUrl: string | undefined

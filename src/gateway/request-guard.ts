@@ -105,7 +105,6 @@ export function measureAnswers(server: Server, times: AnswerTimer): void {
   })
 }
 
-/** Dependencies of checking requests. */
 export interface RequestGuardParts {
   readonly limits: ConnectionLimits
   readonly bodies: Pick<StalledBodies, 'watch'>
@@ -180,7 +179,6 @@ export interface Routing {
   readonly publicUrl?: string | undefined
   /** True for the node that serves browsers in single-node mode. */
   readonly isPublicNode: boolean
-  /** This node's own URL. */
   readonly ownUrl: string
 }
 

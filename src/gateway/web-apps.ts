@@ -23,7 +23,6 @@ function canResolve(userAgent = '', address: string): boolean {
   return !isSafari || !new URL(address).hostname.endsWith('.localhost')
 }
 
-/** Dependencies of the own addresses of web apps. */
 interface WebAppsParts {
   /** Returns the configured domain of web apps (`routing.app_domain`). */
   readonly domain: () => string | undefined

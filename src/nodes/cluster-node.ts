@@ -85,7 +85,6 @@ export const NODE_STATES = [
   'offline',
 ] as const
 
-/** A state of a node. */
 export type NodeState = (typeof NODE_STATES)[number]
 
 /** A node as administrators see it: its row, its gossip state and its work. */

@@ -23,7 +23,6 @@ export class KnownNodes extends EventEmitter<{ changed: [] }> {
     this.#store = store
   }
 
-  /** Returns the node with this name. */
   get(name: string): NodeRow | undefined {
     return this.#rows.get(name)
   }

@@ -225,7 +225,6 @@ interface RenewLeaseParts {
   readonly lease: NodeLease
   readonly membership: Membership
   readonly sessionCache: SessionCache
-  /** Number of processors of this server. */
   readonly processors: number
   /** Called when another process has taken over this node. */
   readonly superseded: (error: JoinError) => void

@@ -10,7 +10,6 @@ import type { SessionStore } from '../sessions/session-store.ts'
 import { isFinal } from '../sessions/session.ts'
 import type { KnownNodes } from './known-nodes.ts'
 
-/** The dependencies of `TakeOver`. */
 interface TakeOverParts {
   readonly node: string
   readonly nodes: Pick<KnownNodes, 'get' | 'readAll'>

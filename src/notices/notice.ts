@@ -1,7 +1,6 @@
 /** The severities of notices, lowest first. */
 export const SEVERITIES = ['info', 'warning', 'critical'] as const
 
-/** A severity of a notice. */
 export type Severity = (typeof SEVERITIES)[number]
 
 /** A plain-text message from administrators to all signed-in users. */
@@ -21,7 +20,6 @@ export interface Notice {
   readonly version: number
 }
 
-/** The content of a new notice. */
 export type NewNotice = Pick<Notice, 'text' | 'severity' | 'endsAt' | 'dismissible'> & {
   /** Null for now. */
   readonly beginsAt: Date | null

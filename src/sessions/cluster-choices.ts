@@ -20,7 +20,6 @@ export interface MostResources {
   readonly defaults?: ClusterOffers['queues'][number]['defaults']
 }
 
-/** A queue of a cluster. */
 interface QueueChoice extends MostResources {
   readonly name: string
   readonly isDefault: boolean

@@ -179,7 +179,6 @@ export class IdeProbe {
     return { status: answer.statusCode, body: body.slice(0, BODY_LIMIT) }
   }
 
-  /** Closes all connections. */
   async close(): Promise<void> {
     await this.#agent.destroy()
   }

@@ -22,7 +22,6 @@ interface PlacementWish extends PlacementRequest {
   readonly onlyOpen?: boolean
 }
 
-/** The dependencies of `Placement`. */
 interface PlacementParts {
   readonly members: () => readonly Member[]
   /** All sessions that this node knows, which is more current than the members' own figures. */

@@ -26,5 +26,4 @@ export const resourceOptions = clusterOptions
     description: 'What a session or job gets. Missing fields have the default of the cluster.',
   })
 
-/** `resourceOptions` as a type. */
 export type ResourceOptions = Readonly<z.output<typeof resourceOptions>>

@@ -50,7 +50,6 @@ const MOST_RUNNING = 20
 /** A Launcher job of a session. */
 export interface SessionJob {
   readonly job: Job
-  /** The id of the session. */
   readonly session: string
   /**
    * The epoch of the session for which the job was started. A job of an older epoch is superseded.
@@ -85,7 +84,6 @@ export function jobFinder(
   return ({ id, epoch, user }) => found.get(`${id}.${epoch}.${user}`)
 }
 
-/** The dependencies of `SessionJobs`. */
 interface SessionJobsParts {
   readonly launcher: Launcher
   readonly ideOf: (name: IdeName, cluster?: string | null) => Ide

@@ -31,7 +31,6 @@ export const sessionReport = z.object({
  */
 export type SessionReport = Readonly<z.infer<typeof sessionReport>>
 
-/** The dependencies of `SessionReports`. */
 interface SessionReportsParts {
   /** The name of this node. */
   readonly node: string
@@ -94,7 +93,6 @@ export class SessionReports extends EventEmitter<{ measured: [nodes: ReadonlySet
     }, GATHER_MS).unref()
   }
 
-  /** Forgets a removed session. */
   forget(id: string): void {
     this.#remote.delete(id)
   }

@@ -71,7 +71,6 @@ export interface TakenShare {
  * commit.
  */
 export interface SessionStore {
-  /** Returns all sessions. */
   all(): Promise<readonly Session[]>
   /** Returns the sessions with these ids; missing ones are omitted. */
   some(ids: readonly string[]): Promise<readonly Session[]>

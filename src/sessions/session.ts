@@ -17,7 +17,6 @@ export const SESSION_STATES = [
   'Failed',
 ] as const
 
-/** A state of a session. */
 export type SessionState = (typeof SESSION_STATES)[number]
 
 /** The state that the owner requested. `killed` stops the session without waiting for the IDE. */
@@ -140,7 +139,6 @@ export function savesWorkspace({ ide }: Pick<Session, 'ide'>): boolean {
   return ide === 'rstudio'
 }
 
-/** True for final states. */
 export function isFinal(state: SessionState): boolean {
   return state === 'Stopped' || state === 'Failed'
 }

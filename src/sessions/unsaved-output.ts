@@ -7,7 +7,6 @@ import type { Session } from './session.ts'
 
 const UNSAVED = 'The output of a notebook cannot be saved. Free space in your home directory.'
 
-/** The dependencies of `ReportUnsavedOutput`. */
 interface ReportUnsavedOutputParts {
   readonly node: string
   readonly sessionCache: SessionCache

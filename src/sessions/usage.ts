@@ -53,7 +53,6 @@ export class Usage extends EventEmitter<{ measured: [] }> {
     )
   }
 
-  /** Stops following. */
   async stop(): Promise<void> {
     this.#stopping.abort()
     clearTimeout(this.#gathering)
@@ -140,7 +139,6 @@ export interface MeasuredUse {
   readonly gpuPercent?: number
 }
 
-/** The dependencies of `NoteUsage`. */
 interface NoteUsageParts {
   readonly node: string
   readonly sessionCache: Pick<SessionCache, 'some'>

@@ -133,7 +133,6 @@ function Later({ page }: { page: ReactNode }): ReactNode {
   return <Suspense fallback={<Skeleton height={240} radius="md" aria-hidden />}>{page}</Suspense>
 }
 
-/** The page for unknown addresses. */
 function NotFoundPage(): ReactNode {
   const heading = usePageHeading('Page not found')
   return (

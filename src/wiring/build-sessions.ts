@@ -50,7 +50,6 @@ const HELPER_CHOICE_MS = 3_600_000
 /** The services that manage sessions, their IDEs and their jobs. Nothing is started. */
 export type SessionServices = ReturnType<typeof buildSessions>
 
-/** Creates the services that manage sessions. */
 export function buildSessions(
   opened: OpenedNode,
   parts: {

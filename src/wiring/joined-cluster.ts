@@ -35,7 +35,6 @@ import { closeToOthers } from '../system/secret-access.ts'
 import { logGossip } from '../nodes/gossip-events.ts'
 import type { NodeFiles } from './files.ts'
 
-/** Dependencies of joining a cluster. */
 interface JoinParts {
   readonly config: Config
   readonly files: NodeFiles

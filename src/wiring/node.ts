@@ -31,7 +31,6 @@ const STOP_GRACE_MS = 10_000
  */
 const MIGRATION_MS = 3_600_000
 
-/** Options of a node, supplied by its process. */
 export interface NodeOptions extends NodeProcess {
   /** True for the first node of `atelier start`, which creates a sign-in link. */
   readonly withSignInLink: boolean
@@ -55,7 +54,6 @@ export interface NodeOptions extends NodeProcess {
   readonly onWait?: (what: string, options?: { readonly atMostMs: number }) => void
 }
 
-/** A running node. */
 export interface RunningNode {
   readonly port: number
   /** The handle of the listening socket, for a process that will hold it open. */

@@ -8,7 +8,6 @@ import { reachedUsers } from '../others.ts'
 import { queryInteger, readCursor, writeCursor } from '../request-fields.ts'
 import { auditExport, EXPORT_TYPES } from './audit-export.ts'
 
-/** Dependencies of the routes of the audit log. */
 export interface AuditParts {
   readonly auditStore: Pick<AuditStore, 'list'>
 }
@@ -88,7 +87,6 @@ const exportAudit = {
   },
 } as const
 
-/** Routes that read the audit log. */
 export function auditRoutes(api: Api, { auditStore }: AuditParts): void {
   api.add('admin', listAudit, async (request) => {
     const { limit, cursor, ...wanted } = request.query

@@ -11,7 +11,6 @@ import { isByToken, type SignedIn } from '../sign-in/signed-in.ts'
 /** The names of fields whose values stay out of the audit log. */
 const SECRET = /token|secret|password|key|code|webhook/i
 
-/** Dependencies of recording requests. */
 export interface AuditedParts {
   readonly audit: Audit
   readonly clientOf: (request: IncomingMessage) => { readonly address: string }

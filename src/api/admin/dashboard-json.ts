@@ -86,16 +86,13 @@ export const seriesAnswer = z
   })
   .meta({ id: 'DashboardSeries', description: 'Cluster usage over time, for charts.' })
 
-/** `dashboardAnswer` as a type. */
 export type DashboardJson = DeepReadonly<z.input<typeof dashboardAnswer>>
 
-/** `runningAnswer` as a type. */
 export type RunningJson = DeepReadonly<z.input<typeof runningAnswer>>
 
 /** One interval of a series in the API. */
 export type SampleJson = Omit<ClusterSample, 'at'> & { readonly at: string }
 
-/** `seriesAnswer` as a type. */
 export type SeriesJson = Omit<DeepReadonly<z.input<typeof seriesAnswer>>, 'items'> & {
   readonly items: readonly SampleJson[]
 }

@@ -18,7 +18,6 @@ import { nodeJson } from '../nodes/node-json.ts'
 import { reachedUsers } from '../others.ts'
 import { queryInteger } from '../request-fields.ts'
 
-/** Dependencies of the dashboard. */
 export interface DashboardParts {
   readonly unfinished: Pick<RunningWorkStore, 'list' | 'users' | 'totals' | 'capacity'>
   readonly externalClusters: Pick<ExternalClusters, 'names' | 'standard'>

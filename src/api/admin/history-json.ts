@@ -60,13 +60,10 @@ export const useAnswer = z
   })
   .meta({ id: 'Use', description: "A user's resource use in a period." })
 
-/** `historyAnswer` as a type. */
 export type HistoryJson = DeepReadonly<z.input<typeof historyAnswer>>
 
-/** `useAnswer` as a type. */
 export type UseJson = DeepReadonly<z.input<typeof useAnswer>>
 
-/** Converts a run to `historyAnswer`. */
 export function historyJson(entry: HistoryEntry): HistoryJson {
   const { createdAt, startedAt, endedAt, ...reported } = entry
   return {
@@ -78,7 +75,6 @@ export function historyJson(entry: HistoryEntry): HistoryJson {
   }
 }
 
-/** Converts a user's resource use to `useAnswer`. */
 export function useJson({ session, job }: UserUse, from: Date, to: Date): UseJson {
   return {
     from: from.toISOString(),

@@ -14,7 +14,6 @@ import { HISTORY_CSV_HEAD, historyCsv } from './history-csv.ts'
 import { historyAnswer, historyJson, useAnswer, useJson } from './history-json.ts'
 import { askedUsers } from '../others.ts'
 
-/** Dependencies of the history routes. */
 export interface HistoryParts {
   readonly history: Pick<HistoryStore, 'list' | 'use'>
 }

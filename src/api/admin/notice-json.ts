@@ -23,7 +23,6 @@ const given = {
   dismissible: z.boolean().describe('True if users can dismiss it.'),
 }
 
-/** The content of a new notice. */
 export const noticeBody = z
   .strictObject({
     text,
@@ -34,13 +33,11 @@ export const noticeBody = z
   })
   .meta({ id: 'NewNotice', description: 'The content of a new notice.' })
 
-/** The fields of a notice to change. */
 export const noticeChanges = z
   .strictObject(given)
   .partial()
   .meta({ id: 'NoticeChanges', description: 'The fields of a notice to change.' })
 
-/** A notice in the API. */
 export const noticeAnswer = z
   .object({
     id: z.string(),
@@ -60,10 +57,8 @@ export const noticeAnswer = z
 /** Notices, highest severity first. */
 export const noticesAnswer = z.object({ items: z.array(noticeAnswer) })
 
-/** `noticeAnswer` as a type. */
 export type NoticeJson = DeepReadonly<z.input<typeof noticeAnswer>>
 
-/** Converts a notice to `noticeAnswer`. */
 export function noticeJson({ beginsAt, endsAt, createdAt, ...reported }: Notice): NoticeJson {
   return {
     ...reported,

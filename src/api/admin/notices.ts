@@ -12,7 +12,6 @@ import {
 import { requireAdministrator } from '../others.ts'
 import { queryFlag } from '../request-fields.ts'
 
-/** Dependencies of the notice routes. */
 export interface NoticeParts {
   readonly notices: Pick<
     Notices,
@@ -69,7 +68,6 @@ const deleteNotice = {
   answers: { 204: { description: 'The notice was removed.' } },
 } as const
 
-/** Routes to read and manage notices. */
 export function noticeRoutes(api: Api, { notices }: NoticeParts): void {
   api.add('read', listNotices, async (request) => {
     if (request.query.all === 'true') requireAdministrator(request)

@@ -36,7 +36,6 @@ export const usageAnswer = z
   })
   .meta({ id: 'UsageReport', description: 'The usage in some months, by user, group or month.' })
 
-/** `usageAnswer` as a type. */
 export type UsageJson = DeepReadonly<z.output<typeof usageAnswer>>
 
 /** Formats the rows of a report as a CSV file. */

@@ -14,7 +14,6 @@ import type { Api } from '../api.ts'
 import { ofUsers, reachedUsers } from '../others.ts'
 import { usageAnswer, usageCsv } from './usage-json.ts'
 
-/** Dependencies of the report of usage. */
 export interface UsageParts {
   readonly pastUse: Pick<UsageStore, 'monthly'>
   readonly billRuns: Pick<BillRuns, 'activate'>

@@ -20,7 +20,6 @@ import type { Api } from '../api.ts'
 /** A connection that a user has begun. */
 export type ConnectAttempt = OAuthAttempt & { readonly user: string; readonly name: string }
 
-/** Dependencies of the routes of credentials. */
 export interface CredentialParts extends AuditedParts {
   readonly live: Pick<LiveConfig, 'config'>
   readonly credentials: Credentials
@@ -44,7 +43,6 @@ const credentialAnswer = z
   })
   .meta({ id: 'Credential', description: 'A credential that your sessions and jobs get.' })
 
-/** `credentialAnswer` as a type. */
 export type CredentialJson = Readonly<z.input<typeof credentialAnswer>>
 
 const listCredentials = {

@@ -2,7 +2,6 @@ import type { OutputFiles } from '../../jobs/output/output-files.ts'
 import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
 import type { JobHolderParts } from '../middleware.ts'
 
-/** Dependencies of the routes for job output and usage. */
 export interface JobOutputAccess extends Pick<JobHolderParts, 'jobFor'> {
   /** Returns the files of a job on this node. */
   readonly jobFiles: (id: string) => OutputFiles

@@ -4,7 +4,6 @@ import type { RunningJobs } from '../../jobs/running-jobs.ts'
 import type { Api } from '../api.ts'
 import { clusterAnswer, type ClusterChoiceParts, clustersFor } from '../sessions/cluster-choices.ts'
 
-/** Dependencies of the job choices. */
 export interface JobChoiceParts extends ClusterChoiceParts {
   /** Returns the commands that are currently allowed. */
   readonly jobCommands: () => AllowedCommands

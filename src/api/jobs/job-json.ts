@@ -15,7 +15,6 @@ import { directiveAnswer } from './job-directives.ts'
 
 const time = z.iso.datetime()
 
-/** A Workbench job in the API. */
 export const jobAnswer = z
   .object({
     id: z.string(),
@@ -86,7 +85,6 @@ export const jobAnswer = z
   })
   .meta({ id: 'Job', description: 'A script or command that runs to its end.' })
 
-/** `jobAnswer` as a type. */
 export type JobJson = DeepReadonly<z.input<typeof jobAnswer>>
 
 /** Values in memory that the API adds to the stored job. */
@@ -103,7 +101,6 @@ export interface JobExtras {
   readonly maintenance?: Pick<Maintenance, 'ofJob'>
 }
 
-/** Converts a job to `jobAnswer`. */
 export function jobJson(job: WorkbenchJob, extras: JobExtras): JobJson {
   const {
     epoch: _epoch,

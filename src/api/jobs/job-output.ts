@@ -3,7 +3,6 @@ import { OUTPUT_TYPES } from '../../launcher/service/protocol.ts'
 import type { LauncherClusters } from '../../launcher/service/launcher.ts'
 import type { Api, StreamOf } from '../api.ts'
 
-/** Dependencies of the stream of job output. */
 export interface JobOutputParts {
   readonly launcher: Pick<LauncherClusters, 'get' | 'output'>
   /** Removes a session's secrets from the output of its job. */

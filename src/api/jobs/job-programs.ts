@@ -39,7 +39,6 @@ const previewPrograms = {
   },
 } as const
 
-/** Dependencies of the routes about the programs of jobs. */
 export interface JobProgramRouteParts extends JobProgramsParts {
   readonly expectedPrograms: (user: string, request: JobRequest) => Promise<readonly UsedProgram[]>
 }

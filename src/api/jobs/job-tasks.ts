@@ -6,7 +6,6 @@ import type { Api } from '../api.ts'
 import type { JobParts } from './jobs.ts'
 import { jobFor } from './others-jobs.ts'
 
-/** Dependencies of the routes for the tasks of arrays. */
 export interface JobTaskParts extends Pick<JobParts, 'workbenchJobs'> {
   /** Has a Launcher stop one task of a Launcher job. */
   readonly stopTask: (launcherJob: string, index: number) => Promise<void>
@@ -40,7 +39,6 @@ const stopJobTask = {
   answers: { 204: { description: 'The task has ended or ends soon. The other tasks continue.' } },
 } as const
 
-/** Routes to list and stop the tasks of arrays. */
 export function jobTaskRoutes(api: Api, { workbenchJobs: jobs, stopTask }: JobTaskParts): void {
   api.add('read', listJobTasks, async (request) => {
     const { tasks = [] } = await jobFor(jobs, request, request.params.id)

@@ -17,7 +17,6 @@ import { askedUsers, type Asking, isByRole } from '../others.ts'
 import { stopJobFor } from '../stops.ts'
 import { jobFor } from './others-jobs.ts'
 
-/** Dependencies of the job routes. */
 export interface JobParts extends ClusterChoiceParts {
   readonly workbenchJobs: Jobs
   readonly jobExtras: JobExtras
@@ -139,7 +138,6 @@ const runJobAgain = {
   answers: submitted,
 } as const
 
-/** Routes to submit, list, read, stop and rerun jobs. */
 export function jobRoutes(api: Api, parts: JobParts): void {
   const { workbenchJobs: jobs, jobExtras: extras } = parts
   const reported = ({ job, replayed }: SubmittedJob) => ({

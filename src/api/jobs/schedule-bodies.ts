@@ -29,7 +29,6 @@ const overlap = z
 const enabled = z.boolean().describe('False if the schedule is paused.')
 const name = lineOfText(100).describe('A name of your choice. Default: the name of what it runs.')
 
-/** A new schedule. */
 export const createScheduleBody = z
   .strictObject({
     name: name.default(''),
@@ -42,7 +41,6 @@ export const createScheduleBody = z
   })
   .meta({ id: 'CreateSchedule', description: 'A new schedule.' })
 
-/** The fields of a schedule to change. */
 export const changeScheduleBody = z
   .strictObject({
     name: name.min(1),

@@ -5,7 +5,6 @@ import { iso, jobAnswer } from './job-json.ts'
 
 const time = z.iso.datetime()
 
-/** A schedule in the API. */
 export const scheduleAnswer = z
   .object({
     id: z.string(),
@@ -54,7 +53,6 @@ export const scheduleAnswer = z
   })
   .meta({ id: 'Schedule', description: 'Submits a job at regular times.' })
 
-/** `scheduleAnswer` as a type. */
 export type ScheduleJson = DeepReadonly<z.input<typeof scheduleAnswer>>
 
 /** Converts a schedule to `scheduleAnswer`. Only the owner sees the URL of its webhook. */

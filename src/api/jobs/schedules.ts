@@ -11,7 +11,6 @@ import { changeScheduleBody, createScheduleBody } from './schedule-bodies.ts'
 import { scheduleAnswer, scheduleJson } from './schedule-json.ts'
 import type { SignedIn } from '../sign-in/signed-in.ts'
 
-/** Dependencies of the schedule routes. */
 export interface ScheduleParts extends ClusterChoiceParts {
   readonly schedules: Schedules
   readonly jobExtras: JobExtras
@@ -119,7 +118,6 @@ const runSchedule = {
   },
 } as const
 
-/** Routes to create, list, read, change, run and remove schedules. */
 export function scheduleRoutes(api: Api, parts: ScheduleParts & AuditedParts): void {
   const { schedules, jobExtras } = parts
 

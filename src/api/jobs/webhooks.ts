@@ -9,7 +9,6 @@ import { shownSecret } from '../../jobs/webhooks/signature.ts'
 import type { WebhookSecrets } from '../../jobs/webhooks/webhook-secrets.ts'
 import type { Api } from '../api.ts'
 
-/** Dependencies of the webhook routes. */
 export interface WebhookParts {
   readonly workbenchJobs: Pick<Jobs, 'getJob'>
   readonly deliveries: Pick<DeliveryStore, 'ofJob'>
@@ -81,7 +80,6 @@ const listDeliveries = {
   },
 } as const
 
-/** Routes for webhook secrets and deliveries. */
 export function webhookRoutes(
   api: Api,
   { workbenchJobs, deliveries, webhookSecrets }: WebhookParts,

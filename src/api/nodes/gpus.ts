@@ -7,7 +7,6 @@ import { isFinal, type Session } from '../../sessions/session.ts'
 import type { Api } from '../api.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
-/** A GPU of a node. */
 export const gpuAnswer = reportedGpu
   .extend({
     node: z.string(),
@@ -24,7 +23,6 @@ export const gpuAnswer = reportedGpu
   })
   .meta({ id: 'Gpu', description: 'A GPU of a node, with the session or job that has it.' })
 
-/** `gpuAnswer` as a type. */
 export type GpuJson = DeepReadonly<z.input<typeof gpuAnswer>>
 
 type Work = Pick<Session, 'id' | 'user' | 'name' | 'node' | 'jobId'>

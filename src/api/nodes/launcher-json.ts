@@ -82,7 +82,6 @@ export const launcherClusterAnswer = z
     description: 'The capabilities of a Launcher cluster, according to its plugin.',
   })
 
-/** Converts a Launcher job to `jobAnswer`. */
 export function jobJson(job: Job): DeepReadonly<z.input<typeof jobAnswer>> {
   const { id, cluster, name, user, status, statusMessage, exitCode, pid, host, tags } = job
   const { queues = [], submissionTime, lastUpdateTime } = job

@@ -12,7 +12,6 @@ import {
 } from './launcher-json.ts'
 import { queryList } from '../request-fields.ts'
 
-/** Dependencies of the Launcher routes. */
 export interface LauncherParts {
   /** The Launcher of this node, with access to all users' jobs. */
   readonly launcher: LauncherClusters

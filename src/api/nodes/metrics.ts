@@ -5,7 +5,6 @@ import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import { errorAnswers } from '../middleware.ts'
 
-/** Dependencies of the metrics routes. */
 export interface MetricsParts {
   readonly scrape: { readonly contentType: string; text(): Promise<string> }
   /** Returns the nodes in the format of Prometheus' service discovery. */

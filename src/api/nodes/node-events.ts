@@ -4,7 +4,6 @@ import type { Api } from '../api.ts'
 import { errorAnswer } from '../error-responses.ts'
 import { nodeJson, nodesAnswer } from './node-json.ts'
 
-/** Dependencies of the node event stream. */
 export interface NodeEventParts {
   readonly nodeWatch: Pick<NodeWatch, 'listen'>
 }

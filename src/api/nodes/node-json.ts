@@ -92,13 +92,10 @@ export const nodeWorkAnswer = z.object({
   ),
 })
 
-/** `nodeAnswer` as a type. */
 export type NodeJson = DeepReadonly<z.input<typeof nodeAnswer>>
 
-/** `nodeSessionAnswer` as a type. */
 export type NodeSessionJson = DeepReadonly<z.input<typeof nodeSessionAnswer>>
 
-/** Converts a node to `nodeAnswer`. */
 export function nodeJson(node: NodeView): NodeJson {
   const { deadline, now } = node
   return {
@@ -128,7 +125,6 @@ export function nodeJson(node: NodeView): NodeJson {
   }
 }
 
-/** Converts a session to `nodeSessionAnswer`. */
 export function nodeSessionJson(
   session: Session,
   extras: Pick<SessionExtras, 'report'>,

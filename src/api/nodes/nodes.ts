@@ -5,7 +5,6 @@ import { lineOfText } from '../request-fields.ts'
 import { nodeAnswer, nodeJson, nodesAnswer, nodeSessionJson, nodeWorkAnswer } from './node-json.ts'
 import type { SessionExtras } from '../sessions/session-json.ts'
 
-/** Dependencies of the node routes. */
 export interface NodeParts {
   readonly nodes: Pick<
     Nodes,

@@ -6,7 +6,6 @@ import { AtelierError } from '../../errors.ts'
 import { type PeerExamination, peerExaminationRoutes } from './peer-examination.ts'
 import type { SessionReport } from '../../sessions/session-reports.ts'
 
-/** Dependencies of the routes for other nodes. */
 export interface PeerParts {
   /** True for a request that another node has sealed. Throws HOP_REFUSED for a forged seal. */
   readonly isFromPeer: (request: IncomingMessage) => boolean

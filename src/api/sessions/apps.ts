@@ -6,7 +6,6 @@ import type { Api } from '../api.ts'
 import { PICTURE_ANSWER, pictureAt } from '../site/picture.ts'
 import { appAnswer, appJson } from './app-json.ts'
 
-/** Dependencies of the list of apps. */
 export interface AppParts {
   readonly apps: () => AppTables
   readonly userLimits: Pick<Limits, 'of'>
@@ -33,7 +32,6 @@ const getIcon = {
   answers: { 200: PICTURE_ANSWER },
 } as const
 
-/** Lists the apps of the site. */
 export function appRoutes(api: Api, { apps, userLimits }: AppParts): void {
   api.add('read', listApps, async ({ user }) => {
     const { ssh } = await userLimits.of(user)

@@ -81,7 +81,6 @@ export const clusterAnswer = z
   })
   .meta({ id: 'ClusterChoice', description: 'What you can choose in a Launcher cluster.' })
 
-/** Dependencies of the choices in Launcher clusters. */
 export interface ClusterChoiceParts {
   readonly launcher: Pick<LauncherClusters, 'as' | 'status'>
   readonly userLimits: Pick<Limits, 'of'>

@@ -3,7 +3,6 @@ import type { IdeStatus } from '../../ides/ide.ts'
 import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { Api } from '../api.ts'
 
-/** Dependencies of the IDE list. */
 export interface IdeParts {
   readonly ides: { list(): Promise<readonly IdeStatus[]> }
 }

@@ -3,7 +3,6 @@ import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
 import { sessionAnswer, type SessionExtras, sessionJson } from './session-json.ts'
 
-/** Dependencies of the keep route. */
 export interface KeepParts {
   readonly sessions: Sessions
   readonly extras: SessionExtras

@@ -31,10 +31,8 @@ const limitsAnswer = z
   })
   .meta({ id: 'Limits', description: 'Your limits and current use.' })
 
-/** `limitsAnswer` as a type. */
 export type LimitsJson = DeepReadonly<z.input<typeof limitsAnswer>>
 
-/** Dependencies of the limits route. */
 export interface UserLimitParts {
   readonly userLimits: Pick<Limits, 'of' | 'idleLimitsOf'>
   readonly sessions: Pick<Sessions, 'listSessions'>

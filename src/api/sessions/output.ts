@@ -8,7 +8,6 @@ import type { Api, StreamOf } from '../api.ts'
 
 const JOB_POLL_MS = 100
 
-/** Dependencies of the output stream. */
 export interface OutputParts {
   readonly sessions: Sessions
   readonly sessionCache: Pick<SessionCache, 'get'>

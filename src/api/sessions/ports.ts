@@ -15,7 +15,6 @@ import type { Sessions } from '../../sessions/sessions.ts'
 import type { WebAppPorts } from '../../sessions/web-apps/web-app-ports.ts'
 import type { Api } from '../api.ts'
 
-/** Dependencies of the port list and of shared web apps. */
 export interface PortParts {
   readonly sessions: Pick<Sessions, 'findSession' | 'shareApp' | 'allSessions'>
   readonly ports: Pick<WebAppPorts, 'list'>

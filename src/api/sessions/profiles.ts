@@ -3,7 +3,6 @@ import type { Profiles } from '../../sessions/grants.ts'
 import type { Api } from '../api.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
 
-/** Dependencies of the profile list. */
 export interface ProfileParts {
   readonly profiles: Pick<Profiles, 'list'>
 }

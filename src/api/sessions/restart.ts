@@ -13,7 +13,6 @@ import {
   sessionJson,
 } from './session-json.ts'
 
-/** Dependencies of the routes that start a session again. */
 export interface RestartParts extends ClusterChoiceParts {
   readonly sessions: Pick<Sessions, 'findSession' | 'restartSession' | 'moveSession'>
   readonly extras: SessionExtras

@@ -4,7 +4,6 @@ import type { Sessions } from '../../sessions/sessions.ts'
 import type { Usage } from '../../sessions/usage.ts'
 import type { Api } from '../api.ts'
 
-/** Dependencies of the list of running code. */
 export interface RunningParts {
   readonly sessions: Pick<Sessions, 'findSession'>
   readonly jobs: Pick<SessionJobs, 'running'>

@@ -28,13 +28,11 @@ const times = {
     .describe('Why it will be stopped: idle, or too old.'),
 }
 
-/** The deadline of a drain. */
 export const deadlineAnswer = z.object({
   at: time.describe('When the sessions and jobs on the node are stopped.'),
   reason: z.string().nullable().describe('What the administrator has said about it.'),
 })
 
-/** Converts a deadline to `deadlineAnswer`. */
 export function deadlineJson({ at, reason }: Deadline) {
   return { at: at.toISOString(), reason }
 }
@@ -148,7 +146,6 @@ export interface SessionExtras {
   readonly maintenance?: Pick<Maintenance, 'ofSession' | 'canMove'>
 }
 
-/** Converts a session to `sessionAnswer`. */
 export function sessionJson(session: Session, extras: SessionExtras): SessionJson {
   const report = extras.report(session)
   const granted = extras.outlook?.limitsOf(session)
@@ -250,7 +247,6 @@ const clusterName = z
   .default(null)
   .describe('The Launcher cluster, one of /session-choices; null for the default one.')
 
-/** The request for a new session. */
 export const startBody = z
   .strictObject({
     ide: ideName,
@@ -291,7 +287,6 @@ export const startBody = z
   })
   .meta({ id: 'StartSession', description: 'The request for a new session.' })
 
-/** The fields of a session to change. */
 export const renameBody = z
   .strictObject({
     name,

@@ -34,7 +34,6 @@ import {
   preconditionOf,
 } from './session-json.ts'
 
-/** Dependencies of the session routes. */
 export interface SessionParts extends ClusterChoiceParts {
   readonly sessions: Sessions
   readonly extras: SessionExtras
@@ -174,7 +173,6 @@ const stopSession = {
   },
 } as const
 
-/** Routes to start, list, read, rename and stop sessions. */
 export function sessionRoutes(api: Api, parts: SessionParts): void {
   const { sessions, extras } = parts
   const shown = (session: Session) => ({

@@ -4,7 +4,6 @@ import type { Versions } from '../../ides/environments/versions.ts'
 import type { Api } from '../api.ts'
 import { queryFlag } from '../request-fields.ts'
 
-/** Dependencies of the version list. */
 export interface VersionParts {
   readonly versions: Pick<Versions, 'list' | 'addKernel'>
 }

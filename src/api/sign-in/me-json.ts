@@ -34,5 +34,4 @@ export const meAnswer = z.object({
     ),
 })
 
-/** `meAnswer` as a type. */
 export type MeJson = Readonly<z.input<typeof meAnswer>>

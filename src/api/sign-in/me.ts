@@ -7,7 +7,6 @@ import { reachOf } from '../others.ts'
 import { meAnswer } from './me-json.ts'
 import { type SignInWays, withProvider } from './sign-in-ways.ts'
 
-/** Dependencies of the routes for the signed-in user. */
 export interface MeParts {
   readonly host: string
   readonly live: Pick<LiveConfig, 'config'>

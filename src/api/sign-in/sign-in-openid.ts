@@ -10,7 +10,6 @@ import type { Api } from '../api.ts'
 import type { FailureLimit } from '../rate-limit.ts'
 import { arrivalOf, PROVIDER_SIGN_OUT, type SignInParts } from './sign-in-ways.ts'
 
-/** Dependencies of sign-in and sign-out at an identity provider. */
 export interface OpenIdParts extends SignInParts {
   readonly openId: OpenIdSignIn
   readonly openIdSignOut: OpenIdSignOut
@@ -51,7 +50,6 @@ export const SIGN_OUT_PATH = `/api/v1${PROVIDER_SIGN_OUT}`
 
 const EXPIRED = 'This sign-in has expired, or it began in another browser. Sign in again.'
 
-/** Routes that sign users in at an identity provider. */
 export function openIdRoutes(api: Api, parts: OpenIdParts): void {
   const { openId, openIdSignOut, arrivals, signIns, ways, isSecure, log } = parts
 

@@ -11,7 +11,6 @@ import { signInPrompt } from './sign-in-prompt.ts'
 import { arrivalOf, type SignInParts } from './sign-in-ways.ts'
 import { SIGNED_IN } from './sign-in.ts'
 
-/** Dependencies of password sign-in. */
 export interface PasswordParts extends SignInParts {
   readonly launcher: Pick<Launcher, 'authenticate' | 'answerPrompt'>
   readonly tickets: Pick<Tickets, 'isWanted' | 'keep'>

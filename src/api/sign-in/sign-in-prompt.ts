@@ -20,5 +20,4 @@ export const signInPrompt = z
   })
   .meta({ id: 'SignInPrompt', description: 'What PAM needs to continue a sign-in.' })
 
-/** `signInPrompt` as a type. */
 export type SignInPrompt = Readonly<z.input<typeof signInPrompt>>

@@ -5,7 +5,6 @@ import type { Api } from '../api.ts'
 import { arrivalOf, type SignInParts } from './sign-in-ways.ts'
 import { SIGNED_IN } from './sign-in.ts'
 
-/** Dependencies of sign-in through a proxy. */
 export interface ProxiedParts extends SignInParts {
   /** Returns the user that a trusted proxy has authenticated. */
   readonly proxiedUser: (request: IncomingMessage) => ProxiedUser

@@ -13,7 +13,6 @@ import type { FailureLimit } from '../rate-limit.ts'
 import { addressOf, countingFailure, nextBody } from './sign-in-openid.ts'
 import { arrivalOf, type SignInParts } from './sign-in-ways.ts'
 
-/** Dependencies of sign-in at a SAML identity provider. */
 export interface SamlParts extends SignInParts {
   readonly saml: SamlSignIn
   readonly signIns: Pick<SignIns, 'visitor'>
@@ -80,7 +79,6 @@ const readJson = bodyParser({
 })
 const finishBody = z.strictObject({ state: z.string(), response: z.string() })
 
-/** Routes that sign users in at a SAML identity provider. */
 export function samlRoutes(api: Api, parts: SamlParts & { readonly failures: FailureLimit }): void {
   const { saml, arrivals, signIns, ways, isSecure, log } = parts
 

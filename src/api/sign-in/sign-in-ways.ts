@@ -24,7 +24,6 @@ export const waysAnswer = z
   })
   .meta({ id: 'SignInWays', description: 'How users sign in.' })
 
-/** `waysAnswer` as a type. */
 export type SignInWays = Readonly<z.input<typeof waysAnswer>>
 
 /** The path that ends the sign-in at the identity provider too, below /api/v1. */

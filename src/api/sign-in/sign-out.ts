@@ -5,7 +5,6 @@ import type { SignIns } from '../../auth/sign-ins.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
 
-/** Dependencies of signing out. */
 export interface SignOutParts {
   readonly signIns: Pick<SignIns, 'clear' | 'signInOf' | 'signOut' | 'signOutEverywhere'>
   readonly isSecure: (request: IncomingMessage) => boolean

@@ -50,7 +50,6 @@ export interface SignedIn {
   usesPower?: ((owner: string | undefined) => void) | undefined
 }
 
-/** Dependencies of authentication. */
 export interface SignedInParts {
   readonly signIns: Pick<SignIns, 'visitor' | 'used' | 'follow' | 'renewal'>
   readonly apiTokens: Pick<ApiTokens, 'verify' | 'isRemembered' | 'follow'>

@@ -5,7 +5,6 @@ import { lineOfText } from '../request-fields.ts'
 const time = z.iso.datetime()
 const scopes = z.array(z.enum(SCOPES)).min(1).describe(SCOPE_HELP)
 
-/** A new API token. */
 export const createTokenBody = z
   .strictObject({
     name: lineOfText(100).min(1).describe('A name of your choice.'),
@@ -31,12 +30,10 @@ export const tokenAnswer = z
   })
   .meta({ id: 'Token', description: 'An API token, without the token itself.' })
 
-/** A newly created API token. */
 export const createdTokenAnswer = tokenAnswer
   .extend({ token: z.string().describe('The token. It is shown only once; keep it secret.') })
   .meta({ id: 'CreatedToken', description: 'A newly created API token.' })
 
-/** Converts a token to `tokenAnswer`. */
 export function tokenJson({ id, name, scopes: own, ...times }: ApiToken) {
   return {
     id,

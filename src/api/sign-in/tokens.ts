@@ -3,7 +3,6 @@ import type { ApiTokens } from '../../auth/api-tokens.ts'
 import type { Api } from '../api.ts'
 import { createdTokenAnswer, createTokenBody, tokenAnswer, tokenJson } from './token-json.ts'
 
-/** Dependencies of the token routes. */
 export interface TokenParts {
   readonly apiTokens: Pick<ApiTokens, 'listTokens' | 'createToken' | 'revokeToken'>
 }
@@ -47,7 +46,6 @@ const revokeToken = {
   answers: { 204: { description: 'The token was revoked.' } },
 } as const
 
-/** Routes to list, create and revoke API tokens. */
 export function tokenRoutes(api: Api, { apiTokens }: TokenParts): void {
   api.add('admin', listTokens, async ({ user }) => {
     const items = await apiTokens.listTokens(user)

@@ -6,7 +6,6 @@ import type { Api } from '../api.ts'
 import { PICTURE_ANSWER, pictureAt } from './picture.ts'
 import { siteAnswer, termsAnswer } from './site-json.ts'
 
-/** Dependencies of the site's look and terms. */
 export interface SiteParts extends AuditedParts {
   readonly live: { readonly config: Pick<Config, 'site'> }
   readonly terms: Terms

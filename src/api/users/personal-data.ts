@@ -7,7 +7,6 @@ import { leftHomes } from './left-homes.ts'
 import type { UserChangeParts } from './user-changes.ts'
 import { USER_PARAMS, workOf } from './users.ts'
 
-/** Dependencies of the export and the erasure of users. */
 export interface PersonalDataParts extends UserChangeParts {
   readonly personalData: PersonalData
 }

@@ -11,7 +11,6 @@ import { leftHomes, type LeftHomesParts } from './left-homes.ts'
 import { userDetailsAnswer } from './user-json.ts'
 import { detailsOf, USER_PARAMS, type UserParts, workOf } from './users.ts'
 
-/** Dependencies of the routes that change users. */
 export interface UserChangeParts extends UserParts {
   readonly homes: LeftHomesParts
   readonly workbenchJobs: Pick<Jobs, 'stopJob'>

@@ -66,10 +66,8 @@ export const userDetailsAnswer = userAnswer
   })
   .meta({ id: 'UserDetails', description: 'A user with sessions, jobs, tokens and schedules.' })
 
-/** `userAnswer` as a type. */
 export type UserJson = DeepReadonly<z.input<typeof userAnswer>>
 
-/** `userDetailsAnswer` as a type. */
 export type UserDetailsJson = DeepReadonly<z.input<typeof userDetailsAnswer>>
 
 /** What is known about a user beside the row. `standing` is undefined if the name service does not answer. */
@@ -81,7 +79,6 @@ interface UserFacts {
   readonly counts: UserJson['counts']
 }
 
-/** Converts a user to `userAnswer`. */
 export function userJson(user: User, facts: UserFacts): UserJson {
   const { standing, accessEnd, warning, lastActive, counts } = facts
   const { name, uid, person, alias, lock, signedInBy } = user

@@ -16,7 +16,6 @@ import { type Asking, reachedUsers, reachOf, type RoleParts } from '../others.ts
 import { tokenJson } from '../sign-in/token-json.ts'
 import { userAnswer, userDetailsAnswer, type UserDetailsJson, userJson } from './user-json.ts'
 
-/** Dependencies of the routes that show users. */
 export interface UserParts extends RoleParts {
   readonly users: Pick<KnownUsers, 'readAll' | 'all' | 'get'>
   readonly accounts: Pick<UserAccess, 'judge' | 'accessEnd' | 'warningOf'>

@@ -41,7 +41,6 @@ interface ClaimRules {
   readonly groups: readonly string[]
 }
 
-/** Returns the configured rules for claims. */
 export function claimRules(config: Pick<Config, 'auth'>): ClaimRules {
   return {
     user: config.auth.openid_user_claim,

@@ -1,7 +1,6 @@
 import type { Config } from '../../config.ts'
 import type { Right } from '../../config/tables/roles-table.ts'
 
-/** The configured roles, by name. */
 export type RoleTables = Config['roles']
 
 /** The rights that include `view`, because their holder must find the user first. */

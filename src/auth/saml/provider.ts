@@ -10,7 +10,6 @@ import type { XmlElement } from './xml.ts'
 /** How long the provider's metadata is used, and with it a certificate that the provider has withdrawn. */
 const FRESH_MS = 60_000
 
-/** Dependencies of the SAML identity provider. */
 export interface SamlProviderParts {
   readonly live: Pick<LiveConfig, 'config'>
   /** Replaces `verifyResponse`, which blocks the thread of its caller. */

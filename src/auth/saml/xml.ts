@@ -20,7 +20,6 @@ export function elementsAt(element: XmlElement, ...path: readonly string[]): rea
   )
 }
 
-/** Returns the value of an XML attribute. */
 export function attributeOf(element: XmlElement, name: string): string | undefined {
   return (element['$'] as Readonly<Record<string, string>> | undefined)?.[name]
 }

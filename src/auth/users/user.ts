@@ -21,7 +21,6 @@ export interface ProviderPerson {
   readonly subject: string
 }
 
-/** An administrator's lock of a user. */
 export interface UserLock {
   readonly at: Date
   readonly by: string
@@ -66,7 +65,6 @@ export interface User {
 /** Why Atelier refuses a user, apart from the rules for accounts. */
 export const OBSTACLES = ['locked', 'other-account', 'denied', 'expired'] as const
 
-/** One of `OBSTACLES`. */
 export type Obstacle = (typeof OBSTACLES)[number]
 
 /** What holds at this moment. */

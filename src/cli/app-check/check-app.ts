@@ -8,7 +8,6 @@ import { type Options, type StartOptions, wantedSession } from '../session-actio
 import { judgePage, type Verdict } from './judge-page.ts'
 import { readOutput } from './read-output.ts'
 
-/** `atelier app check` */
 export async function checkApp(
   context: CliContext,
   name: string,

@@ -38,7 +38,6 @@ export type NodeWork = z.infer<typeof workItem>
 /** A node as the API returns it. */
 export type ClusterNode = z.infer<typeof nodeBody>
 
-/** Calls the API for the nodes of the cluster. */
 export class ClusterNodes extends ApiCalls {
   /** Returns all nodes, including those that are offline. */
   async list(): Promise<readonly ClusterNode[]> {

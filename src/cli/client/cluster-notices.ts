@@ -23,7 +23,6 @@ interface NoticeWish {
   readonly dismissible: boolean
 }
 
-/** Calls the API for the notices of the cluster. */
 export class ClusterNotices extends ApiCalls {
   /** Returns all notices, including future and expired ones. */
   async list(): Promise<readonly ClusterNotice[]> {
@@ -36,7 +35,6 @@ export class ClusterNotices extends ApiCalls {
     return noticeBody.parse(await this.client.request('POST', '/api/v1/notices', wish))
   }
 
-  /** Deletes a notice. */
   async remove(id: string): Promise<void> {
     await this.client.request('DELETE', `/api/v1/notices/${encodeURIComponent(id)}`)
   }

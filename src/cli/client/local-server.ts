@@ -9,7 +9,6 @@ import type { ApiClient } from './api-client.ts'
 import { type ServerOption, serverOption } from './logins.ts'
 import type { OwnSession } from './own-sessions.ts'
 
-/** The options of `withLocalServer`. */
 export type LocalOptions = ConfigOptions & UserOption & ServerOption
 
 /** Adds the options that choose the local server and its user, or another server. */

@@ -21,7 +21,6 @@ export interface StoredLogin {
   readonly suffix: string
 }
 
-/** The value of `serverOption`. */
 export interface ServerOption {
   readonly server?: string | undefined
 }

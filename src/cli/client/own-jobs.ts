@@ -65,12 +65,10 @@ const tasksBody = z.object({ items: z.array(jobTask) })
 /** A job as the API returns it. */
 export type OwnJob = z.infer<typeof jobBody>
 
-/** Which jobs to list. */
 interface WantedJobs {
   readonly state?: string
   readonly failed?: 'true'
   readonly user?: string
-  /** The maximum number of jobs. */
   readonly limit: number
 }
 

@@ -35,7 +35,6 @@ export class OwnTokens extends ApiCalls {
     return createdBody.parse(await this.client.request('POST', '/api/v1/tokens', wanted))
   }
 
-  /** Revokes the token with this id. */
   async revoke(id: string): Promise<void> {
     await this.client.request('DELETE', `/api/v1/tokens/${encodeURIComponent(id)}`)
   }

@@ -9,7 +9,6 @@ import { withResources } from '../resource-flags.ts'
 import type { Options, StartOptions } from '../session-actions.ts'
 import { withUser } from '../user-option.ts'
 
-/** `atelier app` */
 export function appCommand(context: CliContext): Command {
   const check = describe(withUser(withJson(withConfig(new Command('check')))), {
     summary: 'start an app as a user, and name settings that are probably wrong',

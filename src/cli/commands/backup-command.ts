@@ -11,7 +11,6 @@ import { carriedOverLines } from '../restore-texts.ts'
 
 type Options = ConfigOptions & JsonOption
 
-/** `atelier backup` */
 export function backupCommand(context: CliContext): Command {
   return describe(withJson(withConfig(new Command('backup'))), {
     summary: 'back up the database and the cluster key',
@@ -34,7 +33,6 @@ export function backupCommand(context: CliContext): Command {
     })
 }
 
-/** `atelier restore` */
 export function restoreCommand(context: CliContext): Command {
   return describe(withJson(withConfig(new Command('restore'))), {
     summary: 'restore the database and the cluster key from a backup',

@@ -16,7 +16,6 @@ const MOST_NODES = 9
 type Options = ConfigOptions & JsonOption
 type ResetOptions = Options & { readonly yes?: boolean; readonly oldKeyFile?: string }
 
-/** `atelier cluster` */
 export function clusterCommand(context: CliContext): Command {
   const start = describe(withJson(withConfig(new Command('start'))), {
     summary: 'run a trial cluster on this machine',

@@ -7,7 +7,6 @@ import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { print } from '../print.ts'
 
-/** `atelier config` */
 export function configCommand(context: CliContext): Command {
   const check = describe(withJson(withConfig(new Command('check'))), {
     summary: 'check the configuration and show the resulting values',

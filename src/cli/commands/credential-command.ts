@@ -18,7 +18,6 @@ import type { UserOption } from '../user-option.ts'
 
 const NAME = ['<name>', 'the name of the credential'] as const
 
-/** `atelier credential` */
 export function credentialCommand(context: CliContext): Command {
   const command = describe(new Command('credential'), {
     summary: 'reach other services without secrets in your home',

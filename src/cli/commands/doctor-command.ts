@@ -25,7 +25,6 @@ interface DoctorOptions extends ConfigOptions, JsonOption {
 const MORE_HELP =
   'The manual has more help: /manual/administrators/troubleshooting.html on this server, or docs/administrators/troubleshooting.md.'
 
-/** `atelier doctor` */
 export function doctorCommand(context: CliContext): Command {
   return describe(withJson(withConfig(new Command('doctor'))), {
     summary: 'find problems on this server and show how to fix them',

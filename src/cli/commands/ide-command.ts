@@ -13,7 +13,6 @@ import { ideFileCommands } from './ide-file-commands.ts'
 
 type InstallingOptions = ConfigOptions & JsonOption & { readonly missing?: boolean }
 
-/** `atelier ide` */
 export function ideCommand(context: CliContext): Command {
   const list = describe(withJson(withConfig(new Command('list'))), {
     summary: 'show the IDEs and their versions',

@@ -8,7 +8,6 @@ import { print } from '../print.ts'
 
 type Options = JsonOption & Pick<Rebuild, 'python' | 'newest' | 'without'>
 
-/** `atelier ide rebuild-environment` */
 export function ideEnvironmentCommand(context: CliContext): Command {
   return describe(withJson(new Command('rebuild-environment')), {
     summary: 'rebuild a Python environment of yours with the same packages',

@@ -21,7 +21,6 @@ import type { Options } from '../client/job-clients.ts'
 import { withResources } from '../resource-flags.ts'
 import { webhookSecretCommand } from './webhook-command.ts'
 
-/** `atelier job` */
 export function jobCommand(context: CliContext): Command {
   const job = new Argument('<job>', 'the id of the job, from "atelier job list"')
 

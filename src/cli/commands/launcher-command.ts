@@ -9,7 +9,6 @@ import type { CliContext } from '../context.ts'
 import { describe } from '../describe.ts'
 import { UNIT_CGROUP_FILE } from '../plugin-flags.ts'
 
-/** `atelier launcher` */
 export function launcherCommand(context: CliContext): Command {
   const command = describe(withConfig(new Command('launcher')), {
     summary: 'run the Launcher, which starts sessions as jobs',

@@ -3,7 +3,6 @@ import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { print, textTable } from '../print.ts'
 
-/** `atelier metrics` */
 export function metricsCommand(context: CliContext): Command {
   const list = describe(withJson(new Command('list')), {
     summary: 'list the metrics of a node',

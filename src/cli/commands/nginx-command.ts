@@ -12,7 +12,6 @@ Environment variables:
   ATELIER_ADDRESS  the address of a node, if you do not use --node
   A token is never an argument, because every user of a machine can read arguments.`
 
-/** `atelier nginx` */
 export function nginxCommand(context: CliContext): Command {
   const upstreams = describe(withJson(new Command('upstreams')), {
     summary: 'update the list of nodes in nginx',

@@ -7,7 +7,6 @@ interface PamOptions extends ConfigOptions, JsonOption {
   readonly print?: boolean
 }
 
-/** `atelier pam` */
 export function pamCommand(context: CliContext): Command {
   const install = describe(withJson(withConfig(new Command('install'))), {
     summary: 'create the PAM service for sign-in and sessions',

@@ -10,7 +10,6 @@ import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 
-/** `atelier plugin check` */
 export function pluginCheckCommand(context: CliContext): Command {
   const command = describe(withJson(new Command('check')), {
     summary: 'check whether a Launcher plugin follows the protocol',

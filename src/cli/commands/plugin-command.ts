@@ -9,7 +9,6 @@ import { UNIT_CGROUP_FILE, withPluginFlags, type PluginFlags } from '../plugin-f
 import { loginOf, withLoginFlags, type LoginFlags } from '../login-flags.ts'
 import { pluginParts } from '../plugin-parts.ts'
 
-/** `atelier plugin` */
 export function pluginCommand(context: CliContext): Command {
   const local = describe(withLoginFlags(withPluginFlags(new Command('local'))), {
     summary: 'run the plugin for jobs on this machine',

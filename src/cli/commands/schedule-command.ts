@@ -20,7 +20,6 @@ import type { UserOption } from '../user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 
-/** `atelier schedule` */
 export function scheduleCommand(context: CliContext): Command {
   const one = (name: string, teaching: Teaching) =>
     apiCommand(name, teaching).addArgument(

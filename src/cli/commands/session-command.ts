@@ -20,7 +20,6 @@ import {
 import { withResources } from '../resource-flags.ts'
 import { withFields } from '../field-option.ts'
 
-/** `atelier session` */
 export function sessionCommand(context: CliContext): Command {
   const session = new Argument('<session>', 'the id or name of the session')
 

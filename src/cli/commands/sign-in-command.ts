@@ -12,7 +12,6 @@ import { print } from '../print.ts'
 
 type Options = ConfigOptions & JsonOption & { readonly user?: string }
 
-/** `atelier sign-in` */
 export function signInCommand(context: CliContext): Command {
   const command = describe(withJson(withConfig(new Command('sign-in'))), {
     summary: 'create a one-time sign-in link',

@@ -4,7 +4,6 @@ import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { startContext } from '../start-context.ts'
 
-/** `atelier start` */
 export function startCommand(context: CliContext): Command {
   const command = describe(withJson(withConfig(new Command('start'))), {
     summary: 'run everything on this machine: database, Launcher and node',

@@ -16,7 +16,6 @@ import type { UserOption } from '../user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 
-/** `atelier token` */
 export function tokenCommand(context: CliContext): Command {
   const create = apiCommand('create', {
     summary: 'create an API token',

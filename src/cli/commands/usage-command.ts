@@ -19,7 +19,6 @@ interface Options extends ConfigOptions, JsonOption, UserOption {
 
 const HEADINGS = ['USERS', 'SESSION H', 'JOB H', 'CPU H', 'MEMORY GIB H', 'GPU H', 'BUSY GPU H']
 
-/** `atelier usage` */
 export function usageCommand(context: CliContext): Command {
   return describe(withJson(withUser(withConfig(new Command('usage')))), {
     summary: 'show the usage by user, group or month',

@@ -24,7 +24,6 @@ type Selecting = Options & Selection & { readonly yes?: true }
 
 const NAME = ['<name>', 'the name of the user'] as const
 
-/** `atelier user` */
 export function userCommand(context: CliContext): Command {
   const command = describe(new Command('user'), {
     summary: 'list, lock and erase users, and hand names over',

@@ -20,7 +20,6 @@ const answer = z.object({
   ),
 })
 
-/** `atelier versions` */
 export function versionsCommand(context: CliContext): Command {
   const command = describe(withJson(withConfig(new Command('versions'))), {
     summary: 'show the available versions of Python and R',

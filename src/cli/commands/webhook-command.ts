@@ -10,7 +10,6 @@ import type { UserOption } from '../user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption & { readonly replace?: boolean }
 
-/** `atelier job webhook-secret` */
 export function webhookSecretCommand(context: CliContext): Command {
   return apiCommand('webhook-secret', {
     summary: 'show the secret that signs your webhooks',

@@ -16,7 +16,6 @@ export interface ConfigureOptions {
   readonly remove?: boolean
 }
 
-/** `atelier ssh-config` */
 export async function configureSsh(context: CliContext, options: ConfigureOptions): Promise<void> {
   const { account, stdout } = context
   const file = options.file ?? join(account.home, '.ssh', 'config')

@@ -196,7 +196,6 @@ export const appsTable = z
   )
   .default({})
 
-/** The table of one app. */
 export type AppTable = z.output<typeof app>
 
 export type AppField = z.output<typeof appField>

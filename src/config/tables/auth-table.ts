@@ -4,10 +4,8 @@ import { A_NETWORK, networks } from '../networks.ts'
 
 const YEAR_SECONDS = 365 * 86_400
 
-/** The ways to sign in. */
 export const SIGN_IN_METHODS = ['link', 'pam', 'proxied', 'openid', 'saml'] as const
 
-/** One of `SIGN_IN_METHODS`. */
 type SignInMethod = (typeof SIGN_IN_METHODS)[number]
 
 /** Returns whether users of this method sign in at an identity provider, whose claims expire. */
@@ -30,7 +28,6 @@ function hasOrganisations(auth: { readonly oauth_service?: string | undefined })
 /** Where Atelier finds the accounts of users who sign in at an identity provider. */
 const ACCOUNT_SOURCES = ['system', 'files', 'claims', 'shared'] as const
 
-/** One of `ACCOUNT_SOURCES`. */
 export type AccountSourceName = (typeof ACCOUNT_SOURCES)[number]
 
 /** HTTPS except on this machine, because a forged provider could sign in as anybody. */

@@ -135,7 +135,6 @@ export const issuerTable = z
   })
   .prefault({})
 
-/** The table of one credential. */
 export type CredentialTable = z.output<typeof credential>
 
 /** Returns where a credential comes from. */

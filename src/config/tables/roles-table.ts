@@ -5,7 +5,6 @@ import { LIMITS_NAME } from './limits-table.ts'
 /** What a role can allow. No right opens a session, a file or the output of a job. */
 export const RIGHTS = ['view', 'logs', 'stop', 'lock', 'usage', 'audit'] as const
 
-/** One of `RIGHTS`. */
 export type Right = (typeof RIGHTS)[number]
 
 const NEEDED = 'none; every role needs one'

@@ -27,7 +27,6 @@ export function discoveryOf(issuer: string): object {
   }
 }
 
-/** Returns the audience of a credential's tokens. */
 export function audienceOf({ kind, audience }: CredentialTable): string {
   return audience ?? (kind === 'azure' ? 'api://AzureADTokenExchange' : 'sts.amazonaws.com')
 }

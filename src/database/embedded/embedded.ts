@@ -15,7 +15,6 @@ import {
 import { SERVER_LOG_LIMIT, trimServerLog } from './server-log.ts'
 import { adoptedProcess, spawnServer, stopServer, type ServerProcess } from './server-process.ts'
 
-/** A running database server. */
 export interface RunningPostgres {
   readonly connection: LocalConnection
   /** The connection as a URL, including the password. */

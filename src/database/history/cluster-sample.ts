@@ -17,7 +17,6 @@ export const SAMPLE_FIGURES = [
   'jobMemoryBytes',
 ] as const
 
-/** The name of a value. */
 export type SampleFigure = (typeof SAMPLE_FIGURES)[number]
 
 /** Averages of the cluster for an interval that began at `at`. */

@@ -4,7 +4,6 @@ import type { IdeName } from '../../config/ide-names.ts'
 /** The kinds of work: sessions and Workbench jobs. */
 export const WORK_KINDS = ['session', 'job'] as const
 
-/** A kind of work. */
 export type WorkKind = (typeof WORK_KINDS)[number]
 
 /**
@@ -13,13 +12,11 @@ export type WorkKind = (typeof WORK_KINDS)[number]
  */
 export const END_STATES = ['Stopped', 'Finished', 'Failed', 'Killed', 'Canceled', 'Lost'] as const
 
-/** A final state. */
 export type EndState = (typeof END_STATES)[number]
 
 /** A session or job that has ended, with its user, times and resource use. */
 export interface HistoryEntry {
   readonly kind: WorkKind
-  /** The id of the session or the job. */
   readonly id: string
   /** Unique id of the run. A session that was restarted elsewhere has one run per start. */
   readonly run: string

@@ -8,7 +8,6 @@ export const USAGE_FIGURES = [
   'busyGpuHours',
 ] as const
 
-/** The name of a figure. */
 export type UsageFigure = (typeof USAGE_FIGURES)[number]
 
 /** Returns the columns of a report. Programs read them, so the last one appears only where nodes have measured GPUs. */
@@ -22,7 +21,6 @@ export type UsageHours = Readonly<Record<UsageFigure, number>>
 /** What the rows of a report stand for. */
 export const USAGE_KEYS = ['user', 'group', 'month'] as const
 
-/** One of `USAGE_KEYS`. */
 export type UsageKey = (typeof USAGE_KEYS)[number]
 
 /** A month such as 2026-11. Months begin and end in UTC. */
@@ -35,7 +33,6 @@ export interface MonthlyUse extends UsageHours {
   readonly month: string
 }
 
-/** A row of a report. */
 export interface UsageRow extends UsageHours {
   /** The user, group or month; null for the users without a group. */
   readonly name: string | null

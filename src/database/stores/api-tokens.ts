@@ -5,7 +5,6 @@ import { originSetting, originValue } from './origin-setting.ts'
 import { storableText } from '../storable-text.ts'
 import { PostgresStore } from './postgres-store.ts'
 
-/** Stores API tokens in the database. */
 export class PostgresApiTokens extends PostgresStore implements ApiTokenStore {
   /** Stores a token, and deletes tokens that expired more than 30 days ago. */
   async insert(token: NewApiToken): Promise<ApiToken> {

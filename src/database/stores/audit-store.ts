@@ -26,7 +26,6 @@ const ENTRY = `json_build_object('number', number, ${FACTS}, 'node', node, 'addr
   'storedAt', ${iso('stored_at')},
   'key', key, 'previous', previous, 'hash', hash)`
 
-/** Stores the audit log. */
 export class PostgresAuditStore extends PostgresStore implements AuditStore, PersonalEntries {
   async end({ ids, number }: Parameters<AuditStore['end']>[0]): Promise<ChainEnd> {
     const [row] = await this.database.query<{

@@ -101,7 +101,6 @@ export class PostgresHistoryStore extends PostgresStore implements HistoryStore 
   }
 }
 
-/** Builds the statement of a list with its values. */
 function listStatement(query: HistoryQuery): { sql: string; values: readonly unknown[] } {
   const values: unknown[] = [query.limit]
   const place = (value: unknown): string => `$${values.push(value)}`

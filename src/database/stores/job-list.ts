@@ -2,7 +2,6 @@ import type { JobListQuery } from '../../jobs/job-store.ts'
 import { JOB_END_STATE } from './running-work-sql.ts'
 import { storableText } from '../storable-text.ts'
 
-/** An SQL statement with its values. */
 interface Statement {
   readonly sql: string
   readonly values: readonly unknown[]

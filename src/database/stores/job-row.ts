@@ -14,7 +14,6 @@ export type JobRow = Columns<
   readonly idempotency_fingerprint: string | null
 }
 
-/** Converts a row to a job. */
 export function toJob(row: JobRow): WorkbenchJob {
   return {
     id: row.id,

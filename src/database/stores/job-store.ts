@@ -32,7 +32,6 @@ const ONCE = 'on conflict (user_name, idempotency_key) where idempotency_key is 
 /** The result of an insert with a limit: the new row, or none, and the previous number of jobs. */
 type CountedRow = Partial<JobRow> & { readonly used: number | null; readonly closed?: boolean }
 
-/** Stores jobs. */
 export class PostgresJobStore extends PostgresStore implements JobStore {
   async list(query: JobListQuery): Promise<readonly WorkbenchJob[]> {
     const { sql, values } = jobListStatement(query)

@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto'
 import type { JobTexts } from '../../jobs/submitted-text.ts'
 import { PostgresStore } from './postgres-store.ts'
 
-/** Stores the submitted texts of jobs. */
 export class PostgresJobTexts extends PostgresStore implements JobTexts {
   /** Renews the time of an existing row, which protects it from removal until its job is inserted. */
   async store(text: Buffer): Promise<string> {

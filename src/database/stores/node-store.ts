@@ -27,7 +27,6 @@ const LEASED = 'nodes.lease_until > now() and nodes.left_at is null'
 /** The columns to read: the whole row, and whether its lease is valid. */
 const NODE_COLUMNS = `nodes.*, ${LEASED} as leased, now() as now`
 
-/** Converts a row to a node. */
 function toNode(row: NodeTableRow): NodeRow {
   const { data: gpus } = gpuReport.safeParse(row.gpus)
   const { maintained_from: from, maintained_until: until } = row

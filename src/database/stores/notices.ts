@@ -7,7 +7,6 @@ import { PostgresStore } from './postgres-store.ts'
 const COLUMNS = `id, text, severity, begins_at as "beginsAt", ends_at as "endsAt", dismissible,
   created_by as "createdBy", created_at as "createdAt", version`
 
-/** Stores notices. */
 export class PostgresNotices extends PostgresStore implements NoticeStore {
   /** Uses the database's clock, plus some minutes because the clocks of nodes may differ. */
   async current(): Promise<readonly Notice[]> {

@@ -4,7 +4,6 @@ import { PostgresStore } from './postgres-store.ts'
 
 const COLUMNS = `id, user_name as user, sid, id_token as "sealedIdToken", ends_at as "endsAt"`
 
-/** Stores the sign-ins by OpenID Connect. */
 export class PostgresOpenIdSignIns extends PostgresStore implements OpenIdSignInStore {
   async insert({ id, user, sid, sealedIdToken, endsAt }: OpenIdSignInRecord): Promise<void> {
     await this.database.query(

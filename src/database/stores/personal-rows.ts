@@ -25,7 +25,6 @@ export const PERSONAL_TABLES: Readonly<Record<string, readonly [key: string, row
   webhook_deliveries: ['id', `to_jsonb(own) - 'url'`],
 }
 
-/** Reads all rows of a user. */
 export class PostgresPersonalRows extends PostgresStore implements PersonalRows {
   recordsOf(name: string): ReturnType<PersonalRows['recordsOf']> {
     return Object.entries(PERSONAL_TABLES).map(([table, [key, row]]) => [

@@ -16,7 +16,6 @@ export function coded<Code>(sentence: string | null, code: Code | null = null): 
 
 // The sentences below are those of e6071a9, b05062c4 and the other releases without codes. They do not follow changes of wording.
 
-/** Returns the code of a session's reason. */
 export function reasonCodeOf(
   sentence: string | null,
   stored: Coded<ReasonCode> | null,

@@ -1,7 +1,5 @@
-/** The final states of a session. */
 const ENDED_SESSION_STATES = ['Stopped', 'Failed'] as const
 
-/** The final states of a job. */
 export const ENDED_JOB_STATES = ['Finished', 'Failed', 'Killed', 'Canceled'] as const
 
 /**

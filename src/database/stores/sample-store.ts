@@ -40,7 +40,6 @@ const MEANS = COLUMNS.map((column) => `sum(${column} * seconds) / sum(seconds)`)
 const binned = (seconds: string, at: string): string =>
   `date_bin(make_interval(secs => ${seconds}), ${at}, timestamptz '2000-01-01T00:00:00Z')`
 
-/** Stores samples. */
 export class PostgresSampleStore extends PostgresStore implements SampleStore {
   /**
    * The primary key allows only one sample per interval. If it exists, the values are not computed

@@ -6,7 +6,6 @@ import type { Columns } from './columns.ts'
 /** A row of the table `atelier.schedules` as `pg` reads it. */
 export type ScheduleRow = Columns<Schedule>
 
-/** Converts a row to a schedule. */
 export function toSchedule(row: ScheduleRow): Schedule {
   return {
     id: row.id,

@@ -17,7 +17,6 @@ import { runTick } from './tick-statement.ts'
 /** The database's current time: that of the statement, not of its transaction. */
 const NOW = 'clock_timestamp()'
 
-/** Stores schedules. */
 export class PostgresScheduleStore extends PostgresStore implements ScheduleStore {
   async now(): Promise<Date> {
     const [row] = await this.database.query<{ now: Date }>(`select ${NOW} as now`)

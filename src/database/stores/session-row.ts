@@ -16,7 +16,6 @@ export type SessionRow = Columns<
   readonly idempotency_fingerprint: string | null
 }
 
-/** Converts a row to a session. */
 export function toSession(row: SessionRow): Session {
   return {
     id: row.id,

@@ -40,7 +40,6 @@ type InsertedRow = SessionRow & {
   readonly reached: keyof Capacity | null
 }
 
-/** Stores sessions. */
 export class PostgresSessionStore extends PostgresStore implements SessionStore {
   readonly #capacity: () => Capacity
 

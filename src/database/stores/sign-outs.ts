@@ -3,7 +3,6 @@ import { sendHint } from '../hints.ts'
 import { storableText } from '../storable-text.ts'
 import { PostgresStore } from './postgres-store.ts'
 
-/** Stores sign-outs. */
 export class PostgresSignOuts extends PostgresStore implements SignOutStore {
   async insert({ id, user, before, expiresAt }: SignOut): Promise<void> {
     await this.database.query(

@@ -33,7 +33,6 @@ export const NO_REFRESH = 'refresh_token = null, refresh_sign_in = null, refresh
 /** Assignments that forget who a user is at the identity provider. */
 export const NO_PERSON = `issuer = null, subject = null, alias = null, is_rebound = false, ${NO_REFRESH}`
 
-/** Converts a row to a user. */
 export function toUser(row: UserRow): User {
   const { issuer, subject, locked_at: at, locked_by: by } = row
   return {

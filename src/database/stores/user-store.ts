@@ -4,7 +4,6 @@ import { storableText } from '../storable-text.ts'
 import { PostgresStore } from './postgres-store.ts'
 import { changedUser, toUser, USER_COLUMNS, type UserRow } from './user-row.ts'
 
-/** Stores the owners of user names. */
 export class PostgresUserStore extends PostgresStore implements UserStore {
   async list(names?: readonly string[]): Promise<readonly User[]> {
     const rows = await this.database.query<UserRow>(

@@ -3,7 +3,6 @@ import type { SecretSeeds, SecretStore } from '../../jobs/webhooks/webhook-secre
 import { storableText } from '../storable-text.ts'
 import { PostgresStore } from './postgres-store.ts'
 
-/** Stores the seeds of webhook secrets. */
 export class PostgresWebhookSecrets extends PostgresStore implements SecretStore {
   async of(user: string): Promise<SecretSeeds> {
     return (await this.#find(user)) ?? (await this.#make(user))

@@ -27,7 +27,6 @@ import { changeHead, ownHead } from './session-answers.ts'
 
 const START_LIST = /^\/ide-files\/start\/([\w-]+)$/
 
-/** Dependencies of serving the static files of IDEs. */
 interface IdeFilesParts {
   readonly shared: Pick<SharedFiles, 'ids' | 'startOf' | 'open' | 'isAbsent'>
   readonly signIns: Pick<SignIns, 'visitor'>

@@ -35,7 +35,6 @@ const NO_SESSION = '-'
  */
 const CONNECTION = Symbol('connection')
 
-/** Dependencies of forwarding API requests. */
 interface ApiForwarderParts {
   /** The name of this node. */
   readonly node: string
@@ -264,7 +263,6 @@ export class ApiForwarder {
   }
 }
 
-/** The response of another node. */
 interface NodeResponse {
   readonly statusCode: number
   readonly headers: IncomingHttpHeaders

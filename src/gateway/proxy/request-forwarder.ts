@@ -23,7 +23,6 @@ import { BriefSet } from '../../system/brief-set.ts'
  */
 const REFUSED_METHODS = new Set(['CONNECT', 'TRACE'])
 
-/** Dependencies of forwarding requests. */
 interface RequestForwarderParts extends RouteParts {
   readonly server: Server
   readonly clientOf: (request: IncomingMessage) => Client

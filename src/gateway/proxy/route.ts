@@ -193,7 +193,6 @@ export interface Destination {
 
 const SSH_USE: Destination['signs'] = { isUse: () => false, isUseFrame: isSshUse }
 
-/** Dependencies of authorizing and routing a request. */
 export interface RouteParts {
   readonly access: Pick<SessionAccess, 'admit' | 'admitToApp'>
   readonly sshAccess: Pick<SshAccess, 'admit'>

@@ -23,7 +23,6 @@ const LULL_MS = 750
 /** The use of a session is reported once in this time, because there may be thousands of requests. */
 const USED_MS = 1000
 
-/** Dependencies of the session proxy. */
 interface SessionProxyParts extends Omit<RouteParts, 'targets'> {
   readonly server: Server
   /**

@@ -37,7 +37,6 @@ export interface Target {
   connect(): Promise<Socket>
   /** Finds out what `requestHeaders` must know for requests with this Host header. Never throws. */
   prepare?(host: string): Promise<void>
-  /** Builds the request headers for this target. */
   requestHeaders(
     request: IncomingMessage,
     client: Client,

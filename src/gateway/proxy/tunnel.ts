@@ -81,7 +81,6 @@ export class EarlyBytes {
     this.#take(parts.head)
   }
 
-  /** Starts reading. */
   start(): void {
     this.#socket.on('data', this.#take)
     this.#socket.on('end', this.#onClientGone)

@@ -31,7 +31,6 @@ interface Accepted {
   readonly handshake: Handshake
 }
 
-/** Dependencies of handling upgrades. */
 interface UpgradeParts extends RouteParts {
   readonly failures: Failures
   readonly upgradeTimes: UpgradeTimes

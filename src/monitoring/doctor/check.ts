@@ -4,10 +4,8 @@ import type { DoctorContext } from './doctor-context.ts'
 /** The areas of checks, in the order of the report. */
 export const AREAS = ['server', 'database', 'cluster', 'users', 'sessions', 'slurm'] as const
 
-/** One of `AREAS`. */
 export type Area = (typeof AREAS)[number]
 
-/** The possible results of a check. */
 export const RESULTS = ['ok', 'warning', 'failed', 'skipped'] as const
 
 /** The result of a check. */

@@ -7,7 +7,6 @@ import type { Database } from '../../database/connect.ts'
 import type { AskedPeers } from './peers/asked-peers.ts'
 import type { Browser } from './sessions/browser.ts'
 
-/** The options of an examination. */
 export interface DoctorOptions {
   readonly config: Config
   /** The path of the configuration file, if there is one. */
@@ -57,6 +56,5 @@ export interface DoctorContext extends DoctorOptions {
   readonly browser: () => Promise<Browser>
   /** Lets checks start sessions one at a time. */
   readonly sessionStarts: Semaphore
-  /** Closes all connections. */
   close(): Promise<void>
 }

@@ -51,7 +51,6 @@ export function summaryText(examined: readonly Finding[]): string {
   return `${formatCount(examined.length, 'check')}: ${[`${counts.ok} ok`, ...wrong].join(', ')}.`
 }
 
-/** Counts the checks by result. */
 export function countResults(
   examined: readonly Finding[],
 ): Readonly<Record<Finding['result'], number>> {

@@ -8,7 +8,6 @@ import { SESSION_METRICS } from './session-metrics.ts'
 import { TRAFFIC_METRICS } from './traffic-metrics.ts'
 import { UPKEEP_METRICS } from './upkeep-metrics.ts'
 
-/** The description of a metric. */
 export type MetricFacts = Pick<Metric<never>, 'name' | 'type' | 'help' | 'labels'>
 
 /**

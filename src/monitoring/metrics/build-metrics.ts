@@ -1,11 +1,9 @@
 import type { Metric } from './metric.ts'
 
-/** The data for metrics of the program. */
 interface BuildSource {
   readonly version: string
 }
 
-/** Metrics of the program. */
 export const BUILD_METRICS: readonly Metric<BuildSource>[] = [
   {
     name: 'atelier_build_info',

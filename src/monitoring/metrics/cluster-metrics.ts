@@ -20,7 +20,6 @@ interface ClusterSource {
 
 const MEMBER_STATES = ['alive', 'suspect', 'leaving', 'failed'] as const satisfies Member['state'][]
 
-/** Metrics of the cluster. */
 export const CLUSTER_METRICS: readonly Metric<ClusterSource>[] = [
   {
     name: 'atelier_nodes',

@@ -25,7 +25,6 @@ interface DatabaseSource {
   readonly clockAhead: number
 }
 
-/** Metrics of the database. */
 export const DATABASE_METRICS: readonly Metric<DatabaseSource>[] = [
   {
     name: 'atelier_database_connections',

@@ -11,7 +11,6 @@ interface JobSource {
   readonly webhookAttempts: Counts
 }
 
-/** Metrics of Workbench jobs. */
 export const JOB_METRICS: readonly Metric<JobSource>[] = [
   {
     name: 'atelier_jobs',

@@ -7,7 +7,6 @@ export type LauncherSource =
   | { readonly status: LauncherStatus; readonly metrics: LauncherMetrics }
   | undefined
 
-/** Metrics of the Launcher and its plugins. */
 export const LAUNCHER_METRICS: readonly Metric<LauncherSource>[] = [
   {
     name: 'atelier_launcher_up',

@@ -21,7 +21,6 @@ export class Scrape {
     for (const name of LISTS) this.#registry.removeSingleMetric(name)
   }
 
-  /** The Content-Type of the text. */
   get contentType(): string {
     return this.#registry.contentType
   }

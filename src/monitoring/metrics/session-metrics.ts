@@ -14,7 +14,6 @@ interface SessionSource {
   readonly now: number
 }
 
-/** Metrics of sessions. */
 export const SESSION_METRICS: readonly Metric<SessionSource>[] = [
   {
     name: 'atelier_sessions',

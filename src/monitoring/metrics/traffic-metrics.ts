@@ -10,7 +10,6 @@ export interface TrafficSource {
   readonly webSockets: { readonly open: number; readonly opened: number; readonly refused: number }
 }
 
-/** Metrics of traffic. */
 export const TRAFFIC_METRICS: readonly Metric<TrafficSource>[] = [
   {
     name: 'atelier_http_answer_duration_seconds',

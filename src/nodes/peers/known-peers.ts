@@ -33,7 +33,6 @@ const FRESH_MS = 6000
 /** How long to wait for a node that has shut down normally, in ms, because it may restart. */
 const RESTART_MS = 15_000
 
-/** The sources of `KnownPeers`. */
 interface KnownPeersParts {
   readonly membership: Pick<Membership, 'get'>
   readonly nodes: Pick<KnownNodes, 'get' | 'all' | 'age'>

@@ -31,7 +31,6 @@ export class PeerReports {
     update()
   }
 
-  /** Stops following. */
   async stop(): Promise<void> {
     this.#stopped = true
     for (const { end } of this.#followed.values()) end.abort()

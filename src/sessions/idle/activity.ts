@@ -54,7 +54,6 @@ export class LatestTimes {
     this.#unwritten = new Map([...times, ...this.#unwritten])
   }
 
-  /** Forgets a removed session. */
   forget(id: string): void {
     this.#times.delete(id)
     this.#ahead.delete(id)
@@ -87,7 +86,6 @@ export class Activity {
     return this.computing.latest(session.id, session.lastBusyAt)
   }
 
-  /** Forgets a removed session. */
   forget(id: string): void {
     this.uses.forget(id)
     this.computing.forget(id)

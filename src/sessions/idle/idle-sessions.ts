@@ -56,7 +56,6 @@ export class BusySigns {
   }
 }
 
-/** The dependencies of `MarkIdle`. */
 interface MarkIdleParts {
   readonly node: string
   readonly sessionCache: SessionCache
@@ -175,7 +174,6 @@ function stoppingSentence(cause: StopCause, limits: IdleLimits): string {
     : `Stopping because it reached the maximum age of ${formatDuration(limits.maximumAge)}.`
 }
 
-/** The dependencies of `StopIdle`. */
 interface StopIdleParts extends Omit<MarkIdleParts, 'activity'> {
   readonly log: Log
 }

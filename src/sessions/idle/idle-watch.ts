@@ -29,7 +29,6 @@ interface Look {
   readonly expected: number
 }
 
-/** The dependencies of `IdleWatch`. */
 interface IdleWatchParts {
   readonly activity: Activity
   readonly limits: Pick<Limits, 'idleLimitsOf' | 'times'>
@@ -131,7 +130,6 @@ export class IdleWatch {
     )
   }
 
-  /** Forgets a removed session. */
   forget(id: string): void {
     this.#seen.delete(id)
   }

@@ -4,7 +4,6 @@ import { readSome, type SessionCache } from '../session-cache.ts'
 import type { SessionStore } from '../session-store.ts'
 import { isBehind } from './orphan-step.ts'
 
-/** The dependencies of `GiveUpSessions`. */
 interface GiveUpSessionsParts {
   readonly node: string
   readonly checks: { checked(): Promise<readonly string[]> }

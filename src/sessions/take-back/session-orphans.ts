@@ -14,7 +14,6 @@ import type { Location, Session } from '../session.ts'
 /** The reason of a run that the database has never seen end. */
 const ENDED_UNSEEN = 'It has ended. The reason was lost in a failover or restore of the database.'
 
-/** The dependencies of `SessionOrphans`. */
 export interface SessionOrphansParts {
   readonly node: string
   /** The Launcher cluster; null for the default one. */

@@ -1,6 +1,5 @@
 /** A web app: a port that the programs of a session serve. */
 export interface WebApp {
-  /** The id of the session. */
   readonly id: string
   readonly port: number
 }

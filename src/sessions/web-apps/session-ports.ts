@@ -85,7 +85,6 @@ export class SessionPorts {
     return now.some((each) => each.address === address && each.listener === listener)
   }
 
-  /** Forgets a removed session. */
   forget(id: string): void {
     this.#seen.delete(id)
   }

@@ -12,7 +12,6 @@ export const SPANS = {
   month: { ms: 30 * DAY_MS, step: 4 * 3600, words: 'the last 30 days' },
 } as const
 
-/** The name of a span. */
 export type SpanName = keyof typeof SPANS
 
 /** A line of a chart: its label, and its value in a sample. */

@@ -6,7 +6,6 @@ export function formatAmount(value: number): string {
   return Number(value.toFixed(1)).toLocaleString()
 }
 
-/** The charts of the dashboard. */
 export const CHARTS: readonly ChartShape[] = [
   {
     title: 'Sessions',

@@ -14,12 +14,10 @@ export function useAllNotices(): UseQueryResult<readonly NoticeJson[]> {
   return useItems(ALL, '/notices?all=true')
 }
 
-/** Publishes a notice to all users. */
 export function useCreateNotice(): UseMutationResult<NoticeJson, Error, NoticeWish> {
   return useChange(ALL, (api, body) => api.request<NoticeJson>('POST', '/notices', { body }))
 }
 
-/** Removes a notice. */
 export function useDeleteNotice(): UseMutationResult<null, Error, NoticeJson> {
   return useChange(ALL, (api, { id }) => api.request<null>('DELETE', `/notices/${id}`))
 }

@@ -10,7 +10,6 @@ import { useServices } from './services.tsx'
 import type { SessionView } from './session-view.ts'
 import type { FieldValues } from '../../ides/apps/field-values.ts'
 
-/** The content of a new session. */
 interface NewSession {
   readonly ide: IdeName
   readonly fields?: FieldValues

@@ -24,7 +24,6 @@ export function useStopJob(): UseMutationResult<
   })
 }
 
-/** Stops one task of an array. */
 export function useStopTask(job: JobView, index: number): UseMutationResult<unknown, Error, void> {
   const { api } = useServices()
   return useMutation({

@@ -3,9 +3,7 @@ import { newerJob, pagesHave, withJob } from './job-list.ts'
 import type { JobView } from './job-view.ts'
 import type { Page } from './session-view.ts'
 
-/** The cache keys of jobs. */
 export const JOB_KEYS = {
-  /** All lists of jobs. */
   lists: ['jobs'],
   /** One list: the pages for the query string `query`. */
   list: (query: string) => ['jobs', query],

@@ -6,7 +6,6 @@ export function newerJob(known: JobView | undefined, reported: JobView): JobView
   return known !== undefined && known.version > reported.version ? known : reported
 }
 
-/** True if one of the pages has the job. */
 export function pagesHave(pages: readonly Page<JobView>[], id: string): boolean {
   return pages.some(({ items }) => items.some((job) => job.id === id))
 }

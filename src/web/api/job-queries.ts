@@ -23,7 +23,6 @@ const USAGE_MS = 5000
 const RUNNING_MS = 10_000
 const RETRY_MS = 5000
 
-/** Reads one job. */
 export function useJob(id: string): UseQueryResult<JobView> {
   const { api } = useServices()
   const queries = useQueryClient()

@@ -83,7 +83,6 @@ export function useSessionChoices(): UseQueryResult<readonly ClusterView[]> {
   })
 }
 
-/** Reads the limits of the user. */
 export function useLimits(): UseQueryResult<LimitsView> {
   return useRead(KEYS.limits, '/limits')
 }
@@ -118,7 +117,6 @@ export function useAddKernel(
   })
 }
 
-/** Reads all sessions of the user. */
 export function useSessions(): UseQueryResult<readonly SessionView[]> {
   const { api } = useServices()
   const queries = useQueryClient()

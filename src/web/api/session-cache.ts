@@ -4,7 +4,6 @@ import type { IdeStatus } from '../../ides/ide.ts'
 import { newerOf, withoutSession, withSession, withUsage } from './session-list.ts'
 import type { SessionUsage, SessionView } from './session-view.ts'
 
-/** The cache keys of API responses. */
 export const KEYS = {
   me: ['me'],
   home: ['home'],
@@ -53,7 +52,6 @@ export class SessionCache {
     )
   }
 
-  /** Stores the usage of the sessions. */
   usage(usage: readonly SessionUsage[]): void {
     this.#update(KEYS.sessions, (list: readonly SessionView[]) => withUsage(list, usage))
   }

@@ -14,7 +14,6 @@ export function withSession(
   return list.map((known) => (known.id === session.id ? newerOf(known, session) : known))
 }
 
-/** Removes a session from the list. */
 export function withoutSession(list: readonly SessionView[], id: string): readonly SessionView[] {
   return list.filter((session) => session.id !== id)
 }

@@ -20,7 +20,6 @@ export interface RunningCode {
 export type SessionUsage = Pick<SessionView, 'id' | 'cpuPercent' | 'memoryBytes'> &
   Partial<Pick<SessionView, 'lastUsedAt' | 'stopsAt' | 'stopsFor'>>
 
-/** The limits of the user. */
 export type LimitsView = LimitsJson
 
 /** Where the user can start a session. */

@@ -17,7 +17,6 @@ const ACTIONS = [
   })),
 ]
 
-/** The filters of the audit log. */
 export function AuditFilterBar({
   filter,
   onChange,

@@ -22,7 +22,6 @@ import { SmallButton } from '../shell/small-button.ts'
 const SEARCH_AFTER_MS = 250
 const DOWNLOADS = { csv: 'CSV', jsonl: 'JSON lines' }
 
-/** The audit log, for administrators. */
 export function AuditPage(): ReactNode {
   return (
     <AdministratorsOnly right="audit">

@@ -16,7 +16,6 @@ const STATES = [
   ...END_STATES.map((state) => ({ value: state, label: state })),
 ]
 
-/** The filters of the history. */
 export function HistoryFilterBar({
   filter,
   onChange,

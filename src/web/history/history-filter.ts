@@ -6,7 +6,6 @@ import {
 } from '../../database/history/history-entry.ts'
 import { IDE_NAME, type IdeName } from '../../config/ide-names.ts'
 
-/** The filter of the history. */
 export interface HistoryFilter {
   /** Only for administrators; null is all users. */
   readonly user: string | null

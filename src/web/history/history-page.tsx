@@ -21,7 +21,6 @@ export function HistoryPage(): ReactNode {
   )
 }
 
-/** The history of all users, for administrators. */
 export function AdminHistoryPage(): ReactNode {
   return (
     <AdministratorsOnly right="view">

@@ -1,7 +1,6 @@
 import { counted, type BulkWords } from '../list/bulk.ts'
 import type { BulkAction } from './bulk-action.ts'
 
-/** The texts of each bulk action. */
 export const BULK_WORDS: Readonly<Record<BulkAction, BulkWords>> = {
   stop: {
     button: 'Stop',

@@ -10,7 +10,6 @@ import styles from './home-head.module.css'
 /** The parts of the home page. */
 export type HomeSection = 'sessions' | 'jobs' | 'schedules' | 'files'
 
-/** The titles of the parts. */
 const SECTION_TITLES: Readonly<Record<HomeSection, string>> = {
   sessions: 'Sessions',
   jobs: 'Jobs',

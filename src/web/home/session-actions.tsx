@@ -14,7 +14,6 @@ import styles from '../list/rows.module.css'
 import { useKeptFocus } from '../list/use-kept-focus.ts'
 import { SmallButton } from '../shell/small-button.ts'
 
-/** The actions for a session, depending on its state. */
 export function SessionActions({ session }: { session: SessionView }): ReactNode {
   return (
     <Group gap={6} className={styles['buttons']} {...useKeptFocus(session.state)}>

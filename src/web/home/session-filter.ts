@@ -16,7 +16,6 @@ export interface SessionFilter {
   readonly sort: SessionSort
 }
 
-/** All sessions, newest first. */
 export const NO_FILTER: SessionFilter = { text: '', state: null, ide: null, sort: NEWEST_FIRST }
 
 const TEXT_LENGTH_MOST = 200

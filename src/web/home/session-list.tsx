@@ -101,7 +101,6 @@ export function SessionList({
   )
 }
 
-/** The bulk actions for sessions. */
 function useSessionBulk(): Bulk<SessionView, BulkAction> {
   const { api, cache } = useServices()
   return {

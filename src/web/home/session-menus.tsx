@@ -68,7 +68,6 @@ export function RunningMenu({ session }: { session: SessionView }): ReactNode {
   )
 }
 
-/** The menu of a session that has ended. */
 export function EndedMenu({ session }: { session: SessionView }): ReactNode {
   const [reading, read] = useDisclosure(false)
   const [asking, ask] = useDisclosure(false)

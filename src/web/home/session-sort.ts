@@ -4,13 +4,10 @@ import type { SessionView } from '../api/session-view.ts'
 import { ideTitle } from '../ides/ide-title.ts'
 import { readSort, sortedBy, sortWord, type Sort } from '../list/sort.ts'
 
-/** The keys to sort sessions by. */
 export const SORT_KEYS = ['name', 'state', 'started', 'used', 'cpu', 'memory'] as const
 
-/** A key to sort sessions by. */
 export type SortKey = (typeof SORT_KEYS)[number]
 
-/** An order of sessions. */
 export type SessionSort = Sort<SortKey>
 
 /** The default order. */

@@ -6,7 +6,6 @@ interface WithIde {
   readonly app?: { readonly title: string } | undefined
 }
 
-/** Returns the title of the IDE or app. */
 export function ideTitle({ ide, app }: WithIde): string {
   return app?.title ?? (isBuiltIn(ide) ? IDE_TITLES[ide] : ide)
 }

@@ -3,7 +3,6 @@ import type { AppJson } from '../../api/sessions/app-json.ts'
 import { IDE_NAMES, IDE_TITLES, type IdeName } from '../../config/ide-names.ts'
 import { useItems } from '../api/use-read.ts'
 
-/** Reads the apps of the site. */
 export function useApps(): UseQueryResult<readonly AppJson[]> {
   return useItems(['apps'], '/apps')
 }

@@ -7,7 +7,6 @@ const SHORTCUTS = [
   { key: '?', what: 'Show this list' },
 ] as const
 
-/** The list of all keyboard shortcuts. */
 export function ShortcutList(): ReactNode {
   return (
     <dl className={styles['list']}>

@@ -3,7 +3,6 @@ import type { ReactNode } from 'react'
 import type { DialogProps } from '../shell/question-dialog.tsx'
 import { ShortcutList } from './shortcut-list.tsx'
 
-/** The dialog with all keyboard shortcuts. */
 export function ShortcutsDialog({ opened, onClose }: DialogProps): ReactNode {
   return (
     <Modal opened={opened} onClose={onClose} title="Keyboard shortcuts" centered>

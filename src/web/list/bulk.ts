@@ -1,6 +1,5 @@
 import type { ComponentType } from 'react'
 
-/** The texts of a bulk action. */
 export interface BulkWords {
   readonly button: string
   readonly doing: string
@@ -10,11 +9,9 @@ export interface BulkWords {
   readonly outcome: string
   /** True if unsaved results may be lost. */
   readonly isDangerous: boolean
-  /** True if the button is red. */
   readonly isRed: boolean
 }
 
-/** An item of a list. */
 export interface Item {
   readonly id: string
 }

@@ -4,7 +4,6 @@ export interface Selection {
   readonly anchor: string | null
 }
 
-/** Nothing selected. */
 export const NO_SELECTION: Selection = { ids: new Set(), anchor: null }
 
 /**

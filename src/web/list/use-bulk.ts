@@ -9,7 +9,6 @@ interface BulkFailure<T> {
   readonly message: string
 }
 
-/** The progress of a bulk action. */
 export interface BulkRun<T, A extends string> {
   readonly action: A
   readonly total: number

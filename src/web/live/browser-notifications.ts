@@ -1,7 +1,6 @@
 /** The result of a request for permission to show notifications. */
 export type NotifyAnswer = 'granted' | 'denied' | 'dismissed' | 'unavailable'
 
-/** Asks for permission to show notifications. */
 export async function askForNotifications(page: Window): Promise<NotifyAnswer> {
   // On plain HTTP the class exists, but browsers refuse without asking.
   if (!('Notification' in page) || !page.isSecureContext) return 'unavailable'

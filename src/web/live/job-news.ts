@@ -3,7 +3,6 @@ import type { JobView } from '../api/job-view.ts'
 import { formatElapsed } from '../format/format-time.ts'
 import { ranMs } from '../jobs/job-words.ts'
 
-/** A notification about a job. */
 export interface JobNews {
   readonly title: string
   readonly body: string

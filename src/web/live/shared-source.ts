@@ -17,7 +17,6 @@ export type TabMessage =
   | { readonly kind: 'open' | 'lost' }
   | { readonly kind: 'event'; readonly type: string; readonly data: unknown }
 
-/** The options of a SharedSource. */
 interface SharedSourceOptions extends ReconnectingSourceOptions {
   /** Undefined if this tab cannot share its connection. */
   readonly tabs: Tabs | undefined

@@ -19,7 +19,6 @@ const HIDDEN_AFTER_MS = 3000
 // A new kind of event needs a new name, because tabs from before an upgrade would not forward it.
 const TABS_NAME = 'atelier-events-1'
 
-/** A notification about a session. */
 interface SessionNews {
   readonly title: string
   readonly body: string

@@ -4,7 +4,6 @@ import { sessionCount } from '../home/bulk-words.ts'
 import { counted } from '../list/bulk.ts'
 import type { NodeView } from './node-view.ts'
 
-/** The labels of the states of nodes. */
 export const NODE_WORDS: Readonly<Record<NodeState, string>> = {
   alive: 'Alive',
   suspect: 'Suspect',

@@ -15,7 +15,6 @@ const SLOW_MS = 30_000
 const RETRY_MS = 5000
 const SESSIONS_MS = 5000
 
-/** Reads the nodes of the cluster. */
 export function useNodes(): UseQueryResult<readonly NodeView[]> {
   return useItems(KEYS.nodes, '/nodes', {
     refetchInterval: ({ state }) => (state.status === 'error' ? RETRY_MS : SLOW_MS),
@@ -37,7 +36,6 @@ export function useStopHeld(
   )
 }
 
-/** Drains or undrains a node. */
 export function useDrainNode(
   verb: 'drain' | 'undrain',
   body?: DeadlineChange,
@@ -54,7 +52,6 @@ export function useDrainNode(
   })
 }
 
-/** Removes a node. */
 export function useRemoveNode(): UseMutationResult<null, Error, NodeView> {
   return useChange(KEYS.nodes, (api, { name }) =>
     api.request<null>('DELETE', `/nodes/${encodeURIComponent(name)}`),

@@ -4,7 +4,6 @@ import type { LinesAnswer, LineType, OutputSize } from './output-line.ts'
 /** The number of lines in a chunk; chunks begin at multiples of it. */
 export const CHUNK_LINES = 200
 
-/** A line to show. */
 export interface ShownLine {
   readonly text: string
   readonly type: LineType

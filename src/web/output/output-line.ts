@@ -19,7 +19,6 @@ export interface LinesAnswer {
   readonly lines: readonly OutputLine[]
   /** The number of the first line, from 0. */
   readonly from: number
-  /** The total number of lines. */
   readonly total: number
   readonly bytes: number
   readonly complete: boolean

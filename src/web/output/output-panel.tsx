@@ -25,7 +25,6 @@ export function OutputPanel({
 }: {
   jobId: string
   output: JobOutput
-  /** True to start at the end of the output. */
   startAtEnd: boolean
 }): ReactNode {
   const { windows, state, lost } = output

@@ -20,7 +20,6 @@ export interface Geometry {
 /** The beginning of the output. */
 export const START: Place = { at: 'line', line: 0, px: 0 }
 
-/** Returns the height of the scrolled content. */
 export function scrollHeightOf({ lines, meanPx }: Geometry): number {
   return Math.min(lines * meanPx, MAX_SCROLL_PX)
 }

@@ -40,7 +40,6 @@ export function useJobOutput(jobId: string): JobOutput {
   return { windows, state, lost: useGrowth(jobId, windows, follow) }
 }
 
-/** Returns the path of a job in the API. */
 export function pathOf(jobId: string): string {
   return `/jobs/${encodeURIComponent(jobId)}`
 }

@@ -21,7 +21,6 @@ export interface LogScroll {
   readonly end: number
   readonly height: number
   readonly viewPx: number
-  /** Returns the top visible line. */
   readonly topLine: () => number
   readonly go: (place: Place) => void
   /** Stops following the end of the output. */

@@ -50,10 +50,8 @@ export const RESOURCE_FIELDS = [
   'image',
 ] as const
 
-/** A field of the form. */
 export type ResourceField = (typeof RESOURCE_FIELDS)[number]
 
-/** The draft without any choice. */
 export const NO_CHOICE: ResourceDraft = {
   cluster: null,
   profile: null,
@@ -93,7 +91,6 @@ export function resourcesLike({
   }
 }
 
-/** An option of a select. */
 interface Choice {
   readonly value: string
   readonly label: string

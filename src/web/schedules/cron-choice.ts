@@ -17,7 +17,6 @@ export interface CronChoice {
   readonly cron: string
 }
 
-/** The default choice. */
 export const USUAL_CHOICE: CronChoice = {
   preset: 'daily',
   time: '06:00',

@@ -40,7 +40,6 @@ export function cronWords(cron: string): string {
   }
 }
 
-/** Returns the time zone of this browser. */
 export function ownTimeZone(): string {
   return Intl.DateTimeFormat().resolvedOptions().timeZone || 'UTC'
 }

@@ -11,7 +11,6 @@ import { EditScheduleDialog } from './edit-schedule-dialog.tsx'
 import type { ScheduleView } from './schedule-view.ts'
 import { useDeleteSchedule, useRunSchedule } from './use-schedules.ts'
 
-/** The actions for a schedule. */
 export function ScheduleActions({
   schedule,
   onGone,

@@ -8,7 +8,6 @@ import { CardTable } from '../shell/card-table.tsx'
 
 const COLUMNS = ['Schedule', 'When', 'Next run', 'Last run', 'On'] as const
 
-/** A table of schedules. */
 export function ScheduleTable({
   schedules,
   onGone,

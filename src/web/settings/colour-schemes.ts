@@ -1,7 +1,6 @@
 import type { MantineColorSchemeManager } from '@mantine/core'
 import type { SettingsStore } from './settings-store.ts'
 
-/** Stores Mantine's colour scheme in the settings. */
 export function colourSchemes(settings: SettingsStore): MantineColorSchemeManager {
   let unsubscribe: (() => void) | undefined
   return {

@@ -12,7 +12,6 @@ import styles from './settings.module.css'
 import { SwitchSetting } from './switch-setting.tsx'
 import { useSettings } from './use-settings.ts'
 
-/** The page with the settings of this browser. */
 export function SettingsPage(): ReactNode {
   const heading = usePageHeading('Settings')
   return (

@@ -2,7 +2,6 @@ import { IDE_NAMES, type BuiltInIde } from '../../config/ide-names.ts'
 
 /** The colour schemes; `auto` follows the system. */
 export const COLOURS = ['auto', 'light', 'dark'] as const
-/** The densities of lists. */
 export const DENSITIES = ['comfortable', 'compact'] as const
 /** The tabs in which a session can open. */
 export const OPENS_IN = ['new-tab', 'same-tab'] as const
@@ -24,7 +23,6 @@ export interface Settings {
   readonly r: string | null
 }
 
-/** The settings of a new browser. */
 export const DEFAULT_SETTINGS: Settings = {
   colours: 'auto',
   density: 'comfortable',

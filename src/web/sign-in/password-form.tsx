@@ -3,7 +3,6 @@ import { useEffect, useRef, type FormEvent, type ReactNode } from 'react'
 import styles from './password-form.module.css'
 import { SignInProblem } from './sign-in-problem.tsx'
 
-/** The form for user name and password. */
 export function PasswordForm({
   knownUser,
   error,

@@ -7,7 +7,6 @@ const SIGN_IN_REASONS = [
   'expired',
 ] as const
 
-/** A reason to show the sign-in page. */
 export type SignInReason = (typeof SIGN_IN_REASONS)[number]
 
 const TEXTS: Readonly<Record<SignInReason, string>> = {
@@ -33,7 +32,6 @@ export function reasonOf(reason: unknown): SignInReason | null {
   return SIGN_IN_REASONS.find((each) => each === reason) ?? null
 }
 
-/** Returns the text for a reason. */
 export function reasonText(reason: SignInReason | null): string | null {
   return reason === null ? null : TEXTS[reason]
 }

@@ -29,7 +29,6 @@ export function StoppingView({ session }: { session: SessionView }): ReactNode {
   )
 }
 
-/** The view of a stopped session. */
 export function StoppedView({ session }: { session: SessionView }): ReactNode {
   const restart = useRestartSession()
   return (

@@ -21,7 +21,6 @@ export interface OutputText {
   readonly escape: string
 }
 
-/** No output yet. */
 export const NO_OUTPUT: OutputText = { blocks: [], partial: '', escape: '' }
 
 /** Adds a chunk of terminal text to the output. Removes escape sequences, applies `\r`, and drops old lines. */

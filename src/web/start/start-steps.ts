@@ -1,6 +1,5 @@
 import type { SessionView } from '../api/session-view.ts'
 
-/** A step in the start of a session. */
 export interface StartStep {
   readonly label: string
   readonly status: 'done' | 'current' | 'failed' | 'waiting'

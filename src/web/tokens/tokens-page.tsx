@@ -8,7 +8,6 @@ import { NewTokenDialog } from './new-token-dialog.tsx'
 import { TokenTable } from './token-table.tsx'
 import { useTokens } from './use-tokens.ts'
 
-/** The API tokens of the user. */
 export function TokensPage(): ReactNode {
   const heading = usePageHeading('API tokens')
   const { data: tokens, error, refetch } = useTokens()

@@ -25,7 +25,6 @@ export function useCreateToken(): UseMutationResult<CreatedToken, Error, NewToke
   })
 }
 
-/** Revokes a token. */
 export function useRevokeToken(): UseMutationResult<null, Error, TokenView> {
   return useChange(KEYS.tokens, (api, { id }) =>
     api.request<null>('DELETE', `/tokens/${encodeURIComponent(id)}`),

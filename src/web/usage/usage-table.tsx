@@ -12,7 +12,6 @@ import { detailsFilter, formatMonth, usageQuery, type UsageFilter } from './usag
 import styles from './usage.module.css'
 import { CardTable } from '../shell/card-table.tsx'
 
-/** The titles of the columns. */
 export const USAGE_TITLES = {
   user: 'User',
   group: 'Group',

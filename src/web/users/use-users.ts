@@ -65,7 +65,6 @@ export function useChangeUser(name: string): UseMutationResult<unknown, Error, U
   )
 }
 
-/** Returns the path of a user in the API. */
 export function userPath(name: string): string {
   return `/users/${encodeURIComponent(name)}`
 }

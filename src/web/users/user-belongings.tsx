@@ -11,7 +11,6 @@ import styles from './users.module.css'
 
 type Token = UserDetailsJson['tokens'][number]
 
-/** A line of a list. */
 interface Item {
   readonly id: string
   readonly title: ReactNode

@@ -17,7 +17,6 @@ const VALUES = {
   schedules: (user) => user.counts.schedules,
 } as const satisfies Record<string, (user: UserJson) => string | number | null>
 
-/** A column of the table of users. */
 export type UserColumn = keyof typeof VALUES
 
 /** One choice of a filter. `now` is in ms. */
@@ -27,7 +26,6 @@ interface Choice {
   readonly has: (user: UserJson, now: number) => boolean
 }
 
-/** The choices of the filter by access. */
 export const ACCESS_CHOICES: readonly Choice[] = [
   { value: '', label: 'Any access', has: () => true },
   { value: 'admitted', label: 'With access', has: ({ access }) => access === 'admitted' },
@@ -40,7 +38,6 @@ export const ACCESS_CHOICES: readonly Choice[] = [
   },
 ]
 
-/** The choices of the filter by activity. */
 export const ACTIVITY_CHOICES: readonly Choice[] = [
   { value: '', label: 'Any activity', has: () => true },
   {

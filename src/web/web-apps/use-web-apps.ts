@@ -27,7 +27,6 @@ export interface AppAudience {
   readonly users: readonly string[]
 }
 
-/** The web apps of a session. */
 export interface WebAppList extends Items<WebAppPort> {
   readonly shared: readonly (AppAudience & { readonly port: number })[]
   /** The other users who can get access. */

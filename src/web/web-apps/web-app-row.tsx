@@ -13,7 +13,6 @@ export function WebAppRow({
   audience,
   sharing,
 }: {
-  /** The id of the session. */
   id: string
   port: number
   /** The name of the program; undefined if none listens on the port now. */

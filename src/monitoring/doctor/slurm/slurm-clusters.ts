@@ -15,7 +15,6 @@ export interface SlurmPlace {
   readonly commands: SlurmCommands
 }
 
-/** Returns whether the configuration has a Slurm cluster. */
 export function hasSlurm({ launcher }: Config): boolean {
   return Object.values(launcher.clusters).some(({ type }) => type === 'slurm')
 }

@@ -2,7 +2,6 @@ import type { UsageSample } from '../../api/job-view.ts'
 import { formatElapsed } from '../../format/format-time.ts'
 import { formatBytes, formatPercent } from '../../format/format-usage.ts'
 
-/** A point of the usage charts. */
 export interface UsagePoint {
   /** Milliseconds since the job was started. */
   readonly ms: number

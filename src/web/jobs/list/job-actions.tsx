@@ -13,7 +13,6 @@ import { QuestionDialog } from '../../shell/question-dialog.tsx'
 import { SmallButton } from '../../shell/small-button.ts'
 import { isMeant } from './job-bulk.ts'
 
-/** The actions for a job, depending on its state. */
 export function JobActions({ job }: { job: JobView }): ReactNode {
   const me = useMe().data?.user
   const stop = useStopJob()

@@ -2,15 +2,12 @@ import { isEnded } from '../../api/job-state.ts'
 import type { JobView } from '../../api/job-view.ts'
 import type { BulkWords } from '../../list/bulk.ts'
 
-/** The actions for several jobs at once. */
 export const JOB_ACTIONS = ['stop', 'force', 'again'] as const
 
-/** An action for several jobs at once. */
 export type JobAction = (typeof JOB_ACTIONS)[number]
 
 const COMPUTING_PERCENT = 5
 
-/** The texts of each action. */
 export const JOB_WORDS: Readonly<Record<JobAction, BulkWords>> = {
   stop: {
     button: 'Stop',

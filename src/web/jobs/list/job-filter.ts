@@ -12,7 +12,6 @@ const LIVING: readonly JobState[] = JOB_STATES.filter((state) => !isEnded(state)
 /** The states that a job never leaves. */
 const ENDED: readonly JobState[] = JOB_STATES.filter(isEnded)
 
-/** The filter of the list of jobs. */
 export interface JobFilter {
   readonly text: string
   readonly state: (typeof STATE_FILTERS)[number] | null

@@ -162,7 +162,6 @@ function ScheduleNotice({ id, onClear }: { id: string; onClear: () => void }): R
   )
 }
 
-/** The bulk actions for jobs. */
 function useJobBulk(): Bulk<JobView, JobAction> {
   const { api, jobs } = useServices()
   const me = useMe().data?.user

@@ -14,7 +14,6 @@ export interface VariableDraft {
   readonly value: string
 }
 
-/** The content of the job form. */
 export interface JobDraft {
   readonly what: 'file' | 'command'
   readonly script: string
@@ -63,10 +62,8 @@ export const JOB_FIELDS = [
   'webhook',
 ] as const
 
-/** A field of the form. */
 export type JobField = (typeof JOB_FIELDS)[number]
 
-/** The empty form. */
 export const EMPTY_DRAFT: JobDraft = {
   what: 'file',
   script: '',
@@ -212,7 +209,6 @@ export function baseName(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1)
 }
 
-/** Returns the folder of a file. */
 export function folderOf(path: string): string {
   return path.slice(0, path.lastIndexOf('/')) || '/'
 }

@@ -27,7 +27,6 @@ import { Problem } from '../../shell/load-problem.tsx'
 
 const FIELDS = [...JOB_FIELDS, 'cron', 'timeZone'] as const
 
-/** The form for a new job or schedule. */
 export function JobForm({
   like,
   start,

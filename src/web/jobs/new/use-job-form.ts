@@ -24,7 +24,6 @@ import { problemsByField } from './problems-by-field.ts'
 import { withScriptDefaults } from './script-fields.ts'
 import { useDirectives } from './use-directives.ts'
 
-/** The state of the job form. */
 export interface JobForm {
   readonly draft: JobDraft
   readonly change: (changes: Partial<JobDraft>) => void
