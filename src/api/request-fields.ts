@@ -48,6 +48,14 @@ export function lineOfText(most: number) {
     .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
 }
 
+/** Schema of the user whose items a list shows. */
+export const queryUser = z
+  .string()
+  .min(1)
+  .max(256)
+  .optional()
+  .describe('For administrators: another user, or `*` for all users.')
+
 /** Schema of one or more of these words, separated by commas. */
 export function queryList<const T extends readonly [string, ...string[]]>(words: T) {
   return z.preprocess(

@@ -1,6 +1,7 @@
 import type { Config } from '../config.ts'
 import type { IdeName } from '../config/ide-names.ts'
 import { AtelierError } from '../errors.ts'
+import type { SessionLimits } from './session.ts'
 
 /** How long the groups of a user are cached, in ms. */
 const FRESH_MS = 60_000
@@ -140,7 +141,7 @@ function isSame(a: readonly string[], b: readonly string[]): boolean {
 }
 
 /** The limits of a user; null means not configured. */
-export interface UserLimits {
+export interface UserLimits extends SessionLimits {
   /** Concurrent sessions on all nodes. */
   readonly sessions: number | null
   /** Concurrently running jobs on all nodes; further jobs wait. */
@@ -149,14 +150,6 @@ export interface UserLimits {
   readonly jobsWaiting: number | null
   /** Schedules, including paused ones. */
   readonly schedules: number | null
-  /** Processors per session; can be a fraction. */
-  readonly cpus: number | null
-  readonly memoryBytes: number | null
-  /** Processes and threads per session. */
-  readonly processes: number | null
-  /** Open files per process. */
-  readonly openFiles: number | null
-  readonly nice: number | null
   readonly ides: readonly IdeName[] | null
   readonly ssh: boolean | null
   readonly sshForwarding: boolean | null

@@ -9,7 +9,7 @@ import {
 import type { HistoryStore } from '../../database/history/history-store.ts'
 import { ideName } from '../sessions/ide-name.ts'
 import type { Api } from '../api.ts'
-import { queryInteger, queryList, readCursor, writeCursor } from '../request-fields.ts'
+import { queryInteger, queryList, queryUser, readCursor, writeCursor } from '../request-fields.ts'
 import { HISTORY_CSV_HEAD, historyCsv } from './history-csv.ts'
 import { historyAnswer, historyJson, useAnswer, useJson } from './history-json.ts'
 import { askedUsers } from '../others.ts'
@@ -21,12 +21,6 @@ export interface HistoryParts {
 const SORT = '-endedAt'
 const CSV_PAGE = 1000
 const moment = z.iso.datetime({ offset: true }).transform((text) => new Date(text))
-const whose = z
-  .string()
-  .min(1)
-  .max(256)
-  .optional()
-  .describe('For administrators: another user, or `*` for all users.')
 
 const listHistory = {
   id: 'listHistory',
@@ -36,7 +30,7 @@ const listHistory = {
   summary: 'List your sessions and jobs that have ended, latest first',
   description: 'Administrators with the scope "admin" can list those of other users.',
   query: {
-    user: whose,
+    user: queryUser,
     kind: z.enum(WORK_KINDS).optional(),
     ide: ideName.optional().describe('Only sessions with this IDE.'),
     state: queryList(END_STATES).optional().describe('Filter by final state.'),
@@ -69,7 +63,7 @@ const getUse = {
   path: '/history/use',
   summary: 'Your resource use this month',
   description: 'Administrators with the scope "admin" can query other users.',
-  query: { user: whose.describe('For administrators: another user.') },
+  query: { user: queryUser.describe('For administrators: another user.') },
   errors: ['ADMINISTRATORS_ONLY'],
   answers: {
     200: { description: 'Resource use since the start of the month (UTC).', body: useAnswer },

@@ -3,7 +3,7 @@ import type { Schedule } from '../../jobs/schedules/schedule.ts'
 import type { Schedules } from '../../jobs/schedules/schedules.ts'
 import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
-import { fingerprintOf, idempotencyKey } from '../request-fields.ts'
+import { fingerprintOf, idempotencyKey, queryUser } from '../request-fields.ts'
 import { jobAnswer, jobJson, type JobExtras } from './job-json.ts'
 import { checkChoice, type ClusterChoiceParts } from '../sessions/cluster-choices.ts'
 import { amongAll, askedUsers, isByRole, ofUsers } from '../others.ts'
@@ -27,12 +27,7 @@ const listSchedules = {
   summary: 'List your schedules, oldest first',
   description: 'Administrators with the scope "admin" can list those of other users.',
   query: {
-    user: z
-      .string()
-      .min(1)
-      .max(256)
-      .optional()
-      .describe('For administrators: another user, or `*` for all users.'),
+    user: queryUser,
   },
   errors: ['ADMINISTRATORS_ONLY'],
   answers: {

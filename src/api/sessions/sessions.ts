@@ -11,6 +11,7 @@ import {
   queryFlag,
   queryInteger,
   queryList,
+  queryUser,
 } from '../request-fields.ts'
 import { checkChoice, type ClusterChoiceParts } from './cluster-choices.ts'
 import {
@@ -64,12 +65,7 @@ const listSessions = {
       .describe('Only sessions whose name or id contains this text.'),
     sort: z.enum(SESSION_SORTS).default('createdAt').describe('A minus means latest first.'),
     limit: queryInteger(1, 200, 50).describe('Maximum number of items.'),
-    user: z
-      .string()
-      .min(1)
-      .max(256)
-      .optional()
-      .describe('For administrators: another user, or `*` for all users.'),
+    user: queryUser,
     cursor: z.string().max(500).optional().describe('The `next` value of the previous page.'),
   },
   errors: ['ADMINISTRATORS_ONLY'],

@@ -20,7 +20,7 @@ export interface OpenIdParts extends SignInParts {
 }
 
 /** The request that begins a sign-in at an identity provider. */
-export const nextBody = z
+const nextBody = z
   .strictObject({
     next: z
       .string()
@@ -34,6 +34,19 @@ export const nextBody = z
       .describe('Whether the user may want another account than the last one.'),
   })
   .meta({ id: 'BeginOpenIdSignIn' })
+
+/** What the operations that begin such a sign-in have in common. */
+export const BEGINNING = {
+  body: nextBody,
+  errors: ['SIGN_IN_OTHERWISE', 'SIGN_IN_UNAVAILABLE'],
+  answers: {
+    200: {
+      description: 'The page that the browser must open next.',
+      headers: { 'Set-Cookie': 'The encrypted state of this attempt.' },
+      body: z.object({ url: z.string() }),
+    },
+  },
+} as const
 
 const answerBody = z
   .strictObject({
@@ -68,15 +81,7 @@ export function openIdRoutes(api: Api, parts: OpenIdParts): void {
       method: 'post',
       path: '/sign-in/openid/begin',
       summary: 'Begin to sign in at the identity provider',
-      body: nextBody,
-      errors: ['SIGN_IN_OTHERWISE', 'SIGN_IN_UNAVAILABLE'],
-      answers: {
-        200: {
-          description: 'The page that the browser must open next.',
-          headers: { 'Set-Cookie': 'The encrypted state of this attempt.' },
-          body: z.object({ url: z.string() }),
-        },
-      },
+      ...BEGINNING,
     },
     async ({ body, ctx }) => {
       const browser = browserOf(ctx)

@@ -10,7 +10,7 @@ import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
 import { unreadableBody } from '../middleware.ts'
 import type { FailureLimit } from '../rate-limit.ts'
-import { addressOf, countingFailure, nextBody } from './sign-in-openid.ts'
+import { addressOf, BEGINNING, countingFailure } from './sign-in-openid.ts'
 import { arrivalOf, type SignInParts } from './sign-in-ways.ts'
 
 export interface SamlParts extends SignInParts {
@@ -37,15 +37,7 @@ const begin = {
   method: 'post',
   path: '/sign-in/saml/begin',
   summary: 'Begin to sign in at the SAML identity provider',
-  body: nextBody,
-  errors: ['SIGN_IN_OTHERWISE', 'SIGN_IN_UNAVAILABLE'],
-  answers: {
-    200: {
-      description: 'The page that the browser must open next.',
-      headers: { 'Set-Cookie': 'The encrypted state of this attempt.' },
-      body: z.object({ url: z.string() }),
-    },
-  },
+  ...BEGINNING,
 } as const
 
 const finish = {

@@ -10,12 +10,7 @@ import { LoadProblem } from '../shell/load-problem.tsx'
 import styles from './admin.module.css'
 import { useWork } from './use-dashboard.ts'
 import { WorkTable } from './work-table.tsx'
-
-const KINDS = [
-  { value: '', label: 'Sessions and jobs' },
-  { value: 'session', label: 'Sessions' },
-  { value: 'job', label: 'Jobs' },
-]
+import { KIND_OPTIONS } from './work-words.ts'
 
 /** The sessions and jobs that have not ended, of all users or of the one in the address. */
 export function RunningSection(): ReactNode {
@@ -54,7 +49,7 @@ export function RunningSection(): ReactNode {
           )}
           <NativeSelect
             aria-label="Kind"
-            data={KINDS}
+            data={KIND_OPTIONS}
             value={kind ?? ''}
             onChange={({ currentTarget: { value } }) =>
               setKind(WORK_KINDS.find((each) => each === value) ?? null)

@@ -3,6 +3,13 @@ import { JOB_KINDS } from '../../jobs/workbench-job.ts'
 import { IDE_NAMES, IDE_TITLES } from '../../config/ide-names.ts'
 import { KIND_LOOKS } from '../jobs/job-kinds.ts'
 
+/** The options of a filter by kind of work. */
+export const KIND_OPTIONS = [
+  { value: '', label: 'Sessions and jobs' },
+  { value: 'session', label: 'Sessions' },
+  { value: 'job', label: 'Jobs' },
+]
+
 /** Returns the title of the IDE, or the kind of job. */
 export function whatRuns({ what }: Pick<RunningJson, 'what'>): string {
   const ide = IDE_NAMES.find((each) => each === what)

@@ -1,15 +1,11 @@
 import { NativeSelect, TextInput } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { END_STATES, WORK_KINDS } from '../../database/history/history-entry.ts'
+import { KIND_OPTIONS } from '../admin/work-words.ts'
 import { useIdeOptions } from '../ides/use-apps.ts'
 import type { HistoryFilter } from './history-filter.ts'
 import styles from './history.module.css'
 
-const KINDS = [
-  { value: '', label: 'Sessions and jobs' },
-  { value: 'session', label: 'Sessions' },
-  { value: 'job', label: 'Jobs' },
-]
 const ANY_IDE = { value: '', label: 'Any' }
 const STATES = [
   { value: '', label: 'Any' },
@@ -42,7 +38,7 @@ export function HistoryFilterBar({
       )}
       <NativeSelect
         label="Kind"
-        data={KINDS}
+        data={KIND_OPTIONS}
         value={ide === null ? (kind ?? '') : 'session'}
         onChange={({ currentTarget: { value } }) =>
           onChange({ kind: WORK_KINDS.find((each) => each === value) ?? null, ide: null })

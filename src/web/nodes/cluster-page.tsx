@@ -12,7 +12,7 @@ import type { Items } from '../api/session-view.ts'
 import { doublingPause, ReconnectingSource } from '../live/reconnecting-source.ts'
 import { useAnnouncedChanges } from '../live/use-announced-changes.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
-import { Announcement, usePageHeading } from '../shell/page.tsx'
+import { Announcement, useFocusRescue, usePageHeading } from '../shell/page.tsx'
 import { NodeTable } from './node-table.tsx'
 import type { NodeView } from './node-view.ts'
 import { changedNodes, clusterSummary, versionsOf } from './node-words.ts'
@@ -34,11 +34,7 @@ function LiveCluster(): ReactNode {
   const { data: nodes, error, refetch } = useNodes()
   const problem = useNodeEvents() ?? error
   const announcement = useAnnouncedChanges(nodes, changedNodes)
-  const count = nodes?.length
-  // The row with the focus may have been removed.
-  useEffect(() => {
-    if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true })
-  }, [count, heading])
+  useFocusRescue(heading, nodes?.length)
   return (
     <>
       <AdminHead title="Cluster" heading={heading} />

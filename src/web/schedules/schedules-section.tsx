@@ -1,13 +1,13 @@
 import { Button, Paper, Stack, Text, Title } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
 import { IconPlus } from '@tabler/icons-react'
-import { useCallback, useEffect, type ReactNode } from 'react'
+import type { ReactNode } from 'react'
 import { HomeHead } from '../home/home-head.tsx'
 import { useShortcuts } from '../keyboard/use-shortcuts.ts'
 import { ListLoading } from '../list/list-loading.tsx'
 import { NewJobDialog } from '../jobs/new/new-job-dialog.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
-import { usePageHeading } from '../shell/page.tsx'
+import { useFocusRescue, usePageHeading } from '../shell/page.tsx'
 import { ScheduleTable } from './schedule-table.tsx'
 import { useSchedules } from './use-schedules.ts'
 
@@ -17,11 +17,7 @@ export function SchedulesSection(): ReactNode {
   const { data: schedules, error, refetch } = useSchedules()
   const [choosing, choose] = useDisclosure(false)
   const count = schedules?.length
-  const rescueFocus = useCallback(() => {
-    if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true })
-  }, [heading])
-  // The row with the focus may have been removed.
-  useEffect(rescueFocus, [count, rescueFocus])
+  const rescueFocus = useFocusRescue(heading, count)
   useShortcuts({ n: choose.open })
   return (
     <>

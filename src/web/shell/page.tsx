@@ -1,6 +1,6 @@
 import { Title, VisuallyHidden } from '@mantine/core'
 import { useDocumentTitle } from '@mantine/hooks'
-import { type ComponentProps, type ReactNode, useEffect, useRef } from 'react'
+import { type ComponentProps, type ReactNode, useCallback, useEffect, useRef } from 'react'
 import { useSite } from '../site/use-site.ts'
 
 /** Sets the title of the document and moves the focus to the page's heading when the page opens. */
@@ -9,6 +9,18 @@ export function usePageHeading(title: string): React.RefObject<HTMLHeadingElemen
   useDocumentTitle(`${title} · ${useSite().name}`)
   useEffect(() => heading.current?.focus({ preventScroll: true }), [])
   return heading
+}
+
+/** Gives the heading the focus if the focused row was removed: when `rows` changes, and when the returned function is called. */
+export function useFocusRescue(
+  heading: ReturnType<typeof usePageHeading>,
+  rows?: number,
+): () => void {
+  const rescue = useCallback(() => {
+    if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true })
+  }, [heading])
+  useEffect(rescue, [rows, rescue])
+  return rescue
 }
 
 /** The heading of a page, which takes the `ref` of `usePageHeading`. */

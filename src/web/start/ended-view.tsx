@@ -30,21 +30,27 @@ export function StoppingView({ session }: { session: SessionView }): ReactNode {
 }
 
 export function StoppedView({ session }: { session: SessionView }): ReactNode {
-  const restart = useRestartSession()
   return (
     <Stack gap="lg">
       <Text>{session.reason ?? 'Your files are kept. You can start the session again.'}</Text>
       <Group>
-        <Button
-          leftSection={<IconRotate size={18} />}
-          loading={restart.isPending}
-          onClick={() => restart.mutate(session)}
-        >
-          Start again
-        </Button>
+        <StartAgainButton session={session} />
         <HomeButton />
       </Group>
     </Stack>
+  )
+}
+
+export function StartAgainButton({ session }: { session: SessionView }): ReactNode {
+  const restart = useRestartSession()
+  return (
+    <Button
+      leftSection={<IconRotate size={18} />}
+      loading={restart.isPending}
+      onClick={() => restart.mutate(session)}
+    >
+      Start again
+    </Button>
   )
 }
 

@@ -1,18 +1,17 @@
 import { Alert, Button, Group, Stack, Text, Title } from '@mantine/core'
-import { IconAlertTriangle, IconRotate } from '@tabler/icons-react'
+import { IconAlertTriangle } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
-import { useRestartSession } from '../api/actions.ts'
 import { useMe } from '../api/queries.ts'
 import type { Me, SessionView } from '../api/session-view.ts'
 import { clusterWords } from '../resources/outlook-words.ts'
 import { CopyButton } from '../shell/copy-button.tsx'
+import { StartAgainButton } from './ended-view.tsx'
 import { LogText } from './log-text.tsx'
 
 /** The view of a failed session: the reason, the last log lines, and the next steps. `log` is plain text. */
 export function FailedView({ session, log }: { session: SessionView; log: string }): ReactNode {
   const me = useMe()
-  const restart = useRestartSession()
   return (
     <Stack gap="lg">
       <Alert color="var(--atelier-bad)" icon={<IconAlertTriangle />} title="The session failed">
@@ -33,13 +32,7 @@ export function FailedView({ session, log }: { session: SessionView; log: string
         administrator.
       </Text>
       <Group>
-        <Button
-          leftSection={<IconRotate size={18} />}
-          loading={restart.isPending}
-          onClick={() => restart.mutate(session)}
-        >
-          Start again
-        </Button>
+        <StartAgainButton session={session} />
         <CopyButton text={failureDetails(session, me.data, log)} label="Copy details" size="sm" />
         <Button component={Link} href="/" variant="subtle">
           Back to my sessions

@@ -1,9 +1,9 @@
 import { Button, Group, Paper, Skeleton, Stack, Text, Title } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
 import { IconPlus } from '@tabler/icons-react'
-import { useEffect, type ReactNode } from 'react'
+import type { ReactNode } from 'react'
 import { LoadProblem } from '../shell/load-problem.tsx'
-import { Announcement, PageTitle, usePageHeading } from '../shell/page.tsx'
+import { Announcement, PageTitle, useFocusRescue, usePageHeading } from '../shell/page.tsx'
 import { NewTokenDialog } from './new-token-dialog.tsx'
 import { TokenTable } from './token-table.tsx'
 import { useTokens } from './use-tokens.ts'
@@ -13,10 +13,7 @@ export function TokensPage(): ReactNode {
   const { data: tokens, error, refetch } = useTokens()
   const [creating, create] = useDisclosure(false)
   const count = tokens?.length
-  const rescueFocus = (): void => {
-    if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true })
-  }
-  useEffect(rescueFocus, [count, heading])
+  const rescueFocus = useFocusRescue(heading, count)
   const newButton = (
     <Button leftSection={<IconPlus size={18} />} onClick={create.open}>
       New token

@@ -1,12 +1,12 @@
 import { Button } from '@mantine/core'
 import { IconPlus } from '@tabler/icons-react'
-import { useCallback, useState, type ReactNode } from 'react'
+import { useState, type ReactNode } from 'react'
 import { useLocation, useSearch } from 'wouter'
 import { HomeHead } from '../../home/home-head.tsx'
 import { useShortcuts } from '../../keyboard/use-shortcuts.ts'
 import { useAddressFilter } from '../../list/use-address-filter.ts'
 import { NewJobDialog } from '../new/new-job-dialog.tsx'
-import { usePageHeading } from '../../shell/page.tsx'
+import { useFocusRescue, usePageHeading } from '../../shell/page.tsx'
 import { filterQuery, parseFilter } from './job-filter.ts'
 import { JobList } from './job-list.tsx'
 
@@ -22,9 +22,7 @@ export function JobsSection(): ReactNode {
   // The dialog keeps its content during its closing animation.
   const [like, setLike] = useState(again)
   if (again !== null && again !== like) setLike(again)
-  const rescueFocus = useCallback(() => {
-    if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true })
-  }, [heading])
+  const rescueFocus = useFocusRescue(heading)
   const open = (): void => {
     setLike(null)
     setChoosing(true)
