@@ -34,6 +34,28 @@ export function queryInteger(least: number, most: number, standard: number) {
   )
 }
 
+/** Schema of `true` or `false` in the query, with the default `false`. */
+export function queryFlag(description: string) {
+  return z.enum(['true', 'false']).default('false').describe(description)
+}
+
+/** Schema of a name or a similar text of one line, without the spaces around it. */
+export function lineOfText(most: number) {
+  return z
+    .string()
+    .trim()
+    .max(most)
+    .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
+}
+
+/** Schema of the user whose items a list shows. */
+export const queryUser = z
+  .string()
+  .min(1)
+  .max(256)
+  .optional()
+  .describe('For administrators: another user, or `*` for all users.')
+
 /** Schema of one or more of these words, separated by commas. */
 export function queryList<const T extends readonly [string, ...string[]]>(words: T) {
   return z.preprocess(
@@ -55,7 +77,6 @@ export function queryPlace(standard = 0) {
 
 /** The end of a page: the last item's sort value and id. */
 interface Cursor {
-  /** The sort order of the list. */
   readonly sort: string
   /** Milliseconds since 1970. */
   readonly time: number

@@ -4,7 +4,6 @@ import { AtelierError } from '../errors.ts'
 /** What a request may do. */
 export const SCOPES = ['read', 'sessions', 'jobs', 'files', 'ssh', 'admin'] as const
 
-/** One of `SCOPES`. */
 export type Scope = (typeof SCOPES)[number]
 
 /** The scopes and the lifetime of the token that `atelier login` gets. */
@@ -55,15 +54,6 @@ export interface NewApiToken {
   readonly hash: Buffer
   readonly expiresInDays: number | null
   readonly origin?: Origin | undefined
-}
-
-/**
- * Receives hints about revocations. Hints may arrive late, twice or never. `resync` means that all cached tokens may be
- * outdated.
- */
-export interface TokenHints {
-  changed(id: string): void
-  resync(): void
 }
 
 /** Stores API tokens. Every method throws DATABASE_UNAVAILABLE if the database does not answer. */

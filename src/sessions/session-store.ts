@@ -71,7 +71,6 @@ export interface TakenShare {
  * commit.
  */
 export interface SessionStore {
-  /** Returns all sessions. */
   all(): Promise<readonly Session[]>
   /** Returns the sessions with these ids; missing ones are omitted. */
   some(ids: readonly string[]): Promise<readonly Session[]>
@@ -145,13 +144,4 @@ export interface SessionStore {
    * change and no hint is sent.
    */
   touch(times: ReadonlyMap<string, Date>, what?: 'used' | 'busy'): Promise<void>
-}
-
-/**
- * Receives hints about changes. Hints can be late, duplicated or lost; `resync` means: read
- * everything again.
- */
-export interface SessionHints {
-  changed(id: string): void
-  resync(): void
 }

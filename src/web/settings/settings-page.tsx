@@ -1,10 +1,10 @@
-import { Stack, Title, useMantineColorScheme } from '@mantine/core'
+import { Stack, useMantineColorScheme } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import { useMe } from '../api/queries.ts'
 import { CredentialsSection } from '../credentials/credentials-section.tsx'
 import { ShortcutList } from '../keyboard/shortcut-list.tsx'
-import { usePageHeading } from '../shell/page.tsx'
+import { PageTitle, usePageHeading } from '../shell/page.tsx'
 import { NewSessionsSection } from './new-sessions-section.tsx'
 import { NotifySetting } from './notify-setting.tsx'
 import { Section } from './section.tsx'
@@ -12,14 +12,11 @@ import styles from './settings.module.css'
 import { SwitchSetting } from './switch-setting.tsx'
 import { useSettings } from './use-settings.ts'
 
-/** The page with the settings of this browser. */
 export function SettingsPage(): ReactNode {
   const heading = usePageHeading('Settings')
   return (
     <Stack gap="lg" maw="46rem" mx="auto">
-      <Title order={1} size="h2" ref={heading} tabIndex={-1}>
-        Settings
-      </Title>
+      <PageTitle ref={heading}>Settings</PageTitle>
       {useMe().data?.hasCredentials && <CredentialsSection />}
       <AppearanceSection />
       <NewSessionsSection />

@@ -2,6 +2,11 @@ import { Button, Group, Modal, Stack } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Problem } from './load-problem.tsx'
 
+export interface DialogProps {
+  opened: boolean
+  onClose: () => void
+}
+
 /** Asks for confirmation of an action, and shows its failure; calls `onGone` after the closing animation. */
 export function QuestionDialog({
   title,
@@ -9,25 +14,23 @@ export function QuestionDialog({
   button,
   dangerous = false,
   pending,
-  error,
+  error = null,
   problem,
   opened,
   onConfirm,
   onClose,
   onGone,
-}: {
+}: DialogProps & {
   title: string
   children: ReactNode
   /** The label of the confirm button. */
   button: string
   dangerous?: boolean
   pending: boolean
-  error: Error | null
+  error?: Error | null
   /** The title of the error message. */
-  problem: string
-  opened: boolean
+  problem?: string
   onConfirm: () => void
-  onClose: () => void
   onGone?: () => void
 }): ReactNode {
   return (

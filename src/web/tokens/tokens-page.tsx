@@ -1,23 +1,19 @@
 import { Button, Group, Paper, Skeleton, Stack, Text, Title } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
 import { IconPlus } from '@tabler/icons-react'
-import { useEffect, type ReactNode } from 'react'
+import type { ReactNode } from 'react'
 import { LoadProblem } from '../shell/load-problem.tsx'
-import { Announcement, usePageHeading } from '../shell/page.tsx'
+import { Announcement, PageTitle, useFocusRescue, usePageHeading } from '../shell/page.tsx'
 import { NewTokenDialog } from './new-token-dialog.tsx'
 import { TokenTable } from './token-table.tsx'
 import { useTokens } from './use-tokens.ts'
 
-/** The API tokens of the user. */
 export function TokensPage(): ReactNode {
   const heading = usePageHeading('API tokens')
   const { data: tokens, error, refetch } = useTokens()
   const [creating, create] = useDisclosure(false)
   const count = tokens?.length
-  const rescueFocus = (): void => {
-    if (document.activeElement === document.body) heading.current?.focus({ preventScroll: true })
-  }
-  useEffect(rescueFocus, [count, heading])
+  const rescueFocus = useFocusRescue(heading, count)
   const newButton = (
     <Button leftSection={<IconPlus size={18} />} onClick={create.open}>
       New token
@@ -26,17 +22,13 @@ export function TokensPage(): ReactNode {
   return (
     <>
       <Group justify="space-between" mb="xs">
-        <Title order={1} size="h2" ref={heading} tabIndex={-1}>
-          API tokens
-        </Title>
+        <PageTitle ref={heading}>API tokens</PageTitle>
         {count !== 0 && newButton}
       </Group>
       <Text c="dimmed" mb="lg" maw="46rem">
         With a token, a script or program can use Atelier as you. Treat it like a password.
       </Text>
-      {error !== null && (
-        <LoadProblem title="Your tokens could not be loaded" error={error} onRetry={refetch} />
-      )}
+      <LoadProblem title="Your tokens could not be loaded" error={error} onRetry={refetch} />
       {tokens === undefined && error === null && <Skeleton height={120} radius="md" aria-hidden />}
       {count === 0 && <NoToken button={newButton} />}
       {tokens !== undefined && tokens.length > 0 && (

@@ -1,3 +1,4 @@
+import type { ScheduleJson } from '../../../api/jobs/schedule-json.ts'
 import type { JobKind } from '../../../jobs/workbench-job.ts'
 import type { ResourceOptions } from '../../../sessions/resource-options.ts'
 import { kindOfFile } from '../../../jobs/file-kinds.ts'
@@ -13,7 +14,6 @@ export interface VariableDraft {
   readonly value: string
 }
 
-/** The content of the job form. */
 export interface JobDraft {
   readonly what: 'file' | 'command'
   readonly script: string
@@ -28,21 +28,9 @@ export interface JobDraft {
 }
 
 /** The request of an existing job or schedule, to fill the form with. */
-export interface KnownRequest {
-  readonly name: string
-  readonly kind: JobKind
-  readonly script: string | null
-  readonly command: string | null
-  readonly args: readonly string[]
-  readonly environmentNames: readonly string[]
-  readonly workingDirectory: string | null
-  readonly python: string | null
-  readonly r: string | null
-  readonly cluster: string | null
+export interface KnownRequest extends Omit<ScheduleJson['request'], 'options'> {
   /** Missing in the response of release e6071a9. */
   readonly options?: ResourceOptions | null
-  readonly profile: string | null
-  readonly webhook: string | null
 }
 
 /** The body of the API request for a new job. */
@@ -74,10 +62,8 @@ export const JOB_FIELDS = [
   'webhook',
 ] as const
 
-/** A field of the form. */
 export type JobField = (typeof JOB_FIELDS)[number]
 
-/** The empty form. */
 export const EMPTY_DRAFT: JobDraft = {
   what: 'file',
   script: '',
@@ -223,7 +209,6 @@ export function baseName(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1)
 }
 
-/** Returns the folder of a file. */
 export function folderOf(path: string): string {
   return path.slice(0, path.lastIndexOf('/')) || '/'
 }
