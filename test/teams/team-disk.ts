@@ -68,7 +68,7 @@ export type TeamDisk = Awaited<ReturnType<typeof teamDisk>>
 export async function teamDisk(t: Test, base: string) {
   const group = `t-${crypto.randomUUID().slice(0, 8)}`
   const person = async (groups: readonly string[] = []): Promise<Person> => {
-    const account = await makeAccount(t, { groups })
+    const account = await makeAccount(t, { groups, options: ['--base-dir', '/tmp'] })
     const gids = await Promise.all(groups.map((name) => nameService.findGroup(name)))
     const home = join(base, account.name)
     const made = { ...account, home, groups: gids.map((found) => found?.gid ?? NaN) }

@@ -1,4 +1,4 @@
-import { chownSync } from 'node:fs'
+import { chownSync, lstatSync } from 'node:fs'
 import { arch, setegid, seteuid, setgroups } from 'node:process'
 import { getSystemErrorName } from 'node:util'
 import koffi from 'koffi'
@@ -68,6 +68,11 @@ function switchTo(uid: number): void {
     if (SET_UIDS === undefined) seteuid?.(next)
     else check(Number(syscall(SET_UIDS, -1, next, -1)))
   }
+}
+
+/** Unlike `existsSync`, this does not look with the real uid, which is root's. */
+export function exists(path: string | Buffer): boolean {
+  return lstatSync(path, { throwIfNoEntry: false }) !== undefined
 }
 
 /** Returns an extended attribute. It is empty if the file or its file system has none. */

@@ -5,7 +5,7 @@ import type { TeamWork } from '../../launcher/service/team-folders.ts'
 import { PIN, pinnedPath } from '../../system/pinned.ts'
 import { ACL_NAMES, type AclKind, aclOf, namesUser } from './acl.ts'
 import { type EntryStep, entryStep, type Standing } from './entry-step.ts'
-import { type Keeper, readAttribute, writeAttributes } from './keeper.ts'
+import { exists, type Keeper, readAttribute, writeAttributes } from './keeper.ts'
 
 /** Each level keeps a descriptor open. */
 const DEEPEST = 200
@@ -73,7 +73,7 @@ export class SharedTree {
     if (found.isFile()) return !needsCopy || this.#replaceFile(entry)
     this.#shareInside(pinned, device, names)
     // A server may have died while it replaced this folder.
-    if (needsCopy || fs.existsSync(entry.draft)) this.#replaceFolder(entry)
+    if (needsCopy || exists(entry.draft)) this.#replaceFolder(entry)
     return true
   }
 
@@ -114,7 +114,7 @@ export class SharedTree {
 
   /** Moves the entries to a new folder, which then takes the name. After a failure, they move back. */
   #replaceFolder({ path, draft, pinned }: Open): void {
-    if (!fs.existsSync(draft)) fs.mkdirSync(draft)
+    if (!exists(draft)) fs.mkdirSync(draft)
     const descriptor = fs.openSync(draft, PIN | fs.constants.O_DIRECTORY)
     try {
       moveEntries(pinned, pinnedPath(descriptor))

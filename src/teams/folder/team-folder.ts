@@ -6,7 +6,7 @@ import type { TeamReport, TeamWork } from '../../launcher/service/team-folders.t
 import { PIN, pinnedPath } from '../../system/pinned.ts'
 import { TEAM_BIN, TEAMS_MARKER } from '../team.ts'
 import { ACL_NAMES, type AclKind, aclOf } from './acl.ts'
-import { Keeper, lockByte, readAttribute, writeAttributes } from './keeper.ts'
+import { exists, Keeper, lockByte, readAttribute, writeAttributes } from './keeper.ts'
 import { SharedTree } from './share-tree.ts'
 
 const REPORT_MS = 1000
@@ -51,7 +51,7 @@ export function workOnTeamFolder(work: TeamWork, send: (report: TeamReport) => v
 function prepareDirectory({ directory, keeper }: TeamWork): void {
   try {
     umask(0o022)
-    if (!fs.existsSync(directory)) fs.mkdirSync(directory)
+    if (!exists(directory)) fs.mkdirSync(directory)
     const { uid, mode } = fs.statSync(directory)
     const isUnused = uid === 0 && (mode & 0o022) === 0 && fs.readdirSync(directory).length === 0
     if (isUnused) fs.chownSync(directory, keeper.uid, keeper.gid)
@@ -96,7 +96,7 @@ function tryAcls(directory: string, kind: AclKind, keeper: Keeper): void {
 
 /** The files of an existing folder may be those of a team that the database has lost. */
 function create(folder: string, keeper: Keeper, mayHaveFiles: boolean): void {
-  if (!fs.existsSync(folder)) fs.mkdirSync(folder, 0o700)
+  if (!exists(folder)) fs.mkdirSync(folder, 0o700)
   ownFolder(folder, keeper)
   if (mayHaveFiles || fs.readdirSync(folder).length === 0) return
   throw new Error(`${folder} exists and has files. Choose another name.`)
@@ -112,12 +112,12 @@ function ownFolder(folder: string, keeper: Keeper): fs.Stats {
 function remove(folder: string): void {
   const bin = join(folder, TEAM_BIN)
   try {
-    if (fs.existsSync(bin)) {
+    if (exists(bin)) {
       const pinned = pinnedPath(fs.openSync(bin, PIN | fs.constants.O_DIRECTORY))
       for (const name of fs.readdirSync(pinned).toSorted()) fs.rmdirSync(join(pinned, name))
       fs.rmdirSync(bin)
     }
-    if (fs.existsSync(folder)) fs.rmdirSync(folder)
+    if (exists(folder)) fs.rmdirSync(folder)
   } catch (error) {
     const message = `${folder} is not empty. Remove its files, also the hidden ones, and empty its bin.`
     throw systemCode(error) === 'ENOTEMPTY' ? new Error(message) : error

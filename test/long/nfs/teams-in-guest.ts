@@ -9,15 +9,13 @@ import { teamDisk } from '../../teams/team-disk.ts'
 chmodSync(GUEST.exported, 0o777)
 const disk = await teamDisk(t, GUEST.mounted)
 
-await t.test(
-  "the kernel's default for hard links is refused, and root has no access",
-  async (t) => {
-    t.match(disk.order({ operation: 'try', name: 'x' }).problem, 'fs.protected_hardlinks = 1')
-    writeFileSync('/proc/sys/fs/protected_hardlinks', '1')
-    const { at } = disk.team([])
-    t.throws(() => readdirSync(at()), { code: 'EACCES' })
-  },
-)
+await t.test('unprotected hard links are refused, and root has no access', async (t) => {
+  writeFileSync('/proc/sys/fs/protected_hardlinks', '0')
+  t.match(disk.order({ operation: 'try', name: 'x' }).problem, 'fs.protected_hardlinks = 1')
+  writeFileSync('/proc/sys/fs/protected_hardlinks', '1')
+  const { at } = disk.team([])
+  t.throws(() => readdirSync(at()), { code: 'EACCES' })
+})
 
 await checkFolders(t, disk)
 
