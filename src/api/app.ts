@@ -19,6 +19,7 @@ import { auditedRequests, auditedTokens } from './admin/audited-requests.ts'
 import { credentialRoutes } from './credentials/credentials.ts'
 import { runRoutes } from './credentials/run-routes.ts'
 import { dashboardRoutes } from './admin/dashboard.ts'
+import { diskRoutes } from './disks/disks.ts'
 import { documentRoutes } from './document.ts'
 import { eventRoutes } from './events.ts'
 import { FailureLimit, RateLimit } from './rate-limit.ts'
@@ -194,6 +195,7 @@ export function apiOf(parts: ControlParts): Api {
   }
   gpuRoutes(api, gpus)
   dashboardRoutes(api, { ...admin, ...gpus })
+  diskRoutes(api, sessions)
   historyRoutes(api, admin)
   usageRoutes(api, admin)
   noticeRoutes(api, admin)

@@ -8,6 +8,7 @@ import type { AuditParts } from './admin/audit.ts'
 import type { AuditedParts } from './admin/audited-requests.ts'
 import type { CredentialParts } from './credentials/credentials.ts'
 import type { DashboardParts } from './admin/dashboard.ts'
+import type { DiskParts } from './disks/disks.ts'
 import type { DocumentParts } from './document.ts'
 import type { EventParts } from './events.ts'
 import type { HealthParts } from './health.ts'
@@ -98,6 +99,7 @@ export interface ControlParts {
     Omit<PortParts, 'accounts' | 'clientOf'> &
     RunningParts &
     SshHostParts &
+    DiskParts &
     FileParts &
     ProjectParts &
     JobOutputParts &

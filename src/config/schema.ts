@@ -12,6 +12,7 @@ import {
   routingTable,
 } from './tables/cluster-tables.ts'
 import { credentialsTable, issuerTable, usesSource } from './tables/credentials-table.ts'
+import { disksTable } from './tables/disks-table.ts'
 import { idesTable, pythonTable, rTable } from './tables/ide-tables.ts'
 import { ABSOLUTE_PATH, absolutePath, KEY_FACTS, perMinute } from './key-facts.ts'
 import { jobsTable } from './tables/jobs-table.ts'
@@ -71,6 +72,7 @@ const tables = z.strictObject({
   credentials: credentialsTable,
   issuer: issuerTable,
   teams: teamsTable,
+  disks: disksTable,
   api: z
     .strictObject({
       requests_per_minute: perMinute(

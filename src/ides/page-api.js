@@ -167,11 +167,27 @@ async function signInNotices() {
   return [...ending, warning('sign-in', accessEndsAt, text)]
 }
 
+/** Returns a notice if saving in the home directory may soon fail. A dismissed one returns on the next day. */
+async function diskNotices() {
+  // Readings cost a job. VS Code's extension has no document.
+  if (globalThis.document?.hidden) return []
+  const { warning } = await ask('GET', '/files/disk?background=true').catch(() => ({}))
+  if (!warning) return []
+  const text = `${warning.text} See "What takes the space" at ${location.origin}/files.`
+  const version = `${warning.step}.${new Date().toDateString()}`
+  return [{ id: 'disk', version, text, severity: 'warning', dismissible: true }]
+}
+
+/** Returns the notices of administrators, and those about the user's own account. */
+async function allNotices() {
+  const { items } = await ask('GET', '/notices')
+  return [...items, ...(await signInNotices()), ...(await diskNotices())]
+}
+
 /** Returns the notices that the user has not dismissed. `dismiss` hides one on all pages, if it allows that. */
 async function openNotices() {
-  const { items } = await ask('GET', '/notices')
   const dismissed = () => JSON.parse(localStorage.getItem(DISMISSED) ?? '[]')
-  return [...items, ...(await signInNotices())].flatMap((notice) => {
+  return (await allNotices()).flatMap((notice) => {
     const mark = `${notice.id}.${notice.version}`
     if (notice.dismissible && dismissed().includes(mark)) return []
     const dismiss = () => {

@@ -1,3 +1,5 @@
+import { diskReadings } from '../api/disks/disk-readings.ts'
+import { diskStore } from '../database/stores/disk-store.ts'
 import type { Member } from '../../cluster/index.ts'
 import { Projects } from '../api/projects/projects.ts'
 import type { IsRevoked } from '../auth/api-token.ts'
@@ -41,6 +43,8 @@ import { SSH_ONLY_APP } from '../ides/ssh/ssh-only.ts'
 const INSTALL_MS = 300_000
 /** Maximum duration of a search for projects in a home directory, in ms. */
 const PROJECTS_MS = 15_000
+/** Longer than the limits inside the scripts about disks, in ms. */
+const DISK_MS = 25_000
 
 /** Timeout for checks of a home directory, in ms. */
 const HOME_MS = 20_000
@@ -136,6 +140,14 @@ export function buildSessions(
     activity,
     usage,
     versions,
+    disks: diskReadings({
+      store: diskStore(opened.database),
+      runAs: runner({ name: 'disk-use', limit: DISK_MS, partial: true, need: 'glance' }),
+      program: () => live.config.disks.quota_program,
+      helpers: homes.usesHelpers ? homes.fileServers : undefined,
+      log,
+    }),
+    measureAs: runner({ name: 'largest', limit: DISK_MS, partial: true }),
     projects: new Projects({
       runAs: runner({ name: 'projects', limit: PROJECTS_MS, partial: true, need: 'glance' }),
       homeOf,

@@ -203,6 +203,7 @@ export async function answerDashboard(page: Page, scene: DashboardScene): Promis
     if (unavailable) return refuse(route, 'DATABASE_UNAVAILABLE')
     const { pathname, searchParams } = new URL(route.request().url())
     if (pathname.endsWith('/dashboard')) return json(route, 200, dashboard(many, lost))
+    if (pathname.endsWith('/disks')) return json(route, 200, { fileSystems: [], users: [] })
     if (pathname.endsWith('/work')) {
       const user = searchParams.get('user')
       const items = many ? someWork().filter((work) => user === null || work.user === user) : []

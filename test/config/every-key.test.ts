@@ -660,6 +660,7 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   },
   'issuer.url': { file: 'lake.test.ts', sets: /url: issuer/ },
   'issuer.token_seconds': { file: 'lake.test.ts', sets: /token_seconds: 60/ },
+  'disks.quota_program': { file: 'warnings.test.ts', sets: /disks\.quota_program=/ },
   'metrics.host': { file: 'prometheus.test.ts', sets: /host: '127\.0\.0\.2'/ },
   'metrics.port': { file: 'prometheus.test.ts', sets: /port: 0/ },
   'metrics.token': { file: 'prometheus.test.ts', sets: /token: TOKEN/ },

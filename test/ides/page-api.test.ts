@@ -34,3 +34,8 @@ t.test('an IDE warns of credentials that have lapsed, or end within a day', asyn
     /^Your credential lab ends at .*\nYour credential forge has lapsed\. .*$/,
   )
 })
+
+t.test('an IDE warns before the disk is full', async (t) => {
+  const warning = { step: 90, text: 'You use 91 %.' }
+  t.match(await noticesWith({ '/files/disk?background=true': { warning } }), /^You use 91 %\. .*\/files/)
+})

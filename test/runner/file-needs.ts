@@ -36,6 +36,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/credentials/': ['accounts'],
   'long/credentials/kerberos': ['kerberos'],
   'long/credentials/lake': ['slurm', 'r'],
+  'long/disks/quotas': ['nfs', 'quota'],
   'long/gpus/': ['cgroups'],
   'long/grid-engine/': ['gridEngine', 'accounts'],
   'long/grid-engine/same-job': ['r'],

@@ -46,6 +46,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/database/stores/credential-stores.ts',
     'src/web/credentials/',
   ],
+  disks: ['src/api/disks/', 'src/database/stores/disk-store.ts', 'src/web/disks/'],
   failover: [
     'src/config/database-url.ts',
     'src/database/primary-watch.ts',

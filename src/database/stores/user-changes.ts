@@ -15,7 +15,7 @@ import {
 } from './end-credentials.ts'
 import { NO_PERSON, USER_COLUMNS } from './user-row.ts'
 
-const UNBOUND = `uid = null, is_inherited = false, accepted_terms = null, ${NO_PERSON}`
+const UNBOUND = `uid = null, is_inherited = false, accepted_terms = null, disk = null, disk_read_at = null, ${NO_PERSON}`
 const UNLOCKED = 'locked_at = null, locked_by = null, lock_reason = null'
 const BY_LOCK = 'an administrator locked its owner'
 

@@ -89,9 +89,8 @@ async function reloadWhenRunning(start) {
 }
 
 async function showNotices() {
-  const { items } = await ask('GET', '/notices')
   const shows = { critical: window.showErrorMessage, warning: window.showWarningMessage }
-  for (const { id, version, text, severity } of items) {
+  for (const { id, version, text, severity } of await allNotices()) {
     if (!isTold(`${id}.${version}`)) void (shows[severity] ?? window.showInformationMessage)(text)
   }
 }

@@ -2,6 +2,7 @@ import { Skeleton, Title } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
 import { useMe } from '../api/queries.ts'
+import { DiskCard } from '../disks/disk-card.tsx'
 import { GpuSection } from '../gpus/gpu-section.tsx'
 import { NodeTable } from '../nodes/node-table.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
@@ -53,6 +54,10 @@ function Dashboard(): ReactNode {
           <NeedsAttention dashboard={data} />
           <Tiles dashboard={data} />
           <CapacitySection dashboard={data} />
+          <div className={styles['capacity']}>
+            <DiskCard of="fileSystems" />
+            <DiskCard of="users" />
+          </div>
         </>
       )}
       <GpuSection gpus={data?.gpus ?? []} />

@@ -95,7 +95,8 @@ function Resource({
   )
 }
 
-function Card({ title, children }: { title: string; children: ReactNode }): ReactNode {
+/** A tile of the dashboard with a title. */
+export function Card({ title, children }: { title: string; children: ReactNode }): ReactNode {
   return (
     <section className={styles['tile']} aria-label={title}>
       <Title order={2} fz="sm" c="dimmed" fw={600}>

@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react'
+import { DiskUse } from '../disks/disk-use.tsx'
 import { JobsSection } from '../jobs/list/jobs-section.tsx'
 import { Projects } from '../projects/projects.tsx'
 import { UnsavedNotebooks } from '../projects/unsaved-notebooks.tsx'
@@ -13,10 +14,12 @@ export function HomePage({ section }: { section: Exclude<HomeSection, 'files'> }
     <>
       {section === 'sessions' && (
         <>
+          <DiskUse isAlert />
           <SessionsSection />
           <UnsavedNotebooks />
           <SharedApps />
           <Projects />
+          <DiskUse />
         </>
       )}
       {section === 'jobs' && <JobsSection />}

@@ -2,6 +2,7 @@ import { useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useEffect, useState } from 'react'
 import { useSearch } from 'wouter'
 import { useServices } from '../../api/services.tsx'
+import { DiskUse } from '../../disks/disk-use.tsx'
 import { UploadPanel } from '../upload/upload-panel.tsx'
 import { isRunning, type Upload, UploadQueue } from '../upload/upload-queue.ts'
 import { FolderSection } from './folder-section.tsx'
@@ -42,6 +43,7 @@ export function FilesPage(): ReactNode {
   }, [uploads.queue, queries])
   return (
     <>
+      <DiskUse isAlert />
       <FolderSection
         key={path ?? ''}
         path={path}
@@ -49,6 +51,7 @@ export function FilesPage(): ReactNode {
         onChoice={(changes) => setChoice({ ...choice, ...changes })}
         queue={uploads.queue}
       />
+      <DiskUse />
       <UploadPanel uploads={uploads.list} queue={uploads.queue} />
     </>
   )

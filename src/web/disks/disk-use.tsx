@@ -1,0 +1,44 @@
+import { Alert, Button, Group, Modal } from '@mantine/core'
+import { type ReactNode, useState } from 'react'
+import type { z } from 'zod'
+import type { diskAnswer } from '../../api/disks/disks.ts'
+import { useRead } from '../api/use-read.ts'
+import { formatBytes, formatBytesOf } from '../format/format-usage.ts'
+import { UsageBar } from '../shell/usage-bar.tsx'
+import { Largest } from './largest.tsx'
+
+const TITLE = 'What takes the space'
+
+/** The use of the home directory against its quota or the free space. With `isAlert`, it shows only beside a warning. */
+export function DiskUse({ isAlert = false }: { isAlert?: boolean }): ReactNode {
+  const [isOpen, setOpen] = useState(false)
+  const { data } = useRead<z.output<typeof diskAnswer>>(['disk'], '/files/disk', {
+    refetchOnWindowFocus: true,
+    // Only during a warning, because regular requests keep a helper running.
+    refetchInterval: ({ state }) => (state.data?.warning ? 20_000 : false),
+  })
+  if (!data?.use || (isAlert && !data.warning)) return null
+  const { bytes, fileSystem } = data.use
+  const used = bytes ? `${formatBytesOf(bytes.used, bytes.limit)} used` : ''
+  const isFreeLess = !bytes?.limit || fileSystem.free < bytes.limit - bytes.used
+  const free = isFreeLess ? `${formatBytes(fileSystem.free)} free on its disk` : ''
+  const row = (
+    <Group mt={isAlert ? 0 : 'lg'} gap="sm" fz="sm" justify="space-between">
+      <UsageBar used={bytes?.used ?? 0} limit={bytes?.limit ?? null}>
+        Home directory: {[used, free].filter(Boolean).join(', ')}
+      </UsageBar>
+      <Button size="compact-md" fz="sm" variant="default" onClick={() => setOpen(true)}>
+        {TITLE}
+      </Button>
+      <Modal opened={isOpen} onClose={() => setOpen(false)} title={TITLE} size="lg">
+        <Largest />
+      </Modal>
+    </Group>
+  )
+  if (!isAlert) return row
+  return (
+    <Alert mb="md" color="var(--atelier-warn)" role="status" title={data.warning?.text}>
+      {row}
+    </Alert>
+  )
+}

@@ -1,0 +1,77 @@
+// Runs in the guest that quotas.test.ts starts. It runs the script without a node, which would take minutes here.
+import { spawnSync } from 'node:child_process'
+import t from 'tap'
+import { diskScript, diskWarning, parseDiskUse } from '../../../src/api/disks/disk-use.ts'
+
+const KIB = 1024
+const [LOCAL, REMOTE] = ['/mnt/export/homes', '/mnt/homes with space']
+const [ANN, BOB] = [4001, 4002]
+
+function run(script: string, uid = 0, home = '/'): string {
+  const env = { PATH: process.env['PATH'], HOME: home }
+  const { stdout, stderr, status } = spawnSync('sh', ['-c', script], { uid, gid: uid, env })
+  if (uid === 0 && status !== 0) throw new Error(stderr.toString())
+  return stdout.toString() + stderr.toString()
+}
+
+function useOf(uid: number, home: string) {
+  const printed = run(diskScript(), uid, home)
+  const use = parseDiskUse(printed)
+  if (use === undefined) throw new Error(printed)
+  return use
+}
+
+/** Returns the figures that the command prints for Ann on the local disk. */
+function quotaSays() {
+  const [, kib = '', soft, , , files = '', softFiles] =
+    run(`quota -wp -f ${LOCAL}`, ANN).replaceAll('*', '').trim().split('\n').at(-1)?.trim().split(/\s+/) ?? []
+  return {
+    bytes: { used: Number(kib) * KIB, limit: Number(soft) * KIB },
+    files: { used: Number(files), limit: Number(softFiles) },
+  }
+}
+
+run(`set -e
+  modprobe -d /run/modules -a loop quota_v2
+  truncate -s 200M /mnt/image; mkfs.ext4 -q -I 256 -O quota,project -E quotatype=usrquota:prjquota /mnt/image
+  mkdir ${LOCAL} '${REMOTE}'; mount -o loop,usrquota,prjquota /mnt/image ${LOCAL}; cd ${LOCAL}
+  install -d -m 700 -o ${ANN} ann; install -d -m 700 -o ${BOB} bob
+  setquota -u ${ANN} 4096 5120 50 60 ${LOCAL}
+  chattr +P -p 8 bob; setquota -P 8 0 3072 0 0 ${LOCAL}
+  exportfs -o rw,fsid=1,root_squash,no_subtree_check 127.0.0.1:${LOCAL}
+  mount -t nfs4 127.0.0.1:/homes '${REMOTE}'`)
+const write = (uid: number, file: string, kib: number) =>
+  run(`dd if=/dev/zero of=${LOCAL}/${file} bs=1k count=${kib} conv=fsync`, uid)
+
+await t.test('the warning comes before the kernel refuses to write', async (t) => {
+  write(ANN, 'ann/first', 1000)
+  t.equal(diskWarning(useOf(ANN, `${LOCAL}/ann`)), null)
+  t.notMatch(write(ANN, 'ann/second', 2800), 'quota exceeded')
+  const use = useOf(ANN, `${LOCAL}/ann`)
+  t.strictSame({ bytes: use.bytes, files: use.files }, quotaSays())
+  t.match(diskWarning(use)?.text, 'You use 92 % of your disk quota.')
+  t.ok(use.fileSystem.free > 100 * KIB * KIB, 'although the disk has room')
+})
+
+await t.test('on NFS without its quota service, only the free space is known', async (t) => {
+  t.match(useOf(ANN, `${REMOTE}/ann`), { bytes: null, fileSystem: { name: `${REMOTE} (127.0.0.1:/homes)` } })
+})
+
+await t.test('NFS gives the same figures, also above the quota', async (t) => {
+  run('mkdir -p /run/rpcbind; rpcbind >/dev/null 2>&1; rpc.rquotad >/dev/null 2>&1')
+  t.match(write(ANN, 'ann/third', 4000), 'quota exceeded')
+  for (const homes of [LOCAL, REMOTE]) {
+    const use = useOf(ANN, `${homes}/ann`)
+    t.strictSame({ bytes: use.bytes, files: use.files }, quotaSays(), homes)
+    t.equal(diskWarning(use)?.step, 100)
+  }
+})
+
+await t.test('a project quota counts as the quota of its home', async (t) => {
+  write(BOB, 'bob/first', 2900)
+  for (const homes of [LOCAL, REMOTE]) {
+    const use = useOf(BOB, `${homes}/bob`)
+    t.equal(use.bytes?.limit, 3072 * KIB, homes)
+    t.match(diskWarning(use)?.text, 'You use 94 % of your disk quota.')
+  }
+})
