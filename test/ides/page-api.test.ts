@@ -37,5 +37,8 @@ t.test('an IDE warns of credentials that have lapsed, or end within a day', asyn
 
 t.test('an IDE warns before the disk is full', async (t) => {
   const warning = { step: 90, text: 'You use 91 %.' }
-  t.match(await noticesWith({ '/files/disk?background=true': { warning } }), /^You use 91 %\. .*\/files/)
+  t.match(
+    await noticesWith({ '/files/disk?background=true': { warning } }),
+    /^You use 91 %\. .*\/files/,
+  )
 })

@@ -13,7 +13,9 @@ function world({ usesHelpers = false } = {}) {
     diskReadings({
       store: {
         list: async (user) =>
-          row ? [{ user: user ?? '', use: row.use, at: new Date(), ageMs: state.now - row.at }] : [],
+          row
+            ? [{ user: user ?? '', use: row.use, at: new Date(), ageMs: state.now - row.at }]
+            : [],
         put: async (_user, use) => void (row = { use, at: state.now }),
       },
       runAs() {
@@ -38,7 +40,10 @@ function world({ usesHelpers = false } = {}) {
 t.test('requests and nodes share a reading until it is old', async (t) => {
   const { state, node, disks } = world()
   const both = await Promise.all([disks.of('ada', false), disks.of('ada', false)])
-  t.strictSame(both.map((each) => each?.use.bytes?.used), [1, 1])
+  t.strictSame(
+    both.map((each) => each?.use.bytes?.used),
+    [1, 1],
+  )
   state.answer = async () => printed(2)
   t.equal((await node().of('ada', false))?.use.bytes?.used, 1)
   state.now += MINUTE
@@ -69,7 +74,11 @@ t.test('an IDE never waits for a reading', async (t) => {
 t.test('after a failure the last reading stays, and a silent home gets a rest', async (t) => {
   const { state, disks } = world()
   await disks.of('ada', false)
-  for (const answer of [() => Promise.reject(new Error('no Launcher')), async () => '', async () => printed(2)]) {
+  for (const answer of [
+    () => Promise.reject(new Error('no Launcher')),
+    async () => '',
+    async () => printed(2),
+  ]) {
     state.answer = answer
     state.now += MINUTE
     t.equal((await disks.of('ada', false))?.use.bytes?.used, 1)

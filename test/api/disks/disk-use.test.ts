@@ -2,33 +2,46 @@ import { execFileSync } from 'node:child_process'
 import { statfsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { diskScript, type DiskUse, diskWarning, parseDiskUse } from '../../../src/api/disks/disk-use.ts'
+import {
+  diskScript,
+  type DiskUse,
+  diskWarning,
+  parseDiskUse,
+} from '../../../src/api/disks/disk-use.ts'
 
 const GIB = 2 ** 30
 
-t.test("the script reads the file system, and the quota that the site's program prints", async (t) => {
-  const home = t.testdir()
-  const program = join(home, "site's quota")
-  const read = (text: string) => {
-    writeFileSync(program, `#!/bin/sh\n${text}\n`, { mode: 0o755 })
-    const env = { HOME: home, PATH: '/usr/bin:/bin' }
-    return parseDiskUse(execFileSync('sh', ['-c', diskScript(program)], { env, encoding: 'utf8' }))
-  }
-  const { fileSystem, ...quota } = read(String.raw`printf ' 5\t10 3 0\r\n'`) ?? {}
-  t.strictSame(quota, { bytes: { used: 5, limit: 10 }, files: { used: 3, limit: null } })
-  const { bsize, bavail } = statfsSync(home)
-  t.ok(Math.abs((fileSystem?.free ?? NaN) - bsize * bavail) < GIB)
-  t.equal(read('echo 5 10')?.files, null)
-  for (const wrong of ['echo 5G 10G', 'echo 5 10G', 'echo 5', 'echo 5 10; exit 1', 'echo -5 10'])
-    t.equal(read(wrong)?.bytes, null, wrong)
-})
+t.test(
+  "the script reads the file system, and the quota that the site's program prints",
+  async (t) => {
+    const home = t.testdir()
+    const program = join(home, "site's quota")
+    const read = (text: string) => {
+      writeFileSync(program, `#!/bin/sh\n${text}\n`, { mode: 0o755 })
+      const env = { HOME: home, PATH: '/usr/bin:/bin' }
+      return parseDiskUse(
+        execFileSync('sh', ['-c', diskScript(program)], { env, encoding: 'utf8' }),
+      )
+    }
+    const { fileSystem, ...quota } = read(String.raw`printf ' 5\t10 3 0\r\n'`) ?? {}
+    t.strictSame(quota, { bytes: { used: 5, limit: 10 }, files: { used: 3, limit: null } })
+    const { bsize, bavail } = statfsSync(home)
+    t.ok(Math.abs((fileSystem?.free ?? NaN) - bsize * bavail) < GIB)
+    t.equal(read('echo 5 10')?.files, null)
+    for (const wrong of ['echo 5G 10G', 'echo 5 10G', 'echo 5', 'echo 5 10; exit 1', 'echo -5 10'])
+      t.equal(read(wrong)?.bytes, null, wrong)
+  },
+)
 
-t.test('a home that sees a smaller file system than its mount point has a project quota', async (t) => {
-  const printed = 'Welcome!ATELIER-SPACE 10 100 40 40\nATELIER-SPACE 10 900 500 400\n'
-  t.strictSame(parseDiskUse(printed)?.bytes, { used: 600, limit: 1000 })
-  t.strictSame(parseDiskUse(`${printed}ATELIER-QUOTA 1 2\n`)?.bytes, { used: 1, limit: 2 })
-  t.equal(parseDiskUse('ATELIER-NAME / (a)\n'), undefined)
-})
+t.test(
+  'a home that sees a smaller file system than its mount point has a project quota',
+  async (t) => {
+    const printed = 'Welcome!ATELIER-SPACE 10 100 40 40\nATELIER-SPACE 10 900 500 400\n'
+    t.strictSame(parseDiskUse(printed)?.bytes, { used: 600, limit: 1000 })
+    t.strictSame(parseDiskUse(`${printed}ATELIER-QUOTA 1 2\n`)?.bytes, { used: 1, limit: 2 })
+    t.equal(parseDiskUse('ATELIER-NAME / (a)\n'), undefined)
+  },
+)
 
 t.test('users are warned near a quota, and if little space is left', async (t) => {
   const warned = (use: Partial<DiskUse>, used = GIB, free = 99 * GIB) =>

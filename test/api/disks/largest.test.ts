@@ -22,7 +22,14 @@ t.test('the sizes are those of du, and caches and the bin are named', async (t) 
     pip: '.cache/pip',
   }
   const small = Array.from({ length: 50 }, (_, at) => `small/${at}`)
-  const files = [...small, ...Object.values(caches).toReversed().map((path) => `${path}/a`), 'two\nlines', '-é x/a/b/c']
+  const files = [
+    ...small,
+    ...Object.values(caches)
+      .toReversed()
+      .map((path) => `${path}/a`),
+    'two\nlines',
+    '-é x/a/b/c',
+  ]
   for (const [at, path] of files.entries()) {
     mkdirSync(dirname(join(home, path)), { recursive: true })
     writeFileSync(join(home, path), Buffer.alloc(Math.max(1, (at - 49) * 300_000), 1))
@@ -32,7 +39,10 @@ t.test('the sizes are those of du, and caches and the bin are named', async (t) 
   const { bytes, items } = parseLargest(run(largestScript(600), home))
   const du = (path: string) => parseInt(run(`du -sk -- '${path.replace('?', '\n')}'`, home)) * 1024
   t.equal(bytes, du('.'))
-  t.strictSame(items.filter((item) => item.bytes !== du(item.path)), [])
+  t.strictSame(
+    items.filter((item) => item.bytes !== du(item.path)),
+    [],
+  )
   const named = items.filter(({ kind }) => kind !== 'entry').map(({ kind, path }) => [kind, path])
   t.strictSame(named, Object.entries(caches))
   t.equal(items.length - named.length, 30)

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import t from 'tap'
 import { diskScript, diskWarning, parseDiskUse } from '../../../src/api/disks/disk-use.ts'
+import { until } from '../../fixtures/until.ts'
 
 const KIB = 1024
 const [LOCAL, REMOTE] = ['/mnt/export/homes', '/mnt/homes with space']
@@ -14,8 +15,9 @@ function run(script: string, uid = 0, home = '/'): string {
   return stdout.toString() + stderr.toString()
 }
 
-function useOf(uid: number, home: string) {
-  const printed = run(diskScript(), uid, home)
+/** `without` is a command that fails for the script. */
+function useOf(uid: number, home: string, without = 'none') {
+  const printed = run(`${without}() { false; }\n${diskScript()}`, uid, home)
   const use = parseDiskUse(printed)
   if (use === undefined) throw new Error(printed)
   return use
@@ -24,7 +26,13 @@ function useOf(uid: number, home: string) {
 /** Returns the figures that the command prints for Ann on the local disk. */
 function quotaSays() {
   const [, kib = '', soft, , , files = '', softFiles] =
-    run(`quota -wp -f ${LOCAL}`, ANN).replaceAll('*', '').trim().split('\n').at(-1)?.trim().split(/\s+/) ?? []
+    run(`quota -wp -f ${LOCAL}`, ANN)
+      .replaceAll('*', '')
+      .trim()
+      .split('\n')
+      .at(-1)
+      ?.trim()
+      .split(/\s+/) ?? []
   return {
     bytes: { used: Number(kib) * KIB, limit: Number(soft) * KIB },
     files: { used: Number(files), limit: Number(softFiles) },
@@ -49,16 +57,25 @@ await t.test('the warning comes before the kernel refuses to write', async (t) =
   t.notMatch(write(ANN, 'ann/second', 2800), 'quota exceeded')
   const use = useOf(ANN, `${LOCAL}/ann`)
   t.strictSame({ bytes: use.bytes, files: use.files }, quotaSays())
+  // The command quota runs below timeout.
+  for (const without of ['perl', 'timeout'])
+    t.strictSame(useOf(ANN, `${LOCAL}/ann`, without), use, `without ${without}`)
   t.match(diskWarning(use)?.text, 'You use 92 % of your disk quota.')
   t.ok(use.fileSystem.free > 100 * KIB * KIB, 'although the disk has room')
 })
 
 await t.test('on NFS without its quota service, only the free space is known', async (t) => {
-  t.match(useOf(ANN, `${REMOTE}/ann`), { bytes: null, fileSystem: { name: `${REMOTE} (127.0.0.1:/homes)` } })
+  t.match(useOf(ANN, `${REMOTE}/ann`), {
+    bytes: null,
+    fileSystem: { name: `${REMOTE} (127.0.0.1:/homes)` },
+  })
 })
 
 await t.test('NFS gives the same figures, also above the quota', async (t) => {
-  run('mkdir -p /run/rpcbind; rpcbind >/dev/null 2>&1; rpc.rquotad >/dev/null 2>&1')
+  // The guest needs no IPv6.
+  run('sed -i /inet6/d /etc/netconfig; install -d -o _rpc /run/rpcbind; rpcbind')
+  run('rpc.rquotad -F >/dev/null 2>&1 &')
+  await until(async () => run('rpcinfo -p').includes('rquotad'))
   t.match(write(ANN, 'ann/third', 4000), 'quota exceeded')
   for (const homes of [LOCAL, REMOTE]) {
     const use = useOf(ANN, `${homes}/ann`)
@@ -72,6 +89,7 @@ await t.test('a project quota counts as the quota of its home', async (t) => {
   for (const homes of [LOCAL, REMOTE]) {
     const use = useOf(BOB, `${homes}/bob`)
     t.equal(use.bytes?.limit, 3072 * KIB, homes)
-    t.match(diskWarning(use)?.text, 'You use 94 % of your disk quota.')
+    // NFS rounds to its large blocks.
+    t.match(diskWarning(use)?.text, /^You use 9[1-4] % of your disk quota/)
   }
 })
