@@ -72,3 +72,13 @@ export function diskWarning({ fileSystem: { used, free }, bytes, files }: DiskUs
   const text = 'The disk of your home directory is nearly full. Without free space, saving fails.'
   return { step: free < 2 ** 20 ? 1 : 0, text }
 }
+
+/** Selects from readings, newest first, the newest of the ten fullest file systems, and those of the ten largest users. */
+export function fullest<T extends DiskUse>(readings: readonly T[]) {
+  const newest = new Map(readings.toReversed().map((each) => [each.fileSystem.name, each]))
+  const room = ({ fileSystem: { used, free } }: T) => free / (used + free || 1)
+  const size = ({ bytes }: T) => bytes?.used ?? 0
+  const fileSystems = [...newest.values()].toSorted((a, b) => room(a) - room(b))
+  const users = readings.filter(size).toSorted((a, b) => size(b) - size(a))
+  return { fileSystems: fileSystems.slice(0, 10), users: users.slice(0, 10) }
+}

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { RunAs } from '../../ides/environments/versions.ts'
 import type { Api } from '../api.ts'
 import type { diskReadings } from './disk-readings.ts'
-import { type DiskUse, diskUse, diskWarning } from './disk-use.ts'
+import { type DiskUse, diskUse, diskWarning, fullest } from './disk-use.ts'
 import { largestAnswer, largestScript, parseLargest } from './largest.ts'
 
 /** Dependencies of the routes about disk space. */
@@ -62,13 +62,7 @@ export function diskRoutes(api: Api, { disks, measureAs }: DiskParts): void {
     return { status: 200, body: parseLargest(await search) }
   })
   api.add('admin', listDisks, async () => {
-    const all = (await disks.all()).map(readingJson)
-    const newest = new Map(all.toReversed().map((each) => [each.fileSystem.name, each]))
-    const room = ({ fileSystem: { used, free } }: DiskUse) => free / (used + free || 1)
-    const size = ({ bytes }: DiskUse) => bytes?.used ?? 0
-    const fileSystems = [...newest.values()].toSorted((a, b) => room(a) - room(b)).slice(0, 10)
-    const users = all.filter(size).toSorted((a, b) => size(b) - size(a))
-    return { status: 200, body: { fileSystems, users: users.slice(0, 10) } }
+    return { status: 200, body: fullest((await disks.all()).map(readingJson)) }
   })
 }
 

@@ -22,11 +22,14 @@ export function largestScript(seconds = 20): string {
   return withValues(SCRIPT, { GIVEN_SECONDS: String(seconds) })
 }
 
-/** Parses the output of `largestScript`. The home itself is the last result of `du`, so a search that was cut short lacks it. */
+/** Parses the output of `largestScript`. The total is the last result of `du`, so a search that was cut short lacks it. */
 export function parseLargest(printed: string): z.output<typeof largestAnswer> {
   const all = [...printed.matchAll(SIZE)].map(([, kind, kib, path = '']) => {
-    return { kind: kinds.parse(kind), path: posix.normalize(path), bytes: Number(kib) * 1024 }
+    return { kind: kinds.parse(kind), path, bytes: Number(kib) * 1024 }
   })
-  const items = all.filter(({ path }) => path !== '.').toSorted((a, b) => b.bytes - a.bytes)
-  return { bytes: all.find(({ path }) => path === '.')?.bytes ?? null, items }
+  const items = all
+    .filter(({ path }) => path !== '.' && path !== 'total')
+    .map((item) => ({ ...item, path: posix.normalize(item.path) }))
+    .toSorted((a, b) => b.bytes - a.bytes)
+  return { bytes: all.find(({ path }) => path === 'total')?.bytes ?? null, items }
 }

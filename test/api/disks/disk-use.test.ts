@@ -6,6 +6,7 @@ import {
   diskScript,
   type DiskUse,
   diskWarning,
+  fullest,
   parseDiskUse,
 } from '../../../src/api/disks/disk-use.ts'
 
@@ -55,3 +56,19 @@ t.test('users are warned near a quota, and if little space is left', async (t) =
   t.match(warned({}, 100 * GIB, GIB)?.text, 'nearly full')
   t.not(warned({}, 100 * GIB, 0)?.step, warned({}, 100 * GIB, GIB)?.step)
 })
+
+t.test(
+  'administrators get each file system once, and only users whom a quota counts',
+  async (t) => {
+    const reading = (name: string, free: number, used?: number) => ({
+      fileSystem: { name, used: 100 - free, free },
+      bytes: used === undefined ? null : { used, limit: null },
+      files: null,
+    })
+    const [newest, other, older] = [reading('a', 50, 1), reading('b', 20), reading('a', 1, 2)]
+    t.strictSame(fullest([newest, other, older]), {
+      fileSystems: [other, newest],
+      users: [older, newest],
+    })
+  },
+)

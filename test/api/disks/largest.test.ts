@@ -32,7 +32,7 @@ t.test('the sizes are those of du, and caches and the bin are named', async (t) 
   ]
   for (const [at, path] of files.entries()) {
     mkdirSync(dirname(join(home, path)), { recursive: true })
-    writeFileSync(join(home, path), Buffer.alloc(Math.max(1, (at - 49) * 300_000), 1))
+    writeFileSync(join(home, path), Buffer.alloc(Math.max(120_000, (at - 49) * 300_000), 1))
   }
   linkSync(join(home, '-é x/a/b/c'), join(home, '-é x/a/b/same'))
   symlinkSync('/usr', join(home, 'link'))
@@ -57,4 +57,9 @@ t.test('a search that does not end is cut short, and keeps what it has found', a
     bytes: null,
     items: [{ kind: 'entry', path: 'first', bytes: 8192 }],
   })
+})
+
+t.test('an empty home is measured completely', async (t) => {
+  const { bytes, items } = parseLargest(run(largestScript(600), t.testdir()))
+  t.strictSame([typeof bytes, items], ['number', []])
 })
