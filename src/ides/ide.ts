@@ -35,6 +35,8 @@ export interface IdeContext {
   readonly jupyterBuild?: string
   /** The folder in which Atelier installs IDEs. Sessions repair files in the home that name a removed build there. */
   readonly idesDirectory?: string
+  /** The directory of team folders. Sessions link those of their user in ~/teams. */
+  readonly teamsDirectory?: string | undefined
   /** The configured places of R, among which a project finds its version. */
   readonly rPlaces?: LanguagePlaces | undefined
   /** The URLs of the site's package repositories. */
@@ -177,7 +179,7 @@ export interface IdeParts {
   /** What the node's installation adds to the context of each session. */
   readonly installation?: Pick<
     IdeContext,
-    'jupyterBuild' | 'idesDirectory' | 'rPlaces' | 'repositories'
+    'jupyterBuild' | 'idesDirectory' | 'teamsDirectory' | 'rPlaces' | 'repositories'
   >
   /** Whether Jupyter keeps the output that arrives while no page is open. */
   readonly keepsOutput?: boolean | undefined

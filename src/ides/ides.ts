@@ -78,6 +78,7 @@ export class Ides {
     gallery?: string | undefined
     rPlaces?: IdeContext['rPlaces']
     repositories?: IdeContext['repositories']
+    teamsDirectory?: string | undefined
     /** Like `process.arch`, which is the default. */
     processor?: string
     log: Log
@@ -98,7 +99,8 @@ export class Ides {
     this.rPlaces = options.rPlaces
     this.repositories = options.repositories
     const { jupyterBuild, rPlaces, repositories } = this
-    const installation = { jupyterBuild, rPlaces, repositories, idesDirectory: options.directory }
+    const { directory: idesDirectory, teamsDirectory } = options
+    const installation = { jupyterBuild, rPlaces, repositories, idesDirectory, teamsDirectory }
     this.#app = new App({ installation })
     this.#appInPod = new App({ installation, hasOwnNetwork: true })
     const { keepsOutput, gallery } = options
@@ -258,6 +260,7 @@ export function configuredIdes(config: Config, log: Log): Ides {
     gallery,
     rPlaces: config.r,
     repositories: { r: config.r.repository, python: config.python.index },
+    teamsDirectory: config.teams.directory,
     log,
   })
 }

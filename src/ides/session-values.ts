@@ -10,6 +10,7 @@ import type { IdeContext, OwnProgram } from './ide.ts'
 const ATELIER_COMMAND = programText(new URL('atelier-command.sh', import.meta.url))
 const ENTER = programText(new URL('environments/enter.sh', import.meta.url))
 const BASH_RC = programText(new URL('environments/bashrc.sh', import.meta.url))
+const TRUST = programText(new URL('environments/trust-command.sh', import.meta.url))
 
 /** Returns the values for session.sh. All users can read them in the process list, so the secret is not among them. */
 export function sessionValues(context: IdeContext): ShellValues {
@@ -19,6 +20,8 @@ export function sessionValues(context: IdeContext): ShellValues {
     ...environmentValues(context),
     ...repositoryValues(context),
     GIVEN_IDES: idesDirectory ?? '',
+    GIVEN_TEAMS: context.teamsDirectory ?? '',
+    GIVEN_TRUST: TRUST,
     GIVEN_HOME: home,
     GIVEN_FOLDER: folder ?? home,
     GIVEN_FORGET: versions?.forget ? 'yes' : '',

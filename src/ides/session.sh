@@ -14,6 +14,7 @@ set -eu
 . ./environments/repositories.sh
 . ./environments/lent-quarto.sh
 . ./ssh/offer-ssh.sh
+. ./team-links.sh
 
 # Shows a message in the session's log, and at the start of each new terminal.
 tell() { printf '%s\n' "$1" | tee -a "$ATELIER_DIRECTORY/notice" >&2; }
@@ -22,6 +23,8 @@ tell() { printf '%s\n' "$1" | tee -a "$ATELIER_DIRECTORY/notice" >&2; }
 find_folder() {
   home=$GIVEN_HOME
   folder=$GIVEN_FOLDER
+  # Beside the start, because the file server of the teams may not respond.
+  if [ -n "$GIVEN_TEAMS" ]; then (link_teams "$home" >/dev/null </dev/null &); fi
   if [ "$folder" != "$home" ] && [ ! -d "$folder" ]; then
     echo "The folder $folder does not exist, or you cannot access it. Opening the home directory instead." >&2
     folder=$home
@@ -39,6 +42,7 @@ choose_session_environment() {
     if [ -n "$GIVEN_FORGET" ] || ! find_remembered "$folder"; then
       ATELIER_CHOSEN_IN=
       find_environment "$folder"
+      report_untrusted
     fi
   fi
 }
@@ -73,6 +77,7 @@ enter_session_environment() {
   ATELIER_PATH=${PATH%"$login"}
   export PATH ATELIER_PATH
   write_terminal_files
+  printf %s "$GIVEN_TRUST" >"$ATELIER_DIRECTORY/trust"
   separate_multiplexers
   if [ "$1" != kernel ]; then activate_conda terminal; fi
   # The node reads these lines from the log, and expects them in one piece.

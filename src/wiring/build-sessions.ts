@@ -139,6 +139,7 @@ export function buildSessions(
     projects: new Projects({
       runAs: runner({ name: 'projects', limit: PROJECTS_MS, partial: true, need: 'glance' }),
       homeOf,
+      teamsDirectory: config.teams.directory,
       log,
     }),
     homes,

@@ -62,6 +62,8 @@ const RENAMED: Readonly<Record<string, readonly Edit[]>> = {
   'language_server.use_session_environment': [rename('jupyter_lsp.specs', 'py_lsp_server')],
   'static_files.add_lasting_addresses': [rename('tornado.web', 'add_transform')],
   'pages.add_user_extensions': [rename('jupyter_server.*', 'extension_apps')],
+  'shared_folders.share_files': [rename('jupyter_server.*', 'checkpoint_path')],
+  'shared_folders.guard_saves': [rename('jupyter_server.*', 'atomic_writing')],
 }
 
 /** For each change that Jupyter calls, an edit that fails it only then. */
@@ -102,6 +104,7 @@ const INDEPENDENT = [
   'fast_start.postpone_collections',
   'shortcuts.skip_npm',
   'pages.explain_missing_puller',
+  'colleagues.answer_pages',
 ]
 
 const ALL = [...Object.keys(RENAMED), ...INDEPENDENT].toSorted()

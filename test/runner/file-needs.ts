@@ -96,6 +96,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/systems/nginx': ['nginx'],
   'long/systems/python': ['accounts'],
   'long/systems/rpm': ['systemd', 'network', 'rpm'],
+  'long/teams/ides': ['accounts', 'acl', 'r'],
   'long/tour/': ['systemd', 'network'],
   'long/upgrade/slurm': ['slurm'],
   'long/slurm/ended': ['accounts', 'cgroups', 'r'],

@@ -228,6 +228,17 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/launcher/row-copies.ts',
     'src/sessions/take-back/',
   ],
+  teams: [
+    'src/api/projects/',
+    'src/ides/environments/trust',
+    'src/ides/jupyter/atelier_jupyter/colleagues.py',
+    'src/ides/jupyter/atelier_jupyter/shared_folders.py',
+    'src/ides/jupyter/shared-folders.js',
+    'src/ides/rstudio/front/shared-project.sh',
+    'src/ides/rstudio/page-trust.js',
+    'src/ides/team-links.sh',
+    'src/ides/vscode/workspace-trust.js',
+  ],
   tour: ['nginx/', 'packaging/', 'systemd/'],
   upgrade: ['src/database/', 'src/supervisor/', 'test/fixtures/releases/'],
 }

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Prints a line for each project and each unsaved notebook of the user who runs it. It searches the home
 # directory first, because other paths may be on a file system that does not respond.
+. ../../ides/team-links.sh
 LC_ALL=C
 export LC_ALL
 cd -- "$HOME" || exit 0
@@ -8,6 +9,10 @@ tab=$(printf '\t')
 tell() {
   if [ "$2" = "$HOME" ]; then return 0; fi
   case "$2$4" in *[[:cntrl:]]*) return 0 ;; esac
+  # A folder of a team has one name here, the one that the IDEs show.
+  below=${2#"$GIVEN_TEAMS"/}
+  # shellcheck disable=SC3013 # dash, bash and BusyBox have it.
+  if [ -n "$GIVEN_TEAMS" ] && [ "$HOME/teams/$below" -ef "$2" ]; then set -- "$1" "$HOME/teams/$below" "$3" "$4"; fi
   printf 'ATELIER-PROJECT\t%s\t%s\t%s\t%s\n' "$1" "$3" "$2" "$4"
 }
 newest() {
@@ -23,6 +28,8 @@ git_project() {
       'gitdir: '*) git=$folder/${line#gitdir: } ;;
     esac
   fi
+  # A colleague could make it a pipe that never ends.
+  [ -f "$git/HEAD" ] || return 0
   head=
   IFS= read -r head 2>/dev/null <"$git/HEAD" || [ -n "$head" ] || return 0
   case "$head" in
@@ -52,16 +59,28 @@ find "$unsaved" -mindepth 2 -type f 2>/dev/null | head -n 200 | while IFS= read 
   timeout 1 test -e "$notebook" || status=$?
   printf 'ATELIER-UNSAVED\t%s\t%s\t%s\n' "$(newest "$version")" "$status" "${version#"$unsaved"/}"
 done
-timeout 8 find . -xdev -maxdepth 4 \
-  \( -type d \( -name '.?*' ! -name .git -o -name node_modules -o -name __pycache__ -o -name site-packages -o -name venv \) -prune \) \
-  -o \( -name .git -prune -print \) -o \( -name '*.Rproj' -type f -print \) 2>/dev/null | head -n 200 |
-  while IFS= read -r found; do
-    found=$HOME/${found#./}
-    case "$found" in
-      */.git) git_project "$found" ;;
-      *) rstudio_project "$found" ;;
-    esac
-  done
+# Searches the folders in the arguments, for at most $1 seconds.
+search() {
+  seconds=$1
+  shift
+  timeout "$seconds" find "$@" -xdev -mindepth 1 -maxdepth 4 \
+    \( -type d \( -name '.?*' ! -name .git -o -name node_modules -o -name __pycache__ -o -name site-packages -o -name venv \) -prune \) \
+    -o \( -name .git -prune -print \) -o \( -name '*.Rproj' -type f -print \) 2>/dev/null | head -n 200 |
+    while IFS= read -r found; do
+      case "$found" in ./*) found=$HOME/${found#./} ;; esac
+      case "$found" in
+        */.git) git_project "$found" ;;
+        *) rstudio_project "$found" ;;
+      esac
+    done
+}
+search 8 .
+link_teams "$HOME"
+set --
+for team in ${GIVEN_TEAMS:+"$GIVEN_TEAMS"/*}; do
+  if [ $# -lt 50 ] && is_member "$team"; then set -- "$@" "$team" && tell team "$team" "$(newest "$team")" ''; fi
+done
+if [ $# -gt 0 ]; then search 4 "$@"; fi
 # shellcheck disable=SC2010 # Sorts by time, and accepts only plain names.
 for note in $(ls -t .jupyter/lab/workspaces 2>/dev/null | grep '^[A-Za-z0-9._-]*$' | head -n 5); do
   if [ ! -f ".jupyter/lab/workspaces/$note" ]; then continue; fi

@@ -23,7 +23,7 @@ const recents = z.object({
 })
 
 /**
- * Parses the output of `PROJECTS_SCRIPT`, which may be incomplete, for a user with this home
+ * Parses the output of `projectsScript`, which may be incomplete, for a user with this home
  * directory.
  */
 export function parseProjects(printed: string, home: string): FoundProjects {

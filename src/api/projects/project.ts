@@ -1,8 +1,8 @@
 /**
  * Why a folder counts as a project: an RStudio project file, a folder that VS Code or JupyterLab
- * had open, or a Git working copy.
+ * had open, a Git working copy, or a team folder.
  */
-export const PROJECT_KINDS = ['rstudio', 'vscode', 'jupyter', 'git'] as const
+export const PROJECT_KINDS = ['rstudio', 'vscode', 'jupyter', 'git', 'team'] as const
 
 /** A kind of project. */
 export type ProjectKind = (typeof PROJECT_KINDS)[number]

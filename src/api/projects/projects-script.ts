@@ -1,4 +1,4 @@
-import { programText } from '../../system/program-text.ts'
+import { programText, withValues } from '../../system/program-text.ts'
 
 /** The prefix of each line that describes a project. */
 export const PROJECT_MARK = 'ATELIER-PROJECT'
@@ -12,5 +12,9 @@ export const UNSAVED_MARK = 'ATELIER-UNSAVED'
 /** The last line of a complete search. */
 export const END_MARK = 'ATELIER-PROJECTS-END'
 
-/** Prints a line for each project of the user who runs it. */
-export const PROJECTS_SCRIPT = programText(new URL('find-projects.sh', import.meta.url))
+const SCRIPT = programText(new URL('find-projects.sh', import.meta.url))
+
+/** Returns a script that prints a line for each project of the user who runs it, also in the directory of team folders. */
+export function projectsScript(teamsDirectory = ''): string {
+  return withValues(SCRIPT, { GIVEN_TEAMS: teamsDirectory })
+}

@@ -2,7 +2,7 @@ import type { RunAs } from '../../ides/environments/versions.ts'
 import type { Log } from '../../log.ts'
 import { parseProjects } from './parse-projects.ts'
 import type { FoundProjects } from './project.ts'
-import { PROJECTS_SCRIPT } from './projects-script.ts'
+import { projectsScript } from './projects-script.ts'
 
 /** How long results are cached, in ms. */
 const FRESH_MS = 60_000
@@ -19,6 +19,7 @@ const REST_MS = 5 * 60_000
 export class Projects {
   readonly #runAs: RunAs
   readonly #homeOf: (user: string) => Promise<string>
+  readonly #script: string
   readonly #log: Log
   readonly #now: () => number
   readonly #known = new Map<
@@ -30,11 +31,13 @@ export class Projects {
   constructor(parts: {
     runAs: RunAs
     homeOf: (user: string) => Promise<string>
+    teamsDirectory?: string | undefined
     log: Log
     now?: () => number
   }) {
     this.#runAs = parts.runAs
     this.#homeOf = parts.homeOf
+    this.#script = projectsScript(parts.teamsDirectory)
     this.#log = parts.log
     this.#now = parts.now ?? (() => performance.now())
   }
@@ -63,7 +66,7 @@ export class Projects {
 
   async #look(user: string): Promise<FoundProjects> {
     const home = await this.#homeOf(user)
-    const found = parseProjects(await this.#runAs(user, PROJECTS_SCRIPT), home)
+    const found = parseProjects(await this.#runAs(user, this.#script), home)
     if (!found.complete) this.#log.warn({ user }, 'the home directory did not respond in time')
     return found
   }

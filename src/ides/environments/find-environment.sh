@@ -3,6 +3,7 @@
 # `home`.
 # shellcheck disable=SC2154
 . ./managed-environments.sh
+. ./trust.sh
 
 # Jupyter's build has a template of personal environments, and uv. Atelier's image names its own build, and
 # container-python.sh mirrors that of the host.
@@ -10,13 +11,21 @@ jupyter_build=${ATELIER_MIRRORED_BUILD:-${ATELIER_KIT:-${GIVEN_JUPYTER_BUILD:-/n
 environment=
 # The nearest environment of a project that the search has left out because it has no Python.
 passed_over=
+# The nearest project whose environment the search has left out because the user does not trust it.
+untrusted=
 
 has_python() { [ -x "$environment/bin/python" ]; }
 
-# Sets `environment` to $1, and returns whether a project can use it. In a shared folder, that of another account may be a trap.
+# Sets `environment` to $1, and returns whether the project in `at` can use it. In a shared folder, it may be a trap.
 is_own_environment() {
   environment=$1
-  [ -O "$environment" ] || return 1
+  [ -e "$environment" ] || return 1
+  if ! is_shared "$at"; then
+    [ -O "$environment" ] || return 1
+  elif ! is_trusted; then
+    untrusted=${untrusted:-$real}
+    return 1
+  fi
   if has_python; then return 0; fi
   passed_over=${passed_over:-$environment}
   return 1

@@ -2,12 +2,17 @@
 # Lists and describes the Python environments of an account without a search through its home directory, which may be on a
 # slow file server. The caller sets `home` and `jupyter_build`.
 # shellcheck disable=SC2154,SC2034
+. ./trust.sh
 
 # Prints the environments in the standard places, and those that conda or Atelier have noted.
 known_environments() {
   {
-    printf '%s\n' "$home"/.venv "$home"/.virtualenvs/* "$home"/*/.venv "$home"/*/venv "$home"/*/.pixi/envs/* \
+    printf '%s\n' "$home"/.venv "$home"/.virtualenvs/* \
       "$home"/.conda/envs/* "$home"/.cache/pypoetry/virtualenvs/* "$home"/.local/share/virtualenvs/*
+    for place in "$home"/*; do
+      # A link may lead to a shared folder, whose notebooks could name this environment as their kernel.
+      if [ ! -L "$place" ] || may_run "$place"; then printf '%s\n' "$place"/.venv "$place"/venv "$place"/.pixi/envs/*; fi
+    done
     cat -- "$home/.conda/environments.txt" "$home/.local/state/atelier/environments" 2>/dev/null || :
   } | sort -u | while IFS= read -r place; do
     case "$place" in *.before-rebuild) continue ;; esac

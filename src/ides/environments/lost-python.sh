@@ -26,7 +26,9 @@ has_lost_python() {
 # Returns whether the user's environment $1 needs a rebuild, and sets `offer` to the message about that.
 needs_rebuild() {
   # A container image or a cluster's module has another Python on purpose.
-  [ -z "${ATELIER_SITE_PYTHON:-}" ] && [ -O "$1" ] && has_lost_python "$1" || return 1
+  [ -z "${ATELIER_SITE_PYTHON:-}" ] && [ -O "$1" ] || return 1
+  # The test may start its Python.
+  { [ "$1" = "$environment" ] || may_run "$1"; } && has_lost_python "$1" || return 1
   for word in "$home"/.virtualenvs/python3*/".rebuilt-from-${1##*/}"; do
     if [ -e "$word" ]; then return 1; fi
   done

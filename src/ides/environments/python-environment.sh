@@ -13,6 +13,13 @@
 # Returns whether to search for an environment, because the user has chosen no Python.
 must_find_environment() { [ -z "$GIVEN_PYTHON" ] && [ -n "$GIVEN_JUPYTER_BUILD" ]; }
 
+# Says if the search has left out the environment of a shared folder.
+report_untrusted() {
+  [ -n "$untrusted" ] || return 0
+  ask_for_trust "$untrusted"
+  tell "The environment of $untrusted is not used, because other accounts can change it. To trust that folder, add its path as a line to ~/$trusted_folders."
+}
+
 # Makes the programs of `environment` the first in PATH. Environments of conda also need activate_conda. $1 is `incomplete`
 # for a personal environment without its packages.
 #

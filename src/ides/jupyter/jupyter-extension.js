@@ -1,6 +1,6 @@
 // Runs in the pages of JupyterLab 4 and Jupyter Notebook 7 as a prebuilt extension. It leads back to Atelier, shows notices,
 // warns before the session is stopped, and starts an ended session again, so that the open page can save its changes.
-// It uses page-api.js, settings-check.js and user-extensions.js.
+// It uses page-api.js, settings-check.js, user-extensions.js and shared-folders.js.
 
 /** The modules that JupyterLab shares with its extensions. */
 let shared = {}
@@ -25,6 +25,7 @@ window._JUPYTERLAB.atelier = {
       menuPlugin(mainmenu, widgets),
       watchPlugin(application, apputils, widgets),
       userExtensionsPlugin(apputils, notebook, widgets),
+      sharedFoldersPlugin(apputils),
     ]
     return () => ({ __esModule: true, default: plugins })
   },

@@ -62,6 +62,12 @@ language=$1
 environment=$2
 shift 2
 if [ -z "$environment" ]; then find_notebook_environment; fi
+# shellcheck disable=SC3013
+if ! [ "$untrusted" -ef "$ATELIER_CHOSEN_IN" ]; then report_untrusted; fi
+if ! may_run .; then
+  export ATELIER_UNTRUSTED=yes
+  if [ "$language" = r ]; then skip_r_startup_files && set -- --no-restore "$@"; fi
+fi
 case "$environment" in
   '' | "$ATELIER_ENVIRONMENT") ;;
   "$home"/.virtualenvs/python3*) prepare_beside ;;

@@ -2,7 +2,8 @@
 # Atelier still copies them. Then they come from the template for the same version of Python. The kernel waits only for
 # pip, which is copied first, so that `%pip install` works in the first cell.
 #
-# ATELIER_KERNELS is the folder of the templates. ATELIER_KERNEL_STEP is set for an early kernel (early_kernel.py).
+# ATELIER_KERNELS is the folder of the templates. ATELIER_KERNEL_STEP is set for an early kernel (early_kernel.py), and
+# ATELIER_UNTRUSTED in a folder whose code must not run unasked.
 # ruff: noqa: E402
 import sys
 if "" in sys.path:
@@ -33,4 +34,15 @@ if step:
     with open(os.environ["ATELIER_DIRECTORY"] + "/python/atelier_jupyter/await_launch.py", "rb") as file:
         exec(file.read(), early)
     early["await_launch"](int(step), import_kernel)
-import_kernel().launch_new_instance()
+if not os.environ.pop("ATELIER_UNTRUSTED", None):
+    sys.exit(import_kernel().launch_new_instance())
+
+# IPython imports modules such as storemagic from the notebook's folder. Here that folder counts only from the first cell on.
+app = import_kernel().IPKernelApp.instance(ignore_cwd=True)
+app.initialize()
+def add_folder(*_):
+    app.shell.events.unregister("pre_run_cell", add_folder)
+    app.ignore_cwd = False
+    app.init_path()
+app.shell.events.register("pre_run_cell", add_folder)
+app.start()

@@ -10,7 +10,7 @@ local({
     before <- setwd(folder)
     on.exit(setwd(before))
   }
-  profiles <- c(Sys.getenv("R_PROFILE_USER"), ".Rprofile", "~/.Rprofile")
+  profiles <- c(Sys.getenv("R_PROFILE_USER"), if (!nzchar(Sys.getenv("ATELIER_UNTRUSTED"))) ".Rprofile", "~/.Rprofile")
   for (profile in head(profiles[file.exists(profiles)], 1)) source(profile, local = globalenv())
 })
 IRkernel::main()

@@ -11,7 +11,7 @@ const INTERRUPTED = [0, 502, 504]
 
 /**
  * Dispatches `change` when `isLost` changes, and after each failed attempt to reach the session. Dispatches `refusal` with the
- * `url` and the `message` of each error from R or the front.
+ * `url` and the `message` of each error from R or the front, and `poll` with the `headers` and the `body` of each poll.
  */
 const connection = Object.assign(new EventTarget(), { isLost: false, attempts: 0 })
 /** The functions that send the requests that wait, in their order. */
@@ -87,6 +87,8 @@ window.XMLHttpRequest = class extends XMLHttpRequest {
 
   send(body) {
     this.#body = body
+    const detail = { headers: this.#headers, body }
+    if (this.#kind === 'poll') connection.dispatchEvent(new CustomEvent('poll', { detail }))
     if (this.#queue === undefined || this.#queue.push(this) === 1) this.#sendOrHold()
   }
 

@@ -3,6 +3,7 @@
 //
 // If the files are as Atelier has installed them, they get the address that all users share, and the node serves them.
 // Otherwise they get an address of this user, which changes with the files, and code-server serves them.
+// It uses workspace-trust.js.
 
 const { createHash } = require('node:crypto')
 const { subscribe } = require('node:diagnostics_channel')
@@ -24,6 +25,7 @@ if (env.CODE_SERVER_PARENT_PID === String(ppid)) {
   env.NODE_OPTIONS = env.NODE_OPTIONS.replace(/^--require "[^"]*" ?/, '')
   if (env.NODE_OPTIONS === '') delete env.NODE_OPTIONS
   subscribe('http.server.request.start', ({ request, response }) => {
+    if (request.url.startsWith('/?')) askForTrust(request, response)
     try {
       root ??= realpathSync(join(argv[1], '../../../lib/vscode'))
       const [path] = request.url.split('?')

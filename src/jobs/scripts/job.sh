@@ -108,6 +108,7 @@ enter_job_environment() {
   environment=$GIVEN_ENVIRONMENT
   state=
   if must_find_environment; then find_job_environment "$1" "$2"; fi
+  report_untrusted
   if [ "$2" = kernel ]; then prepare_beside; else prepare_for_job "$1"; fi
   if [ -n "$environment" ]; then enter_environment "$state"; else add_python_command; fi
   lend_pip_module

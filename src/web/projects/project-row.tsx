@@ -6,6 +6,7 @@ import {
   IconCircleLetterR,
   IconFolder,
   IconGitBranch,
+  IconUsers,
   type Icon,
 } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
@@ -24,6 +25,7 @@ const ICONS: Readonly<Record<ProjectKind, Icon>> = {
   vscode: IconBrandVscode,
   jupyter: IconFolder,
   git: IconBrandGit,
+  team: IconUsers,
 }
 
 /** A project with buttons for the IDEs that can open it. */

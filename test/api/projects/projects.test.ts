@@ -3,7 +3,7 @@ import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
 import { parseProjects } from '../../../src/api/projects/parse-projects.ts'
-import { PROJECTS_SCRIPT } from '../../../src/api/projects/projects-script.ts'
+import { projectsScript } from '../../../src/api/projects/projects-script.ts'
 import { Projects } from '../../../src/api/projects/projects.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { strictly } from '../../fixtures/strictly.ts'
@@ -20,7 +20,7 @@ function homeOf(t: Test) {
     utimesSync(file, at, at)
   }
   const printed = (): string =>
-    execFileSync('/bin/sh', ['-c', PROJECTS_SCRIPT], {
+    execFileSync('/bin/sh', ['-c', projectsScript()], {
       cwd: '/',
       env: { PATH: '/usr/bin:/bin', HOME: home },
       encoding: 'utf8',

@@ -35,6 +35,9 @@ IN_EXTENSION = [
     "static_files.add_lasting_addresses",
     "pages.add_user_extensions",
     "pages.explain_missing_puller",
+    "shared_folders.share_files",
+    "shared_folders.guard_saves",
+    "colleagues.answer_pages",
 ]
 
 

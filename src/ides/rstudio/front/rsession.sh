@@ -14,9 +14,13 @@ if [ -e "$data/first-start" ]; then
   # shellcheck source=/dev/null
   . "$data/first-start"
   rm -f -- "$data/first-start"
+else
+  rm -f -- "$ATELIER_DIRECTORY/untrusted"
 fi
+. ../../environments/user-variables.sh
+. ./shared-project.sh
 
 cat "/proc/$$/stat" >"$data/process"
 # The library removes itself from this variable.
 if [ -n "${ATELIER_PRELOAD:-}" ]; then export LD_PRELOAD="$ATELIER_PRELOAD${LD_PRELOAD:+:$LD_PRELOAD}"; fi
-exec "$ATELIER_RSESSION" "$@"
+become "$ATELIER_RSESSION" "$@"

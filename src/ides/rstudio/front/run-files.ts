@@ -7,6 +7,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { programText } from '../../../system/program-text.ts'
 import { shellQuote } from '../../../system/shell-quote.ts'
 import type { Environment } from './protocol.ts'
 import type { SessionState } from './session-state.ts'
@@ -59,7 +60,7 @@ export function writeRunFiles(parts: RunParts): RunFiles {
     return join(folder, name)
   }
   const program = (name: string) =>
-    write(name, readFileSync(new URL(`${name}.sh`, import.meta.url), 'utf8'), 0o700)
+    write(name, programText(new URL(`${name}.sh`, import.meta.url)), 0o700)
   writeConfig(config, program('terminal'), parts)
   const {
     RSTUDIO_CONFIG_DIR: _,

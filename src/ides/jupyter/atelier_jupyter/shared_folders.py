@@ -1,0 +1,144 @@
+"""Makes Jupyter's file operations fit folders in which several accounts work."""
+
+import fcntl
+import hashlib
+import os
+import shutil
+import stat
+from contextlib import ExitStack, contextmanager, suppress
+from pathlib import Path
+
+HOME = Path.home().resolve()
+
+
+def team_of(path):
+    """Returns the team folder that contains a file or folder, or None."""
+    folder = Path(path).parent.resolve()
+    return next((each for each in [*reversed(folder.parents), folder] if os.path.exists(each.parent / ".atelier-teams")), None)
+
+
+def is_shared(path):
+    """Returns whether other accounts can change the folder that contains a file. As in trust.sh, the home is never shared."""
+    with suppress(OSError):
+        folder = Path(path).parent.resolve()
+        found = folder.stat()
+        return HOME not in (folder, *folder.parents) and bool(found.st_uid != os.getuid() or found.st_mode & 0o022 or team_of(path))
+    return False
+
+
+def open_to_group(path):
+    """Lets the group of a folder like 2770 change a file that it can read, whatever the umask. Team folders have ACLs for that."""
+    with suppress(OSError):
+        mode = os.lstat(path).st_mode
+        is_of_group = os.stat(os.path.dirname(path)).st_mode & 0o2020 == 0o2020
+        if is_of_group and mode & 0o060 == 0o040 and is_shared(path) and not team_of(path):
+            os.chmod(path, mode | stat.S_IWGRP)
+
+
+def enters_shared_folder(source, target):
+    if os.path.islink(source) or not is_shared(target):
+        return False
+    if team_of(target):
+        return team_of(source) != team_of(target)
+    folder = os.stat(os.path.dirname(target))
+    return folder.st_mode & stat.S_ISGID and folder.st_gid != os.stat(os.path.dirname(source)).st_gid
+
+
+def share_files(change, _server):
+    from jupyter_server.services.contents import filecheckpoints, filemanager
+
+    def checkpoint_path(proceed, checkpoints, checkpoint_id, path):
+        """Keeps checkpoints in the home. Beside the file, they would belong to the first colleague who saves."""
+        file = Path(checkpoints._get_os_path(path.strip("/")))
+        if not is_shared(file):
+            return proceed()
+        top = HOME / ".local/share/atelier/jupyter/checkpoints"
+        folder = top / file.parent.resolve().relative_to("/")
+        with suppress(OSError):
+            top.mkdir(0o700, parents=True, exist_ok=True)
+            folder.mkdir(parents=True, exist_ok=True)
+        return str(folder / f"{file.stem}-{checkpoint_id}{file.suffix}")
+
+    def copy_rights(proceed, source, target, **_options):
+        """Leaves a copy the rights of its new folder. Only the backup during a save needs those of its source."""
+        if not is_shared(target) or os.path.basename(target).startswith(".~"):
+            return proceed()
+        with suppress(OSError):
+            if not os.path.islink(target) and os.stat(source).st_mode & ~os.stat(target).st_mode & stat.S_IXUSR:
+                os.chmod(target, os.stat(target).st_mode | 0o110)
+        return open_to_group(target)
+
+    def move(source, target, *more, **options):
+        """Copies what enters a shared folder, because a renamed file would keep its group and ACL."""
+        if not enters_shared_folder(source, target):
+            return plain_move(source, target, *more, **options)
+        if os.path.isdir(source):
+            shutil.copytree(source, target, symlinks=True)
+            return shutil.rmtree(source)
+        shutil.copy2(source, target)
+        return os.unlink(source)
+
+    def delete(path):
+        """Uses the team's bin, where colleagues find the file again."""
+        if not (team := team_of(path)):
+            return plain_delete(path)
+        from send2trash.plat_other import trash_move
+
+        for name in ("files", "info"):
+            os.makedirs(team / ".Trash-team" / name, exist_ok=True)
+        file = Path(path).parent.resolve() / os.path.basename(path)
+        return trash_move(bytes(file), bytes(team / ".Trash-team"), bytes(team))
+
+    change.replace(filecheckpoints.FileCheckpoints, "checkpoint_path", checkpoint_path)
+    change.replace(shutil, "copystat", copy_rights)
+    # The copy of a folder must be open before its files arrive.
+    change.replace(os, "makedirs", lambda proceed, name, *_more, **_options: proceed() or open_to_group(name))
+    # Without `replace`, which would answer a full disk by leaving the change out.
+    plain_move, shutil.move = shutil.move, move
+    plain_delete, filemanager.send2trash = filemanager.send2trash, delete
+
+
+def guard_saves(change, server):
+    """Closes the gap between a page's question whether a file has changed and its save. A colleague may save in between."""
+    from tornado import web
+
+    # The digest of each shared file at the time of that question.
+    seen = {}
+
+    def get(proceed, path, *_more, require_hash=False, **_options):
+        with suppress(OSError, web.HTTPError):
+            if require_hash and is_shared(file := server.contents_manager._get_os_path(path.strip("/"))) and os.path.isfile(file):
+                seen[file] = digest(file)
+        return proceed()
+
+    @contextmanager
+    def writing(proceed, file, *_more, **_options):
+        expected = seen.pop(file, None)
+        with ExitStack() as held:
+            with suppress(OSError):
+                if expected and (is_locked(held.enter_context(open(file, "r+b"))) or digest(file) != expected):
+                    raise web.HTTPError(409, "A colleague has just saved this file. Save again to choose between both versions.")
+            with proceed() as target:
+                yield target
+
+    def guard(_server):
+        contents = server.contents_manager
+        change.replace(contents, "get", get)
+        change.replace(contents, "atomic_writing", writing)
+        contents.register_post_save_hook(lambda os_path, **_: open_to_group(os_path))
+
+    # Extensions that load later, such as jupytext, replace the manager of contents.
+    change.after_start(guard)
+
+
+def digest(file):
+    return hashlib.sha256(Path(file).read_bytes()).digest()
+
+
+def is_locked(file):
+    """Locks an open file until it is closed. Returns True if another process has that lock."""
+    try:
+        fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except OSError as error:
+        return isinstance(error, BlockingIOError)
+    return False

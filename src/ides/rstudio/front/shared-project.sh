@@ -1,0 +1,39 @@
+# shellcheck shell=sh
+# Decides how R starts in a folder that other accounts can change. An open project would run its startup files, its Python
+# and Git with the repository's configuration. So without the user's trust, the folder is only the working directory.
+. ../../environments/trust.sh
+home=$HOME
+notes=$RSTUDIO_DATA_HOME/projects_settings
+forget_project() { rm -f -- "$notes/next-session-project" "$notes/switch-to-project" "$notes/last-project-path"; }
+if [ -n "${RS_INITIAL_WD:-}" ]; then forget_project; fi
+
+# In the order in which rsession looks for its project.
+project=${RS_INITIAL_PROJECT:-}
+for name in next-session-project switch-to-project last-project-path; do
+  if [ -z "$project" ] && [ -f "$notes/$name" ]; then IFS= read -r project <"$notes/$name"; fi
+done
+case "$project" in \~/*) project=$home${project#?} ;; /*) ;; *) project= ;; esac
+start=${project:-${RS_INITIAL_WD:-$home}}
+if [ ! -d "$start" ]; then start=${start%/*}; fi
+
+if is_shared "$start"; then
+  # The history and unsaved text stay in the home, where colleagues neither read nor overwrite them.
+  private=$home/.local/share/atelier/rstudio-projects/$(printf %s "$real" | cksum | tr ' ' -)
+  (umask 077 && mkdir -p -- "$private/state")
+  export R_HISTFILE="${R_HISTFILE:-$private/history}"
+  if ! is_trusted; then
+    if [ -n "$project" ]; then ask_for_trust "$real"; fi
+    forget_project
+    skip_r_startup_files
+    unset RS_INITIAL_PROJECT
+    export RS_INITIAL_WD="$start"
+    set -- "$@" --r-restore-workspace=0
+  elif [ -n "$project" ]; then
+    state=$real/.Rproj.user/$(sed -n 's/.*"context_id": *"\([[:alnum:]]*\)".*/\1/p' "$RSTUDIO_DATA_HOME/rstudio-server.json")
+    (
+      # In a group's folder, the next colleague must be able to add to these.
+      if [ -g "$real" ]; then umask g+w; fi
+      mkdir -p -- "$real/.Rproj.user/shared/notebooks" && [ ! -e "$state" ] && ln -sn -- "$private/state" "$state"
+    ) 2>/dev/null
+  fi
+fi
