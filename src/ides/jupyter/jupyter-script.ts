@@ -18,7 +18,12 @@ export const SERVER_MODULES = shellWords(
     .flatMap((name) => [name, programText(new URL(name, PACKAGE))]),
 )
 const TERMINAL = programText(new URL('terminal.sh', import.meta.url))
-const EXTENSION = ['settings-check.js', 'user-extensions.js', 'shared-folders.js', 'jupyter-extension.js']
+const EXTENSION = [
+  'settings-check.js',
+  'user-extensions.js',
+  'shared-folders.js',
+  'jupyter-extension.js',
+]
   .map((name) => readFileSync(new URL(name, import.meta.url), 'utf8'))
   .join('')
 const CLASSIC_EXTENSION = readFileSync(new URL('classic-extension.js', import.meta.url), 'utf8')

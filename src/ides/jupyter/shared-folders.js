@@ -54,7 +54,10 @@ function sharedFoldersPlugin({ Notification }) {
     activate({ docRegistry, serviceManager, restored }) {
       const { baseUrl, init } = serviceManager.serverSettings
       request = (query, more) =>
-        fetch(`${baseUrl}api/atelier/shared?${new URLSearchParams(query).toString()}`, { ...init, ...more })
+        fetch(`${baseUrl}api/atelier/shared?${new URLSearchParams(query).toString()}`, {
+          ...init,
+          ...more,
+        })
       // JupyterLab shows no notifications that come earlier.
       const createNew = (...opened) => void restored.then(() => follow(...opened))
       docRegistry.addWidgetExtension('Notebook', { createNew })

@@ -10,7 +10,9 @@ const EXTENSION = [
   readFileSync(new URL('vscode-drafts.js', import.meta.url), 'utf8'),
 ].join('\n')
 const COPY_EXTENSIONS = readFileSync(new URL('copy-extensions.js', import.meta.url), 'utf8')
-const STATIC_FILES = ['static-files.js', 'workspace-trust.js'].map((name) => readFileSync(new URL(name, import.meta.url), 'utf8')).join('')
+const STATIC_FILES = ['static-files.js', 'workspace-trust.js']
+  .map((name) => readFileSync(new URL(name, import.meta.url), 'utf8'))
+  .join('')
 const LEAN_PARENT = readFileSync(new URL('lean-parent.js', import.meta.url), 'utf8')
 
 const MANIFEST = {

@@ -8,7 +8,8 @@ function askForTrust(request, response) {
   const query = new URLSearchParams(request.url.slice(1))
   const place = query.get('folder') ?? join(query.get('workspace') ?? '', '..')
   const words = [`${env.ATELIER_DIRECTORY}/trust`, 'check', place.replaceAll('\0', '')]
-  if (require('node:child_process').spawnSync('/bin/sh', words, { timeout: 5000 }).status === 0) return
+  if (require('node:child_process').spawnSync('/bin/sh', words, { timeout: 5000 }).status === 0)
+    return
   request.headers['accept-encoding'] = 'identity'
   const end = response.end.bind(response)
   const turnOn = (page) => page.replace(/(?<=enableWorkspaceTrust&quot;:)false/, 'true')

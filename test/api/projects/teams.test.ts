@@ -21,7 +21,11 @@ t.test('team folders and their projects appear below ~/teams', (t) => {
   const { top, search } = site(t, {}, { lab, gone: {} })
   execFileSync('mkfifo', [`${top}/teams/lab/piped/.git/HEAD`])
   t.strictSame([search(''), readdirSync(`${top}/home`)], [[], []], 'not without the directory')
-  t.strictSame(search(), ['git /home/teams/lab/study', 'team /home/teams/gone', 'team /home/teams/lab'])
+  t.strictSame(search(), [
+    'git /home/teams/lab/study',
+    'team /home/teams/gone',
+    'team /home/teams/lab',
+  ])
   rmSync(`${top}/teams/gone`, { recursive: true })
   search()
   t.strictSame(readdirSync(`${top}/home/teams`), ['lab'])

@@ -9,7 +9,9 @@ import { asUser, makeHome } from '../fixtures/running-ide.ts'
 
 const home = makeHome(t)
 const outside = makeHome(t, 'outside')
-const LOST_PYTHON = programText(new URL('../../../src/ides/environments/lost-python.sh', import.meta.url))
+const LOST_PYTHON = programText(
+  new URL('../../../src/ides/environments/lost-python.sh', import.meta.url),
+)
 
 function put(path: string, text = ''): string {
   execFileSync('mkdir', ['-p', dirname(path)], asUser)
@@ -67,7 +69,8 @@ t.test('an untrusted environment is neither listed as a kernel nor probed', (t) 
   chmodSync(`${folder}/.venv`, 0o777)
   symlinkSync(folder, join(home, 'probed'))
   const script = `${LOST_PYTHON}home=$1 environment=; needs_rebuild "$2"; known_environments`
-  const list = () => String(execFileSync('sh', ['-c', script, 'sh', home, `${folder}/.venv`], asUser))
+  const list = () =>
+    String(execFileSync('sh', ['-c', script, 'sh', home, `${folder}/.venv`], asUser))
   t.notMatch(list(), 'probed')
   t.notOk(existsSync(`${folder}/.venv/bin/python.ran`))
   trust(folder)

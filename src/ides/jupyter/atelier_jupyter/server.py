@@ -36,7 +36,6 @@ IN_EXTENSION = [
     "pages.add_user_extensions",
     "pages.explain_missing_puller",
     "shared_folders.share_files",
-    "shared_folders.guard_saves",
     "colleagues.answer_pages",
 ]
 

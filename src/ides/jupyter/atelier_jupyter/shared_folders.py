@@ -1,11 +1,9 @@
 """Makes Jupyter's file operations fit folders in which several accounts work."""
 
-import fcntl
-import hashlib
 import os
 import shutil
 import stat
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import suppress
 from pathlib import Path
 
 HOME = Path.home().resolve()
@@ -96,49 +94,5 @@ def share_files(change, _server):
     # Without `replace`, which would answer a full disk by leaving the change out.
     plain_move, shutil.move = shutil.move, move
     plain_delete, filemanager.send2trash = filemanager.send2trash, delete
-
-
-def guard_saves(change, server):
-    """Closes the gap between a page's question whether a file has changed and its save. A colleague may save in between."""
-    from tornado import web
-
-    # The digest of each shared file at the time of that question.
-    seen = {}
-
-    def get(proceed, path, *_more, require_hash=False, **_options):
-        with suppress(OSError, web.HTTPError):
-            if require_hash and is_shared(file := server.contents_manager._get_os_path(path.strip("/"))) and os.path.isfile(file):
-                seen[file] = digest(file)
-        return proceed()
-
-    @contextmanager
-    def writing(proceed, file, *_more, **_options):
-        expected = seen.pop(file, None)
-        with ExitStack() as held:
-            with suppress(OSError):
-                if expected and (is_locked(held.enter_context(open(file, "r+b"))) or digest(file) != expected):
-                    raise web.HTTPError(409, "A colleague has just saved this file. Save again to choose between both versions.")
-            with proceed() as target:
-                yield target
-
-    def guard(_server):
-        contents = server.contents_manager
-        change.replace(contents, "get", get)
-        change.replace(contents, "atomic_writing", writing)
-        contents.register_post_save_hook(lambda os_path, **_: open_to_group(os_path))
-
     # Extensions that load later, such as jupytext, replace the manager of contents.
-    change.after_start(guard)
-
-
-def digest(file):
-    return hashlib.sha256(Path(file).read_bytes()).digest()
-
-
-def is_locked(file):
-    """Locks an open file until it is closed. Returns True if another process has that lock."""
-    try:
-        fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except OSError as error:
-        return isinstance(error, BlockingIOError)
-    return False
+    change.after_start(lambda server: server.contents_manager.register_post_save_hook(lambda os_path, **_: open_to_group(os_path)))

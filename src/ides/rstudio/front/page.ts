@@ -16,8 +16,8 @@ export function withScript(html: string): string {
 
 /** Returns Atelier's script for the pages of a session. */
 export function pageScript({ sessionId, home }: Pick<FrontSettings, 'sessionId' | 'home'>): string {
-  const sources = ['../page-requests.js', '../page-job.js', '../page.js', '../page-trust.js'].map((name) =>
-    readFileSync(new URL(name, import.meta.url), 'utf8'),
+  const sources = ['../page-requests.js', '../page-job.js', '../page.js', '../page-trust.js'].map(
+    (name) => readFileSync(new URL(name, import.meta.url), 'utf8'),
   )
   return `(() => {const HOME = ${JSON.stringify(home)};\n${withPageApi(sessionId, sources.join('\n'))}})()`
 }
@@ -26,11 +26,17 @@ export function pageScript({ sessionId, home }: Pick<FrontSettings, 'sessionId' 
 export const TRUST_PATH = '/.atelier/trust'
 
 /** Responds to page-trust.js. `directory` is the private folder of the session. */
-export async function answerTrust(request: IncomingMessage, response: ServerResponse, directory: string): Promise<void> {
+export async function answerTrust(
+  request: IncomingMessage,
+  response: ServerResponse,
+  directory: string,
+): Promise<void> {
   try {
     const words = request.method === 'POST' ? ['add', await text(request)] : ['list']
     const { stdout } = await promisify(execFile)('/bin/sh', [`${directory}/trust`, ...words])
-    response.writeHead(200, { 'content-type': 'text/plain', 'cache-control': 'no-store' }).end(stdout)
+    response
+      .writeHead(200, { 'content-type': 'text/plain', 'cache-control': 'no-store' })
+      .end(stdout)
   } catch {
     response.writeHead(507).end()
   }
