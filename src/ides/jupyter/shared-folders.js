@@ -25,27 +25,24 @@ function sharedFoldersPlugin({ Notification }) {
 
   const follow = (panel, context) => {
     let told
-    const look = async (open = true) => {
+    const look = async (open = !panel.isDisposed) => {
       const response = await request({ path: context.path, open }, { keepalive: !open })
       const { others, untrusted } = await response.json()
-      if (others === null) clearInterval(timer)
+      if (!others || panel.isDisposed) clearInterval(timer)
       untrusted.forEach(askForTrust)
       const names = panel.isDisposed ? '' : (others ?? []).join(', ')
       if (names === told?.names) return
       if (told?.id) Notification.dismiss(told.id)
-      const text = `${context.path.split('/').at(-1)} is also open by ${names}. Jupyter asks before you overwrite each other's changes.`
+      const text = `${context.path.split('/').at(-1)} is also open in a session of ${names}. Jupyter asks before you overwrite each other's changes.`
       told = { names, id: names && Notification.warning(text, { autoClose: false }) }
     }
     const attempt = (open) => void look(open).catch(() => undefined)
     const timer = setInterval(attempt, COLLEAGUES_MS)
     attempt()
     // A kernel that has started has noted what it left out.
-    context.sessionContext.connectionStatusChanged.connect(() => attempt(!panel.isDisposed))
+    context.sessionContext.connectionStatusChanged.connect(() => attempt())
     window.addEventListener('pagehide', () => attempt(false))
-    panel.disposed.connect(() => {
-      clearInterval(timer)
-      attempt(false)
-    })
+    panel.disposed.connect(() => attempt())
   }
 
   return {
