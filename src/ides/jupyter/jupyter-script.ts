@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { programText, type ShellValues, shellWords, withValues } from '../../system/program-text.ts'
 import type { IdeContext } from '../ide.ts'
-import { withPageApi } from '../page-scripts.ts'
+import { compact, withPageApi } from '../page-scripts.ts'
 import { sessionValues } from '../session-values.ts'
 import { kernelValues } from './kernels.ts'
 
@@ -102,7 +102,7 @@ export function jupyterScript(
     GIVEN_MANIFEST: JSON.stringify(MANIFEST),
     GIVEN_EXTENSION: isClassic
       ? CLASSIC_EXTENSION
-      : `(() => {${withPageApi(sessionId, EXTENSION)}})()`,
+      : `(() => {${compact(withPageApi(sessionId, EXTENSION))}})()`,
   })
 }
 

@@ -25,7 +25,7 @@ if (env.CODE_SERVER_PARENT_PID === String(ppid)) {
   env.NODE_OPTIONS = env.NODE_OPTIONS.replace(/^--require "[^"]*" ?/, '')
   if (env.NODE_OPTIONS === '') delete env.NODE_OPTIONS
   subscribe('http.server.request.start', ({ request, response }) => {
-    if (request.url.startsWith('/?')) askForTrust(request, response)
+    if (request.url.startsWith('/?')) restrictSharedFolder(request, response)
     try {
       root ??= realpathSync(join(argv[1], '../../../lib/vscode'))
       const [path] = request.url.split('?')

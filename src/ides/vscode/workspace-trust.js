@@ -4,7 +4,7 @@
  * Turns VS Code's workspace trust on for a page that opens a shared folder. With code-server's own option, users would be asked
  * about their home too, and their trust in it would cover ~/teams.
  */
-function askForTrust(request, response) {
+function restrictSharedFolder(request, response) {
   const query = new URLSearchParams(request.url.slice(1))
   const place = query.get('folder') ?? join(query.get('workspace') ?? '', '..')
   const words = [`${env.ATELIER_DIRECTORY}/trust`, 'check', place.replaceAll('\0', '')]

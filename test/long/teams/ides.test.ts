@@ -249,15 +249,22 @@ t.test('a team works in the real IDEs', async (t) => {
     t.strictSame(await ada.ran(), [])
 
     await adasBrowser.screenshot(page, 'rstudio-trust')
+    await rstudio.value('"my private history"')
     await reloadedBy(() => page.getByRole('button', { name: 'Trust folder' }).click())
     t.equal(await rstudio.value(STATE), 'study TRUE yes')
     await until(() => ['git', 'profile'].every((name) => existsSync(`${ada.home}/ran-${name}`)))
     await rstudio.draft('my private draft')
     await until(async () => (await holders(ada.home, 'my private draft')).length > 0)
-    await rstudio.value('"my private command"; savehistory(Sys.getenv("R_HISTFILE"))')
+    await rstudio.value('mine <- "my private command"')
     await ada.user.ask('DELETE', `/api/v1/sessions/${session.id}`)
     await ada.user.untilState(session.id, 'Stopped')
     t.strictSame(await holders(TEAM, 'my private'), [])
+
+    await Promise.all([ada.distrust(), ada.ran(), page.goto('about:blank')])
+    await ada.user.ask('POST', `/api/v1/sessions/${session.id}/restart`)
+    await RStudioPage.open(page, ada.user, await ada.user.untilState(session.id, 'Active'))
+    t.equal(await rstudio.value('mine'), 'my private command', 'variables outlast the trust')
+    t.strictSame(await ada.ran(), [])
     await page.goto('about:blank')
   })
 

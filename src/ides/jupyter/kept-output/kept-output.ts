@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { programText, shellWords } from '../../../system/program-text.ts'
 import type { Probe } from '../../ide.ts'
+import { compact } from '../../page-scripts.ts'
 
 const PACKAGE = 'atelier_output'
 const MODULES = readdirSync(new URL('.', import.meta.url)).filter(
@@ -12,12 +13,7 @@ const EXTENSION = 'atelier-output'
 
 const python = (name: string) => programText(new URL(name, import.meta.url))
 
-/** Returns a script without its comment lines and indentation. */
-const script = (name: string) =>
-  readFileSync(new URL(name, import.meta.url), 'utf8').replaceAll(
-    /^ *(?:(?:\/[/*]|\*[ /]).*\n)?/gm,
-    '',
-  )
+const script = (name: string) => compact(readFileSync(new URL(name, import.meta.url), 'utf8'))
 
 /** The extensions of the server and of its pages, by their paths in a folder that Jupyter searches for both. */
 const FILES: Readonly<Record<string, string>> = {

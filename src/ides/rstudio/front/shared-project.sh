@@ -27,7 +27,9 @@ if is_shared "$start"; then
     skip_r_startup_files
     unset RS_INITIAL_PROJECT
     export RS_INITIAL_WD="$start"
-    set -- "$@" --r-restore-workspace=0
+    # R restores a saved session instead of .RData, and this option would discard that session's variables.
+    for saved in "$RSTUDIO_DATA_HOME"/sessions/active/*/suspended-session-data; do [ ! -d "$saved" ] || break; done
+    if [ -e "$real/.RData" ] && [ ! -d "$saved" ]; then set -- "$@" --r-restore-workspace=0; fi
   elif [ -n "$project" ]; then
     state=$real/.Rproj.user/$(sed -n 's/.*"context_id": *"\([[:alnum:]]*\)".*/\1/p' "$RSTUDIO_DATA_HOME/rstudio-server.json")
     (
