@@ -99,6 +99,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/systems/python': ['accounts'],
   'long/systems/rpm': ['systemd', 'network', 'rpm'],
   'long/teams/folders': ['accounts', 'acl', 'mounts'],
+  'long/teams/ides': ['accounts', 'acl', 'r'],
   'long/tour/': ['systemd', 'network'],
   'long/upgrade/slurm': ['slurm'],
   'long/slurm/ended': ['accounts', 'cgroups', 'r'],

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { programText, type ShellValues, shellWords, withValues } from '../../system/program-text.ts'
 import type { IdeContext } from '../ide.ts'
-import { withPageApi } from '../page-scripts.ts'
+import { compact, withPageApi } from '../page-scripts.ts'
 import { sessionValues } from '../session-values.ts'
 import { kernelValues } from './kernels.ts'
 
@@ -18,7 +18,12 @@ export const SERVER_MODULES = shellWords(
     .flatMap((name) => [name, programText(new URL(name, PACKAGE))]),
 )
 const TERMINAL = programText(new URL('terminal.sh', import.meta.url))
-const EXTENSION = ['settings-check.js', 'user-extensions.js', 'jupyter-extension.js']
+const EXTENSION = [
+  'settings-check.js',
+  'user-extensions.js',
+  'shared-folders.js',
+  'jupyter-extension.js',
+]
   .map((name) => readFileSync(new URL(name, import.meta.url), 'utf8'))
   .join('')
 const CLASSIC_EXTENSION = readFileSync(new URL('classic-extension.js', import.meta.url), 'utf8')
@@ -97,7 +102,7 @@ export function jupyterScript(
     GIVEN_MANIFEST: JSON.stringify(MANIFEST),
     GIVEN_EXTENSION: isClassic
       ? CLASSIC_EXTENSION
-      : `(() => {${withPageApi(sessionId, EXTENSION)}})()`,
+      : `(() => {${compact(withPageApi(sessionId, EXTENSION))}})()`,
   })
 }
 

@@ -35,6 +35,8 @@ IN_EXTENSION = [
     "static_files.add_lasting_addresses",
     "pages.add_user_extensions",
     "pages.explain_missing_puller",
+    "shared_folders.share_files",
+    "colleagues.answer_pages",
 ]
 
 
