@@ -56,7 +56,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/maintenance/': ['systemd', 'network', 'ssh'],
   'long/nfs/homes': ['nfs'],
   'long/nfs/ide-files': ['accounts', 'r'],
-  'long/nfs/teams': ['nfs'],
+  'long/nfs/teams': ['nfs', 'r'],
   'long/notebooks/': ['accounts'],
   'long/operations/cluster-doctor': ['network'],
   'long/operations/doctor-own-server': ['accounts'],

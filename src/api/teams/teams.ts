@@ -8,6 +8,7 @@ import { stateOf, type Team, TEAM_ROLES, type TeamRole } from '../../teams/team.
 import type { Teams, TeamUser } from '../../teams/teams.ts'
 import type { Api } from '../api.ts'
 import { type Asking, reachOf, requireAdministrator } from '../others.ts'
+import { queryFlag } from '../request-fields.ts'
 import type { SignedIn } from '../sign-in/signed-in.ts'
 
 /** Dependencies of the routes for teams. */
@@ -44,9 +45,7 @@ const listTeams = {
   method: 'get',
   path: '/teams',
   summary: 'List your team folders',
-  query: {
-    all: z.enum(['true', 'false']).default('false').describe('For administrators: all teams.'),
-  },
+  query: { all: queryFlag('For administrators: all teams.') },
   errors: ['ADMINISTRATORS_ONLY'],
   answers: {
     200: {

@@ -1,11 +1,11 @@
 import { Command, Option } from 'commander'
 import type { TeamJson } from '../../api/teams/teams.ts'
 import { TEAM_ROLES } from '../../teams/team.ts'
-import { connect, CONNECT_HELP } from '../client/connect.ts'
-import { withLocalServer } from '../client/local-server.ts'
+import { apiCommand } from '../api-command.ts'
+import { connect } from '../client/connect.ts'
 import type { ConfigOptions } from '../config-options.ts'
 import type { CliContext } from '../context.ts'
-import { describe, type JsonOption, withJson } from '../describe.ts'
+import { describe, type JsonOption } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 import { print, textTable } from '../print.ts'
 import type { UserOption } from '../user-option.ts'
@@ -23,9 +23,8 @@ export function teamCommand(context: CliContext): Command {
     examples: [['atelier team create survey', 'creates a folder that you own']],
   })
   const leaf = (name: string, summary: string, description: string, example: [string, string]) => {
-    const teaching = { summary, description, examples: [example] }
-    const added = describe(withJson(withLocalServer(new Command(name))), teaching)
-    command.addCommand(added.addHelpText('after', CONNECT_HELP))
+    const added = apiCommand(name, { summary, description, examples: [example] })
+    command.addCommand(added)
     return added
   }
   const ask = async (options: Options, method: string, path: string, body?: object) =>

@@ -20,7 +20,9 @@ has_python() { [ -x "$environment/bin/python" ]; }
 is_own_environment() {
   environment=$1
   [ -e "$environment" ] || return 1
-  if ! is_shared "$at"; then
+  # A job's user has asked to run the folder's code. So the user's own environment needs no trust there.
+  if [ -n "${is_job:-}" ] && [ -O "$environment" ]; then :
+  elif ! is_shared "$at"; then
     [ -O "$environment" ] || return 1
   elif ! is_trusted; then
     untrusted=${untrusted:-$real}

@@ -74,6 +74,7 @@ use_kept_environment() {
 
 # Sets `environment` for the job's file $1. $2 is as for enter_job_environment.
 find_job_environment() {
+  is_job=yes
   if [ -n "$GIVEN_KEPT_ENVIRONMENT" ]; then
     use_kept_environment
     if [ "$2" = kernel ]; then export ATELIER_KERNEL_NAMED=yes; fi

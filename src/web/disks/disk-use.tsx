@@ -1,9 +1,10 @@
-import { Alert, Button, Group, Modal } from '@mantine/core'
+import { Alert, Group, Modal } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
 import type { z } from 'zod'
 import type { diskAnswer } from '../../api/disks/disks.ts'
 import { useRead } from '../api/use-read.ts'
 import { formatBytes, formatBytesOf } from '../format/format-usage.ts'
+import { SmallButton } from '../shell/small-button.ts'
 import { UsageBar } from '../shell/usage-bar.tsx'
 import { Largest } from './largest.tsx'
 
@@ -27,9 +28,7 @@ export function DiskUse({ isAlert = false }: { isAlert?: boolean }): ReactNode {
       <UsageBar used={bytes?.used ?? 0} limit={bytes?.limit ?? null}>
         Home directory: {[used, free].filter(Boolean).join(', ')}
       </UsageBar>
-      <Button size="compact-md" fz="sm" variant="default" onClick={() => setOpen(true)}>
-        {TITLE}
-      </Button>
+      <SmallButton onClick={() => setOpen(true)}>{TITLE}</SmallButton>
       <Modal opened={isOpen} onClose={() => setOpen(false)} title={TITLE} size="lg">
         <Largest />
       </Modal>

@@ -12,6 +12,7 @@ import type { UseMutationResult } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import type { TeamJson } from '../../api/teams/teams.ts'
 import { TEAM_ROLES } from '../../teams/team.ts'
+import { SmallButton } from '../shell/small-button.ts'
 
 /** A request below /teams. */
 export interface TeamChange {
@@ -35,9 +36,7 @@ export function TeamMembers(props: {
     change.mutate({ method: 'PUT', path: about(member), body: { role } }, { onSuccess })
   const isBusy = change.isPending && `${change.variables.path}/`.startsWith(`${path}/`)
   const action = (label: string, request: TeamChange) => (
-    <Button size="compact-md" fz="sm" variant="default" onClick={() => change.mutate(request)}>
-      {label}
-    </Button>
+    <SmallButton onClick={() => change.mutate(request)}>{label}</SmallButton>
   )
   return (
     <Paper component="section" aria-label={team.name} withBorder p="sm">

@@ -9,6 +9,7 @@ import { useServices } from '../api/services.tsx'
 import { useRead } from '../api/use-read.ts'
 import { folderAddress } from '../files/page/addresses.ts'
 import { Problem } from '../shell/load-problem.tsx'
+import { SmallButton } from '../shell/small-button.ts'
 import { type TeamChange, TeamMembers } from './team-members.tsx'
 
 function useTeams(isAll: boolean) {
@@ -29,15 +30,9 @@ export function TeamsBar(): ReactNode {
   if (data === undefined || (!data.mayCreate && data.items.length === 0 && !isOpen)) return null
   return (
     <Group component="nav" aria-label="Team folders" gap="sm" mb="sm">
-      <Button
-        size="compact-md"
-        fz="sm"
-        variant="default"
-        leftSection={<IconUsers size={16} />}
-        onClick={() => setOpen(true)}
-      >
+      <SmallButton leftSection={<IconUsers size={16} />} onClick={() => setOpen(true)}>
         Team folders…
-      </Button>
+      </SmallButton>
       {data.items.map(({ name, path }) => (
         <Anchor key={name} component={Link} href={folderAddress(path)} size="sm" py={2}>
           {name}

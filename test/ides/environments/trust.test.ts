@@ -28,7 +28,14 @@ function makeProject(folder: string, mode = 0o755): string {
 }
 
 const jobIn = (folder: string) => runJob(t, 'shell', home, `${folder}/a.sh`)
-const usesOwn = async (folder: string) => (await jobIn(folder)).includes('/.venv/bin/python')
+const FIND = programText(
+  new URL('../../../src/ides/environments/find-environment.sh', import.meta.url),
+)
+/** Returns whether a session in the folder gets its environment. */
+const usesOwn = async (folder: string) => {
+  const script = `home=$1\n${FIND}find_project_environment "$2"; echo "$environment"`
+  return String(execFileSync('sh', ['-c', script, 'sh', home, folder], asUser)).includes('/.venv')
+}
 const trust = (text: string) => put(`${home}/.config/atelier/trusted-folders`, text)
 
 t.test("the user's own projects need no trust", async (t) => {
@@ -38,7 +45,8 @@ t.test("the user's own projects need no trust", async (t) => {
 
 t.test('the environment of a folder that others can change needs trust', async (t) => {
   const open = makeProject(`${outside}/open`, 0o777)
-  t.match(await jobIn(open), `The environment of ${open} is not used`)
+  t.notOk(await usesOwn(open))
+  t.match(await jobIn(open), `${open}/.venv/bin/python`, "a job uses the user's own")
   const inner = makeProject(`${outside}/inner`)
   chmodSync(`${inner}/.venv`, 0o777)
   t.notOk(await usesOwn(inner))
@@ -59,6 +67,7 @@ t.test("a colleague's environment is used with trust only", needs('accounts'), a
   const folder = makeProject(`${outside}/foreign`)
   chownSync(`${folder}/.venv`, 1, 1)
   t.notOk(await usesOwn(folder))
+  t.match(await jobIn(folder), `The environment of ${folder} is not used`)
   trust(`${folder}\n`)
   t.ok(await usesOwn(folder))
   trust('')
