@@ -197,7 +197,7 @@ export function apiOf(parts: ControlParts): Api {
   }
   gpuRoutes(api, gpus)
   dashboardRoutes(api, { ...admin, ...gpus })
-  diskRoutes(api, sessions)
+  diskRoutes(api, sessions, parts.teams.directory)
   historyRoutes(api, admin)
   usageRoutes(api, admin)
   noticeRoutes(api, admin)

@@ -88,7 +88,9 @@ export async function checkFolders(t: Test, disk: TeamDisk): Promise<void> {
       for (const path of [join(draft, '1'), team.at('a/2')]) fs.writeFileSync(path, '')
     })
     team.apply(editors)
-    const names = await as(ann, () => fs.readdirSync(team.at(), { recursive: true }))
+    const names = await as(ann, () =>
+      fs.readdirSync(team.at(), { recursive: true, encoding: 'utf8' }),
+    )
     t.strictSame(new Set(names), new Set(['a', 'a/1', 'a/2']))
   })
 

@@ -1,5 +1,7 @@
+import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { RunAs } from '../../ides/environments/versions.ts'
+import { FreeSpace } from '../../system/free-space.ts'
 import type { Api } from '../api.ts'
 import type { diskReadings } from './disk-readings.ts'
 import { type DiskUse, diskUse, diskWarning, fullest } from './disk-use.ts'
@@ -43,12 +45,13 @@ const listDisks = {
   administrators: true,
   method: 'get',
   path: '/dashboard/disks',
-  summary: 'The ten fullest file systems of homes, and the ten users whose quotas count the most',
+  summary: 'The ten fullest file systems of homes and teams, and the ten largest users',
   answers: { 200: { description: "What users' accounts last reported.", body: disksAnswer } },
 } as const
 
-/** Routes about disk space. */
-export function diskRoutes(api: Api, { disks, measureAs }: DiskParts): void {
+/** Routes about disk space. `teams` is the directory of team folders. */
+export function diskRoutes(api: Api, { disks, measureAs }: DiskParts, teams?: string): void {
+  const space = new FreeSpace(teams === undefined ? {} : { [`${teams} (team folders)`]: teams })
   const searches = new Map<string, Promise<string>>()
   api.add('read', getDiskUse, async ({ user, query }) => {
     const last = await disks.of(user, query.background !== undefined)
@@ -62,7 +65,14 @@ export function diskRoutes(api: Api, { disks, measureAs }: DiskParts): void {
     return { status: 200, body: parseLargest(await search) }
   })
   api.add('admin', listDisks, async () => {
-    return { status: 200, body: fullest((await disks.all()).map(readingJson)) }
+    // The first look starts a measurement, which may hang.
+    space.look()
+    const [homes] = await Promise.all([disks.all(), delay(200)])
+    const shared = [...space.look()].map(([name, { size, free }]) => {
+      const use = { fileSystem: { name, used: size - free, free }, bytes: null, files: null }
+      return { user: '', use, at: new Date() }
+    })
+    return { status: 200, body: fullest([...shared, ...homes].map(readingJson)) }
   })
 }
 

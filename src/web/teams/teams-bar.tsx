@@ -1,12 +1,10 @@
 import { Anchor, Button, Checkbox, Group, Modal, Stack, Text, TextInput } from '@mantine/core'
-import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { IconUsers } from '@tabler/icons-react'
 import { type ReactNode, useState } from 'react'
 import { Link } from 'wouter'
 import type { TeamJson } from '../../api/teams/teams.ts'
 import { useMe } from '../api/queries.ts'
-import { useServices } from '../api/services.tsx'
-import { useRead } from '../api/use-read.ts'
+import { useChange, useRead } from '../api/use-read.ts'
 import { folderAddress } from '../files/page/addresses.ts'
 import { Problem } from '../shell/load-problem.tsx'
 import { SmallButton } from '../shell/small-button.ts'
@@ -46,17 +44,13 @@ export function TeamsBar(): ReactNode {
 }
 
 function Teams(): ReactNode {
-  const { api } = useServices()
-  const queries = useQueryClient()
   const me = useMe().data
   const [isAll, setAll] = useState(false)
   const [name, setName] = useState('')
   const { data, error } = useTeams(isAll)
-  const change = useMutation({
-    mutationFn: ({ method, path, body }: TeamChange) =>
-      api.request(method, `/teams${path}`, { ...(body && { body }) }),
-    onSettled: () => queries.invalidateQueries({ queryKey: ['teams'] }),
-  })
+  const change = useChange(['teams'], (api, { method, path, body }: TeamChange) =>
+    api.request(method, `/teams${path}`, { ...(body && { body }) }),
+  )
   const problem = change.error ?? error
   const isAdministrator = me?.role === 'administrator'
   return (

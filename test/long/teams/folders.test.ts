@@ -180,6 +180,12 @@ t.test('users share team folders on two nodes', async (t) => {
     },
   )
 
+  await t.test('the dashboard has the file system of the teams', async (t) => {
+    const listed = async () =>
+      JSON.stringify((await admin.ask('GET', '/api/v1/dashboard/disks')).body)
+    await t.resolves(until(async () => (await listed()).includes(`${directory} (team folders)`)))
+  })
+
   await t.test('the doctor tries ACLs, and names a file system without them', async (t) => {
     const keys = { 'data.directory': first.directory, 'teams.directory': directory }
     const found = async () => (await examined(['team-folders'], keys)).of('team-folders')
