@@ -9,10 +9,9 @@ import { absolutePath, clusterText, jobText, maintenanceText, variablesOf } from
 import type { OwnJob } from './client/own-jobs.ts'
 import { print, textTable } from './print.ts'
 import { askProgramNotes } from './program-notes.ts'
-import { resourcesOf, type ResourceFlags } from './resource-flags.ts'
+import { type ResourceFlags, resourcesOf, withoutMissing } from './resource-flags.ts'
 import { loginInUse } from './client/connect.ts'
 
-/** The options of `atelier job submit`. */
 export interface SubmitOptions extends ResourceFlags {
   readonly command?: string
   readonly name?: string
@@ -25,7 +24,6 @@ export interface SubmitOptions extends ResourceFlags {
   readonly follow?: boolean
 }
 
-/** The options of `atelier job list`. */
 export interface ListOptions {
   readonly state?: readonly string[]
   readonly failed?: boolean
@@ -33,13 +31,11 @@ export interface ListOptions {
   readonly limit: number
 }
 
-/** The options of `atelier job stop`. */
 export interface StopOptions {
   readonly force?: boolean
   readonly task?: string
 }
 
-/** The options of `atelier job run-again`. */
 export interface RunAgainOptions {
   readonly follow?: boolean
 }
@@ -61,9 +57,8 @@ export async function submitJob(
     throw new CommandFailure('USAGE', 'Name a file to run, or use --command NAME.')
   }
   const here = loginInUse(context, options) === undefined ? cwd() : undefined
-  const chosen = { command, name, kind, python, r, webhook }
   const body = {
-    ...Object.fromEntries(Object.entries(chosen).filter(([, value]) => value !== undefined)),
+    ...withoutMissing({ command, name, kind, python, r, webhook }),
     ...resourcesOf(options),
     ...(file !== undefined && { script: absolutePath(file, here) }),
     ...(options.workdir !== undefined && { workingDirectory: absolutePath(options.workdir, here) }),
@@ -89,7 +84,6 @@ export async function runAgain(
   await printSubmitted(context, options, await clients.jobs.runAgain(id), clients)
 }
 
-/** Prints a list of jobs. */
 export async function listJobs(context: CliContext, options: Options & ListOptions): Promise<void> {
   const { state, failed, allUsers, limit } = options
   const { jobs } = await connectJobs(context, options)
@@ -119,7 +113,6 @@ export async function listJobs(context: CliContext, options: Options & ListOptio
   print(context, options, { text, json: { items } })
 }
 
-/** Prints the details of a job. */
 export async function showJob(context: CliContext, id: string, options: Options): Promise<void> {
   const { jobs } = await connectJobs(context, options)
   const job = await jobs.get(id)
@@ -135,7 +128,6 @@ export async function showJob(context: CliContext, id: string, options: Options)
   print(context, options, { text, json: { ...job, tasks } })
 }
 
-/** Stops a job. */
 export async function stopJob(
   context: CliContext,
   id: string,

@@ -8,7 +8,7 @@ import type { JsonOption } from './describe.ts'
 import { CommandFailure } from './failure.ts'
 import { OwnSchedules, type OwnSchedule } from './client/own-schedules.ts'
 import { print, textTable } from './print.ts'
-import { resourcesOf, type ResourceFlags } from './resource-flags.ts'
+import { type ResourceFlags, resourcesOf, withoutMissing } from './resource-flags.ts'
 import type { UserOption } from './user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
@@ -30,7 +30,6 @@ export interface CreateOptions extends TimingOptions, ResourceFlags {
   readonly paused?: boolean
 }
 
-/** `atelier schedule create` */
 export async function createSchedule(
   context: CliContext,
   wanted: {
@@ -49,7 +48,7 @@ export async function createSchedule(
   const request = {
     ...(command === undefined ? { script: resolve(file ?? '') } : { command }),
     args: words,
-    ...given({ webhook }),
+    ...withoutMissing({ webhook }),
     ...resourcesOf(options),
     ...(workdir !== undefined && { workingDirectory: resolve(workdir) }),
   }
@@ -65,7 +64,6 @@ export async function createSchedule(
   await warnOfEnd(context, schedules)
 }
 
-/** `atelier schedule list` */
 export async function listSchedules(context: CliContext, options: Options): Promise<void> {
   const schedules = await own(context, options)
   const items = await schedules.list()
@@ -85,7 +83,6 @@ export async function listSchedules(context: CliContext, options: Options): Prom
   if (items.some(({ enabled }) => enabled)) await warnOfEnd(context, schedules)
 }
 
-/** `atelier schedule show` */
 export async function showSchedule(
   context: CliContext,
   wanted: string,
@@ -111,7 +108,6 @@ export async function showSchedule(
   print(context, options, { text: text.join('\n'), json: schedule })
 }
 
-/** `atelier schedule edit` */
 export async function editSchedule(
   context: CliContext,
   wanted: string,
@@ -134,7 +130,6 @@ export async function setEnabled(
   print(context, options, { text: line(changed), json: changed })
 }
 
-/** `atelier schedule run` */
 export async function runSchedule(
   context: CliContext,
   wanted: string,
@@ -145,7 +140,6 @@ export async function runSchedule(
   print(context, options, { text: `${job.id}  ${job.state}`, json: job })
 }
 
-/** `atelier schedule delete` */
 export async function deleteSchedule(
   context: CliContext,
   wanted: string,
@@ -175,11 +169,7 @@ function line({ id, enabled, nextAt }: OwnSchedule): string {
 }
 
 function timing({ cron, timeZone, name, missed, overlap }: TimingOptions): object {
-  return given({ cron, timeZone, name, missed, overlap })
-}
-
-function given(options: object): object {
-  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined))
+  return withoutMissing({ cron, timeZone, name, missed, overlap })
 }
 
 function timeOrNever(time: string | null): string {

@@ -27,12 +27,15 @@ export const absolutePath = z.string().startsWith('/')
 /** Describes `absolutePath` in messages. */
 export const ABSOLUTE_PATH = 'an absolute path, such as "/srv/atelier"'
 
+/** An absolute path that may be left out. */
+export const optionalPath = (facts: KeyFacts) =>
+  absolutePath.optional().register(KEY_FACTS, { ...facts, right: ABSOLUTE_PATH })
+
 /** A Linux account name that findAccount accepts. */
 export const accountName = z.string().regex(/^[^-\0:/\s][^\0:/\s]*$/)
 /** Describes `accountName` in messages. */
 export const AN_ACCOUNT = 'the name of an account, such as "atelier"'
 
-/** The name of a Launcher cluster. */
 export const CLUSTER_NAME = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$/
 
 /** The URL of a node or cluster, without a path. */

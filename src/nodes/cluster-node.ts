@@ -85,7 +85,6 @@ export const NODE_STATES = [
   'offline',
 ] as const
 
-/** A state of a node. */
 export type NodeState = (typeof NODE_STATES)[number]
 
 /** A node as administrators see it: its row, its gossip state and its work. */
@@ -167,10 +166,4 @@ export interface NodeStore {
   ): Promise<NodeRow | undefined>
   /** Removes a node whose lease has ended; false if it has not, or if there is no such node. */
   remove(name: string): Promise<boolean>
-}
-
-/** Receives hints about nodes; see SessionHints. */
-export interface NodeHints {
-  changed(name: string): void
-  resync(): void
 }

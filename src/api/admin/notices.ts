@@ -10,8 +10,8 @@ import {
   noticesAnswer,
 } from './notice-json.ts'
 import { requireAdministrator } from '../others.ts'
+import { queryFlag } from '../request-fields.ts'
 
-/** Dependencies of the notice routes. */
 export interface NoticeParts {
   readonly notices: Pick<
     Notices,
@@ -27,10 +27,7 @@ const listNotices = {
   path: '/notices',
   summary: 'List the current notices, highest severity first',
   query: {
-    all: z
-      .enum(['true', 'false'])
-      .default('false')
-      .describe('For administrators: include past and future notices.'),
+    all: queryFlag('For administrators: include past and future notices.'),
   },
   errors: ['ADMINISTRATORS_ONLY'],
   answers: { 200: { description: 'The notices.', body: noticesAnswer } },
@@ -71,7 +68,6 @@ const deleteNotice = {
   answers: { 204: { description: 'The notice was removed.' } },
 } as const
 
-/** Routes to read and manage notices. */
 export function noticeRoutes(api: Api, { notices }: NoticeParts): void {
   api.add('read', listNotices, async (request) => {
     if (request.query.all === 'true') requireAdministrator(request)

@@ -1,11 +1,10 @@
 import { z } from 'zod'
 import { MISSED_RULES, OVERLAP_RULES, type Schedule } from '../../jobs/schedules/schedule.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
-import { jobAnswer } from './job-json.ts'
+import { iso, jobAnswer } from './job-json.ts'
 
 const time = z.iso.datetime()
 
-/** A schedule in the API. */
 export const scheduleAnswer = z
   .object({
     id: z.string(),
@@ -54,7 +53,6 @@ export const scheduleAnswer = z
   })
   .meta({ id: 'Schedule', description: 'Submits a job at regular times.' })
 
-/** `scheduleAnswer` as a type. */
 export type ScheduleJson = DeepReadonly<z.input<typeof scheduleAnswer>>
 
 /** Converts a schedule to `scheduleAnswer`. Only the owner sees the URL of its webhook. */
@@ -74,8 +72,4 @@ export function scheduleJson(schedule: Schedule, reader: string): ScheduleJson {
     lastProblemAt: iso(lastProblemAt),
     createdAt: createdAt.toISOString(),
   }
-}
-
-function iso(time: Date | null): string | null {
-  return time?.toISOString() ?? null
 }

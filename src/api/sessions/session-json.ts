@@ -10,6 +10,7 @@ import { ideName } from './ide-name.ts'
 import { titleOfApp } from '../../ides/apps/chosen-app.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
+import { lineOfText } from '../request-fields.ts'
 import { type ClusterOutlook, NO_OUTLOOK, type Outlook, outlookFields } from './cluster-outlook.ts'
 import { usedProgramAnswer } from './versions.ts'
 
@@ -27,13 +28,11 @@ const times = {
     .describe('Why it will be stopped: idle, or too old.'),
 }
 
-/** The deadline of a drain. */
 export const deadlineAnswer = z.object({
   at: time.describe('When the sessions and jobs on the node are stopped.'),
   reason: z.string().nullable().describe('What the administrator has said about it.'),
 })
 
-/** Converts a deadline to `deadlineAnswer`. */
 export function deadlineJson({ at, reason }: Deadline) {
   return { at: at.toISOString(), reason }
 }
@@ -147,7 +146,6 @@ export interface SessionExtras {
   readonly maintenance?: Pick<Maintenance, 'ofSession' | 'canMove'>
 }
 
-/** Converts a session to `sessionAnswer`. */
 export function sessionJson(session: Session, extras: SessionExtras): SessionJson {
   const report = extras.report(session)
   const granted = extras.outlook?.limitsOf(session)
@@ -226,11 +224,7 @@ export function reportJson({ cpuPercent, memoryBytes, ...report }: Omit<SessionR
   }
 }
 
-const name = z
-  .string()
-  .trim()
-  .max(100)
-  .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
+const name = lineOfText(100)
   .transform((text) => (text === '' ? null : text))
   .nullable()
   .describe('A name of your choice.')
@@ -253,7 +247,6 @@ const clusterName = z
   .default(null)
   .describe('The Launcher cluster, one of /session-choices; null for the default one.')
 
-/** The request for a new session. */
 export const startBody = z
   .strictObject({
     ide: ideName,
@@ -294,7 +287,6 @@ export const startBody = z
   })
   .meta({ id: 'StartSession', description: 'The request for a new session.' })
 
-/** The fields of a session to change. */
 export const renameBody = z
   .strictObject({
     name,

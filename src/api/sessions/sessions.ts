@@ -5,7 +5,14 @@ import { isFinal, type Session, SESSION_STATES } from '../../sessions/session.ts
 import { ideName } from './ide-name.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
-import { fingerprintOf, idempotencyKey, queryInteger, queryList } from '../request-fields.ts'
+import {
+  fingerprintOf,
+  idempotencyKey,
+  queryFlag,
+  queryInteger,
+  queryList,
+  queryUser,
+} from '../request-fields.ts'
 import { checkChoice, type ClusterChoiceParts } from './cluster-choices.ts'
 import {
   amongAll,
@@ -28,7 +35,6 @@ import {
   preconditionOf,
 } from './session-json.ts'
 
-/** Dependencies of the session routes. */
 export interface SessionParts extends ClusterChoiceParts {
   readonly sessions: Sessions
   readonly extras: SessionExtras
@@ -59,12 +65,7 @@ const listSessions = {
       .describe('Only sessions whose name or id contains this text.'),
     sort: z.enum(SESSION_SORTS).default('createdAt').describe('A minus means latest first.'),
     limit: queryInteger(1, 200, 50).describe('Maximum number of items.'),
-    user: z
-      .string()
-      .min(1)
-      .max(256)
-      .optional()
-      .describe('For administrators: another user, or `*` for all users.'),
+    user: queryUser,
     cursor: z.string().max(500).optional().describe('The `next` value of the previous page.'),
   },
   errors: ['ADMINISTRATORS_ONLY'],
@@ -154,10 +155,7 @@ const stopSession = {
   description: 'Administrators with the scope "admin" can stop the sessions of other users.',
   params,
   query: {
-    force: z
-      .enum(['true', 'false'])
-      .default('false')
-      .describe('Kill it at once, without asking it to stop first.'),
+    force: queryFlag('Kill it at once, without asking it to stop first.'),
   },
   headers: { 'if-match': ifMatch },
   errors: ['SESSION_NOT_FOUND', 'VERSION_CONFLICT', 'PRECONDITION_FAILED'],
@@ -171,7 +169,6 @@ const stopSession = {
   },
 } as const
 
-/** Routes to start, list, read, rename and stop sessions. */
 export function sessionRoutes(api: Api, parts: SessionParts): void {
   const { sessions, extras } = parts
   const shown = (session: Session) => ({

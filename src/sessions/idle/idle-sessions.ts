@@ -56,7 +56,6 @@ export class BusySigns {
   }
 }
 
-/** The dependencies of `MarkIdle`. */
 interface MarkIdleParts {
   readonly node: string
   readonly sessionCache: SessionCache
@@ -175,15 +174,7 @@ function stoppingSentence(cause: StopCause, limits: IdleLimits): string {
     : `Stopping because it reached the maximum age of ${formatDuration(limits.maximumAge)}.`
 }
 
-/** The dependencies of `StopIdle`. */
-interface StopIdleParts {
-  readonly node: string
-  readonly sessionCache: SessionCache
-  readonly watch: IdleWatch
-  readonly signs: BusySigns
-  readonly store: Pick<SessionStore, 'some' | 'update'>
-  /** Throws while the Launcher or the database does not respond. */
-  readonly canSee: () => Promise<unknown>
+interface StopIdleParts extends Omit<MarkIdleParts, 'activity'> {
   readonly log: Log
 }
 

@@ -10,7 +10,6 @@ import { useServices } from './services.tsx'
 import type { SessionView } from './session-view.ts'
 import type { FieldValues } from '../../ides/apps/field-values.ts'
 
-/** The content of a new session. */
 interface NewSession {
   readonly ide: IdeName
   readonly fields?: FieldValues
@@ -85,7 +84,7 @@ export function useRenameSession(): UseMutationResult<
   const { api, cache } = useServices()
   return useMutation({
     // Without a version: the last rename wins, even if the session has changed since.
-    mutationFn: ({ session, name }: { session: SessionView; name: string }) =>
+    mutationFn: ({ session, name }) =>
       api.request<SessionView>('PATCH', `/sessions/${session.id}`, {
         body: { name: name === '' ? null : name },
       }),
@@ -105,7 +104,7 @@ export function useStopSession(): UseMutationResult<
 > {
   const { api, cache } = useServices()
   return useMutation({
-    mutationFn: ({ session, force = false }: { session: SessionView; force?: boolean }) =>
+    mutationFn: ({ session, force = false }) =>
       api.request<SessionView | null>(
         'DELETE',
         `/sessions/${session.id}${force ? '?force=true' : ''}`,
