@@ -227,7 +227,6 @@ export const ERRORS = {
   DISK_FULL: { status: 507, message: "The server's disk is full. Free some space and try again." },
 } as const satisfies Record<string, { status: number; message: string }>
 
-/** A key of `ERRORS`. */
 export type ErrorCode = keyof typeof ERRORS
 
 /** An error from `ERRORS`. Koa reads `status` and `expose`, Fastify `statusCode`. Clients may see `message`. */

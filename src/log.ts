@@ -6,7 +6,6 @@ import { visibleText } from './log/visible-text.ts'
 /** The methods of pino that Atelier uses, so that tests can pass their own logger. */
 export type Log = Pick<pino.Logger, 'debug' | 'info' | 'warn' | 'error'>
 
-/** The levels of the configuration key `log.level`. */
 export const LOG_LEVELS = ['debug', 'info', 'warn', 'error', 'silent'] as const
 
 /**

@@ -3,7 +3,6 @@ import { ERRORS, type ErrorCode } from '../errors.ts'
 import type { JsonSchema } from './json-schemas.ts'
 import type { AddedOperation } from './operation.ts'
 
-/** The response body of every error. */
 export const errorAnswer = z
   .object({
     error: z.object({

@@ -16,7 +16,6 @@ export const detailsSchema = z.record(
 
 export const waitingSchema = z.object({
   id: z.uuid(),
-  /** When it happened. */
   at: z.iso.datetime(),
   /** The node that saw it; null if the entry comes from the inbox, which needs no key. */
   node: z.string().nullable(),

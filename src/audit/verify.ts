@@ -86,12 +86,10 @@ interface VerifyOptions {
   readonly after?: number
 }
 
-/** Describes a problem for administrators. */
 export function problemSentence({ kind, from, to }: Problem): string {
   return `${from === to ? `Entry ${from}` : `Entries ${from} to ${to}`}: ${SENTENCES[kind]}.`
 }
 
-/** Describes a restore for administrators. */
 export function restoreSentence({ number, madeAt }: Restore): string {
   return `Entry ${number}: the backup of ${madeAt} was restored.`
 }

@@ -16,7 +16,6 @@ import { BY_OPERATOR, OPERATOR, type ProviderPerson, REFUSALS, userFor } from '.
 export interface Arrival {
   /** `link`, or the configured method. */
   readonly method: string
-  /** The address of the client. */
   readonly address: string
   /** Whether the browser uses TLS. */
   readonly secure: boolean

@@ -24,7 +24,6 @@ export class TokenConnections {
     return stop
   }
 
-  /** Ends all connections with this token. */
   end(id: string): void {
     for (const end of this.#ends.get(id) ?? []) end()
   }

@@ -7,7 +7,6 @@ export interface CompletableCommand {
   readonly subcommands: readonly string[]
   /** The options. `values` are the possible values of an option, or undefined if it takes none. */
   readonly options: readonly { readonly flag: string; readonly values: Values | undefined }[]
-  /** The possible arguments. */
   readonly arguments: Values
 }
 

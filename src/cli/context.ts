@@ -24,7 +24,6 @@ export interface CliContext {
   stopSignal(onHangUp?: () => void): AbortSignal
 }
 
-/** A stream that a command writes to. */
 export interface Output {
   readonly isTTY?: boolean
   write(text: string): unknown

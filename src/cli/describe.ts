@@ -1,6 +1,5 @@
 import type { Command } from 'commander'
 
-/** The help of a command. */
 export interface Teaching {
   /** A few words for the list of commands. */
   readonly summary: string

@@ -12,7 +12,6 @@ export interface LoginFlags {
   readonly pamSessions: boolean
 }
 
-/** Returns these flags for a configuration. */
 export function loginFlags(config: Config): string[] {
   const { umask, home_marker, pam_service, pam_sessions } = config.launcher
   return [
@@ -23,7 +22,6 @@ export function loginFlags(config: Config): string[] {
   ]
 }
 
-/** Adds these flags to a command. */
 export function withLoginFlags(command: Command): Command {
   return command
     .option('--umask <octal>', 'the umask of jobs', '0022')

@@ -46,7 +46,6 @@ export async function runProgram(
   }
 }
 
-/** An invalid command line. */
 class UsageError extends CommandFailure {
   constructor(command: Command, error: CommanderError, withHint: Hint) {
     const said = error.message.replace(/^error: |\.$/g, '').replaceAll('\n', ' ')

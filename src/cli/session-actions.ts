@@ -20,7 +20,6 @@ import { resourcesOf, type ResourceFlags } from './resource-flags.ts'
 /** The options of every command of `atelier session`. */
 export type Options = LocalOptions & JsonOption
 
-/** The option of commands that start a session. */
 export interface WaitOptions {
   readonly wait?: boolean
 }
@@ -92,7 +91,6 @@ export async function startSession(
   await printStarted(context, options, { sessions, started })
 }
 
-/** Returns the request for a session with these options. */
 export function wantedSession(ide: string, options: StartOptions): WantedSession {
   const { name, python, r, node, field: fields } = options
   const chosen = Object.entries({ name, python, r, node, fields }).filter(([, value]) => value)

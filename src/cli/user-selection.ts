@@ -11,14 +11,12 @@ import { CommandFailure, EXIT, ExitWith } from './failure.ts'
 import { print, textTable } from './print.ts'
 import { parsePast } from './times.ts'
 
-/** The flags that select users. */
 export interface Selection {
   readonly group?: string
   readonly inactiveSince?: Date
   readonly list?: string
 }
 
-/** Adds the flags of a `Selection`. */
 export function withSelection(command: Command): Command {
   return command
     .option('--group <name>', 'only the members of this group')

@@ -25,7 +25,6 @@ export class LiveConfig {
     this.#config = config
   }
 
-  /** The current configuration. */
   get config(): Config {
     return this.#config
   }

@@ -16,7 +16,6 @@ export interface Problem {
   readonly text: string
 }
 
-/** The content of the configuration file. */
 interface Document {
   readonly table: Table
   readonly lines: readonly KeyLine[]

@@ -1,7 +1,6 @@
 import { parse } from 'smol-toml'
 import type { TomlPath } from './diagnostics/key-lines.ts'
 
-/** A table of a TOML document. */
 export type Table = Record<string, unknown>
 
 /** A parsed `--set key=value`. */

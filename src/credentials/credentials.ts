@@ -13,7 +13,6 @@ import type { Tickets } from './kerberos/tickets.ts'
 import type { Run, RunKeys } from './run-keys.ts'
 import { runSetup } from './run-setup.ts'
 
-/** A credential of the configuration, with its name. */
 export type NamedCredential = readonly [name: string, table: Config['credentials'][string]]
 
 interface CredentialsParts {

@@ -93,7 +93,6 @@ function word(text: string): string {
   return text.split(FOLDER).map(shellQuote).join('"$ATELIER_CREDENTIAL_DIR"')
 }
 
-/** What the setup of a run needs to know. */
 export interface SetupFacts {
   readonly user: string
   readonly key: string

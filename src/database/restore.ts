@@ -88,7 +88,6 @@ async function advanceSequences(client: pg.Client, table: string): Promise<void>
   }
 }
 
-/** A foreign key with its SQL definition. */
 type ForeignKey = { readonly table: string; readonly name: string; readonly definition: string }
 
 /**

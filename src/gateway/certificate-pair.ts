@@ -6,13 +6,11 @@ import { createSecureContext } from 'node:tls'
 import { whyUnread } from '../config/secret-files.ts'
 import { closedToNode, closeToOthers } from '../system/secret-access.ts'
 
-/** The certificate and key files, as in `[server]`. */
 export interface CertificateFiles {
   readonly certificate_file: string
   readonly key_file: string
 }
 
-/** A certificate with its matching key. */
 export interface CertificatePair {
   /** PEM, including the intermediate certificates. */
   readonly cert: string

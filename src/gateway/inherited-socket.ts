@@ -15,7 +15,6 @@ export interface InheritedSocket {
 export interface InheritedSockets {
   /** For browsers and other nodes; it has any other name, or none. */
   readonly main?: InheritedSocket
-  /** Redirects HTTP to HTTPS. */
   readonly redirect?: InheritedSocket
   readonly metrics?: InheritedSocket
 }

@@ -32,7 +32,6 @@ export class LiveCertificate {
     this.#log = parts.log
   }
 
-  /** The certificate in use. */
   get pair(): CertificatePair {
     return this.#pair
   }

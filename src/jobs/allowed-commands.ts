@@ -5,7 +5,6 @@ import type { JobRequest } from './workbench-job.ts'
 /** The commands that administrators allow as jobs, by name. */
 export type AllowedCommands = Config['jobs']['commands']
 
-/** A program with arguments. */
 interface Words {
   readonly exe: string
   readonly args: readonly string[]

@@ -31,7 +31,6 @@ export interface JobCommand {
   readonly stdin?: string
 }
 
-/** What a command needs to know about its job. */
 export type CommandedJob = JobRequest &
   Pick<WorkbenchJob, 'id'> &
   Partial<Pick<WorkbenchJob, 'schedule' | 'createdAt' | 'batch' | 'textDigest'>>
@@ -40,7 +39,6 @@ export type CommandedJob = JobRequest &
 export interface JobContext {
   /** Home directory of the user. */
   readonly home: string
-  /** The chosen Python and R versions. */
   readonly versions: ChosenVersions
   /** The commands that administrators allow. */
   readonly commands: AllowedCommands

@@ -11,7 +11,6 @@ import type { WorkbenchJob } from './workbench-job.ts'
 /** How many rows one statement reads. */
 const BATCH = 500
 
-/** The dependencies of `JobOrphans`. */
 interface JobOrphansParts {
   readonly node: string
   readonly store: Pick<JobStore, 'some' | 'takeBack'>

@@ -27,7 +27,6 @@ const PROGRAMS = {
 const BATCH_FILES = programText(new URL('scripts/batch-files.sh', import.meta.url))
 const NOTEBOOK = programText(new URL('scripts/notebook-job.sh', import.meta.url))
 
-/** What the environment of a job depends on. */
 export interface JobEnvironment extends EnvironmentContext {
   /** The path of the environment that the job's schedule keeps. */
   readonly kept?: string

@@ -23,7 +23,6 @@ const ATTEMPTS = 30
 /** How long a request with a key waits after a failover until the job of an earlier request is taken back, in ms. */
 const TAKE_BACK_MS = 5000
 
-/** What submitted a job. */
 interface JobSource {
   readonly session?: string | null
   readonly schedule?: string | null

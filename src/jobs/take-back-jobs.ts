@@ -25,7 +25,6 @@ export interface CheckStore {
   markChecked(node: string, incarnation: string): Promise<void>
 }
 
-/** The dependencies of `TakeBackJobs`. */
 interface TakeBackJobsParts {
   readonly node: string
   readonly checks: Pick<CheckStore, 'unchecked' | 'markChecked'>

@@ -7,7 +7,6 @@ import type { JobBatch } from './batch/job-batch.ts'
 /** The kinds of Workbench jobs: a script in a language, a document, or a command that administrators allow. */
 export const JOB_KINDS = ['r', 'python', 'shell', 'notebook', 'report', 'command'] as const
 
-/** A kind of Workbench job. */
 export type JobKind = (typeof JOB_KINDS)[number]
 
 /**
@@ -17,13 +16,11 @@ export type JobKind = (typeof JOB_KINDS)[number]
  */
 export const JOB_STATES = [...JOB_STATUSES, 'Lost'] as const
 
-/** A state of a Workbench job. */
 export type JobState = (typeof JOB_STATES)[number]
 
 /** The state that the owner requested. `killed` stops the job without asking it first. */
 export const JOB_DESIRES = ['running', 'stopped', 'killed'] as const
 
-/** A requested state. */
 type JobDesire = (typeof JOB_DESIRES)[number]
 
 /** A job request, as submitted by a user or stored in a schedule. */
@@ -123,7 +120,6 @@ export interface WorkbenchJob extends JobRequest {
   readonly outputRemovedAt: Date | null
 }
 
-/** True for final states. */
 export function isFinalJob(state: JobState): boolean {
   return state !== 'Lost' && isFinalStatus(state)
 }

@@ -55,5 +55,4 @@ export const clusterOffers = z.object({
   storage: z.array(z.string()).readonly().optional(),
 })
 
-/** `clusterOffers` as a type. */
 export type ClusterOffers = z.output<typeof clusterOffers>

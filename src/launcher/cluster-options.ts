@@ -31,7 +31,6 @@ export const clusterOptions = z.strictObject({
   image: word.describe('The container image.'),
 })
 
-/** What a user chose in a Launcher cluster. */
 export type ClusterOptions = Readonly<z.output<typeof clusterOptions>>
 
 /** The options that Posit's protocol has no field for, so that plugins get them as `config`. */

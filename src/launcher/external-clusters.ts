@@ -13,7 +13,6 @@ interface ClusterKind {
  * agent. Sessions can run there and in the default cluster.
  */
 export class ExternalClusters {
-  /** The names of the external clusters. */
   readonly names: readonly string[]
   /** The names of the external clusters whose jobs the Launcher of every node can manage. */
   readonly shared: readonly string[]

@@ -10,7 +10,6 @@ export const reportedGpu = z.object({
   percent: z.number().min(0).max(100).nullable().describe('How busy it is; null if unknown.'),
 })
 
-/** `reportedGpu` as a type. */
 export type ReportedGpu = Readonly<z.output<typeof reportedGpu>>
 
 const problem = z.string().max(1000).nullable()
@@ -26,7 +25,6 @@ export const gpuReport = z.object({
   unconfined: z.int().min(0),
 })
 
-/** `gpuReport` as a type. */
 export type GpuReport = Readonly<z.output<typeof gpuReport>>
 
 /** Returns a GPU without the figures that expire. */

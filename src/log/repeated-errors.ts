@@ -50,7 +50,6 @@ export class RepeatedErrors {
   }
 }
 
-/** The methods of a log that `OutageLog` uses. */
 interface OutageLines {
   warn(facts: object, text: string): void
   info(facts: object, text: string): void

@@ -115,7 +115,6 @@ export interface ClusterRow {
   readonly now: Date
 }
 
-/** The data with which a node registers. */
 export type NewNode = Pick<
   NodeRow,
   'name' | 'installation' | 'bootId' | 'url' | 'gossipAddress' | 'version'

@@ -15,7 +15,6 @@ export const MAX_CLOCK_DIFFERENCE_MS = 30_000
 export interface OwnFacts {
   readonly name: string
   readonly keyFingerprint: string
-  /** The file that contains the cluster key. */
   readonly keyFile: string
   /** The commands that restrict access to the key file to this node. */
   readonly closeKeyFile: string

@@ -17,7 +17,6 @@ interface NodesParts {
   readonly externalClusters: Pick<ExternalClusters, 'isShared'>
 }
 
-/** The operations of administrators on nodes. */
 export class Nodes {
   readonly #parts: NodesParts
 

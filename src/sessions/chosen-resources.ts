@@ -17,7 +17,6 @@ export interface Profile {
   readonly options: ResourceOptions | null
 }
 
-/** The resources that a user asks for. */
 export interface ResourceWish {
   /** The name of a resource profile; null for the default. */
   readonly profile: string | null

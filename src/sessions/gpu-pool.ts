@@ -15,7 +15,6 @@ export interface GpuWork extends GpuWish {
   readonly waits: boolean
 }
 
-/** The GPUs of a node. */
 export interface GpuRoom {
   readonly total: number
   /** Those that no session and no submitted job has; none while the node cannot read its GPUs. */

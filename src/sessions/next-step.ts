@@ -10,7 +10,6 @@ import {
 } from './session.ts'
 import { losesWorkspace, NOT_SAVED } from './workspace-saves.ts'
 
-/** The next action of the reconciler for a session. */
 export type Step =
   | { readonly do: 'nothing' }
   | { readonly do: 'submit' }

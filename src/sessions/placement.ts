@@ -271,7 +271,6 @@ export const PLACEMENT_STRATEGIES = [
 
 export type PlacementStrategy = (typeof PLACEMENT_STRATEGIES)[number]
 
-/** A request to place a session. */
 interface PlacementRequest {
   readonly user: string
   /**

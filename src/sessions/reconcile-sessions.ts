@@ -26,7 +26,6 @@ const EXPOSED = {
   reasonCode: 'exposed',
 } as const
 
-/** The jobs of the sessions in one Launcher cluster. */
 interface ReconciledJobs extends Pick<
   SessionJobs,
   'list' | 'submit' | 'isReady' | 'lastLines' | 'savedBytes' | 'copyOf'

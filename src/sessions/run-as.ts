@@ -10,7 +10,6 @@ const MOST_PRINTED = 1_048_576
 
 /** What a script of Atelier is for, and how long it may run. */
 export interface ScriptKind {
-  /** The name of its jobs. */
   readonly name: string
   /** In ms. */
   readonly limit?: number

@@ -57,7 +57,6 @@ export class SessionReports extends EventEmitter<{ measured: [nodes: ReadonlySet
     this.#parts.usage.on('measured', () => void this.emit('measured', new Set([parts.node])))
   }
 
-  /** Returns the current report of a session. */
   of(session: Session): SessionReport {
     if (session.node === this.#parts.node) return this.#own(session)
     const { id, lastUsedAt } = session

@@ -22,7 +22,6 @@ export type SessionState = (typeof SESSION_STATES)[number]
 /** The state that the owner requested. `killed` stops the session without waiting for the IDE. */
 export const SESSION_DESIRES = ['running', 'stopped', 'killed'] as const
 
-/** A requested state. */
 type SessionDesire = (typeof SESSION_DESIRES)[number]
 
 /**

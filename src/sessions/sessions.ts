@@ -115,7 +115,6 @@ export class Sessions {
       options?: ClusterOptions | null
       node?: string | null
       origin?: Origin | undefined
-      /** The values for the fields of an app. */
       fields?: FieldValues
       /** The scheme and host of the request. */
       address?: string

@@ -17,7 +17,6 @@ const header = z.object({
   madeAt: z.iso.datetime(),
   /** The migrations that the database had. */
   migrations: z.array(z.string()).readonly(),
-  /** The content of the cluster key's file. */
   clusterKey: z.string(),
 })
 const part = z.object({ table: z.string(), rows: z.array(z.string()) })

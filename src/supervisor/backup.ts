@@ -9,7 +9,6 @@ import { writeBackup } from './backup-file.ts'
 import { readKeyText } from './cluster-key-file.ts'
 import { withOwnDatabase } from './own-database.ts'
 
-/** What backup and restore need from the process. */
 export interface BackupContext {
   readonly config: Config
   readonly log: Log

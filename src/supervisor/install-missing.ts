@@ -7,7 +7,6 @@ import { installInTerminal, type Terminal } from '../ides/install/terminal.ts'
 import type { Log } from '../log.ts'
 import { IDE_NAMES, type BuiltInIde } from '../config/ide-names.ts'
 
-/** What an installation needs from the process. */
 export interface InstallContext {
   readonly config: Config
   readonly log: Log

@@ -10,7 +10,6 @@ import { versionsScript } from '../ides/environments/versions-script.ts'
 /** The PATH with which a session starts. */
 const JOB_PATH = '/usr/local/bin:/usr/bin:/bin'
 
-/** What listing versions needs from the process. */
 export interface VersionContext {
   readonly config: Config
   readonly root: boolean

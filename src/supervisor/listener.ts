@@ -32,7 +32,6 @@ export class Listener {
   }
 }
 
-/** A message from the supervisor to a node. */
 interface ParentMessage {
   readonly type: 'listen'
 }

@@ -1,13 +1,11 @@
 import { z } from 'zod'
 import { configSchema } from '../config/schema.ts'
 
-/** A message from a node to its parent process. */
 export const nodeMessage = z.discriminatedUnion('type', [
   z.object({ type: z.literal('ready'), port: z.number(), signInToken: z.string().optional() }),
   z.object({ type: z.literal('failed'), reason: z.string() }),
 ])
 
-/** A message from a node to its parent process. */
 export type NodeMessage = z.infer<typeof nodeMessage>
 
 /** The message with which a process passes SIGHUP on to `atelier start`, which reads the configuration for all. */
@@ -16,7 +14,6 @@ export const RELOAD_MESSAGE = { type: 'reload' } as const
 /** The message that `atelier start` sends to its processes after a reload. */
 export const configMessage = z.object({ type: z.literal('config'), config: configSchema })
 
-/** The message with a new configuration. */
 export type ConfigMessage = z.infer<typeof configMessage>
 
 /** The environment variable with the complete configuration for these processes, as JSON. */

@@ -5,7 +5,6 @@ import { builtInPostgres } from './built-in-postgres.ts'
 import { dataLock } from './data-lock.ts'
 import { readInstance } from './instance-file.ts'
 
-/** What access to the database needs from the process. */
 export interface OwnDatabaseContext {
   readonly config: Config
   readonly log: Log

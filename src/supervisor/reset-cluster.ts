@@ -11,7 +11,6 @@ import { readKeyFile } from '../system/key-file.ts'
 import { neverRan } from './instance-file.ts'
 import { withOwnDatabase, type OwnDatabaseContext } from './own-database.ts'
 
-/** What a reset has done. */
 export interface ClusterReset {
   /** False if the database did not belong to a cluster. */
   readonly reset: boolean

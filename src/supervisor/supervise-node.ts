@@ -7,7 +7,6 @@ import { logFile, SupervisedProcess } from './supervised-process.ts'
 
 const NODE_STOP_MS = 15_000
 
-/** A node that has started to serve. */
 export interface ReadyNode {
   readonly port: number
   readonly pid: number | undefined

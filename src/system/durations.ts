@@ -14,12 +14,10 @@ export class Durations {
     this.counts = [...bounds.map(() => 0), 0]
   }
 
-  /** The sum of all durations. */
   get sumSeconds(): number {
     return this.#sumSeconds
   }
 
-  /** Adds a duration. */
   add(seconds: number): void {
     const { bounds, counts } = this
     let bucket = 0

@@ -8,12 +8,10 @@ export class Tally<Kind extends string> {
     for (const each of all) this.add(each)
   }
 
-  /** The number for each kind. */
   get counts(): Readonly<Record<Kind, number>> {
     return this.#counts
   }
 
-  /** Adds one to a kind. */
   add(kind: Kind): void {
     this.#counts[kind] += 1
   }

@@ -34,7 +34,6 @@ import type { TaskDriver } from '../system/task.ts'
 const LAUNCHER_LIMIT_MS = 2000
 const CLOSE_GRACE_MS = 1000
 
-/** What the metrics of a node are read from. */
 interface MetricsSources {
   readonly sessionServices: Pick<SessionServices, 'sessionCache'>
   readonly jobServices: Pick<JobServices, 'unfinished'>

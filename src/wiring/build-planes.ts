@@ -117,7 +117,6 @@ export function buildWebApps(
   return { access, fence, webApps }
 }
 
-/** Creates the access check of SSH connections. */
 export function buildSshAccess(
   { live, clusterKey }: OpenedNode,
   parts: Pick<

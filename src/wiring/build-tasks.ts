@@ -48,7 +48,6 @@ import { TaskDriver } from '../system/task.ts'
 const HINT_SILENCE_MS = 10_000
 const DAY_MS = 86_400_000
 
-/** The services that tasks use. */
 interface TaskParts {
   readonly apiTokens: Pick<ApiTokens, 'refresh'>
   readonly auditServices: AuditServices
@@ -219,7 +218,6 @@ function checkHints({ hints, database, node }: OpenedNode): void {
   if (hints.record.silence >= HINT_SILENCE_MS) sendHint(database, { kind: 'echo', id: node })
 }
 
-/** The services that changes affect. */
 interface ChangeParts {
   readonly sessionServices: SessionServices
   readonly jobServices: JobServices

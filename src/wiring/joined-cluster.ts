@@ -72,7 +72,6 @@ interface JoinedNode {
   leave(): Promise<void>
 }
 
-/** What a node gets from its process. */
 export interface NodeProcess {
   readonly live: LiveConfig
   readonly files: NodeFiles

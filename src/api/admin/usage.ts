@@ -52,7 +52,6 @@ const getUsage = {
   },
 } as const
 
-/** The route for the usage of all users, for administrators. */
 export function usageRoutes(api: Api, { pastUse, billRuns }: UsageParts): void {
   api.add('admin', getUsage, async (request) => {
     const { query } = request

@@ -1,13 +1,11 @@
 import { z } from 'zod'
 import { PATH_PATTERN } from '../../files/path-text.ts'
 
-/** A path in a request. */
 export const filePath = z
   .string()
   .max(8192)
   .regex(PATH_PATTERN, 'must be an absolute path, or a path from the API')
 
-/** A name in a request. */
 export const fileName = z.string().min(1).max(4096)
 
 const path = z
@@ -19,7 +17,6 @@ const kind = z
   .describe("Type of the entry, or of a link's target. `other` cannot be opened.")
 const size = z.number().describe('In bytes.')
 
-/** A page of a folder in the API. */
 export const folderAnswer = z
   .object({
     path: path.describe('Path of the folder. See the path of an entry.'),
@@ -74,7 +71,6 @@ export const movedAnswer = z
   })
   .meta({ id: 'MovedFiles', description: 'The result for each path, in the same order.' })
 
-/** The bin in the API. */
 export const binAnswer = z.object({
   items: z.array(
     z
@@ -90,7 +86,6 @@ export const binAnswer = z.object({
   ),
 })
 
-/** The state of an upload in the API. */
 export const uploadAnswer = z
   .object({
     offset: z.int().describe('How many bytes the server has. The next part starts there.'),

@@ -15,7 +15,6 @@ import {
 } from './file-json.ts'
 import type { FileServers } from './file-servers.ts'
 
-/** Dependencies of the file operations. */
 export interface FileParts {
   readonly fileServers: Pick<FileServers, 'ask' | 'open'>
 }

@@ -2,7 +2,6 @@ import { z } from 'zod'
 import { PROJECT_KINDS, type Project, type UnsavedNotebook } from '../projects/project.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
-/** A project in the API. */
 export const projectAnswer = z
   .object({
     path: z.string().describe('The absolute path of its folder.'),
@@ -20,7 +19,6 @@ export const projectAnswer = z
   })
   .meta({ id: 'Project', description: 'A folder in which you work.' })
 
-/** `projectAnswer` as a type. */
 export type ProjectJson = DeepReadonly<z.input<typeof projectAnswer>>
 
 /** Converts a project to `projectAnswer`. */
@@ -28,7 +26,6 @@ export function projectJson({ path, name, kind, lastUsedAt, branch }: Project): 
   return { path, name, kind, lastUsedAt: lastUsedAt?.toISOString() ?? null, branch }
 }
 
-/** An unsaved version of a notebook in the API. */
 export const unsavedNotebookAnswer = z
   .object({
     path: z.string().describe('The absolute path of the notebook.'),
@@ -41,7 +38,6 @@ export const unsavedNotebookAnswer = z
     description: 'A version of a notebook that a tab of Jupyter has left unsaved.',
   })
 
-/** `unsavedNotebookAnswer` as a type. */
 export type UnsavedNotebookJson = DeepReadonly<z.input<typeof unsavedNotebookAnswer>>
 
 /** Converts an unsaved version to `unsavedNotebookAnswer`. */

@@ -8,7 +8,6 @@ import {
   unsavedNotebookJson,
 } from './project-json.ts'
 
-/** Dependencies of the project list. */
 export interface ProjectParts {
   readonly projects: Pick<Projects, 'list'>
 }

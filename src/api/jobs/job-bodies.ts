@@ -78,7 +78,6 @@ export const jobBody = describedAs(
     .meta({ id: 'SubmitJob', description: 'A job to run: either a script or a command.' }),
 )
 
-/** How to stop a job. */
 export const stopBody = z
   .strictObject({
     force: z.boolean().default(false).describe('Kill it at once, without asking it to stop first.'),

@@ -5,7 +5,6 @@ import type { Api } from '../api.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { jobBody } from './job-bodies.ts'
 
-/** A directive of a batch script in the API. */
 export const directiveAnswer = z
   .object({
     line: z.int().describe('Its line in the script.'),

@@ -32,7 +32,6 @@ export const jobsAnswer = z.object({
     .describe('Launcher clusters that did not respond; their jobs are missing.'),
 })
 
-/** The state of the Launcher and its clusters. */
 export const launcherAnswer = z
   .object({
     status: z
@@ -63,7 +62,6 @@ const limit = z.object({
 })
 const named = z.array(z.looseObject({ name: z.string() }))
 
-/** The capabilities of a Launcher cluster. */
 export const launcherClusterAnswer = z
   .looseObject({
     supportsContainers: z.boolean(),

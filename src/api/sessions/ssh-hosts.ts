@@ -25,7 +25,6 @@ const getSshHost = {
   answers: { 200: { description: 'The session.', body: sessionAnswer } },
 } as const
 
-/** Resolves the host names of SSH. */
 export function sshHostRoutes(api: Api, { sessions, userLimits, extras }: SshHostParts): void {
   api.add('ssh', getSshHost, async ({ user, params: { name } }) => {
     requireSsh(await userLimits.of(user))

@@ -3,7 +3,6 @@ import { ROLES } from '../../auth/account-access.ts'
 import { RIGHTS } from '../../config/tables/roles-table.ts'
 import { waysAnswer } from './sign-in-ways.ts'
 
-/** The signed-in user and the server. */
 export const meAnswer = z.object({
   user: z.string(),
   role: z

@@ -150,7 +150,6 @@ export function isByToken(
 
 /** The access that an API token or session token grants. */
 interface Pass extends Omit<SignedIn, 'role' | 'mayUsePower'> {
-  /** The id of an API token. */
   readonly id?: string
   readonly follow: Follow
 }

@@ -50,7 +50,6 @@ const eraseUser = {
   },
 } as const
 
-/** Routes with which administrators export and erase users. */
 export function personalDataRoutes(api: Api, parts: PersonalDataParts): void {
   const { userAdministration, personalData, accounts } = parts
 

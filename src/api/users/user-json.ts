@@ -7,7 +7,6 @@ import { tokenAnswer } from '../sign-in/token-json.ts'
 
 const time = z.iso.datetime()
 
-/** A user in the list. */
 export const userAnswer = z
   .object({
     name: z.string(),

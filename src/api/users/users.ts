@@ -28,7 +28,6 @@ export interface UserParts extends RoleParts {
   readonly pastUse: Pick<UsageStore, 'lastActive'>
 }
 
-/** The path parameter with the name of a user. */
 export const USER_PARAMS = { user: z.string().min(1).max(300) }
 
 /** How many users are looked up in the name service at the same time. */
@@ -74,7 +73,6 @@ const getUser = {
   answers: { 200: { description: 'The user.', body: userDetailsAnswer } },
 } as const
 
-/** Routes that show users to administrators. */
 export function userRoutes(api: Api, parts: UserParts): void {
   const { users, userAdministration } = parts
   // The reason of a lock is a note for those who may lift it.

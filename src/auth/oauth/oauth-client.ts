@@ -36,7 +36,6 @@ const tokenAnswer = z.object({
   expires_in: z.coerce.number().positive().max(1e9).optional().catch(undefined),
 })
 
-/** The tokens that a service has issued. */
 export type OAuthTokens = z.infer<typeof tokenAnswer>
 
 /** Returns the address of a service and its two endpoints. */

@@ -21,7 +21,6 @@ const ADD_EDOV = ' Ask your administrator to add the optional claim xms_edov to 
 
 /** What an identity provider says about a user. Null stands for a missing or invalid claim. */
 export interface Identity {
-  /** The name of the user's account. */
   readonly user: string
   readonly groups: readonly string[]
   readonly uid: number | null

@@ -19,7 +19,6 @@ import { claimRules, type Identity, identityOf, lacksGroups, tooManyGroups } fro
 import { type OpenIdProvider, type ProviderAnswer, redirectUri } from './provider.ts'
 import type { ProviderUsers } from './users.ts'
 
-/** A finished sign-in at the provider. */
 export interface OpenIdProof extends ProviderProof {
   readonly signIn: string
   readonly idToken: string

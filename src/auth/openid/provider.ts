@@ -22,7 +22,6 @@ const FRESH_MS = 60_000
 /** By how much the clocks of the provider and of this server may differ. */
 const CLOCK_TOLERANCE_SECONDS = 60
 
-/** What the provider says about a user. */
 export interface ProviderAnswer {
   readonly claims: Claims
   /** Why claims may be missing that only the UserInfo endpoint has. */
@@ -37,7 +36,6 @@ export type Renewal =
   | { readonly refusal: string }
   | { readonly failure: AtelierError; readonly mayBeUsed: boolean }
 
-/** A user who has signed in at the provider. */
 interface ProvenUser extends ProviderAnswer {
   readonly person: ProviderPerson
   /** The signed ID token, which the provider wants back when the user signs out. */

@@ -13,7 +13,6 @@ export interface Subject {
   readonly isAdministrator: boolean
 }
 
-/** Returns the roles that a member of these groups has. */
 export function rolesFor(groups: readonly string[], roles: RoleTables): RoleTables {
   return Object.fromEntries(Object.entries(roles).filter(([, { group }]) => groups.includes(group)))
 }

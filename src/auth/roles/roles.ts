@@ -15,7 +15,6 @@ export interface Reach {
   names(): Promise<readonly string[] | undefined>
 }
 
-/** The roles of one user. */
 export interface HeldRoles {
   readonly names: readonly string[]
   /** Returns undefined if none of the roles has this right. */

@@ -20,7 +20,6 @@ const OIDS: ReadonlyMap<string, string> = new Map([
   ['homeDirectory', 'urn:oid:1.3.6.1.1.1.1.3'],
 ])
 
-/** What an assertion says about a user. */
 interface AssertedUser {
   readonly identity: Identity
   /** The provider's lasting id of the person. */

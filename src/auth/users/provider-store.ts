@@ -48,7 +48,6 @@ export interface Confirmation {
  * notifies the other nodes of changes. A result of a renewal is ignored if the user has another token by then.
  */
 export interface ProviderStore {
-  /** Returns the users that are bound to this person. */
   usersOf(person: ProviderPerson): Promise<readonly User[]>
   /** Records a sign-in at the provider. Undefined if the name belongs to another person. */
   confirm(

@@ -35,7 +35,6 @@ const workItem = z.object({
 /** A session or job on a node. */
 export type NodeWork = z.infer<typeof workItem>
 
-/** A node as the API returns it. */
 export type ClusterNode = z.infer<typeof nodeBody>
 
 export class ClusterNodes extends ApiCalls {

@@ -11,7 +11,6 @@ const noticeBody = z.looseObject({
   dismissible: z.boolean(),
 })
 
-/** A notice as the API returns it. */
 export type ClusterNotice = z.infer<typeof noticeBody>
 
 /** A new notice. Times are in ISO 8601; null means from now on, or without end. */

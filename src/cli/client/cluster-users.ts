@@ -46,7 +46,6 @@ const pageBody = z.object({
   group: z.string().optional(),
 })
 
-/** A user as the API lists it. */
 export type ClusterUser = z.infer<typeof userBody>
 
 /** A user with sessions, jobs, tokens and schedules. */

@@ -62,7 +62,6 @@ const pageBody = z.object({ items: z.array(jobBody), next: text })
 
 const tasksBody = z.object({ items: z.array(jobTask) })
 
-/** A job as the API returns it. */
 export type OwnJob = z.infer<typeof jobBody>
 
 interface WantedJobs {
@@ -72,7 +71,6 @@ interface WantedJobs {
   readonly limit: number
 }
 
-/** Calls the API for the jobs of one user. */
 export class OwnJobs extends ApiCalls {
   /** Submits a job exactly once, even if the connection breaks. */
   async submit(body: object): Promise<OwnJob> {

@@ -27,7 +27,6 @@ const scheduleBody = z.looseObject({
 const jobBody = z.looseObject({ id: z.string(), state: z.string() })
 const secretBody = z.object({ secret: z.string() })
 
-/** A schedule as the API returns it. */
 export type OwnSchedule = z.infer<typeof scheduleBody>
 
 /** Calls the API for the schedules and the webhook secret of one user. */

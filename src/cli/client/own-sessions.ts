@@ -36,7 +36,6 @@ const sessionBody = z.looseObject({
 
 const pageBody = z.object({ items: z.array(sessionBody), next: z.string().nullable() })
 
-/** A session as the API returns it. */
 export type OwnSession = z.infer<typeof sessionBody>
 
 /** The settings of a new session. Missing settings have their defaults. */
@@ -60,12 +59,10 @@ const portBody = z.looseObject({
   url: z.string(),
 })
 
-/** A port of a session as the API returns it. */
 type OwnPort = z.infer<typeof portBody>
 
 const appsBody = z.object({ items: z.array(z.object({ name: z.string() })) })
 
-/** Calls the API for the sessions of one user. */
 export class OwnSessions extends ApiCalls {
   /** Returns all sessions, oldest first. Administrators and roles may name another `user`. */
   async list(user?: string): Promise<readonly OwnSession[]> {

@@ -18,7 +18,6 @@ type OwnToken = z.infer<typeof tokenBody>
 /** A new API token. Only this response contains the token itself. */
 type CreatedToken = z.infer<typeof createdBody>
 
-/** Calls the API for the API tokens of one user. */
 export class OwnTokens extends ApiCalls {
   /** Returns all tokens, oldest first. */
   async list(): Promise<readonly OwnToken[]> {

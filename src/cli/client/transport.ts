@@ -16,7 +16,6 @@ export interface Transport {
   readonly ca?: string[]
 }
 
-/** What a request contains. */
 export interface Sent {
   readonly method: string
   readonly headers: Readonly<Record<string, string>>

@@ -14,7 +14,6 @@ export interface ServerHosts {
   readonly settings: readonly string[]
 }
 
-/** Returns the block for an SSH configuration. */
 export function configBlock(servers: readonly ServerHosts[]): string {
   // The shortest ending also matches the hosts of the other servers.
   const ordered = servers.toSorted((a, b) => b.suffix.length - a.suffix.length)

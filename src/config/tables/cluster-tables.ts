@@ -1,7 +1,6 @@
 import { z } from 'zod'
 import { A_URL, accountName, AN_ACCOUNT, KEY_FACTS, nodeUrl, optionalPath } from '../key-facts.ts'
 
-/** `[node]`: this node. */
 export const nodeTable = z
   .strictObject({
     name: z.string().min(1).max(63).optional().register(KEY_FACTS, {

@@ -143,7 +143,6 @@ export function sourceOf({ kind }: CredentialTable): 'issuer' | 'oauth' | 'kerbe
   return ISSUED_KINDS.some((each) => each === kind) ? 'issuer' : 'oauth'
 }
 
-/** Returns whether any credential has this source. */
 export function usesSource(
   { credentials }: { readonly credentials: Readonly<Record<string, CredentialTable>> },
   source: ReturnType<typeof sourceOf>,

@@ -40,7 +40,6 @@ const repository = (description: string, example: string) =>
         'a URL that begins with https://, http:// or file:// and has no password, because users can read it',
     })
 
-/** `[ides]`: which IDEs are available. */
 export const idesTable = z
   .strictObject({
     directory: optionalPath({

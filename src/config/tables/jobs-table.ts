@@ -51,7 +51,6 @@ const shortestInterval = z.int().min(1).max(86_400).default(60).register(KEY_FAC
 // As the URL class writes hosts, with or without a port.
 const HOST = /^(\[[0-9a-f:.]+\]|[^\s/@:?#[\]]+)(:\d{1,5})?$/i
 
-/** `jobs.webhook_hosts` */
 const webhookHosts = z
   .array(z.string().regex(HOST))
   .default([])

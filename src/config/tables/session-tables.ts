@@ -1,7 +1,6 @@
 import { z } from 'zod'
 import { CLUSTER_NAME, KEY_FACTS, seconds, secondsOrNever } from '../key-facts.ts'
 
-/** `[sessions]`: timeouts, and limits for all sessions. */
 export const sessionsTable = z
   .strictObject({
     start_timeout_seconds: seconds(

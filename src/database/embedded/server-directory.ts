@@ -6,7 +6,6 @@ import type { ServerAccount } from './server-account.ts'
 import { pidInFile } from './postmaster.ts'
 import { assertSocketFits } from './server-command.ts'
 
-/** The paths of the built-in server. */
 export interface ServerDirectory {
   readonly root: string
   readonly data: string

@@ -1,7 +1,6 @@
 import type { JobKind } from '../../jobs/workbench-job.ts'
 import type { IdeName } from '../../config/ide-names.ts'
 
-/** The kinds of work: sessions and Workbench jobs. */
 export const WORK_KINDS = ['session', 'job'] as const
 
 export type WorkKind = (typeof WORK_KINDS)[number]
@@ -80,5 +79,4 @@ export interface KindUse {
   readonly cpuSeconds: number
 }
 
-/** A user's resource use in a period. */
 export type UserUse = Readonly<Record<WorkKind, KindUse>>

@@ -23,7 +23,6 @@ export interface RunningTotals {
   readonly sessions: number
   /** Jobs that were submitted to the Launcher and have not ended. */
   readonly jobs: number
-  /** Jobs that are waiting. */
   readonly waiting: number
   readonly cpuPercent: number
   readonly memoryBytes: number

@@ -15,7 +15,6 @@ export function shownFigures(total: { readonly busyGpuHours: number }): readonly
   return USAGE_FIGURES.filter((figure) => figure !== 'busyGpuHours' || total.busyGpuHours > 0)
 }
 
-/** A value for each figure. */
 export type UsageHours = Readonly<Record<UsageFigure, number>>
 
 /** What the rows of a report stand for. */

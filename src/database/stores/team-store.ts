@@ -30,7 +30,6 @@ const NOTE = `
     asker = case when repairs is distinct from $4 then asker end
   where name = $1`
 
-/** Returns the store of teams. */
 export function teamStore(database: Pick<Database, 'query'>): TeamStore {
   const changes = async (statement: string, ...values: unknown[]) =>
     (await database.query(statement, values)).length > 0

@@ -15,7 +15,6 @@ export const USER_COLUMNS = `users.user_name, users.uid::float8, users.is_inheri
   case when users.refresh_token is null then null when users.refresh_sign_in is null then 'offline' else 'session' end
     as renewal, users.version`
 
-/** A row of the table `users`. */
 export type UserRow = Columns<Omit<User, 'name' | 'lock' | 'person' | 'isErased' | 'publicId'>> & {
   readonly user_name: string
   readonly locked_at: Date | null

@@ -16,7 +16,6 @@ export const OWN_FILES = '/s/~'
  */
 export const OFFER_HEADER = 'atelier-files'
 
-/** A file in a folder of static files. */
 export interface FileAddress {
   /** Identifies the content of the folder. */
   readonly id: string

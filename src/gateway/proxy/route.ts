@@ -171,7 +171,6 @@ export function idePath(id: string, rest: string, keepsPrefix: boolean): string 
   return keepsPrefix ? `/s/${id}${rest}` : rest
 }
 
-/** Returns the path for the web app. */
 export function appPath(route: AppRoute): string {
   return route.keepsPrefix ? route.prefix + route.rest : route.rest
 }

@@ -121,7 +121,6 @@ export class Upgrades {
     }
   }
 
-  /** Closes the tunnels of one session. */
   close(sessionId: string): void {
     for (const [tunnel, { session }] of this.#open) {
       if (session.id === sessionId) tunnel.destroy()

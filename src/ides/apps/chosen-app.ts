@@ -16,7 +16,6 @@ export interface ChosenApp {
   readonly origin: string
 }
 
-/** The apps of the site, by name. */
 export type AppTables = ReadonlyMap<string, Config['apps'][string]>
 
 /**

@@ -1,6 +1,5 @@
 import type { AppField } from '../../config/tables/apps-table.ts'
 
-/** The values of an app's fields, by name. */
 export type FieldValues = Readonly<Record<string, string>>
 
 const LONGEST = 1000

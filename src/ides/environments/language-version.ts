@@ -34,7 +34,6 @@ export function isEnvironment({ language, source }: LanguageVersion): boolean {
  */
 export const DEFAULT_ID = 'default'
 
-/** One of `VERSION_SOURCES`. */
 type VersionSource = (typeof VERSION_SOURCES)[number]
 
 /** A version of Python or R that the account of a session can run. */
@@ -66,7 +65,6 @@ export interface LanguageVersion {
   readonly automaticIn?: readonly string[]
 }
 
-/** The public fields of a version. */
 export type VersionView = Pick<
   LanguageVersion,
   | 'id'
@@ -83,7 +81,6 @@ export type VersionView = Pick<
   readonly outsidePath?: true
 }
 
-/** Returns the public fields of a version. */
 export function versionJson({
   id,
   language,

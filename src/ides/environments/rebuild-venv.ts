@@ -6,7 +6,6 @@ import { execa } from 'execa'
 import { readVenv, type Venv } from './venv.ts'
 import { packageName, readPackages, requirementOf } from './venv-packages.ts'
 
-/** The request to rebuild a virtual environment. */
 export interface Rebuild {
   /** The absolute path of the environment. */
   readonly folder: string

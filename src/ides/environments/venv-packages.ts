@@ -10,7 +10,6 @@ const originSchema = z.object({
   dir_info: z.object({ editable: z.boolean().optional() }).optional(),
 })
 
-/** A package in a virtual environment. */
 export interface VenvPackage {
   readonly name: string
   readonly version: string | undefined

@@ -4,7 +4,6 @@ import type { BuiltInIde } from '../../config/ide-names.ts'
 import type { InstallOptions } from './options.ts'
 import type { InstallStep } from './steps.ts'
 
-/** What the steps of a build work with. */
 export interface InstallBuild {
   /** The build's folder at its final path. It is empty before the first step. */
   readonly directory: string
@@ -17,7 +16,6 @@ export interface InstallBuild {
   run(words: readonly [string, ...string[]], options?: RunOptions): Promise<string>
 }
 
-/** Options for one command of a build. */
 export interface RunOptions {
   readonly cwd?: string
   readonly environment?: Readonly<Record<string, string>>
@@ -26,7 +24,6 @@ export interface RunOptions {
   readonly signal?: AbortSignal
 }
 
-/** How to build a family. */
 export interface InstallPlan {
   /** Identifies the packages and how they are assembled. An existing build with the same recipe is kept. */
   readonly recipe: string

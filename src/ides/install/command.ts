@@ -3,7 +3,6 @@ import { kill } from 'node:process'
 import { execa } from 'execa'
 import { systemCode } from '../../errors.ts'
 
-/** A command of an installation. */
 interface InstallCommand {
   readonly words: readonly [string, ...string[]]
   readonly cwd: string

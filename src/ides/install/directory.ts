@@ -51,7 +51,6 @@ export async function linkedFrom(directory: string, build: string): Promise<stri
   return dirname(build) === (await realpath(directory)) ? undefined : build
 }
 
-/** Creates the folder of a new build. */
 export async function makeBuild(paths: FamilyPaths): Promise<string> {
   const build = await mkdtemp(paths.buildPrefix)
   await chmod(build, 0o755)

@@ -27,7 +27,6 @@ export const descriptionSchema = z.object({
   parts: z.array(
     z.object({
       name: z.enum(['jupyter', 'vscode', 'vscode-extensions', 'rstudio']),
-      /** The name of the build's folder. */
       folder: z.string().regex(/^\.[a-z]+-\w+$/),
       /** The oldest glibc on which it runs, as the number after "2.". */
       glibc: z.int(),

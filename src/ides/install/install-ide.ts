@@ -23,10 +23,8 @@ import { packStaticFiles } from '../static-files/pack.ts'
 import { vscodePlan } from '../vscode/install-vscode.ts'
 import { CommandFailed } from './command.ts'
 
-/** The plan for each family. */
 export type InstallPlans = Readonly<Record<IdeFamily, InstallPlan>>
 
-/** Returns the plans for these settings. */
 export function plansFor(options: Pick<InstallOptions, 'jupyter' | 'newestR'>): InstallPlans {
   return {
     jupyter: jupyterPlan(options.jupyter),

@@ -9,12 +9,10 @@ import type { Program } from '../ide.ts'
 /** IDEs that are installed together. JupyterLab and Jupyter Notebook share a Python environment. */
 export type IdeFamily = 'jupyter' | 'vscode' | 'rstudio'
 
-/** Returns the family that this IDE is installed with. */
 export function familyOf(name: BuiltInIde): IdeFamily {
   return name === 'jupyterlab' || name === 'jupyter-notebook' ? 'jupyter' : name
 }
 
-/** Returns the command with which users install an IDE. */
 export function installCommand(name: BuiltInIde): string {
   return ownCommand(`ide install ${name}`)
 }
@@ -51,7 +49,6 @@ export const INSTALLED_FILE = 'installed.json'
 const schema = z.object({
   /** What the build was made from. If the plan has another recipe, the IDE is built again. */
   recipe: z.string(),
-  /** The versions of the IDEs in the build, by name. */
   versions: z.record(z.string(), z.string()),
 })
 
@@ -101,7 +98,6 @@ export function whyBroken(build: string): Promise<string | undefined> {
   return lostPython(join(build, 'venv'))
 }
 
-/** Returns the path of an IDE in a build. */
 export function programIn(
   build: string,
   name: BuiltInIde,

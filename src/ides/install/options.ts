@@ -19,7 +19,6 @@ export interface JupyterChoice {
   readonly versions: 'tested' | 'newest'
 }
 
-/** The options of an installation. */
 export interface InstallOptions {
   readonly ide: BuiltInIde
   /** Where to install IDEs: `dataPaths(config).ides`. */

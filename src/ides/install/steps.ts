@@ -4,7 +4,6 @@ export interface InstallProgress {
   readonly percent: number
 }
 
-/** A step of an installation. */
 export interface InstallStep {
   readonly title: string
   /** The measured duration on a small server, which determines the step's share of the progress. */

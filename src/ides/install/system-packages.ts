@@ -48,7 +48,6 @@ async function runAlone(build: InstallBuild, words: readonly [string, ...string[
   }
 }
 
-/** Returns whether root can install packages here. */
 export function canInstallPackages(build: InstallBuild): boolean {
   return build.root && packageManager(build.environment['PATH']) !== undefined
 }

@@ -86,7 +86,6 @@ async function showLines(
   await Promise.allSettled(all)
 }
 
-/** Returns a progress bar for a terminal, with the percentage. */
 export function progressBar(percent: number): string {
   const full = Math.round((BAR_CELLS * percent) / 100)
   return `${'█'.repeat(full)}${'░'.repeat(BAR_CELLS - full)} ${String(percent).padStart(3)} %`

@@ -19,7 +19,6 @@ export interface TrialSession {
   /** Sends a GET request, or a POST request if there is a body. Returns the response, and throws unless it is successful. */
   ask(path: string, body?: object, headers?: Readonly<Record<string, string>>): Promise<string>
   connect(path: string): WebSocket
-  /** Waits until the condition holds. */
   until(condition: () => boolean): Promise<void>
 }
 

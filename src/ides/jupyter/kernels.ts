@@ -6,10 +6,8 @@ const KERNEL = programText(new URL('kernel.sh', import.meta.url))
 const LIST_KERNELS = programText(new URL('list-kernels.sh', import.meta.url))
 const OFFER_KERNEL = programText(new URL('offer-kernel.py', import.meta.url))
 
-/** The program that starts a kernel for Python. */
 export const START_KERNEL = programText(new URL('start-kernel.py', import.meta.url))
 
-/** The arguments of R for a kernel. */
 export const R_KERNEL = [
   '--slave',
   '--no-init-file',

@@ -14,7 +14,6 @@ export interface StaticFolder {
   start(directory: string, names: readonly string[]): Promise<readonly string[]>
 }
 
-/** Returns the folders of static files that a build may have. */
 export async function staticFolders(
   build: string,
   family: IdeFamily,

@@ -15,7 +15,6 @@ import {
 /** The links to the current builds, and the builds themselves. Sessions keep their build after an update. */
 const BUILD = /^(?:jupyter|vscode|rstudio)$|^\.(?:jupyter|vscode|rstudio)-/
 
-/** The index of a build. */
 interface Build {
   readonly directory: string
   /** Changes with the index file. */
@@ -39,7 +38,6 @@ export class SharedFiles {
     this.#parts = parts
   }
 
-  /** Returns the ids of all folders. */
   async ids(): Promise<readonly string[]> {
     await this.#read()
     return [...new Set(this.#builds.flatMap(({ folders }) => folders.map(({ id }) => id)))]

@@ -14,7 +14,6 @@ const UNREACHABLE = 'The gallery of extensions is unreachable.'
 
 interface Fetch {
   readonly choice: ExtensionChoice
-  /** The command line of code-server. */
   readonly codeServer: readonly string[]
   /** The empty folder that gets the extensions. */
   readonly directory: string

@@ -11,7 +11,6 @@ import { exported, type Judged, judgeDirectives, reported } from './judge-direct
 
 const NAME_MOST = 100
 
-/** A request for a job that runs a script. */
 export type ScriptRequest = Pick<JobRequest, 'environment'> &
   OwnChoices & { readonly script: string }
 

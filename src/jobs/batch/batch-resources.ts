@@ -30,7 +30,6 @@ export interface Allowance {
   readonly offered: readonly Profile[]
 }
 
-/** What a batch script gets. */
 export interface BatchResources extends Omit<ChosenResources, 'cluster'> {
   /** The arguments of sbatch for its amounts. */
   readonly sbatch: readonly string[]

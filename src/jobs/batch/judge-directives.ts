@@ -75,7 +75,6 @@ export function exported(list: string): { values: Record<string, string>; names:
   }
 }
 
-/** Converts a directive for its user. */
 export function reported({ line, text, effect, reason }: Judged): ReportedDirective {
   const shown = text.replace(/(--export\b.[^=]*=).*/, '$1…')
   return { line, text: shown, effect, reason: reason ?? null }

@@ -9,7 +9,6 @@
  */
 export type Treatment = 'choice' | 'amount' | 'own' | 'free' | 'restricted' | 'ignored' | 'refused'
 
-/** An option of sbatch. */
 export interface SbatchOption {
   readonly name: string
   readonly letter: string | undefined
@@ -72,7 +71,6 @@ export function optionsNamed(name: string): readonly SbatchOption[] {
   return whole.length > 0 ? whole : OPTIONS.filter((option) => option.name.startsWith(name))
 }
 
-/** Returns the option with this letter. */
 export function optionWithLetter(letter: string): SbatchOption | undefined {
   return OPTIONS.find((option) => option.letter === letter)
 }

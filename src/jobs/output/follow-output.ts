@@ -8,7 +8,6 @@ const PIECE = 65_536
 /** Interval between checks for new output, in ms. */
 const LOOK_EVERY = 100
 
-/** A part of an output as text. */
 interface ToldOutput {
   readonly from: number
   /** Start of the next part. A client that reconnects continues here. */
@@ -16,7 +15,6 @@ interface ToldOutput {
   readonly pieces: readonly { readonly type: OutputType; readonly text: string }[]
 }
 
-/** The size of an output. */
 interface OutputSize {
   readonly lines: number
   readonly bytes: number

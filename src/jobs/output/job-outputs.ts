@@ -48,7 +48,6 @@ interface OutputTotals extends UsageTotals {
   readonly lastError?: string | undefined
 }
 
-/** The fields of a job that are needed to follow it. */
 interface FollowedJob {
   readonly id: string
   /** The id of its Launcher job; null while unknown. */

@@ -18,7 +18,6 @@ interface LineText {
   readonly to: number
 }
 
-/** Removes the line end. */
 export function withoutEnd(line: Buffer): Buffer {
   return line.at(-1) === LINE_END ? line.subarray(0, -1) : line
 }

@@ -4,7 +4,6 @@ const LINE_END = 10
 /** Enough to know whether a terminal shows anything in the line, in bytes. */
 const END = 1024
 
-/** The unfinished last line of an output. */
 export class OpenLine {
   #end = Buffer.alloc(0)
 

@@ -2,7 +2,6 @@ import { constants } from 'node:fs'
 import type { OutputFiles } from './output-files.ts'
 import { onStorage, openStored, type StoredFile } from './storage.ts'
 
-/** The open files of an output. */
 export interface OutputHandles {
   readonly output: StoredFile
   readonly streams: StoredFile
@@ -23,7 +22,6 @@ export async function openForReading(files: OutputFiles): Promise<OutputHandles>
   return openAll(files, constants.O_RDONLY)
 }
 
-/** Closes all files. */
 export async function closeHandles(handles: OutputHandles): Promise<void> {
   for (const handle of [handles.output, handles.streams, handles.lines]) await handle.close()
 }

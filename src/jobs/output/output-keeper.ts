@@ -56,7 +56,6 @@ const WRITE_AGAIN_MS = 1000
 interface KeeperParts {
   /** The id of the Workbench job. */
   readonly id: string
-  /** The id of its Launcher job. */
   readonly launcherJob: string
   readonly files: OutputFiles
   readonly launcher: Pick<LauncherClusters, 'get' | 'output'>

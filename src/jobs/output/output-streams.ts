@@ -7,7 +7,6 @@ import type { JobOutput } from '../../launcher/service/job.ts'
  */
 export const OUTPUT_STREAMS = ['stdout', 'stderr', 'mixed', 'notice', 'break'] as const
 
-/** The name of a stream. */
 export type OutputStreamName = (typeof OUTPUT_STREAMS)[number]
 
 /** The stream type that clients see. */

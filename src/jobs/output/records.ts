@@ -1,6 +1,5 @@
 import { OUTPUT_STREAMS, type OutputStreamName } from './output-streams.ts'
 
-/** Reads and writes records of a fixed size. */
 export interface RecordFormat<T> {
   /** Size of one record in bytes. */
   readonly size: number
@@ -89,7 +88,6 @@ export const USAGE_RECORD: RecordFormat<UsageRecord> = {
   },
 }
 
-/** Encodes records. */
 export function toBytes<T>(format: RecordFormat<T>, records: readonly T[]): Buffer {
   const bytes = Buffer.alloc(records.length * format.size)
   records.forEach((record, place) => format.write(record, bytes, place * format.size))

@@ -3,7 +3,6 @@ import { CHUNK, type OutputReader } from './output-reader.ts'
 import { shortenedLine, visibleLine } from './redrawn-line.ts'
 import { wholeCharacters } from './whole-characters.ts'
 
-/** A search in an output. */
 interface OutputSearch {
   readonly text: string
   /** The first line to search. */

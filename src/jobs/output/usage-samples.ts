@@ -30,7 +30,6 @@ export interface Measured {
   readonly memoryBytes: number
 }
 
-/** Adds a measurement to the summary. */
 export function withNext(before: Measured | undefined, newest: Measurement): Measured {
   return {
     newest,
@@ -39,7 +38,6 @@ export function withNext(before: Measured | undefined, newest: Measurement): Mea
   }
 }
 
-/** Converts the summary to a sample. */
 export function sampleOf(
   { newest, count, memoryBytes }: Measured,
   before: UsageRecord | undefined,

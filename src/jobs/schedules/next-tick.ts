@@ -4,7 +4,6 @@ import { latestTick, tickAfter } from './ticks.ts'
 /** Delay in ms after which a run counts as missed. */
 export const GRACE_MS = 60_000
 
-/** The next action for a schedule. */
 export type TickStep =
   | { readonly do: 'wait' }
   /** Start a job for this tick, then continue with the next one. */

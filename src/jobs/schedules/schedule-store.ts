@@ -2,7 +2,6 @@ import type { NewJob } from '../job-store.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 import type { Schedule, ScheduleChoice } from './schedule.ts'
 
-/** The fields of a new schedule. */
 export type NewSchedule = ScheduleChoice & Pick<Schedule, 'id' | 'user' | 'nextAt'>
 
 /** The fields that the owner can change. A new time also clears the last problem. */

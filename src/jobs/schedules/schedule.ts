@@ -3,7 +3,6 @@ import type { JobRequest } from '../workbench-job.ts'
 /** What to do about missed runs: skip them, or run once for all of them. */
 export const MISSED_RULES = ['skip', 'once'] as const
 
-/** A rule for missed runs. */
 type MissedRule = (typeof MISSED_RULES)[number]
 
 /**
@@ -13,7 +12,6 @@ type MissedRule = (typeof MISSED_RULES)[number]
  */
 export const OVERLAP_RULES = ['skip', 'allow'] as const
 
-/** A rule for overlapping runs. */
 type OverlapRule = (typeof OVERLAP_RULES)[number]
 
 /** The fields of a schedule that its owner sets. */
@@ -38,7 +36,6 @@ export interface Schedule extends ScheduleChoice {
   readonly nextAt: Date | null
   /** The last tick that ran. */
   readonly lastAt: Date | null
-  /** The id of the last job. */
   readonly lastJob: string | null
   /** Why the last tick did not run, as a sentence for the owner; null after a successful run. */
   readonly lastProblem: string | null

@@ -6,7 +6,6 @@ import { isListed, webhookProblem } from './webhook-url.ts'
 
 const TIMEOUT_MS = 10_000
 
-/** The result of sending a webhook. */
 export interface SentWebhook {
   /** The HTTP status of the response; null if there was none. */
   readonly status: number | null

@@ -10,7 +10,6 @@ export interface SecretSeeds {
   readonly before: string | null
 }
 
-/** Stores the seeds. */
 export interface SecretStore {
   /** Returns the user's seeds, and creates one on first use. */
   of(user: string): Promise<SecretSeeds>
@@ -39,7 +38,6 @@ export class WebhookSecrets {
     return this.#derived(user, await this.#store.of(user))
   }
 
-  /** Replaces the user's secret. */
   async replace(user: string): Promise<readonly [Buffer, ...Buffer[]]> {
     return this.#derived(user, await this.#store.replace(user))
   }

@@ -32,7 +32,6 @@ const LAST_DATA_MS = 2_000
 
 interface AgentServerParts {
   readonly key: Buffer
-  /** The path of the IDE's socket. */
   readonly socket: string
   readonly processes: Pick<SessionProcesses, 'usage' | 'ports'>
 }

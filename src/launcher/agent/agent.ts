@@ -17,7 +17,6 @@ const COPY_MS = 2000
 /** The signals that the agent passes on to its session. */
 export const SIGNALS = ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTERM', 'SIGUSR1', 'SIGUSR2'] as const
 
-/** The process in which the agent runs. */
 interface AgentContext {
   /** The arguments: `--`, then the command of the session. */
   readonly args: readonly string[]

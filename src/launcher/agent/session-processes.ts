@@ -44,7 +44,6 @@ export class SessionProcesses {
     if (pid !== undefined && startTime !== undefined) this.#leader = { pid, startTime }
   }
 
-  /** Returns the current processes. */
   readonly list = (): readonly Process[] => this.#of(listProcesses())
 
   /** Measures the resource usage since the last measurement. */

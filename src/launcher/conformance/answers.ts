@@ -9,7 +9,6 @@ const sequences = z
   .array(z.looseObject({ requestId: z.int().nonnegative(), seqId: z.int().nonnegative() }))
   .min(1)
 
-/** A job in a response. */
 const reportedJob = z.looseObject({
   id: z.string().min(1),
   status: z.enum(JOB_STATUSES),
@@ -25,10 +24,8 @@ const reportedJob = z.looseObject({
   lastUpdateTime: time.optional(),
 })
 
-/** A job as a plugin reports it. */
 export type ReportedJob = z.infer<typeof reportedJob>
 
-/** The response with the state of jobs. */
 export const jobsAnswer = z.looseObject({
   messageType: z.literal(RESPONSE.jobs),
   jobs: z.array(reportedJob),
@@ -40,7 +37,6 @@ export const someFieldsAnswer = z.looseObject({
   jobs: z.array(z.looseObject({ id: z.string().min(1) })),
 })
 
-/** A response with the status of a job. */
 export const statusAnswer = z.looseObject({
   messageType: z.literal(RESPONSE.status),
   id: z.string().min(1),
@@ -48,7 +44,6 @@ export const statusAnswer = z.looseObject({
   sequences,
 })
 
-/** The response to a control request. */
 export const controlAnswer = z.looseObject({
   messageType: z.literal(RESPONSE.control),
   operationComplete: z.boolean(),
@@ -84,7 +79,6 @@ export const networkAnswer = z.looseObject({
 
 const limit = z.looseObject({ type: z.string().min(1) })
 
-/** The response with the features of a Launcher cluster. */
 export const clusterInfoAnswer = z.looseObject({
   messageType: z.literal(RESPONSE.clusterInfo),
   supportsContainers: z.boolean(),

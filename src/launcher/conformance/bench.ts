@@ -9,7 +9,6 @@ import { Conversation } from './conversation.ts'
 import { expect } from './verdict.ts'
 import type { StartPlugin } from './running-plugin.ts'
 
-/** The options for checking a plugin. */
 export interface BenchOptions {
   readonly start: StartPlugin
   /** The account for the jobs. */
@@ -103,7 +102,6 @@ export class Bench {
     return conversation
   }
 
-  /** Kills all plugins. */
   async killAll(): Promise<void> {
     await Promise.all(this.#conversations.map((each) => each.kill()))
   }

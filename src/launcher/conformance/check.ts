@@ -9,7 +9,6 @@ export interface CheckParts {
   readonly jobs: Jobs
 }
 
-/** A requirement for plugins. */
 export interface Check {
   /** A short name, for the options --only and --skip. */
   readonly name: string

@@ -126,7 +126,6 @@ export class Conversation {
     await this.until(() => this.#ending, what)
   }
 
-  /** Sends a signal to the plugin. */
   signal(name: 'SIGTERM' | 'SIGKILL'): void {
     this.#plugin.signal(name)
   }

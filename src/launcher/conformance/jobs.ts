@@ -79,7 +79,6 @@ export class Jobs {
     return this.final(id)
   }
 
-  /** Returns the state of a job. */
   async get(id: string): Promise<ReportedJob> {
     const answer = await this.ask(REQUEST.get, id)
     const { jobs } = answerOf(answer, jobsAnswer, 'the state of a job')

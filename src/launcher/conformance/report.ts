@@ -12,7 +12,6 @@ export function verdictText({ name, behaviour, result, why, says }: Verdict): st
   return lines.join('\n    ')
 }
 
-/** Summarizes the results in a sentence. */
 export function summaryText(verdicts: readonly Verdict[]): string {
   const counts = countVerdicts(verdicts)
   const parts = [`${counts.pass} passed`, `${counts.fail} failed`]
@@ -39,7 +38,6 @@ export function sessionSupport(
   return { supported: false, message: `The plugin cannot run sessions. ${obstacle.why}` }
 }
 
-/** Counts the checks by result. */
 export function countVerdicts(verdicts: readonly Verdict[]): Record<Verdict['result'], number> {
   const counts = { pass: 0, fail: 0, 'not supported': 0, skipped: 0 }
   for (const { result } of verdicts) counts[result] += 1

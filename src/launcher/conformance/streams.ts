@@ -6,7 +6,6 @@ import type { Jobs } from './jobs.ts'
 import { answerOf, type Message, type Question } from './message.ts'
 import { expect } from './verdict.ts'
 
-/** The responses to a streaming request. */
 class AnswerStream<S extends z.ZodType> {
   readonly requestId: number
   readonly #plugin: Conversation
@@ -58,7 +57,6 @@ export function statusStream({ plugin, jobs }: StreamParts, id: string, more: ob
   return new AnswerStream({ plugin, question, schema: statusAnswer, what: 'a job status' })
 }
 
-/** Streams the resource usage of a job. */
 export function usageStream({ plugin, jobs }: StreamParts, id: string) {
   const question = jobs.about(REQUEST.usage, id)
   return new AnswerStream({

@@ -3,7 +3,6 @@ import { type Job, JOB_STATUSES, type JobNetwork, type JobOutput, type JobUsage 
 import type { SignInStep } from './launcher.ts'
 import type { LauncherStatus } from './launcher-status.ts'
 
-/** A job in a response. */
 export const job = z.looseObject({
   id: z.string(),
   cluster: z.string(),
@@ -19,7 +18,6 @@ export const job = z.looseObject({
   lastUpdateTime: z.string(),
 }) satisfies z.ZodType<Job>
 
-/** The addresses of a job in a response. */
 export const jobNetwork = z.object({
   host: z.string(),
   ipAddresses: z.array(z.string()),
@@ -54,10 +52,8 @@ export const signInStep = z.union([
   }),
 ]) satisfies z.ZodType<SignInStep>
 
-/** The body of an error response. */
 export const failure = z.object({ error: z.object({ code: z.string(), message: z.string() }) })
 
-/** The response with the status of the Launcher. */
 export const launcherStatus = z.object({
   status: z.enum(['Green', 'Yellow', 'Red']),
   uptimeSeconds: z.number(),
@@ -73,7 +69,6 @@ export const launcherStatus = z.object({
   ),
 }) satisfies z.ZodType<LauncherStatus>
 
-/** The response with the metrics of the plugins. */
 export const launcherMetrics = z.object({
   clusters: z.array(
     z.object({

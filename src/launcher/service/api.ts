@@ -17,7 +17,6 @@ import { runTeamOrder, type TeamFolderParts, teamOrder } from './team-folders.ts
 /** The query for a Launcher cluster: its name, `*` for all, or nothing for the default one. */
 const clusterQuery = z.object({ cluster: z.string().optional() })
 
-/** The query of an output stream. */
 const outputQuery = z.object({ type: z.enum(OUTPUT_TYPES).default('both') })
 
 // Normalized, because a plugin in Go exits if a time is invalid.
@@ -28,7 +27,6 @@ const knownNode = loadBalancerNode.extend({
 /** The body with the Launchers behind one load balancer. */
 const nodesBody = z.object({ nodes: z.array(knownNode).max(10_000) })
 
-/** The body of a sign-in with a password. */
 const passwordSignIn = z.object({
   user: z.string().min(1).max(256),
   password: z.string().min(1).max(4096),

@@ -65,7 +65,6 @@ export class ClusterJobs {
     this.#feed.start()
   }
 
-  /** Stops following the plugin. */
   async stop(): Promise<void> {
     await this.#feed.stop()
   }
@@ -97,7 +96,6 @@ export class ClusterJobs {
       .filter((job) => mayAccess(user, job) && mayAccess(of ?? '*', job) && isWantedJob(job, query))
   }
 
-  /** Returns the jobs of a user that match a query. */
   async list(user: User, query: JobQuery): Promise<readonly Job[]> {
     return (await this.listOwn(user, query)).map((job) => this.qualified(job))
   }

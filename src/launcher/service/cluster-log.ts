@@ -2,7 +2,6 @@ import type { Log } from '../../log.ts'
 
 type Write = (facts: object, text: string) => void
 
-/** The logger of one Launcher cluster. */
 export interface ClusterLog {
   readonly debug: Write
   readonly info: Write

@@ -47,7 +47,6 @@ export class ClusterVerbs {
     this.#log = log
   }
 
-  /** Returns the features of the Launcher cluster for a user. */
   async info(user: User): Promise<ClusterInfo> {
     const answer = await this.#plugin.request(clusterInfoRequest(user), RESPONSES.clusterInfo)
     const { messageType: _, requestId: __, responseId: ___, ...info } = answer
@@ -63,7 +62,6 @@ export class ClusterVerbs {
     }
   }
 
-  /** Returns the addresses of a running job. */
   async network(user: User, id: string): Promise<JobNetwork> {
     const request = networkRequest(await this.#jobs.own(user, id))
     const { host, ipAddresses, endpoints } = await this.#plugin.request(request, RESPONSES.network)

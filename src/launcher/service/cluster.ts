@@ -10,7 +10,6 @@ import { PluginProcess, type PluginProcessOptions } from './plugin-process.ts'
 import { nodesRequest, reloadRequest } from './plugin-requests.ts'
 import { type PluginVersion, RELOAD_ERROR, RESPONSES } from './protocol.ts'
 
-/** A Launcher cluster: its plugin and its name. */
 export interface ClusterOptions extends Omit<PluginProcessOptions, 'log'> {
   readonly name: string
   /** Whether the Launcher needs this cluster. If so, the Launcher does not start without its plugin. */
@@ -54,7 +53,6 @@ export class LauncherCluster {
     this.verbs = new ClusterVerbs({ plugin, jobs: this.jobs, log })
   }
 
-  /** The current state of its plugin. */
   get state(): PluginState {
     return this.#plugin.state
   }
@@ -117,7 +115,6 @@ function isSince(version: PluginVersion | null, since: { major: number; minor: n
 export interface ClusterReload {
   readonly cluster: string
   readonly outcome: 'read' | 'unsupported' | keyof Omit<typeof RELOAD_ERROR, 'none'>
-  /** The plugin's message. */
   readonly message: string
 }
 

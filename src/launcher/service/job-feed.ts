@@ -12,7 +12,6 @@ export type JobListener = (job: Job) => void
 /** The time between two attempts to follow a plugin, in ms. */
 const RETRY_AFTER = 500
 
-/** The dependencies of `JobFeed`. */
 interface JobFeedParts {
   readonly plugin: PluginProcess
   readonly readJob: (id: string) => Promise<Job | undefined>
@@ -36,7 +35,6 @@ export class JobFeed {
     this.#parts = parts
   }
 
-  /** Starts to follow the plugin. */
   start(): void {
     this.#following = this.#follow(this.#stopping.signal)
   }

@@ -56,12 +56,10 @@ const jobSpec = z
 /** The header `Idempotency-Key` of a submission, which becomes part of a tag. */
 const idempotencyKey = z.string().regex(/^[\x21-\x7e]{1,200}$/)
 
-/** The body of a control request. */
 const controlBody = z.object({ operation: z.enum(JOB_OPERATIONS) })
 
 const taskBody = z.object({ task: z.int().min(0) })
 
-/** The query for the end of a job's output. */
 const tailQuery = z.object({ bytes: z.coerce.number().int().min(1).max(1_048_576) })
 
 const several = z.union([z.string(), z.array(z.string())]).optional()

@@ -47,7 +47,6 @@ export const loadBalancerNode = z.object({
   status: text,
 })
 
-/** A node of a load-balanced Launcher. */
 export type LoadBalancerNode = z.infer<typeof loadBalancerNode>
 
 const int = z
@@ -130,7 +129,6 @@ export const sharedJobFields = {
   instanceId: text,
 }
 
-/** A port that a job serves. */
 export const jobPort = z.object({
   port: z.int().min(1).max(65_535),
   address: z.enum(['127.0.0.1', '::1']),
@@ -176,7 +174,6 @@ export const reportedJob = z
     return { ...withoutEmpty(reported), ...always, submissionTime, lastUpdateTime }
   })
 
-/** Removes empty values. */
 function withoutEmpty<T extends object>(fields: T): { [K in keyof T]?: NonNullable<T[K]> } {
   const isSet = ([, value]: [string, unknown]) =>
     value !== null &&
@@ -215,5 +212,4 @@ export const clusterInfo = z.looseObject({
   unenforcedLimits: z.array(z.string()).optional().catch(undefined),
 })
 
-/** The features of a Launcher cluster for a user. */
 export type ClusterInfo = z.output<typeof clusterInfo>

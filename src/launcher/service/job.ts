@@ -9,7 +9,6 @@ export const JOB_STATUSES = [
   'Canceled',
 ] as const
 
-/** The status of a job. */
 export type JobStatus = (typeof JOB_STATUSES)[number]
 
 /** Returns whether a job never leaves this status. */
@@ -117,7 +116,6 @@ export const INTERRUPTED_CODE = 'Interrupted'
 /** The `statusCode` of a job that has ended with an orderly shutdown of its server. */
 export const SHUTDOWN_CODE = 'Shutdown'
 
-/** One task of a job array. */
 export interface JobTask {
   readonly index: number
   readonly state: JobStatus
@@ -204,7 +202,6 @@ export function newClusterJobId(
   return clusterJobId === undefined || clusterJobId === row.clusterJobId ? {} : { clusterJobId }
 }
 
-/** A query for jobs, and the fields to return. */
 export interface JobQuery extends JobFilter {
   /** Only jobs of this user. */
   readonly user?: User | undefined
@@ -217,10 +214,8 @@ export interface JobQuery extends JobFilter {
 /** The operations that control a job. stop sends SIGTERM, kill sends SIGKILL, and cancel applies to Pending jobs. */
 export const JOB_OPERATIONS = ['suspend', 'resume', 'stop', 'kill', 'cancel'] as const
 
-/** One of `JOB_OPERATIONS`. */
 export type JobOperation = (typeof JOB_OPERATIONS)[number]
 
-/** The addresses of a running job. */
 export interface JobNetwork {
   readonly host: string
   readonly ipAddresses: readonly string[]
@@ -241,7 +236,6 @@ export interface JobPort {
   readonly listener: string
 }
 
-/** A piece of a job's output. */
 export interface JobOutput {
   readonly type: 'stdout' | 'stderr' | 'mixed'
   readonly output: string

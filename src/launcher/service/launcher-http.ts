@@ -69,12 +69,10 @@ export class LauncherHttp {
     await this.#agent.destroy()
   }
 
-  /** Returns a response as text. */
   async text(path: string, ask: Ask): Promise<string> {
     return (await this.#response(path, ask)).text
   }
 
-  /** Returns a JSON response with its headers. */
   async json<S extends z.ZodType>(
     path: string,
     schema: S,

@@ -104,7 +104,6 @@ export class LauncherJobs {
     }
   }
 
-  /** Returns the metrics that the plugins have reported. */
   metrics(): LauncherMetrics {
     const clusters = this.#all().map(({ name, state }) => ({
       cluster: name,

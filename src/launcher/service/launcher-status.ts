@@ -3,7 +3,6 @@ import { LATENCY_BUCKETS, type PluginReport, type PluginVersion } from './protoc
 /** The state of a Launcher cluster's plugin. It is Unavailable after several failed starts. */
 type ClusterState = 'Available' | 'Restarting' | 'Unavailable'
 
-/** The status of a Launcher cluster. */
 interface ClusterStatus {
   readonly name: string
   /** True for the cluster that runs jobs without an explicit cluster. */
@@ -64,7 +63,6 @@ export interface PluginMetrics {
   }
 }
 
-/** The current state of a plugin. */
 export interface PluginState {
   readonly isReady: boolean
   /** The API version of the plugin, or of its last process; null until it is known. */
@@ -78,7 +76,6 @@ export interface PluginState {
   readonly metrics: PluginMetrics
 }
 
-/** The metrics of the plugins of all Launcher clusters. */
 export interface LauncherMetrics {
   readonly clusters: readonly (PluginMetrics & {
     readonly cluster: string

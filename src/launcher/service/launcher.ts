@@ -52,7 +52,6 @@ export interface PromptAnswer {
 /** A user without an account, as the program of `launcher.account_program` reads it. */
 export interface NewUser {
   readonly user: string
-  /** The sign-in method. */
   readonly method: string
   /** The groups that the identity provider has sent. */
   readonly groups: readonly string[]
@@ -79,7 +78,6 @@ export interface Launcher {
   /** Returns the jobs in the default Launcher cluster that have all of these tags. `fields` must include `STATE_FIELDS`. */
   list(tags: readonly string[], fields?: readonly string[]): Promise<readonly Job[]>
   control(id: string, operation: JobOperation): Promise<void>
-  /** Returns the addresses of a running job. */
   network(id: string): Promise<JobNetwork>
   /**
    * Returns the ports on which processes of a running job listen now. Throws BAD_REQUEST if the plugin does not support
@@ -104,7 +102,6 @@ export interface LauncherClusters extends Pick<Launcher, 'get' | 'control' | 'ne
   /** Returns a client for a user, who only has access to their own jobs. `*` has access to all. */
   as(user: User): LauncherClusters
   status(): Promise<LauncherStatus>
-  /** Returns the metrics that the plugins have reported. */
   metrics(): Promise<LauncherMetrics>
   /** Returns the features of a Launcher cluster, or the default one, for the user. Throws NOT_FOUND if it does not exist. */
   clusterInfo(cluster?: string): Promise<ClusterInfo>

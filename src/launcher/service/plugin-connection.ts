@@ -207,7 +207,6 @@ function parse<S extends z.ZodType>(schema: S, message: unknown): z.output<S> {
   throw new ProtocolError(`the plugin sent an invalid response: ${z.prettifyError(result.error)}`)
 }
 
-/** Returns whether the plugin waits for acknowledgements. */
 function wantsPace(answer: unknown): boolean {
   return (
     typeof answer === 'object' &&

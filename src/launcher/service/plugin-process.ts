@@ -62,7 +62,6 @@ export class PluginProcess {
     return this.#outputForm ?? 'numbers'
   }
 
-  /** The current state of the plugin. */
   get state(): PluginState {
     return {
       isReady: this.#running !== undefined,
@@ -223,7 +222,6 @@ export function restartDelay(failures: number): number {
   return Math.min(100 * 2 ** Math.min(failures, 20), 30_000)
 }
 
-/** The options for one process of a plugin. */
 interface SpawnOptions {
   readonly command: string
   readonly args: readonly string[]
@@ -235,7 +233,6 @@ interface SpawnOptions {
   readonly log: ClusterLog
 }
 
-/** One process of a plugin. */
 interface RunningPlugin {
   readonly connection: PluginConnection
   /** Ends the plugin's input, which asks the plugin to exit. */

@@ -58,7 +58,6 @@ export function submitRequest({ environment, ...spec }: OwnJobSpec): PluginReque
   }
 }
 
-/** Requests one job. */
 export function getRequest(job: RequestedJob): PluginRequest {
   return { messageType: REQUEST.get, ...ofJob(job) }
 }
@@ -116,7 +115,6 @@ export function usageRequest(job: RequestedJob): PluginRequest {
   return { messageType: REQUEST.usage, ...ofJob(job), cancel: false }
 }
 
-/** Requests the addresses of a running job. */
 export function networkRequest(job: RequestedJob): PluginRequest {
   return { messageType: REQUEST.network, ...ofJob(job) }
 }
@@ -126,7 +124,6 @@ export function portsRequest(job: RequestedJob): PluginRequest {
   return { ...networkRequest(job), ports: true }
 }
 
-/** Requests the features of the Launcher cluster for a user. */
 export function clusterInfoRequest(user: User): PluginRequest {
   return { messageType: REQUEST.clusterInfo, ...by(user) }
 }
@@ -136,7 +133,6 @@ export function nodesRequest(nodes: readonly LoadBalancerNode[]): PluginRequest 
   return { messageType: REQUEST.loadBalancerNodes, ...by('*'), nodes }
 }
 
-/** Asks the plugin to reload its configuration. */
 export function reloadRequest(): PluginRequest {
   return { messageType: REQUEST.configReload, ...by('*') }
 }
@@ -179,9 +175,7 @@ export const request = z.discriminatedUnion('messageType', [
     tags: list(z.string()),
     /** Jobs must have one of these statuses, if there are any. */
     statuses: list(z.string()),
-    /** The earliest submission time. */
     startTime: time.nullish(),
-    /** The latest submission time. */
     endTime: time.nullish(),
     /** Return only these fields of each job, and its id. An empty list means all fields. */
     fields: list(z.string()),
@@ -242,7 +236,6 @@ export const request = z.discriminatedUnion('messageType', [
 /** A request as a plugin reads it. */
 export type Request = z.infer<typeof request>
 
-/** The request with this `messageType`. */
 export type RequestOf<Type extends Request['messageType']> = Extract<Request, { messageType: Type }>
 
 const CLUSTER_SEPARATOR = ':'

@@ -5,10 +5,8 @@ import { JOB_STATUSES } from './job.ts'
 /** The supported version of Posit's Launcher Plugin API. Plugins must have the same `major`. */
 export const API_VERSION = { major: 3, minor: 7, patch: 0 } as const
 
-/** A version of the API. */
 export const apiVersion = z.object({ major: z.int(), minor: z.int(), patch: z.int() })
 
-/** The API version of a plugin. */
 export type PluginVersion = z.output<typeof apiVersion>
 
 /** The values of `messageType` in requests to a plugin. */
@@ -47,7 +45,6 @@ export const RESPONSE = {
 /** The output streams of a job in requests. Responses use `mixed` for `both`. */
 export const OUTPUT_TYPES = ['stdout', 'stderr', 'both'] as const
 
-/** One of `OUTPUT_TYPES`. */
 export type OutputType = (typeof OUTPUT_TYPES)[number]
 
 /** The values of `errorType` in the response to a configuration reload. */

@@ -29,7 +29,6 @@ type PluginLimits = Omit<ClusterOptions, 'name' | 'isRequired' | 'command' | 'ar
 
 /** The options of the Launcher, with several Launcher clusters or with the plugin of a single one named Local. */
 type LauncherServiceOptions = {
-  /** The path of the Launcher's unix socket. */
   readonly socket: string
   /** The file with the key for requests. It is created if it does not exist. */
   readonly keyFile: string
@@ -115,7 +114,6 @@ function clustersOf(options: LauncherServiceOptions): readonly ClusterOptions[] 
 
 const WARN_EVERY_MS = 60_000
 
-/** The dependencies of `Gate`. */
 interface GateParts {
   readonly key: LauncherKey
   readonly uids: readonly number[]

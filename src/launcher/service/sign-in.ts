@@ -45,9 +45,7 @@ function unavailable(why: string): AtelierError {
   return new AtelierError('SIGN_IN_UNAVAILABLE', undefined, { cause: new Error(why) })
 }
 
-/** The options for signing users in. */
 export interface SignInOptions {
-  /** The PAM service. */
   readonly service: string
   /** Accounts with a smaller uid may not sign in. Root never may. */
   readonly minimumUid: number

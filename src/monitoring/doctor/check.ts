@@ -8,7 +8,6 @@ export type Area = (typeof AREAS)[number]
 
 export const RESULTS = ['ok', 'warning', 'failed', 'skipped'] as const
 
-/** The result of a check. */
 export interface Finding {
   readonly result: (typeof RESULTS)[number]
   /** What the check found, in a sentence. */
@@ -34,7 +33,6 @@ export interface Check {
   run(context: DoctorContext): Promise<Finding>
 }
 
-/** Everything is fine. */
 export const ok = (says: string): Finding => ({ result: 'ok', says })
 
 /** It works but could be better. */

@@ -2,7 +2,6 @@ import type { Check, Finding } from './check.ts'
 import type { DoctorContext } from './doctor-context.ts'
 import { CheckSkipped } from './check-skipped.ts'
 
-/** A check with its result. */
 export interface Examined extends Finding {
   readonly name: Check['name']
   readonly area: Check['area']

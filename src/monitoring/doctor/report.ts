@@ -40,7 +40,6 @@ function findingText({ name, result, says, mend }: Examined, width: number): str
   return mend === undefined ? line : `${line}\n    ${' '.repeat(width)}  → ${mend}`
 }
 
-/** Summarizes the results in a sentence. */
 export function summaryText(examined: readonly Finding[]): string {
   const counts = countResults(examined)
   const wrong = [

@@ -33,7 +33,6 @@ export type Metric<Source> = Declared &
       }
   )
 
-/** A value with its labels. */
 export type Reading<Value> = readonly [labels: Labels, value: Value]
 
 /** Converts a record to readings, with its keys as values of one label. */
@@ -41,7 +40,6 @@ export function by(label: string, counts: Readonly<Record<string, number>>): Rea
   return Object.entries(counts).map(([value, count]) => [{ [label]: value }, count])
 }
 
-/** Counts items by their labels. */
 export function count<T>(all: readonly T[], labelsOf: (each: T) => Labels): Reading<number>[] {
   const counted = new Map<string, [Labels, number]>()
   for (const each of all) {

@@ -2,7 +2,6 @@ import { isIPv6 } from 'node:net'
 import type { Config } from '../../config.ts'
 import { isLoopback } from '../../nodes/own-addresses.ts'
 
-/** The addresses at which a node listens. */
 interface Listening {
   /** The URL at which other nodes reach it. */
   readonly nodeUrl: string

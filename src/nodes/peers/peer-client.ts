@@ -53,7 +53,6 @@ export class PeerClient {
     })
   }
 
-  /** Returns the JSON response. */
   async get(peer: AskedPeer, path: string, signal: AbortSignal): Promise<unknown> {
     const body = await this.#ask(peer, path, signal)
     return body.json()
@@ -70,7 +69,6 @@ export class PeerClient {
     yield* fromLines(await this.#ask(peer, path, signal))
   }
 
-  /** Aborts all requests. */
   async close(): Promise<void> {
     await this.#agent.destroy()
   }

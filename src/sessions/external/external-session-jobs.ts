@@ -33,7 +33,6 @@ const FIND_PAUSE_MS = 200
 /** Most agents listen within this time after the start of their job, in ms. Until then, searches are frequent and cheap. */
 const LISTENS_WITHIN_MS = 1500
 
-/** The dependencies of `ExternalSessionJobs`. */
 interface ExternalSessionJobsParts {
   /** The name of the external cluster. */
   readonly cluster: string
@@ -45,7 +44,6 @@ interface ExternalSessionJobsParts {
   readonly agents: Pick<SessionAgents, 'find'>
   readonly heartbeats: Pick<Heartbeats, 'of' | 'askNow'>
   readonly store: Pick<SessionStore, 'some'>
-  /** Returns the key of a session's agent. */
   readonly keyOf: (session: Session) => Buffer
   /** Returns the addresses of the API for the command `atelier` on other hosts, preferred one first. */
   readonly addresses: () => readonly string[]

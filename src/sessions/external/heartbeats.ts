@@ -18,7 +18,6 @@ export interface Heartbeat {
   readonly since: number
 }
 
-/** The dependencies of `Heartbeats`. */
 interface HeartbeatsParts {
   readonly node: string
   readonly sessionCache: Pick<SessionCache, 'all'>

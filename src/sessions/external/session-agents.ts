@@ -12,7 +12,6 @@ const ATTEMPTS = 2
 
 type Address = Extract<Location, { kind: 'address' }>
 
-/** The fields that identify the agent of a session. */
 type AgentOwner = Pick<Session, 'id' | 'epoch'> & Partial<Pick<Session, 'location'>>
 
 /**

@@ -37,7 +37,6 @@ interface HelpersParts {
   readonly tag: string
   readonly launcher: Pick<Launcher, 'submit' | 'tail'> &
     Pick<LauncherClusters, 'find' | 'get' | 'control' | 'network'>
-  /** Returns the key of an agent. */
   readonly keyOf: (owner: { readonly id: string; readonly epoch: number }) => Buffer
   readonly uidOf: (user: string) => Promise<number>
   readonly log: Log

@@ -41,7 +41,6 @@ export function statusOf({ statusMessage, waitsFor }: SeenJob): string {
   return waitsFor || statusMessage
 }
 
-/** Returns the phase of a helper's job. */
 export function phaseOf(job: SeenJob): Phase {
   if (isFinalStatus(job.status)) return 'ended'
   if (job.status !== 'Pending') return 'running'

@@ -5,7 +5,6 @@ import type { Session, SharedApp } from '../session.ts'
 /** The users who can get access to web apps of others, as the administrator decides. Each value includes the ones before it. */
 type Sharing = Config['sessions']['share_apps']
 
-/** The part of a session that sharing needs. */
 type SharedSession = Pick<Session, 'id' | 'epoch' | 'sharedApps'>
 
 interface Viewer {

@@ -13,7 +13,6 @@ const FRESH_MS = 2_000
 /** Minimum interval between checks for a missing port, in ms. */
 const APART_MS = 500
 
-/** The fields of a session that a port check needs. */
 type PortOwner = Pick<Session, 'id' | 'epoch' | 'jobId' | 'state' | 'location'>
 
 interface Seen {

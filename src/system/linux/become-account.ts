@@ -18,7 +18,6 @@ declare global {
   }
 }
 
-/** The account to switch to. */
 interface NewIdentity {
   readonly name: string
   readonly uid: number

@@ -11,7 +11,6 @@ const SEVERITY_WORDS: Readonly<Record<Severity, string>> = {
   critical: 'Critical',
 }
 
-/** The form that publishes a notice to all users. */
 export function NoticeForm(): ReactNode {
   const create = useCreateNotice()
   const [text, setText] = useState('')

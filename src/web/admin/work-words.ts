@@ -3,7 +3,6 @@ import { JOB_KINDS } from '../../jobs/workbench-job.ts'
 import { IDE_NAMES, IDE_TITLES } from '../../config/ide-names.ts'
 import { KIND_LOOKS } from '../jobs/job-kinds.ts'
 
-/** The options of a filter by kind of work. */
 export const KIND_OPTIONS = [
   { value: '', label: 'Sessions and jobs' },
   { value: 'session', label: 'Sessions' },

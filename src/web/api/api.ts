@@ -29,7 +29,6 @@ export function isPendingError(error: unknown): error is ApiError {
   return error instanceof ApiError && error.isPending
 }
 
-/** The optional parts of a request. */
 interface RequestOptions {
   readonly body?: unknown
   /** Stays the same when a request is retried, so that the server runs it once. */

@@ -35,7 +35,6 @@ const ELSEWHERE_MS = 15_000
 
 const PAGE = 200
 
-/** Reads the signed-in user. */
 export function useMe(): UseQueryResult<Me> {
   return useRead(KEYS.me, '/me', {
     staleTime: Infinity,
@@ -167,7 +166,6 @@ export function useSession(id: string): UseQueryResult<SessionView> {
   })
 }
 
-/** Reads all pages of the list at `path`. */
 export async function allPages<T>(
   api: Pick<Api, 'request'>,
   path: string,

@@ -16,7 +16,6 @@ interface Services {
   readonly news: SignInNews
 }
 
-/** Passes the services to the components. */
 export const ServicesContext = createContext<Services | null>(null)
 
 /** Returns the services; throws outside their context. */

@@ -38,7 +38,6 @@ export class SessionCache {
     )
   }
 
-  /** Removes a session that was deleted. */
   async remove(id: string): Promise<void> {
     await this.#change(KEYS.sessions, (list: readonly SessionView[]) => withoutSession(list, id))
     await this.#queries.invalidateQueries({ queryKey: KEYS.session(id) })
@@ -61,7 +60,6 @@ export class SessionCache {
     this.#queries.setQueryData(KEYS.ides, ides)
   }
 
-  /** Stores the notices of administrators. */
   notices(notices: readonly NoticeJson[]): void {
     this.#queries.setQueryData(KEYS.notices, notices)
   }

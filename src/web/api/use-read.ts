@@ -13,7 +13,6 @@ import type { Items } from './session-view.ts'
 
 type Options<T> = Omit<UseQueryOptions<T>, 'queryKey' | 'queryFn'>
 
-/** Reads the response at a path of the API. */
 export function useRead<T>(
   queryKey: QueryKey,
   path: string,

@@ -1,4 +1,3 @@
-/** One entry of a folder. */
 export interface FileEntry {
   readonly name: string
   /** Does not begin with a slash if the path is not text. Nodes of release e6071a9 do not send it. */

@@ -35,7 +35,6 @@ export function shownEntries(
   }
 }
 
-/** Returns the path of an entry of a folder. */
 export function pathOf(folder: string, name: string): string {
   return folder.endsWith('/') ? folder + name : `${folder}/${name}`
 }

@@ -17,7 +17,6 @@ export interface HistoryFilter {
   readonly to: string | null
 }
 
-/** The filter that hides nothing. */
 export const NO_HISTORY_FILTER: HistoryFilter = {
   user: null,
   kind: null,

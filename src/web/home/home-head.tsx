@@ -7,7 +7,6 @@ import { useUnfinishedCount } from '../jobs/list/use-job-list.ts'
 import { useSchedules } from '../schedules/use-schedules.ts'
 import styles from './home-head.module.css'
 
-/** The parts of the home page. */
 export type HomeSection = 'sessions' | 'jobs' | 'schedules' | 'files'
 
 const SECTION_TITLES: Readonly<Record<HomeSection, string>> = {

@@ -8,7 +8,6 @@ import { NEWEST_FIRST, parseSort, type SessionSort } from './session-sort.ts'
 /** The values of the state filter: all that have not ended, all that have, or one state. */
 export const STATE_FILTERS = ['running', 'ended', ...SESSION_STATES] as const
 
-/** The filter and the order of the list of sessions. */
 export interface SessionFilter {
   readonly text: string
   readonly state: (typeof STATE_FILTERS)[number] | null

@@ -24,7 +24,6 @@ import { ForceStopDialog } from './force-stop-dialog.tsx'
 import { KeepDialog } from './keep-dialog.tsx'
 import { canServe, WebAppsDialog } from '../web-apps/web-apps-dialog.tsx'
 
-/** The menu of a session that has not ended. */
 export function RunningMenu({ session }: { session: SessionView }): ReactNode {
   const [asking, ask] = useDisclosure(false)
   const [keeping, keep] = useDisclosure(false)

@@ -9,7 +9,6 @@ import {
 } from '@tabler/icons-react'
 import type { JobKind } from '../../jobs/workbench-job.ts'
 
-/** The title, icon and colour of each kind of job. */
 export const KIND_LOOKS: Readonly<Record<JobKind, { title: string; icon: Icon; colour: string }>> =
   {
     r: { title: 'R script', icon: IconCircleLetterR, colour: 'cyan' },

@@ -5,7 +5,6 @@ import styles from './rows.module.css'
 import { firstSort, type Sort } from './sort.ts'
 import { Head } from '../shell/card-table.tsx'
 
-/** The header of the column with the checkboxes. */
 export const SELECT_HEAD = (
   <Head key="select" className={styles['select']}>
     <VisuallyHidden>Selected</VisuallyHidden>

@@ -1,4 +1,3 @@
-/** The order of a table. */
 export interface Sort<K extends string> {
   readonly by: K
   readonly descending: boolean

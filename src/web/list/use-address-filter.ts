@@ -7,7 +7,6 @@ const WRITE_AFTER_MS = 300
 
 /** Converts a filter to the query of an address and back. */
 interface AddressFilter<F> {
-  /** The path of the page. */
   readonly path: string
   readonly parse: (query: string) => F
   /** Returns the query without question mark; empty for the filter that hides nothing. */

@@ -6,7 +6,6 @@ import { ranMs } from '../jobs/job-words.ts'
 export interface JobNews {
   readonly title: string
   readonly body: string
-  /** The page to open. */
   readonly url: string
   /** False for a failure. */
   readonly isGood: boolean

@@ -22,7 +22,6 @@ const TABS_NAME = 'atelier-events-1'
 interface SessionNews {
   readonly title: string
   readonly body: string
-  /** The page to open. */
   readonly url: string
 }
 

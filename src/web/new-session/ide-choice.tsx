@@ -15,7 +15,6 @@ function isShown({ state }: IdeOffer): boolean {
   return state !== 'missing'
 }
 
-/** The choice of an IDE, each with its state. */
 export function IdeChoice({
   ides,
   offered,

@@ -2,7 +2,6 @@ import { Modal } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { NewSessionForm } from './new-session-form.tsx'
 
-/** The dialog for a new session. */
 export function NewSessionDialog({
   opened,
   onClose,

@@ -25,7 +25,6 @@ import { sessionsLeft, type SessionsLeft } from './sessions-left.ts'
 import { useVersionChoice, VersionChoice } from './version-choice.tsx'
 import { Problem } from '../shell/load-problem.tsx'
 
-/** The form for a new session. */
 export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNode {
   const ides = useIdes()
   const limits = useLimits()

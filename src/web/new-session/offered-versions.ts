@@ -1,7 +1,6 @@
 import { type Language, type VersionView } from '../../ides/environments/language-version.ts'
 import type { IdeName } from '../../config/ide-names.ts'
 
-/** An option of a select. */
 export interface VersionOption {
   readonly value: string
   readonly label: string

@@ -173,7 +173,6 @@ function LoadBar({ load }: { load: number }): ReactNode {
   )
 }
 
-/** The state of a node, as a word with an icon. */
 function NodeSign({ state }: { state: NodeState }): ReactNode {
   return <Sign look={LOOKS[state]} word={NODE_WORDS[state]} />
 }

@@ -15,7 +15,6 @@ import { StopDialog } from './stop-dialog.tsx'
 import { useNodeSessions } from './use-nodes.ts'
 import { CardTable } from '../shell/card-table.tsx'
 
-/** The sessions of a node, with their owners. */
 export function NodeSessions({ name, now }: { name: string; now: number }): ReactNode {
   const { data, error, refetch } = useNodeSessions(name)
   const sessions = data?.filter(({ state }) => !isFinal(state))

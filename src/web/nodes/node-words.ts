@@ -88,7 +88,6 @@ function drainNotices(node: Noticed, now: number): readonly string[] {
   return ['Has no sessions left and can be stopped.']
 }
 
-/** Returns the actions that apply to a node in its state. */
 export function nodeActions(
   node: Pick<NodeView, 'state' | 'draining'>,
 ): readonly ('drain' | 'undrain' | 'remove')[] {

@@ -26,7 +26,6 @@ export function inkOn(ground: Rgb): Rgb {
   return contrastOf(ground, BLACK) > contrastOf(ground, WHITE) ? BLACK : WHITE
 }
 
-/** Writes a colour in CSS syntax. */
 export function cssOf([red, green, blue]: Rgb): string {
   return `rgb(${red} ${green} ${blue})`
 }

@@ -15,7 +15,6 @@ const LIMITS = { most: 2_000_000, chunks: 60 }
 const RETRY_MS = 2000
 const GROW_EVERY_MS = 300
 
-/** The state of a job's output in the browser. */
 export interface WindowsState {
   readonly size: OutputSize | null
   /** The reason why visible lines could not be loaded; LineWindows retries automatically. */

@@ -17,7 +17,6 @@ export interface Geometry {
   readonly wrap: boolean
 }
 
-/** The beginning of the output. */
 export const START: Place = { at: 'line', line: 0, px: 0 }
 
 export function scrollHeightOf({ lines, meanPx }: Geometry): number {
@@ -29,14 +28,12 @@ export function isExact({ lines, meanPx, wrap }: Geometry): boolean {
   return !wrap && lines * meanPx <= MAX_SCROLL_PX
 }
 
-/** Returns the scroll bar position of a place. */
 export function scrollTopOf(place: Place, geometry: Geometry): number {
   const most = mostScrollTop(geometry)
   if (place.at === 'end') return most
   return clamp((place.line * geometry.meanPx + place.px) * scaleOf(geometry), 0, most)
 }
 
-/** Returns the place for a scroll bar position. */
 export function placeAt(scrollTop: number, geometry: Geometry): Place {
   const most = mostScrollTop(geometry)
   if (scrollTop >= most - 1) return { at: 'end' }

@@ -9,7 +9,6 @@ const LOST_AFTER_MS = 3000
 // Beyond the end of any output: the stream then reports only the size, and the visible lines are loaded separately.
 const BEYOND = 999_999_999_999_999
 
-/** The growing output of a job. */
 export interface JobOutput {
   readonly windows: LineWindows
   readonly state: WindowsState

@@ -12,7 +12,6 @@ export function homeOf({ versionPath }: Notebook): string {
   return versionPath.slice(0, versionPath.indexOf(UNSAVED_FOLDER))
 }
 
-/** Returns the folder that contains a notebook. */
 export function folderOf({ path }: Notebook): string {
   return path.slice(0, path.lastIndexOf('/')) || '/'
 }

@@ -106,7 +106,6 @@ export interface FieldView {
   readonly value: string
 }
 
-/** What the form shows for a draft. */
 export interface ResourceView {
   readonly clusters: readonly ClusterChoice[]
   /** Undefined until the clusters are known. */

@@ -2,11 +2,9 @@ import cronstrue from 'cronstrue'
 import { hasCronFields, invalidField, parseCron, plainCron } from '../../jobs/schedules/cron.ts'
 import { has24Hours } from '../format/format-moment.ts'
 
-/** A parsed cron expression. */
 interface CronReading {
   /** Such as `At 06:30, Monday through Friday`; null if the expression is invalid. */
   readonly words: string | null
-  /** The times of the next runs. */
   readonly next: readonly Date[]
   /** The reason why the expression is invalid; null if it is valid. */
   readonly problem: string | null

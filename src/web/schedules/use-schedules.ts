@@ -20,7 +20,6 @@ const KEY = ['schedules']
 const READ_MS = 20_000
 const RETRY_MS = 5000
 
-/** The body of the API request for a new schedule. */
 type ScheduleBody = ScheduleRules & { readonly request: JobBody }
 
 /** Changes to a schedule; missing fields stay as they are. */

@@ -1,7 +1,6 @@
 import { Paper, Stack, Title } from '@mantine/core'
 import { useId, type ReactNode } from 'react'
 
-/** A titled group of settings. */
 export function Section({ title, children }: { title: string; children: ReactNode }): ReactNode {
   const id = useId()
   return (

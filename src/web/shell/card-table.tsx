@@ -40,7 +40,6 @@ export function CardTable({
   )
 }
 
-/** The header cell of a column. */
 export function Head(props: ComponentProps<'th'>): ReactNode {
   return <th role="columnheader" scope="col" {...props} />
 }

@@ -23,7 +23,6 @@ export function QuestionDialog({
 }: DialogProps & {
   title: string
   children: ReactNode
-  /** The label of the confirm button. */
   button: string
   dangerous?: boolean
   pending: boolean

@@ -10,7 +10,6 @@ export function UsageBar({
   used: number
   /** The limit in the unit of `used`; null if there is none. */
   limit: number | null
-  /** The usage as text. */
   children: ReactNode
 }): ReactNode {
   return (

@@ -92,7 +92,6 @@ export function SignInPage(): ReactNode {
 
 const RETRY_MS = 3000
 
-/** Reads the sign-in method of the server. */
 function useSignInWays(): UseQueryResult<SignInWays> {
   return useRead(['sign-in-ways'], '/sign-in', {
     staleTime: Infinity,

@@ -31,7 +31,6 @@ export function withOutput(output: OutputText, chunk: string): OutputText {
   return { blocks: withLines(output.blocks, lines.map(finishedLine)), partial, escape }
 }
 
-/** Returns the whole output as one text. */
 export function outputAsText({ blocks, partial }: OutputText): string {
   return blocks.map(({ text }) => text).join('') + finishedLine(partial)
 }

@@ -1,7 +1,6 @@
 import type { Scope } from '../../auth/api-token.ts'
 import type { TokenView } from './token-view.ts'
 
-/** The scopes of a token with their descriptions. */
 export const SCOPE_WORDS: readonly { scope: Scope; title: string; allows: string }[] = [
   {
     scope: 'read',

@@ -9,7 +9,6 @@ import { KEYS } from '../api/session-cache.ts'
 import type { CreatedToken, NewToken, TokenView } from './token-view.ts'
 import { useChange, useItems } from '../api/use-read.ts'
 
-/** Reads the user's API tokens. */
 export function useTokens(): UseQueryResult<readonly TokenView[]> {
   return useItems(KEYS.tokens, '/tokens')
 }

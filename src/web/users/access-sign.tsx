@@ -24,7 +24,6 @@ const LOOKS: Readonly<Record<UserJson['access'], SignLook & { readonly word: str
 
 const UNCONFIRMED = { icon: IconAlertTriangle, tone: 'warn' } as const
 
-/** Whether a user has access, and with which role. */
 export function AccessSign({
   user,
 }: {

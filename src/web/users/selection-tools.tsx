@@ -5,7 +5,6 @@ import { LIST_BYTES } from '../../auth/users/name-list.ts'
 import { useMay } from '../admin/use-may.ts'
 import { CHANGES, ChangeUsersDialog } from './change-users-dialog.tsx'
 
-/** A file with user names. */
 export interface ListFile {
   readonly name: string
   readonly bytes: Uint8Array

@@ -15,7 +15,6 @@ const SLOW_MS = 60_000
 /** A port on which a program of a session listens, such as a web app. */
 interface WebAppPort {
   readonly port: number
-  /** The name of the program's process. */
   readonly process: string
   /** The script or tool and its folder. Nodes of older releases send none. */
   readonly title?: string

@@ -5,7 +5,6 @@ import { isatty } from 'node:tty'
 const STDERR = 2
 const [SSH_MSG_DISCONNECT, SERVICE_NOT_AVAILABLE] = [1, 7]
 
-/** Shows the messages of the proxy to the user of ssh. */
 export class Messages {
   /** True if standard error is the null device, as ssh arranges with ControlPersist. The terminal then takes its place. */
   readonly isDiscarded = fstatSync(STDERR).isCharacterDevice() && !isatty(STDERR)

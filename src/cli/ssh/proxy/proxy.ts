@@ -31,7 +31,6 @@ interface ProxyContext {
   readonly input: Readable
   readonly output: Writable
   readonly say: (line: string) => void
-  /** Shows a warning of the session. */
   readonly warn: (line: string) => void
 }
 

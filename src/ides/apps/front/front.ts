@@ -12,7 +12,6 @@ import { answersWithoutSecret } from './open-port.ts'
 import { EXPOSED, type FrontSettings, READY_PATH, SECRET_VARIABLE } from './protocol.ts'
 import { webBackend } from './web-backend.ts'
 
-/** The process in which the front runs. */
 interface FrontContext {
   readonly settings: FrontSettings
   /** The script for bash that becomes the app. */

@@ -12,7 +12,6 @@ export interface FrontSettings {
   readonly build?: string
 }
 
-/** An RStudio Server. */
 export interface ServerSettings {
   readonly file: string
   /** The program that runs R; null if its place is unknown. */
@@ -57,5 +56,4 @@ export interface LostWorkspace {
 /** The folder below the home directory in which each RStudio session has a folder with its id as the name. */
 export const STATES = '.local/share/atelier/rstudio'
 
-/** Environment variables by name. */
 export type Environment = Readonly<Record<string, string | undefined>>

@@ -7,7 +7,6 @@ interface ServerPlaces {
   readonly socketPath: string
   /** The server's folder for sockets. */
   readonly data: string
-  /** The folder of the server's other files. */
   readonly folder: string
   readonly sessionConfig: string
   /** The programs that start rsession and R; null lets the server find them. */
@@ -45,7 +44,6 @@ export function serverOptions(places: ServerPlaces): Readonly<Record<string, str
   }
 }
 
-/** The names of all options. */
 export const SERVER_OPTIONS = Object.keys(
   serverOptions({
     user: '',

@@ -10,7 +10,6 @@ const [SESSION, IGNORED] = [3, 30]
 /** Shells ignore SIGTTOU only if they control jobs, and so not while they run a script. */
 const SIGTTOU_BIT = 1 << 21
 
-/** An interactive shell. */
 export interface Shell {
   readonly terminal: string
   /** Distinguishes the terminal from earlier ones with the same path. */

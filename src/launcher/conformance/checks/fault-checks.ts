@@ -13,7 +13,6 @@ const UNKNOWN_TYPE = 999
 const MANY = 200
 const MEBIBYTE = 1_048_576
 
-/** Checks for unexpected input. */
 export const faultChecks: readonly Check[] = [
   {
     name: 'unknown-message',

@@ -7,7 +7,6 @@ import { expect } from '../verdict.ts'
 
 const HOUR = 3_600_000
 
-/** Checks for finding jobs. */
 export const listChecks: readonly Check[] = [
   {
     name: 'get',
@@ -127,7 +126,6 @@ export const listChecks: readonly Check[] = [
   },
 ]
 
-/** Returns the ids of the jobs that match a filter. */
 async function list(jobs: CheckParts['jobs'], filter: object): Promise<string[]> {
   const answer = answerOf(await jobs.ask(REQUEST.get, '*', filter), jobsAnswer, 'a list of jobs')
   return answer.jobs.map(({ id }) => id)

@@ -9,7 +9,6 @@ const BOTH = 'echo out; echo err >&2'
 const LINES = 20_000
 const LINE = 'a line of output that is long enough, with ä, € and 𝄞'
 
-/** Checks for the output of jobs. */
 export const outputChecks: readonly Check[] = [
   {
     name: 'output-stdout',

@@ -11,7 +11,6 @@ const AWAY = 2_000
 
 type Ending = 'hang up' | 'SIGTERM' | 'SIGKILL'
 
-/** Checks for restarts of the plugin. */
 export const restartChecks: readonly Check[] = [
   {
     name: 'input-end',

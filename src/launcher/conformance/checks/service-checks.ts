@@ -17,7 +17,6 @@ const reloadAnswer = z.looseObject({
 /** For how many intervals to wait for metrics. */
 const INTERVALS = 5
 
-/** Checks for other requests of a Launcher. */
 export const serviceChecks: readonly Check[] = [
   {
     name: 'network',

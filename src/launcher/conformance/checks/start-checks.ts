@@ -12,7 +12,6 @@ const version = z.looseObject({
   version: z.looseObject({ major: z.int(), minor: z.int(), patch: z.int() }),
 })
 
-/** Checks for the start of a plugin and its description. */
 export const startChecks: readonly Check[] = [
   {
     name: 'bootstrap',

@@ -6,7 +6,6 @@ import { expectError } from '../message.ts'
 import { expectCounting, statusStream } from '../streams.ts'
 import { expect } from '../verdict.ts'
 
-/** Checks for the status of jobs. */
 export const statusChecks: readonly Check[] = [
   {
     name: 'status-present',

@@ -5,7 +5,6 @@ import { errorIn, expectError } from '../message.ts'
 import { wholeOutput } from '../streams.ts'
 import { expect } from '../verdict.ts'
 
-/** Checks for submitting jobs. */
 export const submitChecks: readonly Check[] = [
   {
     name: 'submit',

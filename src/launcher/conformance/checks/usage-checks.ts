@@ -5,7 +5,6 @@ import { expectError } from '../message.ts'
 import { expectCounting, usageStream } from '../streams.ts'
 import { expect } from '../verdict.ts'
 
-/** Checks for the resource usage of jobs. */
 export const usageChecks: readonly Check[] = [
   {
     name: 'usage',

@@ -12,7 +12,6 @@ const NOT_CONNECTED = /got select error \((Connection refused|No route to host)\
 /** The master may have seen the request. */
 const NO_ANSWER = /commlib error|unable to (send message to|contact) qmaster|failed receiving gdi/
 
-/** Runs the commands of Grid Engine. */
 export class Commands {
   readonly #run: PluginContext['run']
   readonly #prefix: readonly string[]

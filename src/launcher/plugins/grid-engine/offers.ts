@@ -9,7 +9,6 @@ const MIB_PER_UNIT: Readonly<Record<string, number>> = { M: 1, G: 1024, T: 1024 
 /** The time limit of each queue in seconds; undefined if it has none. */
 type TimeLimits = ReadonlyMap<string, number | undefined>
 
-/** The dependencies of `Offers`. */
 interface OffersParts {
   readonly commands: Pick<Commands, 'ask'>
   readonly settings: PluginContext['settings']

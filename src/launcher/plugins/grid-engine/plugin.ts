@@ -20,7 +20,6 @@ const CONTROLS: Readonly<Record<Exclude<Operation, 'stop'>, readonly string[]>> 
   cancel: ['qdel'],
 }
 
-/** Returns Grid Engine as a batch system for the kit. */
 export function gridEngine(context: PluginContext): BatchSystem {
   const commands = new Commands(context)
   const offers = new Offers({ commands, settings: context.settings })

@@ -151,7 +151,6 @@ export class KubernetesApi {
     return Promise.race([outcome, limit]).catch(() => false)
   }
 
-  /** Closes all connections. */
   async close(): Promise<void> {
     await this.#connection?.dispatcher.destroy()
   }

@@ -14,7 +14,6 @@ interface VolumeParts {
 
 const NOT_FOUND = 404
 
-/** Returns the name of a user's claim. */
 export function claimName({ claim }: Pick<HomeVolume, 'claim'>, user: string): string {
   return claim.replace('{user}', simplifiedName(user))
 }

@@ -11,7 +11,6 @@ import type { ApiEvent, ApiJob, ApiPod, ContainerStatus } from './objects.ts'
 import { CONTAINER } from './pod-patch.ts'
 import { short, waitSentence } from './wait-reasons.ts'
 
-/** The state of a job for the Launcher. */
 const jobState = z.object({
   status: z.enum(JOB_STATUSES),
   statusMessage: z.string(),
@@ -33,7 +32,6 @@ export interface SeenPod {
   readonly hasStarted?: boolean
 }
 
-/** All that is known about a job. */
 interface Seen {
   readonly job: ApiJob
   readonly pods: readonly SeenPod[]

@@ -33,12 +33,10 @@ export function isHelper({ tags }: { readonly tags: readonly string[] }): boolea
 
 const OWNER = 'atelier'
 
-/** Selects all our objects of a Launcher cluster. */
 export function selectorOf(cluster: string): string {
   return `app.kubernetes.io/managed-by=${OWNER},${MARKS.cluster}=${cluster}`
 }
 
-/** Returns the labels of a job's objects. */
 export function labelsOf({
   record: { id, user },
   cluster,
@@ -49,7 +47,6 @@ export function labelsOf({
   return { ...userLabels(user, cluster), [MARKS.id]: id }
 }
 
-/** Returns the labels of a user's objects. */
 export function userLabels(user: string, cluster: string) {
   const isLabel = /^[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?$/.test(user)
   return {

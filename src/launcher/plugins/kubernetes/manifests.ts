@@ -11,7 +11,6 @@ import { CONTAINER, patched, withInitDefaults } from './pod-patch.ts'
 import { dollars, INPUT_KEY, isSession, podProgram, type ProgramParts } from './pod-program.ts'
 import { homeWarning } from './user-mounts.ts'
 
-/** What the objects of a job are made of. */
 export interface JobParts extends ProgramParts {
   readonly record: JobRecord
   readonly choices: Choices

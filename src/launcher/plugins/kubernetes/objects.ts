@@ -109,14 +109,12 @@ export const podMetrics = z.object({
   containers: list(z.object({ name: text, usage: texts })),
 })
 
-/** One page of a list. */
 export const pageOf = <S extends z.ZodType>(item: S) =>
   z.object({
     metadata: z.object({ resourceVersion: text, continue: text }).prefault({}),
     items: list(item),
   })
 
-/** One line of a watch. */
 export const watchLine = z.object({ type: z.string(), object: z.json() })
 
 /** The answer to a request that failed. */

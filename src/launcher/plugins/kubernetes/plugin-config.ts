@@ -201,7 +201,6 @@ const kubernetesConfig = z
     }
   })
 
-/** The plugin's own configuration file. */
 export type KubernetesConfig = z.output<typeof kubernetesConfig>
 
 /** Reads the configuration file. Without one, all settings have their defaults. Throws a PluginConfigError that names the mistake. */

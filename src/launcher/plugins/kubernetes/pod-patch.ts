@@ -61,7 +61,6 @@ export function patchedPaths(patch: unknown): readonly string[] {
   return objectsOf(ownContainer(patch)['volumeMounts']).map((each) => String(each['mountPath']))
 }
 
-/** Returns the volumes that a patch adds. */
 export function patchedVolumes(patch: unknown): readonly JsonObject[] {
   return objectsOf(fieldsOf(fieldsOf(patch)['spec'])['volumes'])
 }

@@ -2,7 +2,6 @@ import { execa } from 'execa'
 
 const LOOKUP_MS = 10_000
 
-/** A group of a user. */
 export interface Group {
   readonly name: string
   readonly gid: number

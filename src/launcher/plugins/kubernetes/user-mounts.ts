@@ -4,7 +4,6 @@ import { claimName } from './home-volume.ts'
 import type { Mount, PodSettings } from './plugin-config.ts'
 import { patchedPaths } from './pod-patch.ts'
 
-/** A mount with the user's name inserted. */
 export type PodMount = Pick<Mount, 'path'> & Partial<Mount>
 type User = Pick<Account, 'name' | 'home'>
 
@@ -69,7 +68,6 @@ export function mountsOf(settings: PodSettings, user: User): readonly PodMount[]
   return hasHome ? configured : [{ path: home, empty: true }, ...configured]
 }
 
-/** Inserts the user's name into a mount. */
 export function forUser(mount: Mount, { name }: User): PodMount {
   const inserted = (text: string) => text.replaceAll('{user}', () => name)
   const texts = (['claim', 'nfs', 'host_path', 'sub_path'] as const).flatMap((key) => {

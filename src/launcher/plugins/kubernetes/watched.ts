@@ -19,7 +19,6 @@ interface WatchedParts<S extends ObjectSchema> {
   readonly api: KubernetesApi
   readonly path: string
   readonly schema: S
-  /** Selects objects by their labels. */
   readonly labelSelector?: string
   /** Whether to report only what happens from now on, and not the objects that exist already. */
   readonly onlyNew?: boolean

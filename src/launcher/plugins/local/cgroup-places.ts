@@ -101,7 +101,6 @@ export function unitPlaces(unitCgroup: string, selfCgroup: string, mountinfo: st
   })
 }
 
-/** The file with the cgroups of this process. */
 export const OWN_CGROUPS = '/proc/self/cgroup'
 
 /**
@@ -138,7 +137,6 @@ function placesIn<T>(
   }
 }
 
-/** The file with the mounts that this process sees. */
 export const MOUNTS = '/proc/self/mountinfo'
 
 interface Mount {

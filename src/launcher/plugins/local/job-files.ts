@@ -165,7 +165,6 @@ export class PrivateDirectories {
     return join(this.#root, id)
   }
 
-  /** Returns the path of the job's socket. */
   socket(id: string): string {
     return join(this.#root, id, 'ide.sock')
   }

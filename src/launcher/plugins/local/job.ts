@@ -41,7 +41,6 @@ const END_LIMIT = 5_000
 /** The time between two notes that a job still runs, in ms. */
 const NOTE_EVERY = 30_000
 
-/** The dependencies of `LocalJob`. */
 interface LocalJobParts {
   readonly directory: JobDirectory
   readonly record: JobRecord
@@ -207,7 +206,6 @@ export class LocalJob {
     this.#parts.directory.withdraw()
   }
 
-  /** Deletes the files of the job. */
   remove(): void {
     this.#parts.directory.remove()
   }

@@ -34,7 +34,6 @@ const EXPIRE_EVERY = 60_000
 
 const JOB_ID = /^[0-9a-z]{12}$/
 
-/** The dependencies of `LocalJobs`. */
 interface LocalJobsParts {
   readonly scratchPath: string
   readonly ownUid: number
@@ -184,7 +183,6 @@ export class LocalJobs {
     return this.find({ jobId: id, username: '*' })
   }
 
-  /** Returns the path of the job's socket. */
   socket(id: string): string {
     return this.#private.socket(id)
   }

@@ -2,7 +2,6 @@ import type { Log } from '../../../log.ts'
 import { listProcesses, type Process, readJobDirectory, sweep } from '../kit/processes.ts'
 import type { TrackingCgroups } from './tracking-cgroups.ts'
 
-/** The dependencies of `Orphans`. */
 interface OrphansParts {
   /** The folder with the private directories of our jobs, which distinguishes them from jobs of other Ateliers. */
   readonly root: string

@@ -21,7 +21,6 @@ import { jobOutput } from './job-output.ts'
 import { servedPorts } from '../kit/served-ports.ts'
 import { cgroupOfScratch, TrackingCgroups, UnitCgroups } from './tracking-cgroups.ts'
 
-/** The options of the local plugin. */
 export interface LocalPluginOptions extends ServerOptions {
   /** The directory for jobs. As root, all accounts must be able to enter the directories above it. */
   readonly scratchPath: string

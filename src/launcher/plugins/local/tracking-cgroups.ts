@@ -64,7 +64,6 @@ export class TrackingCgroups {
     }
   }
 
-  /** Returns the processes in a job's cgroup. */
   pids(folder: string | undefined): number[] {
     return folder === undefined ? [] : pidsIn(folder)
   }
@@ -144,7 +143,6 @@ export class UnitCgroups {
   }
 }
 
-/** The dependencies of `JobConfinement`. */
 interface JobConfinementParts {
   readonly directory: Pick<JobDirectory, 'readCgroups' | 'readTracking'>
   readonly cgroups: JobCgroups
@@ -161,7 +159,6 @@ export class JobConfinement {
     this.#parts = parts
   }
 
-  /** Returns the processes in these cgroups. */
   pids(): ReadonlySet<number> {
     return new Set([
       ...this.#parts.tracking.pids(this.#trackingFolder),

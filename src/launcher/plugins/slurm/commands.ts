@@ -12,7 +12,6 @@ export type Outcome =
   | { readonly kind: 'done'; readonly stdout: string; readonly stderr: string }
   | { readonly kind: 'refused' | 'unreached' | 'unknown'; readonly message: string }
 
-/** The result of a process. */
 interface Ended {
   readonly exitCode?: number | undefined
   readonly timedOut: boolean
@@ -86,7 +85,6 @@ interface CommandOptions {
   readonly slurmConf: string | undefined
 }
 
-/** The commands of Slurm that the plugin runs. */
 type SlurmCommand =
   | 'sbatch'
   | 'squeue'

@@ -4,7 +4,6 @@ import { notStartedSentence, waitSentence } from './wait-reasons.ts'
 import { noFolderSentence } from '../kit/batch/verdict.ts'
 import { signalSentence } from '../kit/job-record.ts'
 
-/** The state of a job for the Launcher. */
 interface JobState {
   readonly status: JobStatus
   readonly statusMessage: string

@@ -1,7 +1,6 @@
 import { markIn } from './comment.ts'
 import { parseDuration } from './offers.ts'
 
-/** A job as Slurm reports it. */
 export interface SeenJob {
   /** Slurm's word, such as `OUT_OF_MEMORY`. */
   readonly state: string
@@ -20,7 +19,6 @@ export interface SeenJob {
   readonly endsAt: number
 }
 
-/** A job with its id and owner. */
 export interface OwnedJob extends SeenJob {
   readonly slurmId: string
   readonly uid: number
@@ -32,7 +30,6 @@ export interface OwnedJob extends SeenJob {
   readonly mark?: string | undefined
 }
 
-/** A job in Slurm's queue. */
 export interface QueuedJob extends OwnedJob {
   readonly submittedAt: number
   readonly queue: string

@@ -31,7 +31,6 @@ export class NodeAddresses {
   }
 }
 
-/** Parses the address of a node in the output of scontrol. */
 function parseAddresses(text: string): string[] {
   const [, address = ''] = / NodeAddr=(\S+)/.exec(text) ?? []
   return address === '' || address === '(null)' ? [] : [address]

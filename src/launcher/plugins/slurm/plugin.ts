@@ -6,7 +6,6 @@ import { NodeAddresses } from './node-addresses.ts'
 import { readSlurmConfig } from './plugin-config.ts'
 import { Slurm } from './system.ts'
 
-/** The options of the Slurm plugin. */
 interface SlurmPluginOptions extends BatchPluginOptions {
   /** The directory of Atelier, which is the same on compute nodes unless the configuration file says otherwise. */
   readonly installation: string

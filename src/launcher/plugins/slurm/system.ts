@@ -48,7 +48,6 @@ const SCANCEL: Readonly<Record<Operation, readonly string[]>> = {
 /** The errors after which squeue may list too few jobs and still exit with 0. Others, such as about slurm.conf, are harmless. */
 const INCOMPLETE = /Invalid user|slurm_load_jobs error/
 
-/** The dependencies of `Slurm`. */
 interface SlurmParts {
   readonly commands: SlurmCommands
   readonly features: Pick<ClusterFeatures, 'check' | 'answer'>
@@ -152,7 +151,6 @@ const INTERRUPTIONS: Readonly<Record<string, ListedJob['interruption']>> = {
   CANCELLED: 'removal',
 }
 
-/** Converts a job for the kit. */
 export function listedJob(job: OwnedJob): ListedJob {
   const { status, statusMessage: message, statusCode, exitCode } = jobState(job)
   const { slurmId: id, uid: owner, host, mark, task, requeues } = job

@@ -11,7 +11,6 @@ const CHAIN =
 const SELF_SIGNED =
   'Browsers show a warning too, so replace it with a certificate from an authority. To test Atelier with this one, copy it to /usr/local/share/ca-certificates/atelier-site.crt and run update-ca-certificates.'
 
-/** Checks the certificate at the public address. */
 export const publicCertificate: Check = {
   name: 'certificate-public',
   area: 'sessions',

@@ -7,7 +7,6 @@ import { trustedCertificates } from '../../../system/trusted-certificates.ts'
 /** How long a response may take, in ms. */
 const ANSWER_MS = 15_000
 
-/** A response with its body. */
 export interface Answer {
   readonly status: number
   readonly headers: IncomingMessage['headers']
@@ -88,7 +87,6 @@ export class Browser {
   }
 }
 
-/** Returns whether this is an open WebSocket. */
 export function isOpen(outcome: Duplex | Answer): outcome is Duplex {
   return 'destroy' in outcome
 }

@@ -2,7 +2,6 @@ import { dataPaths } from '../../../config.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { failed, ok, skipped, warning, type Check } from '../check.ts'
 
-/** Checks the Launcher and each Launcher cluster. */
 export const launcher: Check = {
   name: 'launcher',
   area: 'sessions',

@@ -5,7 +5,6 @@ import { examineSlurm, hasSlurm, type SlurmPlace } from './slurm-clusters.ts'
 /** The first version that Atelier is tested with. */
 const OLDEST = 22.05
 
-/** Runs Slurm's commands on this server. */
 export const slurmCommands: Check = {
   name: 'slurm-commands',
   area: 'slurm',

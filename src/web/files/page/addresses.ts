@@ -1,9 +1,7 @@
-/** Returns the address of the page that shows a folder. */
 export function folderAddress(path: string): string {
   return `/files?${new URLSearchParams({ path }).toString()}`
 }
 
-/** Returns the address of the page that shows a file. */
 export function viewAddress(path: string): string {
   return `/files/view?${new URLSearchParams({ path }).toString()}`
 }

@@ -1,7 +1,6 @@
 import { Button, Group, Stack, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 
-/** Asks whether to delete files for good. */
 export function ConfirmDeletion({
   names,
   isPending,

@@ -3,7 +3,6 @@ import type { FileEntry, FolderPage } from '../../../files/protocol.ts'
 import type { Api } from '../../api/api.ts'
 import { useServices } from '../../api/services.tsx'
 
-/** The number of entries in one request. */
 export const PAGE_ENTRIES = 200
 
 /** The API returns at most this many entries in one request. */

@@ -38,7 +38,6 @@ import { UploadButton } from './upload-button.tsx'
 import { useFileChanges } from './use-file-changes.ts'
 import { useSelection } from './use-selection.ts'
 
-/** One folder with all its actions. */
 export function FolderSection({
   path,
   choice,
@@ -259,7 +258,6 @@ export function FolderSection({
   )
 }
 
-/** Opens folders in new sessions. */
 function useOpenFolder(): {
   readonly usable: readonly BuiltInIde[]
   readonly titleOf: (ide: BuiltInIde) => string

@@ -4,7 +4,6 @@ import { useServices } from '../../api/services.tsx'
 import { showProblem } from '../../shell/show-problem.ts'
 import { allEntries, type FolderView } from './folder-query.ts'
 
-/** The selected entries of a folder. */
 export interface Selection {
   /** By path. */
   readonly entries: ReadonlyMap<string, FileEntry>
@@ -14,7 +13,6 @@ export interface Selection {
   readonly clear: () => void
 }
 
-/** Keeps the selection in a list of files. */
 export function useSelection(view: FolderView): Selection {
   const { api } = useServices()
   const [entries, setEntries] = useState<ReadonlyMap<string, FileEntry>>(new Map())

@@ -8,7 +8,6 @@ export interface NewFile {
   readonly name: string
 }
 
-/** An upload, as the page shows it. */
 export interface Upload {
   readonly key: number
   readonly name: string
@@ -79,7 +78,6 @@ export class UploadQueue {
     return () => this.#doneListeners.delete(listener)
   }
 
-  /** Adds files to upload into a folder. */
   add(folder: string, files: readonly NewFile[]): void {
     for (const { file, name } of files) {
       this.#put({

@@ -14,7 +14,6 @@ import { exitWords } from './exit-words.ts'
 import { commandLineOf, usedWords } from './job-facts-words.ts'
 import styles from './job.module.css'
 
-/** The details of a job as a list of terms. */
 export function JobFacts({ job }: { job: JobView }): ReactNode {
   const me = useMe().data?.user
   return (

@@ -29,7 +29,6 @@ export function JobFilterBar({
   filter: JobFilter
   onChange: (changes: Partial<JobFilter>) => void
   search: RefObject<HTMLInputElement | null>
-  /** The names of the Launcher clusters. */
   clusters: readonly string[]
   isAdministrator: boolean
 }): ReactNode {

@@ -7,7 +7,6 @@ export const STATE_FILTERS = ['running', 'ended', ...JOB_STATES] as const
 /** The time spans of the list, in days. */
 export const AGES = [1, 7, 30] as const
 
-/** The states of jobs that have not ended. */
 const LIVING: readonly JobState[] = JOB_STATES.filter((state) => !isEnded(state))
 /** The states that a job never leaves. */
 const ENDED: readonly JobState[] = JOB_STATES.filter(isEnded)

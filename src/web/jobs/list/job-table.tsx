@@ -11,7 +11,6 @@ const COLUMNS = ['Job', 'State', 'Where', 'Submitted', 'Ran for', 'CPU', 'Memory
 
 const Row = memo(JobRow)
 
-/** A table of jobs in the given order. */
 export function JobTable({
   jobs,
   withUser,

@@ -9,7 +9,6 @@ import { listQueries, NO_FILTER, type JobFilter } from './job-filter.ts'
 interface JobList {
   /** Undefined until loaded. */
   readonly jobs: readonly JobView[] | undefined
-  /** The number of jobs that have not ended. */
   readonly unfinished: number
   readonly error: Error | null
   /** True if there are more on the server. */

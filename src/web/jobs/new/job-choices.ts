@@ -6,7 +6,6 @@ interface JobCount {
   readonly most: number | null
 }
 
-/** The choices for a job, and the user's limits. */
 export interface JobChoices {
   readonly clusters: readonly ClusterView[]
   readonly commands: readonly {

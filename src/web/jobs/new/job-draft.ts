@@ -33,7 +33,6 @@ export interface KnownRequest extends Omit<ScheduleJson['request'], 'options'> {
   readonly options?: ResourceOptions | null
 }
 
-/** The body of the API request for a new job. */
 export interface JobBody extends WantedResources {
   readonly script?: string
   readonly kind?: JobKind
@@ -204,7 +203,6 @@ export function changesOf(
   }
 }
 
-/** Returns the last part of a path. */
 export function baseName(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1)
 }

@@ -13,7 +13,6 @@ export interface JobsLeft {
 /** The number of remaining jobs from which on the notice is shown. */
 const NEAR = 1
 
-/** Compares the user's jobs with the limits. */
 export function jobsLeft({ running, waiting }: JobChoices['limits']): JobsLeft {
   const nothing = { isReached: false, waits: false, text: null }
   if (running.most === 0) {

@@ -35,7 +35,6 @@ export interface JobForm {
   readonly problems: Partial<Record<JobField, string>>
   /** Checks the form; returns true if it can be submitted, and shows its problems from then on. */
   readonly attempt: () => boolean
-  /** Builds the API request for a new job. */
   readonly body: () => JobBody
   /** Builds the changes to an existing request. */
   readonly changes: (known: KnownRequest) => JobChanges

@@ -8,7 +8,6 @@ export type CellOutput =
   | { readonly kind: 'html'; readonly html: string; readonly plain: string }
   | { readonly kind: 'omitted'; readonly what: string }
 
-/** A cell of a notebook. */
 export interface Cell {
   readonly kind: 'markdown' | 'code' | 'raw'
   readonly source: string

@@ -38,7 +38,6 @@ export function RichText({
   )
 }
 
-/** A Markdown file as formatted text. */
 export function MarkdownView({ text, path }: { text: string; path: string }): ReactNode {
   return (
     <div className={shared['panel']}>

@@ -32,7 +32,6 @@ export function asStored(element: SchemaElement): SchemaElement {
   return stored
 }
 
-/** Names the type of a column. */
 export function typeName(tree: SchemaTree): string {
   if (isListLike(tree)) return 'list'
   if (isMapLike(tree)) return 'map'

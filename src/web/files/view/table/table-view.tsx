@@ -7,7 +7,6 @@ import styles from './table.module.css'
 
 const MAX_CHARACTERS = 500
 
-/** A table with its notes and its size. */
 export function TableView({ table }: { table: Table }): ReactNode {
   const { columns, rows, extent } = shownPart(table)
   return (

@@ -8,7 +8,6 @@ import { isTrue, readXml } from './read-xml.ts'
 const MAX_SKIPPED_ELEMENTS = 300_000
 const MAX_MERGED_AREAS = 50_000
 
-/** A cell as the file has it. */
 export interface StoredCell {
   readonly column: number
   readonly type: string
@@ -31,7 +30,6 @@ interface Area {
   readonly right: number
 }
 
-/** The start of a sheet as the file has it. */
 interface StoredSheet {
   /** The rows that are not empty, at most one more than a table shows. */
   readonly rows: readonly StoredRow[]
