@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
 import { AtelierError } from '../errors.ts'
+import { tryJson } from '../system/try-json.ts'
 
 /** Schema of the header Idempotency-Key (draft-ietf-httpapi-idempotency-key-header). */
 export const idempotencyKey = z
@@ -104,12 +105,4 @@ export function readCursor(text: string, sort: string): Cursor {
     throw new AtelierError('BAD_REQUEST', `cursor: belongs to a list with sort=${of.slice(0, 40)}.`)
   }
   return { sort, time, id }
-}
-
-function tryJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

@@ -2,6 +2,7 @@ import pgListen, { type Subscriber } from 'pg-listen'
 import type pg from 'pg'
 import { z } from 'zod'
 import type { Log } from '../log.ts'
+import { tryJson } from '../system/try-json.ts'
 import type { Database } from './connect.ts'
 import { describeError } from './database-errors.ts'
 
@@ -33,11 +34,7 @@ export type Hint = z.infer<typeof schema>
  * can send notifications.
  */
 export function parseHint(payload: string): Hint | undefined {
-  try {
-    return schema.safeParse(JSON.parse(payload)).data
-  } catch {
-    return undefined
-  }
+  return schema.safeParse(tryJson(payload)).data
 }
 
 /**

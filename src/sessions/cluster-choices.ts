@@ -179,7 +179,7 @@ function withinLimits(most: MostResources, limits: UserLimits): MostResources {
   }
 }
 
-function smaller(a: number | null, b: number | null): number | null {
+export function smaller(a: number | null, b: number | null): number | null {
   return a === null || b === null ? (a ?? b) : Math.min(a, b)
 }
 

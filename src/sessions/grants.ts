@@ -9,6 +9,7 @@ import {
   type Profile,
   type ResourceWish,
 } from './chosen-resources.ts'
+import { smaller } from './cluster-choices.ts'
 import type { Limits, UserLimits } from './limits.ts'
 import type { IdeName } from '../config/ide-names.ts'
 import type { SessionLimits } from './session.ts'
@@ -115,10 +116,6 @@ function reducedOptions(
     ...(reduced !== null && reduced > 0 && { gpus: reduced }),
     ...(time !== null && { timeLimitSeconds: time }),
   }
-}
-
-function smaller(a: number | null, b: number | null): number | null {
-  return a === null || b === null ? (a ?? b) : Math.min(a, b)
 }
 
 /**

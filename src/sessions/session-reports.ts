@@ -2,6 +2,7 @@ import { EventEmitter } from 'node:events'
 import { z } from 'zod'
 import { Durations } from '../system/durations.ts'
 import { Tally } from '../system/tally.ts'
+import { isOpen } from './external/next-external-step.ts'
 import type { Activity } from './idle/activity.ts'
 import type { IdleWatch } from './idle/idle-watch.ts'
 import type { SessionCache } from './session-cache.ts'
@@ -108,10 +109,6 @@ export class SessionReports extends EventEmitter<{ measured: [nodes: ReadonlySet
       stopsFor: ahead?.stopsFor ?? null,
     }
   }
-}
-
-function isOpen({ state, desired }: Session): boolean {
-  return (state === 'Active' || state === 'Idle') && desired === 'running'
 }
 
 /** Histogram bounds in seconds that suit the start of an IDE. */

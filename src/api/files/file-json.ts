@@ -92,3 +92,13 @@ export const uploadAnswer = z
     path: z.string().nullable().describe('The path of the complete file; null until then.'),
   })
   .meta({ id: 'Upload', description: 'The state of an upload.' })
+
+/** The errors of operations on one file or folder. */
+export const FILE_ERRORS = [
+  'FILE_NOT_FOUND',
+  'FILE_CLOSED',
+  'FILE_EXISTS',
+  'FOLDER_NOT_FOUND',
+  'DISK_FULL',
+  'LAUNCHER_UNAVAILABLE',
+] as const

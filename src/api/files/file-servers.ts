@@ -5,6 +5,7 @@ import { AtelierError, systemCode } from '../../errors.ts'
 import { FILE_ERRORS } from '../../files/problems.ts'
 import type { Need } from '../../sessions/helper/next-helper-step.ts'
 import { ideConnector, type IdePlace } from '../../sessions/ide-connection.ts'
+import { tryJson } from '../../system/try-json.ts'
 
 /** HTTP needs a host, which a unix socket does not have. */
 const ORIGIN = 'http://files'
@@ -77,7 +78,7 @@ export class FileServers {
     request: FileRequest,
   ): Promise<z.output<S>> {
     const { body } = await this.open(user, request)
-    const read = schema.safeParse(parsed(await textOf(body)))
+    const read = schema.safeParse(tryJson(await textOf(body)))
     if (read.success) return read.data
     throw filesUnavailable(read.error)
   }
@@ -100,7 +101,7 @@ export class FileServers {
     const text = await textOf(answer.body)
     if (answer.statusCode === 404 && text === '')
       throw new AtelierError('LAUNCHER_UNAVAILABLE', OUTDATED)
-    const reported = refusal.safeParse(parsed(text))
+    const reported = refusal.safeParse(tryJson(text))
     throw reported.success
       ? new AtelierError(reported.data.code, reported.data.message)
       : filesUnavailable()
@@ -227,12 +228,4 @@ async function textOf(body: Dispatcher.ResponseData['body']): Promise<string> {
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString()
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

@@ -7,6 +7,7 @@ import type { Api } from '../api.ts'
 import { queryInteger } from '../request-fields.ts'
 import {
   binAnswer,
+  FILE_ERRORS,
   fileName,
   filePath,
   folderAnswer,
@@ -53,14 +54,7 @@ const createFolder = {
     folder: filePath,
     name: fileName.describe('May name several folders, as in `a/b`. Missing ones are created too.'),
   }),
-  errors: [
-    'FILE_NOT_FOUND',
-    'FILE_CLOSED',
-    'FILE_EXISTS',
-    'FOLDER_NOT_FOUND',
-    'DISK_FULL',
-    'LAUNCHER_UNAVAILABLE',
-  ],
+  errors: FILE_ERRORS,
   answers: { 201: { description: 'The folder.', body: placeAnswer } },
 } as const
 
@@ -70,14 +64,7 @@ const renameFile = {
   path: '/files/rename',
   summary: 'Rename a file or folder',
   body: z.object({ path: filePath, name: fileName }),
-  errors: [
-    'FILE_NOT_FOUND',
-    'FILE_CLOSED',
-    'FILE_EXISTS',
-    'FOLDER_NOT_FOUND',
-    'DISK_FULL',
-    'LAUNCHER_UNAVAILABLE',
-  ],
+  errors: FILE_ERRORS,
   answers: { 200: { description: 'Its new name and path.', body: placeAnswer } },
 } as const
 

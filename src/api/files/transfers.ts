@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
 import { queryPlace } from '../request-fields.ts'
-import { fileName, filePath, uploadAnswer } from './file-json.ts'
+import { FILE_ERRORS, fileName, filePath, uploadAnswer } from './file-json.ts'
 import { separateBody } from './file-servers.ts'
 import type { FileParts } from './files.ts'
 
@@ -32,14 +32,7 @@ const readFile = {
       .optional()
       .describe('Send the whole file if it no longer has this ETag.'),
   },
-  errors: [
-    'FILE_NOT_FOUND',
-    'FILE_CLOSED',
-    'FILE_EXISTS',
-    'FOLDER_NOT_FOUND',
-    'DISK_FULL',
-    'LAUNCHER_UNAVAILABLE',
-  ],
+  errors: FILE_ERRORS,
   answers: {
     200: { description: 'The file.', headers: FILE_HEADERS, texts: BYTES },
     206: {
@@ -58,14 +51,7 @@ const downloadFolder = {
   summary: 'Download a folder as a ZIP archive',
   description: 'Links to files become copies, and links to folders stay links.',
   query: { path: filePath },
-  errors: [
-    'FILE_NOT_FOUND',
-    'FILE_CLOSED',
-    'FILE_EXISTS',
-    'FOLDER_NOT_FOUND',
-    'DISK_FULL',
-    'LAUNCHER_UNAVAILABLE',
-  ],
+  errors: FILE_ERRORS,
   answers: {
     200: {
       description: 'The archive, which is made while it is sent.',

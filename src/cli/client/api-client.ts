@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { tryJson } from '../../system/try-json.ts'
 import { CommandFailure } from '../failure.ts'
 import { serverEvents, type ServerEvent } from './server-events.ts'
 import type { Sent } from './transport.ts'
@@ -235,13 +236,5 @@ class Deadline {
   close(): void {
     this.pause()
     this.#abort.abort()
-  }
-}
-
-function tryJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
   }
 }

@@ -68,9 +68,3 @@ export interface ScheduleStore {
   /** Postpones the next attempt for this tick by `wait` ms (compare-and-set). */
   postpone(schedule: Schedule, wait: number, problem: string): Promise<boolean>
 }
-
-/** Receives hints about changed schedules. Hints can be late, duplicated or lost. */
-export interface ScheduleHints {
-  changed(id: string): void
-  resync(): void
-}

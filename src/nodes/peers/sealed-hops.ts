@@ -2,6 +2,7 @@ import { createHmac, timingSafeEqual } from 'node:crypto'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { z } from 'zod'
 import { AtelierError, type ErrorCode } from '../../errors.ts'
+import { tryJson } from '../../system/try-json.ts'
 
 /** The header with which a node forwards a browser's request to another node. */
 export const HOP_HEADER = 'x-atelier-hop'
@@ -133,18 +134,10 @@ function openHop(key: Buffer, line: RequestLine, header: string): Hop | undefine
   const expected = sealOf(key, line, text)
   if (more.length > 0 || given.length !== expected.length || !timingSafeEqual(given, expected))
     return
-  return hopSchema.safeParse(parsed(text)).data
+  return hopSchema.safeParse(tryJson(Buffer.from(text, 'base64url').toString())).data
 }
 
 function sealOf(key: Buffer, { method, url }: RequestLine, text: string): Buffer {
   const sealed = JSON.stringify([PROTOCOL, method, url, text])
   return createHmac('sha256', key).update(sealed).digest()
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(Buffer.from(text, 'base64url').toString())
-  } catch {
-    return undefined
-  }
 }

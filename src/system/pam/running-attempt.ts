@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
+import { tryJson } from '../try-json.ts'
 import {
   type Attempt,
   type AttemptOutcome,
@@ -104,7 +105,7 @@ export class RunningAttempt {
   }
 
   #receive(line: string): void {
-    const said = parsed<AttemptText>(line)
+    const said = tryJson(line) as AttemptText | undefined
     if (said === undefined) return this.abandon()
     this.#isInteractive = true
     if (said.style === 'secret' || said.style === 'visible') {
@@ -136,19 +137,11 @@ export class RunningAttempt {
 
 function readOutcome(output: string, errors: string): AttemptOutcome {
   return (
-    parsed<AttemptOutcome>(output) ??
+    (tryJson(output) as AttemptOutcome | undefined) ??
     trouble(`The program that calls PAM returned no result. ${errors}`.trim())
   )
 }
 
 function trouble(why: string): AttemptOutcome {
   return { outcome: 'trouble', why }
-}
-
-function parsed<T>(text: string): T | undefined {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

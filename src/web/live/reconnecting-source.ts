@@ -1,3 +1,5 @@
+import { tryJson } from '../../system/try-json.ts'
+
 /** The part of the browser's EventSource that is used here. */
 export interface Source {
   addEventListener(type: string, listener: (event: { readonly data?: unknown }) => void): void
@@ -69,9 +71,5 @@ export class ReconnectingSource {
 
 function parsed(data: unknown): unknown {
   if (typeof data !== 'string' || data === '') return null
-  try {
-    return JSON.parse(data)
-  } catch {
-    return null
-  }
+  return tryJson(data) ?? null
 }

@@ -1,5 +1,6 @@
 import { limitSentence } from '../../sessions/limit-sentence.ts'
 import { isFinal, type SessionState } from '../../sessions/session.ts'
+import { formatCount } from '../../system/format-count.ts'
 
 /** The state of the user's session limit, shown before a session is started. */
 export interface SessionsLeft {
@@ -27,11 +28,7 @@ export function sessionsLeft(
   if (left > NEAR) return { isReached: false, text: null }
   const text =
     used === 0
-      ? `You can have ${counted(most)} at a time.`
-      : `You have ${used} of ${counted(most)}. You can start ${left} more.`
+      ? `You can have ${formatCount(most, 'session')} at a time.`
+      : `You have ${used} of ${formatCount(most, 'session')}. You can start ${left} more.`
   return { isReached: false, text }
-}
-
-function counted(sessions: number): string {
-  return `${sessions} session${sessions === 1 ? '' : 's'}`
 }

@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Exec, KubeConfig } from '@kubernetes/client-node'
 import { Agent, type Dispatcher, ProxyAgent, request } from 'undici'
 import type { z } from 'zod'
+import { tryJson } from '../../../system/try-json.ts'
 import { RELOAD_ERROR } from '../../service/protocol.ts'
 import { PluginConfigError } from '../kit/plugin-server.ts'
 import { apiStatus } from './objects.ts'
@@ -257,11 +258,8 @@ function isForbidden(error: unknown): boolean {
 }
 
 function statusIn(said: string): { readonly message: string; readonly reason: string } {
-  try {
-    return apiStatus.parse(JSON.parse(said))
-  } catch {
-    return { message: said.slice(0, 500).trim(), reason: '' }
-  }
+  const { data } = apiStatus.safeParse(tryJson(said))
+  return data ?? { message: said.slice(0, 500).trim(), reason: '' }
 }
 
 function noAnswer(cause: unknown): NoAnswer {

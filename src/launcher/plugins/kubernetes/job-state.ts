@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { tryJson } from '../../../system/try-json.ts'
 import {
   INTERRUPTED_CODE,
   JOB_STATUSES,
@@ -89,11 +90,8 @@ export function stateOf(seen: Seen): JobState {
 function resultOf({ metadata }: ApiJob): JobState | undefined {
   const stored = metadata.annotations[MARKS.result]
   if (stored === undefined) return undefined
-  try {
-    return jobState.parse(JSON.parse(stored))
-  } catch {
-    return { ...ended('Failed', 'The result of the job is unreadable.'), host: '' }
-  }
+  const { data } = jobState.safeParse(tryJson(stored))
+  return data ?? { ...ended('Failed', 'The result of the job is unreadable.'), host: '' }
 }
 
 /** The result if the pod of a running job was removed while the plugin did not watch it. */

@@ -1,5 +1,6 @@
 import { Button, CloseButton, Group, Progress, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { formatCount } from '../../../system/format-count.ts'
 import { formatBytes } from '../../format/format-usage.ts'
 import styles from '../page/page.module.css'
 import { isRunning, type Upload, type UploadQueue } from './upload-queue.ts'
@@ -31,10 +32,10 @@ export function UploadPanel({
       <Group justify="space-between" wrap="nowrap">
         <Text fw={600} role="status">
           {!isOver
-            ? `Uploading: ${done} of ${counted(uploads.length)} done`
+            ? `Uploading: ${done} of ${formatCount(uploads.length, 'file')} done`
             : done === uploads.length
-              ? `Uploaded ${counted(done)}`
-              : `Uploaded ${done} of ${counted(uploads.length)}`}
+              ? `Uploaded ${formatCount(done, 'file')}`
+              : `Uploaded ${done} of ${formatCount(uploads.length, 'file')}`}
         </Text>
         <CloseButton
           aria-label={isOver ? 'Close the list of uploads' : 'Cancel all uploads'}
@@ -150,8 +151,4 @@ function SmallButton({
       {children}
     </Button>
   )
-}
-
-function counted(count: number): string {
-  return `${count} ${count === 1 ? 'file' : 'files'}`
 }

@@ -1,3 +1,4 @@
+import { formatCount } from '../../../system/format-count.ts'
 import type { JobChoices } from './job-choices.ts'
 
 /** The state of the user's job limits, shown before a job is submitted. */
@@ -23,11 +24,11 @@ export function jobsLeft({ running, waiting }: JobChoices['limits']): JobsLeft {
     }
   }
   if (waiting.most !== null && waiting.used >= waiting.most) {
-    const text = `You have ${waiting.used} of ${counted(waiting.most)} waiting. Wait until one starts, or stop one.`
+    const text = `You have ${waiting.used} of ${formatCount(waiting.most, 'job')} waiting. Wait until one starts, or stop one.`
     return { isReached: true, waits: false, text }
   }
   if (running.most === null) return nothing
-  const used = `You have ${running.used} of ${counted(running.most)} running`
+  const used = `You have ${running.used} of ${formatCount(running.most, 'job')} running`
   if (running.used >= running.most) {
     const before =
       waiting.used === 0
@@ -37,8 +38,4 @@ export function jobsLeft({ running, waiting }: JobChoices['limits']): JobsLeft {
   }
   if (running.most - running.used > NEAR) return nothing
   return { isReached: false, waits: false, text: `${used}. After this job, others will wait.` }
-}
-
-function counted(jobs: number): string {
-  return jobs === 1 ? '1 job' : `${jobs} jobs`
 }

@@ -1,5 +1,6 @@
 import type { z } from 'zod'
 import { parsePasswd } from '../../../../system/accounts.ts'
+import { tryJson } from '../../../../system/try-json.ts'
 import { PluginError } from '../../../service/plugin-error.ts'
 import type { Account } from '../batch-system.ts'
 import type { AccountCommands } from './commands.ts'
@@ -105,9 +106,6 @@ export function adoptedRecord(
 }
 
 function parseDescription(text: string): z.infer<typeof description> {
-  try {
-    return description.parse(JSON.parse(text))
-  } catch {
-    return {}
-  }
+  const { data } = description.safeParse(tryJson(text))
+  return data ?? {}
 }

@@ -1,3 +1,4 @@
+import { tryJson } from '../../../../system/try-json.ts'
 import { MAX_LINES, plainText } from '../../../start/output-text.ts'
 
 /** An output of a cell. `omitted` stands for one that the page cannot show. */
@@ -115,12 +116,4 @@ function joined(value: unknown): string {
 
 function objectOf(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {}
-}
-
-function tryJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }
