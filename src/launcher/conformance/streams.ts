@@ -73,17 +73,18 @@ export function outputStream({ plugin, jobs }: StreamParts, id: string, outputTy
   return new AnswerStream({ plugin, question, schema: outputAnswer, what: 'the output of a job' })
 }
 
+/** Waits for the end of an output stream, and returns all of its responses. */
+export function untilComplete(stream: AnswerStream<typeof outputAnswer>) {
+  return stream.until((all) => all.at(-1)?.complete === true, 'the end of the output')
+}
+
 /** Returns the complete output of a job. */
 export async function wholeOutput(
   parts: StreamParts,
   id: string,
   outputType: 0 | 1 | 2,
 ): Promise<string> {
-  const stream = outputStream(parts, id, outputType)
-  const reported = await stream.until(
-    (all) => all.at(-1)?.complete === true,
-    'the end of the output',
-  )
+  const reported = await untilComplete(outputStream(parts, id, outputType))
   const before = reported.slice(0, -1)
   expect(!before.some(({ complete }) => complete), 'The output continues after `complete`.')
   return reported.map(({ output }) => output).join('')

@@ -28,7 +28,7 @@ import {
   type LauncherMetrics,
   type LauncherStatus,
 } from './launcher-status.ts'
-import { PLUGIN_ERROR, PluginError } from './plugin-error.ts'
+import { invalidRequest } from './plugin-error.ts'
 import { PrivatePorts, type PrivatePortsOptions } from './private-ports/private-ports.ts'
 
 /** Stands for all Launcher clusters in place of a name. */
@@ -139,8 +139,7 @@ export class LauncherJobs {
   /** Starts a job, once per key, as the user in `spec`. Only `*` may start jobs for other users. */
   async submit(user: User, spec: JobSpec, key: string): Promise<Job> {
     if (user !== '*' && user !== spec.user) {
-      const text = `${user} cannot start a job for ${spec.user}.`
-      throw new PluginError(PLUGIN_ERROR.invalidRequest, text)
+      throw invalidRequest(`${user} cannot start a job for ${spec.user}.`)
     }
     const { name, jobs } = this.#cluster(spec.cluster)
     const start = (wanted: JobSpec) => jobs.submit(wanted, key)

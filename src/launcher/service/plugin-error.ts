@@ -28,6 +28,11 @@ export class PluginError extends Error {
   }
 }
 
+/** Returns the error for a request that cannot be met. Users may see its message. */
+export function invalidRequest(message: string): PluginError {
+  return new PluginError(PLUGIN_ERROR.invalidRequest, message)
+}
+
 const NO_SPACE = /ENOSPC|no space left/i
 
 /**

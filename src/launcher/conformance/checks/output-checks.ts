@@ -2,7 +2,13 @@ import type { Check } from '../check.ts'
 import { errorIn, expectError } from '../message.ts'
 import { PLUGIN_ERROR } from '../../service/plugin-error.ts'
 import { REQUEST } from '../../service/protocol.ts'
-import { expectCounting, outputStream, type StreamParts, wholeOutput } from '../streams.ts'
+import {
+  expectCounting,
+  outputStream,
+  type StreamParts,
+  untilComplete,
+  wholeOutput,
+} from '../streams.ts'
 import { expect, NotSupported } from '../verdict.ts'
 
 const BOTH = 'echo out; echo err >&2'
@@ -43,10 +49,7 @@ export const outputChecks: readonly Check[] = [
     async run({ plugin, jobs }) {
       const { id } = await jobs.submit(BOTH)
       const stream = outputStream({ plugin, jobs }, id, 2)
-      const reported = await stream.until(
-        (all) => all.at(-1)?.complete === true,
-        'the end of the output',
-      )
+      const reported = await untilComplete(stream)
       const lines = reported.map(({ output }) => output).join('')
       expect(
         ['out\nerr\n', 'err\nout\n'].includes(lines),
@@ -178,10 +181,7 @@ export const outputChecks: readonly Check[] = [
 /** Returns one of the outputs of a job. Throws NotSupported if the plugin marks it as a mixture of both. */
 async function separateOutput(parts: StreamParts, id: string, outputType: 0 | 1): Promise<string> {
   const stream = outputStream(parts, id, outputType)
-  const reported = await stream.until(
-    (all) => all.at(-1)?.complete === true,
-    'the end of the output',
-  )
+  const reported = await untilComplete(stream)
   const isMixed = reported.some((each) => each.output !== '' && each.outputType === 'mixed')
   if (isMixed) throw new NotSupported('The plugin does not separate the outputs of a job.')
   return reported.map(({ output }) => output).join('')

@@ -1,5 +1,5 @@
 import { type Account, findAccount } from '../../../system/accounts.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest } from '../../service/plugin-error.ts'
 
 /** Finds the accounts that jobs may run as. */
 export class JobAccounts {
@@ -29,7 +29,7 @@ export class JobAccounts {
       this.#server = await findAccount(this.#serverUser)
       if (this.#server === undefined) {
         const message = `The account ${this.#serverUser} does not exist on this server, but Atelier needs it to connect to jobs.`
-        throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+        throw invalidRequest(message)
       }
     }
     if (onlyUser !== undefined) await this.find(onlyUser)
@@ -45,7 +45,7 @@ export class JobAccounts {
     const policy = { ...this.#policy, ...server }
     const reason = refusal(user, account, policy)
     if (account !== undefined && reason === undefined) return account
-    throw new PluginError(PLUGIN_ERROR.invalidRequest, reason ?? '')
+    throw invalidRequest(reason ?? '')
   }
 }
 

@@ -7,7 +7,7 @@ import {
   type JobStatus,
   type ResourceLimit,
 } from '../../service/job.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { RequestOf, SubmittedJob } from '../../service/plugin-requests.ts'
 
 /** The maximum size of a job's metadata, in bytes of JSON. */
@@ -36,7 +36,7 @@ export function detailsOf(job: SubmittedJob): JobDetails {
   const { length } = Buffer.from(JSON.stringify(details.metadata ?? null))
   if (length <= MAX_DETAIL_BYTES) return jobDetails.parse(details)
   const message = `The job's metadata has ${length} bytes, but the maximum is ${MAX_DETAIL_BYTES}.`
-  throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+  throw invalidRequest(message)
 }
 
 function isSet(value: unknown): boolean {
@@ -174,7 +174,7 @@ function whole(type: string, value: string, least: number, most: number): number
 }
 
 function refused(message: string): PluginError {
-  return new PluginError(PLUGIN_ERROR.invalidRequest, `${message}.`)
+  return invalidRequest(`${message}.`)
 }
 
 /** The result of a job. */
@@ -267,6 +267,11 @@ export function jobNotFound(): PluginError {
   return new PluginError(PLUGIN_ERROR.jobNotFound, 'This job does not exist.')
 }
 
+export function wrongState(status: string, operation: string): PluginError {
+  const message = `The job is ${status}, so ${operation} is not possible.`
+  return new PluginError(PLUGIN_ERROR.invalidJobState, message)
+}
+
 /** Returns the job if it runs. Otherwise throws a PluginError. */
 export function requireRunning<Job extends Pick<JobRecord, 'status'>>(job: Job): Job {
   if (job.status === 'Running') return job
@@ -288,10 +293,10 @@ export function onlyFields(job: object, fields: readonly string[]): object {
 export function userOf({ username, job }: Pick<RequestOf<2>, 'username' | 'job'>): string {
   const user = job.user || (username === '*' ? '' : username)
   if (user === '') {
-    throw new PluginError(PLUGIN_ERROR.invalidRequest, 'The job has no user.')
+    throw invalidRequest('The job has no user.')
   }
   if (maySee({ username }, user)) return user
-  throw new PluginError(PLUGIN_ERROR.invalidRequest, `${username} cannot start jobs for ${user}.`)
+  throw invalidRequest(`${username} cannot start jobs for ${user}.`)
 }
 
 type Options = Pick<

@@ -4,7 +4,7 @@ import { systemCode } from '../../../errors.ts'
 import type { Log } from '../../../log.ts'
 import { FrameDecoder, MAX_MESSAGE_BYTES, ProtocolError } from '../../service/frames.ts'
 import { isFinalStatus, isWantedJob, JOB_OPERATIONS, type JobOperation } from '../../service/job.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import {
   type Request,
   request as requestSchema,
@@ -135,7 +135,7 @@ class PluginServer {
     }
     const requestId = requestIdOf(message)
     if (requestId === undefined) throw new ProtocolError('a message is not a valid request')
-    const failure = new PluginError(PLUGIN_ERROR.invalidRequest, parsed.error.message)
+    const failure = invalidRequest(parsed.error.message)
     this.#track(this.#parts.answers.fail(requestId, failure))
   }
 
@@ -208,8 +208,7 @@ function checkVersion(major: number): void {
 }
 
 function severalJobs(): PluginError {
-  const message = 'Name a single job. You cannot control all jobs at once.'
-  return new PluginError(PLUGIN_ERROR.invalidRequest, message)
+  return invalidRequest('Name a single job. You cannot control all jobs at once.')
 }
 
 function requestIdOf(message: unknown): number | undefined {

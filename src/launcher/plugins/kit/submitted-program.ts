@@ -1,5 +1,5 @@
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest } from '../../service/plugin-error.ts'
 import { programText } from '../../../system/program-text.ts'
 
 /** A program with its arguments. */
@@ -31,7 +31,7 @@ export function submittedProgram(
   const { exe, command, stdoutFile, stderrFile } = job
   if ((exe === '') === (command === '')) {
     const what = exe === '' ? 'neither an exe nor a command' : 'both an exe and a command'
-    throw new PluginError(PLUGIN_ERROR.invalidRequest, `The job has ${what}.`)
+    throw invalidRequest(`The job has ${what}.`)
   }
   const program = exeOrCommand(job)
   if (stdoutFile === '' && stderrFile === '') return program

@@ -1,5 +1,5 @@
 import { IDE_TAG } from '../../service/job.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import { readLimits } from '../kit/job-record.ts'
 import type { KubernetesConfig, PodSettings } from './plugin-config.ts'
@@ -42,7 +42,7 @@ export function readChoices(
   const gpus = wholeNumber('GPUs', job.resourceLimits.find(isGpus)?.value ?? null)
   const wantedMib = limits.memoryBytes === null ? null : Math.ceil(limits.memoryBytes / MIB)
   const [queue = null, ...more] = job.queues
-  if (more.length > 0) throw refused('A job has one queue.')
+  if (more.length > 0) throw invalidRequest('A job has one queue.')
   const count = within('GPUs', gpus ?? (gpuType === null ? 0 : 1), settings.max_gpus) ?? 0
   if (gpuType !== null) within(`GPUs of the type ${gpuType}`, count, config.gpu_types[gpuType]?.max)
   return {
@@ -79,35 +79,37 @@ function imageOf(
   const image = container?.image || (fitting[0] ?? images[0])
   if (image === undefined) {
     const cure = isAny ? 'Choose one.' : 'An administrator must allow at least one.'
-    throw refused(`There is no default image. ${cure}`)
+    throw invalidRequest(`There is no default image. ${cure}`)
   }
   if (!fits(image)) {
     const others =
       fitting.length === 0
         ? 'None of your images has it.'
         : `Choose one of these: ${fitting.join(', ')}.`
-    throw refused(`The image ${image} does not have the IDE ${ide}. ${others}`)
+    throw invalidRequest(`The image ${image} does not have the IDE ${ide}. ${others}`)
   }
   if (isAny || images.includes(image)) return image
-  throw refused(`You cannot use the image ${image}. Available: ${images.join(', ') || 'none'}.`)
+  throw invalidRequest(
+    `You cannot use the image ${image}. Available: ${images.join(', ') || 'none'}.`,
+  )
 }
 
 /** Returns the amount, or the maximum if nothing was chosen. Throws a PluginError if the amount is above the maximum. */
 function within(what: string, wanted: number | null | undefined, most: number | undefined) {
   if (wanted === null || wanted === undefined) return most ?? null
   if (most === undefined || wanted <= most) return wanted
-  throw refused(`You asked for ${wanted} ${what}, but can have at most ${most}.`)
+  throw invalidRequest(`You asked for ${wanted} ${what}, but can have at most ${most}.`)
 }
 
 function oneOf(what: string, wanted: string | null, known: readonly string[]): string | null {
   if (wanted === null || known.includes(wanted)) return wanted
-  throw refused(`There is no ${what} ${wanted}. Available: ${known.join(', ') || 'none'}.`)
+  throw invalidRequest(`There is no ${what} ${wanted}. Available: ${known.join(', ') || 'none'}.`)
 }
 
 function wholeNumber(what: string, value: string | null): number | null {
   if (value === null || value === '') return null
   if (/^\d{1,9}$/.test(value)) return Number(value)
-  throw refused(`The number of ${what} must be a whole number, not “${value}”.`)
+  throw invalidRequest(`The number of ${what} must be a whole number, not “${value}”.`)
 }
 
 const SETTINGS = ['gpuType', 'timeLimitSeconds']
@@ -124,8 +126,4 @@ function refuseUnsupported(job: SubmittedJob): void {
   if (unsupported.length === 0) return
   const message = `Jobs on Kubernetes do not support ${unsupported.join(', ')}.`
   throw new PluginError(PLUGIN_ERROR.notSupported, message)
-}
-
-function refused(message: string): PluginError {
-  return new PluginError(PLUGIN_ERROR.invalidRequest, message)
 }

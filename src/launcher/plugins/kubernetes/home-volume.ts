@@ -1,5 +1,5 @@
 import type { Account } from '../../../system/accounts.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest, PluginError } from '../../service/plugin-error.ts'
 import { ApiRefusal, type KubernetesApi } from './api.ts'
 import { isHelper, MARKS, simplifiedName, userLabels } from './labels.ts'
 import { apiObject } from './objects.ts'
@@ -49,7 +49,7 @@ export async function provideHomeVolume(api: KubernetesApi, parts: VolumeParts):
 }
 
 function unusable(why: string): PluginError {
-  return new PluginError(PLUGIN_ERROR.invalidRequest, `The volume ${why}`)
+  return invalidRequest(`The volume ${why}`)
 }
 
 function claimManifest(name: string, volume: HomeVolume, { account, cluster }: VolumeParts) {

@@ -3,7 +3,13 @@ import type { Log } from '../../../log.ts'
 import { isFinalStatus, type JobOperation } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
-import { maySee, type JobRequest, jobNotFound, requireRunning } from '../kit/job-record.ts'
+import {
+  jobNotFound,
+  type JobRequest,
+  maySee,
+  requireRunning,
+  wrongState,
+} from '../kit/job-record.ts'
 import { Chores } from './chores.ts'
 import { JobObjects } from './job-objects.ts'
 import { startedPod } from './job-state.ts'
@@ -274,9 +280,4 @@ export class KubernetesJobs {
       })
     }
   }
-}
-
-function wrongState(status: string, operation: string): PluginError {
-  const message = `The job is ${status}, so ${operation} is not possible.`
-  return new PluginError(PLUGIN_ERROR.invalidJobState, message)
 }

@@ -1,20 +1,12 @@
 import { z } from 'zod'
+import { list, text } from '../../service/job-schemas.ts'
 
 // Only the fields that we read. All of them may be missing, because versions of Kubernetes differ.
 
-const text = z
-  .string()
-  .nullish()
-  .transform((value) => value ?? '')
 const texts = z
   .record(z.string(), z.string())
   .nullish()
   .transform((value) => value ?? {})
-const list = <S extends z.ZodType>(item: S) =>
-  z
-    .array(item)
-    .nullish()
-    .transform((value) => value ?? [])
 
 const metadata = z.object({
   name: text,

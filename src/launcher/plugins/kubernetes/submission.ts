@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { customAlphabet } from 'nanoid'
 import { agentPorts } from '../../agent/agent-protocol.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import { Semaphore } from '../../service/semaphore.ts'
 import type { JobAccounts } from '../kit/job-accounts.ts'
@@ -89,10 +89,7 @@ export class Submission {
       return await this.#release(job)
     } catch (error) {
       if (error instanceof ApiRefusal) {
-        throw new PluginError(
-          PLUGIN_ERROR.invalidRequest,
-          `Kubernetes refused the job: ${error.message}`,
-        )
+        throw invalidRequest(`Kubernetes refused the job: ${error.message}`)
       }
       throw asPluginError(error)
     }

@@ -4,7 +4,7 @@ import { type FileHandle, open, stat, truncate } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Account } from '../../../system/accounts.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest } from '../../service/plugin-error.ts'
 import { MAX_SOCKET_PATH_BYTES } from '../../service/unix-socket.ts'
 import { removeTemporaryFolder } from './temporary-folder.ts'
 
@@ -174,7 +174,7 @@ export class PrivateDirectories {
     const bytes = Buffer.byteLength(this.socket(id))
     if (bytes > MAX_SOCKET_PATH_BYTES) {
       const message = `The path of the session's socket has ${bytes} bytes, but the maximum is ${MAX_SOCKET_PATH_BYTES}. An administrator must set data.directory to a shorter path.`
-      throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+      throw invalidRequest(message)
     }
     mkdirSync(this.path(id), { mode: 0o700 })
     if (owner === null) return

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { SBATCH_OPTIONS } from '../../cluster-options.ts'
 import { parseArray, TASKS_MOST } from '../../job-array.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import type { Runs } from '../kit/batch-system.ts'
 import { readLimits } from '../kit/job-record.ts'
@@ -63,7 +63,7 @@ export function runsOf({ sbatch = [] }: Pick<Choices, 'sbatch'>): Runs | undefin
   const spec = parseArray(array)
   if (spec !== undefined) return { tasks: spec.indices, mayRequeue }
   const message = `--array must name at most ${TASKS_MOST} tasks, as in 1-9%2, not “${array}”.`
-  throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+  throw invalidRequest(message)
 }
 
 function refuseUnsupported(job: SubmittedJob): void {
@@ -90,14 +90,12 @@ function sbatchOptions(json: string | undefined): readonly string[] | undefined 
   try {
     return json === undefined ? undefined : longOptions.parse(JSON.parse(json))
   } catch {
-    const message = `${SBATCH_OPTIONS} must be a list in JSON, such as ["--nodes=2"].`
-    throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+    throw invalidRequest(`${SBATCH_OPTIONS} must be a list in JSON, such as ["--nodes=2"].`)
   }
 }
 
 function wholeNumber(name: string, value: string): number {
   const number = Number(value)
   if (/^\d{1,9}$/.test(value) && number > 0) return number
-  const message = `${name} must be a whole number above 0, not “${value}”.`
-  throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+  throw invalidRequest(`${name} must be a whole number above 0, not “${value}”.`)
 }

@@ -1,4 +1,4 @@
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest } from '../../service/plugin-error.ts'
 
 /** Slurm refuses comments with more than 1,024 bytes. */
 const MAX_BYTES = 1000
@@ -12,7 +12,7 @@ export function commentOf(mark: string, tags: readonly string[]): string {
   const comment = [mark, ...tags.map(encodeURIComponent)].join(' ')
   if (comment.length <= MAX_BYTES) return comment
   const message = `The tags of the job are too long for Slurm: they have ${comment.length} bytes, and the maximum is ${MAX_BYTES}.`
-  throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+  throw invalidRequest(message)
 }
 
 /** Returns the mark in the comment of any job. Sites and users may add text to a comment, or replace it. */

@@ -1,6 +1,6 @@
 import { closeSync, constants, lstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest } from '../../service/plugin-error.ts'
 
 /** The usual endings of images. Only other files are opened, because the directory may be large and on a file server. */
 const IMAGE_NAME = /\.(sif|simg|img|sqsh|sqfs|squashfs)$/i
@@ -29,12 +29,14 @@ export function imagesOf({ imageDirectory }: ImagePlace): string[] {
 /** Returns the path of the image with this name. Throws a PluginError if there is no such image. */
 export function imagePath(image: string, { imageDirectory }: ImagePlace): string {
   if (imageDirectory === undefined) {
-    throw refused('This cluster has no container images. An administrator can set image-directory.')
+    throw invalidRequest(
+      'This cluster has no container images. An administrator can set image-directory.',
+    )
   }
   const images = imagesOf({ imageDirectory })
   if (images.includes(image)) return join(imageDirectory, image)
   const some = images.length === 0 ? 'There are none at the moment' : `Choose ${images.join(', ')}`
-  throw refused(`There is no container image ${image}. ${some}.`)
+  throw invalidRequest(`There is no container image ${image}. ${some}.`)
 }
 
 function isImage(path: string): boolean {
@@ -56,8 +58,4 @@ function startOf(file: string): string {
   } finally {
     closeSync(descriptor)
   }
-}
-
-function refused(message: string): PluginError {
-  return new PluginError(PLUGIN_ERROR.invalidRequest, message)
 }

@@ -1,4 +1,4 @@
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import type { NewJob } from '../kit/batch-system.ts'
 import { type Choices, runsOf } from './choices.ts'
@@ -64,5 +64,5 @@ function asArguments(options: Readonly<Record<string, string | number | undefine
 function plainPath(path: string): string {
   if (!path.includes('\\')) return path.replaceAll('%', '%%')
   const message = `Slurm cannot write the output to ${path}, because the path contains a backslash.`
-  throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+  throw invalidRequest(message)
 }

@@ -1,6 +1,6 @@
 import { programText } from '../../../system/program-text.ts'
 import { AGENT_TAG, INSTALLATION, NODE_PROGRAM } from '../../service/job.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest } from '../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import { exeOrCommand } from '../kit/submitted-program.ts'
 import { imagePath } from './images.ts'
@@ -42,7 +42,7 @@ export function programOf(
   const { exe, command, args, container, tags } = job
   const image = container?.image
   const hasProgram = exe !== '' || command !== ''
-  if (!hasProgram && !image) throw refused('The job has neither an exe nor a command.')
+  if (!hasProgram && !image) throw invalidRequest('The job has neither an exe nor a command.')
   const program = exeOrCommand(job)
   const plain = [program.exe, ...program.args]
   const isAgent = tags.includes(AGENT_TAG)
@@ -69,8 +69,4 @@ export function programOf(
 function placed(word: string, { nodeProgram, installation }: Site): string {
   if (word === NODE_PROGRAM) return nodeProgram
   return word.startsWith(`${INSTALLATION}/`) ? installation + word.slice(INSTALLATION.length) : word
-}
-
-function refused(message: string): PluginError {
-  return new PluginError(PLUGIN_ERROR.invalidRequest, message)
 }

@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto'
 import type { Log } from '../../../log.ts'
 import type { Task } from '../../../system/task.ts'
 import { type Job, type JobSpec, PRIVATE_PORT_VARIABLE } from '../job.ts'
-import { PLUGIN_ERROR, PluginError } from '../plugin-error.ts'
+import { invalidRequest } from '../plugin-error.ts'
 import { Semaphore } from '../semaphore.ts'
 import type { FirewallTable } from './firewall-table.ts'
 import { chainsFor } from './rules.ts'
@@ -97,7 +97,7 @@ export class PrivatePorts implements Task {
       this.#parts.log.warn({ err: error }, 'Cannot close the ports of a job to other accounts')
       if (this.#parts.scope() !== 'all') return spec
       const text = `This server cannot close your ports to other accounts, as launcher.private_ports demands. ${messageOf(error)} Please tell an administrator.`
-      throw new PluginError(PLUGIN_ERROR.invalidRequest, text)
+      throw invalidRequest(text)
     }
   }
 

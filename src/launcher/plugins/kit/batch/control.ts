@@ -1,7 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { isFinalStatus } from '../../../service/job.ts'
-import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
+import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
 import type { Operation, Status } from '../batch-system.ts'
+import { wrongState } from '../job-record.ts'
 import { CANCELED } from './folder-state.ts'
 import { type BatchParts, noAnswer, refusalOf } from './parts.ts'
 import { batchJobOf, type BatchRecord, LOST } from './record.ts'
@@ -50,8 +51,7 @@ export class JobControl {
   async stopTask(id: string, task: number): Promise<void> {
     const job = await this.#current(id)
     const { state } = job.tasks?.find(({ index }) => index === task) ?? {}
-    if (state === undefined)
-      throw new PluginError(PLUGIN_ERROR.invalidRequest, `The job has no task ${task}.`)
+    if (state === undefined) throw invalidRequest(`The job has no task ${task}.`)
     if (!isFinalStatus(state)) await this.#send(job, 'stop', task)
     this.#parts.poller.expectChange(id)
   }
@@ -110,9 +110,4 @@ export class JobControl {
         throw refusalOf(error) ?? noAnswer(system)
       })
   }
-}
-
-function wrongState(status: Status, operation: Operation): PluginError {
-  const message = `The job is ${status}, so ${operation} is not possible.`
-  return new PluginError(PLUGIN_ERROR.invalidJobState, message)
 }

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { programText } from '../../../../system/program-text.ts'
-import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
+import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
 import type { Account, RunResult } from '../batch-system.ts'
 import type { AccountCommands } from './commands.ts'
 import { type FolderState, folderState, permitOf } from './folder-state.ts'
@@ -51,7 +51,7 @@ export class JobFolders {
       .split('\n')
       .at(-1)
       ?.replace(/^\w+: /, '')
-    throw new PluginError(PLUGIN_ERROR.invalidRequest, `Cannot create ${job.folder}: ${reason}`)
+    throw invalidRequest(`Cannot create ${job.folder}: ${reason}`)
   }
 
   /** Stores the script of an attempt until the job begins, and returns its path. Throws a PluginError if that fails. */
@@ -60,10 +60,7 @@ export class JobFolders {
     const stored = await this.#run(job, 'umask 077; exec cat >"$1/$2"', [name], script)
     if (stored === undefined) throw silentFolder(job.folder)
     if (stored.exitCode === 0) return join(job.folder, name)
-    throw new PluginError(
-      PLUGIN_ERROR.invalidRequest,
-      `Cannot write to ${job.folder}: ${stored.stderr}`,
-    )
+    throw invalidRequest(`Cannot write to ${job.folder}: ${stored.stderr}`)
   }
 
   /** Notes the id of a job for other Launchers. Returns whether its attempt certainly still has the permit. */

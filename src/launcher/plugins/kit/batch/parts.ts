@@ -1,5 +1,5 @@
 import type { Log } from '../../../../log.ts'
-import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
+import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../../service/plugin-requests.ts'
 import { type BatchSystem, Refusal } from '../batch-system.ts'
 import type { JobAccounts } from '../job-accounts.ts'
@@ -26,7 +26,7 @@ export function noAnswer({ name }: Pick<BatchSystem, 'name'>): PluginError {
 
 /** Returns the error for the Launcher if a plugin has refused a request, and undefined for all other errors. */
 export function refusalOf(error: unknown): PluginError | undefined {
-  if (error instanceof Refusal) return new PluginError(PLUGIN_ERROR.invalidRequest, error.message)
+  if (error instanceof Refusal) return invalidRequest(error.message)
   const isRefused = error instanceof PluginError && error.errorCode !== PLUGIN_ERROR.timeout
   return isRefused ? error : undefined
 }

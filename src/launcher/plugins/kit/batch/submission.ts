@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
+import { invalidRequest } from '../../../service/plugin-error.ts'
 import { type SubmittedJob, submittedJob } from '../../../service/plugin-requests.ts'
 import { type ScriptOptions, Unreachable } from '../batch-system.ts'
 import { describeJob } from './adoption.ts'
@@ -125,7 +125,7 @@ export class JobSubmission {
     if ((this.#unanswered.get(id) ?? 0) > REPEATS_MOST) {
       this.#unanswered.delete(id)
       const message = `${system.name} has not confirmed the job after ${REPEATS_MOST + 1} attempts. Submit it again later.`
-      throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+      throw invalidRequest(message)
     }
     const content = { description: describeJob(record), submission: JSON.stringify(request) }
     if (!(await folders.create(record, content))) {

@@ -1,6 +1,6 @@
 import { programText, withValues } from '../../../../system/program-text.ts'
 import { shellQuote } from '../../../../system/shell-quote.ts'
-import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
+import { invalidRequest } from '../../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../../service/plugin-requests.ts'
 import type { ScriptOptions } from '../batch-system.ts'
 import { type StartOptions, startValues, variableEntry } from './start-script.ts'
@@ -68,7 +68,7 @@ export function batchScript(
  */
 export function quoteForBatch(text: string): string {
   if (text.includes('\0')) {
-    throw new PluginError(PLUGIN_ERROR.invalidRequest, 'The job contains a zero byte.')
+    throw invalidRequest('The job contains a zero byte.')
   }
   return shellQuote(text)
     .replaceAll('\r', () => `'$'\\r''`)

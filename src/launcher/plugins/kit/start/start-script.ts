@@ -1,5 +1,5 @@
 import { programText, type ShellValues, withValues } from '../../../../system/program-text.ts'
-import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
+import { invalidRequest, PluginError } from '../../../service/plugin-error.ts'
 
 const READ_LOGIN = programText(new URL('read-login.sh', import.meta.url))
 const SAVE_LOGIN = programText(new URL('save-login.sh', import.meta.url))
@@ -47,8 +47,5 @@ export function variableEntry(name: string, value: string): string {
 
 /** Returns the error for a variable that a job cannot have. */
 export function invalidVariable(name: string): PluginError {
-  return new PluginError(
-    PLUGIN_ERROR.invalidRequest,
-    `${name} is not a valid environment variable.`,
-  )
+  return invalidRequest(`${name} is not a valid environment variable.`)
 }

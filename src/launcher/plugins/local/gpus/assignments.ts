@@ -2,7 +2,7 @@ import type { Log } from '../../../../log.ts'
 import { formatCount } from '../../../../system/format-count.ts'
 import type { GpuReport } from '../../../gpu-report.ts'
 import { GPU_LIMIT, type ResourceLimit } from '../../../service/job.ts'
-import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
+import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
 import type { Assignment, JobDirectory } from '../job-directory.ts'
 import type { DeviceCgroups } from './device-cgroups.ts'
 import type { GpuWatch } from './gpu-watch.ts'
@@ -63,7 +63,7 @@ export class GpuAssignments {
     }
     if (wanted > gpus.length) {
       const message = `This server has ${formatCount(gpus.length, 'GPU')} for this cluster, so it cannot assign ${wanted}.`
-      throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+      throw invalidRequest(message)
     }
     const holders = this.#holders()
     const free = gpus.filter(({ uuid }) => !holders.has(uuid))
@@ -130,6 +130,5 @@ export class GpuAssignments {
 function wantedGpus(limits: readonly ResourceLimit[]): number {
   const { value = '0' } = limits.findLast(({ type }) => type === GPU_LIMIT) ?? {}
   if (/^\d{1,4}$/.test(value)) return Number(value)
-  const message = `The resource limit ${GPU_LIMIT} must be a whole number.`
-  throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+  throw invalidRequest(`The resource limit ${GPU_LIMIT} must be a whole number.`)
 }
