@@ -1,11 +1,13 @@
 import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { programTitle } from '../../ides/environments/used-programs.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { formatBytesOf, formatPercentOf } from '../format/format-usage.ts'
 import { OwnGpus } from '../gpus/own-gpus.tsx'
 import { IdeIcon } from '../ides/ide-icon.tsx'
 import { ideTitle, labelOf } from '../ides/ide-title.ts'
+import { PathNote } from '../list/path-note.tsx'
 import { Ago } from '../shell/ago.tsx'
 import { Cell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
@@ -14,7 +16,6 @@ import { nodeNotice } from './node-notice.ts'
 import { RowCheckbox } from '../list/row-checkbox.tsx'
 import { SessionActions } from './session-actions.tsx'
 import { SessionName } from './session-name.tsx'
-import { SessionPrograms } from './session-programs.tsx'
 import styles from '../list/rows.module.css'
 import { waitWords } from '../resources/outlook-words.ts'
 import { clusterWords } from '../resources/outlook-words.ts'
@@ -134,4 +135,12 @@ function Reason({ session, now }: { session: SessionView; now: number }): ReactN
       {reason}
     </Text>
   )
+}
+
+/** The Python and R that a session runs, with their paths. RStudio's R comes first. */
+function SessionPrograms({ session }: { session: SessionView }): ReactNode {
+  const { programs = [], ide } = session
+  return (ide === 'rstudio' ? programs.toReversed() : programs).map((program) => (
+    <PathNote key={program.language} title={programTitle(program)} path={program.path} />
+  ))
 }

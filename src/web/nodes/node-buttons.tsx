@@ -1,16 +1,17 @@
-import { Group } from '@mantine/core'
+import { Group, Text } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
 import { IconPlayerPlay, IconPlugConnectedX, IconTrash } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
+import { sessionCount } from '../home/bulk-words.ts'
 import { useKeptFocus } from '../list/use-kept-focus.ts'
+import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
 import { showProblem } from '../shell/show-problem.ts'
 import { SmallButton } from '../shell/small-button.ts'
 import styles from './nodes.module.css'
 import { DrainDialog } from './drain-dialog.tsx'
 import type { NodeView } from './node-view.ts'
 import { isHere, nodeActions } from './node-words.ts'
-import { RemoveDialog } from './remove-dialog.tsx'
-import { useDrainNode } from './use-nodes.ts'
+import { useDrainNode, useRemoveNode } from './use-nodes.ts'
 
 /** The actions for a node, depending on its state. */
 export function NodeButtons({
@@ -85,5 +86,38 @@ export function NodeButtons({
       />
       <RemoveDialog node={node} opened={removing} onClose={remove.close} onGone={keepFocus} />
     </>
+  )
+}
+
+/** Asks for confirmation before an offline node is removed; calls `onGone` after the closing animation. */
+function RemoveDialog({
+  node,
+  opened,
+  onClose,
+  onGone,
+}: DialogProps & { node: NodeView; onGone: () => void }): ReactNode {
+  const remove = useRemoveNode()
+  const { name, sessions } = node
+  return (
+    <QuestionDialog
+      title={`Remove ${name}?`}
+      button="Remove"
+      dangerous
+      problem={`${name} could not be removed`}
+      pending={remove.isPending}
+      error={remove.error}
+      opened={opened}
+      onConfirm={() => remove.mutate(node, { onSuccess: onClose })}
+      onClose={onClose}
+      onGone={onGone}
+    >
+      <Text>This removes the node from the list. If it starts again, it reappears.</Text>
+      {sessions > 0 && (
+        <Text>
+          Remove the node only if it is gone for good. It still has {sessionCount(sessions)}, which
+          the owners can start again elsewhere.
+        </Text>
+      )}
+    </QuestionDialog>
   )
 }

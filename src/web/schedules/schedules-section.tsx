@@ -6,10 +6,15 @@ import { HomeHead } from '../home/home-head.tsx'
 import { useShortcuts } from '../keyboard/use-shortcuts.ts'
 import { ListLoading } from '../list/list-loading.tsx'
 import { NewJobDialog } from '../jobs/new/new-job-dialog.tsx'
+import { useNow } from '../live/use-now.ts'
+import { useSettings } from '../settings/use-settings.ts'
+import { CardTable } from '../shell/card-table.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { useFocusRescue, usePageHeading } from '../shell/page.tsx'
-import { ScheduleTable } from './schedule-table.tsx'
+import { ScheduleRow } from './schedule-row.tsx'
+import type { ScheduleView } from './schedule-view.ts'
 import { useSchedules } from './use-schedules.ts'
+import rows from '../list/rows.module.css'
 
 /** The user's schedules, with a button for a new one. */
 export function SchedulesSection(): ReactNode {
@@ -61,5 +66,32 @@ function EmptySchedules(): ReactNode {
         </Text>
       </Stack>
     </Paper>
+  )
+}
+
+const COLUMNS = ['Schedule', 'When', 'Next run', 'Last run', 'On'] as const
+
+function ScheduleTable({
+  schedules,
+  onGone,
+}: {
+  schedules: readonly ScheduleView[]
+  /** Called when the focused element may have been removed. */
+  onGone: () => void
+}): ReactNode {
+  const now = useNow(10_000)
+  const [{ density }] = useSettings()
+  return (
+    <CardTable
+      label="Schedules"
+      columns={COLUMNS}
+      hasActions
+      className={rows['table']}
+      data-density={density}
+    >
+      {schedules.map((schedule) => (
+        <ScheduleRow key={schedule.id} schedule={schedule} now={now} onGone={onGone} />
+      ))}
+    </CardTable>
   )
 }

@@ -1,10 +1,11 @@
 import { Group, Skeleton, Stack, Text, Title, Button } from '@mantine/core'
-import { type ReactNode, Suspense } from 'react'
+import { type ReactNode, Suspense, useState } from 'react'
 import { Link } from 'wouter'
 import { ApiError } from '../../api/api.ts'
 import { useJob, useJobUsage } from '../../api/job-queries.ts'
 import { isEnded } from '../../api/job-state.ts'
 import type { JobView } from '../../api/job-view.ts'
+import { useMe } from '../../api/queries.ts'
 import { useNow } from '../../live/use-now.ts'
 import { NoOutput, ReadingOutput } from '../../output/no-output.tsx'
 import { OutputPanel } from '../../output/output-panel.tsx'
@@ -21,7 +22,6 @@ import { KindIcon } from '../kind-icon.tsx'
 import { JobButtons } from './job-buttons.tsx'
 import { JobFacts } from './job-facts.tsx'
 import { JobTasks } from './job-tasks.tsx'
-import { JobText } from './job-text.tsx'
 import styles from './job.module.css'
 import { nothingWords, removedWords } from './nothing-words.ts'
 import { usagePoints } from './usage-points.ts'
@@ -144,5 +144,21 @@ function UsageSection({ job }: { job: JobView }): ReactNode {
         </Suspense>
       </div>
     </div>
+  )
+}
+
+// Loaded on demand, because it needs the tables of encodings.
+const SubmittedText = partLater(async () => (await import('./submitted-text.tsx')).SubmittedText)
+
+/** Lets the owner of a job unfold the text of its file as it was submitted. */
+function JobText({ job }: { job: JobView }): ReactNode {
+  const me = useMe().data?.user
+  const [isOpen, setOpen] = useState(false)
+  if (job.script === null || job.user !== me) return null
+  return (
+    <details className={styles['text']} onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>Submitted text</summary>
+      <Suspense fallback={null}>{isOpen && <SubmittedText job={job} />}</Suspense>
+    </details>
   )
 }

@@ -1,6 +1,9 @@
 import { Alert, Stack, Text } from '@mantine/core'
 import { IconInfoCircle } from '@tabler/icons-react'
-import { useState, type ReactNode } from 'react'
+import { type ReactNode, useState } from 'react'
+import type { DirectivesJson } from '../../../api/jobs/job-directives.ts'
+import { formatProfile } from '../../format/format-profile.ts'
+import { DirectiveList } from '../directive-list.tsx'
 import { ArgumentsField } from './arguments-field.tsx'
 import { EnvironmentField } from './environment-field.tsx'
 import { kindOf, type JobDraft } from './job-draft.ts'
@@ -8,7 +11,6 @@ import { ResourceFields } from '../../resources/resource-fields.tsx'
 import { VersionChoice } from '../../new-session/version-choice.tsx'
 import { MoreFields } from './more-fields.tsx'
 import styles from './new-job.module.css'
-import { ScriptDirectives } from './script-directives.tsx'
 import type { JobForm } from './use-job-form.ts'
 import type { JobChoices } from './job-choices.ts'
 import { WhatFields } from './what-fields.tsx'
@@ -84,4 +86,27 @@ function withoutArguments(draft: JobDraft, choices: JobChoices | undefined): str
   return draft.what === 'command' && command?.arguments === false
     ? 'This command takes no arguments.'
     : null
+}
+
+/** What the `#SBATCH` lines of the form's script would do; empty if it has none. */
+function ScriptDirectives({ preview }: { preview: DirectivesJson | undefined }): ReactNode {
+  if (preview === undefined || preview.directives.length === 0) return null
+  const { directives, total } = preview
+  return (
+    <section className={styles['section']} aria-live="polite">
+      <Text size="sm" fw={600}>
+        The script asks for
+      </Text>
+      <DirectiveList directives={directives} />
+      {total !== null && (total.cpus ?? total.memoryBytes) !== null && (
+        <Text size="sm" c="dimmed" mt="xs">
+          {formatProfile({
+            ...total,
+            title: total.nodes === 1 ? 'In total' : `In total, on up to ${total.nodes} nodes`,
+            options: total,
+          })}
+        </Text>
+      )}
+    </section>
+  )
 }

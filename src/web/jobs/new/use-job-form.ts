@@ -1,6 +1,11 @@
+import { useDebouncedValue } from '@mantine/hooks'
+import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { DirectivesJson } from '../../../api/jobs/job-directives.ts'
+import type { ReportedDirective } from '../../../jobs/batch/job-batch.ts'
+import type { JobKind } from '../../../jobs/workbench-job.ts'
 import { useHome } from '../../api/queries.ts'
+import { useServices } from '../../api/services.tsx'
 import { jobVersions } from './job-versions.ts'
 import { useVersionChoice, type VersionsChoice } from '../../new-session/version-choice.tsx'
 import {
@@ -9,20 +14,23 @@ import {
   draftLike,
   EMPTY_DRAFT,
   JOB_FIELDS,
-  kindOf,
-  problemsOf,
-  withFullPaths,
   type JobBody,
   type JobChanges,
   type JobDraft,
   type JobField,
+  kindOf,
   type KnownRequest,
+  problemsOf,
+  withFullPaths,
 } from './job-draft.ts'
-import { type ClusterView, NO_CHOICE, resourcesLike } from '../../resources/resource-draft.ts'
+import {
+  type ClusterView,
+  type FieldView,
+  NO_CHOICE,
+  resourcesLike,
+} from '../../resources/resource-draft.ts'
 import { type ResourceChoice, runsElsewhere, useResources } from '../../resources/use-resources.ts'
 import { problemsByField } from './problems-by-field.ts'
-import { withScriptDefaults } from './script-fields.ts'
-import { useDirectives } from './use-directives.ts'
 
 export interface JobForm {
   readonly draft: JobDraft
@@ -86,4 +94,71 @@ export function useJobForm(
     body: () => bodyOf(draft, chosen),
     changes: (known) => changesOf(draft, known, chosen),
   }
+}
+
+const FROM_SCRIPT = 'From the script'
+
+/** The options of sbatch that stand for a field of the form. */
+const OPTIONS: Partial<Record<FieldView['field'], RegExp>> = {
+  queue: /^--partition=/,
+  cpus: /^--cpus-per-/,
+  memoryMib: /^--mem(=|-per-)/,
+  gpus: /^--(gpus|gres=.*gpu)/,
+  timeLimitSeconds: /^--time=/,
+  account: /^--account=/,
+  qos: /^--qos=/,
+  constraint: /^--constraint=/,
+}
+/** The fields whose empty choice has the name of the cluster's default. */
+const NAMED_DEFAULTS: readonly string[] = ['queue', 'account', 'qos']
+
+/** Returns the fields so that an empty one says if the script fills it. The cluster's default stays a choice. */
+function withScriptDefaults(
+  fields: readonly FieldView[],
+  directives: readonly ReportedDirective[],
+): readonly FieldView[] {
+  const asked = directives.filter(({ effect }) => effect !== 'ignored')
+  return fields.map((view) => {
+    if (!asked.some(({ text }) => OPTIONS[view.field]?.test(text))) return view
+    const others = view.choices?.flatMap(({ value, label }) => {
+      if (value !== '') return [{ value, label }]
+      return NAMED_DEFAULTS.includes(view.field) && label !== 'Default'
+        ? [{ value: label, label }]
+        : []
+    })
+    const choices = others ? [{ value: '', label: FROM_SCRIPT }, ...others] : null
+    return { ...view, hint: FROM_SCRIPT, choices }
+  })
+}
+
+const TYPING_MS = 400
+
+/** Asks what the `#SBATCH` lines of a job's script would do; undefined while that is unknown. */
+function useDirectives(job: JobBody, kind: JobKind | null): DirectivesJson | undefined {
+  const { api } = useServices()
+  const { environment = {}, args: _args, webhook: _webhook, ...body } = job
+  const isScript =
+    body.script?.startsWith('/') === true &&
+    kind !== null &&
+    kind !== 'notebook' &&
+    kind !== 'report'
+  // The values may be secrets, and the key of a query is kept.
+  const names = Object.fromEntries(Object.keys(environment).map((name) => [name, '']))
+  const text = isScript ? JSON.stringify({ ...body, environment: names }) : null
+  const [request] = useDebouncedValue(text, TYPING_MS)
+  const { data, isError } = useQuery({
+    queryKey: ['job-directives', request],
+    queryFn: ({ signal }) =>
+      api.request<DirectivesJson>('POST', '/job-choices/directives', {
+        body: JSON.parse(request ?? '{}'),
+        signal,
+      }),
+    enabled: request !== null,
+    placeholderData: keepPreviousData,
+    // The user may edit the script in another tab.
+    refetchOnWindowFocus: 'always',
+    gcTime: 0,
+    retry: false,
+  })
+  return request === null || isError ? undefined : data
 }

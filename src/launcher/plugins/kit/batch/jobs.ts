@@ -1,18 +1,22 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { isFinalStatus, type JobOperation } from '../../../service/job.ts'
+import { AGENT_TAG, isFinalStatus, type JobOperation } from '../../../service/job.ts'
+import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
 import type { SubmittedJob } from '../../../service/plugin-requests.ts'
+import type { ScriptOptions } from '../batch-system.ts'
 import { maySee, type JobRequest, jobNotFound, hasExpired } from '../job-record.ts'
 import { ScratchLock } from '../scratch-lock.ts'
+import { batchScript } from '../start/batch-script.ts'
+import { submittedProgram } from '../submitted-program.ts'
 import { findRecord } from './adoption.ts'
 import type { AccountCommands } from './commands.ts'
 import { JobControl } from './control.ts'
+import { permitOf } from './folder-state.ts'
 import { JobFolders } from './folders.ts'
 import { type BatchParts, noAnswer } from './parts.ts'
 import { Poller } from './poller.ts'
 import type { BatchRecord } from './record.ts'
-import { scriptOf } from './script.ts'
 import { JobSubmission } from './submission.ts'
 import { JobTable } from './table.ts'
 import { JobUpdates } from './updates.ts'
@@ -207,4 +211,27 @@ export class BatchJobs {
       })
     }
   }
+}
+
+/** Returns the script of one attempt to submit a job. Throws a PluginError for a job that the script cannot run as requested. */
+function scriptOf(
+  { folder, home, attempt }: BatchRecord,
+  request: SubmittedJob,
+  options: ScriptOptions & { readonly umask: string; readonly idVariable: string | undefined },
+): string {
+  const program = options.program ?? plainProgram(request)
+  // The agent measures its session itself.
+  const isMeasured = !request.tags.includes(AGENT_TAG)
+  const permit = permitOf(attempt)
+  return batchScript(request, { ...options, folder, home, permit, program, isMeasured })
+}
+
+function plainProgram(request: SubmittedJob): string[] {
+  if (request.container?.image || request.initContainers.length + request.mounts.length > 0) {
+    const message = 'This Launcher cluster does not support containers and mounts.'
+    throw new PluginError(PLUGIN_ERROR.notSupported, message)
+  }
+  // The batch system writes the files for the output.
+  const { exe, args } = submittedProgram({ ...request, stdoutFile: '', stderrFile: '' })
+  return [exe, ...args]
 }
