@@ -49,7 +49,6 @@ export class Answers {
     if (sequences.length > 0) await this.send(0, { ...answer, sequences })
   }
 
-  /** Reports that a request failed. */
   async fail(requestId: number, error: unknown): Promise<void> {
     const known = error instanceof PluginError
     await this.send(requestId, {
@@ -88,7 +87,6 @@ export class Subscribers {
     return this.#byRequest.size === 0
   }
 
-  /** Opens the stream of this request. */
   add({ requestId, jobId, username }: Subscription): void {
     this.delete(requestId)
     const subscriber = { requestId, jobId, username, sent: 0 }
@@ -152,7 +150,6 @@ export class StatusStream {
     )
   }
 
-  /** Closes the stream of a request. */
   close({ requestId }: { readonly requestId: number }): void {
     this.#subscribers.delete(requestId)
   }

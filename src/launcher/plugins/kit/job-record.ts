@@ -23,7 +23,6 @@ const jobDetails = z.looseObject({
     .optional(),
 })
 
-/** The submitted fields of a job. */
 export type JobDetails = z.infer<typeof jobDetails>
 
 /** Returns the details of a submitted job, without empty fields. Throws a PluginError if the metadata is too large. */
@@ -115,7 +114,6 @@ export interface Limits {
   readonly nice: number | null
 }
 
-/** The limits of a job without limits. */
 export const NO_LIMITS: Limits = {
   cpus: null,
   memoryBytes: null,
@@ -177,7 +175,6 @@ function refused(message: string): PluginError {
   return invalidRequest(`${message}.`)
 }
 
-/** The result of a job. */
 export interface Ending {
   readonly status: JobStatus
   readonly statusMessage: string

@@ -49,13 +49,11 @@ export class Metrics {
     this.#log = log
   }
 
-  /** Starts to report. */
   start(): void {
     if (this.#interval === 0 || this.#timer !== undefined) return
     this.#timer = setInterval(() => void this.#report(), this.#interval).unref()
   }
 
-  /** Stops reporting. */
   stop(): void {
     clearInterval(this.#timer)
   }

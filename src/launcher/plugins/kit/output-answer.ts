@@ -2,7 +2,6 @@ import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
 import type { Answers } from './answers.ts'
 
-/** One of the two outputs of a job. */
 export type OutputType = 'stdout' | 'stderr'
 
 /** The maximum number of characters per response. */
@@ -18,7 +17,6 @@ export interface OutputSource {
   send(request: RequestOf<6>, answer: OutputAnswer): Promise<void>
 }
 
-/** The open streams of output. */
 export class OutputStreams {
   readonly #answers: Answers
   readonly #source: OutputSource
@@ -45,12 +43,10 @@ export class OutputStreams {
   }
 }
 
-/** Returns the outputs that a request asks for. */
 export function outputTypes({ outputType }: RequestOf<6>): OutputType[] {
   return outputType === 0 ? ['stdout'] : outputType === 1 ? ['stderr'] : ['stdout', 'stderr']
 }
 
-/** The responses to one request for output. */
 export class OutputAnswer {
   readonly #answers: Answers
   readonly #requestId: number

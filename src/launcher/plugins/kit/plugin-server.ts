@@ -33,7 +33,6 @@ export interface ServerOptions {
   readonly maxMessageBytes?: number | undefined
 }
 
-/** The options of the plugins for other clusters. */
 export interface ClusterPluginOptions extends ServerOptions {
   /** The only account that may have jobs; undefined if several may. */
   readonly user: string | undefined

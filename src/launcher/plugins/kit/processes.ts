@@ -23,7 +23,6 @@ const TICKS_PER_SECOND = 100
 /** How many words of a command line are examined. */
 const MOST_WORDS = 100
 
-/** The variable that identifies the processes of a job. */
 export const JOB_ID_VARIABLE = 'ATELIER_JOB_ID'
 
 const JOB_ID_ENTRY = new RegExp(`(?:^|\\0)${JOB_ID_VARIABLE}=([^\\0]*)`)
@@ -51,7 +50,6 @@ export function parseMemory(status: string): { residentBytes: number; virtualByt
   return { residentBytes: kilobytes('VmRSS') * 1024, virtualBytes: kilobytes('VmSize') * 1024 }
 }
 
-/** A process in /proc. */
 export interface Process extends ProcStat {
   /** The account of the process. */
   readonly uid: number
@@ -74,7 +72,6 @@ interface Known {
 /** The processes that were read. Each environment is read only once, because `readLocked` is slow. */
 const listed = new Map<number, Known>()
 
-/** Returns the pids of all processes. */
 export function listPids(): number[] {
   const pids = new Set(readdirSync('/proc').map(Number).filter(Number.isInteger))
   for (const pid of listed.keys()) if (!pids.has(pid)) listed.delete(pid)
@@ -210,7 +207,6 @@ export interface Leader {
   readonly startTime: number
 }
 
-/** What identifies the processes of a job. */
 export interface JobMarks {
   readonly id: string
   /** Null if the job never started, or started before the last boot. */

@@ -1,6 +1,5 @@
 import { posix } from 'node:path'
 
-/** What /proc says about a process. */
 export interface ProcessFacts {
   /** The name of the process, which the kernel cuts after 15 characters. */
   readonly name: string

@@ -29,7 +29,6 @@ export class ScratchLock {
     )
   }
 
-  /** Releases the lock. */
   release(): void {
     void this.#held?.release().catch(() => {})
   }

@@ -2,7 +2,6 @@ import type { SubmittedJob } from '../../service/plugin-requests.ts'
 import { invalidRequest } from '../../service/plugin-error.ts'
 import { programText } from '../../../system/program-text.ts'
 
-/** A program with its arguments. */
 interface Program {
   readonly exe: string
   readonly args: readonly string[]

@@ -14,11 +14,9 @@ export interface UsageMeter {
   start(id: string, report: ReportUsage): void | Promise<void>
   /** Called when the last stream about a job has closed. */
   release?(id: string): void
-  /** Stops all measurements. */
   stop(): void
 }
 
-/** The open streams of resource usage. */
 export class UsageStreams {
   readonly #answers: Answers
   readonly #meter: UsageMeter

@@ -61,7 +61,6 @@ const description = recordFields
   })
   .partial()
 
-/** Returns the description of a job for its folder. */
 export function describeJob(record: BatchRecord): string {
   return JSON.stringify(description.parse(record))
 }

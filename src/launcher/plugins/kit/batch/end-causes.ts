@@ -12,7 +12,6 @@ export const END_CAUSES = [
   'signal',
 ] as const
 
-/** One of `END_CAUSES`. */
 export type EndCause = (typeof END_CAUSES)[number]
 
 /** Returns the final state of a job whose program has exited after this cause. `system` names the batch system. */

@@ -22,7 +22,6 @@ import { END_CAUSES, type EndCause } from './end-causes.ts'
 /** The attempt that gets the permit of a canceled job, and is never submitted. */
 export const CANCELED = 'canceled'
 
-/** What the folder of a job says. */
 export interface FolderState {
   /** The attempt that has the permit; undefined if the job has begun or the folder is missing. */
   readonly attempt: string | undefined
@@ -48,7 +47,6 @@ export interface FolderState {
   readonly description: string
 }
 
-/** Returns the name of an attempt's permit. */
 export function permitOf(attempt: string): string {
   return `permit-${attempt}`
 }

@@ -33,7 +33,6 @@ export class JobFolders {
     this.#parent = join('.local/share/atelier', name.toLowerCase().replaceAll(/\W+/g, '-'))
   }
 
-  /** Returns the folder of a job by its id. */
   pathOf({ home }: Account, id: string): string {
     return join(home, this.#parent, id)
   }

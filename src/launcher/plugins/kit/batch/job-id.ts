@@ -7,7 +7,6 @@ const LENGTH = 16
 
 const randomPart = customAlphabet(ALPHABET, LENGTH)
 
-/** Returns a name for an attempt to submit a job. */
 export const newAttempt = customAlphabet(ALPHABET, 10)
 
 /** The prefix of the tag with which the Launcher marks all attempts of one submission. */
@@ -43,7 +42,6 @@ export function markOf({ id, attempt }: { readonly id: string; readonly attempt:
   return `atelier:${id}:${attempt}`
 }
 
-/** Returns the id of the job that a mark belongs to. */
 export function jobIdOf(mark: string): string | undefined {
   return mark.split(':')[1]
 }

@@ -23,7 +23,6 @@ const TRIES_HERE = 12
 /** The longest pause if the compute node does not have the file either, in ms. Each attempt is work for the batch system. */
 const LONGEST_PAUSE = 30_000
 
-/** The dependencies of the streams of output and usage. */
 export interface StreamParts {
   readonly system: Pick<BatchSystem, 'inside' | 'idVariable'>
   readonly jobs: BatchJobs
@@ -232,7 +231,6 @@ async function send(
   return last
 }
 
-/** Returns the state of a job, or of one of its tasks. */
 function stateOf({ status, tasks }: BatchRecord, task: number | undefined): JobStatus {
   if (task === undefined) return status
   const state = tasks?.find(({ index }) => index === task)?.state ?? 'Pending'

@@ -11,7 +11,6 @@ import type { ReportUsage, UsageMeter } from '../usage-streams.ts'
 const MIB = 1024 * 1024
 const FOLLOW = programText(new URL('scripts/follow-usage.sh', import.meta.url))
 
-/** A job that is being measured. */
 interface Measurement {
   readonly end: AbortController
   before: { readonly at: number; readonly cpuSeconds: number } | undefined

@@ -28,7 +28,6 @@ const END_WITHIN = 60_000
 /** The time between two searches for expired jobs, in ms. */
 const EXPIRE_EVERY = 60_000
 
-/** The dependencies and settings of `BatchJobs`. */
 interface BatchJobsParts extends Pick<BatchParts, 'system' | 'accounts' | 'log'> {
   /** Runs the programs that access homes. These may not respond, so the batch system has its own. */
   readonly commands: AccountCommands

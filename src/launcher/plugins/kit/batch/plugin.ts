@@ -20,7 +20,6 @@ import { reportedRecord } from './record.ts'
 import { JobUsage } from './job-usage.ts'
 import { requireRunning } from '../job-record.ts'
 
-/** The options of a plugin for a batch system. */
 export interface BatchPluginOptions extends ClusterPluginOptions {
   /** The directory for the records of jobs. */
   readonly scratchPath: string

@@ -3,7 +3,6 @@ import { isFinalStatus } from '../../../service/job.ts'
 import { pauseOf } from './schedule.ts'
 import type { JobTable } from './table.ts'
 
-/** The dependencies of `Poller`. */
 interface PollerParts {
   readonly jobs: JobTable
   /** Updates all jobs. Resolves with how long the batch system took, in ms, or with undefined if it did not answer. */
@@ -54,7 +53,6 @@ export class Poller {
     this.#plan()
   }
 
-  /** Ends the schedule. */
   stop(): void {
     this.#isStopped = true
     clearTimeout(this.#timer)

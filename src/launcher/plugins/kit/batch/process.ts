@@ -39,7 +39,6 @@ function parseFlags(args: readonly string[]): z.infer<typeof flags> {
   throw new Error(`The plugin has missing or invalid flags. ${problems.join('. ')}.`)
 }
 
-/** Runs a plugin for a batch system as this process. */
 export async function runBatchProcess(
   create: CreateSystem,
   args: readonly string[] = process.argv.slice(2),

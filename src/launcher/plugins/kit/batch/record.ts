@@ -91,17 +91,14 @@ export function newBatchRecord(
   }
 }
 
-/** Returns whether a job is an array. */
 export function isArray({ runs }: Pick<BatchRecord, 'runs'>): boolean {
   return runs !== undefined && runs.tasks.length > 0
 }
 
-/** Returns the account of a job. */
 export function accountOf({ user, uid, gid, home }: BatchRecord): Account {
   return { name: user, uid, gid, home, shell: '/bin/sh' }
 }
 
-/** Returns a job as the plugin sees it. */
 export function batchJobOf(job: BatchRecord): BatchJob {
   return { id: job.batchId ?? LOST, account: accountOf(job) }
 }

@@ -12,7 +12,6 @@ const REPEATS_MOST = 3
 /** How long to wait for another Launcher that is submitting the same job, in ms. */
 const OTHER_LAUNCHER_MS = 1000
 
-/** The dependencies of `JobSubmission`. */
 interface JobSubmissionParts extends BatchParts {
   /** Returns the script of a job. Throws a PluginError for an invalid job. */
   readonly scriptOf: (job: BatchRecord, request: SubmittedJob, options?: ScriptOptions) => string

@@ -75,7 +75,6 @@ export class JobTable {
     rmSync(this.#file(id), { force: true })
   }
 
-  /** Replaces a record atomically. */
   #save(record: BatchRecord): void {
     replaceFile(this.#file(record.id), JSON.stringify(record))
   }

@@ -6,7 +6,6 @@ import { stateAfter } from './end-causes.ts'
 import { CANCELED, type FolderState } from './folder-state.ts'
 import { type BatchRecord, LOST } from './record.ts'
 
-/** A new state of a job. */
 export interface JobState extends Pick<
   ListedJob,
   'message' | 'exitCode' | 'host' | 'startsAt' | 'endsAt' | 'timeLimitSeconds'

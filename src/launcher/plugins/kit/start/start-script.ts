@@ -34,7 +34,6 @@ export function startValues(options: StartOptions): ShellValues {
   }
 }
 
-/** Returns whether a shell can have a variable of this name. */
 export function isVariableName(name: string): boolean {
   return /^[A-Za-z_][A-Za-z0-9_]*$/.test(name)
 }
@@ -45,7 +44,6 @@ export function variableEntry(name: string, value: string): string {
   throw invalidVariable(name)
 }
 
-/** Returns the error for a variable that a job cannot have. */
 export function invalidVariable(name: string): PluginError {
   return invalidRequest(`${name} is not a valid environment variable.`)
 }
