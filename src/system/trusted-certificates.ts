@@ -3,7 +3,7 @@ import { env } from 'node:process'
 import { rootCertificates } from 'node:tls'
 
 /** The files with trusted authorities on Debian, Red Hat and SUSE systems. */
-const BUNDLES = [
+export const SYSTEM_AUTHORITIES = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',
   '/etc/ssl/ca-bundle.pem',
@@ -14,14 +14,14 @@ const BUNDLES = [
  * organisation's own authorities. In containers, NODE_EXTRA_CA_CERTS can name a file with more of them.
  */
 export function trustedCertificates(extra = env['NODE_EXTRA_CA_CERTS']): readonly string[] {
-  const ofSystem = BUNDLES.map(textOf).find((text) => text !== undefined)
+  const ofSystem = SYSTEM_AUTHORITIES.map(textOf).find((text) => text !== undefined)
   const more = extra === undefined ? undefined : textOf(extra)
   return [...rootCertificates, ...[ofSystem, more].filter((text) => text !== undefined)]
 }
 
 /** Returns the file with the authorities of this system, as OpenSSL finds it; undefined if there is none. */
 export function systemBundle(): string | undefined {
-  return env['SSL_CERT_FILE'] ?? BUNDLES.find((file) => existsSync(file))
+  return env['SSL_CERT_FILE'] ?? SYSTEM_AUTHORITIES.find((file) => existsSync(file))
 }
 
 /** Returns undefined if the file does not exist: each kind of system has its own. */

@@ -4,17 +4,11 @@ import { appendFile, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { shellQuote } from '../../system/shell-quote.ts'
+import { SYSTEM_AUTHORITIES } from '../../system/trusted-certificates.ts'
 import type { InstallBuild } from '../install/build.ts'
 import { CommandFailed } from '../install/command.ts'
 import type { Conda } from '../install/conda.ts'
 import { rLibraryIn } from './usable-r.ts'
-
-/** The authorities that the system trusts on Debian, Red Hat and SUSE. */
-const SYSTEM_AUTHORITIES = [
-  '/etc/ssl/certs/ca-certificates.crt',
-  '/etc/pki/tls/certs/ca-bundle.crt',
-  '/etc/ssl/ca-bundle.pem',
-]
 
 /** The variables with which Quarto finds its tools, and their paths in its environment. */
 const QUARTO_TOOLS = {

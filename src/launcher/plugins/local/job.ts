@@ -11,9 +11,8 @@ import {
   type JobOperation,
   withoutGpus,
 } from '../../service/job.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { Command } from './job-command.ts'
-import { type Ending, endingOf, type JobRecord } from '../kit/job-record.ts'
+import { type Ending, endingOf, type JobRecord, wrongState } from '../kit/job-record.ts'
 import type { JobConfinement } from './tracking-cgroups.ts'
 import type { Beginning, JobDirectory } from './job-directory.ts'
 import type { ProcessTable } from '../kit/process-table.ts'
@@ -341,10 +340,7 @@ export class LocalJob {
   }
 
   #allow(allowed: boolean, operation: JobOperation): void {
-    if (allowed) return
-    const { status } = this.#record
-    const message = `The job is ${status}, so ${operation} is not possible.`
-    throw new PluginError(PLUGIN_ERROR.invalidJobState, message)
+    if (!allowed) throw wrongState(this.#record.status, operation)
   }
 
   #become(change: Partial<JobRecord>): void {
