@@ -2,15 +2,13 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { asAtelierError, type AtelierError } from '../errors.ts'
 import type { Ending } from '../launcher/end-job.ts'
 import { isFinalStatus, type Job, newClusterJobId } from '../launcher/service/job.ts'
-import type { Log } from '../log.ts'
 import { runningTime } from '../system/running-time.ts'
 import { HelperUnavailable } from './helper/helper-error.ts'
-import type { SessionCache } from './session-cache.ts'
 import { noAnswerSentence } from './lost-sentences.ts'
-import { nextStep, type Step, type StepLimits } from './next-step.ts'
+import { nextStep, type Step } from './next-step.ts'
 import { isFinal, type Location, savesWorkspace, type Session } from './session.ts'
 import { jobFinder, type SessionJobs } from './session-jobs.ts'
-import { SessionOrphans } from './take-back/session-orphans.ts'
+import { SessionOrphans, type SessionOrphansParts } from './take-back/session-orphans.ts'
 import type { SessionChanges, SessionStore } from './session-store.ts'
 import { isSaving, type Save, savingSentence, withReport } from './workspace-saves.ts'
 import type { Task } from '../system/task.ts'
@@ -48,17 +46,9 @@ export function reconcilerOf(cluster: string | null): string {
   return cluster === null ? 'reconcile-sessions' : `reconcile-sessions-${cluster}`
 }
 
-interface ReconcileSessionsParts {
-  readonly node: string
-  /** The Launcher cluster; null for the default one. */
-  readonly cluster: string | null
-  /** True for the sessions of this node in that cluster. */
-  readonly isOwn: (session: Session) => boolean
+interface ReconcileSessionsParts extends SessionOrphansParts {
   readonly store: SessionStore
-  readonly sessionCache: SessionCache
   readonly jobs: ReconciledJobs
-  readonly limits: () => StepLimits
-  readonly log: Log
   readonly again: (id: string) => void
 }
 

@@ -20,7 +20,7 @@ export interface Task {
 }
 
 /** Statistics of a task since the start. */
-interface TaskRecord {
+export interface TaskRecord {
   readonly name: string
   readonly runs: number
   readonly failures: number

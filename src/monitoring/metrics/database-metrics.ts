@@ -1,3 +1,4 @@
+import type { HintListener } from '../../database/hints.ts'
 import { by, type Metric, type Took } from './metric.ts'
 
 /** The data for metrics of the database, as this node sees it. */
@@ -7,16 +8,7 @@ interface DatabaseSource {
     readonly took: Took
     readonly failures: number
   }
-  readonly hints: {
-    readonly listening: boolean
-    /** `silence` is in ms. */
-    readonly record: {
-      readonly silence: number
-      readonly heard: number
-      readonly losses: number
-      readonly resyncs: number
-    }
-  }
+  readonly hints: Pick<HintListener, 'listening' | 'record'>
   /**
    * For how many ms this node's lease has been renewed without interruption; 0 if it is not valid.
    */

@@ -1,15 +1,10 @@
 import type { Space } from '../../system/free-space.ts'
+import type { TaskRecord } from '../../system/task.ts'
 import { by, type Metric } from './metric.ts'
 
 /** The data for metrics of background tasks and of resources that can run out. */
 export interface UpkeepSource {
-  /** `late` is in ms. */
-  readonly tasks: readonly {
-    readonly name: string
-    readonly runs: number
-    readonly failures: number
-    readonly late: number
-  }[]
+  readonly tasks: readonly TaskRecord[]
   /** File systems by purpose. */
   readonly spaces: ReadonlyMap<string, Space>
   /** Expiry times of certificates in ms since 1970, by purpose. */

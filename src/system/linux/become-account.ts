@@ -8,6 +8,7 @@ import {
   setgid,
   setuid,
 } from 'node:process'
+import type { PasswdEntry } from './libc.ts'
 
 declare global {
   namespace NodeJS {
@@ -18,17 +19,11 @@ declare global {
   }
 }
 
-interface NewIdentity {
-  readonly name: string
-  readonly uid: number
-  readonly gid: number
-}
-
 /**
  * Switches this process permanently from root to an account, with its groups and without capabilities. Throws an Error
  * if any privilege of root remains.
  */
-export function becomeAccount({ name, uid, gid }: NewIdentity): void {
+export function becomeAccount({ name, uid, gid }: PasswdEntry): void {
   if (!initgroups || !setgid || !setuid) throw new Error('This system cannot switch accounts.')
   // The order matters: each step needs privileges that the last one gives up.
   initgroups(name, gid)

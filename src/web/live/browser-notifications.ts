@@ -8,18 +8,14 @@ export async function askForNotifications(page: Window): Promise<NotifyAnswer> {
   return answer === 'default' ? 'dismissed' : answer
 }
 
+export interface News {
+  readonly title: string
+  readonly body: string
+  readonly url: string
+}
+
 /** Shows a notification. A later one with the same tag replaces it, also from another tab. */
-export function notifyByBrowser({
-  title,
-  body,
-  tag,
-  url,
-}: {
-  title: string
-  body: string
-  tag: string
-  url: string
-}): void {
+export function notifyByBrowser({ title, body, tag, url }: News & { tag: string }): void {
   if (!('Notification' in window) || Notification.permission !== 'granted') return
   try {
     const notification = new Notification(title, { body, tag, icon: '/favicon.svg' })

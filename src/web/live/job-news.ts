@@ -2,11 +2,9 @@ import { isEnded } from '../api/job-state.ts'
 import type { JobView } from '../api/job-view.ts'
 import { formatElapsed } from '../format/format-time.ts'
 import { ranMs } from '../jobs/job-words.ts'
+import type { News } from './browser-notifications.ts'
 
-export interface JobNews {
-  readonly title: string
-  readonly body: string
-  readonly url: string
+export interface JobNews extends News {
   /** False for a failure. */
   readonly isGood: boolean
 }

@@ -7,7 +7,7 @@ import type { JobView } from '../api/job-view.ts'
 import { useServices } from '../api/services.tsx'
 import type { Items, SessionUsage, SessionView } from '../api/session-view.ts'
 import { labelOf } from '../ides/ide-title.ts'
-import { notifyByBrowser } from './browser-notifications.ts'
+import { type News, notifyByBrowser } from './browser-notifications.ts'
 import { doublingPause } from './reconnecting-source.ts'
 import { jobNewsOf } from './job-news.ts'
 import { notifyJobNews } from './notify-job-news.tsx'
@@ -18,12 +18,6 @@ const LOST_AFTER_MS = 3000
 const HIDDEN_AFTER_MS = 3000
 // A new kind of event needs a new name, because tabs from before an upgrade would not forward it.
 const TABS_NAME = 'atelier-events-1'
-
-interface SessionNews {
-  readonly title: string
-  readonly body: string
-  readonly url: string
-}
 
 /** Updates the caches from the server's events. `lost` is true after three seconds without a connection. */
 export function useServerEvents(): { readonly lost: boolean; readonly retry: () => void } {
@@ -119,7 +113,7 @@ function useListening(): boolean {
 }
 
 /** Compares two versions of a session and returns the notification to show: ready, failed, lost or back; null if none. */
-export function newsOf(before: SessionView | undefined, now: SessionView): SessionNews | null {
+export function newsOf(before: SessionView | undefined, now: SessionView): News | null {
   if (before === undefined || before.state === now.state) return null
   const label = labelOf(now)
   if (now.state === 'Active' && before.state === 'Starting') {

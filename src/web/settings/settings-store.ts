@@ -3,20 +3,14 @@ import { parseSettings, type Settings } from './settings.ts'
 /** The key of the settings in the browser's storage; public/colour-scheme.js reads it too. */
 export const SETTINGS_KEY = 'atelier-settings'
 
-/** The part of the browser's storage that is used here. */
-interface SettingsStorage {
-  getItem(key: string): string | null
-  setItem(key: string, value: string): void
-}
-
 /** Stores the settings in the browser. If storage is blocked, they last until the page is closed. */
 export class SettingsStore {
-  readonly #storage: () => SettingsStorage
+  readonly #storage: () => Pick<Storage, 'getItem' | 'setItem'>
   readonly #listeners = new Set<() => void>()
   #settings: Settings
 
   /** `storage` may throw if the browser blocks storage. */
-  constructor({ storage }: { storage: () => SettingsStorage }) {
+  constructor({ storage }: { storage: () => Pick<Storage, 'getItem' | 'setItem'> }) {
     this.#storage = storage
     this.#settings = this.#read()
   }

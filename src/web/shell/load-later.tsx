@@ -10,11 +10,7 @@ const WHY = new Error(
 const KEY = 'atelier-loaded-again'
 const PAUSE_MS = 60_000
 
-/** The part of the browser's storage that is used here. */
-export interface TabStorage {
-  getItem(key: string): string | null
-  setItem(key: string, value: string): void
-}
+export type TabStorage = Pick<Storage, 'getItem' | 'setItem'>
 
 /** The browser functions for reloading a page. */
 interface ReloadParts {

@@ -3,7 +3,7 @@ import { isFinalStatus } from '../../service/job.ts'
 import type { Check, CheckParts } from '../check.ts'
 import type { Conversation } from '../conversation.ts'
 import { Jobs, LONG } from '../jobs.ts'
-import { wholeOutput } from '../streams.ts'
+import { type StreamParts, wholeOutput } from '../streams.ts'
 import { expect } from '../verdict.ts'
 
 /** How long the plugin is stopped while a job of one second ends, in ms. */
@@ -88,12 +88,7 @@ export const restartChecks: readonly Check[] = [
   },
 ]
 
-interface Started {
-  readonly plugin: Conversation
-  readonly jobs: Jobs
-}
-
-async function started(bench: CheckParts['bench'], place: string): Promise<Started> {
+async function started(bench: CheckParts['bench'], place: string): Promise<StreamParts> {
   const plugin = await bench.bootstrapped(place)
   return { plugin, jobs: new Jobs({ bench, plugin }) }
 }

@@ -29,7 +29,8 @@ import { temporaryFolder } from './temporary-folder.ts'
 /** A short id in lower case, because it is part of a socket's path. */
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
 
-interface JobSubmissionParts {
+/** What jobs on this server start with. */
+export interface JobStartParts {
   readonly scratchPath: string
   readonly ownUid: number
   readonly accounts: JobAccounts
@@ -38,9 +39,13 @@ interface JobSubmissionParts {
   readonly tracking: TrackingCgroups
   /** Without it, jobs stay in our own cgroups. */
   readonly unit?: UnitCgroups
+  /** Without it, jobs share all GPUs. */
   readonly gpus?: GpuAssignments | undefined
-  readonly directories: PrivateDirectories
   readonly log: Log
+}
+
+interface JobSubmissionParts extends JobStartParts {
+  readonly directories: PrivateDirectories
   /** Adds the job to the managed ones. */
   readonly add: (directory: JobDirectory, record: JobRecord) => LocalJob
   readonly forget: (id: string) => void

@@ -2,13 +2,9 @@ import { chmodSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { PrivateDirectories } from './job-files.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
-import type { Log } from '../../../log.ts'
-import type { GpuAssignments } from './gpus/assignments.ts'
-import { JobSubmission } from './job-submission.ts'
+import { type JobStartParts, JobSubmission } from './job-submission.ts'
 import type { PamSessions } from './pam-sessions.ts'
-import type { JobAccounts } from '../kit/job-accounts.ts'
-import type { JobCgroups } from './job-cgroups.ts'
-import { JobConfinement, type TrackingCgroups, type UnitCgroups } from './tracking-cgroups.ts'
+import { JobConfinement } from './tracking-cgroups.ts'
 import { JobDirectory } from './job-directory.ts'
 import {
   hasExpired,
@@ -34,19 +30,9 @@ const EXPIRE_EVERY = 60_000
 
 const JOB_ID = /^[0-9a-z]{12}$/
 
-interface LocalJobsParts {
-  readonly scratchPath: string
-  readonly ownUid: number
-  readonly accounts: JobAccounts
+interface LocalJobsParts extends JobStartParts {
   readonly expiryMs: number
-  readonly cgroups: JobCgroups
   readonly sessions: PamSessions
-  readonly tracking: TrackingCgroups
-  /** Without it, jobs stay in our own cgroups. */
-  readonly unit?: UnitCgroups
-  /** Without it, jobs share all GPUs. */
-  readonly gpus?: GpuAssignments | undefined
-  readonly log: Log
 }
 
 /** The jobs of the local plugin, in memory and below the scratch path. */

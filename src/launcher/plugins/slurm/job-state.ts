@@ -2,13 +2,10 @@ import { type JobStatus, TIME_LIMIT_CODE } from '../../service/job.ts'
 import type { SeenJob } from './listing.ts'
 import { notStartedSentence, waitSentence } from './wait-reasons.ts'
 import { noFolderSentence } from '../kit/batch/verdict.ts'
-import { signalSentence } from '../kit/job-record.ts'
+import { type Ending, signalSentence } from '../kit/job-record.ts'
 
-interface JobState {
-  readonly status: JobStatus
-  readonly statusMessage: string
+interface JobState extends Ending {
   readonly statusCode?: typeof TIME_LIMIT_CODE
-  readonly exitCode: number | null
 }
 
 /** Slurm ends a job with the signal 53 if it cannot create the job's output file. */

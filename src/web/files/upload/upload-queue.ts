@@ -37,13 +37,16 @@ interface Item extends Upload {
   readonly stop: AbortController
 }
 
+interface UploadQueueParts {
+  readonly api: Pick<Api, 'request'>
+  /** Sends one part; replaced in tests. */
+  readonly send?: typeof sendPart
+  readonly pause?: (ms: number) => Promise<void>
+}
+
 /** Uploads files in the background, and continues each after a lost connection, also on another node. */
 export class UploadQueue {
-  readonly #parts: {
-    readonly api: Pick<Api, 'request'>
-    readonly send?: typeof sendPart
-    readonly pause?: (ms: number) => Promise<void>
-  }
+  readonly #parts: UploadQueueParts
   readonly #listeners = new Set<() => void>()
   readonly #doneListeners = new Set<() => void>()
   /** All uploads in their order. The groups of keys below spare a search among thousands of files. */
@@ -54,12 +57,7 @@ export class UploadQueue {
   #list: readonly Item[] | undefined
   #lastKey = 0
 
-  constructor(parts: {
-    readonly api: Pick<Api, 'request'>
-    /** Sends one part; replaced in tests. */
-    readonly send?: typeof sendPart
-    readonly pause?: (ms: number) => Promise<void>
-  }) {
+  constructor(parts: UploadQueueParts) {
     this.#parts = parts
   }
 
