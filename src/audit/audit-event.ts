@@ -69,7 +69,6 @@ export const AUDIT_ACTIONS = {
   'audit.cut': 'Entries missing',
 } as const
 
-/** What an entry of the audit log reports. */
 export type AuditAction = keyof typeof AUDIT_ACTIONS
 
 /** The parts before the dot in the names of actions, with their titles. */

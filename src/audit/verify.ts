@@ -22,7 +22,6 @@ export interface Problem {
   to: number
 }
 
-/** The result of a check of the chain. */
 export interface Verdict {
   readonly checked: number
   readonly last: Anchor | null

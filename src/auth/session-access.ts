@@ -51,7 +51,6 @@ interface SessionAccessParts {
   readonly audited?: Pick<AuditedAccess, 'opened' | 'refused'>
 }
 
-/** Checks access to sessions, for requests and upgrades. */
 export class SessionAccess {
   readonly #parts: SessionAccessParts
 

@@ -21,7 +21,6 @@ const CHECKED_AT_ONCE = 50
 /** For how long another node may know more than this one about a user who has signed in there. */
 const NEW_MS = 60_000
 
-/** A signed-in user with their role. */
 export interface Visitor {
   readonly user: string
   readonly role: Role
@@ -145,7 +144,6 @@ export class SignIns {
     return true
   }
 
-  /** Records user activity with this sign-in. */
   used({ id }: SignIn): void {
     this.#noteUse(id, this.#now())
   }

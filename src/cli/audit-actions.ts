@@ -26,7 +26,6 @@ import { print, textTable } from './print.ts'
 
 type Options = ConfigOptions & JsonOption
 
-/** Prints the latest entries. */
 export async function listAudit(
   context: CliContext,
   options: Options & AuditFilter & { readonly limit: number },

@@ -18,7 +18,6 @@ export function describe(command: Command, teaching: Teaching): Command {
     .addHelpText('after', `\nExamples:\n${examples.join('\n')}`)
 }
 
-/** Adds the option for JSON output. */
 export function withJson(command: Command): Command {
   return command.option('--json', 'print JSON, for programs')
 }

@@ -1,7 +1,6 @@
 import { ConfigError } from '../config.ts'
 import { AtelierError } from '../errors.ts'
 
-/** Exit codes of every command. */
 export const EXIT = { ok: 0, error: 1, usage: 2 } as const
 
 /** An error of a command. `message` is a sentence for the user. */

@@ -13,7 +13,6 @@ import type { UserOption } from './user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 
-/** The name, the times and the rules of a schedule. */
 export interface TimingOptions {
   readonly cron?: string
   readonly timeZone?: string
@@ -22,7 +21,6 @@ export interface TimingOptions {
   readonly overlap?: string
 }
 
-/** The options of a new schedule, except its file. */
 export interface CreateOptions extends TimingOptions, ResourceFlags {
   readonly command?: string
   readonly workdir?: string

@@ -17,7 +17,6 @@ import { OwnSessions, type OwnSession, type WantedSession } from './client/own-s
 import { print, textTable } from './print.ts'
 import { resourcesOf, type ResourceFlags } from './resource-flags.ts'
 
-/** The options of every command of `atelier session`. */
 export type Options = LocalOptions & JsonOption
 
 export interface WaitOptions {

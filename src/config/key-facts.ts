@@ -19,7 +19,6 @@ export interface KeyFacts {
   readonly reloadable?: true
 }
 
-/** The facts about each key, by its schema. */
 export const KEY_FACTS = z.registry<KeyFacts>()
 
 /** A path that does not depend on a process's working directory. */

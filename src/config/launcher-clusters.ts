@@ -52,7 +52,6 @@ const LOCAL_ONLY: readonly [string, ClusterKeys][] = [
   ],
 ]
 
-/** Returns the path of the launcher.conf that plugins get. */
 export function positConfFile(config: Config): string {
   return join(config.data.directory, 'launcher', 'launcher.conf')
 }

@@ -11,7 +11,6 @@ import type { ServerState } from './server-state.ts'
 import { type Server, serversOf } from './servers.ts'
 import { urlProblem } from './url-problem.ts'
 
-/** The oldest supported major version of Postgres. */
 const OLDEST_POSTGRES = 14
 
 const POOL_MOST = 10
@@ -79,7 +78,6 @@ export class Database {
     return { open, idle, waiting }
   }
 
-  /** True while the database is unavailable. */
   get isOut(): boolean {
     return this.#outages.isOut
   }

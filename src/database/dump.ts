@@ -37,7 +37,6 @@ export async function* dumpTables(database: Pick<Database, 'config'>): AsyncGene
   }
 }
 
-/** Returns the qualified SQL name of an Atelier table. */
 export function qualified(table: string): string {
   return `${SCHEMA}.${pg.escapeIdentifier(table)}`
 }

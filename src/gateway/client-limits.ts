@@ -16,7 +16,6 @@ const LOG_AGAIN_MS = 60_000
 /** How often the progress of a body is checked within its maximum time without data. */
 const BODY_CHECKS = 4
 
-/** The maximum numbers of open connections. */
 interface ConnectionsAllowed {
   readonly all: number
   readonly perClient: number

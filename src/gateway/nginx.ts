@@ -123,7 +123,6 @@ export class Upstreams {
   }
 }
 
-/** Calls the nginx program of this host. */
 export class Nginx {
   readonly #program: string
   readonly #reload: readonly string[]

@@ -20,7 +20,6 @@ const JOB_ID_VARIABLE = 'ATELIER_WORKBENCH_JOB_ID'
  */
 const RUNNER_VARIABLE = 'ATELIER_RUN_NOTEBOOK'
 
-/** The command that the Launcher runs for a Workbench job. */
 export interface JobCommand {
   readonly exe: string
   readonly args: readonly string[]

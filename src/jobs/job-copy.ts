@@ -23,7 +23,6 @@ export interface JobCopy
   readonly tick: number | null
 }
 
-/** Returns the key with which a job is submitted to the Launcher. */
 export function jobKey({ id, epoch }: Pick<WorkbenchJob, 'id' | 'epoch'>): string {
   return `job.${id}.${epoch}`
 }

@@ -25,7 +25,6 @@ export function programsFile(home: string, createdAt: Date): string {
   return `${home}/.local/state/atelier/job-programs/${createdAt.toISOString().slice(0, 10)}`
 }
 
-/** Returns the beginning of a job's lines in that file. */
 export function programsMark(id: string): string {
   return `${id} `
 }

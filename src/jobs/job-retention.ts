@@ -1,6 +1,5 @@
 import type { Config } from '../config.ts'
 
-/** A job whose output has exceeded its retention time. */
 export interface OverdueOutput {
   readonly id: string
   readonly version: number
@@ -26,7 +25,6 @@ export interface JobRetention {
   known(ids: readonly string[]): Promise<ReadonlySet<string>>
 }
 
-/** Maximum number of jobs per batch. */
 export const RETENTION_BATCH = 200
 
 /** Retention times of jobs and their output, in days. */

@@ -29,7 +29,6 @@ const BRIEF = [
   'lastUpdateTime',
 ] as const
 
-/** A Launcher job with the id of its Workbench job. */
 export interface FoundJob {
   readonly id: string
   readonly job: Job

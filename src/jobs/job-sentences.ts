@@ -1,7 +1,6 @@
 import { formatCount } from '../system/format-count.ts'
 import type { Job } from '../launcher/service/job.ts'
 
-/** Explains to the owner why a job is Lost. */
 export function lostJobSentence(node: string): string {
   return `The server ${node} is lost. The job may still be running there. Its state is updated when the server returns.`
 }

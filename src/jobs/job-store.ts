@@ -3,7 +3,6 @@ import type { Idempotency, TakenShare } from '../sessions/session-store.ts'
 import type { JobCopy } from './job-copy.ts'
 import type { JobState, WorkbenchJob } from './workbench-job.ts'
 
-/** The columns that change during a job's life. */
 export type JobChanges = Partial<
   Pick<
     WorkbenchJob,

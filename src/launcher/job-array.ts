@@ -16,7 +16,6 @@ export const jobTask = z.object({
     .nullable(),
 }) satisfies z.ZodType<JobTask>
 
-/** The value of the option `--array` of sbatch. */
 export interface ArraySpec {
   /** In ascending order. */
   readonly indices: readonly number[]

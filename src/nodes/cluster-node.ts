@@ -69,7 +69,6 @@ export interface NodeRow {
   readonly gpus?: GpuReport
 }
 
-/** The states of a node as administrators see them. */
 export const NODE_STATES = [
   /** The node responds. */
   'alive',

@@ -23,7 +23,6 @@ export function allNodesFull(): AtelierError {
   return new AtelierError('LIMIT_REACHED', message)
 }
 
-/** Returns the refusal of a site that has reached its limit. */
 export function siteFull(most: number): AtelierError {
   const message = `All users together have reached the limit of ${formatCount(most, 'session')}. ${ADVICE}`
   return new AtelierError('LIMIT_REACHED', message)

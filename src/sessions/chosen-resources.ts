@@ -24,7 +24,6 @@ export interface ResourceWish {
   readonly options?: ResourceOptions | null | undefined
 }
 
-/** The resources that a session or job gets. */
 export interface ChosenResources {
   /** The name of the resource profile; null if none. */
   readonly profile: string | null

@@ -183,7 +183,6 @@ export function smaller(a: number | null, b: number | null): number | null {
   return a === null || b === null ? (a ?? b) : Math.min(a, b)
 }
 
-/** An option that a cluster cannot fulfil, and why. */
 interface OptionProblem {
   readonly field: keyof ResourceOptions
   /** A sentence that says what would be right. */

@@ -23,7 +23,6 @@ export interface GpuRoom {
   readonly free: number
 }
 
-/** The GPUs of the nodes that accept work. */
 export interface GpuSupply {
   readonly total: number
   readonly free: number

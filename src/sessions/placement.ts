@@ -257,7 +257,6 @@ function unseenShare({ state, stateAt }: PlacedWork, now: number): number {
   return state === 'Active' ? Math.exp(-age / LOAD_AVERAGE_MS) : 0
 }
 
-/** The strategies for choosing the member for a new session. */
 export const PLACEMENT_STRATEGIES = [
   /** The member with the fewest sessions. */
   'sessions',

@@ -10,7 +10,6 @@ const SHARED_MS = 2000
 /** Separated by zeros, because group names in directories may contain spaces. */
 const GROUP_NAMES = ['--groups', '--name', '--zero', '--']
 
-/** A Linux account, as in the passwd database. */
 export interface Account {
   readonly name: string
   readonly uid: number

@@ -19,7 +19,6 @@ export interface Task {
   activate(signal: AbortSignal, subjects?: ReadonlySet<string>): Promise<void>
 }
 
-/** Statistics of a task since the start. */
 export interface TaskRecord {
   readonly name: string
   readonly runs: number

@@ -40,7 +40,6 @@ const AdminHistoryPage = pageLater(
 )
 const HistoryPage = pageLater(async () => (await import('./history/history-page.tsx')).HistoryPage)
 
-/** The pages and their addresses. */
 export function App(): ReactNode {
   return (
     <Switch>

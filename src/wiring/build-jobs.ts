@@ -53,7 +53,6 @@ const MIB = 1_048_576
 /** The services that manage Workbench jobs. Nothing is started. */
 export type JobServices = ReturnType<typeof buildJobs>
 
-/** Creates the services that manage Workbench jobs. */
 export function buildJobs(
   { live, node, database, clusterKey, log }: OpenedNode,
   parts: {
@@ -112,7 +111,6 @@ export function buildJobs(
 /** The services and tasks of schedules and webhooks. Nothing is started. */
 export type ScheduleServices = ReturnType<typeof buildSchedules>
 
-/** Creates the services and tasks of schedules and webhooks. */
 export function buildSchedules(
   { live, database, clusterKey, version, log }: OpenedNode,
   parts: {

@@ -47,7 +47,6 @@ interface MetricsSources {
   readonly certificates: () => Readonly<Record<string, string | undefined>>
 }
 
-/** The metrics of a node and their address. */
 export type MetricsServices = ReturnType<typeof buildMetrics>
 
 /** Creates the metrics of a node; nothing is started. */

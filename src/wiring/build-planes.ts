@@ -52,7 +52,6 @@ import type { OpenedNode } from './joined-cluster.ts'
 import { FailureLimit, RateLimit } from '../api/rate-limit.ts'
 import { SshAccess } from '../auth/ssh-access.ts'
 
-/** The services that requests use. */
 interface PlaneParts {
   readonly auditServices: AuditServices
   readonly server: Server

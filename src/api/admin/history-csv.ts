@@ -30,7 +30,6 @@ const BEFORE_INNER_FORMULA = /[;\t\r\n](?=(?:"|[^\S\t\r\n])*[=+\-@|%＝＋－＠
  */
 export const HISTORY_CSV_HEAD = `\ufeff${csvLine(COLUMNS)}`
 
-/** Formats a run as a CSV line. */
 export function historyCsv(entry: HistoryJson): string {
   return csvLine(COLUMNS.map((column) => entry[column]))
 }

@@ -49,7 +49,6 @@ export const placeAnswer = z.object({ name, path }).meta({
   description: 'The name and path of a file or folder.',
 })
 
-/** The results of moving several files. */
 export const movedAnswer = z
   .object({
     items: z.array(

@@ -20,7 +20,6 @@ export interface FileParts {
   readonly fileServers: Pick<FileServers, 'ask' | 'open'>
 }
 
-/** Maximum number of entries in a response. */
 const MOST_ENTRIES = 2000
 
 const yesOrNo = z.enum(['true', 'false'])

@@ -40,7 +40,6 @@ export const unsavedNotebookAnswer = z
 
 export type UnsavedNotebookJson = DeepReadonly<z.input<typeof unsavedNotebookAnswer>>
 
-/** Converts an unsaved version to `unsavedNotebookAnswer`. */
 export function unsavedNotebookJson(notebook: UnsavedNotebook): UnsavedNotebookJson {
   return { ...notebook, keptAt: notebook.keptAt.toISOString() }
 }

@@ -84,7 +84,6 @@ export const nodeSessionAnswer = z
   })
   .meta({ id: 'NodeSession', description: 'A session of any user, as administrators see it.' })
 
-/** The sessions of a node, and the jobs that run on it. */
 export const nodeWorkAnswer = z.object({
   items: z.array(nodeSessionAnswer),
   jobs: z.array(

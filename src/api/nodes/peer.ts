@@ -16,7 +16,6 @@ export interface PeerParts {
    * two nodes would keep notifying each other.
    */
   readonly usage: Pick<EventEmitter<{ measured: [] }>, 'on' | 'off'>
-  /** Resolves a host to its IP addresses on this server. */
   readonly addressesOf: (host: string) => Promise<readonly string[]>
   readonly examination: PeerExamination
   readonly stopping: AbortSignal

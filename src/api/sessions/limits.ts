@@ -9,7 +9,6 @@ import type { DeepReadonly } from '../deep-readonly.ts'
 const ofSession = (what: string) =>
   z.number().nullable().describe(`${what} that a session can use; null for unlimited.`)
 
-/** A user's limits and current use. */
 const limitsAnswer = z
   .object({
     sessions: z.object({

@@ -21,7 +21,6 @@ export interface PortParts {
   readonly sharing: Pick<AppSharing, 'allowed' | 'isOpenTo' | 'requireAllowed'>
   readonly accounts: Pick<AccountCache, 'of'>
   readonly clientOf: (request: IncomingMessage) => Client
-  /** Returns the configured domain of web apps. */
   readonly appDomain: () => string | undefined
 }
 

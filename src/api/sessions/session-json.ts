@@ -310,7 +310,6 @@ export const etagsHeader = z
   .max(1000)
   .regex(TAGS, 'must be * or versions in quotes, such as "7"')
 
-/** Returns the ETag of a row's version. */
 export function etagOf({ version }: { readonly version: number }): string {
   return `"${version}"`
 }

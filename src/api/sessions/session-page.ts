@@ -6,7 +6,6 @@ import type { SessionJson } from './session-json.ts'
 /** Sort orders of the session list. A minus means latest first. */
 export const SESSION_SORTS = ['createdAt', '-createdAt', 'lastUsedAt', '-lastUsedAt'] as const
 
-/** Filters and paging of a session list. */
 export interface SessionQuery {
   readonly state?: readonly SessionState[] | undefined
   readonly ide?: IdeName | undefined

@@ -4,7 +4,6 @@ import type { Arrival, Arrivals } from '../../auth/arrivals.ts'
 import { SIGN_IN_METHODS } from '../../config/tables/auth-table.ts'
 import type { Log } from '../../log.ts'
 
-/** How users sign in on this server. */
 export const waysAnswer = z
   .object({
     method: z
@@ -35,7 +34,6 @@ export function withProvider(ways: SignInWays): SignInWays {
   return { ...ways, signOutUrl: `/api/v1${PROVIDER_SIGN_OUT}` }
 }
 
-/** Dependencies of every sign-in method. */
 export interface SignInParts {
   readonly arrivals: Pick<Arrivals, 'asAccount' | 'fromProvider' | 'refused'>
   readonly ways: () => SignInWays

@@ -13,7 +13,6 @@ const CLOCK_TOLERANCE_MS = 60_000
 const BEARER = 'urn:oasis:names:tc:SAML:2.0:cm:bearer'
 const TELL = 'Please tell an administrator.'
 
-/** The message for a response above the limits. */
 export const TOO_LARGE =
   'The response of your identity provider is too large. Ask your administrator to let it send only the groups that Atelier needs.'
 

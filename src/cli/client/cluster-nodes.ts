@@ -32,7 +32,6 @@ const workItem = z.object({
   cpuPercent: z.number().nullish(),
 })
 
-/** A session or job on a node. */
 export type NodeWork = z.infer<typeof workItem>
 
 export type ClusterNode = z.infer<typeof nodeBody>

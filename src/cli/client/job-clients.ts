@@ -6,10 +6,8 @@ import type { JsonOption } from '../describe.ts'
 import { OwnJobs } from './own-jobs.ts'
 import type { UserOption } from '../user-option.ts'
 
-/** The options of every command of `atelier job`. */
 export type Options = ConfigOptions & JsonOption & UserOption
 
-/** The clients for commands about jobs. */
 export interface JobClients {
   readonly api: ApiClient
   readonly jobs: OwnJobs

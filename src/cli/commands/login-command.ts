@@ -31,7 +31,6 @@ interface LoginOptions {
   readonly withToken?: boolean
 }
 
-/** `atelier login` and `atelier logout` */
 export function loginCommands(context: CliContext): readonly Command[] {
   const login = describe(new Command('login'), {
     summary: 'sign this computer in to a server',

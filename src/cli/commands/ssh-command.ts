@@ -6,7 +6,6 @@ import { describe } from '../describe.ts'
 import { type ConfigureOptions, configureSsh } from '../ssh/configure-ssh.ts'
 import { runSsh, type SshOptions } from '../ssh/run-ssh.ts'
 
-/** `atelier ssh` and `atelier ssh-config` */
 export function sshCommands(context: CliContext): readonly Command[] {
   const ssh = describe(withLocalServer(new Command('ssh')), {
     summary: 'open a shell or run a command in a session',

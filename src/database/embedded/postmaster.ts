@@ -5,7 +5,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { systemCode } from '../../errors.ts'
 import { runningTime } from '../../system/running-time.ts'
 
-/** A running postmaster process of one data directory. */
 export interface Postmaster {
   readonly pid: number
   /** Its command line, which shows whether it was started with the current settings. */

@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import pg from 'pg'
 import { systemCode } from '../../errors.ts'
 
-/** The `pg` settings for the built-in server. */
 export interface LocalConnection {
   /** Folder of the unix socket. */
   readonly host: string

@@ -63,7 +63,6 @@ export interface HistoryQuery {
   readonly limit: number
 }
 
-/** A run with its position in the list. */
 export interface PlacedEntry {
   readonly entry: HistoryEntry
   readonly place: HistoryPlace

@@ -2,7 +2,6 @@ import type { AcceptedTerms } from '../../auth/terms.ts'
 import { storableText } from '../storable-text.ts'
 import { PostgresStore } from './postgres-store.ts'
 
-/** Stores which terms of use each user has accepted. */
 export class PostgresAcceptedTerms extends PostgresStore implements AcceptedTerms {
   async versionOf(user: string): Promise<string | null> {
     const [row] = await this.database.query<{ accepted_terms: string | null }>(

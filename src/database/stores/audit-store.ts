@@ -158,7 +158,6 @@ export async function recordCommand(
   }
 }
 
-/** Returns the name of the account that runs this process. */
 export function ownAccount(): string | undefined {
   try {
     return userInfo().username

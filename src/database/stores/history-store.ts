@@ -31,7 +31,6 @@ const JOBS = `select 'job' as kind, id, id as run, user_name, name, null as ide,
 const NOT_OF_DOCTOR = `(name is distinct from '${DOCTOR_SESSION}' or ended_at - created_at > interval '5 minutes')`
 const LATEST = 'order by ended_at desc, run desc'
 
-/** Stores the history of sessions, and reads ended jobs. */
 export class PostgresHistoryStore extends PostgresStore implements HistoryStore {
   /** Uses a separate index for each source. */
   async list(query: HistoryQuery): Promise<readonly PlacedEntry[]> {

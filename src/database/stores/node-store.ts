@@ -58,7 +58,6 @@ function toNode(row: NodeTableRow): NodeRow {
 
 const LEASE = (place: string): string => `now() + ${place} * interval '1 millisecond'`
 
-/** Stores nodes and the identity of their cluster. */
 export class PostgresNodeStore extends PostgresStore implements NodeStore {
   async cluster(own: {
     keyFingerprint: string

@@ -3,7 +3,6 @@ import type { Schedule } from '../../jobs/schedules/schedule.ts'
 import { storable } from '../storable-text.ts'
 import type { Columns } from './columns.ts'
 
-/** A row of the table `atelier.schedules` as `pg` reads it. */
 export type ScheduleRow = Columns<Schedule>
 
 export function toSchedule(row: ScheduleRow): Schedule {

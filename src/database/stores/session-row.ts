@@ -3,7 +3,6 @@ import type { ReasonCode, Session, StopCode } from '../../sessions/session.ts'
 import { assignmentsOf, type Columns } from './columns.ts'
 import { type Coded, coded, reasonCodeOf, stopCodeOf } from './reason-codes.ts'
 
-/** A row of the table `atelier.sessions` as `pg` reads it. */
 export type SessionRow = Columns<
   Omit<Session, 'app' | 'reasonCode' | 'stopCode' | 'startedAt' | 'isResumed'>
 > & {

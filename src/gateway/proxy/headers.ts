@@ -3,7 +3,6 @@ import { isOurBearer } from '../../auth/bearer.ts'
 import { isOurCookie, withoutCookies } from '../../auth/credentials.ts'
 import { type Client, HOP_HEADER } from '../../nodes/peers/sealed-hops.ts'
 
-/** Settings for rewriting the headers of a session's traffic. */
 export interface SessionHeaders {
   /** Path of the session without a trailing slash: `/s/<id>`; empty for an app at its own address. */
   readonly prefix: string

@@ -45,7 +45,6 @@ type Hop =
   | { readonly kind: 'session'; readonly location: Location }
   | { readonly kind: 'node'; readonly peer: Peer }
 
-/** The facts on which a node bases its routing decision. */
 export interface RoutingFacts {
   /** The name of this node. */
   readonly node: string

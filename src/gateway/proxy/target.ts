@@ -78,7 +78,6 @@ export interface AppAddress {
   readonly hasOwnAddress: boolean
 }
 
-/** The facts about sessions that connections to them need. */
 export interface SessionFacts {
   /** The name of this node. A session's socket is reachable only on the session's own node. */
   readonly node: string

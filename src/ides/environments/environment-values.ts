@@ -71,7 +71,6 @@ export function repositoryValues({ repositories = {} }: EnvironmentContext): She
   }
 }
 
-/** Returns the path of the command `Rscript` of this R. */
 export function rscriptOf({ program }: LanguageVersion): string {
   return join(dirname(program), 'Rscript')
 }

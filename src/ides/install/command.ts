@@ -15,7 +15,6 @@ interface InstallCommand {
   readonly onLine?: (line: string) => void
 }
 
-/** A failed command with its last lines of output. */
 export class CommandFailed extends Error {
   readonly output: string
 

@@ -17,7 +17,6 @@ export function installCommand(name: BuiltInIde): string {
   return ownCommand(`ide install ${name}`)
 }
 
-/** The paths of a family below the IDEs' folder. */
 export interface FamilyPaths {
   /** A symbolic link to the completed build, replaced atomically. */
   readonly link: string
@@ -122,7 +121,6 @@ export function codeServerIn(build: string): string {
   return join(build, 'node_modules', 'code-server')
 }
 
-/** Returns the path of rsession in a build of RStudio. */
 export function rsessionIn(build: string): string {
   return join(build, 'env', 'lib', 'rstudio', 'bin', 'rsession')
 }

@@ -10,7 +10,6 @@ export interface RSession {
   readonly version: string | null
 }
 
-/** Where the image for sessions has RStudio. */
 export const RSTUDIO_IN_IMAGE: RSession = {
   kind: 'session',
   build: '/opt/atelier/ides/rstudio',

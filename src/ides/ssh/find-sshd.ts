@@ -8,7 +8,6 @@ const SFTP_FOLDERS = ['lib/openssh', 'libexec/openssh', 'lib/ssh', 'libexec/ssh'
 export const SSHD_ADVICE =
   'An administrator can install the package openssh-server, whose service need not run. Users can install the conda package openssh into the environment of their session.'
 
-/** The programs of OpenSSH's server. */
 export interface Sshd {
   readonly sshd: string
   readonly sftpServer: string | undefined

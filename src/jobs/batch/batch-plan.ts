@@ -14,7 +14,6 @@ const NAME_MOST = 100
 export type ScriptRequest = Pick<JobRequest, 'environment'> &
   OwnChoices & { readonly script: string }
 
-/** What the directives of a script make of its job. */
 export interface BatchPlan {
   /** The fields of the job that change. The job must not run if a directive is refused. */
   readonly changes: {

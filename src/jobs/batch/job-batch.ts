@@ -3,7 +3,6 @@ import type { ResourceOptions } from '../../sessions/resource-options.ts'
 /** What becomes of a directive. `replaced` means that a later line or a choice of the user wins. */
 export const EFFECTS = ['applied', 'replaced', 'ignored', 'refused'] as const
 
-/** A directive of a script as its user sees it. */
 export interface ReportedDirective {
   readonly line: number
   /** Has no values of environment variables. */

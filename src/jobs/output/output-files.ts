@@ -1,6 +1,5 @@
 import { join } from 'node:path'
 
-/** The files with the output and resource use of one job. */
 export interface OutputFiles {
   readonly directory: string
   /** The bytes of all streams, in order of arrival. */

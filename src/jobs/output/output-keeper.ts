@@ -52,7 +52,6 @@ const AGAIN_MS = 500
 /** Delay before a failed write is retried, in ms, for example on a full disk. */
 const WRITE_AGAIN_MS = 1000
 
-/** Dependencies of storing a job's output. */
 interface KeeperParts {
   /** The id of the Workbench job. */
   readonly id: string

@@ -18,7 +18,6 @@ export type StreamBytes = Readonly<Record<OutputStreamName, number>>
 /** Zero bytes of every stream. */
 export const NO_BYTES: StreamBytes = { stdout: 0, stderr: 0, mixed: 0, notice: 0, break: 0 }
 
-/** Returns the type under which clients see a stream. */
 export function outputType(stream: OutputStreamName): OutputType {
   return stream === 'notice' || stream === 'break' ? 'mixed' : stream
 }

@@ -9,7 +9,6 @@ export interface OutputLine {
   readonly type: OutputType
 }
 
-/** Some lines of an output, and its total size. */
 export interface OutputLines {
   readonly lines: readonly OutputLine[]
   /** The number of the first line, counted from 0. */
@@ -21,7 +20,6 @@ export interface OutputLines {
   readonly bytes: number
 }
 
-/** Reads up to `count` lines, starting with the line `from`. */
 export async function readLines(
   reader: OutputReader,
   from: number,
@@ -68,7 +66,6 @@ async function findLines(
   return { starts, end }
 }
 
-/** Determines the stream types of consecutive lines. */
 class LineTypes {
   readonly #segments: readonly Segment[]
   #place = 0

@@ -10,7 +10,6 @@ const threads = new Semaphore({ atOnce: 2 })
 /** The type of NFS in statfs(2). */
 const NFS = 0x6969
 
-/** An open file in the directory of job output. */
 export interface StoredFile {
   read(bytes: Buffer, from: number, length: number, at: number): Promise<{ bytesRead: number }>
   write(bytes: Buffer, from: number, length: number, at: number): Promise<{ bytesWritten: number }>

@@ -50,7 +50,6 @@ interface RunSchedulesParts {
   readonly gate: Pick<TakeBackGate, 'isOpen'>
   readonly accounts: OwnerAccess
   readonly maintenance?: { holdsSchedules(): boolean; covers(time: Date): boolean }
-  /** Called for each new job. */
   readonly started: (job: WorkbenchJob) => void
   readonly log: Log
 }

@@ -14,7 +14,6 @@ export const OVERLAP_RULES = ['skip', 'allow'] as const
 
 type OverlapRule = (typeof OVERLAP_RULES)[number]
 
-/** The fields of a schedule that its owner sets. */
 export interface ScheduleChoice {
   readonly name: string
   /** A cron expression of five fields, or six with seconds first. */

@@ -1,4 +1,3 @@
-/** The result of one attempt to send a webhook. */
 export interface DeliveryTry {
   /** ISO 8601. */
   readonly at: string

@@ -1,4 +1,3 @@
-/** Derives keys from the cluster key. */
 interface KeySource {
   derive(purpose: string): Buffer
 }

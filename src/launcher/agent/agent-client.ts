@@ -16,7 +16,6 @@ import {
 } from './agent-protocol.ts'
 import { joinRecords } from './large-pieces.ts'
 
-/** Where a session agent listens. */
 export interface AgentPlace {
   readonly host: string
   readonly port: number

@@ -22,7 +22,6 @@ interface AgentContext {
   readonly args: readonly string[]
   readonly environment: NodeJS.ProcessEnv
   readonly uid: number
-  /** Calls the listener for each received signal. */
   onSignal(listener: (name: NodeJS.Signals) => void): void
 }
 

@@ -31,7 +31,6 @@ export const jobsAnswer = z.looseObject({
   jobs: z.array(reportedJob),
 })
 
-/** The response for jobs with selected fields. */
 export const someFieldsAnswer = z.looseObject({
   messageType: z.literal(RESPONSE.jobs),
   jobs: z.array(z.looseObject({ id: z.string().min(1) })),
@@ -70,7 +69,6 @@ export const usageAnswer = z.looseObject({
   sequences,
 })
 
-/** The response with the addresses of a job. */
 export const networkAnswer = z.looseObject({
   messageType: z.literal(RESPONSE.network),
   host: z.string().min(1),

@@ -128,7 +128,6 @@ export class Bench {
   }
 }
 
-/** The command-line options for a plugin. */
 interface PluginFlags {
   readonly pluginName: string
   readonly scratchPath: string

@@ -123,7 +123,6 @@ export class Jobs {
     expect(operationComplete, `The operation ${operation} did not complete: “${statusMessage}”`)
   }
 
-  /** Sends a control request and returns the response. */
   async tryControl(id: string, operation: JobOperation): Promise<Message> {
     return this.ask(REQUEST.control, id, { operation: JOB_OPERATIONS.indexOf(operation) })
   }

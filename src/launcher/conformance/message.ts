@@ -3,7 +3,6 @@ import { NotSupported, CheckFailure } from './verdict.ts'
 import { PLUGIN_ERROR } from '../service/plugin-error.ts'
 import { RESPONSE } from '../service/protocol.ts'
 
-/** The fields of every message from a plugin. */
 export const message = z.looseObject({
   messageType: z.int(),
   requestId: z.int().nonnegative(),

@@ -35,14 +35,12 @@ const passwordSignIn = z.object({
   wantsTicket: z.boolean().optional(),
 }) satisfies z.ZodType<PasswordSignIn>
 
-/** The body that continues a sign-in. */
 const promptAnswer = z.object({
   conversation: z.string().max(256),
   user: z.string().max(256),
   answer: z.string().max(4096).optional(),
 }) satisfies z.ZodType<PromptAnswer>
 
-/** The body that asks for a new account. */
 const newUser = z.object({
   user: z.string().max(256),
   method: z.string().max(64),

@@ -207,7 +207,6 @@ export class Submissions {
   }
 }
 
-/** The remembered facts about a job. */
 interface Known extends Pick<Job, 'user' | 'submissionTime'> {
   /** The result of a job that has ended. */
   readonly end: Pick<Job, 'status' | 'statusMessage' | 'exitCode' | 'lastUpdateTime'> | undefined

@@ -6,7 +6,6 @@ import type { PluginProcess } from './plugin-process.ts'
 import { statusRequest } from './plugin-requests.ts'
 import { RESPONSES } from './protocol.ts'
 
-/** Called with every changed job. */
 export type JobListener = (job: Job) => void
 
 /** The time between two attempts to follow a plugin, in ms. */

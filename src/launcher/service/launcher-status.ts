@@ -28,7 +28,6 @@ export interface LauncherStatus {
 /** After this many consecutive failures, a Launcher cluster counts as unavailable. */
 const UNAVAILABLE_AFTER = 5
 
-/** Returns the status of a Launcher cluster from the state of its plugin. */
 export function clusterStatus(
   { name, isDefault }: { readonly name: string; readonly isDefault: boolean },
   { isReady, failures, problem, version, restarts }: PluginState,
@@ -44,7 +43,6 @@ export function clusterStatus(
   }
 }
 
-/** Returns the color of the Launcher from the states of its clusters. */
 export function launcherColor(states: readonly ClusterState[]): LauncherStatus['status'] {
   if (states.every((state) => state === 'Available')) return 'Green'
   return states.every((state) => state === 'Unavailable') ? 'Red' : 'Yellow'

@@ -17,7 +17,6 @@ export const PLUGIN_ERROR = {
   gpusInUse: 100,
 } as const
 
-/** An error in the plugin protocol, with a code and a message. */
 export class PluginError extends Error {
   override readonly name = 'PluginError'
   readonly errorCode: number

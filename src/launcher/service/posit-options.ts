@@ -44,7 +44,6 @@ function section(
   return [`[${name}]`, ...lines].join('\n')
 }
 
-/** The command-line options of a plugin. */
 interface PositFlags {
   readonly pluginName: string
   readonly scratchPath: string

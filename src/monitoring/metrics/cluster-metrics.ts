@@ -3,7 +3,6 @@ import { NODE_STATES, type NodeState } from '../../nodes/cluster-node.ts'
 import { Tally } from '../../system/tally.ts'
 import { by, type Metric } from './metric.ts'
 
-/** The data for metrics of the cluster, as this node sees it. */
 interface ClusterSource {
   /** All nodes, including lost and offline ones. */
   readonly nodes: readonly { readonly name: string; readonly state: NodeState }[]

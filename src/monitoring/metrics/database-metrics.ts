@@ -1,7 +1,6 @@
 import type { HintListener } from '../../database/hints.ts'
 import { by, type Metric, type Took } from './metric.ts'
 
-/** The data for metrics of the database, as this node sees it. */
 interface DatabaseSource {
   readonly database: {
     readonly connections: { readonly open: number; readonly idle: number; readonly waiting: number }

@@ -22,7 +22,6 @@ export interface SessionCopy extends Pick<
   readonly startedAt: number
 }
 
-/** Returns the key with which the job of a session's run is submitted. */
 export function runKey({ id, epoch }: Pick<Session, 'id' | 'epoch'>): string {
   return `${id}.${epoch}`
 }

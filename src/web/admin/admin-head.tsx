@@ -5,7 +5,6 @@ import head from '../home/home-head.module.css'
 import styles from './admin.module.css'
 import { type ADMIN_PAGES, useAdminPages } from './use-may.ts'
 
-/** The title of an administration page, as its tab shows it. */
 type AdminTitle = (typeof ADMIN_PAGES)[number]['title']
 
 /** The head of the administration pages: tabs for those that the user may open, and the actions of this one. */

@@ -12,7 +12,6 @@ import { CardTable } from '../shell/card-table.tsx'
 
 const COLUMNS = ['Notice', 'Severity', 'Shown', 'By', 'Actions'] as const
 
-/** All notices, each with a button that removes it. */
 export function NoticeTable({
   notices,
   now,

@@ -10,7 +10,6 @@ import { NoticeForm } from './notice-form.tsx'
 import { NoticeTable } from './notice-table.tsx'
 import { useAllNotices } from './use-all-notices.ts'
 
-/** The page where administrators publish notices to all users. */
 export function AdminNoticesPage(): ReactNode {
   return (
     <AdministratorsOnly>

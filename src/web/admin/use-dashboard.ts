@@ -35,7 +35,6 @@ export function useDashboard(): UseQueryResult<DashboardJson> {
   })
 }
 
-/** Reads the state of the Launcher of the node that responds. */
 export function useLauncher(): UseQueryResult<LauncherState> {
   const { api } = useServices()
   return useQuery({

@@ -58,12 +58,10 @@ export function useIdes(): UseQueryResult<readonly IdeStatus[]> {
   })
 }
 
-/** Reads the Python and R versions of the server. */
 export function useVersions(): UseQueryResult<readonly VersionView[]> {
   return useItems(KEYS.versions, '/versions', { staleTime: SLOW_MS })
 }
 
-/** Reads the resource profiles that a session can have. */
 export function useProfiles(): UseQueryResult<readonly Profile[]> {
   return useItems(KEYS.profiles, '/profiles', { staleTime: SLOW_MS })
 }
@@ -138,7 +136,6 @@ export function useSessions(): UseQueryResult<readonly SessionView[]> {
   })
 }
 
-/** Reads what runs in a session that is open. */
 export function useRunningCode({
   id,
   state,

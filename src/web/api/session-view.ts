@@ -27,7 +27,6 @@ export interface SessionChoices {
   readonly clusters: readonly ClusterView[]
 }
 
-/** The signed-in user, and the server. */
 export type Me = MeJson
 
 /** A list as the API returns it. */

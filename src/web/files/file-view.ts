@@ -9,7 +9,6 @@ export interface FileEntry {
   readonly modifiedAt: string | null
 }
 
-/** A folder of the user's files, as the API shows it. */
 export interface FolderView {
   /** Absolute. */
   readonly path: string

@@ -39,7 +39,6 @@ function Everybodys(): ReactNode {
   )
 }
 
-/** The user's usage of this month in a sentence. */
 function MonthUse(): ReactNode {
   const { data } = useMonth()
   if (data === undefined) return null

@@ -1,10 +1,8 @@
 import { isFinal } from '../../sessions/session.ts'
 import type { SessionView } from '../api/session-view.ts'
 
-/** The actions for several sessions at once. */
 export const BULK_ACTIONS = ['stop', 'force', 'remove'] as const
 
-/** An action for several sessions at once. */
 export type BulkAction = (typeof BULK_ACTIONS)[number]
 
 const COMPUTING_PERCENT = 5

@@ -6,7 +6,6 @@ import type { SessionView } from '../api/session-view.ts'
 import { labelOf } from '../ides/ide-title.ts'
 import { useStop } from './stop-dialog.tsx'
 
-/** The actions for a session whose server is lost. */
 export function LostActions({
   session,
   size,

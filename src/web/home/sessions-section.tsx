@@ -21,7 +21,6 @@ import { showProblem } from '../shell/show-problem.ts'
 import { HomeHead } from './home-head.tsx'
 import { SessionList } from './session-list.tsx'
 
-/** All sessions of the user, with a button for a new one. */
 export function SessionsSection(): ReactNode {
   const heading = usePageHeading('Sessions')
   const { data: sessions, error, refetch } = useSessions()

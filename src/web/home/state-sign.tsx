@@ -23,7 +23,6 @@ const LOOKS: Readonly<Record<SessionState | 'Suspended', SignLook>> = {
   Failed: { icon: IconAlertTriangle, tone: 'bad' },
 }
 
-/** The state of a session, as a word with an icon. */
 export function StateSign({ state }: { state: keyof typeof LOOKS }): ReactNode {
   return <Sign look={LOOKS[state]} word={state} />
 }

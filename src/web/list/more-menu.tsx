@@ -2,7 +2,6 @@ import { ActionIcon, Menu, type MenuProps } from '@mantine/core'
 import { IconDots } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 
-/** The menu with the further actions for the row `name`. */
 export function MoreMenu({ name, children, ...menu }: MenuProps & { name: string }): ReactNode {
   return (
     <Menu position="bottom-end" {...menu}>

@@ -2,7 +2,6 @@ import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import type { Item } from './bulk.ts'
 import { afterAll, afterClick, NO_SELECTION, onlyShown, type Selection } from './selection.ts'
 
-/** The selected rows, with functions that change the selection. */
 interface Rows<T> {
   readonly ids: ReadonlySet<string>
   readonly selected: readonly T[]

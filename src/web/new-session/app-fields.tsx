@@ -6,7 +6,6 @@ import { useHome } from '../api/queries.ts'
 import { fullPath } from '../files/home-paths.ts'
 import { PathField } from '../jobs/new/path-field.tsx'
 
-/** What the user has entered for the chosen app. */
 interface AppEntries extends ReturnType<typeof fieldValues> {
   readonly fields: AppJson['fields']
   /** The values as typed, in which paths may begin with `~`. */

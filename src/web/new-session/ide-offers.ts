@@ -2,7 +2,6 @@ import type { AppJson } from '../../api/sessions/app-json.ts'
 import type { IdeName } from '../../config/ide-names.ts'
 import type { IdeStatus } from '../../ides/ide.ts'
 
-/** An IDE or app in the dialog. */
 export interface IdeOffer extends Omit<IdeStatus, 'name'> {
   readonly name: IdeName
   readonly app?: AppJson

@@ -18,7 +18,6 @@ import { VersionSelect } from './version-select.tsx'
 const TITLES: Readonly<Record<Language, string>> = { python: 'Python', r: 'R' }
 const LANGUAGES = ['python', 'r'] as const
 
-/** The available versions of one language, and the chosen one. */
 interface LanguageChoice extends VersionOffer {
   readonly language: Language
   readonly automatic: string

@@ -13,7 +13,6 @@ import type { NodeView } from './node-view.ts'
 import { isHere, nodeActions } from './node-words.ts'
 import { useDrainNode, useRemoveNode } from './use-nodes.ts'
 
-/** The actions for a node, depending on its state. */
 export function NodeButtons({
   node,
   isLast,

@@ -6,7 +6,6 @@ import { useItems } from '../api/use-read.ts'
 // Events report changes; this poll is for lost events.
 const SLOW_MS = 60_000
 
-/** The maximum number of remembered notices. */
 const MOST = 200
 
 /** Returns the notices that were not dismissed in this browser, and a function that dismisses one. */

@@ -6,7 +6,6 @@ import { shownLine } from './escape-sequences.ts'
 /** A text style with a CSS class. */
 type SpanStyle = 'bold' | 'dim' | 'italic' | 'underline' | 'strikethrough'
 
-/** A part of a line with one style. */
 export interface Span {
   readonly text: string
   readonly styles: readonly SpanStyle[]

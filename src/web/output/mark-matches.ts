@@ -1,6 +1,5 @@
 import type { Span } from './ansi-spans.ts'
 
-/** A part of a line, and whether it matches the search. */
 export interface MarkedSpan extends Span {
   readonly marked: boolean
 }

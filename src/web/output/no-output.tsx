@@ -11,7 +11,6 @@ export function NoOutput({ children }: { children: ReactNode }): ReactNode {
   )
 }
 
-/** A placeholder while the output is loading. */
 export function ReadingOutput(): ReactNode {
   return <Skeleton height={260} radius="md" aria-label="Loading the output" role="img" />
 }

@@ -5,7 +5,6 @@ import type { ShownLine } from './line-chunk.ts'
 import { markMatches, type MarkedSpan } from './mark-matches.ts'
 import styles from './output.module.css'
 
-/** The search text to highlight. */
 export interface Marks {
   readonly text: string
   readonly matchCase: boolean

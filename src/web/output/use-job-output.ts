@@ -16,7 +16,6 @@ export interface JobOutput {
   readonly lost: boolean
 }
 
-/** Loads the output of a job and follows its growth. */
 export function useJobOutput(jobId: string): JobOutput {
   const { api } = useServices()
   const [windows] = useState(

@@ -18,7 +18,6 @@ import type { DialogProps } from '../shell/question-dialog.tsx'
 
 const FIELDS = [...JOB_FIELDS, 'cron', 'timeZone'] as const
 
-/** Edits the name, times and job of a schedule. */
 export function EditScheduleDialog({
   schedule,
   opened,

@@ -16,7 +16,6 @@ import type { ScheduleView } from './schedule-view.ts'
 import { useSchedules } from './use-schedules.ts'
 import rows from '../list/rows.module.css'
 
-/** The user's schedules, with a button for a new one. */
 export function SchedulesSection(): ReactNode {
   const heading = usePageHeading('Schedules')
   const { data: schedules, error, refetch } = useSchedules()

@@ -63,7 +63,6 @@ function AboutSection(): ReactNode {
   )
 }
 
-/** The settings for colours and the density of lists. */
 function AppearanceSection(): ReactNode {
   const { colorScheme, setColorScheme } = useMantineColorScheme()
   const [{ density }, change] = useSettings()
@@ -94,7 +93,6 @@ function AppearanceSection(): ReactNode {
   )
 }
 
-/** The choice of the tab in which sessions open. */
 function OpenSetting(): ReactNode {
   const [{ openIn }, change] = useSettings()
   return (

@@ -3,10 +3,8 @@ import { IDE_NAMES, type BuiltInIde } from '../../config/ide-names.ts'
 /** The colour schemes; `auto` follows the system. */
 export const COLOURS = ['auto', 'light', 'dark'] as const
 export const DENSITIES = ['comfortable', 'compact'] as const
-/** The tabs in which a session can open. */
 export const OPENS_IN = ['new-tab', 'same-tab'] as const
 
-/** The settings of the user, stored in the browser. */
 export interface Settings {
   readonly colours: (typeof COLOURS)[number]
   readonly density: (typeof DENSITIES)[number]

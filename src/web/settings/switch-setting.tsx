@@ -2,7 +2,6 @@ import { Text } from '@mantine/core'
 import { useId, type ReactNode } from 'react'
 import styles from './settings.module.css'
 
-/** A setting that is on or off, with a description. */
 export function SwitchSetting({
   label,
   description,

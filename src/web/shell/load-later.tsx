@@ -12,7 +12,6 @@ const PAUSE_MS = 60_000
 
 export type TabStorage = Pick<Storage, 'getItem' | 'setItem'>
 
-/** The browser functions for reloading a page. */
 interface ReloadParts {
   /** Returns the storage of this tab; may throw if the browser blocks it. */
   readonly storage: () => TabStorage

@@ -2,7 +2,6 @@ import type { Icon } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import styles from './sign.module.css'
 
-/** The icon and colour of a state. */
 export interface SignLook {
   readonly icon: Icon
   readonly tone: 'good' | 'busy' | 'quiet' | 'warn' | 'bad'

@@ -9,7 +9,6 @@ import { ForceStopDialog } from '../home/force-stop-dialog.tsx'
 import { nodeNotice } from '../home/node-notice.ts'
 import { useNow } from '../live/use-now.ts'
 
-/** The view of a session that is stopping, with a button to force it. */
 export function StoppingView({ session }: { session: SessionView }): ReactNode {
   const [asking, ask] = useDisclosure(false)
   const now = useNow(30_000)
@@ -76,7 +75,6 @@ export function OpenAnyway({ session }: { session: SessionView }): ReactNode {
   )
 }
 
-/** The view of a ready session while the browser opens it. */
 export function ReadyView({ session }: { session: SessionView }): ReactNode {
   return (
     <Text>

@@ -5,7 +5,6 @@ import formStyles from '../settings/settings.module.css'
 import { SCOPE_WORDS } from './token-words.ts'
 import styles from './tokens.module.css'
 
-/** The choice of the scopes of a token, each with a description. */
 export function ScopeChoice({
   scopes,
   onChange,

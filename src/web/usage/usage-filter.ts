@@ -7,7 +7,6 @@ import {
 } from '../../database/history/usage-report.ts'
 import { readSort, sortWord, type Sort } from '../list/sort.ts'
 
-/** The columns by which a report can be sorted. */
 export const USAGE_SORTS = ['name', 'users', ...USAGE_FIGURES] as const
 
 /** What the page of usage shows. Null stands for the default. */

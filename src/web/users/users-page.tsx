@@ -54,7 +54,6 @@ const SELECTS = [
   { key: 'activity', label: 'Activity', choices: ACTIVITY_CHOICES },
 ] as const
 
-/** The page where administrators see all users. */
 export function UsersPage(): ReactNode {
   return (
     <AdministratorsOnly right="view">

@@ -129,7 +129,6 @@ function namesIn(text: string): readonly string[] {
   return [...new Set(text.split(/[\s,;]+/).filter((name) => name !== ''))]
 }
 
-/** Describes which users can open a web app. */
 function audienceWords({ everyone, users }: AppAudience): string {
   return everyone ? 'Open for everybody who is signed in' : `Open for ${users.join(', ')}`
 }

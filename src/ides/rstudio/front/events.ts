@@ -3,7 +3,6 @@ const LOCAL_URL = /^http:\/\/(?:127\.0\.0\.1|localhost|0\.0\.0\.0|\[::1\]):(\d+)
 /** RStudio's complaint if there is no Quarto at all. With an old Quarto, it names the version. */
 const NO_QUARTO = 'Quarto CLI version  is installed'
 
-/** An event that R sends to the page. */
 interface ClientEvent {
   readonly type: string
   readonly data: unknown

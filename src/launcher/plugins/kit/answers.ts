@@ -19,7 +19,6 @@ interface Sequence {
   readonly seqId: number
 }
 
-/** Writes responses to the Launcher and numbers them. */
 export class Answers {
   readonly #output: Writable
   #nextId = 0
@@ -110,7 +109,6 @@ export class Subscribers {
     return subscriber.jobId
   }
 
-  /** Closes the streams about one job. */
   deleteJob(jobId: string): void {
     for (const { requestId } of this.#byJob.get(jobId) ?? []) this.delete(requestId)
   }

@@ -225,7 +225,6 @@ function reload(jobs: PluginJobs): { readonly errorType: number; readonly errorM
   }
 }
 
-/** The settings in the plugin's own configuration file. */
 export interface PluginConfig {
   readonly jobExpiryHours?: number | undefined
 }

@@ -120,7 +120,6 @@ export function findHolders(
   return holders
 }
 
-/** A job, as far as the search for its ports needs it. */
 interface PortOwner {
   readonly record: { readonly uid: number }
   /** Returns the current processes of the job. */

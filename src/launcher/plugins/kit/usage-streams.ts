@@ -8,7 +8,6 @@ type Job = Pick<JobRecord, 'id' | 'user'>
 /** Sends figures of the protocol to the streams about a job. */
 export type ReportUsage = (job: Job, usage: object) => Promise<void>
 
-/** Measures the resource usage of jobs. */
 export interface UsageMeter {
   /** Begins to measure a job, unless it does. Throws a PluginError if it cannot. */
   start(id: string, report: ReportUsage): void | Promise<void>

@@ -11,7 +11,6 @@ export const helperSize = z
   })
   .prefault({})
 
-/** The settings of pods that decide their size. */
 interface SizeSettings {
   readonly default_cpus?: number | undefined
   readonly default_memory_mib?: number | undefined

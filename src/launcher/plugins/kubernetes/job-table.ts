@@ -30,7 +30,6 @@ export interface KubernetesRecord extends JobRecord {
   readonly endsAt?: string | undefined
 }
 
-/** Everything about one job that Kubernetes has reported. */
 export interface KnownJob {
   readonly job: ApiJob
   readonly submitted: z.output<typeof submittedRecord>

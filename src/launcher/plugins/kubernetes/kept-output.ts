@@ -20,7 +20,6 @@ export interface KeptOutput {
   readonly bytes: Buffer
 }
 
-/** The container whose log is the output of a job. */
 export interface LogSource {
   readonly pod: string
   readonly container: string

@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto'
 import { HELPER_TAG } from '../../service/job.ts'
 import type { JobRecord } from '../kit/job-record.ts'
 
-/** The labels and annotations of our objects. */
 export const MARKS = {
   /** The Launcher cluster, by whose name every Launcher finds its jobs. */
   cluster: 'atelier/cluster',

@@ -95,7 +95,6 @@ export const apiService = z.object({
 /** Any object, such as a namespace or a claim. */
 export const apiObject = z.object({ metadata })
 
-/** The resource usage of a pod, in the metrics API. */
 export const podMetrics = z.object({
   metadata,
   containers: list(z.object({ name: text, usage: texts })),
@@ -109,7 +108,6 @@ export const pageOf = <S extends z.ZodType>(item: S) =>
 
 export const watchLine = z.object({ type: z.string(), object: z.json() })
 
-/** The answer to a request that failed. */
 export const apiStatus = z.object({ reason: text, message: text, code: z.int().nullish() })
 
 const UNITS: Readonly<Record<string, number>> = {

@@ -1,6 +1,5 @@
 type JsonObject = Readonly<Record<string, unknown>>
 
-/** The name of the container that runs the program. */
 export const CONTAINER = 'job'
 
 /**

@@ -22,7 +22,6 @@ export function isWritable(folder: string): boolean {
   return succeeds(() => accessSync(folder, constants.W_OK))
 }
 
-/** Returns the names of the cgroups directly below a cgroup. */
 export function cgroupsIn(parent: string): string[] {
   try {
     const entries = readdirSync(parent, { withFileTypes: true })

@@ -162,7 +162,6 @@ export class JobDirectory {
     if (unitCgroups.length > 0) this.#write(UNIT_CGROUPS, unitCgroups.join('\n'))
   }
 
-  /** Saves the cgroup that tracks the job's processes. */
   track(folder: string | undefined): void {
     if (folder !== undefined) this.#write(TRACKING, folder)
   }

@@ -155,7 +155,6 @@ export class PrivateDirectories {
     mkdirSync(this.#root, { recursive: true, mode: 0o711 })
   }
 
-  /** Returns the ids of the jobs with a directory. */
   list(): string[] {
     return readdirSync(this.#root)
   }

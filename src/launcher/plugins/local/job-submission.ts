@@ -46,7 +46,6 @@ export interface JobStartParts {
 
 interface JobSubmissionParts extends JobStartParts {
   readonly directories: PrivateDirectories
-  /** Adds the job to the managed ones. */
   readonly add: (directory: JobDirectory, record: JobRecord) => LocalJob
   readonly forget: (id: string) => void
 }

@@ -46,7 +46,6 @@ export function queueFormat(mark: string): string {
   return `${FIELDS.replaceAll(',', ':|,')}:|${mark}|,comment:|${mark}|`
 }
 
-/** Parses the output of squeue in this format. */
 export function parseQueue(text: string, mark: string): QueuedJob[] {
   const parts = text.split(`|${mark}|`)
   const jobs: QueuedJob[] = []

@@ -8,7 +8,6 @@ import {
 } from '../kit/plugin-server.ts'
 import type { Site } from './site.ts'
 
-/** The settings in the plugin's own configuration file. */
 interface SlurmConfig extends PluginConfig {
   /** The directory of Slurm's commands; undefined for PATH. */
   readonly binPath: string | undefined

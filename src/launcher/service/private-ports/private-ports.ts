@@ -15,7 +15,6 @@ const LATE_START_MS = 300_000
 
 type Claim = Pick<Job, 'user' | 'tags'>
 
-/** What `PrivatePorts` needs to know about its host. */
 export interface PrivatePortsOptions {
   /** The value of `launcher.private_ports`. */
   readonly scope: () => 'none' | 'apps' | 'all'

@@ -10,7 +10,6 @@ interface SecretFile {
   readonly holds: string
 }
 
-/** The existing files that a node reads when it starts. */
 interface NodeFiles {
   readonly secrets: readonly SecretFile[]
   /** All files, including those without secrets. */

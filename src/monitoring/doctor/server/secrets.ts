@@ -12,7 +12,6 @@ import { programText } from '../../../system/program-text.ts'
 
 const TRY_READING = programText(new URL('try-reading.sh', import.meta.url))
 
-/** The files that an account cannot read. */
 interface Unreadable {
   /** The topmost folder on the way to them that the account cannot enter. */
   readonly folder: string | undefined

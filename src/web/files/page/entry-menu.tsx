@@ -15,7 +15,6 @@ import { IdeIcon } from '../../ides/ide-icon.tsx'
 import { kindOfFile } from '../../../jobs/file-kinds.ts'
 import { downloadAddress, isTextPath } from './addresses.ts'
 
-/** The actions for a file or folder. */
 export function EntryMenu({
   entry,
   isActive,

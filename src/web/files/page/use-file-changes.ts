@@ -38,7 +38,6 @@ export interface FileChanges {
 /** Error codes after which files can only be deleted for good. */
 const BINLESS: ReadonlySet<string | null> = new Set(['BIN_MISSING', 'DISK_FULL'])
 
-/** Moves files to the bin and back. */
 export function useFileChanges(): FileChanges {
   const { api } = useServices()
   const queries = useQueryClient()

@@ -8,7 +8,6 @@ import { isRunning, type Upload, type UploadQueue } from './upload-queue.ts'
 /** How many uploads are shown one by one. */
 const MOST = 20
 
-/** The progress of all uploads, with those that need the user. */
 export function UploadPanel({
   uploads,
   queue,

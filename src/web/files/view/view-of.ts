@@ -1,4 +1,3 @@
-/** How the page shows a file. */
 type View = 'picture' | 'notebook' | 'table' | 'markdown' | 'text'
 
 const VIEWS: Readonly<Record<string, View>> = {

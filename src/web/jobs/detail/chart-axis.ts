@@ -1,4 +1,3 @@
-/** The end of an axis, and its labelled values. */
 interface Axis {
   readonly top: number
   readonly ticks: readonly number[]

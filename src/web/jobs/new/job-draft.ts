@@ -136,7 +136,6 @@ export function problemsOf(draft: JobDraft): Partial<Record<JobField, string>> {
   return problems
 }
 
-/** Builds the API request from a valid draft. */
 export function bodyOf(
   draft: JobDraft,
   chosen: {

@@ -183,7 +183,6 @@ async function lookup(
   }
 }
 
-/** Returns the fields of a record for a state. */
 export function changeOf(
   { host, grantedSeconds }: Pick<BatchRecord, 'host' | 'grantedSeconds'>,
   state: JobState,

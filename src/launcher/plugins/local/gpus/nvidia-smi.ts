@@ -16,7 +16,6 @@ const DESCRIBE = ['--query', '--xml-format']
 const IN_CGROUPS =
   'IFS="\n"; for each in $1; do echo 0 2>/dev/null >"$each/cgroup.procs"; done; shift; exec "$@"'
 
-/** Reads the GPUs of this server with NVIDIA's program. */
 export class NvidiaSmi {
   readonly #parts: { readonly program: string; readonly cgroups: () => readonly string[] }
   #minors: ReadonlyMap<string, number> = new Map()

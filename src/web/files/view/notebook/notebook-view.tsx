@@ -9,7 +9,6 @@ import { type CellOutput, parseNotebook } from './parse-notebook.ts'
 import { Omitted, Picture } from './picture.tsx'
 import { RichText } from './rich-text.tsx'
 
-/** The cells of a notebook with their outputs. */
 export function NotebookView({
   text,
   path,

@@ -9,7 +9,6 @@ import { readSheet } from './read-sheet.ts'
 
 const MAX_LOADED_BYTES = 128 * MIB
 
-/** An xlsx file, one sheet at a time. */
 export function WorkbookView({ path }: { path: string }): ReactNode {
   const [chosen, setChosen] = useState<number>()
   const query = useFileQuery(path, 'sheets', async (readPart) => {
