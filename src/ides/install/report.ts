@@ -1,6 +1,5 @@
 import type { Log } from '../../log.ts'
-import { HEARTBEAT_MS, writeInstallState } from './state.ts'
-import type { InstallState } from './state.ts'
+import { HEARTBEAT_MS, type InstallState, writeInstallState } from './state.ts'
 import type { InstallProgress } from './steps.ts'
 
 /** Reports the progress of an installation to its caller and, through the family's state file, to other processes. */

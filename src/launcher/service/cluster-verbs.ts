@@ -32,19 +32,11 @@ export class ClusterVerbs {
   readonly #output: PluginOutput
   readonly #log: ClusterLog
 
-  constructor({
-    plugin,
-    jobs,
-    log,
-  }: {
-    plugin: PluginProcess
-    jobs: ClusterJobs
-    log: ClusterLog
-  }) {
-    this.#plugin = plugin
-    this.#jobs = jobs
-    this.#output = new PluginOutput({ plugin, log })
-    this.#log = log
+  constructor(parts: { plugin: PluginProcess; jobs: ClusterJobs; log: ClusterLog }) {
+    this.#plugin = parts.plugin
+    this.#jobs = parts.jobs
+    this.#output = new PluginOutput(parts)
+    this.#log = parts.log
   }
 
   async info(user: User): Promise<ClusterInfo> {

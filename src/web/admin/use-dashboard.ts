@@ -8,8 +8,7 @@ import type { DashboardJson, RunningJson, SeriesJson } from '../../api/admin/das
 import { ApiError } from '../api/api.ts'
 import { useServices } from '../api/services.tsx'
 import { useChange, useRead } from '../api/use-read.ts'
-import type { SpanName } from './chart-points.ts'
-import { SPANS } from './chart-points.ts'
+import { type SpanName, SPANS } from './chart-points.ts'
 import type { LauncherState } from './cluster-problems.ts'
 
 const NOW_MS = 10_000

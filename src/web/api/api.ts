@@ -46,13 +46,7 @@ export class Api {
   readonly #isPersonHere: () => boolean
   readonly #onNotSignedIn: () => void
 
-  constructor({
-    fetch,
-    clock,
-    pageKey,
-    isPersonHere,
-    onNotSignedIn,
-  }: {
+  constructor(parts: {
     fetch: typeof globalThis.fetch
     clock: ServerClock
     /** Proves that requests come from one of Atelier's own pages. */
@@ -61,11 +55,11 @@ export class Api {
     isPersonHere: () => boolean
     onNotSignedIn: () => void
   }) {
-    this.#fetch = fetch
-    this.#clock = clock
-    this.#pageKey = pageKey
-    this.#isPersonHere = isPersonHere
-    this.#onNotSignedIn = onNotSignedIn
+    this.#fetch = parts.fetch
+    this.#clock = parts.clock
+    this.#pageKey = parts.pageKey
+    this.#isPersonHere = parts.isPersonHere
+    this.#onNotSignedIn = parts.onNotSignedIn
   }
 
   /** Returns the JSON of the response, or `null` if it has no body. */

@@ -1,6 +1,5 @@
 import { Button } from '@mantine/core'
-import { useDeferredValue, useMemo, useRef, useState } from 'react'
-import type { ReactNode } from 'react'
+import { type ReactNode, useDeferredValue, useMemo, useRef, useState } from 'react'
 import { useMe } from '../api/queries.ts'
 import { useServices } from '../api/services.tsx'
 import type { SessionView } from '../api/session-view.ts'
