@@ -4,7 +4,6 @@ import type { Context, Middleware } from 'koa'
 import { z } from 'zod'
 import { requireScope, type Scope } from '../auth/api-token.ts'
 import { AtelierError } from '../errors.ts'
-import { hasBody } from '../gateway/http-server.ts'
 import { allowedMethods } from './middleware.ts'
 import { eventStream, type EventStream, type OpenStreams } from './event-stream.ts'
 import type {
@@ -220,7 +219,7 @@ function answer(
  */
 function parseBody<T>(ctx: Context, schema: z.ZodType<T>): T {
   const { body, rawBody } = ctx.request
-  if (rawBody === undefined && isOptional(schema) && !hasBody(ctx.req))
+  if (rawBody === undefined && isOptional(schema) && !sendsBody(ctx))
     return parse(schema, undefined)
   if (rawBody === undefined) {
     throw new AtelierError(
@@ -234,6 +233,11 @@ function parseBody<T>(ctx: Context, schema: z.ZodType<T>): T {
 /** True if the schema accepts a missing body. */
 export function isOptional(schema: z.ZodType): boolean {
   return schema.safeParse(undefined).success
+}
+
+function sendsBody({ req: { headers } }: Context): boolean {
+  const { 'content-length': length, 'transfer-encoding': encoding } = headers
+  return encoding !== undefined || (length !== undefined && length !== '0')
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { Account } from '../../../system/accounts.ts'
-import { invalidRequest, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest, type PluginError } from '../../service/plugin-error.ts'
 import { ApiRefusal, type KubernetesApi } from './api.ts'
 import { isHelper, MARKS, simplifiedName, userLabels } from './labels.ts'
 import { apiObject } from './objects.ts'

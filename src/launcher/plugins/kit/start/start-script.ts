@@ -1,5 +1,5 @@
 import { programText, type ShellValues, withValues } from '../../../../system/program-text.ts'
-import { invalidRequest, PluginError } from '../../../service/plugin-error.ts'
+import { invalidRequest, type PluginError } from '../../../service/plugin-error.ts'
 
 const READ_LOGIN = programText(new URL('read-login.sh', import.meta.url))
 const SAVE_LOGIN = programText(new URL('save-login.sh', import.meta.url))
