@@ -22,7 +22,6 @@ export interface Problem {
   to: number
 }
 
-/** The result of a check of the chain. */
 export interface Verdict {
   readonly checked: number
   readonly last: Anchor | null
@@ -86,12 +85,10 @@ interface VerifyOptions {
   readonly after?: number
 }
 
-/** Describes a problem for administrators. */
 export function problemSentence({ kind, from, to }: Problem): string {
   return `${from === to ? `Entry ${from}` : `Entries ${from} to ${to}`}: ${SENTENCES[kind]}.`
 }
 
-/** Describes a restore for administrators. */
 export function restoreSentence({ number, madeAt }: Restore): string {
   return `Entry ${number}: the backup of ${madeAt} was restored.`
 }

@@ -1,6 +1,5 @@
 import type { Command } from 'commander'
 
-/** The help of a command. */
 export interface Teaching {
   /** A few words for the list of commands. */
   readonly summary: string
@@ -19,7 +18,6 @@ export function describe(command: Command, teaching: Teaching): Command {
     .addHelpText('after', `\nExamples:\n${examples.join('\n')}`)
 }
 
-/** Adds the option for JSON output. */
 export function withJson(command: Command): Command {
   return command.option('--json', 'print JSON, for programs')
 }

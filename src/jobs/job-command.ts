@@ -20,7 +20,6 @@ const JOB_ID_VARIABLE = 'ATELIER_WORKBENCH_JOB_ID'
  */
 const RUNNER_VARIABLE = 'ATELIER_RUN_NOTEBOOK'
 
-/** The command that the Launcher runs for a Workbench job. */
 export interface JobCommand {
   readonly exe: string
   readonly args: readonly string[]
@@ -31,7 +30,6 @@ export interface JobCommand {
   readonly stdin?: string
 }
 
-/** What a command needs to know about its job. */
 export type CommandedJob = JobRequest &
   Pick<WorkbenchJob, 'id'> &
   Partial<Pick<WorkbenchJob, 'schedule' | 'createdAt' | 'batch' | 'textDigest'>>
@@ -40,7 +38,6 @@ export type CommandedJob = JobRequest &
 export interface JobContext {
   /** Home directory of the user. */
   readonly home: string
-  /** The chosen Python and R versions. */
   readonly versions: ChosenVersions
   /** The commands that administrators allow. */
   readonly commands: AllowedCommands

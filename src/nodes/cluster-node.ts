@@ -69,7 +69,6 @@ export interface NodeRow {
   readonly gpus?: GpuReport
 }
 
-/** The states of a node as administrators see them. */
 export const NODE_STATES = [
   /** The node responds. */
   'alive',
@@ -115,7 +114,6 @@ export interface ClusterRow {
   readonly now: Date
 }
 
-/** The data with which a node registers. */
 export type NewNode = Pick<
   NodeRow,
   'name' | 'installation' | 'bootId' | 'url' | 'gossipAddress' | 'version'

@@ -17,7 +17,6 @@ export interface Profile {
   readonly options: ResourceOptions | null
 }
 
-/** The resources that a user asks for. */
 export interface ResourceWish {
   /** The name of a resource profile; null for the default. */
   readonly profile: string | null
@@ -25,7 +24,6 @@ export interface ResourceWish {
   readonly options?: ResourceOptions | null | undefined
 }
 
-/** The resources that a session or job gets. */
 export interface ChosenResources {
   /** The name of the resource profile; null if none. */
   readonly profile: string | null

@@ -15,7 +15,6 @@ export interface GpuWork extends GpuWish {
   readonly waits: boolean
 }
 
-/** The GPUs of a node. */
 export interface GpuRoom {
   readonly total: number
   /** Those that no session and no submitted job has; none while the node cannot read its GPUs. */
@@ -24,7 +23,6 @@ export interface GpuRoom {
   readonly free: number
 }
 
-/** The GPUs of the nodes that accept work. */
 export interface GpuSupply {
   readonly total: number
   readonly free: number

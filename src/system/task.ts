@@ -19,8 +19,7 @@ export interface Task {
   activate(signal: AbortSignal, subjects?: ReadonlySet<string>): Promise<void>
 }
 
-/** Statistics of a task since the start. */
-interface TaskRecord {
+export interface TaskRecord {
   readonly name: string
   readonly runs: number
   readonly failures: number

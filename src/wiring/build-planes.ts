@@ -52,7 +52,6 @@ import type { OpenedNode } from './joined-cluster.ts'
 import { FailureLimit, RateLimit } from '../api/rate-limit.ts'
 import { SshAccess } from '../auth/ssh-access.ts'
 
-/** The services that requests use. */
 interface PlaneParts {
   readonly auditServices: AuditServices
   readonly server: Server
@@ -117,7 +116,6 @@ export function buildWebApps(
   return { access, fence, webApps }
 }
 
-/** Creates the access check of SSH connections. */
 export function buildSshAccess(
   { live, clusterKey }: OpenedNode,
   parts: Pick<

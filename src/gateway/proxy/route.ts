@@ -45,7 +45,6 @@ type Hop =
   | { readonly kind: 'session'; readonly location: Location }
   | { readonly kind: 'node'; readonly peer: Peer }
 
-/** The facts on which a node bases its routing decision. */
 export interface RoutingFacts {
   /** The name of this node. */
   readonly node: string
@@ -171,7 +170,6 @@ export function idePath(id: string, rest: string, keepsPrefix: boolean): string 
   return keepsPrefix ? `/s/${id}${rest}` : rest
 }
 
-/** Returns the path for the web app. */
 export function appPath(route: AppRoute): string {
   return route.keepsPrefix ? route.prefix + route.rest : route.rest
 }

@@ -3,7 +3,6 @@ import { kill } from 'node:process'
 import { execa } from 'execa'
 import { systemCode } from '../../errors.ts'
 
-/** A command of an installation. */
 interface InstallCommand {
   readonly words: readonly [string, ...string[]]
   readonly cwd: string
@@ -16,7 +15,6 @@ interface InstallCommand {
   readonly onLine?: (line: string) => void
 }
 
-/** A failed command with its last lines of output. */
 export class CommandFailed extends Error {
   readonly output: string
 

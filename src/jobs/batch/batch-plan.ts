@@ -11,11 +11,9 @@ import { exported, type Judged, judgeDirectives, reported } from './judge-direct
 
 const NAME_MOST = 100
 
-/** A request for a job that runs a script. */
 export type ScriptRequest = Pick<JobRequest, 'environment'> &
   OwnChoices & { readonly script: string }
 
-/** What the directives of a script make of its job. */
 export interface BatchPlan {
   /** The fields of the job that change. The job must not run if a directive is refused. */
   readonly changes: {

@@ -52,11 +52,9 @@ const AGAIN_MS = 500
 /** Delay before a failed write is retried, in ms, for example on a full disk. */
 const WRITE_AGAIN_MS = 1000
 
-/** Dependencies of storing a job's output. */
 interface KeeperParts {
   /** The id of the Workbench job. */
   readonly id: string
-  /** The id of its Launcher job. */
   readonly launcherJob: string
   readonly files: OutputFiles
   readonly launcher: Pick<LauncherClusters, 'get' | 'output'>

@@ -7,7 +7,6 @@ import type { JobOutput } from '../../launcher/service/job.ts'
  */
 export const OUTPUT_STREAMS = ['stdout', 'stderr', 'mixed', 'notice', 'break'] as const
 
-/** The name of a stream. */
 export type OutputStreamName = (typeof OUTPUT_STREAMS)[number]
 
 /** The stream type that clients see. */
@@ -19,7 +18,6 @@ export type StreamBytes = Readonly<Record<OutputStreamName, number>>
 /** Zero bytes of every stream. */
 export const NO_BYTES: StreamBytes = { stdout: 0, stderr: 0, mixed: 0, notice: 0, break: 0 }
 
-/** Returns the type under which clients see a stream. */
 export function outputType(stream: OutputStreamName): OutputType {
   return stream === 'notice' || stream === 'break' ? 'mixed' : stream
 }

@@ -2,7 +2,6 @@ import type { NewJob } from '../job-store.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 import type { Schedule, ScheduleChoice } from './schedule.ts'
 
-/** The fields of a new schedule. */
 export type NewSchedule = ScheduleChoice & Pick<Schedule, 'id' | 'user' | 'nextAt'>
 
 /** The fields that the owner can change. A new time also clears the last problem. */
@@ -68,10 +67,4 @@ export interface ScheduleStore {
   pass(schedule: Schedule, next: Date | null, problem: string | null): Promise<boolean>
   /** Postpones the next attempt for this tick by `wait` ms (compare-and-set). */
   postpone(schedule: Schedule, wait: number, problem: string): Promise<boolean>
-}
-
-/** Receives hints about changed schedules. Hints can be late, duplicated or lost. */
-export interface ScheduleHints {
-  changed(id: string): void
-  resync(): void
 }

@@ -79,7 +79,6 @@ export class Jobs {
     return this.final(id)
   }
 
-  /** Returns the state of a job. */
   async get(id: string): Promise<ReportedJob> {
     const answer = await this.ask(REQUEST.get, id)
     const { jobs } = answerOf(answer, jobsAnswer, 'the state of a job')
@@ -124,7 +123,6 @@ export class Jobs {
     expect(operationComplete, `The operation ${operation} did not complete: “${statusMessage}”`)
   }
 
-  /** Sends a control request and returns the response. */
   async tryControl(id: string, operation: JobOperation): Promise<Message> {
     return this.ask(REQUEST.control, id, { operation: JOB_OPERATIONS.indexOf(operation) })
   }

@@ -17,7 +17,6 @@ import { runTeamOrder, type TeamFolderParts, teamOrder } from './team-folders.ts
 /** The query for a Launcher cluster: its name, `*` for all, or nothing for the default one. */
 const clusterQuery = z.object({ cluster: z.string().optional() })
 
-/** The query of an output stream. */
 const outputQuery = z.object({ type: z.enum(OUTPUT_TYPES).default('both') })
 
 // Normalized, because a plugin in Go exits if a time is invalid.
@@ -28,7 +27,6 @@ const knownNode = loadBalancerNode.extend({
 /** The body with the Launchers behind one load balancer. */
 const nodesBody = z.object({ nodes: z.array(knownNode).max(10_000) })
 
-/** The body of a sign-in with a password. */
 const passwordSignIn = z.object({
   user: z.string().min(1).max(256),
   password: z.string().min(1).max(4096),
@@ -37,14 +35,12 @@ const passwordSignIn = z.object({
   wantsTicket: z.boolean().optional(),
 }) satisfies z.ZodType<PasswordSignIn>
 
-/** The body that continues a sign-in. */
 const promptAnswer = z.object({
   conversation: z.string().max(256),
   user: z.string().max(256),
   answer: z.string().max(4096).optional(),
 }) satisfies z.ZodType<PromptAnswer>
 
-/** The body that asks for a new account. */
 const newUser = z.object({
   user: z.string().max(256),
   method: z.string().max(64),

@@ -32,22 +32,13 @@ export class ClusterVerbs {
   readonly #output: PluginOutput
   readonly #log: ClusterLog
 
-  constructor({
-    plugin,
-    jobs,
-    log,
-  }: {
-    plugin: PluginProcess
-    jobs: ClusterJobs
-    log: ClusterLog
-  }) {
-    this.#plugin = plugin
-    this.#jobs = jobs
-    this.#output = new PluginOutput({ plugin, log })
-    this.#log = log
+  constructor(parts: { plugin: PluginProcess; jobs: ClusterJobs; log: ClusterLog }) {
+    this.#plugin = parts.plugin
+    this.#jobs = parts.jobs
+    this.#output = new PluginOutput(parts)
+    this.#log = parts.log
   }
 
-  /** Returns the features of the Launcher cluster for a user. */
   async info(user: User): Promise<ClusterInfo> {
     const answer = await this.#plugin.request(clusterInfoRequest(user), RESPONSES.clusterInfo)
     const { messageType: _, requestId: __, responseId: ___, ...info } = answer
@@ -63,7 +54,6 @@ export class ClusterVerbs {
     }
   }
 
-  /** Returns the addresses of a running job. */
   async network(user: User, id: string): Promise<JobNetwork> {
     const request = networkRequest(await this.#jobs.own(user, id))
     const { host, ipAddresses, endpoints } = await this.#plugin.request(request, RESPONSES.network)

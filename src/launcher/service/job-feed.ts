@@ -6,13 +6,11 @@ import type { PluginProcess } from './plugin-process.ts'
 import { statusRequest } from './plugin-requests.ts'
 import { RESPONSES } from './protocol.ts'
 
-/** Called with every changed job. */
 export type JobListener = (job: Job) => void
 
 /** The time between two attempts to follow a plugin, in ms. */
 const RETRY_AFTER = 500
 
-/** The dependencies of `JobFeed`. */
 interface JobFeedParts {
   readonly plugin: PluginProcess
   readonly readJob: (id: string) => Promise<Job | undefined>
@@ -36,7 +34,6 @@ export class JobFeed {
     this.#parts = parts
   }
 
-  /** Starts to follow the plugin. */
   start(): void {
     this.#following = this.#follow(this.#stopping.signal)
   }

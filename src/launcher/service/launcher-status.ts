@@ -3,7 +3,6 @@ import { LATENCY_BUCKETS, type PluginReport, type PluginVersion } from './protoc
 /** The state of a Launcher cluster's plugin. It is Unavailable after several failed starts. */
 type ClusterState = 'Available' | 'Restarting' | 'Unavailable'
 
-/** The status of a Launcher cluster. */
 interface ClusterStatus {
   readonly name: string
   /** True for the cluster that runs jobs without an explicit cluster. */
@@ -29,7 +28,6 @@ export interface LauncherStatus {
 /** After this many consecutive failures, a Launcher cluster counts as unavailable. */
 const UNAVAILABLE_AFTER = 5
 
-/** Returns the status of a Launcher cluster from the state of its plugin. */
 export function clusterStatus(
   { name, isDefault }: { readonly name: string; readonly isDefault: boolean },
   { isReady, failures, problem, version, restarts }: PluginState,
@@ -45,7 +43,6 @@ export function clusterStatus(
   }
 }
 
-/** Returns the color of the Launcher from the states of its clusters. */
 export function launcherColor(states: readonly ClusterState[]): LauncherStatus['status'] {
   if (states.every((state) => state === 'Available')) return 'Green'
   return states.every((state) => state === 'Unavailable') ? 'Red' : 'Yellow'
@@ -64,7 +61,6 @@ export interface PluginMetrics {
   }
 }
 
-/** The current state of a plugin. */
 export interface PluginState {
   readonly isReady: boolean
   /** The API version of the plugin, or of its last process; null until it is known. */
@@ -78,7 +74,6 @@ export interface PluginState {
   readonly metrics: PluginMetrics
 }
 
-/** The metrics of the plugins of all Launcher clusters. */
 export interface LauncherMetrics {
   readonly clusters: readonly (PluginMetrics & {
     readonly cluster: string

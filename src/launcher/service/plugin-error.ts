@@ -17,7 +17,6 @@ export const PLUGIN_ERROR = {
   gpusInUse: 100,
 } as const
 
-/** An error in the plugin protocol, with a code and a message. */
 export class PluginError extends Error {
   override readonly name = 'PluginError'
   readonly errorCode: number
@@ -26,6 +25,11 @@ export class PluginError extends Error {
     super(message, options)
     this.errorCode = errorCode
   }
+}
+
+/** Returns the error for a request that cannot be met. Users may see its message. */
+export function invalidRequest(message: string): PluginError {
+  return new PluginError(PLUGIN_ERROR.invalidRequest, message)
 }
 
 const NO_SPACE = /ENOSPC|no space left/i

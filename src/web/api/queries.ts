@@ -35,7 +35,6 @@ const ELSEWHERE_MS = 15_000
 
 const PAGE = 200
 
-/** Reads the signed-in user. */
 export function useMe(): UseQueryResult<Me> {
   return useRead(KEYS.me, '/me', {
     staleTime: Infinity,
@@ -59,12 +58,10 @@ export function useIdes(): UseQueryResult<readonly IdeStatus[]> {
   })
 }
 
-/** Reads the Python and R versions of the server. */
 export function useVersions(): UseQueryResult<readonly VersionView[]> {
   return useItems(KEYS.versions, '/versions', { staleTime: SLOW_MS })
 }
 
-/** Reads the resource profiles that a session can have. */
 export function useProfiles(): UseQueryResult<readonly Profile[]> {
   return useItems(KEYS.profiles, '/profiles', { staleTime: SLOW_MS })
 }
@@ -139,7 +136,6 @@ export function useSessions(): UseQueryResult<readonly SessionView[]> {
   })
 }
 
-/** Reads what runs in a session that is open. */
 export function useRunningCode({
   id,
   state,
@@ -167,7 +163,6 @@ export function useSession(id: string): UseQueryResult<SessionView> {
   })
 }
 
-/** Reads all pages of the list at `path`. */
 export async function allPages<T>(
   api: Pick<Api, 'request'>,
   path: string,

@@ -1,4 +1,3 @@
-/** One entry of a folder. */
 export interface FileEntry {
   readonly name: string
   /** Does not begin with a slash if the path is not text. Nodes of release e6071a9 do not send it. */
@@ -10,7 +9,6 @@ export interface FileEntry {
   readonly modifiedAt: string | null
 }
 
-/** A folder of the user's files, as the API shows it. */
 export interface FolderView {
   /** Absolute. */
   readonly path: string

@@ -9,7 +9,6 @@ const LOST_AFTER_MS = 3000
 // Beyond the end of any output: the stream then reports only the size, and the visible lines are loaded separately.
 const BEYOND = 999_999_999_999_999
 
-/** The growing output of a job. */
 export interface JobOutput {
   readonly windows: LineWindows
   readonly state: WindowsState
@@ -17,7 +16,6 @@ export interface JobOutput {
   readonly lost: boolean
 }
 
-/** Loads the output of a job and follows its growth. */
 export function useJobOutput(jobId: string): JobOutput {
   const { api } = useServices()
   const [windows] = useState(

@@ -10,13 +10,8 @@ const WHY = new Error(
 const KEY = 'atelier-loaded-again'
 const PAUSE_MS = 60_000
 
-/** The part of the browser's storage that is used here. */
-export interface TabStorage {
-  getItem(key: string): string | null
-  setItem(key: string, value: string): void
-}
+export type TabStorage = Pick<Storage, 'getItem' | 'setItem'>
 
-/** The browser functions for reloading a page. */
 interface ReloadParts {
   /** Returns the storage of this tab; may throw if the browser blocks it. */
   readonly storage: () => TabStorage

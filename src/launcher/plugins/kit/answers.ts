@@ -19,7 +19,6 @@ interface Sequence {
   readonly seqId: number
 }
 
-/** Writes responses to the Launcher and numbers them. */
 export class Answers {
   readonly #output: Writable
   #nextId = 0
@@ -49,7 +48,6 @@ export class Answers {
     if (sequences.length > 0) await this.send(0, { ...answer, sequences })
   }
 
-  /** Reports that a request failed. */
   async fail(requestId: number, error: unknown): Promise<void> {
     const known = error instanceof PluginError
     await this.send(requestId, {
@@ -88,7 +86,6 @@ export class Subscribers {
     return this.#byRequest.size === 0
   }
 
-  /** Opens the stream of this request. */
   add({ requestId, jobId, username }: Subscription): void {
     this.delete(requestId)
     const subscriber = { requestId, jobId, username, sent: 0 }
@@ -112,7 +109,6 @@ export class Subscribers {
     return subscriber.jobId
   }
 
-  /** Closes the streams about one job. */
   deleteJob(jobId: string): void {
     for (const { requestId } of this.#byJob.get(jobId) ?? []) this.delete(requestId)
   }
@@ -152,7 +148,6 @@ export class StatusStream {
     )
   }
 
-  /** Closes the stream of a request. */
   close({ requestId }: { readonly requestId: number }): void {
     this.#subscribers.delete(requestId)
   }

@@ -7,7 +7,7 @@ import {
   type JobStatus,
   type ResourceLimit,
 } from '../../service/job.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { RequestOf, SubmittedJob } from '../../service/plugin-requests.ts'
 
 /** The maximum size of a job's metadata, in bytes of JSON. */
@@ -23,7 +23,6 @@ const jobDetails = z.looseObject({
     .optional(),
 })
 
-/** The submitted fields of a job. */
 export type JobDetails = z.infer<typeof jobDetails>
 
 /** Returns the details of a submitted job, without empty fields. Throws a PluginError if the metadata is too large. */
@@ -36,7 +35,7 @@ export function detailsOf(job: SubmittedJob): JobDetails {
   const { length } = Buffer.from(JSON.stringify(details.metadata ?? null))
   if (length <= MAX_DETAIL_BYTES) return jobDetails.parse(details)
   const message = `The job's metadata has ${length} bytes, but the maximum is ${MAX_DETAIL_BYTES}.`
-  throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+  throw invalidRequest(message)
 }
 
 function isSet(value: unknown): boolean {
@@ -115,7 +114,6 @@ export interface Limits {
   readonly nice: number | null
 }
 
-/** The limits of a job without limits. */
 export const NO_LIMITS: Limits = {
   cpus: null,
   memoryBytes: null,
@@ -174,10 +172,9 @@ function whole(type: string, value: string, least: number, most: number): number
 }
 
 function refused(message: string): PluginError {
-  return new PluginError(PLUGIN_ERROR.invalidRequest, `${message}.`)
+  return invalidRequest(`${message}.`)
 }
 
-/** The result of a job. */
 export interface Ending {
   readonly status: JobStatus
   readonly statusMessage: string
@@ -267,6 +264,11 @@ export function jobNotFound(): PluginError {
   return new PluginError(PLUGIN_ERROR.jobNotFound, 'This job does not exist.')
 }
 
+export function wrongState(status: string, operation: string): PluginError {
+  const message = `The job is ${status}, so ${operation} is not possible.`
+  return new PluginError(PLUGIN_ERROR.invalidJobState, message)
+}
+
 /** Returns the job if it runs. Otherwise throws a PluginError. */
 export function requireRunning<Job extends Pick<JobRecord, 'status'>>(job: Job): Job {
   if (job.status === 'Running') return job
@@ -288,10 +290,10 @@ export function onlyFields(job: object, fields: readonly string[]): object {
 export function userOf({ username, job }: Pick<RequestOf<2>, 'username' | 'job'>): string {
   const user = job.user || (username === '*' ? '' : username)
   if (user === '') {
-    throw new PluginError(PLUGIN_ERROR.invalidRequest, 'The job has no user.')
+    throw invalidRequest('The job has no user.')
   }
   if (maySee({ username }, user)) return user
-  throw new PluginError(PLUGIN_ERROR.invalidRequest, `${username} cannot start jobs for ${user}.`)
+  throw invalidRequest(`${username} cannot start jobs for ${user}.`)
 }
 
 type Options = Pick<

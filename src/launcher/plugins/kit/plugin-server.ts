@@ -4,7 +4,7 @@ import { systemCode } from '../../../errors.ts'
 import type { Log } from '../../../log.ts'
 import { FrameDecoder, MAX_MESSAGE_BYTES, ProtocolError } from '../../service/frames.ts'
 import { isFinalStatus, isWantedJob, JOB_OPERATIONS, type JobOperation } from '../../service/job.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import {
   type Request,
   request as requestSchema,
@@ -33,7 +33,6 @@ export interface ServerOptions {
   readonly maxMessageBytes?: number | undefined
 }
 
-/** The options of the plugins for other clusters. */
 export interface ClusterPluginOptions extends ServerOptions {
   /** The only account that may have jobs; undefined if several may. */
   readonly user: string | undefined
@@ -135,7 +134,7 @@ class PluginServer {
     }
     const requestId = requestIdOf(message)
     if (requestId === undefined) throw new ProtocolError('a message is not a valid request')
-    const failure = new PluginError(PLUGIN_ERROR.invalidRequest, parsed.error.message)
+    const failure = invalidRequest(parsed.error.message)
     this.#track(this.#parts.answers.fail(requestId, failure))
   }
 
@@ -208,8 +207,7 @@ function checkVersion(major: number): void {
 }
 
 function severalJobs(): PluginError {
-  const message = 'Name a single job. You cannot control all jobs at once.'
-  return new PluginError(PLUGIN_ERROR.invalidRequest, message)
+  return invalidRequest('Name a single job. You cannot control all jobs at once.')
 }
 
 function requestIdOf(message: unknown): number | undefined {
@@ -227,7 +225,6 @@ function reload(jobs: PluginJobs): { readonly errorType: number; readonly errorM
   }
 }
 
-/** The settings in the plugin's own configuration file. */
 export interface PluginConfig {
   readonly jobExpiryHours?: number | undefined
 }

@@ -1,8 +1,7 @@
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest } from '../../service/plugin-error.ts'
 import { programText } from '../../../system/program-text.ts'
 
-/** A program with its arguments. */
 interface Program {
   readonly exe: string
   readonly args: readonly string[]
@@ -31,7 +30,7 @@ export function submittedProgram(
   const { exe, command, stdoutFile, stderrFile } = job
   if ((exe === '') === (command === '')) {
     const what = exe === '' ? 'neither an exe nor a command' : 'both an exe and a command'
-    throw new PluginError(PLUGIN_ERROR.invalidRequest, `The job has ${what}.`)
+    throw invalidRequest(`The job has ${what}.`)
   }
   const program = exeOrCommand(job)
   if (stdoutFile === '' && stderrFile === '') return program

@@ -8,17 +8,14 @@ type Job = Pick<JobRecord, 'id' | 'user'>
 /** Sends figures of the protocol to the streams about a job. */
 export type ReportUsage = (job: Job, usage: object) => Promise<void>
 
-/** Measures the resource usage of jobs. */
 export interface UsageMeter {
   /** Begins to measure a job, unless it does. Throws a PluginError if it cannot. */
   start(id: string, report: ReportUsage): void | Promise<void>
   /** Called when the last stream about a job has closed. */
   release?(id: string): void
-  /** Stops all measurements. */
   stop(): void
 }
 
-/** The open streams of resource usage. */
 export class UsageStreams {
   readonly #answers: Answers
   readonly #meter: UsageMeter

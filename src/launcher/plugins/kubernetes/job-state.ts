@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { tryJson } from '../../../system/try-json.ts'
 import {
   INTERRUPTED_CODE,
   JOB_STATUSES,
@@ -11,7 +12,6 @@ import type { ApiEvent, ApiJob, ApiPod, ContainerStatus } from './objects.ts'
 import { CONTAINER } from './pod-patch.ts'
 import { short, waitSentence } from './wait-reasons.ts'
 
-/** The state of a job for the Launcher. */
 const jobState = z.object({
   status: z.enum(JOB_STATUSES),
   statusMessage: z.string(),
@@ -33,7 +33,6 @@ export interface SeenPod {
   readonly hasStarted?: boolean
 }
 
-/** All that is known about a job. */
 interface Seen {
   readonly job: ApiJob
   readonly pods: readonly SeenPod[]
@@ -91,11 +90,8 @@ export function stateOf(seen: Seen): JobState {
 function resultOf({ metadata }: ApiJob): JobState | undefined {
   const stored = metadata.annotations[MARKS.result]
   if (stored === undefined) return undefined
-  try {
-    return jobState.parse(JSON.parse(stored))
-  } catch {
-    return { ...ended('Failed', 'The result of the job is unreadable.'), host: '' }
-  }
+  const { data } = jobState.safeParse(tryJson(stored))
+  return data ?? { ...ended('Failed', 'The result of the job is unreadable.'), host: '' }
 }
 
 /** The result if the pod of a running job was removed while the plugin did not watch it. */

@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto'
 import { HELPER_TAG } from '../../service/job.ts'
 import type { JobRecord } from '../kit/job-record.ts'
 
-/** The labels and annotations of our objects. */
 export const MARKS = {
   /** The Launcher cluster, by whose name every Launcher finds its jobs. */
   cluster: 'atelier/cluster',
@@ -33,12 +32,10 @@ export function isHelper({ tags }: { readonly tags: readonly string[] }): boolea
 
 const OWNER = 'atelier'
 
-/** Selects all our objects of a Launcher cluster. */
 export function selectorOf(cluster: string): string {
   return `app.kubernetes.io/managed-by=${OWNER},${MARKS.cluster}=${cluster}`
 }
 
-/** Returns the labels of a job's objects. */
 export function labelsOf({
   record: { id, user },
   cluster,
@@ -49,7 +46,6 @@ export function labelsOf({
   return { ...userLabels(user, cluster), [MARKS.id]: id }
 }
 
-/** Returns the labels of a user's objects. */
 export function userLabels(user: string, cluster: string) {
   const isLabel = /^[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?$/.test(user)
   return {

@@ -1,20 +1,12 @@
 import { z } from 'zod'
+import { list, text } from '../../service/job-schemas.ts'
 
 // Only the fields that we read. All of them may be missing, because versions of Kubernetes differ.
 
-const text = z
-  .string()
-  .nullish()
-  .transform((value) => value ?? '')
 const texts = z
   .record(z.string(), z.string())
   .nullish()
   .transform((value) => value ?? {})
-const list = <S extends z.ZodType>(item: S) =>
-  z
-    .array(item)
-    .nullish()
-    .transform((value) => value ?? [])
 
 const metadata = z.object({
   name: text,
@@ -103,23 +95,19 @@ export const apiService = z.object({
 /** Any object, such as a namespace or a claim. */
 export const apiObject = z.object({ metadata })
 
-/** The resource usage of a pod, in the metrics API. */
 export const podMetrics = z.object({
   metadata,
   containers: list(z.object({ name: text, usage: texts })),
 })
 
-/** One page of a list. */
 export const pageOf = <S extends z.ZodType>(item: S) =>
   z.object({
     metadata: z.object({ resourceVersion: text, continue: text }).prefault({}),
     items: list(item),
   })
 
-/** One line of a watch. */
 export const watchLine = z.object({ type: z.string(), object: z.json() })
 
-/** The answer to a request that failed. */
 export const apiStatus = z.object({ reason: text, message: text, code: z.int().nullish() })
 
 const UNITS: Readonly<Record<string, number>> = {

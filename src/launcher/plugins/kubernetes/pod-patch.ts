@@ -1,6 +1,5 @@
 type JsonObject = Readonly<Record<string, unknown>>
 
-/** The name of the container that runs the program. */
 export const CONTAINER = 'job'
 
 /**
@@ -61,7 +60,6 @@ export function patchedPaths(patch: unknown): readonly string[] {
   return objectsOf(ownContainer(patch)['volumeMounts']).map((each) => String(each['mountPath']))
 }
 
-/** Returns the volumes that a patch adds. */
 export function patchedVolumes(patch: unknown): readonly JsonObject[] {
   return objectsOf(fieldsOf(fieldsOf(patch)['spec'])['volumes'])
 }

@@ -4,7 +4,7 @@ import { type FileHandle, open, stat, truncate } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Account } from '../../../system/accounts.ts'
-import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
+import { invalidRequest } from '../../service/plugin-error.ts'
 import { MAX_SOCKET_PATH_BYTES } from '../../service/unix-socket.ts'
 import { removeTemporaryFolder } from './temporary-folder.ts'
 
@@ -155,7 +155,6 @@ export class PrivateDirectories {
     mkdirSync(this.#root, { recursive: true, mode: 0o711 })
   }
 
-  /** Returns the ids of the jobs with a directory. */
   list(): string[] {
     return readdirSync(this.#root)
   }
@@ -165,7 +164,6 @@ export class PrivateDirectories {
     return join(this.#root, id)
   }
 
-  /** Returns the path of the job's socket. */
   socket(id: string): string {
     return join(this.#root, id, 'ide.sock')
   }
@@ -175,7 +173,7 @@ export class PrivateDirectories {
     const bytes = Buffer.byteLength(this.socket(id))
     if (bytes > MAX_SOCKET_PATH_BYTES) {
       const message = `The path of the session's socket has ${bytes} bytes, but the maximum is ${MAX_SOCKET_PATH_BYTES}. An administrator must set data.directory to a shorter path.`
-      throw new PluginError(PLUGIN_ERROR.invalidRequest, message)
+      throw invalidRequest(message)
     }
     mkdirSync(this.path(id), { mode: 0o700 })
     if (owner === null) return

@@ -33,7 +33,6 @@ export interface KnownRequest extends Omit<ScheduleJson['request'], 'options'> {
   readonly options?: ResourceOptions | null
 }
 
-/** The body of the API request for a new job. */
 export interface JobBody extends WantedResources {
   readonly script?: string
   readonly kind?: JobKind
@@ -137,7 +136,6 @@ export function problemsOf(draft: JobDraft): Partial<Record<JobField, string>> {
   return problems
 }
 
-/** Builds the API request from a valid draft. */
 export function bodyOf(
   draft: JobDraft,
   chosen: {
@@ -204,7 +202,6 @@ export function changesOf(
   }
 }
 
-/** Returns the last part of a path. */
 export function baseName(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1)
 }

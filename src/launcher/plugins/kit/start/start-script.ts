@@ -1,5 +1,5 @@
 import { programText, type ShellValues, withValues } from '../../../../system/program-text.ts'
-import { PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'
+import { invalidRequest, type PluginError } from '../../../service/plugin-error.ts'
 
 const READ_LOGIN = programText(new URL('read-login.sh', import.meta.url))
 const SAVE_LOGIN = programText(new URL('save-login.sh', import.meta.url))
@@ -34,7 +34,6 @@ export function startValues(options: StartOptions): ShellValues {
   }
 }
 
-/** Returns whether a shell can have a variable of this name. */
 export function isVariableName(name: string): boolean {
   return /^[A-Za-z_][A-Za-z0-9_]*$/.test(name)
 }
@@ -45,10 +44,6 @@ export function variableEntry(name: string, value: string): string {
   throw invalidVariable(name)
 }
 
-/** Returns the error for a variable that a job cannot have. */
 export function invalidVariable(name: string): PluginError {
-  return new PluginError(
-    PLUGIN_ERROR.invalidRequest,
-    `${name} is not a valid environment variable.`,
-  )
+  return invalidRequest(`${name} is not a valid environment variable.`)
 }
