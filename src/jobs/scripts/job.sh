@@ -74,6 +74,7 @@ use_kept_environment() {
 
 # Sets `environment` for the job's file $1. $2 is as for enter_job_environment.
 find_job_environment() {
+  # shellcheck disable=SC2034 # For find-environment.sh.
   is_job=yes
   if [ -n "$GIVEN_KEPT_ENVIRONMENT" ]; then
     use_kept_environment

@@ -67,7 +67,7 @@ export class LauncherService {
    * key is invalid, or a required plugin cannot start.
    */
   async start(): Promise<void> {
-    const { socket, keyFile, nodeAccount, log } = this.#options
+    const { socket, keyFile, nodeAccount, signIn, accountProgram, teams, log } = this.#options
     ownDirectory(dirname(socket), nodeAccount?.gid)
     const gate = new Gate({
       key: launcherKey(keyFile, nodeAccount?.gid),
@@ -75,7 +75,7 @@ export class LauncherService {
       readPeer: peerCredentialsReader(),
       log,
     })
-    const answer = launcherApi({ signIn: undefined, ...this.#options, jobs: this.#jobs }).callback()
+    const answer = launcherApi({ jobs: this.#jobs, signIn, accountProgram, teams, log }).callback()
     // Runs before the HTTP server's own listener, so that the server reads nothing from a refused connection.
     this.#server.prependListener('connection', (peer) => gate.checkPeer(peer))
     this.#server.on('request', (request, response) => {
