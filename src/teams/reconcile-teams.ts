@@ -21,8 +21,8 @@ export class ReconcileTeams implements Task {
   }
 
   async activate(signal: AbortSignal, names?: ReadonlySet<string>): Promise<void> {
-    const { store, config, log } = this.#parts
-    if (config().teams.directory === undefined) return
+    const { store, live, log } = this.#parts
+    if (live.config.teams.directory === undefined) return
     if (names === undefined) await this.#checkMembers(await store.list())
     for (const team of await store.list()) {
       const isDue = stateOf(team) !== 'ready' && (names?.has(team.name) ?? true)

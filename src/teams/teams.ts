@@ -21,7 +21,7 @@ export interface TeamUser {
 /** Dependencies of `Teams` and its task. */
 export interface TeamParts {
   readonly store: TeamStore
-  readonly config: () => Pick<Config, 'teams' | 'launcher'>
+  readonly live: { readonly config: Pick<Config, 'teams' | 'launcher'> }
   readonly order: (order: TeamOrder, signal: AbortSignal) => AsyncIterable<TeamReport>
   /** Returns a user or `@group` as the name service spells it. Throws NAME_SERVICE_UNAVAILABLE. */
   readonly identify: (member: string) => Promise<Pick<Member, 'name' | 'id'> | undefined>
@@ -40,8 +40,8 @@ export class Teams {
 
   /** Returns the user's teams, or all teams, with the user's role. */
   async list(user: TeamUser, isAll: boolean) {
-    const { store, config, groupsOf } = this.#parts
-    const { directory = null, creators } = config().teams
+    const { store, live, groupsOf } = this.#parts
+    const { directory = null, creators } = live.config.teams
     if (directory === null) return { directory, mayCreate: false, teams: [] }
     const groups = await groupsOf(user.name)
     const names = ['*', user.name, ...groups.map((group) => `@${group}`)]
@@ -130,7 +130,10 @@ export class Teams {
     if (isGroup && role === 'owner')
       throw new AtelierError('BAD_REQUEST', 'A group can be an editor or a reader, but no owner.')
     const found = await this.#parts.identify(who)
-    if (found !== undefined && (isGroup || found.id >= this.#parts.config().launcher.minimum_uid))
+    if (
+      found !== undefined &&
+      (isGroup || found.id >= this.#parts.live.config.launcher.minimum_uid)
+    )
       return { ...found, role, isAbsent: false }
     const message = `This server has no ${isGroup ? 'group' : 'user'} ${who}. Write a user as ada, and a group as @lab.`
     throw new AtelierError('BAD_REQUEST', message)

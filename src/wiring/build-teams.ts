@@ -17,7 +17,7 @@ export function buildTeams(
   const parts: TeamParts = {
     reconcile: more.reconcile,
     store: teamStore(database),
-    config: () => live.config,
+    live,
     order: (order, signal) => more.launcher.orderForTeam(order, signal),
     groupsOf: async (user) => (await findGroups(user)) ?? [],
     async identify(member) {

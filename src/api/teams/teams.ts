@@ -130,7 +130,7 @@ export function teamRoutes(api: Api, { teams, directory = '' }: TeamRouteParts):
   ) => {
     const { team, member } = request.params
     const name = await teams.setMember(userOf(request), team, member, role)
-    const action = role === null ? 'team.member-removed' : 'team.member-changed'
+    const action = role ? 'team.member-changed' : 'team.member-removed'
     return changed(request, team, { action, ...aboutMember(team, { name, role }) })
   }
   api.add('read', listTeams, async (request) => {
