@@ -26,8 +26,8 @@ export function workOnTeamFolder(work: TeamWork, send: (report: TeamReport) => v
     sentAt = performance.now()
     send(report)
   }
+  const folder = join(work.directory, work.name)
   try {
-    const folder = join(work.directory, work.name)
     prepareDirectory(work)
     const keeper = new Keeper(work.keeper)
     const { kind, marker } = openDirectory(work)
@@ -42,7 +42,9 @@ export function workOnTeamFolder(work: TeamWork, send: (report: TeamReport) => v
       if (work.operation !== 'try') create(folder, keeper, work.operation === 'adopt')
     }
   } catch (error) {
-    report.problem = error instanceof Error ? error.message : String(error)
+    const code = systemCode(error)
+    const message = error instanceof Error ? error.message : String(error)
+    report.problem = code === undefined ? message : `The file system reports ${code} for ${folder}.`
   }
   send({ ...report, isDone: true })
 }

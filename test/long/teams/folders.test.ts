@@ -180,6 +180,20 @@ t.test('users share team folders on two nodes', async (t) => {
     },
   )
 
+  await t.test('a change that the file system refuses is shown, and follows later', async (t) => {
+    await execa('mount', ['--bind', '-o', 'ro', directory, directory])
+    const path = `${members}/${owner.name}`
+    const change = await cat.ask('PUT', path, { role: 'reader' })
+    const note = `The file system reports EROFS for ${folder}.`
+    await until(async () =>
+      JSON.stringify((await cat.ask('GET', '/api/v1/teams')).body).includes(note),
+    )
+    await execa('umount', [directory])
+    t.equal(change.status, 200)
+    await settled()
+    t.equal(await inShell(owner), 'reads')
+  })
+
   await t.test('the dashboard has the file system of the teams', async (t) => {
     const listed = async () =>
       JSON.stringify((await admin.ask('GET', '/api/v1/dashboard/disks')).body)
