@@ -40,8 +40,9 @@ export class Teams {
 
   /** Returns the user's teams, or all teams, with the user's role. */
   async list(user: TeamUser, isAll: boolean) {
-    const { store, live, groupsOf } = this.#parts
-    const { directory = null, creators } = live.config.teams
+    const { store, groupsOf } = this.#parts
+    const { config } = this.#parts.live
+    const { directory = null, creators } = config.teams
     if (directory === null) return { directory, mayCreate: false, teams: [] }
     const groups = await groupsOf(user.name)
     const names = ['*', user.name, ...groups.map((group) => `@${group}`)]
