@@ -23,7 +23,7 @@ import { rolesTable } from './tables/roles-table.ts'
 import { serverTable } from './tables/server-table.ts'
 import { profilesTable, sessionsTable } from './tables/session-tables.ts'
 import { siteTable } from './tables/site-table.ts'
-import { teamsTable } from './tables/storage-tables.ts'
+import { teamsTable } from './tables/teams-table.ts'
 
 const tables = z.strictObject({
   server: serverTable,

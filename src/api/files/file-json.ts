@@ -93,7 +93,7 @@ export const uploadAnswer = z
   .meta({ id: 'Upload', description: 'The state of an upload.' })
 
 /** The errors of operations on one file or folder. */
-export const FILE_ERRORS = [
+export const ENTRY_ERRORS = [
   'FILE_NOT_FOUND',
   'FILE_CLOSED',
   'FILE_EXISTS',

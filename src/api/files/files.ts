@@ -7,7 +7,7 @@ import type { Api } from '../api.ts'
 import { queryInteger } from '../request-fields.ts'
 import {
   binAnswer,
-  FILE_ERRORS,
+  ENTRY_ERRORS,
   fileName,
   filePath,
   folderAnswer,
@@ -53,7 +53,7 @@ const createFolder = {
     folder: filePath,
     name: fileName.describe('May name several folders, as in `a/b`. Missing ones are created too.'),
   }),
-  errors: FILE_ERRORS,
+  errors: ENTRY_ERRORS,
   answers: { 201: { description: 'The folder.', body: placeAnswer } },
 } as const
 
@@ -63,7 +63,7 @@ const renameFile = {
   path: '/files/rename',
   summary: 'Rename a file or folder',
   body: z.object({ path: filePath, name: fileName }),
-  errors: FILE_ERRORS,
+  errors: ENTRY_ERRORS,
   answers: { 200: { description: 'Its new name and path.', body: placeAnswer } },
 } as const
 

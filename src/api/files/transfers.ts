@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
 import type { Api } from '../api.ts'
 import { queryPlace } from '../request-fields.ts'
-import { FILE_ERRORS, fileName, filePath, uploadAnswer } from './file-json.ts'
+import { ENTRY_ERRORS, fileName, filePath, uploadAnswer } from './file-json.ts'
 import { separateBody } from './file-servers.ts'
 import type { FileParts } from './files.ts'
 
@@ -32,7 +32,7 @@ const readFile = {
       .optional()
       .describe('Send the whole file if it no longer has this ETag.'),
   },
-  errors: FILE_ERRORS,
+  errors: ENTRY_ERRORS,
   answers: {
     200: { description: 'The file.', headers: FILE_HEADERS, texts: BYTES },
     206: {
@@ -51,7 +51,7 @@ const downloadFolder = {
   summary: 'Download a folder as a ZIP archive',
   description: 'Links to files become copies, and links to folders stay links.',
   query: { path: filePath },
-  errors: FILE_ERRORS,
+  errors: ENTRY_ERRORS,
   answers: {
     200: {
       description: 'The archive, which is made while it is sent.',

@@ -18,7 +18,7 @@ const MAY = { look: 0x12_00_80, own: 0x4_01_00, read: 0x9, write: 0x1_16, delete
 const MAY_EXECUTE = 0x20
 
 /**
- * Returns the extended attributes that give members their access to a file or folder, and nobody else any. Editors get
+ * Returns the extended attributes that open a file or folder to the members only. Editors get
  * what the owner has in `mode`, so that programs stay executable and Git's objects read-only.
  */
 export function aclOf(

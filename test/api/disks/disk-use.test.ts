@@ -57,18 +57,15 @@ t.test('users are warned near a quota, and if little space is left', async (t) =
   t.not(warned({}, 100 * GIB, 0)?.step, warned({}, 100 * GIB, GIB)?.step)
 })
 
-t.test(
-  'administrators get each file system once, and only users whom a quota counts',
-  async (t) => {
-    const reading = (name: string, free: number, used?: number) => ({
-      fileSystem: { name, used: 100 - free, free },
-      bytes: used === undefined ? null : { used, limit: null },
-      files: null,
-    })
-    const [newest, other, older] = [reading('a', 50, 1), reading('b', 20), reading('a', 1, 2)]
-    t.strictSame(fullest([newest, other, older]), {
-      fileSystems: [other, newest],
-      users: [older, newest],
-    })
-  },
-)
+t.test('the dashboard lists each file system once, and only users with a quota', async (t) => {
+  const reading = (name: string, free: number, used?: number) => ({
+    fileSystem: { name, used: 100 - free, free },
+    bytes: used === undefined ? null : { used, limit: null },
+    files: null,
+  })
+  const [newest, other, older] = [reading('a', 50, 1), reading('b', 20), reading('a', 1, 2)]
+  t.strictSame(fullest([newest, other, older]), {
+    fileSystems: [other, newest],
+    users: [older, newest],
+  })
+})

@@ -13,7 +13,7 @@ export const teamsTable = z
     }),
     creators: z.array(z.string().regex(LIMITS_NAME)).default(['*']).register(KEY_FACTS, {
       description:
-        'Who may create team folders besides administrators: all users ("*"), groups ("@" and the name), and single users.',
+        'The users that may create team folders, besides administrators: all users ("*"), groups ("@" and the name), and single users.',
       right: 'a list of "*", "@" and the name of a group, or the name of a user',
       reloadable: true,
     }),
