@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
 import { AtelierError } from '../errors.ts'
-import { tryJson } from '../system/try-json.ts'
+import { tryJson } from '../system/fallbacks.ts'
 
 /** Schema of the header Idempotency-Key (draft-ietf-httpapi-idempotency-key-header). */
 export const idempotencyKey = z

@@ -2,7 +2,7 @@ import pgListen, { type Subscriber } from 'pg-listen'
 import type pg from 'pg'
 import { z } from 'zod'
 import type { Log } from '../log.ts'
-import { tryJson } from '../system/try-json.ts'
+import { tryJson } from '../system/fallbacks.ts'
 import type { Database } from './connect.ts'
 import { describeError } from './database-errors.ts'
 

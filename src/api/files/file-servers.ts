@@ -5,7 +5,7 @@ import { AtelierError, systemCode } from '../../errors.ts'
 import { FILE_ERRORS } from '../../files/problems.ts'
 import type { Need } from '../../sessions/helper/next-helper-step.ts'
 import { ideConnector, type IdePlace } from '../../sessions/ide-connection.ts'
-import { tryJson } from '../../system/try-json.ts'
+import { tryJson } from '../../system/fallbacks.ts'
 
 /** HTTP needs a host, which a unix socket does not have. */
 const ORIGIN = 'http://files'

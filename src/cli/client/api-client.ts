@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { tryJson } from '../../system/try-json.ts'
+import { tryJson } from '../../system/fallbacks.ts'
 import { CommandFailure } from '../failure.ts'
 import { serverEvents, type ServerEvent } from './server-events.ts'
 import type { Sent } from './transport.ts'

@@ -2,7 +2,7 @@ import { createHmac, timingSafeEqual } from 'node:crypto'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { z } from 'zod'
 import { AtelierError, type ErrorCode } from '../../errors.ts'
-import { tryJson } from '../../system/try-json.ts'
+import { tryJson } from '../../system/fallbacks.ts'
 
 /** The header with which a node forwards a browser's request to another node. */
 export const HOP_HEADER = 'x-atelier-hop'

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Duplex } from 'node:stream'
-import { tryJson } from '../try-json.ts'
+import { tryJson } from '../fallbacks.ts'
 import {
   type Attempt,
   type AttemptOutcome,

@@ -1,4 +1,4 @@
-import { tryJson } from '../../system/try-json.ts'
+import { tryJson } from '../../system/fallbacks.ts'
 
 /** The part of the browser's EventSource that is used here. */
 export interface Source {

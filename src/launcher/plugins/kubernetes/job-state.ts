@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { tryJson } from '../../../system/try-json.ts'
+import { tryJson } from '../../../system/fallbacks.ts'
 import {
   INTERRUPTED_CODE,
   JOB_STATUSES,

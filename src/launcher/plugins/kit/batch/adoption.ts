@@ -1,6 +1,6 @@
 import type { z } from 'zod'
 import { parsePasswd } from '../../../../system/accounts.ts'
-import { tryJson } from '../../../../system/try-json.ts'
+import { tryJson } from '../../../../system/fallbacks.ts'
 import { PluginError } from '../../../service/plugin-error.ts'
 import type { Account } from '../batch-system.ts'
 import type { AccountCommands } from './commands.ts'

@@ -1,4 +1,4 @@
-import { tryJson } from '../../../../system/try-json.ts'
+import { tryJson } from '../../../../system/fallbacks.ts'
 import { MAX_LINES, plainText } from '../../../start/output-text.ts'
 
 /** An output of a cell. `omitted` stands for one that the page cannot show. */
