@@ -263,3 +263,10 @@ export function systemCode(error: unknown): string | undefined {
     ? error.code
     : undefined
 }
+
+/** Returns a handler for a promise's `catch` that ignores errors with these codes, and throws all others. */
+export function ignoring(...codes: readonly string[]): (error: unknown) => undefined {
+  return (error) => {
+    if (!codes.includes(systemCode(error) ?? '')) throw error
+  }
+}

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { systemCode } from '../errors.ts'
 import type { Log } from '../log.ts'
+import { tryOr } from '../system/fallbacks.ts'
 import { type Anchor, type WaitingEntry, waitingSchema } from './audit-entry.ts'
 
 const BATCH_ENTRIES = 500
@@ -114,9 +115,5 @@ export class Spool {
 
 /** Returns no value for text that a crash has cut. */
 function parsed<T>(text: string, schema: z.ZodType<T>): readonly T[] {
-  try {
-    return [schema.parse(JSON.parse(text))]
-  } catch {
-    return []
-  }
+  return tryOr(() => [schema.parse(JSON.parse(text))], [])
 }

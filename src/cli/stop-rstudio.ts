@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { readGone } from '../launcher/plugins/kit/process-files.ts'
-import { listProcesses, readStat, signal } from '../launcher/plugins/kit/processes.ts'
+import { listProcesses, readStat } from '../launcher/plugins/kit/processes.ts'
 import { isSaving, withReport } from '../sessions/workspace-saves.ts'
+import { sendSignal } from '../system/send-signal.ts'
 
 const CHECK_MS = 500
 /** systemd forces a shutdown after 30 minutes, and the other sessions and jobs need their time too. */
@@ -21,7 +22,7 @@ export async function stopRstudio(
     ({ command, cgroups }) => command === 'rsession' && isJobOf(unitCgroups, cgroups),
   )
   const jobs = new Set(rs.map(({ cgroups }) => cgroups))
-  for (const { pid, cgroups } of all) if (jobs.has(cgroups)) signal(pid, 'SIGTERM')
+  for (const { pid, cgroups } of all) if (jobs.has(cgroups)) sendSignal(pid, 'SIGTERM')
   const beganAt = performance.now()
   let saves = rs.map((r) => ({ ...r, save: { bytes: 0, beganAt, grewAt: beganAt } }))
   while (saves.length > 0 && performance.now() - beganAt < LONGEST_MS) {

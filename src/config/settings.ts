@@ -1,4 +1,5 @@
 import { parse } from 'smol-toml'
+import { tryOr } from '../system/fallbacks.ts'
 import type { TomlPath } from './diagnostics/key-lines.ts'
 
 export type Table = Record<string, unknown>
@@ -59,9 +60,5 @@ function tomlText(text: string): string {
 
 /** Parses a TOML document. Returns undefined if it is invalid. */
 export function tryParse(toml: string): Table | undefined {
-  try {
-    return parse(toml)
-  } catch {
-    return undefined
-  }
+  return tryOr(() => parse(toml), undefined)
 }

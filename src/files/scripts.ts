@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { kill } from 'node:process'
 import type { Writable } from 'node:stream'
+import { sendSignal } from '../system/send-signal.ts'
 import type { Script } from './protocol.ts'
 
 /**
@@ -20,11 +20,7 @@ export async function runScript(
   })
   await once(child, 'spawn')
   const end = (): void => {
-    try {
-      if (child.pid !== undefined) kill(-child.pid, 'SIGKILL')
-    } catch {
-      // All processes have ended.
-    }
+    if (child.pid !== undefined) sendSignal(-child.pid, 'SIGKILL')
   }
   if (output.destroyed) end()
   output.once('close', end)

@@ -2,7 +2,7 @@ import { constants, type Stats } from 'node:fs'
 import { chmod, lstat, mkdir, readlink, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { posix } from 'node:path'
-import { AtelierError, systemCode } from '../errors.ts'
+import { AtelierError, ignoring } from '../errors.ts'
 import { makeFolder } from '../system/make-folder.ts'
 import { PIN, withPinned } from '../system/pinned.ts'
 import { TEAMS_MARKER } from '../teams/team.ts'
@@ -67,9 +67,7 @@ export async function makeFolderIn(shared: Shared | undefined, path: Bytes): Pro
   if ((await stat(onDisk(path)).catch(() => undefined))?.isDirectory() === true) return
   await makeFolderIn(shared, posix.dirname(path))
   await within(shared, path, async (at) => {
-    await mkdir(onDisk(at)).catch((error: unknown) => {
-      if (systemCode(error) !== 'EEXIST') throw error
-    })
+    await mkdir(onDisk(at)).catch(ignoring('EEXIST'))
     await share(shared, at)
   })
 }

@@ -4,6 +4,7 @@ import { isIP } from 'node:net'
 import { userInfo } from 'node:os'
 import { createSecureContext } from 'node:tls'
 import { whyUnread } from '../config/secret-files.ts'
+import { tryOr } from '../system/fallbacks.ts'
 import { closedToNode, closeToOthers } from '../system/secret-access.ts'
 
 export interface CertificateFiles {
@@ -66,11 +67,7 @@ export function readCertificatePair(
 
 /** Returns the host names of a certificate file; none if it cannot be read. */
 export function readCertificateNames(file: string): readonly string[] {
-  try {
-    return namesOf(new X509Certificate(readFileSync(file)))
-  } catch {
-    return []
-  }
+  return tryOr(() => namesOf(new X509Certificate(readFileSync(file))), [])
 }
 
 /**

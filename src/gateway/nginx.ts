@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { systemCode } from '../errors.ts'
+import { ignoring } from '../errors.ts'
 import { nodeHint } from '../system/node-hint.ts'
 
 const HEAD = `# The nodes of the cluster, for /etc/nginx/conf.d/. "atelier nginx upstreams --watch" updates this file automatically.
@@ -102,12 +102,7 @@ export class Upstreams {
   }
 
   async #read(): Promise<string | undefined> {
-    try {
-      return await readFile(this.#file, 'utf8')
-    } catch (error) {
-      if (systemCode(error) === 'ENOENT') return undefined
-      throw error
-    }
+    return readFile(this.#file, 'utf8').catch(ignoring('ENOENT'))
   }
 
   async #write(text: string): Promise<void> {

@@ -1,7 +1,8 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { Config } from '../config.ts'
+import { readText } from '../system/read-text.ts'
 
 /**
  * Returns the name of this node: the configured one, or the host name at the first start, which is
@@ -18,12 +19,7 @@ export function nodeName(config: Pick<Config, 'node' | 'data'>): string {
 /** Returns the configured or stored name of this node; undefined before the first start. */
 export function knownNodeName(config: Pick<Config, 'node' | 'data'>): string | undefined {
   if (config.node.name !== undefined) return config.node.name
-  try {
-    const name = readFileSync(nameFile(config), 'utf8').trim()
-    return name === '' ? undefined : name
-  } catch {
-    return undefined
-  }
+  return readText(nameFile(config))?.trim() || undefined
 }
 
 function nameFile({ data }: Pick<Config, 'data'>): string {

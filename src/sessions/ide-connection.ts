@@ -5,7 +5,7 @@ import { dirname } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { callbackify } from 'node:util'
 import { Agent, type buildConnector, request } from 'undici'
-import { AtelierError, systemCode } from '../errors.ts'
+import { AtelierError, ignoring, systemCode } from '../errors.ts'
 import { connectToAgent } from '../launcher/agent/agent-client.ts'
 import { connectToSshFront, O_PATH } from '../launcher/agent/ssh-socket.ts'
 import type { Probe } from '../ides/ide.ts'
@@ -74,10 +74,7 @@ export async function connectToSsh(
     ? connectToSshFront(dirname(place.path), (path) =>
         connectToIde({ kind: 'socket', path }, timeout).catch(() => undefined),
       )
-    : connectToAgent(place, place.key, 'ssh', timeout, busy).catch((error: unknown) => {
-        if (systemCode(error) === 'ECONNREFUSED') return undefined
-        throw error
-      }))
+    : connectToAgent(place, place.key, 'ssh', timeout, busy).catch(ignoring('ECONNREFUSED')))
   if (socket === undefined) throw new AtelierError('SSH_UNAVAILABLE')
   return socket
 }

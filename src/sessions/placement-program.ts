@@ -1,10 +1,9 @@
 import { once } from 'node:events'
-import { kill } from 'node:process'
 import type { Readable } from 'node:stream'
 import { execa } from 'execa'
 import type { Member } from '../../cluster/index.ts'
 import type { Config } from '../config.ts'
-import { systemCode } from '../errors.ts'
+import { sendSignal } from '../system/send-signal.ts'
 
 /**
  * Returns the configured placement strategy. With `custom`, a program chooses the node, and the
@@ -116,13 +115,7 @@ function lastLine(stderr: string): string {
 }
 
 function killGroup(pid: number | undefined): void {
-  if (pid === undefined) return
-  try {
-    kill(-pid, 'SIGKILL')
-  } catch (error) {
-    // Ignore processes that have exited or changed their account.
-    if (!['ESRCH', 'EPERM'].includes(systemCode(error) ?? '')) throw error
-  }
+  if (pid !== undefined) sendSignal(-pid, 'SIGKILL')
 }
 
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'

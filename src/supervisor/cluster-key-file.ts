@@ -2,14 +2,11 @@ import { chmod, chown, copyFile, mkdir, readFile, rename, stat, writeFile } from
 import { dirname } from 'node:path'
 import { findAccount } from '../system/accounts.ts'
 import { dataPaths, type Config } from '../config.ts'
-import { systemCode } from '../errors.ts'
+import { ignoring } from '../errors.ts'
 
 /** Returns the content of the cluster key's file, or undefined if it does not exist. */
 export async function readKeyText(config: Config): Promise<string | undefined> {
-  return readFile(dataPaths(config).clusterKey, 'utf8').catch((error: unknown) => {
-    if (systemCode(error) === 'ENOENT') return undefined
-    throw error
-  })
+  return readFile(dataPaths(config).clusterKey, 'utf8').catch(ignoring('ENOENT'))
 }
 
 /**

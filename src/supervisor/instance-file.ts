@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import type { Config } from '../config.ts'
+import { tryOr } from '../system/fallbacks.ts'
 import { ownCommand } from '../system/own-command.ts'
 
 const schema = z.object({
@@ -28,11 +29,7 @@ export function readInstance(config: Config): Instance {
 
 /** Like `readInstance`, but returns undefined if the file does not exist or cannot be read. */
 export function findInstance(config: Config): Instance | undefined {
-  try {
-    return schema.parse(JSON.parse(readFileSync(fileOf(config), 'utf8')))
-  } catch {
-    return undefined
-  }
+  return tryOr(() => schema.parse(JSON.parse(readFileSync(fileOf(config), 'utf8'))), undefined)
 }
 
 /** Returns the error for a data directory on which Atelier has never run. */

@@ -1,6 +1,7 @@
 import { readlinkSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { systemCode } from '../errors.ts'
+import { tryOr } from './fallbacks.ts'
 import { makeFolderSync } from './make-folder.ts'
 
 const REASONS: Readonly<Record<string, string>> = {
@@ -26,7 +27,7 @@ export function makeDataDirectory(directory: string): void {
 }
 
 function reason(code: string, at: string): string {
-  const target = code === 'EEXIST' ? linkTarget(at) : undefined
+  const target = code === 'EEXIST' ? tryOr(() => readlinkSync(at), undefined) : undefined
   if (target !== undefined) {
     return `${at} is a link to ${target}, which does not exist. If that is on another disk, mount it first.`
   }
@@ -36,12 +37,4 @@ function reason(code: string, at: string): string {
   const isOurs = uid !== 0 && (code === 'EACCES' || code === 'EPERM')
   if (!isOurs) return `the system allows no new folder ${at} (${code}). Choose another path.`
   return `${username} may not create ${at}. Choose another path, or run as root: install -d -o ${username} ${at}`
-}
-
-function linkTarget(path: string): string | undefined {
-  try {
-    return readlinkSync(path)
-  } catch {
-    return undefined
-  }
 }

@@ -1,6 +1,7 @@
 import { accessSync, constants } from 'node:fs'
 import { chdir, cwd } from 'node:process'
 import type { Account } from './accounts.ts'
+import { succeeds } from './fallbacks.ts'
 import { becomeAccount } from './linux/become-account.ts'
 import { takeNoNewPrivileges } from './linux/libc.ts'
 
@@ -31,10 +32,5 @@ export function leaveRoot(
 }
 
 function may(path: string, mode: number): boolean {
-  try {
-    accessSync(path, mode)
-    return true
-  } catch {
-    return false
-  }
+  return succeeds(() => accessSync(path, mode))
 }

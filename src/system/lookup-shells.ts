@@ -1,9 +1,9 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
-import { kill } from 'node:process'
 import { execa } from 'execa'
 import { programText } from './program-text.ts'
+import { sendSignal } from './send-signal.ts'
 
 const PROGRAM = programText(new URL('lookup-shell.sh', import.meta.url))
 /** How many idle shells stay. A lookup that finds none starts another one. */
@@ -84,11 +84,7 @@ class LookupShell {
 
   end(): void {
     const { pid } = this.#child
-    try {
-      if (!this.hasEnded && pid !== undefined) kill(-pid, 'SIGKILL')
-    } catch {
-      // The shell has just ended.
-    }
+    if (!this.hasEnded && pid !== undefined) sendSignal(-pid, 'SIGKILL')
   }
 
   #take(text: string): void {

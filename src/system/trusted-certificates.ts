@@ -1,6 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { env } from 'node:process'
 import { rootCertificates } from 'node:tls'
+import { readText } from './read-text.ts'
 
 /** The files with trusted authorities on Debian, Red Hat and SUSE systems. */
 export const SYSTEM_AUTHORITIES = [
@@ -14,21 +15,12 @@ export const SYSTEM_AUTHORITIES = [
  * organisation's own authorities. In containers, NODE_EXTRA_CA_CERTS can name a file with more of them.
  */
 export function trustedCertificates(extra = env['NODE_EXTRA_CA_CERTS']): readonly string[] {
-  const ofSystem = SYSTEM_AUTHORITIES.map(textOf).find((text) => text !== undefined)
-  const more = extra === undefined ? undefined : textOf(extra)
+  const ofSystem = SYSTEM_AUTHORITIES.map(readText).find((text) => text !== undefined)
+  const more = extra === undefined ? undefined : readText(extra)
   return [...rootCertificates, ...[ofSystem, more].filter((text) => text !== undefined)]
 }
 
 /** Returns the file with the authorities of this system, as OpenSSL finds it; undefined if there is none. */
 export function systemBundle(): string | undefined {
   return env['SSL_CERT_FILE'] ?? SYSTEM_AUTHORITIES.find((file) => existsSync(file))
-}
-
-/** Returns undefined if the file does not exist: each kind of system has its own. */
-function textOf(file: string): string | undefined {
-  try {
-    return readFileSync(file, 'utf8')
-  } catch {
-    return undefined
-  }
 }

@@ -1,5 +1,6 @@
 import { posix } from 'node:path'
 import { z } from 'zod'
+import { tryJson } from '../../system/fallbacks.ts'
 import {
   PROJECT_KINDS,
   type FoundProjects,
@@ -105,12 +106,4 @@ function merged(known: Project | undefined, project: Project): Project {
 
 function timeOf({ lastUsedAt }: Project): number {
   return lastUsedAt?.getTime() ?? 0
-}
-
-function tryJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import type { Config } from '../../config.ts'
 import { PROVIDER_URL } from '../../config/tables/auth-table.ts'
+import { tryOr } from '../../system/fallbacks.ts'
 import { Misconfigured } from '../openid/failures.ts'
 import { fetchFromProvider } from '../openid/provider-fetch.ts'
 import { attributeOf, elementsAt, parseXml, textOf, type XmlElement } from './xml.ts'
@@ -103,9 +104,5 @@ function metadataIn(document: XmlElement, place: string): ProviderMetadata {
 }
 
 function asPem(base64: string): string | undefined {
-  try {
-    return new X509Certificate(Buffer.from(base64, 'base64')).toString()
-  } catch {
-    return undefined
-  }
+  return tryOr(() => new X509Certificate(Buffer.from(base64, 'base64')).toString(), undefined)
 }

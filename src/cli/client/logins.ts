@@ -4,6 +4,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { InvalidArgumentError, Option } from 'commander'
 import { HOST_SUFFIX, serverLabelOf, serverSuffixOf } from '../../ides/ssh/host-name.ts'
+import { tryOr } from '../../system/fallbacks.ts'
 import { CommandFailure } from '../failure.ts'
 import {
   clientFolder,
@@ -101,11 +102,7 @@ function loginAt(all: readonly StoredLogin[], address: string): StoredLogin | un
 }
 
 function readUnlessDamaged(folder: string): Login | undefined {
-  try {
-    return readLogin(folder)
-  } catch {
-    return undefined
-  }
+  return tryOr(() => readLogin(folder), undefined)
 }
 
 function othersFolder(home: string): string {

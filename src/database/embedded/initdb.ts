@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
 import { nanoid } from 'nanoid'
-import { AtelierError, systemCode } from '../../errors.ts'
+import { AtelierError, ignoring } from '../../errors.ts'
 import { openAccountFile } from './account-file.ts'
 import { commandAs, SERVER_ENVIRONMENT, type ServerAccount } from './server-account.ts'
 import type { NativeTree } from './native-tree.ts'
@@ -94,17 +94,9 @@ export function initdbError(words: string, directory: string): Error {
 
 /** Returns an empty string if there is no password yet. */
 async function readPassword(file: string): Promise<string> {
-  try {
-    const handle = await openAccountFile(file, constants.O_RDONLY)
-    try {
-      return (await handle.readFile('utf8')).trim()
-    } finally {
-      await handle.close()
-    }
-  } catch (error) {
-    if (systemCode(error) === 'ENOENT') return ''
-    throw error
-  }
+  const handle = await openAccountFile(file, constants.O_RDONLY).catch(ignoring('ENOENT'))
+  if (handle === undefined) return ''
+  return (await handle.readFile('utf8').finally(() => handle.close())).trim()
 }
 
 /**

@@ -2,7 +2,7 @@ import { cp, mkdir, readFile, rename, rm, symlink } from 'node:fs/promises'
 import { dirname, extname, join, relative } from 'node:path'
 import { nanoid } from 'nanoid'
 import { z } from 'zod'
-import { systemCode } from '../../errors.ts'
+import { ignoring } from '../../errors.ts'
 import { openToAll } from '../../system/open-to-all.ts'
 import { exists } from './server-directory.ts'
 
@@ -53,8 +53,6 @@ async function makeLinks(native: string): Promise<void> {
   for (const link of linksSchema.parse(list)) {
     const source = join(native, relative('native', link.source))
     const target = join(native, relative('native', link.target))
-    await symlink(relative(dirname(target), source), target).catch((error: unknown) => {
-      if (systemCode(error) !== 'EEXIST') throw error
-    })
+    await symlink(relative(dirname(target), source), target).catch(ignoring('EEXIST'))
   }
 }

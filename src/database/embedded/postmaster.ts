@@ -2,7 +2,7 @@ import { readdir, readFile, readlink } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { kill } from 'node:process'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { systemCode } from '../../errors.ts'
+import { ignoring, systemCode } from '../../errors.ts'
 import { runningTime } from '../../system/running-time.ts'
 
 export interface Postmaster {
@@ -46,10 +46,7 @@ export async function isPostmasterRunning(postmaster: Postmaster): Promise<boole
  * file.
  */
 export async function pidInFile(file: string): Promise<number | undefined> {
-  const text = await readFile(file, 'utf8').catch((error: unknown) => {
-    if (systemCode(error) === 'ENOENT') return ''
-    throw error
-  })
+  const text = (await readFile(file, 'utf8').catch(ignoring('ENOENT'))) ?? ''
   const pid = Number.parseInt(text, 10)
   return Number.isSafeInteger(pid) && pid > 1 ? pid : undefined
 }
@@ -69,7 +66,7 @@ export async function awaitOrphans(data: string): Promise<void> {
         `Processes of a previous Postgres server are still running: ${orphans.join(', ')}.`,
       )
     }
-    if (waited > 5000) for (const pid of orphans) sendSignal(pid, 'SIGKILL')
+    if (waited > 5000) for (const pid of orphans) signalPostgres(pid, 'SIGKILL')
     await sleep(20)
   }
 }
@@ -93,7 +90,7 @@ async function commandLine(pid: number): Promise<string[]> {
 }
 
 /** Sends a signal to a process, and ignores that it may have ended. */
-export function sendSignal(pid: number, signal: NodeJS.Signals): void {
+export function signalPostgres(pid: number, signal: NodeJS.Signals): void {
   try {
     kill(pid, signal)
   } catch (error) {

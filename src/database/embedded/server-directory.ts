@@ -1,7 +1,7 @@
 import { constants } from 'node:fs'
 import { access, lstat, mkdir, open, readFile, realpath, rm } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { systemCode } from '../../errors.ts'
+import { ignoring } from '../../errors.ts'
 import type { ServerAccount } from './server-account.ts'
 import { pidInFile } from './postmaster.ts'
 import { assertSocketFits } from './server-command.ts'
@@ -72,12 +72,7 @@ async function assertOwner(data: string, { name, uid }: ServerAccount): Promise<
 
 /** Returns the major Postgres version of the data; undefined if there is none yet. */
 export async function dataVersion(data: string): Promise<string | undefined> {
-  try {
-    return (await readFile(join(data, 'PG_VERSION'), 'utf8')).trim()
-  } catch (error) {
-    if (systemCode(error) === 'ENOENT') return undefined
-    throw error
-  }
+  return (await readFile(join(data, 'PG_VERSION'), 'utf8').catch(ignoring('ENOENT')))?.trim()
 }
 
 /**

@@ -4,7 +4,7 @@ import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { runningTime } from '../../system/running-time.ts'
 import { commandAs, SERVER_ENVIRONMENT, type ServerAccount } from './server-account.ts'
-import { isPostmasterRunning, sendSignal, type Postmaster } from './postmaster.ts'
+import { isPostmasterRunning, signalPostgres, type Postmaster } from './postmaster.ts'
 import { openServerLog, serverLogEnd } from './server-log.ts'
 
 /** A supervised postmaster, which may or may not be a child process. */
@@ -72,7 +72,7 @@ export async function stopServer(server: Pick<ServerProcess, 'pid' | 'isRunning'
   ] as const
   for (const [signal, patience] of steps) {
     if (!(await server.isRunning())) return
-    sendSignal(server.pid, signal)
+    signalPostgres(server.pid, signal)
     const deadline = runningTime() + patience
     while (runningTime() < deadline) {
       if (!(await server.isRunning())) return

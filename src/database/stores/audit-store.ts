@@ -10,6 +10,7 @@ import type { AuditEvent } from '../../audit/audit-event.ts'
 import type { AuditFilter, AuditPage, AuditStore, ChainEnd } from '../../audit/audit-store.ts'
 import { NAMING_ACTIONS, type PersonalEntries, type Tenure } from '../../audit/personal-entries.ts'
 import { systemCode } from '../../errors.ts'
+import { tryOr } from '../../system/fallbacks.ts'
 import type { Database } from '../connect.ts'
 import { storableText } from '../storable-text.ts'
 import { PostgresStore } from './postgres-store.ts'
@@ -159,12 +160,8 @@ export async function recordCommand(
 }
 
 export function ownAccount(): string | undefined {
-  try {
-    return userInfo().username
-  } catch {
-    // A container may run as a uid that has no account.
-    return undefined
-  }
+  // A container may run as a uid that has no account.
+  return tryOr(() => userInfo().username, undefined)
 }
 
 /** Returns the uid with which the person logged in to this server, which `sudo` and `su` keep. */

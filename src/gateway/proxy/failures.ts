@@ -3,6 +3,7 @@ import { asAtelierError, type AtelierError, type ErrorCode } from '../../errors.
 import type { Log } from '../../log.ts'
 import { refusalHeader, type SealedHops } from '../../nodes/peers/sealed-hops.ts'
 import { appUnreachable } from '../../sessions/web-apps/session-ports.ts'
+import { tryOr } from '../../system/fallbacks.ts'
 import { sendError } from './error-answers.ts'
 import type { Target } from './target.ts'
 
@@ -75,11 +76,7 @@ export class Failures {
   }
 
   #isFromPeer(request: IncomingMessage): boolean {
-    try {
-      return this.#hops.open(request) !== undefined
-    } catch {
-      return false
-    }
+    return tryOr(() => this.#hops.open(request) !== undefined, false)
   }
 }
 

@@ -1,6 +1,7 @@
 import { EventEmitter } from 'node:events'
 import type { Readable, Writable } from 'node:stream'
 import type { WebSocket } from 'ws'
+import { tryJson } from '../../system/fallbacks.ts'
 
 /** How much one end sends before the other has written it. It is twice the window of an SSH channel. */
 const WINDOW_BYTES = 4 * 1024 * 1024
@@ -167,9 +168,5 @@ export class ResumableStream extends EventEmitter<{
 }
 
 function parsed(data: Buffer): Control | undefined {
-  try {
-    return (JSON.parse(data.toString()) as Control | null) ?? undefined
-  } catch {
-    return undefined
-  }
+  return (tryJson(data.toString()) as Control | null) ?? undefined
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { systemCode } from '../../errors.ts'
+import { ignoring } from '../../errors.ts'
 import { isJobId, outputFiles } from './output-files.ts'
 import { onStorage } from './storage.ts'
 
@@ -48,10 +48,5 @@ function removeTree(path: string): Promise<void> {
 }
 
 async function entries(path: string): Promise<readonly string[]> {
-  try {
-    return await onStorage((fs) => fs.readdir(path))
-  } catch (error) {
-    if (systemCode(error) === 'ENOENT' || systemCode(error) === 'ENOTDIR') return []
-    throw error
-  }
+  return (await onStorage((fs) => fs.readdir(path)).catch(ignoring('ENOENT', 'ENOTDIR'))) ?? []
 }

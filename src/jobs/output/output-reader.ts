@@ -1,4 +1,4 @@
-import { systemCode } from '../../errors.ts'
+import { ignoring } from '../../errors.ts'
 import { LineCutter } from './line-cutter.ts'
 import type { OutputFiles } from './output-files.ts'
 import { closeHandles, openForReading, type OutputHandles } from './output-handles.ts'
@@ -42,12 +42,8 @@ export class OutputReader {
 
   /** Opens the output; undefined while there is none. Throws the errors of node:fs. */
   static async open(files: OutputFiles): Promise<OutputReader | undefined> {
-    try {
-      return new OutputReader(files.output, await openForReading(files))
-    } catch (error) {
-      if (systemCode(error) === 'ENOENT') return undefined
-      throw error
-    }
+    const handles = await openForReading(files).catch(ignoring('ENOENT'))
+    return handles && new OutputReader(files.output, handles)
   }
 
   /** Returns the current size in bytes. */

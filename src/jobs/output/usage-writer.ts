@@ -1,5 +1,5 @@
 import { constants } from 'node:fs'
-import { systemCode } from '../../errors.ts'
+import { ignoring } from '../../errors.ts'
 import type { OutputFiles } from './output-files.ts'
 import { writeAt } from './read-write.ts'
 import { fromBytes, toBytes, USAGE_RECORD, type UsageRecord } from './records.ts'
@@ -106,10 +106,6 @@ async function writeRecords(
 
 /** Reads the samples of a job; empty if there are none. Throws the errors of node:fs. */
 export async function readUsage({ usage }: Pick<OutputFiles, 'usage'>): Promise<UsageRecord[]> {
-  try {
-    return fromBytes(USAGE_RECORD, await onStorage((fs) => fs.readFile(usage)))
-  } catch (error) {
-    if (systemCode(error) === 'ENOENT') return []
-    throw error
-  }
+  const bytes = await onStorage((fs) => fs.readFile(usage)).catch(ignoring('ENOENT'))
+  return bytes === undefined ? [] : fromBytes(USAGE_RECORD, bytes)
 }

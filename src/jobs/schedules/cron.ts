@@ -1,4 +1,5 @@
 import { Cron } from 'croner'
+import { succeeds } from '../../system/fallbacks.ts'
 
 /** The times of a schedule: a cron expression in a time zone. */
 export interface Timing {
@@ -71,10 +72,5 @@ function fieldsOf(cron: string): readonly string[] {
 }
 
 function isValid(cron: string): boolean {
-  try {
-    parseCron({ cron, timeZone: 'UTC' })
-    return true
-  } catch {
-    return false
-  }
+  return succeeds(() => parseCron({ cron, timeZone: 'UTC' }))
 }

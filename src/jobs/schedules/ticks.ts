@@ -1,3 +1,4 @@
+import { succeeds } from '../../system/fallbacks.ts'
 import { formatCount } from '../../system/format-count.ts'
 import { hasCronFields, invalidField, parseCron, type Timing } from './cron.ts'
 
@@ -42,13 +43,8 @@ export function timingProblem(timing: Timing, shortest: number, now: Date): stri
 }
 
 function isTimeZone(name: string): boolean {
-  try {
-    new Intl.DateTimeFormat('en', { timeZone: name })
-    // Offsets such as +02:00 are also accepted by Intl, but have no daylight saving time.
-    return /^[A-Za-z]/.test(name)
-  } catch {
-    return false
-  }
+  // Offsets such as +02:00 are also accepted by Intl, but have no daylight saving time.
+  return /^[A-Za-z]/.test(name) && succeeds(() => new Intl.DateTimeFormat('en', { timeZone: name }))
 }
 
 function smallestGap(ticks: readonly Date[]): number {

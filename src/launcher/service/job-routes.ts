@@ -4,6 +4,7 @@ import type { Context } from 'koa'
 import { z } from 'zod'
 import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
+import { tryOr } from '../../system/fallbacks.ts'
 import { UNAVAILABLE_HEADER, USER_HEADER } from './api-schemas.ts'
 import {
   type Job,
@@ -171,9 +172,5 @@ export function sendLines(ctx: Context, values: LiveStream<unknown>, log: Log): 
 }
 
 function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text)
-  } catch {
-    return ''
-  }
+  return tryOr(() => decodeURIComponent(text), '')
 }

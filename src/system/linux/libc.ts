@@ -1,6 +1,7 @@
 import { constants as fileConstants, readdirSync, readlinkSync } from 'node:fs'
 import { constants } from 'node:os'
 import koffi, { type LibraryHandle } from 'koffi'
+import { tryOr } from '../fallbacks.ts'
 
 /** Loads a system library by its file name, such as `libc.so.6`. Throws an Error with this name if it is missing. */
 export function loadLibrary(file: string): LibraryHandle {
@@ -88,12 +89,8 @@ const FD_CLOEXEC = 1
 const SIG_DFL = null
 
 function linkOf(path: string): string | undefined {
-  try {
-    return readlinkSync(path)
-  } catch {
-    // The descriptor of the directory listing itself is already closed.
-    return undefined
-  }
+  // The descriptor of the directory listing itself is already closed.
+  return tryOr(() => readlinkSync(path), undefined)
 }
 
 /** An account in the name service. */

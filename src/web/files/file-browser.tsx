@@ -4,6 +4,7 @@ import { useId, useState, type KeyboardEvent, type ReactNode } from 'react'
 import { ApiError } from '../api/api.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { PendingNote } from '../shell/pending-note.tsx'
+import { storedText } from '../shell/storage.ts'
 import { Crumbs } from './crumbs.tsx'
 import { FileOptions } from './file-options.tsx'
 import type { FileEntry } from './file-view.ts'
@@ -29,7 +30,7 @@ export function FileBrowser({
   onPick: (path: string) => void
 }): ReactNode {
   const id = useId()
-  const [place, setPlace] = useState(() => ({ path: start ?? rememberedFolder(), isChosen: false }))
+  const [place, setPlace] = useState(() => ({ path: start ?? lastFolder.read(), isChosen: false }))
   const [text, setText] = useState('')
   const [all, setAll] = useState(false)
   const [active, setActive] = useState(0)
@@ -50,7 +51,7 @@ export function FileBrowser({
     if (data === undefined || kind === 'other') return
     const path = pathOf(data.path, name)
     if (kind === 'directory') return go(path)
-    rememberFolder(data.path)
+    lastFolder.write(data.path)
     onPick(path)
   }
   const onKeyDown = (event: KeyboardEvent<HTMLInputElement>): void => {
@@ -190,22 +191,5 @@ function statusOf({
   return `${found}${others}.${rest}`
 }
 
-const KEY = 'atelier-job-folder'
-
-/** Remembers the folder of the last chosen file in this browser. */
-function rememberFolder(path: string): void {
-  try {
-    window.localStorage.setItem(KEY, path)
-  } catch {
-    // Without storage, browsing starts in the home folder.
-  }
-}
-
-/** Returns the folder of the last chosen file; null if there is none. */
-function rememberedFolder(): string | null {
-  try {
-    return window.localStorage.getItem(KEY)
-  } catch {
-    return null
-  }
-}
+/** The folder of the last chosen file. */
+const lastFolder = storedText('localStorage', 'atelier-job-folder')

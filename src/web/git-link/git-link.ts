@@ -1,3 +1,5 @@
+import { tryOr } from '../../system/fallbacks.ts'
+
 /** What a link of nbgitpuller asks for. */
 export interface GitLink {
   /** The address of the repository. It may contain a password. */
@@ -79,9 +81,5 @@ function below(path: string): string {
 
 /** Some authors of links encode the path twice. */
 function decoded(path: string): string {
-  try {
-    return decodeURIComponent(path)
-  } catch {
-    return path
-  }
+  return tryOr(() => decodeURIComponent(path), path)
 }

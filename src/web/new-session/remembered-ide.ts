@@ -1,19 +1,13 @@
 import type { IdeName } from '../../config/ide-names.ts'
+import { storedText } from '../shell/storage.ts'
 import type { IdeOffer } from './ide-offers.ts'
 
-const KEY = 'atelier-ide'
+const stored = storedText('localStorage', 'atelier-ide')
 const RECENT = 6
 
 /** Remembers the chosen IDEs in this browser. */
 export function rememberIde(ide: IdeName): void {
-  try {
-    window.localStorage.setItem(
-      KEY,
-      [...new Set([ide, ...recentIdes()])].slice(0, RECENT).join(' '),
-    )
-  } catch {
-    // Without storage, the first installed IDE is preselected.
-  }
+  stored.write([...new Set([ide, ...recentIdes()])].slice(0, RECENT).join(' '))
 }
 
 /** Returns the IDE to preselect: the one in the settings or the last chosen one if installed, else the first installed one. */
@@ -31,9 +25,5 @@ export function knownIde(ides: readonly IdeOffer[], wish: IdeName | null): IdeNa
 
 /** Returns the IDEs that the user has chosen in this browser, the latest first. */
 export function recentIdes(): readonly IdeName[] {
-  try {
-    return window.localStorage.getItem(KEY)?.split(' ') ?? []
-  } catch {
-    return []
-  }
+  return stored.read()?.split(' ') ?? []
 }

@@ -1,5 +1,6 @@
 import { useLocalStorage } from '@mantine/hooks'
 import type { NoticeJson } from '../../api/admin/notice-json.ts'
+import { tryJson } from '../../system/fallbacks.ts'
 import { KEYS } from '../api/session-cache.ts'
 import { useItems } from '../api/use-read.ts'
 
@@ -24,12 +25,8 @@ export function useNotices(): readonly [
 }
 
 function marksOf(text: string | undefined): readonly string[] {
-  try {
-    const read: unknown = JSON.parse(text ?? '[]')
-    return Array.isArray(read) ? read.filter((each) => typeof each === 'string') : []
-  } catch {
-    return []
-  }
+  const read = tryJson(text ?? '')
+  return Array.isArray(read) ? read.filter((each) => typeof each === 'string') : []
 }
 
 /** Identifies a dismissed notice by id and version, so that a changed notice is shown again. */

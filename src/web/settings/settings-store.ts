@@ -1,3 +1,4 @@
+import { tryOr } from '../../system/fallbacks.ts'
 import { parseSettings, type Settings } from './settings.ts'
 
 /** The key of the settings in the browser's storage; public/colour-scheme.js reads it too. */
@@ -42,11 +43,7 @@ export class SettingsStore {
   }
 
   #read(): Settings {
-    try {
-      return parseSettings(this.#storage().getItem(SETTINGS_KEY))
-    } catch {
-      return parseSettings(null)
-    }
+    return parseSettings(tryOr(() => this.#storage().getItem(SETTINGS_KEY), null))
   }
 
   #tell(): void {

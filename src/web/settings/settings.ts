@@ -1,4 +1,5 @@
 import { IDE_NAMES, type BuiltInIde } from '../../config/ide-names.ts'
+import { tryJson } from '../../system/fallbacks.ts'
 
 /** The colour schemes; `auto` follows the system. */
 export const COLOURS = ['auto', 'light', 'dark'] as const
@@ -51,12 +52,8 @@ export function parseSettings(text: string | null): Settings {
 }
 
 function storedObject(text: string | null): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = JSON.parse(text ?? '')
-    return typeof value === 'object' && value !== null ? { ...value } : {}
-  } catch {
-    return {}
-  }
+  const value = tryJson(text ?? '')
+  return typeof value === 'object' && value !== null ? { ...value } : {}
 }
 
 function oneOf<T extends string>(values: readonly T[], value: unknown): T | undefined {

@@ -1,6 +1,7 @@
 import { closeSync, constants, fstatSync, openSync, writeSync } from 'node:fs'
 import { devNull } from 'node:os'
 import { isatty } from 'node:tty'
+import { tryOr } from '../../../system/fallbacks.ts'
 
 const STDERR = 2
 const [SSH_MSG_DISCONNECT, SERVICE_NOT_AVAILABLE] = [1, 7]
@@ -52,9 +53,5 @@ function messageOf(line: string): string {
 }
 
 function openTerminal(): number | undefined {
-  try {
-    return openSync('/dev/tty', constants.O_WRONLY)
-  } catch {
-    return undefined
-  }
+  return tryOr(() => openSync('/dev/tty', constants.O_WRONLY), undefined)
 }

@@ -4,6 +4,7 @@ import { WebSocket } from 'ws'
 import { HOST_KEY_HEADER, SSH_PATH } from '../../../ides/ssh/protocol.ts'
 import { SOCKET_OPTIONS } from '../../../ides/ssh/resumable-stream.ts'
 import { OWN_NODE_HEADER } from '../../../nodes/peers/own-node-header.ts'
+import { tryOr } from '../../../system/fallbacks.ts'
 import type { Access } from '../../client/login.ts'
 import { certificateFailure, send, type Transport } from '../../client/transport.ts'
 import { CommandFailure } from '../../failure.ts'
@@ -97,9 +98,5 @@ export class Server {
 }
 
 function errorIn(body: string): { code?: string; message?: string } {
-  try {
-    return (JSON.parse(body) as { error?: object }).error ?? {}
-  } catch {
-    return {}
-  }
+  return tryOr(() => (JSON.parse(body) as { error?: object }).error ?? {}, {})
 }

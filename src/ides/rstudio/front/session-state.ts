@@ -2,6 +2,8 @@ import { randomBytes } from 'node:crypto'
 import * as fs from 'node:fs'
 import { userInfo } from 'node:os'
 import { basename, dirname, join } from 'node:path'
+import { tryOr } from '../../../system/fallbacks.ts'
+import { readText } from '../../../system/read-text.ts'
 import { type Environment, STATES } from './protocol.ts'
 
 /** The folder of RStudio's state that all sessions of a user share: recent projects and files, and the user's dictionary. */
@@ -160,12 +162,8 @@ function isResumable(session: string): boolean {
 function rSessionsIn(state: string): readonly string[] {
   const active = join(state, 'sessions/active')
   const used = (session: string) => Number(propertyOf(session, 'last-used') ?? 0)
-  try {
-    const sessions = fs.readdirSync(active).map((name) => join(active, name))
-    return sessions.toSorted((a, b) => used(b) - used(a))
-  } catch {
-    return []
-  }
+  const sessions = tryOr(() => fs.readdirSync(active), []).map((name) => join(active, name))
+  return sessions.toSorted((a, b) => used(b) - used(a))
 }
 
 function propertyOf(session: string, name: string): string | undefined {
@@ -177,12 +175,4 @@ function propertyOf(session: string, name: string): string | undefined {
 
 function contextIn(state: string): string | undefined {
   return /"context_id": *"(\w+)"/.exec(readText(join(state, USER_STATE)) ?? '')?.[1]
-}
-
-function readText(file: string): string | undefined {
-  try {
-    return fs.readFileSync(file, 'utf8')
-  } catch {
-    return undefined
-  }
 }

@@ -10,10 +10,9 @@ import {
   statSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { kill } from 'node:process'
 import { setTimeout as delay } from 'node:timers/promises'
-import { systemCode } from '../../../errors.ts'
 import { isLive, parseStat, type ProcStat } from '../../../system/proc-stat.ts'
+import { sendSignal } from '../../../system/send-signal.ts'
 import { readGone, readLocked } from './process-files.ts'
 import type { ProcessFacts } from './program-title.ts'
 
@@ -168,15 +167,6 @@ function readListening(file: string): string {
   }
 }
 
-/** Sends a signal. Does nothing if the process has exited or belongs to another account. */
-export function signal(pid: number, name: NodeJS.Signals): void {
-  try {
-    kill(pid, name)
-  } catch (error) {
-    if (systemCode(error) !== 'ESRCH' && systemCode(error) !== 'EPERM') throw error
-  }
-}
-
 /** Returns the live process with this pid, with its account and its job. */
 export function readProcess(pid: number): Process | undefined {
   const known = listed.get(pid)
@@ -269,7 +259,7 @@ export async function sweep(
     const present = find()
     if (present.length === 0 || waited > 2 * LIMIT) return present.map(({ pid }) => pid)
     for (const { pid } of present) {
-      if (name === 'SIGKILL' || !signalled.has(pid)) signal(pid, name)
+      if (name === 'SIGKILL' || !signalled.has(pid)) sendSignal(pid, name)
       signalled.add(pid)
     }
   }
@@ -283,7 +273,7 @@ export async function signalAll(
 ): Promise<void> {
   for await (const waited of checks()) {
     const present = find()
-    for (const name of names) for (const { pid } of present) signal(pid, name)
+    for (const name of names) for (const { pid } of present) sendSignal(pid, name)
     if (present.length > 0 || waited > LIMIT) return
   }
 }
@@ -293,7 +283,7 @@ export async function suspend(find: FindProcesses): Promise<void> {
   for await (const waited of checks()) {
     const moving = find().filter(({ state }) => state !== 'T')
     if (moving.length === 0 || waited > LIMIT) return
-    for (const { pid } of moving) signal(pid, 'SIGSTOP')
+    for (const { pid } of moving) sendSignal(pid, 'SIGSTOP')
   }
 }
 

@@ -1,14 +1,12 @@
 // Access to the files of cgroups. None of these functions throws, because cgroups and processes can vanish at any time.
-import { accessSync, constants, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
+import { accessSync, constants, readdirSync, rmdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { succeeds, tryOr } from '../../../system/fallbacks.ts'
+import { readText } from '../../../system/read-text.ts'
 
 /** Returns the text of a file, or `otherwise` if it cannot be read. */
 export function readOr(file: string, otherwise: string): string {
-  try {
-    return readFileSync(file, 'utf8')
-  } catch {
-    return otherwise
-  }
+  return readText(file) ?? otherwise
 }
 
 /** Writes to an existing file, and returns whether that has succeeded. */
@@ -23,12 +21,8 @@ export function isWritable(folder: string): boolean {
 }
 
 export function cgroupsIn(parent: string): string[] {
-  try {
-    const entries = readdirSync(parent, { withFileTypes: true })
-    return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name)
-  } catch {
-    return []
-  }
+  const entries = tryOr(() => readdirSync(parent, { withFileTypes: true }), [])
+  return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name)
 }
 
 /** Returns the processes in a cgroup, without those in the cgroups below it. */
@@ -46,13 +40,4 @@ export function moveInto(folder: string, pid: number): void {
 /** Removes a cgroup, unless a process in it is still exiting. */
 export function removeCgroup(folder: string): void {
   succeeds(() => rmdirSync(folder))
-}
-
-function succeeds(action: () => void): boolean {
-  try {
-    action()
-    return true
-  } catch {
-    return false
-  }
 }

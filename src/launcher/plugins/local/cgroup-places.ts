@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { tryOr } from '../../../system/fallbacks.ts'
 import { isWritable } from './cgroup-files.ts'
 
 /** The folders of cgroups(7) in which this system allows a cgroup for each job. */
@@ -130,11 +131,7 @@ function placesIn<T>(
   file = OWN_CGROUPS,
   find: (selfCgroup: string, mountinfo: string) => T,
 ): T | undefined {
-  try {
-    return find(readFileSync(file, 'utf8'), readFileSync(MOUNTS, 'utf8'))
-  } catch {
-    return undefined
-  }
+  return tryOr(() => find(readFileSync(file, 'utf8'), readFileSync(MOUNTS, 'utf8')), undefined)
 }
 
 export const MOUNTS = '/proc/self/mountinfo'

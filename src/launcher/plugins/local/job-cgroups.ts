@@ -1,5 +1,6 @@
 import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { tryOr } from '../../../system/fallbacks.ts'
 import { cgroupsIn, moveInto, pidsIn, readOr, removeCgroup } from './cgroup-files.ts'
 import { type CgroupPlaces, OWN_LEAF } from './cgroup-places.ts'
 import { type Limits, NO_LIMITS } from '../kit/job-record.ts'
@@ -194,12 +195,8 @@ export function cpuSecondsIn(folders: readonly string[]): number | undefined {
 
 /** Returns whether a folder is so old that its job has either entered it or never will. */
 function isSettled(folder: string): boolean {
-  try {
-    const stat = statSync(folder)
-    return stat.isDirectory() && Date.now() - stat.mtimeMs > SETTLED_MS
-  } catch {
-    return false
-  }
+  const stat = tryOr(() => statSync(folder), undefined)
+  return stat !== undefined && stat.isDirectory() && Date.now() - stat.mtimeMs > SETTLED_MS
 }
 
 const PERIOD_US = 100_000

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
+import { sendSignal } from '../../../system/send-signal.ts'
 import { keptOutput } from '../../service/plugin-requests.ts'
 import type { Log } from '../../../log.ts'
 import {
@@ -22,7 +23,6 @@ import {
   type Leader,
   type Process,
   readStat,
-  signal,
   signalAll,
   suspend,
   sweep,
@@ -302,7 +302,8 @@ export class LocalJob {
   /** A starting drain is a descendant of the job for a moment. If it is stopped then, resuming the job does not find it. */
   #continueDrain(): void {
     const drain = this.#drain()
-    if (drain && readStat(drain.pid)?.startTime === drain.startTime) signal(drain.pid, 'SIGCONT')
+    if (drain && readStat(drain.pid)?.startTime === drain.startTime)
+      sendSignal(drain.pid, 'SIGCONT')
   }
 
   #drain(): Leader | undefined {

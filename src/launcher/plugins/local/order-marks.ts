@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises'
-import { systemCode } from '../../../errors.ts'
+import { ignoring } from '../../../errors.ts'
 import type { OutputType } from '../kit/output-answer.ts'
 import { readAt } from './job-files.ts'
 
@@ -35,9 +35,7 @@ export class OrderMarks {
 
   /** Returns the next whole lines. */
   async #next(): Promise<string> {
-    const file = await open(this.#path).catch((error: unknown) => {
-      if (systemCode(error) !== 'ENOENT') throw error
-    })
+    const file = await open(this.#path).catch(ignoring('ENOENT'))
     if (!file) return ''
     try {
       const bytes = await readAt(file, this.#position, CHUNK)

@@ -5,7 +5,8 @@ import { fileURLToPath } from 'node:url'
 import type { Account } from '../../../system/accounts.ts'
 import { programText } from '../../../system/program-text.ts'
 import { runningTime } from '../../../system/running-time.ts'
-import { type Leader, readStat, signal } from '../kit/processes.ts'
+import { sendSignal } from '../../../system/send-signal.ts'
+import { type Leader, readStat } from '../kit/processes.ts'
 
 const PERL = '/usr/bin/perl'
 const PERL_DRAIN = fileURLToPath(new URL('drain-output.pl', import.meta.url))
@@ -48,10 +49,10 @@ export async function finishDrain(
   { mayDiscard }: { readonly mayDiscard: boolean },
 ): Promise<boolean> {
   const isRunning = () => readStat(pid)?.startTime === startTime
-  if (isRunning()) signal(pid, 'SIGUSR1')
+  if (isRunning()) sendSignal(pid, 'SIGUSR1')
   for (const begin = runningTime(); isRunning(); await delay(STEP)) {
     if (runningTime() - begin <= FINISH_LIMIT) continue
-    if (mayDiscard) signal(pid, 'SIGKILL')
+    if (mayDiscard) sendSignal(pid, 'SIGKILL')
     return mayDiscard
   }
   return true

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Log } from '../../../log.ts'
+import { tryOr } from '../../../system/fallbacks.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { type OpenSession, SESSION_FILE } from '../../../system/pam/job-login.ts'
 import { hasService } from '../../../system/pam/service-files.ts'
@@ -63,9 +64,5 @@ export class PamSessions {
 }
 
 function openSession(directory: string): OpenSession | undefined {
-  try {
-    return JSON.parse(readFileSync(join(directory, SESSION_FILE), 'utf8'))
-  } catch {
-    return undefined
-  }
+  return tryOr(() => JSON.parse(readFileSync(join(directory, SESSION_FILE), 'utf8')), undefined)
 }

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Log } from '../../../log.ts'
+import { sendSignal } from '../../../system/send-signal.ts'
 import { cgroupsIn, moveInto, pidsIn, readOr, removeCgroup, tryWrite } from './cgroup-files.ts'
 import { MOUNTS, OWN_CGROUPS, type TrackingPlace, unitPlaces } from './cgroup-places.ts'
 import { cpuSecondsIn, type JobCgroups } from './job-cgroups.ts'
@@ -14,7 +15,6 @@ import {
   readLimits,
   SERVER_MEMORY,
 } from '../kit/job-record.ts'
-import { signal } from '../kit/processes.ts'
 
 /** How many ms a cgroup may take to freeze, which only waits for processes in the kernel. */
 const FREEZE_LIMIT = 200
@@ -79,7 +79,7 @@ export class TrackingCgroups {
       if (performance.now() - begin > FREEZE_LIMIT) break
       await delay(STEP)
     }
-    for (const pid of this.pids(folder)) signal(pid, 'SIGKILL')
+    for (const pid of this.pids(folder)) sendSignal(pid, 'SIGKILL')
     // Frozen processes only die after they are thawed.
     if (freezes) tryWrite(freezer, 'THAWED')
   }

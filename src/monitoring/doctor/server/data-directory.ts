@@ -1,5 +1,6 @@
 import { accessSync, constants, existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { succeeds } from '../../../system/fallbacks.ts'
 import { failed, ok, type Check } from '../check.ts'
 
 /** Checks that the node can write there, and that other accounts can reach the folders of their sessions. */
@@ -44,10 +45,5 @@ function isOpen(path: string): boolean {
 }
 
 function mayWrite(path: string): boolean {
-  try {
-    accessSync(path, constants.W_OK)
-    return true
-  } catch {
-    return false
-  }
+  return succeeds(() => accessSync(path, constants.W_OK))
 }

@@ -1,3 +1,4 @@
+import { tryOr } from '../../../../system/fallbacks.ts'
 import { contentAddress, viewAddress } from '../../page/addresses.ts'
 import { viewOf } from '../view-of.ts'
 
@@ -37,9 +38,5 @@ function fileOf(reference: string, path: string): string | null {
 }
 
 function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text)
-  } catch {
-    return text
-  }
+  return tryOr(() => decodeURIComponent(text), text)
 }
