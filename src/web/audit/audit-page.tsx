@@ -16,7 +16,7 @@ import { AuditFilterBar } from './audit-filter-bar.tsx'
 import { apiFilter, type AuditPageFilter, parseAuditFilter, queryOf } from './audit-filter.ts'
 import { AuditTable } from './audit-table.tsx'
 import { DownloadButton, MoreButton } from '../list/list-buttons.tsx'
-import { SmallButton } from '../shell/small-button.ts'
+import { SmallButton } from '../shell/buttons.tsx'
 
 /** A search may read the whole log, so it waits for a pause in typing. */
 const SEARCH_AFTER_MS = 250

@@ -4,7 +4,7 @@ import type { z } from 'zod'
 import type { diskAnswer } from '../../api/disks/disks.ts'
 import { useRead } from '../api/use-read.ts'
 import { formatBytes, formatBytesOf } from '../format/format-usage.ts'
-import { SmallButton } from '../shell/small-button.ts'
+import { SmallButton } from '../shell/buttons.tsx'
 import { UsageBar } from '../shell/usage-bar.tsx'
 import { Largest } from './largest.tsx'
 

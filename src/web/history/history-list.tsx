@@ -14,7 +14,7 @@ import { HistoryTable } from './history-table.tsx'
 import styles from './history.module.css'
 import { useHistory } from './use-history.ts'
 import { DownloadButton, MoreButton } from '../list/list-buttons.tsx'
-import { SmallButton } from '../shell/small-button.ts'
+import { SmallButton } from '../shell/buttons.tsx'
 
 /** The history of all users or the current one, with filters that the address at `path` keeps. */
 export function HistoryList({ path, everybody }: { path: string; everybody: boolean }): ReactNode {

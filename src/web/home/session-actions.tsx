@@ -12,7 +12,7 @@ import { EndedMenu, RunningMenu } from './session-menus.tsx'
 import { useStop } from './stop-dialog.tsx'
 import styles from '../list/rows.module.css'
 import { useKeptFocus } from '../list/use-kept-focus.ts'
-import { SmallButton } from '../shell/small-button.ts'
+import { SmallButton } from '../shell/buttons.tsx'
 
 export function SessionActions({ session }: { session: SessionView }): ReactNode {
   return (

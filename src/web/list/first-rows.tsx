@@ -1,6 +1,6 @@
 import { Group, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
-import { SmallButton } from '../shell/small-button.ts'
+import { SmallButton } from '../shell/buttons.tsx'
 
 /** How many rows the button adds. */
 const MORE = 100

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState, type ReactNode } from 'react'
-import { SmallButton } from '../shell/small-button.ts'
+import { SmallButton } from '../shell/buttons.tsx'
 import { counted, type Bulk, type Item } from './bulk.ts'
 import { BulkDialog } from './bulk-dialog.tsx'
 import styles from './list-tools.module.css'

@@ -1,7 +1,7 @@
 import { Alert, Stack, Text } from '@mantine/core'
 import { IconAlertTriangle } from '@tabler/icons-react'
 import type { ComponentProps, ReactNode } from 'react'
-import { SmallButton } from './small-button.ts'
+import { SmallButton } from './buttons.tsx'
 
 /** An error message, which screen readers announce. */
 export function Problem(props: ComponentProps<typeof Alert>): ReactNode {

@@ -2,7 +2,7 @@ import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { ApiError } from '../api/api.ts'
 import { CommandLine } from '../shell/command-line.tsx'
-import { SmallButton } from '../shell/small-button.ts'
+import { SmallButton } from '../shell/buttons.tsx'
 import { SignInProblem } from './sign-in-problem.tsx'
 
 /** Explains how to get a sign-in link, and why the last one failed. */

@@ -12,7 +12,7 @@ import type { UseMutationResult } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import type { TeamJson } from '../../api/teams/teams.ts'
 import { TEAM_ROLES } from '../../teams/team.ts'
-import { SmallButton } from '../shell/small-button.ts'
+import { SmallButton } from '../shell/buttons.tsx'
 
 /** A request below /teams. */
 export interface TeamChange {

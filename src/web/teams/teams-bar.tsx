@@ -7,7 +7,7 @@ import { useMe } from '../api/queries.ts'
 import { useChange, useRead } from '../api/use-read.ts'
 import { folderAddress } from '../files/page/addresses.ts'
 import { Problem } from '../shell/load-problem.tsx'
-import { SmallButton } from '../shell/small-button.ts'
+import { SmallButton } from '../shell/buttons.tsx'
 import { type TeamChange, TeamMembers } from './team-members.tsx'
 
 function useTeams(isAll: boolean) {

@@ -12,7 +12,7 @@ import { expiryOf, SCOPE_WORDS } from './token-words.ts'
 import styles from './tokens.module.css'
 import { useRevokeToken } from './use-tokens.ts'
 import { CardTable } from '../shell/card-table.tsx'
-import { SmallButton } from '../shell/small-button.ts'
+import { SmallButton } from '../shell/buttons.tsx'
 
 const COLUMNS = ['Name', 'Permissions', 'Created', 'Expires', 'Last used'] as const
 

@@ -24,7 +24,7 @@ import {
 } from './usage-filter.ts'
 import { USAGE_TITLES, usageSort, UsageTable } from './usage-table.tsx'
 import { DownloadButton } from '../list/list-buttons.tsx'
-import { SmallButton } from '../shell/small-button.ts'
+import { SmallButton } from '../shell/buttons.tsx'
 
 const ADDRESS = { path: '/admin/usage', parse: parseUsageFilter, write: usageQuery }
 

@@ -2,7 +2,7 @@ import { Anchor, Button, Group, Stack, Switch, Text, TextInput } from '@mantine/
 import { useState, type FormEvent, type ReactNode } from 'react'
 import { openingPath } from '../../sessions/web-apps/app-address.ts'
 import { CopyButton } from '../shell/copy-button.tsx'
-import { SmallButton } from '../shell/small-button.ts'
+import { SmallButton } from '../shell/buttons.tsx'
 import { useShareApp, type AppAudience, type WebAppList } from './use-web-apps.ts'
 
 /** A web app of a session, with its link and the users who can open it. */

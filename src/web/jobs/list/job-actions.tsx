@@ -10,7 +10,7 @@ import { MoreMenu } from '../../list/more-menu.tsx'
 import rows from '../../list/rows.module.css'
 import { useKeptFocus } from '../../list/use-kept-focus.ts'
 import { QuestionDialog } from '../../shell/question-dialog.tsx'
-import { SmallButton } from '../../shell/small-button.ts'
+import { SmallButton } from '../../shell/buttons.tsx'
 import { isMeant } from './job-bulk.ts'
 
 export function JobActions({ job }: { job: JobView }): ReactNode {

@@ -1,7 +1,7 @@
 import { ActionIcon, Input, PasswordInput, Text, TextInput } from '@mantine/core'
 import { IconPlus, IconTrash } from '@tabler/icons-react'
 import { useEffect, useRef, type ReactNode } from 'react'
-import { SmallButton } from '../../shell/small-button.ts'
+import { SmallButton } from '../../shell/buttons.tsx'
 import type { VariableDraft } from './job-draft.ts'
 import styles from './new-job.module.css'
 
