@@ -120,6 +120,7 @@ export interface WorkbenchJob extends JobRequest {
   readonly outputRemovedAt: Date | null
 }
 
+/** Returns whether a job in this state has ended for good. A Lost job may come back. */
 export function isFinalJob(state: JobState): boolean {
   return state !== 'Lost' && isFinalStatus(state)
 }

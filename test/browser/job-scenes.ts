@@ -1,6 +1,5 @@
 import type { Page } from 'playwright-core'
-import { JOB_KINDS, JOB_STATES } from '../../src/jobs/workbench-job.ts'
-import { isEnded } from '../../src/web/api/job-state.ts'
+import { isFinalJob, JOB_KINDS, JOB_STATES } from '../../src/jobs/workbench-job.ts'
 import type { JobView } from '../../src/web/api/job-view.ts'
 import type { FolderView } from '../../src/web/files/file-view.ts'
 import type { JobChoices } from '../../src/web/jobs/new/job-choices.ts'
@@ -87,9 +86,9 @@ export function manyJobs(count: number): readonly JobView[] {
       createdAt: at,
       stateAt: at,
       startedAt: hasRun ? at : null,
-      endedAt: isEnded(state) ? new Date(Date.parse(at) + 95_000 * (n + 1)).toISOString() : null,
-      cpuSeconds: isEnded(state) && hasRun ? 90 * (n + 1) : null,
-      peakMemoryBytes: isEnded(state) && hasRun ? ((n * 7919) % 4000) * 2 ** 20 : null,
+      endedAt: isFinalJob(state) ? new Date(Date.parse(at) + 95_000 * (n + 1)).toISOString() : null,
+      cpuSeconds: isFinalJob(state) && hasRun ? 90 * (n + 1) : null,
+      peakMemoryBytes: isFinalJob(state) && hasRun ? ((n * 7919) % 4000) * 2 ** 20 : null,
       cpuPercent: state === 'Running' ? 187 : null,
       memoryBytes: state === 'Running' ? 3.8 * GIB : null,
       cluster: n % 3 === 2 ? 'hpc' : null,

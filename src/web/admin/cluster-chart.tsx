@@ -1,9 +1,10 @@
 import '@mantine/charts/styles.css'
 import { AreaChart } from '@mantine/charts'
-import { Text, Title } from '@mantine/core'
+import { Title } from '@mantine/core'
 import { useId, type ReactNode } from 'react'
 import type { SeriesJson } from '../../api/admin/dashboard-json.ts'
 import { formatMoment } from '../format/format-moment.ts'
+import { FinePrint } from '../shell/texts.ts'
 import styles from './admin.module.css'
 import {
   chartPoints,
@@ -85,9 +86,9 @@ export function ClusterChart({
           areaProps={{ isAnimationActive: false }}
         />
       </div>
-      <Text component="figcaption" size="xs" c="dimmed" mt={6}>
+      <FinePrint component="figcaption" mt={6}>
         {words}
-      </Text>
+      </FinePrint>
     </figure>
   )
 }

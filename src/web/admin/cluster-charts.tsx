@@ -1,7 +1,8 @@
-import { Button, Skeleton, Text, Title } from '@mantine/core'
+import { Button, Skeleton, Title } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import { useNow } from '../live/use-now.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
+import { EmptyNote } from '../shell/texts.ts'
 import styles from './admin.module.css'
 import { SPANS, type SpanName } from './chart-points.ts'
 import { CHARTS } from './chart-shapes.ts'
@@ -51,9 +52,7 @@ export function ClusterCharts(): ReactNode {
       />
       {data === undefined && error === null && <Skeleton height={320} radius="md" aria-hidden />}
       {data?.items.length === 0 && (
-        <Text c="dimmed" className={styles['empty'] ?? ''}>
-          No data yet. Atelier adds a point every minute.
-        </Text>
+        <EmptyNote>No data yet. Atelier adds a point every minute.</EmptyNote>
       )}
       {data !== undefined && data.items.length > 0 && (
         <div className={styles['charts']}>

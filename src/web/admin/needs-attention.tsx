@@ -1,8 +1,8 @@
-import { Alert, Anchor, Text } from '@mantine/core'
-import { IconAlertTriangle } from '@tabler/icons-react'
+import { Anchor, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
+import { Problem } from '../shell/load-problem.tsx'
 import styles from './admin.module.css'
 import { clusterProblems } from './cluster-problems.ts'
 import { useLauncher } from './use-dashboard.ts'
@@ -13,13 +13,7 @@ export function NeedsAttention({ dashboard }: { dashboard: DashboardJson }): Rea
   const problems = clusterProblems(dashboard, launcher, Date.parse(dashboard.at))
   if (problems.length === 0) return null
   return (
-    <Alert
-      mb="md"
-      radius="lg"
-      color="var(--atelier-bad)"
-      title="Needs attention"
-      icon={<IconAlertTriangle />}
-    >
+    <Problem mb="md" radius="lg" title="Needs attention">
       <ul className={styles['problems']}>
         {problems.map(({ says, fix }) => (
           <li key={says}>
@@ -33,6 +27,6 @@ export function NeedsAttention({ dashboard }: { dashboard: DashboardJson }): Rea
       <Anchor component={Link} href="/cluster" size="sm" c="inherit" underline="always">
         Go to the page Cluster
       </Anchor>
-    </Alert>
+    </Problem>
   )
 }

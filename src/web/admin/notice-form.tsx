@@ -1,6 +1,7 @@
-import { Button, Checkbox, Group, NativeSelect, Stack, Textarea, TextInput } from '@mantine/core'
+import { Button, Checkbox, Group, Stack, Textarea, TextInput } from '@mantine/core'
 import { useState, type FormEvent, type ReactNode } from 'react'
 import { SEVERITIES, type Severity } from '../../notices/notice.ts'
+import { ValueSelect } from '../shell/value-select.tsx'
 import styles from './admin.module.css'
 import { useCreateNotice } from './use-all-notices.ts'
 import { Problem } from '../shell/load-problem.tsx'
@@ -37,14 +38,12 @@ export function NoticeForm(): ReactNode {
           onChange={(event) => setText(event.currentTarget.value)}
         />
         <Group grow preventGrowOverflow={false} align="flex-end">
-          <NativeSelect
+          <ValueSelect
             label="Severity"
             description="Sets the colour"
             data={SEVERITIES.map((each) => ({ value: each, label: SEVERITY_WORDS[each] }))}
             value={severity}
-            onChange={({ currentTarget: { value } }) =>
-              setSeverity(SEVERITIES.find((each) => each === value) ?? 'info')
-            }
+            onChange={setSeverity}
           />
           <TextInput
             type="datetime-local"

@@ -1,11 +1,12 @@
-import { Button, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { NoticeJson } from '../../api/admin/notice-json.ts'
 import { isShown } from '../../notices/notice.ts'
 import { formatMoment } from '../format/format-moment.ts'
+import { TinyButton } from '../shell/buttons.tsx'
 import { Cell } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import { showProblem } from '../shell/show-problem.ts'
+import { FinePrint } from '../shell/texts.ts'
 import styles from './admin.module.css'
 import { useDeleteNotice } from './use-all-notices.ts'
 import { CardTable } from '../shell/card-table.tsx'
@@ -30,17 +31,11 @@ export function NoticeTable({
           <Cell label="Severity">{notice.severity}</Cell>
           <Cell label="Shown">
             {shownWords(notice, now)}
-            {!notice.dismissible && (
-              <Text size="xs" c="dimmed">
-                cannot be dismissed
-              </Text>
-            )}
+            {!notice.dismissible && <FinePrint>cannot be dismissed</FinePrint>}
           </Cell>
           <Cell label="By">{notice.createdBy}</Cell>
           <Cell label="Actions">
-            <Button
-              size="compact-sm"
-              variant="default"
+            <TinyButton
               loading={remove.isPending && remove.variables.id === notice.id}
               aria-label={`Remove: ${notice.text.slice(0, 60)}`}
               onClick={() =>
@@ -50,7 +45,7 @@ export function NoticeTable({
               }
             >
               Remove
-            </Button>
+            </TinyButton>
           </Cell>
         </tr>
       ))}

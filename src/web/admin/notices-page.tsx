@@ -1,8 +1,9 @@
-import { Skeleton, Text, Title } from '@mantine/core'
+import { Skeleton, Title } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { useNow } from '../live/use-now.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
+import { EmptyNote } from '../shell/texts.ts'
 import { AdminHead } from './admin-head.tsx'
 import styles from './admin.module.css'
 import { AdministratorsOnly } from './administrators-only.tsx'
@@ -32,11 +33,7 @@ function AllNotices(): ReactNode {
         </Title>
         <LoadProblem title="The notices could not be loaded" error={error} onRetry={refetch} />
         {data === undefined && error === null && <Skeleton height={64} radius="md" aria-hidden />}
-        {data?.length === 0 && (
-          <Text c="dimmed" className={styles['empty'] ?? ''}>
-            No notices.
-          </Text>
-        )}
+        {data?.length === 0 && <EmptyNote>No notices.</EmptyNote>}
         {data !== undefined && data.length > 0 && <NoticeTable notices={data} now={now} />}
       </section>
     </>

@@ -1,12 +1,15 @@
-import { Badge, Button, NativeSelect, Skeleton, Text, Title } from '@mantine/core'
+import { Badge, Skeleton, Title } from '@mantine/core'
 import { IconX } from '@tabler/icons-react'
 import { useEffect, useRef, useState, type ReactNode } from 'react'
 import { Link, useSearch } from 'wouter'
 import type { RunningJson } from '../../api/admin/dashboard-json.ts'
-import { WORK_KINDS, type WorkKind } from '../../database/history/history-entry.ts'
+import type { WorkKind } from '../../database/history/history-entry.ts'
 import { FirstRows } from '../list/first-rows.tsx'
 import { useNow } from '../live/use-now.ts'
+import { TinyButton } from '../shell/buttons.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
+import { ValueSelect } from '../shell/value-select.tsx'
+import { EmptyNote, Hint } from '../shell/texts.ts'
 import styles from './admin.module.css'
 import { useWork } from './use-dashboard.ts'
 import { WorkTable } from './work-table.tsx'
@@ -37,24 +40,15 @@ export function RunningSection(): ReactNode {
             </Badge>
           )}
           {user !== null && (
-            <Button
+            <TinyButton
               component={Link}
               href="/admin"
-              size="compact-sm"
-              variant="default"
               leftSection={<IconX size={14} aria-hidden />}
             >
               Show all users
-            </Button>
+            </TinyButton>
           )}
-          <NativeSelect
-            aria-label="Kind"
-            data={KIND_OPTIONS}
-            value={kind ?? ''}
-            onChange={({ currentTarget: { value } }) =>
-              setKind(WORK_KINDS.find((each) => each === value) ?? null)
-            }
-          />
+          <ValueSelect aria-label="Kind" data={KIND_OPTIONS} value={kind} onChange={setKind} />
         </div>
       </div>
       <LoadProblem
@@ -78,22 +72,14 @@ function Items({
   now: number
 }): ReactNode {
   if (items.length === 0) {
-    return (
-      <Text c="dimmed" className={styles['empty'] ?? ''}>
-        Nothing is running.
-      </Text>
-    )
+    return <EmptyNote>Nothing is running.</EmptyNote>
   }
   return (
     <>
       <FirstRows items={items} first={20} noun="sessions and jobs">
         {(shown) => <WorkTable items={shown} now={now} />}
       </FirstRows>
-      {more && (
-        <Text c="dimmed" size="sm" mt="xs">
-          Only the latest are shown. Choose a user to see all of theirs.
-        </Text>
-      )}
+      {more && <Hint mt="xs">Only the latest are shown. Choose a user to see all of theirs.</Hint>}
     </>
   )
 }

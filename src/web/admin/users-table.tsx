@@ -1,11 +1,12 @@
-import { Button, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
 import { formatBytes, formatPercent } from '../format/format-usage.ts'
 import { FirstRows } from '../list/first-rows.tsx'
-import { Cell } from '../shell/card-cell.tsx'
+import { TinyButton } from '../shell/buttons.tsx'
+import { Cell, FigureCell } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
+import { EmptyNote, RowName } from '../shell/texts.ts'
 import styles from './admin.module.css'
 import { CardTable } from '../shell/card-table.tsx'
 
@@ -14,11 +15,7 @@ const COLUMNS = ['User', 'Sessions', 'Jobs', 'Waiting', 'CPU', 'Memory', 'Detail
 /** The users with their sessions, jobs and usage, highest usage first. */
 export function UsersTable({ users }: { users: DashboardJson['users'] }): ReactNode {
   if (users.length === 0) {
-    return (
-      <Text c="dimmed" className={styles['empty'] ?? ''}>
-        No user has sessions or jobs.
-      </Text>
-    )
+    return <EmptyNote>No user has sessions or jobs.</EmptyNote>
   }
   return (
     <FirstRows items={users} first={10} noun="users">
@@ -33,25 +30,13 @@ function Rows({ users }: { users: DashboardJson['users'] }): ReactNode {
       {users.map((each) => (
         <tr role="row" key={each.user} className={card['row']}>
           <td role="cell" className={card['wide']}>
-            <Text component="span" fw={600}>
-              {each.user}
-            </Text>
+            <RowName>{each.user}</RowName>
           </td>
-          <Cell label="Sessions" className={styles['number']}>
-            {each.sessions}
-          </Cell>
-          <Cell label="Jobs" className={styles['number']}>
-            {each.jobs}
-          </Cell>
-          <Cell label="Waiting" className={styles['number']}>
-            {each.waiting}
-          </Cell>
-          <Cell label="CPU" className={styles['number']}>
-            {formatPercent(each.cpuPercent)}
-          </Cell>
-          <Cell label="Memory" className={styles['number']}>
-            {formatBytes(each.memoryBytes)}
-          </Cell>
+          <FigureCell label="Sessions">{each.sessions}</FigureCell>
+          <FigureCell label="Jobs">{each.jobs}</FigureCell>
+          <FigureCell label="Waiting">{each.waiting}</FigureCell>
+          <FigureCell label="CPU">{formatPercent(each.cpuPercent)}</FigureCell>
+          <FigureCell label="Memory">{formatBytes(each.memoryBytes)}</FigureCell>
           <Cell label="Details">
             <span className={styles['links']}>
               <LinkButton
@@ -84,8 +69,8 @@ function LinkButton({
   children: string
 }): ReactNode {
   return (
-    <Button component={Link} href={href} size="compact-sm" variant="default" aria-label={label}>
+    <TinyButton component={Link} href={href} aria-label={label}>
       {children}
-    </Button>
+    </TinyButton>
   )
 }

@@ -1,4 +1,3 @@
-import { Button, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import type { RunningJson } from '../../api/admin/dashboard-json.ts'
 import { JOB_STATES } from '../../jobs/workbench-job.ts'
@@ -7,8 +6,10 @@ import { formatBytes, formatPercent } from '../format/format-usage.ts'
 import { StateSign } from '../home/state-sign.tsx'
 import { JobSign } from '../jobs/job-sign.tsx'
 import { Ago } from '../shell/ago.tsx'
-import { Cell, Unknown } from '../shell/card-cell.tsx'
+import { TinyButton } from '../shell/buttons.tsx'
+import { Cell, FigureCell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
+import { FinePrint, RowName } from '../shell/texts.ts'
 import styles from './admin.module.css'
 import { StopWorkDialog } from './stop-work-dialog.tsx'
 import { useMay } from './use-may.ts'
@@ -42,13 +43,11 @@ function WorkRow({ work, now }: { work: RunningJson; now: number }): ReactNode {
   return (
     <tr role="row" className={card['row']}>
       <td role="cell" className={`${card['wide']} ${styles['what']}`}>
-        <Text component="span" fw={600}>
-          {name ?? whatRuns(work)}
-        </Text>
-        <Text size="xs" c="dimmed">
+        <RowName>{name ?? whatRuns(work)}</RowName>
+        <FinePrint>
           {kind === 'session' ? 'Session' : 'Job'}
           {name === null ? '' : `, ${whatRuns(work)}`}
-        </Text>
+        </FinePrint>
       </td>
       <Cell label="User">{user}</Cell>
       <Cell label="State">
@@ -58,22 +57,17 @@ function WorkRow({ work, now }: { work: RunningJson; now: number }): ReactNode {
       <Cell label="Started">
         <Ago time={startedAt ?? createdAt} now={now} />
       </Cell>
-      <Cell label="CPU" className={styles['number']}>
+      <FigureCell label="CPU">
         {cpuPercent === null ? <Unknown /> : formatPercent(cpuPercent)}
-      </Cell>
-      <Cell label="Memory" className={styles['number']}>
+      </FigureCell>
+      <FigureCell label="Memory">
         {memoryBytes === null ? <Unknown /> : formatBytes(memoryBytes)}
-      </Cell>
+      </FigureCell>
       {mayStop && (
         <Cell label="Actions">
-          <Button
-            size="compact-sm"
-            variant="default"
-            onClick={() => setAsking(true)}
-            aria-label={`Stop ${workName(work)}`}
-          >
+          <TinyButton onClick={() => setAsking(true)} aria-label={`Stop ${workName(work)}`}>
             Stop…
-          </Button>
+          </TinyButton>
           <StopWorkDialog work={work} opened={asking} onClose={() => setAsking(false)} />
         </Cell>
       )}

@@ -4,10 +4,10 @@ import { IDE_NAMES, IDE_TITLES } from '../../config/ide-names.ts'
 import { KIND_LOOKS } from '../jobs/job-kinds.ts'
 
 export const KIND_OPTIONS = [
-  { value: '', label: 'Sessions and jobs' },
+  { value: null, label: 'Sessions and jobs' },
   { value: 'session', label: 'Sessions' },
   { value: 'job', label: 'Jobs' },
-]
+] as const
 
 /** Returns the title of the IDE, or the kind of job. */
 export function whatRuns({ what }: Pick<RunningJson, 'what'>): string {

@@ -1,14 +1,13 @@
 import { useMutation, type UseMutationResult } from '@tanstack/react-query'
-import { useState } from 'react'
 import { useLocation } from 'wouter'
 import type { ResourceOptions } from '../../sessions/resource-options.ts'
 import type { IdeName } from '../../config/ide-names.ts'
 import { labelOf } from '../ides/ide-title.ts'
 import { showProblem } from '../shell/show-problem.ts'
-import { RequestKeys } from './request-keys.ts'
 import { useServices } from './services.tsx'
 import type { SessionView } from './session-view.ts'
 import type { FieldValues } from '../../ides/apps/field-values.ts'
+import { usePostOnce } from './use-read.ts'
 
 interface NewSession {
   readonly ide: IdeName
@@ -30,14 +29,12 @@ export function useCreateSession(
   onError?: (error: Error) => void,
   pathIn?: (sessionId: string) => string,
 ): UseMutationResult<SessionView, Error, NewSession> {
-  const { api, cache } = useServices()
+  const { cache } = useServices()
   const [, navigate] = useLocation()
-  const [keys] = useState(() => new RequestKeys())
+  const post = usePostOnce<SessionView>()
   return useMutation({
-    mutationFn: (body: NewSession) =>
-      api.request<SessionView>('POST', '/sessions', { body, idempotencyKey: keys.of(body) }),
+    mutationFn: (body: NewSession) => post('/sessions', body),
     onSuccess: async (session) => {
-      keys.done()
       await cache.apply(session)
       navigate(`/sessions/${session.id}`, { state: { path: pathIn?.(session.id) } })
     },

@@ -1,10 +1,9 @@
 import { useMutation, type UseMutationResult } from '@tanstack/react-query'
-import { useState } from 'react'
 import { useLocation } from 'wouter'
 import { showProblem } from '../shell/show-problem.ts'
 import type { JobView } from './job-view.ts'
-import { RequestKeys } from './request-keys.ts'
 import { useServices } from './services.tsx'
+import { usePostOnce } from './use-read.ts'
 
 /** Stops a job, by force if wanted. */
 export function useStopJob(): UseMutationResult<
@@ -34,14 +33,12 @@ export function useStopTask(job: JobView, index: number): UseMutationResult<unkn
 
 /** Runs a job again as a new job, and opens the page of the new one. */
 export function useRunAgain(): UseMutationResult<JobView, Error, JobView> {
-  const { api, jobs } = useServices()
+  const { jobs } = useServices()
   const [, navigate] = useLocation()
-  const [keys] = useState(() => new RequestKeys())
+  const post = usePostOnce<JobView>()
   return useMutation({
-    mutationFn: ({ id }: JobView) =>
-      api.request<JobView>('POST', `/jobs/${id}/run-again`, { idempotencyKey: keys.of(id) }),
+    mutationFn: ({ id }: JobView) => post(`/jobs/${id}/run-again`),
     onSuccess: async (job) => {
-      keys.done()
       await jobs.apply(job)
       navigate(`/jobs/${job.id}`)
     },

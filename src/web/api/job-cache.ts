@@ -1,6 +1,7 @@
 import type { InfiniteData, QueryClient } from '@tanstack/react-query'
-import { newerJob, pagesHave, withJob } from './job-list.ts'
+import { pagesHave, withJob } from './job-list.ts'
 import type { JobView } from './job-view.ts'
+import { newerOf } from './session-list.ts'
 import type { Page } from './session-view.ts'
 
 export const JOB_KEYS = {
@@ -24,7 +25,7 @@ export class JobCache {
   /** Stores a job unless a newer version is known. If its state has changed, reads all lists again. */
   async apply(job: JobView): Promise<void> {
     const changed = this.known(job.id)?.state !== job.state
-    this.#queries.setQueryData<JobView>(JOB_KEYS.job(job.id), (known) => newerJob(known, job))
+    this.#queries.setQueryData<JobView>(JOB_KEYS.job(job.id), (known) => newerOf(known, job))
     for (const [queryKey, list] of this.#lists()) {
       if (list === undefined || !pagesHave(list.pages, job.id)) continue
       this.#queries.setQueryData<JobPages>(queryKey, {
@@ -41,7 +42,7 @@ export class JobCache {
     const views = this.#lists().flatMap(([, list]) => list?.pages.flatMap(({ items }) => items))
     const found = views.find((job) => job?.id === id)
     const own = this.#queries.getQueryData<JobView>(JOB_KEYS.job(id))
-    return found === undefined ? own : newerJob(own, found)
+    return found === undefined ? own : newerOf(own, found)
   }
 
   /** Reads all visible jobs again. */

@@ -6,13 +6,13 @@ import {
   type UseInfiniteQueryResult,
   type UseQueryResult,
 } from '@tanstack/react-query'
+import { isFinalJob } from '../../jobs/workbench-job.ts'
 import { JOB_KEYS } from './job-cache.ts'
-import { newerJob } from './job-list.ts'
-import { isEnded } from './job-state.ts'
 import type { JobTask } from '../../launcher/service/job.ts'
 import type { UsedProgram } from '../../ides/environments/used-programs.ts'
 import type { JobView, UsageSample } from './job-view.ts'
 import { useServices } from './services.tsx'
+import { newerOf } from './session-list.ts'
 import type { Page } from './session-view.ts'
 import { useItems } from './use-read.ts'
 
@@ -30,7 +30,7 @@ export function useJob(id: string): UseQueryResult<JobView> {
     queryKey: JOB_KEYS.job(id),
     queryFn: async ({ signal }) => {
       const read = await api.request<JobView>('GET', `/jobs/${encodeURIComponent(id)}`, { signal })
-      return newerJob(queries.getQueryData(JOB_KEYS.job(id)), read)
+      return newerOf(queries.getQueryData(JOB_KEYS.job(id)), read)
     },
     refetchInterval: ({ state }) => {
       if (state.status === 'error') return RETRY_MS
@@ -97,7 +97,7 @@ export function useJobPages(
 /** Reads the usage of a job over time: every five seconds while it runs, and once after its end. */
 export function useJobUsage(job: JobView): UseQueryResult<readonly UsageSample[]> {
   const { api } = useServices()
-  const ended = isEnded(job.state)
+  const ended = isFinalJob(job.state)
   return useQuery({
     queryKey: [...JOB_KEYS.usage(job.id), ended],
     queryFn: async ({ signal }) => {

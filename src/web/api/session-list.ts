@@ -1,7 +1,10 @@
 import type { SessionUsage, SessionView } from './session-view.ts'
 
-/** Returns the newer of two versions of a session; if they are equal, the second, which has fresher usage. */
-export function newerOf(known: SessionView | undefined, reported: SessionView): SessionView {
+/** Returns the newer of two versions of a session or job; if they are equal, the second, which has fresher usage. */
+export function newerOf<T extends { version: number }>(
+  known: NoInfer<T> | undefined,
+  reported: T,
+): T {
   return known !== undefined && known.version > reported.version ? known : reported
 }
 

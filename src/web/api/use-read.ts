@@ -7,7 +7,9 @@ import {
   type UseQueryOptions,
   type UseQueryResult,
 } from '@tanstack/react-query'
+import { useState } from 'react'
 import type { Api } from './api.ts'
+import { RequestKeys } from './request-keys.ts'
 import { useServices } from './services.tsx'
 import type { Items } from './session-view.ts'
 
@@ -51,4 +53,16 @@ export function useChange<T, Wish>(
     mutationFn: (wish) => send(api, wish),
     onSettled: () => queries.invalidateQueries({ queryKey }),
   })
+}
+
+/** Returns a function that sends a POST. Until the request succeeds, a repetition has the same idempotency key. */
+export function usePostOnce<T>(): (path: string, body?: object) => Promise<T> {
+  const { api } = useServices()
+  const [keys] = useState(() => new RequestKeys())
+  return async (path, body) => {
+    const idempotencyKey = keys.of([path, body])
+    const created = await api.request<T>('POST', path, { body, idempotencyKey })
+    keys.done()
+    return created
+  }
 }

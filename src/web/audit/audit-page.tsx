@@ -1,4 +1,4 @@
-import { Skeleton, Text } from '@mantine/core'
+import { Skeleton } from '@mantine/core'
 import { useDebouncedValue } from '@mantine/hooks'
 import { IconRefresh } from '@tabler/icons-react'
 import { keepPreviousData, useInfiniteQuery } from '@tanstack/react-query'
@@ -12,6 +12,7 @@ import styles from '../history/history.module.css'
 import { useAddressFilter } from '../list/use-address-filter.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
+import { EmptyNote } from '../shell/texts.ts'
 import { AuditFilterBar } from './audit-filter-bar.tsx'
 import { apiFilter, type AuditPageFilter, parseAuditFilter, queryOf } from './audit-filter.ts'
 import { AuditTable } from './audit-table.tsx'
@@ -68,9 +69,9 @@ function AuditList(): ReactNode {
       <LoadProblem title="The audit log could not be loaded" error={error} onRetry={refetch} />
       {items === undefined && error === null && <Skeleton height={240} radius="md" aria-hidden />}
       {items?.length === 0 && (
-        <Text c="dimmed" className={styles['empty'] ?? ''} role="status">
+        <EmptyNote role="status">
           {isFiltered ? 'No entry matches these filters.' : 'No entries yet.'}
-        </Text>
+        </EmptyNote>
       )}
       {items !== undefined && items.length > 0 && <AuditTable items={items} />}
       <MoreButton list={list} />

@@ -7,6 +7,7 @@ import { visibleText } from '../../log/visible-text.ts'
 import { formatExactly } from '../format/format-moment.ts'
 import { Cell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
+import { FinePrint } from '../shell/texts.ts'
 import styles from './audit.module.css'
 import { CardTable } from '../shell/card-table.tsx'
 
@@ -63,9 +64,5 @@ function AuditRow({ entry }: { entry: AuditEntry }): ReactNode {
 }
 
 function Note({ text }: { text: string }): ReactNode {
-  return (
-    <Text size="xs" c="dimmed">
-      {visibleText(text)}
-    </Text>
-  )
+  return <FinePrint>{visibleText(text)}</FinePrint>
 }

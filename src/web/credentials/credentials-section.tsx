@@ -8,6 +8,7 @@ import { useItems } from '../api/use-read.ts'
 import { formatExactly } from '../format/format-moment.ts'
 import { Section } from '../settings/section.tsx'
 import { LoadProblem, Problem } from '../shell/load-problem.tsx'
+import { Hint } from '../shell/texts.ts'
 
 const KEY = ['credentials']
 const DAY_MS = 86_400_000
@@ -59,9 +60,7 @@ export function CredentialsSection(): ReactNode {
           <Group key={name} justify="space-between" wrap="nowrap">
             <div style={{ overflowWrap: 'anywhere' }}>
               <Text fw={600}>{name}</Text>
-              <Text size="sm" c="dimmed">
-                {service}
-              </Text>
+              <Hint>{service}</Hint>
               <Text size="sm">{stateText(credential)}</Text>
             </div>
             {source === 'oauth' && (

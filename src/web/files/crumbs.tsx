@@ -1,6 +1,6 @@
-import { ActionIcon } from '@mantine/core'
 import { IconHome } from '@tabler/icons-react'
 import { Fragment, type ReactNode } from 'react'
+import { IconButton } from '../shell/buttons.tsx'
 import styles from './files.module.css'
 import { crumbsOf } from './shown-entries.ts'
 
@@ -18,16 +18,9 @@ export function Crumbs({
   const crumbs = path === null ? [] : crumbsOf(path)
   return (
     <nav aria-label="Parent folders" className={styles['crumbs']}>
-      <ActionIcon
-        variant="subtle"
-        color="gray"
-        c="var(--mantine-color-text)"
-        aria-label="Home folder"
-        title="Home folder"
-        onClick={onHome}
-      >
+      <IconButton aria-label="Home folder" title="Home folder" onClick={onHome}>
         <IconHome size={18} />
-      </ActionIcon>
+      </IconButton>
       {crumbs.map(({ name, path: to }, n) => (
         <Fragment key={to}>
           {n > 1 && <span aria-hidden>/</span>}

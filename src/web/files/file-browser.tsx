@@ -1,10 +1,11 @@
-import { Button, Checkbox, Group, Loader, Text, TextInput } from '@mantine/core'
+import { Button, Checkbox, Group, Loader, TextInput } from '@mantine/core'
 import { IconSearch } from '@tabler/icons-react'
 import { useId, useState, type KeyboardEvent, type ReactNode } from 'react'
 import { ApiError } from '../api/api.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { PendingNote } from '../shell/pending-note.tsx'
 import { storedText } from '../shell/storage.ts'
+import { FinePrint } from '../shell/texts.ts'
 import { Crumbs } from './crumbs.tsx'
 import { FileOptions } from './file-options.tsx'
 import type { FileEntry } from './file-view.ts'
@@ -132,23 +133,23 @@ export function FileBrowser({
         />
       )}
       <Group justify="space-between" gap="xs">
-        <Text size="xs" c="dimmed" role="status">
+        <FinePrint role="status">
           {data === undefined && error === null && (
             <Group component="span" gap="xs">
               <Loader size="xs" aria-hidden /> Loading the folder…
             </Group>
           )}
           {data !== undefined && statusOf({ entries, hidden, text, wanted, more: data.more })}
-        </Text>
+        </FinePrint>
         {wanted === 'folder' && data !== undefined && (
           <Button size="compact-md" fz="sm" variant="light" onClick={() => onPick(data.path)}>
             {pickLabel}
           </Button>
         )}
       </Group>
-      <Text size="xs" c="dimmed" id={`${id}-keys`} className={styles['keys']}>
+      <FinePrint id={`${id}-keys`} className={styles['keys']}>
         Keys: arrows to move, Enter to open, Backspace for the parent folder.
-      </Text>
+      </FinePrint>
     </div>
   )
 }

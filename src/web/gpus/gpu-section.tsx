@@ -1,4 +1,4 @@
-import { Anchor, Text, Title } from '@mantine/core'
+import { Anchor, Title } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { GpuJson } from '../../api/nodes/gpus.ts'
@@ -6,6 +6,7 @@ import { formatBytesOf, formatPercent } from '../format/format-usage.ts'
 import { Cell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import { CardTable } from '../shell/card-table.tsx'
+import { FinePrint, RowName } from '../shell/texts.ts'
 import { UsageBar } from '../shell/usage-bar.tsx'
 
 const COLUMNS = ['GPU', 'Node', 'Held by', 'Busy', 'Memory'] as const
@@ -32,12 +33,10 @@ function GpuRow({ gpu }: { gpu: GpuJson }): ReactNode {
   return (
     <tr role="row" className={card['row']}>
       <td role="cell" className={card['wide']}>
-        <Text component="span" fw={600}>
+        <RowName>
           {index}: {name}
-        </Text>
-        <Text size="xs" c="dimmed">
-          {uuid}
-        </Text>
+        </RowName>
+        <FinePrint>{uuid}</FinePrint>
       </td>
       <Cell label="Node">{node}</Cell>
       <Cell label="Held by">
@@ -51,10 +50,10 @@ function GpuRow({ gpu }: { gpu: GpuJson }): ReactNode {
             >
               {holder.user}
             </Anchor>
-            <Text size="xs" c="dimmed">
+            <FinePrint>
               {holder.kind === 'session' ? 'Session' : 'Job'}
               {holder.name !== null && ` “${holder.name}”`}
-            </Text>
+            </FinePrint>
           </>
         )}
       </Cell>

@@ -1,7 +1,7 @@
-import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { GpuJson } from '../../api/nodes/gpus.ts'
 import { useItems } from '../api/use-read.ts'
+import { FinePrint } from '../shell/texts.ts'
 import { gpuWords } from './gpu-words.ts'
 
 const MEASURED_MS = 10_000
@@ -12,8 +12,8 @@ export function OwnGpus({ id }: { id: string }): ReactNode {
   return data
     .filter(({ holder }) => holder?.id === id)
     .map((gpu) => (
-      <Text key={gpu.uuid} size="xs" c="dimmed" title={gpu.uuid}>
+      <FinePrint key={gpu.uuid} title={gpu.uuid}>
         {gpuWords(gpu)}
-      </Text>
+      </FinePrint>
     ))
 }

@@ -1,16 +1,17 @@
-import { NativeSelect, TextInput } from '@mantine/core'
+import { TextInput } from '@mantine/core'
 import type { ReactNode } from 'react'
-import { END_STATES, WORK_KINDS } from '../../database/history/history-entry.ts'
+import { END_STATES } from '../../database/history/history-entry.ts'
 import { KIND_OPTIONS } from '../admin/work-words.ts'
 import { useIdeOptions } from '../ides/use-apps.ts'
+import { ValueSelect } from '../shell/value-select.tsx'
 import type { HistoryFilter } from './history-filter.ts'
 import styles from './history.module.css'
 
-const ANY_IDE = { value: '', label: 'Any' }
+const ANY_IDE = { value: null, label: 'Any' }
 const STATES = [
-  { value: '', label: 'Any' },
+  { value: null, label: 'Any' },
   ...END_STATES.map((state) => ({ value: state, label: state })),
-]
+] as const
 
 export function HistoryFilterBar({
   filter,
@@ -36,27 +37,23 @@ export function HistoryFilterBar({
           }
         />
       )}
-      <NativeSelect
+      <ValueSelect
         label="Kind"
         data={KIND_OPTIONS}
-        value={ide === null ? (kind ?? '') : 'session'}
-        onChange={({ currentTarget: { value } }) =>
-          onChange({ kind: WORK_KINDS.find((each) => each === value) ?? null, ide: null })
-        }
+        value={ide === null ? kind : 'session'}
+        onChange={(value) => onChange({ kind: value, ide: null })}
       />
-      <NativeSelect
+      <ValueSelect
         label="IDE"
         data={[ANY_IDE, ...ides]}
-        value={ide ?? ''}
-        onChange={({ currentTarget: { value } }) => onChange({ ide: value || null })}
+        value={ide}
+        onChange={(value) => onChange({ ide: value })}
       />
-      <NativeSelect
+      <ValueSelect
         label="Final state"
         data={STATES}
-        value={state ?? ''}
-        onChange={({ currentTarget: { value } }) =>
-          onChange({ state: END_STATES.find((each) => each === value) ?? null })
-        }
+        value={state}
+        onChange={(value) => onChange({ state: value })}
       />
       <TextInput
         type="date"

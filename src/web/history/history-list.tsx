@@ -1,8 +1,9 @@
-import { Skeleton, Text } from '@mantine/core'
+import { Skeleton } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { useAddressFilter } from '../list/use-address-filter.ts'
 import { useNow } from '../live/use-now.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
+import { EmptyNote } from '../shell/texts.ts'
 import { HistoryFilterBar } from './history-filter-bar.tsx'
 import {
   apiQuery,
@@ -45,11 +46,11 @@ export function HistoryList({ path, everybody }: { path: string; everybody: bool
       <LoadProblem title="The history could not be loaded" error={error} onRetry={refetch} />
       {items === undefined && error === null && <Skeleton height={240} radius="md" aria-hidden />}
       {items?.length === 0 && (
-        <Text c="dimmed" className={styles['empty'] ?? ''}>
+        <EmptyNote>
           {isFiltered
             ? 'No ended session or job matches these filters.'
             : 'No history yet. Sessions and jobs appear here when they have ended.'}
-        </Text>
+        </EmptyNote>
       )}
       {items !== undefined && items.length > 0 && (
         <HistoryTable items={items} everybody={everybody} now={now} />

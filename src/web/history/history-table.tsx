@@ -1,23 +1,16 @@
 import { Text } from '@mantine/core'
-import {
-  IconAlertTriangle,
-  IconCircleCheck,
-  IconCircleOff,
-  IconCloudOff,
-  IconHandStop,
-} from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { HistoryJson } from '../../api/admin/history-json.ts'
-import type { EndState } from '../../database/history/history-entry.ts'
 import { formatExactly, formatMoment } from '../format/format-moment.ts'
 import { formatElapsed } from '../format/format-time.ts'
 import { formatBytes } from '../format/format-usage.ts'
+import { StateSign } from '../home/state-sign.tsx'
 import { ideTitle } from '../ides/ide-title.ts'
 import { KIND_LOOKS } from '../jobs/job-kinds.ts'
 import { Cell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
-import { Sign, type SignLook } from '../shell/sign.tsx'
+import { FinePrint, RowName } from '../shell/texts.ts'
 import styles from './history.module.css'
 import { CardTable } from '../shell/card-table.tsx'
 
@@ -79,7 +72,7 @@ function HistoryRow({
         </time>
       </Cell>
       <Cell label="State" className={styles['how']}>
-        <EndSign state={state} />
+        <StateSign state={state} />
         {reason !== null && (
           <Text size="xs" mt={2} lineClamp={2} title={reason}>
             {reason}
@@ -118,30 +111,14 @@ function What({
   ]
   return (
     <>
-      <Text component="span" fw={600}>
+      <RowName>
         {kind === 'job' && isOwn ? (
           <Link href={`/jobs/${id}`}>{name ?? what}</Link>
         ) : (
           (name ?? what)
         )}
-      </Text>
-      <Text size="xs" c="dimmed">
-        {details.join(', ')}
-      </Text>
+      </RowName>
+      <FinePrint>{details.join(', ')}</FinePrint>
     </>
   )
-}
-
-const LOOKS: Readonly<Record<EndState, SignLook>> = {
-  Stopped: { icon: IconCircleOff, tone: 'quiet' },
-  Finished: { icon: IconCircleCheck, tone: 'good' },
-  Failed: { icon: IconAlertTriangle, tone: 'bad' },
-  Killed: { icon: IconHandStop, tone: 'warn' },
-  Canceled: { icon: IconCircleOff, tone: 'quiet' },
-  Lost: { icon: IconCloudOff, tone: 'bad' },
-}
-
-/** The final state of a session or job, as a word with an icon. */
-function EndSign({ state }: { state: EndState }): ReactNode {
-  return <Sign look={LOOKS[state]} word={state} />
 }

@@ -1,20 +1,20 @@
-import { NativeSelect } from '@mantine/core'
 import type { ReactNode, RefObject } from 'react'
 import { SESSION_STATES } from '../../sessions/session.ts'
 import { useIdeOptions } from '../ides/use-apps.ts'
 import styles from '../list/list-tools.module.css'
 import { SearchField } from '../list/search-field.tsx'
 import { sortWord } from '../list/sort.ts'
-import { STATE_FILTERS, type SessionFilter } from './session-filter.ts'
+import { ValueSelect } from '../shell/value-select.tsx'
+import type { SessionFilter } from './session-filter.ts'
 import { parseSort } from './session-sort.ts'
 
 const STATES = [
-  { value: '', label: 'Any state' },
+  { value: null, label: 'Any state' },
   { value: 'running', label: 'Not ended' },
   { value: 'ended', label: 'Ended' },
   ...SESSION_STATES.map((state) => ({ value: state, label: state })),
-]
-const ANY_IDE = { value: '', label: 'Any IDE' }
+] as const
+const ANY_IDE = { value: null, label: 'Any IDE' }
 const SORTS = [
   { value: '-started', label: 'Newest first' },
   { value: 'started', label: 'Oldest first' },
@@ -46,21 +46,19 @@ export function FilterBar({
         onChange={(text) => onChange({ text })}
         search={search}
       />
-      <NativeSelect
+      <ValueSelect
         aria-label="State"
         data={STATES}
-        value={filter.state ?? ''}
-        onChange={({ currentTarget: { value } }) =>
-          onChange({ state: STATE_FILTERS.find((each) => each === value) ?? null })
-        }
+        value={filter.state}
+        onChange={(value) => onChange({ state: value })}
       />
-      <NativeSelect
+      <ValueSelect
         aria-label="IDE"
         data={[ANY_IDE, ...ides]}
-        value={filter.ide ?? ''}
-        onChange={({ currentTarget: { value } }) => onChange({ ide: value || null })}
+        value={filter.ide}
+        onChange={(value) => onChange({ ide: value })}
       />
-      <NativeSelect
+      <ValueSelect
         className={styles['sort']}
         aria-label="Order"
         data={
@@ -69,7 +67,7 @@ export function FilterBar({
             : [...SORTS, { value: sort, label: `${filter.sort.by}, reversed` }]
         }
         value={sort}
-        onChange={({ currentTarget: { value } }) => onChange({ sort: parseSort(value) })}
+        onChange={(value) => onChange({ sort: parseSort(value) })}
       />
     </search>
   )

@@ -1,9 +1,9 @@
-import { Button, Group, Modal, Text } from '@mantine/core'
+import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { useStopSession } from '../api/actions.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { labelOf } from '../ides/ide-title.ts'
-import type { DialogProps } from '../shell/question-dialog.tsx'
+import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
 
 /** Asks for confirmation before a forced stop, which loses unsaved work. */
 export function ForceStopDialog({
@@ -13,25 +13,21 @@ export function ForceStopDialog({
 }: DialogProps & { session: SessionView }): ReactNode {
   const stop = useStopSession()
   return (
-    <Modal opened={opened} onClose={onClose} title={`Force stop ${labelOf(session)}?`} centered>
+    <QuestionDialog
+      title={`Force stop ${labelOf(session)}?`}
+      button="Force stop"
+      dangerous
+      opened={opened}
+      onConfirm={() => {
+        stop.mutate({ session, force: true })
+        onClose()
+      }}
+      onClose={onClose}
+    >
       <Text>
         The session ends now, without a chance to save. Unsaved work is lost. Use this only if Stop
         does not help.
       </Text>
-      <Group justify="flex-end" mt="lg">
-        <Button variant="default" onClick={onClose} data-autofocus>
-          Cancel
-        </Button>
-        <Button
-          color="red.9"
-          onClick={() => {
-            stop.mutate({ session, force: true })
-            onClose()
-          }}
-        >
-          Force stop
-        </Button>
-      </Group>
-    </Modal>
+    </QuestionDialog>
   )
 }

@@ -1,10 +1,11 @@
-import { ActionIcon, Text, TextInput } from '@mantine/core'
+import { ActionIcon, TextInput } from '@mantine/core'
 import { IconPencil } from '@tabler/icons-react'
 import { useRef, useState, type KeyboardEvent, type ReactNode } from 'react'
 import { useRenameSession } from '../api/actions.ts'
 import type { SessionView } from '../api/session-view.ts'
 import { ideTitle, labelOf } from '../ides/ide-title.ts'
 import styles from '../list/rows.module.css'
+import { RowName } from '../shell/texts.ts'
 import { nameProblem } from './name-problem.ts'
 
 /** The name of a session. The pencil turns it into a field: Enter or leaving the field saves, Escape cancels. */
@@ -49,9 +50,9 @@ export function SessionName({ session }: { session: SessionView }): ReactNode {
   const shown = rename.isPending ? rename.variables.name || ideTitle(session) : label
   return (
     <div className={styles['name']}>
-      <Text fw={600} component="span" lineClamp={2} title={shown}>
+      <RowName lineClamp={2} title={shown}>
         {shown}
-      </Text>
+      </RowName>
       <ActionIcon
         ref={pencil}
         variant="subtle"

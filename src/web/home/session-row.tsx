@@ -9,8 +9,9 @@ import { IdeIcon } from '../ides/ide-icon.tsx'
 import { ideTitle, labelOf } from '../ides/ide-title.ts'
 import { PathNote } from '../list/path-note.tsx'
 import { Ago } from '../shell/ago.tsx'
-import { Cell, Unknown } from '../shell/card-cell.tsx'
+import { FigureCell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
+import { FinePrint } from '../shell/texts.ts'
 import { UsageBar } from '../shell/usage-bar.tsx'
 import { nodeNotice } from './node-notice.ts'
 import { RowCheckbox } from '../list/row-checkbox.tsx'
@@ -71,11 +72,7 @@ export function SessionRow({
           <IdeIcon ide={session.ide} />
           <div className={styles['whatText']}>
             <SessionName session={session} />
-            {about.length > 0 && (
-              <Text size="xs" c="dimmed">
-                {about.join(' · ')}
-              </Text>
-            )}
+            {about.length > 0 && <FinePrint>{about.join(' · ')}</FinePrint>}
             <SessionPrograms session={session} />
             {hasNodeGpus && <OwnGpus id={session.id} />}
           </div>
@@ -88,13 +85,13 @@ export function SessionRow({
         <SessionMaintenance session={session} now={now} />
         <StopCountdown session={session} now={now} />
       </td>
-      <Cell className={styles['cell']} label="Started">
+      <FigureCell label="Started">
         <Ago time={session.startedAt ?? session.createdAt} now={now} />
-      </Cell>
-      <Cell className={styles['cell']} label="Last used">
+      </FigureCell>
+      <FigureCell label="Last used">
         <Ago time={session.lastUsedAt} now={now} />
-      </Cell>
-      <Cell className={styles['cell']} label="CPU">
+      </FigureCell>
+      <FigureCell label="CPU">
         {cpuPercent === null ? (
           <Unknown />
         ) : (
@@ -102,8 +99,8 @@ export function SessionRow({
             {formatPercentOf(cpuPercent, limits.cpus)}
           </UsageBar>
         )}
-      </Cell>
-      <Cell className={styles['cell']} label="Memory">
+      </FigureCell>
+      <FigureCell label="Memory">
         {memoryBytes === null ? (
           <Unknown />
         ) : (
@@ -111,7 +108,7 @@ export function SessionRow({
             {formatBytesOf(memoryBytes, limits.memoryBytes)}
           </UsageBar>
         )}
-      </Cell>
+      </FigureCell>
       <td role="cell" className={card['actions']}>
         <SessionActions session={session} />
       </td>
@@ -130,9 +127,9 @@ function Reason({ session, now }: { session: SessionView; now: number }): ReactN
   }
   const reason = waitWords(session, now) ?? session.reason
   return reason === null ? null : (
-    <Text size="xs" c="dimmed" mt={4} lineClamp={3} title={reason}>
+    <FinePrint mt={4} lineClamp={3} title={reason}>
       {reason}
-    </Text>
+    </FinePrint>
   )
 }
 

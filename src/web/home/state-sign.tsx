@@ -4,15 +4,20 @@ import {
   IconCircleDashed,
   IconCircleOff,
   IconCloudOff,
+  IconHandStop,
+  IconHourglass,
   IconMoon,
   IconPlayerPause,
+  IconPlayerPlay,
   IconPlayerStop,
 } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
+import type { JobState } from '../../jobs/workbench-job.ts'
 import type { SessionState } from '../../sessions/session.ts'
 import { Sign, type SignLook } from '../shell/sign.tsx'
 
-const LOOKS: Readonly<Record<SessionState | 'Suspended', SignLook>> = {
+/** The states of sessions and of jobs. */
+export const STATE_LOOKS: Readonly<Record<SessionState | JobState, SignLook>> = {
   Starting: { icon: IconCircleDashed, tone: 'busy' },
   Active: { icon: IconCircleCheck, tone: 'good' },
   Idle: { icon: IconMoon, tone: 'quiet' },
@@ -21,8 +26,13 @@ const LOOKS: Readonly<Record<SessionState | 'Suspended', SignLook>> = {
   Stopping: { icon: IconPlayerStop, tone: 'warn' },
   Stopped: { icon: IconCircleOff, tone: 'quiet' },
   Failed: { icon: IconAlertTriangle, tone: 'bad' },
+  Pending: { icon: IconHourglass, tone: 'quiet' },
+  Running: { icon: IconPlayerPlay, tone: 'busy' },
+  Finished: { icon: IconCircleCheck, tone: 'good' },
+  Killed: { icon: IconHandStop, tone: 'warn' },
+  Canceled: { icon: IconCircleOff, tone: 'quiet' },
 }
 
-export function StateSign({ state }: { state: keyof typeof LOOKS }): ReactNode {
-  return <Sign look={LOOKS[state]} word={state} />
+export function StateSign({ state }: { state: keyof typeof STATE_LOOKS }): ReactNode {
+  return <Sign look={STATE_LOOKS[state]} word={state} />
 }

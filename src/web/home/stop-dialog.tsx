@@ -10,6 +10,7 @@ import { formatAgo } from '../format/format-time.ts'
 import { formatPercent } from '../format/format-usage.ts'
 import { labelOf } from '../ides/ide-title.ts'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { Hint } from '../shell/texts.ts'
 import { isComputing } from './bulk-action.ts'
 
 /** How long after its last use an idle session may still have unsaved work, in ms. */
@@ -36,7 +37,6 @@ export function useStop(session: SessionView): {
     <QuestionDialog
       title={`Stop ${labelOf(session)}?`}
       button="Stop"
-      pending={false}
       opened={asking}
       onConfirm={confirm}
       onClose={ask.close}
@@ -52,12 +52,12 @@ function Risks({ session, now }: { session: SessionView; now: number }): ReactNo
     <>
       <Text>{stopRisks(session, now).join(' ')}</Text>
       <Running session={session} />
-      <Text size="sm" c="dimmed">
+      <Hint>
         {savesWorkspace(session)
           ? 'Running code ends, and R saves its variables. They are back when you start the session again.'
           : 'Running code ends, and variables are lost. You can start the session again.'}{' '}
         A tab that is still open then connects again and can save its changes.
-      </Text>
+      </Hint>
     </>
   )
 }
@@ -86,11 +86,7 @@ export function RiskDetails({ item: session }: { item: SessionView }): ReactNode
   const risks = stopRisks({ ...session, cpuPercent: null }, clock.now())
   const words = [...risks, ...(running.length > 0 ? [`Running now: ${running.join(', ')}.`] : [])]
   if (words.length === 0) return null
-  return (
-    <Text size="sm" c="dimmed">
-      {words.join(' ')}
-    </Text>
-  )
+  return <Hint>{words.join(' ')}</Hint>
 }
 
 /**

@@ -1,10 +1,10 @@
+import { isFinalJob } from '../../jobs/workbench-job.ts'
 import type { JobView } from '../api/job-view.ts'
-import { isEnded } from '../api/job-state.ts'
 import { clusterWords, type OutlookView, waitWords } from '../resources/outlook-words.ts'
 
 /** True if a stop was requested and the job has not ended yet. */
 export function isStopping({ state, desired }: Pick<JobView, 'state' | 'desired'>): boolean {
-  return !isEnded(state) && state !== 'Lost' && desired !== 'running'
+  return !isFinalJob(state) && state !== 'Lost' && desired !== 'running'
 }
 
 /**
@@ -15,7 +15,7 @@ export function reasonOf(
   job: Pick<JobView, 'state' | 'desired' | 'reason' | 'reachable' | 'node'> & OutlookView,
   now: number,
 ): string | null {
-  if (!isEnded(job.state) && !job.reachable && job.state !== 'Lost') {
+  if (!isFinalJob(job.state) && !job.reachable && job.state !== 'Lost') {
     return `Server ${job.node} does not respond, so this may be out of date.`
   }
   const waits = isStopping(job) ? null : waitWords(job, now)

@@ -2,6 +2,7 @@ import { Alert, Button, Group, Modal, Progress, Stack, Text } from '@mantine/cor
 import { IconAlertTriangle } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import { formatPercent } from '../format/format-usage.ts'
+import { DialogButtons } from '../shell/buttons.tsx'
 import { counted, type Bulk, type Item } from './bulk.ts'
 import styles from './list-tools.module.css'
 import type { BulkRun } from './use-bulk.ts'
@@ -84,14 +85,11 @@ function Question<T extends Item, A extends string>({
           </li>
         ))}
       </ul>
-      <Group justify="flex-end">
-        <Button variant="default" onClick={onClose} data-autofocus>
-          Cancel
-        </Button>
+      <DialogButtons onCancel={onClose} isQuestion>
         <Button {...(isRed && { color: 'red.9' })} onClick={onConfirm}>
           {button} {counted(bulk.noun, targets.length)}
         </Button>
-      </Group>
+      </DialogButtons>
     </Stack>
   )
 }

@@ -1,6 +1,7 @@
-import { Group, Text } from '@mantine/core'
+import { Group } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import { SmallButton } from '../shell/buttons.tsx'
+import { Hint } from '../shell/texts.ts'
 
 /** How many rows the button adds. */
 const MORE = 100
@@ -29,9 +30,9 @@ export function FirstRows<T>({
           <SmallButton onClick={() => setMost(isAll ? first : most + MORE)}>
             {isAll ? 'Show fewer' : 'Show more'}
           </SmallButton>
-          <Text c="dimmed" size="sm" role="status">
+          <Hint role="status">
             {shown.length} of {items.length} {noun}
-          </Text>
+          </Hint>
         </Group>
       )}
     </>

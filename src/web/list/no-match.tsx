@@ -1,6 +1,7 @@
-import { Button, Paper, Stack, Text, Title } from '@mantine/core'
+import { Button, Paper, Stack, Text } from '@mantine/core'
 import { IconFilterOff } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
+import { SectionTitle } from '../shell/texts.ts'
 
 /** Says that the filter hides everything, with a button that clears the filter. */
 export function NoMatch({
@@ -15,9 +16,7 @@ export function NoMatch({
   return (
     <Paper withBorder radius="lg" p="xl">
       <Stack gap="sm" align="flex-start">
-        <Title order={2} size="h4">
-          No {noun} matches
-        </Title>
+        <SectionTitle>No {noun} matches</SectionTitle>
         <Text>{children}</Text>
         <Button
           variant="default"

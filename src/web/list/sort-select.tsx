@@ -1,5 +1,5 @@
-import { NativeSelect } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { ValueSelect } from '../shell/value-select.tsx'
 import styles from './list-tools.module.css'
 import { readSort, sortWord, type Sort } from './sort.ts'
 
@@ -18,7 +18,7 @@ export function SortSelect<K extends string>({
 }): ReactNode {
   const keys = columns.map(({ by }) => by)
   return (
-    <NativeSelect
+    <ValueSelect
       className={styles['sort']}
       label={label}
       aria-label="Order"
@@ -29,7 +29,7 @@ export function SortSelect<K extends string>({
         })),
       )}
       value={sortWord(sort)}
-      onChange={({ currentTarget: { value } }) => onSort(readSort(value, keys) ?? sort)}
+      onChange={(value) => onSort(readSort(value, keys) ?? sort)}
     />
   )
 }

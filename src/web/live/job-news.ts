@@ -1,4 +1,4 @@
-import { isEnded } from '../api/job-state.ts'
+import { isFinalJob } from '../../jobs/workbench-job.ts'
 import type { JobView } from '../api/job-view.ts'
 import { formatElapsed } from '../format/format-time.ts'
 import { ranMs } from '../jobs/job-words.ts'
@@ -19,12 +19,12 @@ const FRESH_MS = 60_000
 export function jobNewsOf(before: JobView | undefined, now: JobView, time: number): JobNews | null {
   if (before === undefined) {
     const isFresh = now.endedAt !== null && time - Date.parse(now.endedAt) < FRESH_MS
-    if (!isFresh || !isEnded(now.state)) return null
+    if (!isFresh || !isFinalJob(now.state)) return null
   }
   if (before?.state === now.state) return null
   const { name } = now
   const url = `/jobs/${now.id}`
-  if (isEnded(now.state)) {
+  if (isFinalJob(now.state)) {
     // The user who stopped the job knows that it ended.
     if (now.desired !== 'running') return null
     const ran = ranMs(now, Date.parse(now.endedAt ?? now.stateAt))

@@ -2,7 +2,7 @@ import { useDocumentVisibility } from '@mantine/hooks'
 import { useCallback, useEffect, useState } from 'react'
 import type { NoticeJson } from '../../api/admin/notice-json.ts'
 import type { IdeStatus } from '../../ides/ide.ts'
-import { isEnded } from '../api/job-state.ts'
+import { isFinalJob } from '../../jobs/workbench-job.ts'
 import type { JobView } from '../api/job-view.ts'
 import { useServices } from '../api/services.tsx'
 import type { Items, SessionUsage, SessionView } from '../api/session-view.ts'
@@ -97,7 +97,7 @@ export function useServerEvents(): { readonly lost: boolean; readonly retry: () 
 
 // The cached list may already contain the end of the job, but the user was not notified yet.
 function unfinished(job: JobView | undefined): JobView | undefined {
-  return job === undefined || isEnded(job.state) ? undefined : job
+  return job === undefined || isFinalJob(job.state) ? undefined : job
 }
 
 function useListening(): boolean {

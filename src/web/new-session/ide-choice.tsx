@@ -5,6 +5,7 @@ import type { IdeName } from '../../config/ide-names.ts'
 import { useMe } from '../api/queries.ts'
 import { CommandLine } from '../shell/command-line.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
+import { Hint } from '../shell/texts.ts'
 import { FEW_OFFERS, foundOffers, type IdeOffer } from './ide-offers.ts'
 import { IdeOption } from './ide-option.tsx'
 import { recentIdes } from './remembered-ide.ts'
@@ -80,17 +81,13 @@ export function IdeChoice({
             onChoose={() => onChoose(ide.name)}
           />
         ))}
-        {isMany && shown.length === 0 && (
-          <Text size="sm" c="dimmed" role="status">
-            Nothing matches your search.
-          </Text>
-        )}
+        {isMany && shown.length === 0 && <Hint role="status">Nothing matches your search.</Hint>}
         {none && (
-          <Text size="sm" c="dimmed">
+          <Hint>
             {offered.length === 0
               ? 'Your administrator does not allow you to start an IDE.'
               : 'No IDE is installed yet. You can start a session when one is installed.'}
-          </Text>
+          </Hint>
         )}
       </div>
       <MissingIdes ides={offered?.filter((ide) => !isShown(ide)) ?? []} />
@@ -104,9 +101,7 @@ function MissingIdes({ ides }: { ides: readonly IdeOffer[] }): ReactNode {
   if (ides.length === 0) return null
   return (
     <div>
-      <Text size="sm" c="dimmed">
-        Not installed: {ides.map(({ title }) => title).join(', ')}
-      </Text>
+      <Hint>Not installed: {ides.map(({ title }) => title).join(', ')}</Hint>
       {isAdministrator && (
         <details>
           <summary>How to install</summary>

@@ -2,6 +2,7 @@ import { Progress, Stack, Text } from '@mantine/core'
 import { useId, type ReactNode } from 'react'
 import { IdeIcon } from '../ides/ide-icon.tsx'
 import { CommandLine } from '../shell/command-line.tsx'
+import { Hint, RowName } from '../shell/texts.ts'
 import type { IdeOffer } from './ide-offers.ts'
 import styles from './ide-option.module.css'
 
@@ -36,12 +37,10 @@ export function IdeOption({
         />
         <IdeIcon ide={ide.name} />
         <span>
-          <Text component="span" fw={600} display="block">
-            {ide.title}
-          </Text>
-          <Text component="span" size="sm" c="dimmed" id={id}>
+          <RowName display="block">{ide.title}</RowName>
+          <Hint component="span" id={id}>
             {describe(ide)}
-          </Text>
+          </Hint>
         </span>
       </label>
       {ide.state === 'installing' && (

@@ -1,6 +1,8 @@
-import { Button, Group, Stack, Text } from '@mantine/core'
+import { Group, Stack, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { useAddKernel } from '../api/queries.ts'
+import { TinyButton } from '../shell/buttons.tsx'
+import { Hint } from '../shell/texts.ts'
 import type { VersionOption } from './offered-versions.ts'
 
 /** How many Pythons are shown without a click. */
@@ -19,12 +21,10 @@ export function KernelOffers({
     <Stack gap={6}>
       {pythons.map(({ value, label }) => (
         <Group key={value} gap="sm" justify="space-between" wrap="nowrap">
-          <Text size="sm" c="dimmed" style={{ overflowWrap: 'anywhere' }}>
+          <Hint style={{ overflowWrap: 'anywhere' }}>
             {label} cannot run notebooks, because it has no ipykernel.
-          </Text>
-          <Button
-            size="compact-sm"
-            variant="default"
+          </Hint>
+          <TinyButton
             flex="none"
             aria-label={`Add ipykernel to ${label}`}
             loading={add.isPending && add.variables === value}
@@ -32,7 +32,7 @@ export function KernelOffers({
             onClick={() => add.mutate(value)}
           >
             Add ipykernel
-          </Button>
+          </TinyButton>
         </Group>
       ))}
       {add.error !== null && (
@@ -45,9 +45,7 @@ export function KernelOffers({
   if (pythons.length <= FEW) return list
   return (
     <details>
-      <Text component="summary" size="sm" c="dimmed">
-        {pythons.length} more Pythons need ipykernel
-      </Text>
+      <Hint component="summary">{pythons.length} more Pythons need ipykernel</Hint>
       {list}
     </details>
   )

@@ -1,4 +1,4 @@
-import { Alert, Button, Group, Stack, Text, TextInput } from '@mantine/core'
+import { Alert, Button, Stack, TextInput } from '@mantine/core'
 import { IconInfoCircle } from '@tabler/icons-react'
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from 'react'
 import type { IdeName } from '../../config/ide-names.ts'
@@ -14,6 +14,8 @@ import { NO_CHOICE, RESOURCE_FIELDS } from '../resources/resource-draft.ts'
 import { ResourceFields } from '../resources/resource-fields.tsx'
 import { runsElsewhere, useResources } from '../resources/use-resources.ts'
 import { useSettings } from '../settings/use-settings.ts'
+import { DialogButtons } from '../shell/buttons.tsx'
+import { Hint } from '../shell/texts.ts'
 import { usePrefetchedIde } from '../start/prefetch-ide.ts'
 import { allowedIdes } from './allowed-ides.ts'
 import { AppFields, useAppEntries } from './app-fields.tsx'
@@ -110,11 +112,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
           error={tried ? pathProblem(folder) : undefined}
         />
         <VersionChoice choice={versions} />
-        {needs && (
-          <Text size="sm" c="dimmed">
-            {needs}
-          </Text>
-        )}
+        {needs && <Hint>{needs}</Hint>}
         <ResourceFields
           choice={resources}
           problems={{ ...reported.fields, ...(tried && resources.problems) }}
@@ -132,14 +130,11 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
             {reported.rest}
           </Problem>
         )}
-        <Group justify="flex-end" className={dialog['buttons']}>
-          <Button variant="default" onClick={onCancel}>
-            Cancel
-          </Button>
+        <DialogButtons onCancel={onCancel} className={dialog['buttons']}>
           <Button type="submit" disabled={!usable || left.isReached} loading={create.isPending}>
             Start session
           </Button>
-        </Group>
+        </DialogButtons>
       </Stack>
     </form>
   )
@@ -149,11 +144,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
 function LeftNotice({ left: { isReached, text } }: { left: SessionsLeft }): ReactNode {
   if (text === null) return null
   if (!isReached) {
-    return (
-      <Text size="sm" c="dimmed">
-        {text}
-      </Text>
-    )
+    return <Hint>{text}</Hint>
   }
   return (
     <Alert

@@ -8,6 +8,7 @@ import {
 } from '../../ides/environments/language-version.ts'
 import { useRescan, useVersions } from '../api/queries.ts'
 import { useSettings } from '../settings/use-settings.ts'
+import { Hint } from '../shell/texts.ts'
 import { automaticLabel, hasProjectR, type VersionPlace } from './automatic-version.ts'
 import styles from './ide-option.module.css'
 import { KernelOffers } from './kernel-offers.tsx'
@@ -91,11 +92,7 @@ export function VersionChoice({ choice }: { choice: VersionsChoice }): ReactNode
   const python = choice.languages.find(({ language }) => language === 'python')
   const problem = rescan.error ?? choice.error
   if (choice.isLoading) {
-    return (
-      <Text size="sm" c="dimmed">
-        Searching for versions of Python and R… You need not wait for them.
-      </Text>
-    )
+    return <Hint>Searching for versions of Python and R… You need not wait for them.</Hint>
   }
   if (choice.languages.length === 0 && problem === null) return null
   return (
@@ -115,9 +112,7 @@ export function VersionChoice({ choice }: { choice: VersionsChoice }): ReactNode
           ) : (
             <div key={language}>
               <div className={styles['legend']}>{TITLES[language]}</div>
-              <Text size="sm" c="dimmed">
-                {note}
-              </Text>
+              <Hint>{note}</Hint>
             </div>
           ),
         )}
@@ -135,9 +130,7 @@ export function VersionChoice({ choice }: { choice: VersionsChoice }): ReactNode
         >
           Search for versions again
         </Button>
-        <Text size="sm" c="dimmed" role="status">
-          {rescan.isSuccess && 'Search finished.'}
-        </Text>
+        <Hint role="status">{rescan.isSuccess && 'Search finished.'}</Hint>
       </Group>
       {problem !== null && (
         <Text size="sm" c="var(--mantine-color-error)" role="alert">

@@ -1,4 +1,4 @@
-import { ActionIcon, Badge, Text } from '@mantine/core'
+import { Badge, Text } from '@mantine/core'
 import {
   IconAlertTriangle,
   IconChevronDown,
@@ -14,9 +14,11 @@ import type { NodeState } from '../../nodes/cluster-node.ts'
 import { formatMs } from '../format/format-time.ts'
 import { sessionCount } from '../home/bulk-words.ts'
 import { Ago } from '../shell/ago.tsx'
+import { IconButton } from '../shell/buttons.tsx'
 import { Cell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import { Sign, type SignLook } from '../shell/sign.tsx'
+import { FinePrint, RowName } from '../shell/texts.ts'
 import styles from './nodes.module.css'
 import { NodeButtons } from './node-buttons.tsx'
 import { NodeSessions } from './node-sessions.tsx'
@@ -58,13 +60,11 @@ export function NodeRow({
         data-opened={opened}
       >
         <td role="cell" className={`${card['wide']} ${styles['name']}`}>
-          <Text component="span" fw={600}>
-            {name}
-          </Text>
+          <RowName>{name}</RowName>
           {node.self && (
-            <Text component="span" size="xs" c="dimmed" className={styles['self']}>
+            <FinePrint component="span" className={styles['self']}>
               this node
-            </Text>
+            </FinePrint>
           )}
         </td>
         <td role="cell" className={`${card['wide']} ${styles['state']}`}>
@@ -76,10 +76,7 @@ export function NodeRow({
         <Cell label="Sessions" className={styles['cell']}>
           <span className={styles['count']}>
             {node.sessions}
-            <ActionIcon
-              variant="subtle"
-              color="gray"
-              c="var(--mantine-color-text)"
+            <IconButton
               aria-label={`${sessionCount(node.sessions)} of ${name}`}
               aria-expanded={opened}
               aria-controls={id}
@@ -87,7 +84,7 @@ export function NodeRow({
               onClick={() => setOpened(!opened)}
             >
               {opened ? <IconChevronDown size={18} /> : <IconChevronRight size={18} />}
-            </ActionIcon>
+            </IconButton>
           </span>
         </Cell>
         <Cell label="Load" className={styles['cell']}>
@@ -143,9 +140,7 @@ function DatabaseLink({ node: { databaseMs, listening } }: { node: NodeView }): 
     <>
       {databaseMs === null ? <Unknown /> : formatMs(databaseMs)}
       {listening === true && (
-        <Text size="xs" c="dimmed" title="The database notifies the node of every change">
-          live updates
-        </Text>
+        <FinePrint title="The database notifies the node of every change">live updates</FinePrint>
       )}
       {listening === false && (
         <span
@@ -183,9 +178,7 @@ function Version({ version }: { version: string }): ReactNode {
   return (
     <div title={version}>
       {number}
-      <Text size="xs" c="dimmed">
-        {commit}
-      </Text>
+      <FinePrint>{commit}</FinePrint>
     </div>
   )
 }

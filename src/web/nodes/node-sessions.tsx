@@ -1,4 +1,4 @@
-import { Button, Skeleton, Text } from '@mantine/core'
+import { Skeleton, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import { isFinal } from '../../sessions/session.ts'
 import { formatPercent } from '../format/format-usage.ts'
@@ -6,9 +6,11 @@ import { isComputing } from '../home/bulk-action.ts'
 import { StateSign } from '../home/state-sign.tsx'
 import { ideTitle } from '../ides/ide-title.ts'
 import { Ago } from '../shell/ago.tsx'
+import { TinyButton } from '../shell/buttons.tsx'
 import { Cell } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import { LoadProblem } from '../shell/load-problem.tsx'
+import { Hint } from '../shell/texts.ts'
 import styles from './nodes.module.css'
 import type { NodeSessionView } from './node-view.ts'
 import { StopDialog } from './stop-dialog.tsx'
@@ -26,11 +28,7 @@ export function NodeSessions({ name, now }: { name: string; now: number }): Reac
     )
   }
   if (sessions.length === 0) {
-    return (
-      <Text size="sm" c="dimmed">
-        No sessions.
-      </Text>
-    )
+    return <Hint>No sessions.</Hint>
   }
   return <SessionsTable name={name} sessions={sessions} now={now} />
 }
@@ -71,13 +69,7 @@ function SessionRow({
   return (
     <tr role="row" className={`${card['row']} ${styles['session']}`}>
       <Cell label="User">{user}</Cell>
-      <Cell label="Session">
-        {called ?? (
-          <Text component="span" size="sm" c="dimmed">
-            unnamed
-          </Text>
-        )}
-      </Cell>
+      <Cell label="Session">{called ?? <Hint component="span">unnamed</Hint>}</Cell>
       <Cell label="IDE">{ideTitle({ ide })}</Cell>
       <Cell label="State">
         <StateSign state={state} />
@@ -87,14 +79,12 @@ function SessionRow({
         <Ago time={createdAt} now={now} />
       </Cell>
       <Cell label="Actions">
-        <Button
-          size="compact-sm"
-          variant="default"
+        <TinyButton
           onClick={() => setAsking(true)}
           aria-label={`Stop the session ${called ?? ideTitle({ ide })} of ${user}`}
         >
           Stop…
-        </Button>
+        </TinyButton>
         <StopDialog
           session={session}
           node={node}

@@ -1,6 +1,7 @@
-import { Button, Group, Text, TextInput } from '@mantine/core'
+import { Button, Group, TextInput } from '@mantine/core'
 import { IconArrowBarToDown, IconDownload, IconTextWrap } from '@tabler/icons-react'
 import { useState, type ReactNode } from 'react'
+import { Hint } from '../shell/texts.ts'
 import type { OutputSize } from './output-line.ts'
 import { askedLine, sizeWords } from './output-words.ts'
 import styles from './output.module.css'
@@ -27,9 +28,7 @@ export function OutputTools({
   const [line, setLine] = useState('')
   return (
     <Group gap={6} className={styles['tools']}>
-      <Text size="sm" c="dimmed" className={styles['size']}>
-        {sizeWords(size)}
-      </Text>
+      <Hint className={styles['size']}>{sizeWords(size)}</Hint>
       <form
         onSubmit={(event) => {
           event.preventDefault()

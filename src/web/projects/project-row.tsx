@@ -1,4 +1,4 @@
-import { ActionIcon, Badge, Button, Menu, Text } from '@mantine/core'
+import { Badge, Button, Menu } from '@mantine/core'
 import {
   IconBrandGit,
   IconBrandVscode,
@@ -17,6 +17,8 @@ import type { SessionView } from '../api/session-view.ts'
 import { ideTitle } from '../ides/ide-title.ts'
 import { useOpenIn } from '../settings/use-open-in.ts'
 import { Ago } from '../shell/ago.tsx'
+import { IconButton, SmallButton } from '../shell/buttons.tsx'
+import { Hint, RowName } from '../shell/texts.ts'
 import { KIND_WORDS } from './project-words.ts'
 import styles from './projects.module.css'
 
@@ -53,9 +55,7 @@ export function ProjectRow({
     <li className={styles['project']}>
       <Picture size={22} stroke={1.6} aria-hidden className={styles['icon']} />
       <div className={styles['what']}>
-        <Text component="span" fw={600}>
-          {name}
-        </Text>
+        <RowName>{name}</RowName>
         {branch !== null && (
           <Badge
             variant="outline"
@@ -70,18 +70,16 @@ export function ProjectRow({
             {branch}
           </Badge>
         )}
-        <Text size="sm" c="dimmed" title={project.path}>
-          {shown}
-        </Text>
+        <Hint title={project.path}>{shown}</Hint>
       </div>
-      <Text size="sm" c="dimmed" className={styles['used']}>
+      <Hint className={styles['used']}>
         {KIND_WORDS[kind]}
         {lastUsedAt !== null && (
           <>
             , <Ago time={lastUsedAt} now={now} />
           </>
         )}
-      </Text>
+      </Hint>
       <div className={styles['open']}>
         <OpenButtons name={name} ides={ides} running={running} onOpen={onOpen} />
       </div>
@@ -119,27 +117,18 @@ function OpenButtons({
   if (first === undefined) return null
   return (
     <>
-      <Button
-        size="compact-md"
-        fz="sm"
-        variant="default"
+      <SmallButton
         onClick={() => onOpen(first)}
         aria-label={`Open in ${IDE_TITLES[first]}: ${name}`}
       >
         Open in {IDE_TITLES[first]}
-      </Button>
+      </SmallButton>
       {others.length > 0 && (
         <Menu position="bottom-end">
           <Menu.Target>
-            <ActionIcon
-              variant="subtle"
-              color="gray"
-              c="var(--mantine-color-text)"
-              aria-label={`Open ${name} in another IDE`}
-              title="Open in another IDE"
-            >
+            <IconButton aria-label={`Open ${name} in another IDE`} title="Open in another IDE">
               <IconChevronDown size={18} />
-            </ActionIcon>
+            </IconButton>
           </Menu.Target>
           <Menu.Dropdown>
             {others.map((ide) => (

@@ -13,6 +13,7 @@ import { useSettings } from '../settings/use-settings.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { PendingNote } from '../shell/pending-note.tsx'
 import { showProblem } from '../shell/show-problem.ts'
+import { Hint } from '../shell/texts.ts'
 import { ProjectRow } from './project-row.tsx'
 import { idesFor } from './project-words.ts'
 import styles from './projects.module.css'
@@ -49,11 +50,7 @@ function Found({ list: { items, complete } }: { list: ProjectList }): ReactNode 
           or JupyterLab appear here.
         </Text>
       )}
-      {!complete && (
-        <Text c="dimmed" size="sm">
-          Your home folder does not respond, so this list may be incomplete.
-        </Text>
-      )}
+      {!complete && <Hint>Your home folder does not respond, so this list may be incomplete.</Hint>}
       {items.length > FEW && !all && (
         <Button variant="subtle" size="compact-md" fz="sm" mt="xs" onClick={() => setAll(true)}>
           Show all {items.length} projects

@@ -16,6 +16,7 @@ import { allowedIdes } from '../new-session/allowed-ides.ts'
 import { useOpenIn } from '../settings/use-open-in.ts'
 import { Ago } from '../shell/ago.tsx'
 import { showProblem } from '../shell/show-problem.ts'
+import { Hint } from '../shell/texts.ts'
 import { folderOf, homeOf, JUPYTERS, notebookPage } from './notebook-place.ts'
 import styles from './projects.module.css'
 import { useProjects } from './use-projects.ts'
@@ -90,9 +91,9 @@ function Row({ notebook, shown }: RowProps): ReactNode {
         <Text fw={600} title={path} style={{ overflowWrap: 'anywhere' }}>
           {shown}
         </Text>
-        <Text size="sm" c="dimmed">
+        <Hint>
           Kept <Ago time={keptAt} now={now} />.{missing && ' The notebook was moved or deleted.'}
-        </Text>
+        </Hint>
       </div>
       <div className={styles['open']}>
         {!missing && <OpenButton notebook={notebook} shown={shown} />}

@@ -7,6 +7,7 @@ import type { SessionView } from '../api/session-view.ts'
 import { formatMoment } from '../format/format-moment.ts'
 import { labelOf } from '../ides/ide-title.ts'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { FinePrint } from '../shell/texts.ts'
 import styles from './resources.module.css'
 
 /** Says when a maintenance ends a session or job; empty if none is announced. */
@@ -47,9 +48,7 @@ export function SessionMaintenance({
   return (
     <>
       <MaintenanceNote work={session} now={now} />
-      <Text size="xs" c="dimmed" mt={4}>
-        {text}
-      </Text>
+      <FinePrint mt={4}>{text}</FinePrint>
       {maintenance?.canMove && (
         <Button
           size="compact-xs"

@@ -1,7 +1,8 @@
-import { NativeSelect, Text, TextInput } from '@mantine/core'
+import { NativeSelect, TextInput } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { formatProfile } from '../format/format-profile.ts'
 import { supplyWords } from '../gpus/gpu-words.ts'
+import { Hint } from '../shell/texts.ts'
 import { ClusterWarning } from './cluster-warning.tsx'
 import { CUSTOM, type FieldView, NO_CHOICE, type ResourceField } from './resource-draft.ts'
 import styles from './resources.module.css'
@@ -72,9 +73,9 @@ function FreeGpus({ choice: { view, wanted } }: { choice: ResourceChoice }): Rea
     fields.some(({ field }) => field === 'gpus') || profiles.some(({ options }) => options?.gpus)
   if (cluster?.nodeGpus === undefined || !hasChoice) return null
   return (
-    <Text role="status" size="sm" c="dimmed" className={styles['warning'] ?? ''}>
+    <Hint role="status" className={styles['warning'] ?? ''}>
       {supplyWords(cluster.nodeGpus, profile?.options?.gpus ?? wanted.options?.gpus ?? 0)}
-    </Text>
+    </Hint>
   )
 }
 

@@ -1,4 +1,4 @@
-import { Button, Checkbox, Group, Modal, Stack, TextInput } from '@mantine/core'
+import { Button, Checkbox, Modal, Stack, TextInput } from '@mantine/core'
 import { useState, type FormEvent, type ReactNode } from 'react'
 import { DEFAULT_ID } from '../../ides/environments/language-version.ts'
 import { nameProblem } from '../home/name-problem.ts'
@@ -8,6 +8,7 @@ import { JOB_FIELDS } from '../jobs/new/job-draft.ts'
 import { problemsByField } from '../jobs/new/problems-by-field.ts'
 import { useJobChoices } from '../jobs/new/use-job-choices.ts'
 import { useJobForm } from '../jobs/new/use-job-form.ts'
+import { DialogButtons } from '../shell/buttons.tsx'
 import { choiceOf, cronOf } from './cron-choice.ts'
 import { readCron } from './cron-reading.ts'
 import type { ScheduleView } from './schedule-view.ts'
@@ -106,14 +107,11 @@ function EditForm({
         {reported.rest !== null && (
           <Problem title="The schedule could not be changed">{reported.rest}</Problem>
         )}
-        <Group justify="flex-end" className={styles['buttons']}>
-          <Button variant="default" onClick={onClose}>
-            Cancel
-          </Button>
+        <DialogButtons onCancel={onClose} className={styles['buttons']}>
           <Button type="submit" loading={change.isPending}>
             Save
           </Button>
-        </Group>
+        </DialogButtons>
       </Stack>
     </form>
   )

@@ -11,6 +11,7 @@ import rows from '../list/rows.module.css'
 import { Ago } from '../shell/ago.tsx'
 import { Cell } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
+import { FinePrint, RowName } from '../shell/texts.ts'
 import { cronWords, ownTimeZone } from './cron-reading.ts'
 import { ScheduleActions } from './schedule-actions.tsx'
 import type { ScheduleView } from './schedule-view.ts'
@@ -36,12 +37,10 @@ export function ScheduleRow({
         <div className={rows['whatInner']}>
           <KindIcon kind={request.kind} />
           <div className={rows['whatText']}>
-            <Text fw={600} component="span" lineClamp={2}>
-              {name}
-            </Text>
-            <Text size="xs" c="dimmed" lineClamp={2} title={whatOf(request)}>
+            <RowName lineClamp={2}>{name}</RowName>
+            <FinePrint lineClamp={2} title={whatOf(request)}>
               {whatOf(request)}
-            </Text>
+            </FinePrint>
             {python != null && <PathNote title="Python" path={python} />}
             {request.r !== null && <PathNote title="R" path={request.r} />}
           </div>
@@ -49,9 +48,7 @@ export function ScheduleRow({
       </td>
       <Cell className={rows['when']} label="When">
         {cronWords(cron)}
-        <Text size="xs" c="dimmed">
-          {timeZone === ownTimeZone() ? '' : timeZone}
-        </Text>
+        <FinePrint>{timeZone === ownTimeZone() ? '' : timeZone}</FinePrint>
       </Cell>
       <Cell className={rows['when']} label="Next run">
         <NextRun schedule={schedule} now={now} />
@@ -90,9 +87,7 @@ function NextRun({
   return (
     <>
       <time dateTime={nextAt}>{formatMoment(time, now)}</time>
-      <Text size="xs" c="dimmed">
-        {left <= 0 ? 'now' : `in ${formatLeft(left)}`}
-      </Text>
+      <FinePrint>{left <= 0 ? 'now' : `in ${formatLeft(left)}`}</FinePrint>
     </>
   )
 }

@@ -2,6 +2,8 @@ import { NativeSelect, Select, Stack, Text, TextInput } from '@mantine/core'
 import { useMemo, type ReactNode } from 'react'
 import { formatMoment } from '../format/format-moment.ts'
 import { useNow } from '../live/use-now.ts'
+import { ValueSelect } from '../shell/value-select.tsx'
+import { Hint } from '../shell/texts.ts'
 import { cronOf, PRESETS, type CronChoice, type CronPreset } from './cron-choice.ts'
 import { ownTimeZone, readCron } from './cron-reading.ts'
 import styles from './schedules.module.css'
@@ -40,21 +42,18 @@ export function TimingFields({
   return (
     <Stack gap="md">
       <div className={styles['when']}>
-        <NativeSelect
+        <ValueSelect
           label="How often"
           data={PRESETS.map((value) => ({ value, label: PRESET_TITLES[value] }))}
           value={choice.preset}
-          onChange={({ currentTarget: { value } }) => {
-            const preset = PRESETS.find((each) => each === value) ?? 'custom'
-            choose({ preset, cron: cronOf(choice) || choice.cron })
-          }}
+          onChange={(preset) => choose({ preset, cron: cronOf(choice) || choice.cron })}
         />
         {choice.preset === 'weekly' && (
-          <NativeSelect
+          <ValueSelect
             label="On"
-            data={WEEKDAYS.map((label, day) => ({ value: String(day), label }))}
-            value={String(choice.weekday)}
-            onChange={({ currentTarget: { value } }) => choose({ weekday: Number(value) })}
+            data={WEEKDAYS.map((label, day) => ({ value: day, label }))}
+            value={choice.weekday}
+            onChange={(value) => choose({ weekday: value })}
           />
         )}
         {choice.preset === 'monthly' && (
@@ -113,27 +112,23 @@ export function TimingFields({
       </div>
       <Reading cron={cronOf(choice)} timeZone={timeZone} />
       <div className={styles['when']}>
-        <NativeSelect
+        <ValueSelect
           label="If the servers were down at that time"
           data={[
             { value: 'skip', label: 'Skip that run' },
             { value: 'once', label: 'Run once when they are back' },
           ]}
           value={missed}
-          onChange={({ currentTarget: { value } }) =>
-            onChange({ missed: value === 'once' ? 'once' : 'skip' })
-          }
+          onChange={(value) => onChange({ missed: value })}
         />
-        <NativeSelect
+        <ValueSelect
           label="If the previous run is still going"
           data={[
             { value: 'skip', label: 'Skip that run' },
             { value: 'allow', label: 'Run both in parallel' },
           ]}
           value={overlap}
-          onChange={({ currentTarget: { value } }) =>
-            onChange({ overlap: value === 'allow' ? 'allow' : 'skip' })
-          }
+          onChange={(value) => onChange({ overlap: value })}
         />
       </div>
     </Stack>
@@ -158,9 +153,7 @@ function Reading({ cron, timeZone }: { cron: string; timeZone: string }): ReactN
           <Text size="sm" fw={600}>
             {words}
           </Text>
-          <Text size="sm" c="dimmed">
-            {timeZone === ownTimeZone() ? 'Next runs' : 'Next runs in your time zone'}
-          </Text>
+          <Hint>{timeZone === ownTimeZone() ? 'Next runs' : 'Next runs in your time zone'}</Hint>
           <ol className={styles['next']}>
             {next.map((time) => (
               <li key={time.getTime()}>{formatMoment(time.getTime(), now)}</li>

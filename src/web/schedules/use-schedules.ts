@@ -5,12 +5,11 @@ import {
   type UseMutationResult,
   type UseQueryResult,
 } from '@tanstack/react-query'
-import { useState } from 'react'
 import { useLocation } from 'wouter'
 import type { JobView } from '../api/job-view.ts'
-import { RequestKeys } from '../api/request-keys.ts'
 import { useServices } from '../api/services.tsx'
 import type { Items } from '../api/session-view.ts'
+import { usePostOnce } from '../api/use-read.ts'
 import type { JobBody, JobChanges } from '../jobs/new/job-draft.ts'
 import { showProblem } from '../shell/show-problem.ts'
 import type { ScheduleRules, ScheduleView } from './schedule-view.ts'
@@ -42,15 +41,12 @@ export function useSchedules(): UseQueryResult<readonly ScheduleView[]> {
 export function useCreateSchedule(
   onDone: () => void,
 ): UseMutationResult<ScheduleView, Error, ScheduleBody> {
-  const { api } = useServices()
   const read = useRead()
   const [, navigate] = useLocation()
-  const [keys] = useState(() => new RequestKeys())
+  const post = usePostOnce<ScheduleView>()
   return useMutation({
-    mutationFn: (body: ScheduleBody) =>
-      api.request<ScheduleView>('POST', '/schedules', { body, idempotencyKey: keys.of(body) }),
+    mutationFn: (body: ScheduleBody) => post('/schedules', body),
     onSuccess: async () => {
-      keys.done()
       await read()
       onDone()
       navigate('/schedules')
@@ -93,15 +89,13 @@ export function useDeleteSchedule(
 
 /** Starts a job of a schedule now, and opens its page. */
 export function useRunSchedule(): UseMutationResult<JobView, Error, ScheduleView> {
-  const { api, jobs } = useServices()
+  const { jobs } = useServices()
   const read = useRead()
   const [, navigate] = useLocation()
-  const [keys] = useState(() => new RequestKeys())
+  const post = usePostOnce<JobView>()
   return useMutation({
-    mutationFn: ({ id }: ScheduleView) =>
-      api.request<JobView>('POST', `/schedules/${id}/run`, { idempotencyKey: keys.of(id) }),
+    mutationFn: ({ id }: ScheduleView) => post(`/schedules/${id}/run`),
     onSuccess: async (job) => {
-      keys.done()
       await jobs.apply(job)
       void read()
       navigate(`/jobs/${job.id}`)

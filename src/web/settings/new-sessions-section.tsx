@@ -1,4 +1,3 @@
-import { NativeSelect } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { Language } from '../../ides/environments/language-version.ts'
@@ -6,6 +5,7 @@ import { useVersions } from '../api/queries.ts'
 import { ideTitle } from '../ides/ide-title.ts'
 import { automaticLabel } from '../new-session/automatic-version.ts'
 import { versionOption } from '../new-session/offered-versions.ts'
+import { ValueSelect } from '../shell/value-select.tsx'
 import { Section } from './section.tsx'
 import { useSettings } from './use-settings.ts'
 
@@ -21,16 +21,14 @@ export function NewSessionsSection(): ReactNode {
   const versions = useVersions().data ?? []
   return (
     <Section title="New sessions">
-      <NativeSelect
+      <ValueSelect
         label="IDE"
         data={[
-          { value: '', label: 'Last chosen' },
+          { value: null, label: 'Last chosen' },
           ...IDE_NAMES.map((ide) => ({ value: ide, label: ideTitle({ ide }) })),
         ]}
-        value={settings.ide ?? ''}
-        onChange={({ currentTarget: { value } }) =>
-          change({ ide: IDE_NAMES.find((each) => each === value) ?? null })
-        }
+        value={settings.ide}
+        onChange={(value) => change({ ide: value })}
       />
       {LANGUAGES.map(({ language, title }) => {
         const found = versions.filter((version) => version.language === language)
@@ -40,7 +38,7 @@ export function NewSessionsSection(): ReactNode {
             ? [{ value: chosen, label: `${chosen} (not found)` }]
             : []
         return (
-          <NativeSelect
+          <ValueSelect
             key={language}
             label={title}
             description={found.length === 0 ? `No ${title} was found on the server.` : undefined}
@@ -51,9 +49,7 @@ export function NewSessionsSection(): ReactNode {
               ...gone,
             ]}
             value={chosen ?? LAST}
-            onChange={({ currentTarget: { value } }) =>
-              change({ [language]: value === LAST ? null : value })
-            }
+            onChange={(value) => change({ [language]: value === LAST ? null : value })}
           />
         )
       })}

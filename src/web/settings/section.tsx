@@ -1,14 +1,13 @@
-import { Paper, Stack, Title } from '@mantine/core'
+import { Paper, Stack } from '@mantine/core'
 import { useId, type ReactNode } from 'react'
+import { SectionTitle } from '../shell/texts.ts'
 
 export function Section({ title, children }: { title: string; children: ReactNode }): ReactNode {
   const id = useId()
   return (
     <Paper component="section" withBorder radius="lg" p="lg" aria-labelledby={id}>
       <Stack gap="md">
-        <Title order={2} size="h4" id={id}>
-          {title}
-        </Title>
+        <SectionTitle id={id}>{title}</SectionTitle>
         {children}
       </Stack>
     </Paper>

@@ -1,5 +1,5 @@
-import { Text } from '@mantine/core'
 import { useId, type ReactNode } from 'react'
+import { Hint, RowName } from '../shell/texts.ts'
 import styles from './settings.module.css'
 
 export function SwitchSetting({
@@ -24,12 +24,12 @@ export function SwitchSetting({
         aria-describedby={id}
       />
       <span>
-        <Text component="span" size="sm" fw={600} display="block">
+        <RowName size="sm" display="block">
           {label}
-        </Text>
-        <Text component="span" size="sm" c="dimmed" id={id}>
+        </RowName>
+        <Hint component="span" id={id}>
           {description}
-        </Text>
+        </Hint>
       </span>
     </label>
   )

@@ -22,6 +22,11 @@ export function Cell({
   )
 }
 
+/** A cell for a number or a time, which does not wrap. */
+export function FigureCell(props: { label: string; children: ReactNode }): ReactNode {
+  return <Cell {...props} className={styles['figure']} />
+}
+
 /** A placeholder for an unknown value. */
 export function Unknown(): ReactNode {
   return (

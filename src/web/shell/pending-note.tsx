@@ -1,6 +1,7 @@
-import { Group, Loader, Text } from '@mantine/core'
+import { Group, Loader } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { isPendingError } from '../api/api.ts'
+import { Hint } from './texts.ts'
 
 /** Says what the server is starting for a query that is being retried. `reason` is the query's last failure. */
 export function PendingNote({ reason }: { reason: Error | null | undefined }): ReactNode {
@@ -8,9 +9,7 @@ export function PendingNote({ reason }: { reason: Error | null | undefined }): R
   return (
     <Group gap="xs" my="xs" wrap="nowrap" role="status">
       <Loader size="xs" aria-hidden />
-      <Text size="sm" c="dimmed">
-        {reason.message}
-      </Text>
+      <Hint>{reason.message}</Hint>
     </Group>
   )
 }

@@ -1,5 +1,6 @@
-import { Button, Group, Modal, Stack } from '@mantine/core'
+import { Button, Modal, Stack } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { DialogButtons } from './buttons.tsx'
 import { Problem } from './load-problem.tsx'
 
 export interface DialogProps {
@@ -13,7 +14,7 @@ export function QuestionDialog({
   children,
   button,
   dangerous = false,
-  pending,
+  pending = false,
   error = null,
   problem,
   opened,
@@ -25,7 +26,7 @@ export function QuestionDialog({
   children: ReactNode
   button: string
   dangerous?: boolean
-  pending: boolean
+  pending?: boolean
   error?: Error | null
   /** The title of the error message. */
   problem?: string
@@ -43,14 +44,11 @@ export function QuestionDialog({
       <Stack gap="md">
         {children}
         {error !== null && <Problem title={problem}>{error.message}</Problem>}
-        <Group justify="flex-end">
-          <Button variant="default" onClick={onClose} data-autofocus>
-            Cancel
-          </Button>
+        <DialogButtons onCancel={onClose} isQuestion>
           <Button {...(dangerous && { color: 'red.9' })} loading={pending} onClick={onConfirm}>
             {button}
           </Button>
-        </Group>
+        </DialogButtons>
       </Stack>
     </Modal>
   )

@@ -1,4 +1,4 @@
-import { Button, Skeleton, Text } from '@mantine/core'
+import { Skeleton } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
 import { type ReactNode, useEffect, useState } from 'react'
 import { useLocation, Link } from 'wouter'
@@ -13,8 +13,10 @@ import { AccessEndWarning } from '../schedules/access-end-warning.tsx'
 import { SiteLogo } from '../site/site-logo.tsx'
 import { TermsGate } from '../site/terms.tsx'
 import { useSite } from '../site/use-site.ts'
+import { TinyButton } from './buttons.tsx'
 import { ErrorBoundary } from './error-boundary.tsx'
 import styles from './shell.module.css'
+import { Hint } from './texts.ts'
 import { UserMenu } from './user-menu.tsx'
 
 /** The frame around all pages for signed-in users, which receives the server's events. */
@@ -64,11 +66,7 @@ function ConnectionBanner({ lost, onRetry }: { lost: boolean; onRetry: () => voi
         {lost && 'The server cannot be reached. Reconnecting… Open sessions may still work.'}
         {back && 'Connected again. Everything is up to date.'}
       </span>
-      {lost && (
-        <Button size="compact-sm" variant="default" onClick={onRetry}>
-          Retry now
-        </Button>
-      )}
+      {lost && <TinyButton onClick={onRetry}>Retry now</TinyButton>}
     </div>
   )
 }
@@ -86,9 +84,9 @@ function Header({ me, onShortcuts }: { me: Me | undefined; onShortcuts: () => vo
         {me === undefined ? (
           <Skeleton height={16} width={90} aria-hidden />
         ) : (
-          <Text size="sm" c="dimmed" className={styles['host']} title={`Server ${me.host}`}>
+          <Hint className={styles['host']} title={`Server ${me.host}`}>
             {me.host}
-          </Text>
+          </Hint>
         )}
         {me !== undefined && <UserMenu me={me} onShortcuts={onShortcuts} />}
       </div>

@@ -1,4 +1,4 @@
-import { Anchor, Button, Checkbox, Group, List, Skeleton, Stack, Text, Title } from '@mantine/core'
+import { Anchor, Button, Checkbox, Group, List, Skeleton, Stack, Text } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
 import { Link } from 'wouter'
 import { HOST_SUFFIX, hostLabelAmong, serverSuffixOf } from '../../ides/ssh/host-name.ts'
@@ -10,6 +10,7 @@ import { labelOf } from '../ides/ide-title.ts'
 import { CommandLine } from '../shell/command-line.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { PageTitle, usePageHeading } from '../shell/page.tsx'
+import { SectionTitle } from '../shell/texts.ts'
 
 const TITLE = 'Connect from your computer'
 
@@ -42,9 +43,7 @@ function Steps({ session }: { session: SessionView }): ReactNode {
         Your own editor, terminal and rsync can work in the session <b>{labelOf(session)}</b>. Your
         computer needs OpenSSH, and Node 20 or newer.
       </Text>
-      <Title order={2} size="h4">
-        Once on each computer
-      </Title>
+      <SectionTitle>Once on each computer</SectionTitle>
       <List type="ordered" spacing="sm">
         <List.Item>
           <Anchor href="/api/v1/client" download underline="always">
@@ -61,9 +60,7 @@ function Steps({ session }: { session: SessionView }): ReactNode {
           <CommandLine command="node atelier.js ssh-config" />
         </List.Item>
       </List>
-      <Title order={2} size="h4">
-        Connect
-      </Title>
+      <SectionTitle>Connect</SectionTitle>
       <Checkbox
         label="My computer is also signed in to another Atelier server"
         checked={isFurther}

@@ -1,11 +1,11 @@
-import { Alert, Button, Group, Stack, Text, Title } from '@mantine/core'
-import { IconAlertTriangle } from '@tabler/icons-react'
+import { Button, Group, Stack, Text, Title } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import { useMe } from '../api/queries.ts'
 import type { Me, SessionView } from '../api/session-view.ts'
 import { clusterWords } from '../resources/outlook-words.ts'
 import { CopyButton } from '../shell/copy-button.tsx'
+import { Problem } from '../shell/load-problem.tsx'
 import { StartAgainButton } from './ended-view.tsx'
 import { LogText } from './log-text.tsx'
 
@@ -14,9 +14,9 @@ export function FailedView({ session, log }: { session: SessionView; log: string
   const me = useMe()
   return (
     <Stack gap="lg">
-      <Alert color="var(--atelier-bad)" icon={<IconAlertTriangle />} title="The session failed">
+      <Problem title="The session failed">
         {session.reason ?? 'The IDE ended without an error message.'}
-      </Alert>
+      </Problem>
       <div>
         <Title order={2} size="h5" mb={6}>
           Last lines of the log

@@ -1,6 +1,7 @@
-import { Button, Text } from '@mantine/core'
+import { Button } from '@mantine/core'
 import { IconArrowDown } from '@tabler/icons-react'
 import { memo, useLayoutEffect, useRef, useState, type ReactNode } from 'react'
+import { Hint } from '../shell/texts.ts'
 import { outputAsText, type OutputBlock, type OutputText } from './output-text.ts'
 import styles from './start.module.css'
 
@@ -36,11 +37,7 @@ export function OutputView({ output, label }: { output: OutputText; label: strin
         tabIndex={0}
         onScroll={onScroll}
       >
-        {empty && (
-          <Text component="span" size="sm" c="dimmed">
-            No output yet.
-          </Text>
-        )}
+        {empty && <Hint component="span">No output yet.</Hint>}
         {output.blocks.map((block) => (
           <Block key={block.key} block={block} />
         ))}

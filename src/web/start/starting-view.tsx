@@ -9,6 +9,7 @@ import { nodeNotice } from '../home/node-notice.ts'
 import { ideTitle } from '../ides/ide-title.ts'
 import { useNow } from '../live/use-now.ts'
 import { waitWords } from '../resources/outlook-words.ts'
+import { Hint } from '../shell/texts.ts'
 import type { OutputText } from './output-text.ts'
 import { OutputView } from './output-view.tsx'
 import { type StartStep, startSteps } from './start-steps.ts'
@@ -51,16 +52,16 @@ export function StartingView({
         </Text>
       </Text>
       {waits !== null && (
-        <Text size="sm" c="dimmed">
+        <Hint>
           You can leave this page. The session starts when it is its turn, and your list of sessions
           shows when it is ready.
-        </Text>
+        </Hint>
       )}
       {waits === null && elapsed > SLOW_AFTER_MS && (
-        <Text size="sm" c="dimmed">
+        <Hint>
           This takes longer than usual. You can leave this page. The session continues to start, and
           your list of sessions shows when it is ready.
-        </Text>
+        </Hint>
       )}
       <OutputView output={output} label={`Output of ${title}`} />
       <Group>

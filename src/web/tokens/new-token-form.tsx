@@ -1,13 +1,13 @@
-import { Button, Group, NativeSelect, Stack, Text, TextInput } from '@mantine/core'
+import { Button, Stack, Text, TextInput } from '@mantine/core'
 import { useState, type FormEvent, type ReactNode } from 'react'
 import type { Scope } from '../../auth/api-token.ts'
+import { DialogButtons } from '../shell/buttons.tsx'
+import { ValueSelect } from '../shell/value-select.tsx'
 import { ScopeChoice } from './scope-choice.tsx'
 import type { CreatedToken } from './token-view.ts'
 import { LIFETIMES } from './token-words.ts'
 import { useCreateToken } from './use-tokens.ts'
 import { Problem } from '../shell/load-problem.tsx'
-
-const NEVER = 'never'
 
 /** The form for a new token: name, scopes and lifetime. */
 export function NewTokenForm({
@@ -48,16 +48,11 @@ export function NewTokenForm({
           onChange={(event) => setName(event.currentTarget.value)}
         />
         <ScopeChoice scopes={scopes} onChange={setScopes} problem={scopeProblem} />
-        <NativeSelect
+        <ValueSelect
           label="Expires after"
-          data={LIFETIMES.map(({ days: each, label }) => ({
-            value: each === null ? NEVER : String(each),
-            label,
-          }))}
-          value={days === null ? NEVER : String(days)}
-          onChange={({ currentTarget: { value } }) =>
-            setDays(value === NEVER ? null : Number(value))
-          }
+          data={LIFETIMES.map(({ days: each, label }) => ({ value: each, label }))}
+          value={days}
+          onChange={setDays}
         />
         {days === null && (
           <Text size="sm" c="var(--atelier-warn)">
@@ -68,14 +63,11 @@ export function NewTokenForm({
         {create.error !== null && (
           <Problem title="The token could not be created">{create.error.message}</Problem>
         )}
-        <Group justify="flex-end">
-          <Button variant="default" onClick={onCancel}>
-            Cancel
-          </Button>
+        <DialogButtons onCancel={onCancel}>
           <Button type="submit" loading={create.isPending}>
             Create token
           </Button>
-        </Group>
+        </DialogButtons>
       </Stack>
     </form>
   )

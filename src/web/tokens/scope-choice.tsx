@@ -2,6 +2,7 @@ import { Text } from '@mantine/core'
 import { useId, type ReactNode } from 'react'
 import type { Scope } from '../../auth/api-token.ts'
 import formStyles from '../settings/settings.module.css'
+import { Hint, RowName } from '../shell/texts.ts'
 import { SCOPE_WORDS } from './token-words.ts'
 import styles from './tokens.module.css'
 
@@ -37,12 +38,12 @@ export function ScopeChoice({
             }
           />
           <span>
-            <Text component="span" size="sm" fw={600} display="block">
+            <RowName size="sm" display="block">
               {title}
-            </Text>
-            <Text component="span" size="sm" c="dimmed" id={`${id}-${scope}`}>
+            </RowName>
+            <Hint component="span" id={`${id}-${scope}`}>
               {allows}
-            </Text>
+            </Hint>
           </span>
         </label>
       ))}

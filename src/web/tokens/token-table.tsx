@@ -7,6 +7,7 @@ import { Ago } from '../shell/ago.tsx'
 import { Cell } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
+import { RowName } from '../shell/texts.ts'
 import type { TokenView } from './token-view.ts'
 import { expiryOf, SCOPE_WORDS } from './token-words.ts'
 import styles from './tokens.module.css'
@@ -33,9 +34,7 @@ export function TokenTable({
         {tokens.map((token) => (
           <tr role="row" key={token.id} className={card['row']} aria-label={token.name}>
             <td role="cell" className={card['wide']}>
-              <Text component="span" fw={600}>
-                {token.name}
-              </Text>
+              <RowName>{token.name}</RowName>
             </td>
             <Cell label="Permissions">
               <Scopes token={token} />

@@ -1,10 +1,8 @@
-import { NativeSelect, Text } from '@mantine/core'
 import { IconX } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import type { UsageJson } from '../../api/admin/usage-json.ts'
 import { USAGE_KEYS, usagePeriod } from '../../database/history/usage-report.ts'
 import { AdminHead } from '../admin/admin-head.tsx'
-import admin from '../admin/admin.module.css'
 import { AdministratorsOnly } from '../admin/administrators-only.tsx'
 import { useRead } from '../api/use-read.ts'
 import history from '../history/history.module.css'
@@ -14,6 +12,8 @@ import { useAddressFilter } from '../list/use-address-filter.ts'
 import { useNow } from '../live/use-now.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
+import { ValueSelect } from '../shell/value-select.tsx'
+import { EmptyNote, Hint } from '../shell/texts.ts'
 import {
   formatMonth,
   offeredMonths,
@@ -67,11 +67,7 @@ function Usage(): ReactNode {
       </div>
       <LoadProblem title="The usage could not be loaded" error={error} onRetry={refetch} />
       {data === undefined && error === null && <ListLoading what="usage" />}
-      {data?.items.length === 0 && (
-        <Text c="dimmed" className={admin['empty'] ?? ''}>
-          No session or job ran in this period.
-        </Text>
-      )}
+      {data?.items.length === 0 && <EmptyNote>No session or job ran in this period.</EmptyNote>}
       {data !== undefined && data.items.length > 0 && (
         <UsageTable
           report={data}
@@ -84,12 +80,12 @@ function Usage(): ReactNode {
           }}
         />
       )}
-      <Text c="dimmed" size="sm" mt="md">
+      <Hint mt="md">
         Processor and memory hours are measured, and GPU hours are requested. Months begin and end
         in UTC.
         {filter.by === 'group' &&
           ' A run counts fully in each group that its user had then, and once in the total.'}
-      </Text>
+      </Hint>
     </>
   )
 }
@@ -109,29 +105,23 @@ function Filters({
   }))
   return (
     <search className={history['filters']} aria-label="Choose the usage">
-      <NativeSelect
+      <ValueSelect
         label="By"
         data={USAGE_KEYS.map((value) => ({ value, label: USAGE_TITLES[value] }))}
         value={filter.by}
-        onChange={({ currentTarget: { value } }) =>
-          onChange({ by: USAGE_KEYS.find((key) => key === value) ?? 'user', sort: null })
-        }
+        onChange={(value) => onChange({ by: value, sort: null })}
       />
-      <NativeSelect
+      <ValueSelect
         label="First month"
         data={months}
         value={from}
-        onChange={({ currentTarget: { value } }) =>
-          onChange({ from: value, to: value > to ? value : to })
-        }
+        onChange={(value) => onChange({ from: value, to: value > to ? value : to })}
       />
-      <NativeSelect
+      <ValueSelect
         label="Last month"
         data={months}
         value={to}
-        onChange={({ currentTarget: { value } }) =>
-          onChange({ from: value < from ? value : from, to: value })
-        }
+        onChange={(value) => onChange({ from: value < from ? value : from, to: value })}
       />
       <SortSelect
         label="Order"

@@ -1,7 +1,9 @@
-import { Button, Modal, Skeleton, Stack, Text } from '@mantine/core'
+import { Modal, Skeleton, Stack } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import { useRead } from '../api/use-read.ts'
+import { TinyButton } from '../shell/buttons.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
+import { Hint } from '../shell/texts.ts'
 import { LogText } from '../start/log-text.tsx'
 import { plainText } from '../start/output-text.ts'
 
@@ -16,15 +18,13 @@ export function FailedLogButton(failed: Failed): ReactNode {
   const [opened, setOpened] = useState(false)
   return (
     <>
-      <Button
-        size="compact-sm"
-        variant="default"
+      <TinyButton
         flex="none"
         aria-label={`Show log of ${failed.name}`}
         onClick={() => setOpened(true)}
       >
         Show log
-      </Button>
+      </TinyButton>
       <Modal
         title={`Log of ${failed.name}`}
         size="xl"
@@ -52,9 +52,7 @@ function FailedLog({ user, id }: Failed): ReactNode {
   return (
     <Stack gap="sm">
       <LogText label="Last lines of the log" text={text} />
-      <Text size="sm" c="dimmed">
-        The audit log records that you have read this.
-      </Text>
+      <Hint>The audit log records that you have read this.</Hint>
     </Stack>
   )
 }

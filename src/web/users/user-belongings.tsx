@@ -1,10 +1,12 @@
-import { Anchor, Button, Paper, Text, Title } from '@mantine/core'
+import { Anchor, Paper, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { UserDetailsJson } from '../../api/users/user-json.ts'
 import { useMay } from '../admin/use-may.ts'
 import { formatDay, formatExactly } from '../format/format-moment.ts'
+import { TinyButton } from '../shell/buttons.tsx'
 import { QuestionDialog } from '../shell/question-dialog.tsx'
+import { Hint, SectionTitle } from '../shell/texts.ts'
 import { FailedLogButton } from './failed-log.tsx'
 import { useChangeUser } from './use-users.ts'
 import styles from './users.module.css'
@@ -71,14 +73,9 @@ export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
           title: token.name,
           note: tokenNote(token),
           action: may('lock') && (
-            <Button
-              size="compact-sm"
-              variant="default"
-              aria-label={`Revoke ${token.name}`}
-              onClick={() => ask(token)}
-            >
+            <TinyButton aria-label={`Revoke ${token.name}`} onClick={() => ask(token)}>
               Revoke
-            </Button>
+            </TinyButton>
           ),
         }))}
       />
@@ -116,18 +113,14 @@ export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
 function List({ title, items }: { title: string; items: readonly Item[] }): ReactNode {
   return (
     <Paper withBorder radius="lg" p="md" component="section" aria-label={title}>
-      <Title order={2} size="h4" mb="xs">
-        {title}
-      </Title>
+      <SectionTitle mb="xs">{title}</SectionTitle>
       {items.length === 0 && <Text c="dimmed">None.</Text>}
       <ul className={styles['list']}>
         {items.map(({ id, title: name, note, action }) => (
           <li key={id}>
             <div className={styles['text']}>
               <Text fw={600}>{name}</Text>
-              <Text size="sm" c="dimmed">
-                {note}
-              </Text>
+              <Hint>{note}</Hint>
             </div>
             {action}
           </li>

@@ -1,10 +1,9 @@
-import { Anchor, NativeSelect, Text, TextInput } from '@mantine/core'
+import { Anchor, TextInput } from '@mantine/core'
 import { useDebouncedValue } from '@mantine/hooks'
 import { useRef, useState, type ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { UserJson } from '../../api/users/user-json.ts'
 import { AdminHead } from '../admin/admin-head.tsx'
-import admin from '../admin/admin.module.css'
 import { AdministratorsOnly } from '../admin/administrators-only.tsx'
 import { useShortcuts } from '../keyboard/use-shortcuts.ts'
 import { columnHeads } from '../list/column-head.tsx'
@@ -16,10 +15,12 @@ import { SortSelect } from '../list/sort-select.tsx'
 import { useAddressFilter } from '../list/use-address-filter.ts'
 import { useNow } from '../live/use-now.ts'
 import { Ago } from '../shell/ago.tsx'
-import { Cell, Unknown } from '../shell/card-cell.tsx'
+import { Cell, FigureCell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
+import { ValueSelect } from '../shell/value-select.tsx'
+import { EmptyNote, Hint } from '../shell/texts.ts'
 import { AccessSign } from './access-sign.tsx'
 import { type ListFile, SelectionTools } from './selection-tools.tsx'
 import { userAddress, useUsers } from './use-users.ts'
@@ -98,30 +99,26 @@ function AllUsers(): ReactNode {
           onChange={({ currentTarget }) => change({ group: currentTarget.value })}
         />
         {SELECTS.map(({ key, label, choices }) => (
-          <NativeSelect
+          <ValueSelect
             key={key}
             aria-label={label}
             miw={160}
-            data={choices.map((choice) => ({ value: choice.value, label: choice.label }))}
+            data={choices}
             value={filter[key]}
-            onChange={({ currentTarget: { value } }) => change({ [key]: value })}
+            onChange={(value) => change({ [key]: value })}
           />
         ))}
         <SortSelect columns={COLUMNS} {...order} />
       </search>
       <SelectionTools users={(isExact && users) || []} note={listed?.note} onList={setFile} />
       {hasNextPage && error === null && (
-        <Text c="dimmed" size="sm" mb="xs" role="status">
+        <Hint mb="xs" role="status">
           More users are loading, so the list is not complete yet.
-        </Text>
+        </Hint>
       )}
       <LoadProblem title="The users could not be loaded" error={error} onRetry={refetch} />
       {users === undefined && error === null && <ListLoading what="users" />}
-      {users?.length === 0 && !hasNextPage && (
-        <Text c="dimmed" className={admin['empty'] ?? ''}>
-          No user matches.
-        </Text>
-      )}
+      {users?.length === 0 && !hasNextPage && <EmptyNote>No user matches.</EmptyNote>}
       {users !== undefined && users.length > 0 && (
         <FirstRows items={users} first={50} noun="users">
           {(shown) => <UserTable users={shown} now={now} {...order} />}
@@ -155,15 +152,13 @@ function UserTable({
           <Cell label="Access">
             <AccessSign user={user} />
           </Cell>
-          <Cell label="Uid" className={admin['number']}>
-            {user.uid ?? <Unknown />}
-          </Cell>
+          <FigureCell label="Uid">{user.uid ?? <Unknown />}</FigureCell>
           <Cell label="Signed in">{ago(user.signedInAt)}</Cell>
           <Cell label="Last activity">{ago(user.lastActiveAt)}</Cell>
           {COUNTS.map(({ by, title }) => (
-            <Cell key={by} label={title} className={admin['number']}>
+            <FigureCell key={by} label={title}>
               {user.counts[by]}
-            </Cell>
+            </FigureCell>
           ))}
         </tr>
       ))}

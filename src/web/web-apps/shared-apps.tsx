@@ -1,6 +1,7 @@
-import { Anchor, List, Text, Title } from '@mantine/core'
+import { Anchor, List, Title } from '@mantine/core'
 import { IconExternalLink } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
+import { Hint } from '../shell/texts.ts'
 import { useSharedApps } from './use-web-apps.ts'
 
 /** The web apps that other users have opened for this one; nothing if there are none. */
@@ -18,9 +19,7 @@ export function SharedApps(): ReactNode {
             <Anchor href={url} target="_blank" rel="noopener">
               {name === null ? `Port ${port}` : `${name}, port ${port}`}
             </Anchor>{' '}
-            <Text component="span" size="sm" c="dimmed">
-              of {owner}
-            </Text>
+            <Hint component="span">of {owner}</Hint>
           </List.Item>
         ))}
       </List>

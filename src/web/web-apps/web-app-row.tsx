@@ -3,6 +3,7 @@ import { useState, type FormEvent, type ReactNode } from 'react'
 import { openingPath } from '../../sessions/web-apps/app-address.ts'
 import { CopyButton } from '../shell/copy-button.tsx'
 import { SmallButton } from '../shell/buttons.tsx'
+import { Hint } from '../shell/texts.ts'
 import { useShareApp, type AppAudience, type WebAppList } from './use-web-apps.ts'
 
 /** A web app of a session, with its link and the users who can open it. */
@@ -35,9 +36,7 @@ export function WebAppRow({
           <Anchor href={path} target="_blank" rel="noopener">
             Port {port}
           </Anchor>{' '}
-          <Text component="span" size="sm" c="dimmed">
-            {process ?? 'No program listens on it.'}
-          </Text>
+          <Hint component="span">{process ?? 'No program listens on it.'}</Hint>
         </span>
         {audience === undefined && sharing !== 'nobody' && !asking && (
           <SmallButton aria-label={`Open port ${port} for others`} onClick={() => setAsking(true)}>

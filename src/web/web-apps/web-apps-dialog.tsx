@@ -6,6 +6,7 @@ import { labelOf } from '../ides/ide-title.ts'
 import { CommandLine } from '../shell/command-line.tsx'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import type { DialogProps } from '../shell/question-dialog.tsx'
+import { Hint } from '../shell/texts.ts'
 import { useWebApps, type WebAppList } from './use-web-apps.ts'
 import { WebAppRow } from './web-app-row.tsx'
 
@@ -70,11 +71,11 @@ function NoWebApps(): ReactNode {
   return (
     <Stack gap="sm">
       <Text>No web app is running in this session.</Text>
-      <Text size="sm" c="dimmed">
+      <Hint>
         Start one in a terminal, notebook or console of this session. It must listen on 127.0.0.1,
         on a port above 1023. It then appears here, and only you can open it, unless you open it for
         others. For example:
-      </Text>
+      </Hint>
       <CommandLine command="python3 -m http.server --bind 127.0.0.1 8050" />
     </Stack>
   )

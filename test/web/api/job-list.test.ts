@@ -1,24 +1,26 @@
 import { QueryClient } from '@tanstack/react-query'
 import t from 'tap'
+import { isFinalJob } from '../../../src/jobs/workbench-job.ts'
 import { JOB_KEYS, JobCache } from '../../../src/web/api/job-cache.ts'
-import { newerJob, withJob } from '../../../src/web/api/job-list.ts'
-import { isEnded } from '../../../src/web/api/job-state.ts'
+import { withJob } from '../../../src/web/api/job-list.ts'
+import { newerOf } from '../../../src/web/api/session-list.ts'
 import { jobView } from '../jobs/detail/job-view.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 
 t.test('never replaces a job with an older version', async (t) => {
   const [old, now] = [jobView({ version: 1 }), jobView({ version: 2 })]
-  t.equal(newerJob(now, old), now)
-  t.equal(newerJob(old, now), now)
-  t.equal(newerJob(undefined, old), old)
+  t.equal(newerOf(now, old), now)
+  t.equal(newerOf(old, now), now)
+  t.equal(newerOf(undefined, old), old)
   const fresher = jobView({ version: 2, cpuPercent: 7 })
-  t.equal(newerJob(now, fresher), fresher)
+  t.equal(newerOf(now, fresher), fresher)
 })
 
 t.test('a lost job does not count as ended', async (t) => {
   const ended = ['Finished', 'Failed', 'Killed', 'Canceled'] as const
-  for (const state of ended) t.ok(isEnded(state))
-  for (const state of ['Pending', 'Running', 'Suspended', 'Lost'] as const) t.notOk(isEnded(state))
+  for (const state of ended) t.ok(isFinalJob(state))
+  for (const state of ['Pending', 'Running', 'Suspended', 'Lost'] as const)
+    t.notOk(isFinalJob(state))
 })
 
 t.test('replaces only the page that contains the job', async (t) => {

@@ -2,6 +2,7 @@ import { Button, CloseButton } from '@mantine/core'
 import { type Icon, IconCopy, IconDownload, IconFolderShare, IconTrash } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import type { FileEntry } from '../../../files/protocol.ts'
+import { SmallButton } from '../../shell/buttons.tsx'
 import { showProblem } from '../../shell/show-problem.ts'
 import { downloadAll } from './addresses.ts'
 import styles from './page.module.css'
@@ -69,17 +70,10 @@ export function ActionBar({
 function Action(parts: { label: string; icon: Icon; onClick: () => void }): ReactNode {
   const { label, icon: Picture, onClick } = parts
   return (
-    <Button
-      size="compact-md"
-      fz="sm"
-      variant="default"
-      aria-label={label}
-      title={label}
-      onClick={onClick}
-    >
+    <SmallButton aria-label={label} title={label} onClick={onClick}>
       <Picture size={18} aria-hidden />
       <span className={styles['actionLabel']}>{label}</span>
-    </Button>
+    </SmallButton>
   )
 }
 

@@ -5,8 +5,10 @@ import type { BinEntry } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
 import { useNow } from '../../live/use-now.ts'
 import { Ago } from '../../shell/ago.tsx'
+import { SmallButton } from '../../shell/buttons.tsx'
 import { LoadProblem } from '../../shell/load-problem.tsx'
 import { showProblem } from '../../shell/show-problem.ts'
+import { Hint } from '../../shell/texts.ts'
 import { ConfirmDeletion } from './confirm-deletion.tsx'
 import { FOLDERS } from './folder-query.ts'
 import styles from './page.module.css'
@@ -95,20 +97,17 @@ function Bin({ near, onChanged }: { near: string | null; onChanged: () => void }
           <li key={entry.path}>
             <span className={styles['binName']}>
               {entry.name}
-              <Text size="sm" c="dimmed">
+              <Hint>
                 from {entry.from}, <Ago time={entry.removedAt} now={now} />
-              </Text>
+              </Hint>
             </span>
-            <Button
-              size="compact-md"
-              fz="sm"
-              variant="default"
+            <SmallButton
               aria-label={`Restore ${entry.name}`}
               disabled={move.isPending}
               onClick={() => move.mutate({ operation: 'restore', entries: [entry] })}
             >
               Restore
-            </Button>
+            </SmallButton>
             <Button
               size="compact-md"
               fz="sm"

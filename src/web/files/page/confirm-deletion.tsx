@@ -1,5 +1,6 @@
-import { Button, Group, Stack, Text } from '@mantine/core'
+import { Button, Stack, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { DialogButtons } from '../../shell/buttons.tsx'
 
 export function ConfirmDeletion({
   names,
@@ -23,14 +24,11 @@ export function ConfirmDeletion({
           ? `Delete ${names[0]} for good? This cannot be undone.`
           : `Delete ${names.length} files and folders for good? This cannot be undone.`}
       </Text>
-      <Group justify="flex-end">
-        <Button variant="default" onClick={onCancel} data-autofocus>
-          Cancel
-        </Button>
+      <DialogButtons onCancel={onCancel} isQuestion>
         <Button color="red.9" loading={isPending} onClick={onConfirm}>
           Delete for good
         </Button>
-      </Group>
+      </DialogButtons>
     </Stack>
   )
 }

@@ -1,4 +1,4 @@
-import { ActionIcon, Menu } from '@mantine/core'
+import { Menu } from '@mantine/core'
 import {
   IconCopy,
   IconDots,
@@ -13,6 +13,7 @@ import type { FileEntry } from '../../../files/protocol.ts'
 import { type BuiltInIde, IDE_TITLES } from '../../../config/ide-names.ts'
 import { IdeIcon } from '../../ides/ide-icon.tsx'
 import { kindOfFile } from '../../../jobs/file-kinds.ts'
+import { IconButton } from '../../shell/buttons.tsx'
 import { downloadAddress, isTextPath } from './addresses.ts'
 
 export function EntryMenu({
@@ -41,16 +42,9 @@ export function EntryMenu({
   return (
     <Menu position="bottom-end" width={230}>
       <Menu.Target>
-        <ActionIcon
-          variant="subtle"
-          color="gray"
-          c="var(--mantine-color-text)"
-          aria-label={`Actions for ${name}`}
-          title="Actions"
-          tabIndex={isActive ? 0 : -1}
-        >
+        <IconButton aria-label={`Actions for ${name}`} title="Actions" tabIndex={isActive ? 0 : -1}>
           <IconDots size={18} />
-        </ActionIcon>
+        </IconButton>
       </Menu.Target>
       <Menu.Dropdown>
         {isFolder &&

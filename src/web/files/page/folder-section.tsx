@@ -16,10 +16,12 @@ import { firstVersion } from '../../new-session/remembered-version.ts'
 import { usualVersions } from '../../new-session/usual-versions.ts'
 import { useSettings } from '../../settings/use-settings.ts'
 import { ClusterWarning } from '../../resources/cluster-warning.tsx'
+import { SmallButton } from '../../shell/buttons.tsx'
 import { LoadProblem } from '../../shell/load-problem.tsx'
 import { PendingNote } from '../../shell/pending-note.tsx'
 import { usePageHeading } from '../../shell/page.tsx'
 import { showProblem } from '../../shell/show-problem.ts'
+import { Hint } from '../../shell/texts.ts'
 import { TeamsBar } from '../../teams/teams-bar.tsx'
 import type { NewFile, UploadQueue } from '../upload/upload-queue.ts'
 import { ActionBar } from './action-bar.tsx'
@@ -126,14 +128,9 @@ export function FolderSection({
         {folder !== undefined && isTextPath(folder.path) && (
           <Menu position="bottom-end" width={230}>
             <Menu.Target>
-              <Button
-                size="compact-md"
-                fz="sm"
-                variant="default"
-                rightSection={<IconChevronDown size={16} />}
-              >
+              <SmallButton rightSection={<IconChevronDown size={16} />}>
                 Use this folder
-              </Button>
+              </SmallButton>
             </Menu.Target>
             <Menu.Dropdown>
               {ides.usable.map((ide) => (
@@ -152,15 +149,9 @@ export function FolderSection({
             </Menu.Dropdown>
           </Menu>
         )}
-        <Button
-          size="compact-md"
-          fz="sm"
-          variant="default"
-          leftSection={<IconTrash size={16} />}
-          onClick={() => setBinOpen(true)}
-        >
+        <SmallButton leftSection={<IconTrash size={16} />} onClick={() => setBinOpen(true)}>
           Bin
-        </Button>
+        </SmallButton>
       </div>
       <div className={styles['tools']}>
         <SearchField
@@ -175,11 +166,11 @@ export function FolderSection({
           checked={choice.hidden}
           onChange={(event) => onChoice({ hidden: event.currentTarget.checked })}
         />
-        <Text size="sm" c="dimmed" role="status">
+        <Hint role="status">
           {folder === undefined
             ? error === null && 'Loading the folder…'
             : `${folder.total} ${folder.total === 1 ? 'entry' : 'entries'}`}
-        </Text>
+        </Hint>
       </div>
       <ActionBar
         selection={selection}

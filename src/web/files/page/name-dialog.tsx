@@ -1,8 +1,10 @@
-import { Alert, Button, Group, Modal, Stack, TextInput } from '@mantine/core'
+import { Button, Modal, Stack, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState, type FormEvent, type ReactNode } from 'react'
 import type { Place } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
+import { DialogButtons } from '../../shell/buttons.tsx'
+import { Problem } from '../../shell/load-problem.tsx'
 import { FOLDERS } from './folder-query.ts'
 
 /** What gets a name: an existing file or folder, or a new folder. */
@@ -66,19 +68,12 @@ function NameForm({ naming, onClose }: { naming: Naming; onClose: () => void }):
           }}
           onChange={(event) => setName(event.currentTarget.value)}
         />
-        {save.error !== null && (
-          <Alert color="var(--atelier-bad)" role="alert">
-            {save.error.message}
-          </Alert>
-        )}
-        <Group justify="flex-end">
-          <Button variant="default" onClick={onClose}>
-            Cancel
-          </Button>
+        {save.error !== null && <Problem>{save.error.message}</Problem>}
+        <DialogButtons onCancel={onClose}>
           <Button type="submit" disabled={name === ''} loading={save.isPending}>
             {naming.kind === 'folder' ? 'Create folder' : 'Rename'}
           </Button>
-        </Group>
+        </DialogButtons>
       </Stack>
     </form>
   )

@@ -1,8 +1,10 @@
-import { Alert, Button, Group, Loader, Modal, Stack, Text } from '@mantine/core'
+import { Button, Group, Loader, Modal, Stack, Text } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
 import type { Place, Relocation } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
+import { Problem } from '../../shell/load-problem.tsx'
+import { Hint } from '../../shell/texts.ts'
 import { FileBrowser } from '../file-browser.tsx'
 import { isTextPath } from './addresses.ts'
 import { FOLDERS } from './folder-query.ts'
@@ -105,11 +107,7 @@ export function RelocateDialog({
             <Loader size="xs" aria-hidden /> {running}
           </Group>
         )}
-        {problem !== null && (
-          <Alert color="var(--atelier-bad)" role="alert">
-            {problem}
-          </Alert>
-        )}
+        {problem !== null && <Problem>{problem}</Problem>}
       </Stack>
     </Modal>
   )
@@ -133,10 +131,10 @@ function Conflict({
       <Text role="alert" style={{ overflowWrap: 'anywhere' }}>
         {folder} already has {names.join(', ') + more}.
       </Text>
-      <Text size="sm" c="dimmed">
+      <Hint>
         “Keep both” adds a number to the new name. “Replace” puts the old file, or the whole old
         folder, into the bin.
-      </Text>
+      </Hint>
       <Group justify="flex-end">
         <Button variant="default" disabled={isPending} onClick={onSkip}>
           Skip

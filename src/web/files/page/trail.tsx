@@ -1,8 +1,8 @@
-import { ActionIcon } from '@mantine/core'
 import { IconHome } from '@tabler/icons-react'
 import { Fragment, type ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { Place } from '../../../files/protocol.ts'
+import { IconButton } from '../../shell/buttons.tsx'
 import { folderAddress } from './addresses.ts'
 import styles from './page.module.css'
 
@@ -10,17 +10,9 @@ import styles from './page.module.css'
 export function Trail({ trail }: { trail: readonly Place[] }): ReactNode {
   return (
     <nav aria-label="Folders" className={styles['trail']}>
-      <ActionIcon
-        component={Link}
-        href="/files"
-        variant="subtle"
-        color="gray"
-        c="var(--mantine-color-text)"
-        aria-label="Home folder"
-        title="Home folder"
-      >
+      <IconButton component={Link} href="/files" aria-label="Home folder" title="Home folder">
         <IconHome size={18} />
-      </ActionIcon>
+      </IconButton>
       {trail.map(({ name, path }, n) => (
         <Fragment key={path}>
           {n > 1 && <span aria-hidden>/</span>}

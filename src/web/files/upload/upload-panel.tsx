@@ -1,7 +1,9 @@
-import { Button, CloseButton, Group, Progress, Text } from '@mantine/core'
+import { CloseButton, Group, Progress, Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { formatCount } from '../../../system/format-count.ts'
 import { formatBytes } from '../../format/format-usage.ts'
+import { TinyButton } from '../../shell/buttons.tsx'
+import { Hint } from '../../shell/texts.ts'
 import styles from '../page/page.module.css'
 import { isRunning, type Upload, type UploadQueue } from './upload-queue.ts'
 
@@ -43,9 +45,9 @@ export function UploadPanel({
         />
       </Group>
       <Progress value={percent} aria-label="Progress of all uploads" my="xs" />
-      <Text size="sm" c="dimmed">
+      <Hint>
         {formatBytes(sent)} of {formatBytes(size)}
-      </Text>
+      </Hint>
       {existing.length > 1 && (
         <Group gap="xs" mt="xs">
           <Text size="sm">
@@ -78,11 +80,7 @@ export function UploadPanel({
           <UploadRow key={upload.key} upload={upload} queue={queue} />
         ))}
       </ul>
-      {shown.length > MOST && (
-        <Text size="sm" c="dimmed">
-          And {shown.length - MOST} more
-        </Text>
-      )}
+      {shown.length > MOST && <Hint>And {shown.length - MOST} more</Hint>}
     </section>
   )
 }
@@ -141,13 +139,8 @@ function SmallButton({
   children: ReactNode
 }): ReactNode {
   return (
-    <Button
-      size="compact-sm"
-      variant="default"
-      onClick={onClick}
-      {...(label !== undefined && { 'aria-label': label })}
-    >
+    <TinyButton onClick={onClick} {...(label !== undefined && { 'aria-label': label })}>
       {children}
-    </Button>
+    </TinyButton>
   )
 }

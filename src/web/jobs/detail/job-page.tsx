@@ -1,9 +1,9 @@
-import { Group, Skeleton, Stack, Text, Title, Button } from '@mantine/core'
+import { Group, Skeleton, Stack, Text, Button } from '@mantine/core'
 import { type ReactNode, Suspense, useState } from 'react'
 import { Link } from 'wouter'
+import { isFinalJob } from '../../../jobs/workbench-job.ts'
 import { ApiError } from '../../api/api.ts'
 import { useJob, useJobUsage } from '../../api/job-queries.ts'
-import { isEnded } from '../../api/job-state.ts'
 import type { JobView } from '../../api/job-view.ts'
 import { useMe } from '../../api/queries.ts'
 import { useNow } from '../../live/use-now.ts'
@@ -16,6 +16,7 @@ import { CommandLine } from '../../shell/command-line.tsx'
 import { partLater } from '../../shell/load-later.tsx'
 import { LoadProblem } from '../../shell/load-problem.tsx'
 import { Announcement, PageTitle, usePageHeading } from '../../shell/page.tsx'
+import { SectionTitle } from '../../shell/texts.ts'
 import { JobSign } from '../job-sign.tsx'
 import { isStopping, reasonOf } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
@@ -67,9 +68,7 @@ function JobParts({ job }: { job: JobView }): ReactNode {
       {job.taskCount !== undefined && <JobTasks job={job} />}
       <div>
         <Group justify="space-between" mb="xs" gap="xs">
-          <Title order={2} size="h4">
-            Output
-          </Title>
+          <SectionTitle>Output</SectionTitle>
           <div className={styles['command']}>
             <CommandLine command={`atelier job logs -f ${job.id}`} />
           </div>
@@ -96,7 +95,7 @@ function JobOutputSection({ job }: { job: JobView }): ReactNode {
 function KeptOutput({ job }: { job: JobView }): ReactNode {
   const output = useJobOutput(job.id)
   const { size, error } = output.state
-  const ended = isEnded(job.state)
+  const ended = isFinalJob(job.state)
   if (size === null) {
     return error === null ? (
       <ReadingOutput />
@@ -135,9 +134,7 @@ function UsageSection({ job }: { job: JobView }): ReactNode {
   if (job.startedAt === null || samples.length < 2) return null
   return (
     <div>
-      <Title order={2} size="h4" mb="xs">
-        Usage
-      </Title>
+      <SectionTitle mb="xs">Usage</SectionTitle>
       <div className={styles['usage']}>
         <Suspense fallback={null}>
           <UsageCharts points={usagePoints(samples, job.startedAt)} limits={job.limits} />

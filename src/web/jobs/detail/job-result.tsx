@@ -4,7 +4,7 @@ import { IconDownload, IconNotebook } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { FolderPage } from '../../../files/protocol.ts'
-import { isEnded } from '../../api/job-state.ts'
+import { isFinalJob } from '../../../jobs/workbench-job.ts'
 import type { JobView } from '../../api/job-view.ts'
 import { useServices } from '../../api/services.tsx'
 import { contentAddress, viewAddress } from '../../files/page/addresses.ts'
@@ -23,7 +23,7 @@ export function JobResult({
   const folder = script?.slice(0, Math.max(1, script.lastIndexOf('/'))) ?? '/'
   const { data: path } = useQuery({
     queryKey: ['job-result', id],
-    enabled: (kind === 'notebook' || kind === 'report') && isEnded(state),
+    enabled: (kind === 'notebook' || kind === 'report') && isFinalJob(state),
     queryFn: async ({ signal }) => {
       // It is in the home directory if the user cannot write to the folder of the notebook.
       for (const place of [{ path: folder }, {}]) {

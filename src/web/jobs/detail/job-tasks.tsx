@@ -1,12 +1,14 @@
-import { Button, Text, Title } from '@mantine/core'
+import { Text } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
 import type { ReactNode } from 'react'
+import { isFinalJob } from '../../../jobs/workbench-job.ts'
 import type { JobTask } from '../../../launcher/service/job.ts'
 import { useStopTask } from '../../api/job-actions.ts'
 import { useJobTasks } from '../../api/job-queries.ts'
-import { isEnded } from '../../api/job-state.ts'
 import type { JobView } from '../../api/job-view.ts'
+import { TinyButton } from '../../shell/buttons.tsx'
 import { QuestionDialog } from '../../shell/question-dialog.tsx'
+import { SectionTitle } from '../../shell/texts.ts'
 import { JobSign } from '../job-sign.tsx'
 import styles from './job.module.css'
 
@@ -16,16 +18,16 @@ export function JobTasks({ job }: { job: JobView }): ReactNode {
   if (tasks.length === 0) return null
   return (
     <div>
-      <Title order={2} size="h4" mb="xs">
-        Tasks
-      </Title>
+      <SectionTitle mb="xs">Tasks</SectionTitle>
       <ul className={styles['tasks']} aria-label="Tasks" tabIndex={0}>
         {tasks.map((task) => (
           <li key={task.index}>
             <b>Task {task.index}</b>
             <JobSign job={{ ...task, desired: 'running' }} />
             <span>{task.reason}</span>
-            {!isEnded(task.state) && !isEnded(job.state) && <StopTask job={job} task={task} />}
+            {!isFinalJob(task.state) && !isFinalJob(job.state) && (
+              <StopTask job={job} task={task} />
+            )}
           </li>
         ))}
       </ul>
@@ -38,15 +40,9 @@ function StopTask({ job, task: { index } }: { job: JobView; task: JobTask }): Re
   const [asking, ask] = useDisclosure(false)
   return (
     <>
-      <Button
-        variant="default"
-        size="compact-sm"
-        aria-label={`Stop task ${index}…`}
-        loading={stop.isSuccess}
-        onClick={ask.open}
-      >
+      <TinyButton aria-label={`Stop task ${index}…`} loading={stop.isSuccess} onClick={ask.open}>
         Stop…
-      </Button>
+      </TinyButton>
       <QuestionDialog
         title={`Stop task ${index}?`}
         button="Stop task"

@@ -1,4 +1,4 @@
-import { isEnded } from '../../api/job-state.ts'
+import { isFinalJob } from '../../../jobs/workbench-job.ts'
 import type { JobView } from '../../api/job-view.ts'
 import { formatDay } from '../../format/format-moment.ts'
 
@@ -6,7 +6,7 @@ const DAY_MS = 86_400_000
 
 /** Explains why a job has no output. */
 export function nothingWords({ state, startedAt }: Pick<JobView, 'state' | 'startedAt'>): string {
-  if (isEnded(state)) {
+  if (isFinalJob(state)) {
     return startedAt === null ? 'No output: the job never started.' : 'The job printed nothing.'
   }
   if (state === 'Pending') return 'The job has not started yet. Its output appears here.'

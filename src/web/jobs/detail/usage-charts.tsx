@@ -1,10 +1,10 @@
 import '@mantine/charts/styles.css'
 import { AreaChart } from '@mantine/charts'
-import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { JobView } from '../../api/job-view.ts'
 import { formatElapsed } from '../../format/format-time.ts'
 import { formatBytes, formatPercent } from '../../format/format-usage.ts'
+import { Hint } from '../../shell/texts.ts'
 import { timeAxis, valueAxis } from './chart-axis.ts'
 import styles from './job.module.css'
 import { cpuWords, memoryWords, type UsagePoint } from './usage-points.ts'
@@ -94,9 +94,7 @@ function UsageChart({
           })}
         />
       </div>
-      <Text component="figcaption" size="sm" c="dimmed">
-        {words}
-      </Text>
+      <Hint component="figcaption">{words}</Hint>
     </figure>
   )
 }

@@ -1,4 +1,4 @@
-import { Group, Menu, Text } from '@mantine/core'
+import { Group, Menu } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
 import { IconEdit, IconHandStop, IconPlayerStop, IconRotate } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
@@ -9,8 +9,8 @@ import { useMe } from '../../api/queries.ts'
 import { MoreMenu } from '../../list/more-menu.tsx'
 import rows from '../../list/rows.module.css'
 import { useKeptFocus } from '../../list/use-kept-focus.ts'
-import { QuestionDialog } from '../../shell/question-dialog.tsx'
 import { SmallButton } from '../../shell/buttons.tsx'
+import { StopJobDialog } from '../stop-job-dialog.tsx'
 import { isMeant } from './job-bulk.ts'
 
 export function JobActions({ job }: { job: JobView }): ReactNode {
@@ -65,23 +65,7 @@ export function JobActions({ job }: { job: JobView }): ReactNode {
           )}
         </MoreMenu>
       )}
-      <QuestionDialog
-        title={`Force stop ${job.name}?`}
-        button="Force stop"
-        dangerous
-        pending={stop.isPending}
-        opened={asking}
-        onConfirm={() => {
-          stop.mutate({ job, force: true })
-          ask.close()
-        }}
-        onClose={ask.close}
-      >
-        <Text>
-          The job ends now, without a chance to clean up. Its output so far is kept. Use this only
-          if Stop does not help.
-        </Text>
-      </QuestionDialog>
+      <StopJobDialog job={job} force opened={asking} onClose={ask.close} />
     </Group>
   )
 }

@@ -1,4 +1,4 @@
-import { isEnded } from '../../api/job-state.ts'
+import { isFinalJob } from '../../../jobs/workbench-job.ts'
 import type { JobView } from '../../api/job-view.ts'
 import type { BulkWords } from '../../list/bulk.ts'
 
@@ -43,17 +43,17 @@ export function isMeant(
 ): boolean {
   switch (action) {
     case 'stop':
-      return !isEnded(state) && desired === 'running'
+      return !isFinalJob(state) && desired === 'running'
     case 'force':
-      return !isEnded(state) && desired !== 'killed'
+      return !isFinalJob(state) && desired !== 'killed'
     case 'again':
-      return isEnded(state) && user === me
+      return isFinalJob(state) && user === me
   }
 }
 
 /** Returns the percentage of a processor that a job uses now; null if it is not computing. */
 export function computes({ state, cpuPercent }: JobView): number | null {
-  return !isEnded(state) && cpuPercent !== null && cpuPercent >= COMPUTING_PERCENT
+  return !isFinalJob(state) && cpuPercent !== null && cpuPercent >= COMPUTING_PERCENT
     ? cpuPercent
     : null
 }

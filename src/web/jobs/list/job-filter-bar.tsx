@@ -1,22 +1,22 @@
-import { NativeSelect } from '@mantine/core'
 import type { ReactNode, RefObject } from 'react'
 import { JOB_STATES } from '../../../jobs/workbench-job.ts'
 import tools from '../../list/list-tools.module.css'
 import { SearchField } from '../../list/search-field.tsx'
-import { AGES, STATE_FILTERS, type JobFilter } from './job-filter.ts'
+import { ValueSelect } from '../../shell/value-select.tsx'
+import type { JobFilter } from './job-filter.ts'
 
 const STATES = [
-  { value: '', label: 'Any state' },
+  { value: null, label: 'Any state' },
   { value: 'running', label: 'Not ended' },
   { value: 'ended', label: 'Ended' },
   ...JOB_STATES.map((state) => ({ value: state, label: state })),
-]
+] as const
 const TIMES = [
-  { value: '', label: 'Any time' },
-  { value: '1', label: 'Last 24 hours' },
-  { value: '7', label: 'Last 7 days' },
-  { value: '30', label: 'Last 30 days' },
-]
+  { value: null, label: 'Any time' },
+  { value: 1, label: 'Last 24 hours' },
+  { value: 7, label: 'Last 7 days' },
+  { value: 30, label: 'Last 30 days' },
+] as const
 
 /** The filters of the list of jobs; the key `/` moves the focus to the field `search`. */
 export function JobFilterBar({
@@ -43,47 +43,39 @@ export function JobFilterBar({
         onChange={(text) => onChange({ text })}
         search={search}
       />
-      <NativeSelect
+      <ValueSelect
         aria-label="State"
         data={STATES}
-        value={filter.state ?? ''}
-        onChange={({ currentTarget: { value } }) =>
-          onChange({ state: STATE_FILTERS.find((each) => each === value) ?? null })
-        }
+        value={filter.state}
+        onChange={(value) => onChange({ state: value })}
       />
-      <NativeSelect
+      <ValueSelect
         aria-label="Time"
         data={TIMES}
-        value={filter.days ?? ''}
-        onChange={({ currentTarget: { value } }) =>
-          onChange({ days: AGES.find((each) => String(each) === value) ?? null })
-        }
+        value={filter.days}
+        onChange={(value) => onChange({ days: value })}
       />
       {(clusters.length > 1 || cluster !== null) && (
-        <NativeSelect
+        <ValueSelect
           aria-label="Cluster"
           data={[
-            { value: '', label: 'Any cluster' },
+            { value: null, label: 'Any cluster' },
             ...[...clusters, ...someCluster].map((name) => ({ value: name, label: name })),
           ]}
-          value={cluster ?? ''}
-          onChange={({ currentTarget: { value } }) =>
-            onChange({ cluster: value === '' ? null : value })
-          }
+          value={cluster}
+          onChange={(value) => onChange({ cluster: value })}
         />
       )}
       {isAdministrator && (
-        <NativeSelect
+        <ValueSelect
           aria-label="User"
           data={[
-            { value: '', label: 'My jobs' },
+            { value: null, label: 'My jobs' },
             { value: '*', label: 'All jobs' },
             ...(user === null || user === '*' ? [] : [{ value: user, label: `Jobs of ${user}` }]),
           ]}
-          value={user ?? ''}
-          onChange={({ currentTarget: { value } }) =>
-            onChange({ user: value === '' ? null : value })
-          }
+          value={user}
+          onChange={(value) => onChange({ user: value })}
         />
       )}
     </search>

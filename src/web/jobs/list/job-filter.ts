@@ -1,5 +1,4 @@
-import { JOB_STATES, type JobState } from '../../../jobs/workbench-job.ts'
-import { isEnded } from '../../api/job-state.ts'
+import { isFinalJob, JOB_STATES, type JobState } from '../../../jobs/workbench-job.ts'
 
 /** The values of the state filter: all that have not ended, all that have, or one state. */
 export const STATE_FILTERS = ['running', 'ended', ...JOB_STATES] as const
@@ -7,9 +6,9 @@ export const STATE_FILTERS = ['running', 'ended', ...JOB_STATES] as const
 /** The time spans of the list, in days. */
 export const AGES = [1, 7, 30] as const
 
-const LIVING: readonly JobState[] = JOB_STATES.filter((state) => !isEnded(state))
+const LIVING: readonly JobState[] = JOB_STATES.filter((state) => !isFinalJob(state))
 /** The states that a job never leaves. */
-const ENDED: readonly JobState[] = JOB_STATES.filter(isEnded)
+const ENDED: readonly JobState[] = JOB_STATES.filter(isFinalJob)
 
 export interface JobFilter {
   readonly text: string

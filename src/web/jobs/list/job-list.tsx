@@ -16,6 +16,7 @@ import { CommandLine } from '../../shell/command-line.tsx'
 import { LoadProblem } from '../../shell/load-problem.tsx'
 import { Announcement } from '../../shell/page.tsx'
 import { SmallButton } from '../../shell/buttons.tsx'
+import { Hint } from '../../shell/texts.ts'
 import { useJobChoices } from '../new/use-job-choices.ts'
 import { computes, isMeant, JOB_ACTIONS, JOB_WORDS, type JobAction } from './job-bulk.ts'
 import { JobFilterBar } from './job-filter-bar.tsx'
@@ -112,9 +113,7 @@ export function JobList({
           <Button variant="default" loading={list.loadingMore} onClick={list.loadMore}>
             Show more
           </Button>
-          <Text size="sm" c="dimmed">
-            There are older jobs.
-          </Text>
+          <Hint>There are older jobs.</Hint>
         </Group>
       )}
       <Announcement text={announcement} />

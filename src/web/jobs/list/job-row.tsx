@@ -4,6 +4,7 @@ import { Link } from 'wouter'
 import type { JobView } from '../../api/job-view.ts'
 import { formatElapsed } from '../../format/format-time.ts'
 import { formatBytes, formatBytesOf, formatPercentOf } from '../../format/format-usage.ts'
+import { FinePrint } from '../../shell/texts.ts'
 import { JobSign } from '../job-sign.tsx'
 import { placeOf, reasonOf, whatOf } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
@@ -13,7 +14,7 @@ import rows from '../../list/rows.module.css'
 import { MaintenanceNote } from '../../resources/maintenance-note.tsx'
 import { TimeLimit } from '../../resources/time-limit.tsx'
 import { Ago } from '../../shell/ago.tsx'
-import { Cell, Unknown } from '../../shell/card-cell.tsx'
+import { Cell, FigureCell, Unknown } from '../../shell/card-cell.tsx'
 import card from '../../shell/card-table.module.css'
 import { UsageBar } from '../../shell/usage-bar.tsx'
 import { JobActions } from './job-actions.tsx'
@@ -53,19 +54,19 @@ export function JobRow({
             <Anchor component={Link} href={`/jobs/${job.id}`} fw={600} c="inherit" lineClamp={2}>
               {job.name}
             </Anchor>
-            <Text size="xs" c="dimmed" lineClamp={2} title={whatOf(job)}>
+            <FinePrint lineClamp={2} title={whatOf(job)}>
               {withUser && `${job.user} · `}
               {whatOf(job)}
-            </Text>
+            </FinePrint>
           </div>
         </div>
       </td>
       <td role="cell" className={`${rows['state']} ${rows['reported']}`}>
         <JobSign job={job} />
         {reason !== null && (
-          <Text size="xs" c="dimmed" mt={4} lineClamp={4} title={reason}>
+          <FinePrint mt={4} lineClamp={4} title={reason}>
             {reason}
-          </Text>
+          </FinePrint>
         )}
         <TimeLimit work={job} now={now} />
         <MaintenanceNote work={job} now={now} />
@@ -73,23 +74,23 @@ export function JobRow({
       <Cell className={rows['place']} label="Where">
         {placeOf(job)}
       </Cell>
-      <Cell className={rows['cell']} label="Submitted">
+      <FigureCell label="Submitted">
         <Ago time={job.createdAt} now={now} />
-      </Cell>
-      <Cell className={rows['cell']} label="Ran for">
+      </FigureCell>
+      <FigureCell label="Ran for">
         <RanFor job={job} />
         {job.exitCode !== null && (
           <Text size="xs" c={job.exitCode === 0 ? 'dimmed' : 'var(--mantine-color-error)'}>
             exit code {job.exitCode}
           </Text>
         )}
-      </Cell>
-      <Cell className={rows['cell']} label="CPU">
+      </FigureCell>
+      <FigureCell label="CPU">
         <Cpu job={job} />
-      </Cell>
-      <Cell className={rows['cell']} label="Memory">
+      </FigureCell>
+      <FigureCell label="Memory">
         <Memory job={job} />
-      </Cell>
+      </FigureCell>
       <td role="cell" className={card['actions']}>
         <JobActions job={job} />
       </td>

@@ -1,6 +1,6 @@
 import { useMemo } from 'react'
+import { isFinalJob } from '../../../jobs/workbench-job.ts'
 import { useJobPages } from '../../api/job-queries.ts'
-import { isEnded } from '../../api/job-state.ts'
 import type { JobView } from '../../api/job-view.ts'
 import { useServices } from '../../api/services.tsx'
 import { listQueries, NO_FILTER, type JobFilter } from './job-filter.ts'
@@ -39,7 +39,7 @@ export function useJobList(filter: JobFilter): JobList {
   const next = parts.find(({ hasNextPage }) => hasNextPage)
   return {
     jobs,
-    unfinished: jobs?.filter(({ state }) => !isEnded(state)).length ?? 0,
+    unfinished: jobs?.filter(({ state }) => !isFinalJob(state)).length ?? 0,
     error: parts.find(({ error }) => error !== null)?.error ?? null,
     hasMore: next !== undefined,
     loadingMore: parts.some(({ isFetchingNextPage }) => isFetchingNextPage),
@@ -54,7 +54,7 @@ export function useUnfinishedCount(): string | null {
   const query = useMemo(() => listQueries(NO_FILTER, clock.now()).unfinished, [clock])
   const { data, hasNextPage } = useJobPages(query)
   if (data === undefined) return null
-  const count = data.pages.flatMap(({ items }) => items).filter(({ state }) => !isEnded(state))
+  const count = data.pages.flatMap(({ items }) => items).filter(({ state }) => !isFinalJob(state))
   return `${count.length}${hasNextPage ? '+' : ''}`
 }
 
@@ -69,7 +69,7 @@ function runningFirst(
   }
   return [...byId.values()].toSorted(
     (a, b) =>
-      Number(isEnded(a.state)) - Number(isEnded(b.state)) ||
+      Number(isFinalJob(a.state)) - Number(isFinalJob(b.state)) ||
       b.createdAt.localeCompare(a.createdAt) ||
       b.id.localeCompare(a.id),
   )

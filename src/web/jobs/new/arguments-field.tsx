@@ -1,5 +1,6 @@
-import { Text, Textarea } from '@mantine/core'
+import { Textarea } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { FinePrint } from '../../shell/texts.ts'
 import { parseArguments } from './arguments.ts'
 import styles from './new-job.module.css'
 
@@ -43,9 +44,9 @@ export function ArgumentsField({
       />
       {args.length > 0 && disabled === null && (
         <div className={styles['understood']}>
-          <Text size="xs" c="dimmed" id="arguments-understood">
+          <FinePrint id="arguments-understood">
             {args.length === 1 ? '1 argument:' : `${args.length} arguments:`}
-          </Text>
+          </FinePrint>
           <ol aria-labelledby="arguments-understood">
             {args.map((argument, n) => (
               <li key={`${n} ${argument}`}>

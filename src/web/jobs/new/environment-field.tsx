@@ -1,7 +1,7 @@
-import { ActionIcon, Input, PasswordInput, Text, TextInput } from '@mantine/core'
+import { Input, PasswordInput, Text, TextInput } from '@mantine/core'
 import { IconPlus, IconTrash } from '@tabler/icons-react'
 import { useEffect, useRef, type ReactNode } from 'react'
-import { SmallButton } from '../../shell/buttons.tsx'
+import { IconButton, SmallButton } from '../../shell/buttons.tsx'
 import type { VariableDraft } from './job-draft.ts'
 import styles from './new-job.module.css'
 
@@ -53,10 +53,7 @@ export function EnvironmentField({
               value={row.value}
               onChange={(event) => change(row.key, { value: event.currentTarget.value })}
             />
-            <ActionIcon
-              variant="subtle"
-              color="gray"
-              c="var(--mantine-color-text)"
+            <IconButton
               size="lg"
               aria-label={`Remove ${row.name || `variable ${n + 1}`}`}
               title="Remove"
@@ -66,7 +63,7 @@ export function EnvironmentField({
               }}
             >
               <IconTrash size={18} />
-            </ActionIcon>
+            </IconButton>
           </div>
         ))}
       </div>

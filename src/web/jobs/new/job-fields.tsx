@@ -3,6 +3,7 @@ import { IconInfoCircle } from '@tabler/icons-react'
 import { type ReactNode, useState } from 'react'
 import type { DirectivesJson } from '../../../api/jobs/job-directives.ts'
 import { formatProfile } from '../../format/format-profile.ts'
+import { Hint } from '../../shell/texts.ts'
 import { DirectiveList } from '../directive-list.tsx'
 import { ArgumentsField } from './arguments-field.tsx'
 import { EnvironmentField } from './environment-field.tsx'
@@ -99,13 +100,13 @@ function ScriptDirectives({ preview }: { preview: DirectivesJson | undefined }):
       </Text>
       <DirectiveList directives={directives} />
       {total !== null && (total.cpus ?? total.memoryBytes) !== null && (
-        <Text size="sm" c="dimmed" mt="xs">
+        <Hint mt="xs">
           {formatProfile({
             ...total,
             title: total.nodes === 1 ? 'In total' : `In total, on up to ${total.nodes} nodes`,
             options: total,
           })}
-        </Text>
+        </Hint>
       )}
     </section>
   )

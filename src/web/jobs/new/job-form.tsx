@@ -1,15 +1,17 @@
-import { Alert, Button, Checkbox, Group, Stack, Text } from '@mantine/core'
+import { Alert, Button, Checkbox, Stack } from '@mantine/core'
 import { IconInfoCircle } from '@tabler/icons-react'
 import { useMutation, useQueryClient, type UseMutationResult } from '@tanstack/react-query'
 import { useEffect, useRef, useState, type FormEvent, type ReactNode } from 'react'
 import { useLocation } from 'wouter'
 import type { JobView } from '../../api/job-view.ts'
-import { RequestKeys } from '../../api/request-keys.ts'
 import { useServices } from '../../api/services.tsx'
+import { usePostOnce } from '../../api/use-read.ts'
 import { cronOf, USUAL_CHOICE } from '../../schedules/cron-choice.ts'
 import { ownTimeZone, readCron } from '../../schedules/cron-reading.ts'
 import { TimingFields, type TimingDraft } from '../../schedules/timing-fields.tsx'
 import { useCreateSchedule } from '../../schedules/use-schedules.ts'
+import { DialogButtons } from '../../shell/buttons.tsx'
+import { Hint } from '../../shell/texts.ts'
 import {
   baseName,
   JOB_FIELDS,
@@ -119,10 +121,7 @@ export function JobForm({
             {reported.rest}
           </Problem>
         )}
-        <Group justify="flex-end" className={styles['buttons']}>
-          <Button variant="default" onClick={onClose}>
-            Cancel
-          </Button>
+        <DialogButtons onCancel={onClose} className={styles['buttons']}>
           <Button
             type="submit"
             disabled={!scheduled && left?.isReached === true}
@@ -130,7 +129,7 @@ export function JobForm({
           >
             {scheduled ? 'Create schedule' : left?.waits === true ? 'Queue job' : 'Run job'}
           </Button>
-        </Group>
+        </DialogButtons>
       </Stack>
     </form>
   )
@@ -140,11 +139,7 @@ export function JobForm({
 function JobsNotice({ left: { isReached, waits, text } }: { left: JobsLeft }): ReactNode {
   if (text === null) return null
   if (!isReached && !waits) {
-    return (
-      <Text size="sm" c="dimmed">
-        {text}
-      </Text>
-    )
+    return <Hint>{text}</Hint>
   }
   return (
     <Alert
@@ -160,17 +155,15 @@ function JobsNotice({ left: { isReached, waits, text } }: { left: JobsLeft }): R
 
 /** Submits a job and opens its page. The caller reports a failure. */
 function useSubmitJob(): UseMutationResult<JobView, Error, JobBody> {
-  const { api, jobs } = useServices()
+  const { jobs } = useServices()
   const queries = useQueryClient()
   const [, navigate] = useLocation()
-  const [keys] = useState(() => new RequestKeys())
+  const post = usePostOnce<JobView>()
   return useMutation({
     // The request may contain secrets, so it is not kept.
     gcTime: 0,
-    mutationFn: (body: JobBody) =>
-      api.request<JobView>('POST', '/jobs', { body, idempotencyKey: keys.of(body) }),
+    mutationFn: (body: JobBody) => post('/jobs', body),
     onSuccess: async (job) => {
-      keys.done()
       void queries.invalidateQueries({ queryKey: ['job-choices'] })
       await jobs.apply(job)
       navigate(`/jobs/${job.id}`)

@@ -1,7 +1,8 @@
-import { NativeSelect, Radio, Stack, Group } from '@mantine/core'
+import { Radio, Stack, Group } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { JOB_KINDS } from '../../../jobs/workbench-job.ts'
 import { kindOfFile } from '../../../jobs/file-kinds.ts'
+import { ValueSelect } from '../../shell/value-select.tsx'
 import { KIND_LOOKS } from '../job-kinds.ts'
 import { folderOf, type JobDraft, type JobField } from './job-draft.ts'
 import { PathField } from './path-field.tsx'
@@ -50,22 +51,20 @@ export function WhatFields({
         />
       )}
       {what === 'file' && (mustSay || kind !== null) && (
-        <NativeSelect
+        <ValueSelect
           label="File type"
           description="The file extension is unknown."
           data={[
-            { value: '', label: 'Choose…' },
+            { value: null, label: 'Choose…' },
             ...FILE_KINDS.map((value) => ({ value, label: KIND_LOOKS[value].title })),
           ]}
-          value={kind ?? ''}
+          value={kind}
           error={problems.kind}
-          onChange={({ currentTarget: { value } }) =>
-            onChange({ kind: FILE_KINDS.find((each) => each === value) ?? null })
-          }
+          onChange={(value) => onChange({ kind: value })}
         />
       )}
       {what === 'command' && (
-        <NativeSelect
+        <ValueSelect
           label="Command"
           data={[
             { value: '', label: 'Choose…' },
@@ -76,7 +75,7 @@ export function WhatFields({
           ]}
           value={command}
           error={problems.command}
-          onChange={(event) => onChange({ command: event.currentTarget.value })}
+          onChange={(value) => onChange({ command: value })}
         />
       )}
     </Stack>

@@ -1,5 +1,6 @@
-import { Text, VisuallyHidden } from '@mantine/core'
+import { VisuallyHidden } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { Hint } from '../../../shell/texts.ts'
 import { Notes } from '../notes.tsx'
 import { counted } from '../words.ts'
 import { shownPart, type Table } from './table.ts'
@@ -12,9 +13,7 @@ export function TableView({ table }: { table: Table }): ReactNode {
   return (
     <>
       <Notes notes={table.notes} />
-      <Text size="sm" c="dimmed" mb="xs">
-        {extent}
-      </Text>
+      <Hint mb="xs">{extent}</Hint>
       {columns.length > 0 && (
         <div className={styles['scroll']} tabIndex={0} role="region" aria-label="Table">
           <table className={styles['table']}>

@@ -1,5 +1,5 @@
-import { NativeSelect } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
+import { ValueSelect } from '../../../shell/value-select.tsx'
 import { NotLoaded, useFileQuery } from '../file-query.tsx'
 import { MIB, openRanged } from '../ranged-file.ts'
 import { TableView } from '../table/table-view.tsx'
@@ -26,14 +26,14 @@ export function WorkbookView({ path }: { path: string }): ReactNode {
   const sheet = sheets[index]
   return (
     <div className={styles['viewer']}>
-      <NativeSelect
+      <ValueSelect
         label="Sheet"
         data={sheets.map(({ name, isHidden }, n) => ({
-          value: String(n),
+          value: n,
           label: isHidden ? `${name} (hidden)` : name,
         }))}
-        value={String(index)}
-        onChange={({ currentTarget: { value } }) => setChosen(Number(value))}
+        value={index}
+        onChange={setChosen}
       />
       <div className={styles['content']}>{sheet && <SheetView path={path} sheet={sheet} />}</div>
     </div>
