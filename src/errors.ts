@@ -1,3 +1,5 @@
+import type { z } from 'zod'
+
 /** Lists every error code of the API, with its HTTP status and its default message. */
 export const ERRORS = {
   BAD_REQUEST: { status: 400, message: 'The server could not understand the request.' },
@@ -269,4 +271,19 @@ export function ignoring(...codes: readonly string[]): (error: unknown) => undef
   return (error) => {
     if (!codes.includes(systemCode(error) ?? '')) throw error
   }
+}
+
+/** Validates any input of a request. Throws BAD_REQUEST with each invalid field and what is expected. */
+export function parseInput<T>(schema: z.ZodType<T>, input: unknown): T {
+  const result = schema.safeParse(input)
+  if (result.success) return result.data
+  const problems = result.error.issues.map(({ path, message }) =>
+    path.length > 0 ? `${path.join('.')}: ${message}` : message,
+  )
+  throw new AtelierError('BAD_REQUEST', `${problems.join('; ')}.`)
+}
+
+/** Returns the message of anything that was thrown. */
+export function errorMessage(error: unknown): string {
+  return error instanceof Error ? error.message : String(error)
 }

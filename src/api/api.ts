@@ -3,7 +3,7 @@ import Router from '@koa/router'
 import type { Context, Middleware } from 'koa'
 import { z } from 'zod'
 import { requireScope, type Scope } from '../auth/api-token.ts'
-import { AtelierError } from '../errors.ts'
+import { AtelierError, parseInput } from '../errors.ts'
 import { allowedMethods } from './middleware.ts'
 import { eventStream, type EventStream, type OpenStreams } from './event-stream.ts'
 import type {
@@ -180,9 +180,9 @@ function known({ token: _token, ...state }: SignedIn): SignedIn {
 function requestOf<O extends RequestShape>(operation: O, ctx: Context): RequestOf<O> {
   const { params, query, headers, body } = operation
   return {
-    params: params && parse(z.object(params), ctx['params']),
-    query: query && parse(z.object(query), ctx.query),
-    headers: headers && parse(z.object(headers), ctx.headers),
+    params: params && parseInput(z.object(params), ctx['params']),
+    query: query && parseInput(z.object(query), ctx.query),
+    headers: headers && parseInput(z.object(headers), ctx.headers),
     body: body && parseBody(ctx, body),
     ctx,
     // Each field has the type of its schema, but the compiler cannot infer that for optional
@@ -220,14 +220,14 @@ function answer(
 function parseBody<T>(ctx: Context, schema: z.ZodType<T>): T {
   const { body, rawBody } = ctx.request
   if (rawBody === undefined && isOptional(schema) && !sendsBody(ctx))
-    return parse(schema, undefined)
+    return parseInput(schema, undefined)
   if (rawBody === undefined) {
     throw new AtelierError(
       'BAD_REQUEST',
       'Send a JSON body with the header Content-Type: application/json.',
     )
   }
-  return parse(schema, body)
+  return parseInput(schema, body)
 }
 
 /** True if the schema accepts a missing body. */
@@ -238,17 +238,4 @@ export function isOptional(schema: z.ZodType): boolean {
 function sendsBody({ req: { headers } }: Context): boolean {
   const { 'content-length': length, 'transfer-encoding': encoding } = headers
   return encoding !== undefined || (length !== undefined && length !== '0')
-}
-
-/**
- * Validates any input of a request. Throws BAD_REQUEST with each invalid field and what is
- * expected.
- */
-function parse<T>(schema: z.ZodType<T>, input: unknown): T {
-  const result = schema.safeParse(input)
-  if (result.success) return result.data
-  const problems = result.error.issues.map(({ path, message }) =>
-    path.length > 0 ? `${path.join('.')}: ${message}` : message,
-  )
-  throw new AtelierError('BAD_REQUEST', `${problems.join('; ')}.`)
 }

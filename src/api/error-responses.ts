@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { ERRORS, type ErrorCode } from '../errors.ts'
+import { trueOrMissing } from './answer-fields.ts'
 import type { JsonSchema } from './json-schemas.ts'
 import type { AddedOperation } from './operation.ts'
 
@@ -9,10 +10,9 @@ export const errorAnswer = z
       // Not an enumeration: generated clients would fail on a code that a later version adds.
       code: z.string().describe('For programs. Each response describes its codes.'),
       message: z.string().describe('For people: what happened and what to do.'),
-      pending: z
-        .literal(true)
-        .optional()
-        .describe('True while the server is starting what the request needs. Repeat the request.'),
+      pending: trueOrMissing.describe(
+        'True while the server is starting what the request needs. Repeat the request.',
+      ),
     }),
   })
   .meta({ id: 'Error', description: 'An error.' })

@@ -46,11 +46,7 @@ export interface ApiToken {
 export type IsRevoked = (user: string, issuedAt: Date) => boolean
 
 /** A new token for the database, which adds the times. */
-export interface NewApiToken {
-  readonly id: string
-  readonly user: string
-  readonly name: string
-  readonly scopes: readonly Scope[]
+export interface NewApiToken extends Pick<ApiToken, 'id' | 'user' | 'name' | 'scopes'> {
   readonly hash: Buffer
   readonly expiresInDays: number | null
   readonly origin?: Origin | undefined

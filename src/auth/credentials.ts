@@ -87,13 +87,15 @@ export class SignInCookie {
       .setExpirationTime(end / 1000)
       .sign(this.#key)
     const seconds = Math.max(1, Math.ceil((end - renewedAt) / 1000))
-    return serialize(this.#nameFor(secure), token, attributes(secure, seconds))
+    return serialize(this.#nameFor(secure), token, cookieAttributes(secure, seconds))
   }
 
   /** Returns the Set-Cookie headers that delete the cookie, under both names. */
   clear(secure: boolean): readonly string[] {
-    const plain = serialize(this.name, '', attributes(secure, 0))
-    return secure ? [plain, serialize(HOST_PREFIX + this.name, '', attributes(true, 0))] : [plain]
+    const plain = serialize(this.name, '', cookieAttributes(secure, 0))
+    return secure
+      ? [plain, serialize(HOST_PREFIX + this.name, '', cookieAttributes(true, 0))]
+      : [plain]
   }
 
   /**
@@ -145,7 +147,7 @@ function toMs(seconds: number): number {
   return Math.round(seconds * 1000)
 }
 
-function attributes(secure: boolean, maxAge: number) {
+export function cookieAttributes(secure: boolean, maxAge: number) {
   return { httpOnly: true, sameSite: 'lax', path: '/', secure, maxAge } as const
 }
 

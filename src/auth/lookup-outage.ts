@@ -1,3 +1,4 @@
+import { errorMessage } from '../errors.ts'
 import type { Log } from '../log.ts'
 
 /** How often the log repeats that an outage continues. */
@@ -29,7 +30,7 @@ export class LookupOutage {
       const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error
       log.warn(
         {
-          reason: cause instanceof Error ? cause.message : String(cause),
+          reason: errorMessage(cause),
           grace_seconds: grace() / 1000,
         },
         'the name service is unavailable; known users keep their access for auth.outage_grace_seconds',

@@ -1,5 +1,5 @@
 import { ConfigError } from '../config.ts'
-import { AtelierError } from '../errors.ts'
+import { AtelierError, errorMessage } from '../errors.ts'
 
 export const EXIT = { ok: 0, error: 1, usage: 2 } as const
 
@@ -47,7 +47,7 @@ export function asFailure(error: unknown): Failure {
   if (error instanceof CommandFailure || error instanceof AtelierError) {
     return { code: error.code, message: error.message }
   }
-  return { code: 'FAILED', message: error instanceof Error ? error.message : String(error) }
+  return { code: 'FAILED', message: errorMessage(error) }
 }
 
 function listed(problems: readonly string[] | undefined): string {

@@ -1,5 +1,6 @@
 import { cwd } from 'node:process'
 import type { Command } from 'commander'
+import type { StartJson } from '../api/sessions/session-json.ts'
 import { IDE_NAMES, isBuiltIn } from '../config/ide-names.ts'
 import type { FieldValues } from '../ides/apps/field-values.ts'
 import { openingPath } from '../sessions/web-apps/app-address.ts'
@@ -13,7 +14,7 @@ import type { JsonOption } from './describe.ts'
 import { CommandFailure } from './failure.ts'
 import { absolutePath, clusterText, maintenanceText } from './job-texts.ts'
 import { formatLeft } from './times.ts'
-import { OwnSessions, type OwnSession, type WantedSession } from './client/own-sessions.ts'
+import { OwnSessions, type OwnSession } from './client/own-sessions.ts'
 import { print, textTable } from './print.ts'
 import { resourcesOf, type ResourceFlags } from './resource-flags.ts'
 
@@ -25,7 +26,7 @@ export interface WaitOptions {
 
 export interface StartOptions
   extends
-    Omit<WantedSession, 'ide' | 'fields' | 'profile' | 'cluster' | 'options'>,
+    Omit<StartJson, 'ide' | 'fields' | 'profile' | 'cluster' | 'options'>,
     ResourceFlags,
     WaitOptions {
   readonly field?: FieldValues
@@ -90,7 +91,7 @@ export async function startSession(
   await printStarted(context, options, { sessions, started })
 }
 
-export function wantedSession(ide: string, options: StartOptions): WantedSession {
+export function wantedSession(ide: string, options: StartOptions): StartJson {
   const { name, python, r, node, field: fields } = options
   const chosen = Object.entries({ name, python, r, node, fields }).filter(([, value]) => value)
   return { ide, ...Object.fromEntries(chosen), ...resourcesOf(options) }

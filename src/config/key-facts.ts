@@ -35,6 +35,8 @@ export const accountName = z.string().regex(/^[^-\0:/\s][^\0:/\s]*$/)
 /** Describes `accountName` in messages. */
 export const AN_ACCOUNT = 'the name of an account, such as "atelier"'
 
+export const nameList = z.array(z.string().min(1))
+
 export const CLUSTER_NAME = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$/
 
 /** The URL of a node or cluster, without a path. */

@@ -4,6 +4,7 @@ import { isIP } from 'node:net'
 import { userInfo } from 'node:os'
 import { createSecureContext } from 'node:tls'
 import { whyUnread } from '../config/secret-files.ts'
+import { errorMessage } from '../errors.ts'
 import { tryOr } from '../system/fallbacks.ts'
 import { closedToNode, closeToOthers } from '../system/secret-access.ts'
 
@@ -114,9 +115,8 @@ function checkWhole({ certificate_file: file }: CertificateFiles, pair: object):
   try {
     createSecureContext(pair)
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
     throw new Error(
-      `server.certificate_file: TLS cannot use ${file} (${reason}). Copy the complete file from the certificate authority again.`,
+      `server.certificate_file: TLS cannot use ${file} (${errorMessage(error)}). Copy the complete file from the certificate authority again.`,
       { cause: error },
     )
   }

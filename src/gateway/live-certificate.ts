@@ -1,3 +1,4 @@
+import { errorMessage } from '../errors.ts'
 import type { Log } from '../log.ts'
 import {
   type CertificateFiles,
@@ -67,7 +68,7 @@ export class LiveCertificate {
       if (pair.cert === this.#pair.cert && pair.key === this.#pair.key) return
       this.#pair = pair
     } catch (error) {
-      return this.#report(error instanceof Error ? error.message : String(error), requested)
+      return this.#report(errorMessage(error), requested)
     }
     for (const listener of this.#listeners) listener(this.#pair)
     this.#log.info({ expiresAt: this.#pair.expiresAt }, 'loaded a new certificate')

@@ -2,7 +2,7 @@ import { withOptions, withSbatchOptions } from '../launcher/cluster-options.ts'
 import { endJob, type Ending } from '../launcher/end-job.ts'
 import { type RowCopies, submissionKey } from '../launcher/row-copies.ts'
 import { keepOutputTag } from '../launcher/service/plugin-requests.ts'
-import type { Job, JobSpec } from '../launcher/service/job.ts'
+import { BRIEF_FIELDS, type Job, type JobSpec } from '../launcher/service/job.ts'
 import type { Launcher, LauncherClusters } from '../launcher/service/launcher.ts'
 import { LOCAL_CLUSTER } from '../launcher/service/service.ts'
 import { jobLimits } from '../sessions/grants.ts'
@@ -13,21 +13,6 @@ import type { WorkbenchJob } from './workbench-job.ts'
 
 const ACTIVE = ['Pending', 'Running', 'Suspended'] as const
 const EVERY_CLUSTER = '*'
-
-/** The fields that every job has. Thousands of ended jobs with their scripts would not fit into one answer. */
-const BRIEF = [
-  'cluster',
-  'name',
-  'user',
-  'status',
-  'statusMessage',
-  'exitCode',
-  'pid',
-  'host',
-  'tags',
-  'submissionTime',
-  'lastUpdateTime',
-] as const
 
 export interface FoundJob {
   readonly id: string
@@ -98,7 +83,9 @@ export class JobRuns {
     return clusters.map(({ name: cluster }) => ({
       cluster,
       list: async () =>
-        foundJobs((await this.#launcher.find({ cluster, tags: [this.#tag], fields: BRIEF })).jobs),
+        foundJobs(
+          (await this.#launcher.find({ cluster, tags: [this.#tag], fields: BRIEF_FIELDS })).jobs,
+        ),
     }))
   }
 

@@ -218,7 +218,7 @@ function refused(field: string, message: string): AtelierError {
   return new AtelierError('BAD_REQUEST', `options.${field}: ${message}`)
 }
 
-function withoutNulls(options: ResourceOptions): ResourceOptions | null {
+export function withoutNulls(options: ResourceOptions): ResourceOptions | null {
   const set = Object.entries(options).filter(([, value]) => value != null)
   return set.length === 0 ? null : Object.fromEntries(set)
 }

@@ -3,11 +3,12 @@ import { AtelierError } from '../errors.ts'
 import type { JobSpec } from '../launcher/service/job.ts'
 import {
   chooseResources,
-  clusterOf,
   type ChosenResources,
+  clusterOf,
   mayUseImage,
   type Profile,
   type ResourceWish,
+  withoutNulls,
 } from './chosen-resources.ts'
 import { smaller } from './cluster-choices.ts'
 import type { Limits, UserLimits } from './limits.ts'
@@ -62,19 +63,10 @@ export class Profiles {
   }
 }
 
-function profileOptions({
-  queue,
-  account,
-  qos,
-  constraint,
-  gpus,
-  gpu_type: gpuType,
-  time_limit_seconds: timeLimitSeconds,
-  image,
-}: Config['profiles'][string]): Profile['options'] {
-  const all = { queue, account, qos, constraint, gpus, gpuType, timeLimitSeconds, image }
-  const set = Object.entries(all).filter(([, value]) => value !== undefined)
-  return set.length === 0 ? null : Object.fromEntries(set)
+function profileOptions(profile: Config['profiles'][string]): Profile['options'] {
+  const { queue, account, qos, constraint, gpus, image } = profile
+  const { gpu_type: gpuType, time_limit_seconds: timeLimitSeconds } = profile
+  return withoutNulls({ queue, account, qos, constraint, gpus, gpuType, timeLimitSeconds, image })
 }
 
 const NO_SUCH_PROFILE = 'There is no resource profile with this name'

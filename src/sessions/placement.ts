@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { Member } from '../../cluster/index.ts'
-import { AtelierError } from '../errors.ts'
+import { AtelierError, errorMessage } from '../errors.ts'
 import type { Log } from '../log.ts'
 import { ownCommand } from '../system/own-command.ts'
 import { allNodesFull, NodeFull } from './capacity.ts'
@@ -133,9 +133,8 @@ export class Placement {
     try {
       return await this.#parts.program.choose(wish.user, candidates)
     } catch (error) {
-      const problem = error instanceof Error ? error.message : String(error)
       this.#parts.log.warn(
-        { problem, strategy: this.#parts.strategy },
+        { problem: errorMessage(error), strategy: this.#parts.strategy },
         'placement.program did not choose a node; using the configured strategy',
       )
       return undefined

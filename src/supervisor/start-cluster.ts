@@ -3,6 +3,7 @@ import { mkdirSync } from 'node:fs'
 import { readClusterKey } from '../auth/cluster-key.ts'
 import { type Config, dataPaths } from '../config.ts'
 import { isMultiUser } from '../config/session-users.ts'
+import { errorMessage } from '../errors.ts'
 import { addressOf } from './address.ts'
 import { Balancer } from './balancer.ts'
 import { writeInstance } from './instance-file.ts'
@@ -110,7 +111,7 @@ async function runNodes(
       identity,
       onReady: (node) => sayNode(context, name, node),
     }).catch((error: unknown) => {
-      throw new Error(`${name}: ${error instanceof Error ? error.message : String(error)}`, {
+      throw new Error(`${name}: ${errorMessage(error)}`, {
         cause: error,
       })
     })

@@ -3,11 +3,12 @@ import { env } from 'node:process'
 import { rootCertificates } from 'node:tls'
 import { readText } from './read-text.ts'
 
-/** The files with trusted authorities on Debian, Red Hat and SUSE systems. */
+/** The files with trusted authorities on Debian, Red Hat, SUSE and Alpine. */
 export const SYSTEM_AUTHORITIES = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',
   '/etc/ssl/ca-bundle.pem',
+  '/etc/ssl/cert.pem',
 ]
 
 /**

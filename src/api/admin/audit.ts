@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { detailsSchema } from '../../audit/audit-entry.ts'
 import { ACTION_FILTERS } from '../../audit/audit-event.ts'
 import type { AuditStore } from '../../audit/audit-store.ts'
+import { textOrNull, time } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 import { reachedUsers } from '../others.ts'
 import { queryInteger, readCursor, writeCursor } from '../request-fields.ts'
@@ -18,17 +19,14 @@ const entryAnswer = z
   .object({
     number: z.int().describe('The place in the log, from 1 and without gaps.'),
     id: z.string(),
-    at: z.iso.datetime().describe('When it happened.'),
+    at: time.describe('When it happened.'),
     action: z.string().describe('Later versions may add actions.'),
-    user: z.string().nullable().describe('The user whose access, work or files it concerns.'),
-    actor: z.string().nullable().describe('The user or account that acted, if known.'),
-    address: z.string().nullable().describe('The IP address of the client.'),
-    node: z
-      .string()
-      .nullable()
-      .describe('The node that saw it; null for the database and commands.'),
+    user: textOrNull.describe('The user whose access, work or files it concerns.'),
+    actor: textOrNull.describe('The user or account that acted, if known.'),
+    address: textOrNull.describe('The IP address of the client.'),
+    node: textOrNull.describe('The node that saw it; null for the database and commands.'),
     details: detailsSchema.describe('Further facts, which depend on the action.'),
-    storedAt: z.iso.datetime().describe('When it was added to the log.'),
+    storedAt: time.describe('When it was added to the log.'),
     key: z.string().describe('The fingerprint of the cluster key.'),
     previous: z.string().describe('The hash of the entry before it.'),
     hash: z.string().describe('The keyed hash of all other fields.'),
@@ -60,7 +58,7 @@ const listAudit = {
   answers: {
     200: {
       description: 'One page. `next` is the cursor of the next page, or null on the last page.',
-      body: z.object({ items: z.array(entryAnswer), next: z.string().nullable() }),
+      body: z.object({ items: z.array(entryAnswer), next: textOrNull }),
     },
   },
 } as const

@@ -2,11 +2,10 @@ import { z } from 'zod'
 import { SAMPLE_FIGURES, type ClusterSample } from '../../database/history/cluster-sample.ts'
 import { WORK_KINDS } from '../../database/history/history-entry.ts'
 import type { RunningTotals, RunningWork } from '../../database/history/running-work.ts'
+import { numberOrNull, textOrNull, time } from '../answer-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { gpuAnswer } from '../nodes/gpus.ts'
 import { nodeAnswer } from '../nodes/node-json.ts'
-
-const time = z.iso.datetime()
 
 const totals = {
   sessions: z.int().describe('Sessions that have not ended.'),
@@ -48,8 +47,8 @@ export const dashboardAnswer = z
     gpuProblems: z.array(
       z.object({
         node: z.string(),
-        readProblem: z.string().nullable().describe('Why the node cannot read its GPUs.'),
-        denyProblem: z.string().nullable().describe('Why its kernel cannot deny them.'),
+        readProblem: textOrNull.describe('Why the node cannot read its GPUs.'),
+        denyProblem: textOrNull.describe('Why its kernel cannot deny them.'),
       }),
     ),
   })
@@ -61,14 +60,14 @@ export const runningAnswer = z
     kind: z.enum(WORK_KINDS),
     id: z.string(),
     user: z.string(),
-    name: z.string().nullable(),
+    name: textOrNull,
     what: z.string().describe('The IDE of a session, or the kind of a job.'),
     state: z.string(),
     node: z.string(),
     createdAt: time,
     startedAt: time.nullable().describe('When the session became ready or the job started.'),
-    cpuPercent: z.number().nullable().describe('Percent of one processor; null if unknown.'),
-    memoryBytes: z.number().nullable().describe('Null if unknown.'),
+    cpuPercent: numberOrNull.describe('Percent of one processor; null if unknown.'),
+    memoryBytes: numberOrNull.describe('Null if unknown.'),
   })
   .meta({ id: 'LivingWork', description: 'A session or job that has not ended, of any user.' })
 

@@ -7,10 +7,9 @@ import {
   type UserUse,
 } from '../../database/history/history-entry.ts'
 import { JOB_KINDS } from '../../jobs/workbench-job.ts'
+import { numberOrNull, textOrNull, time } from '../answer-fields.ts'
 import { ideName } from '../sessions/ide-name.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
-
-const time = z.iso.datetime()
 
 /** A session or job that has ended. */
 export const historyAnswer = z
@@ -23,11 +22,11 @@ export const historyAnswer = z
         'Unique id of the run. A session that was restarted elsewhere has one run per start.',
       ),
     user: z.string(),
-    name: z.string().nullable(),
+    name: textOrNull,
     ide: ideName.nullable().describe('IDE of a session; null for a job.'),
     jobKind: z.enum(JOB_KINDS).nullable().describe('Kind of a job; null for a session.'),
     node: z.string().describe('The node where it ran.'),
-    profile: z.string().nullable(),
+    profile: textOrNull,
     createdAt: time,
     startedAt: time
       .nullable()
@@ -37,10 +36,10 @@ export const historyAnswer = z
     state: z
       .enum(END_STATES)
       .describe('Lost: its server is unreachable. If the server returns, the run continues.'),
-    reason: z.string().nullable(),
+    reason: textOrNull,
     exitCode: z.int().nullable().describe('Exit code of a job.'),
-    cpuSeconds: z.number().nullable().describe('Null if not measured.'),
-    peakMemoryBytes: z.number().nullable().describe('Null if not measured.'),
+    cpuSeconds: numberOrNull.describe('Null if not measured.'),
+    peakMemoryBytes: numberOrNull.describe('Null if not measured.'),
   })
   .meta({ id: 'HistoryEntry', description: 'A session or job that has ended.' })
 

@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import { SEVERITIES, type Notice } from '../../notices/notice.ts'
+import { time } from '../answer-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
-const time = z.iso.datetime()
 const moment = z.iso.datetime({ offset: true }).transform((text) => new Date(text))
 
 const text = z

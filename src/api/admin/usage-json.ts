@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { shownFigures, USAGE_KEYS } from '../../database/history/usage-report.ts'
 import { visibleText } from '../../log/visible-text.ts'
+import { textOrNull } from '../answer-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { csvLine } from './history-csv.ts'
 
@@ -24,10 +25,9 @@ export const usageAnswer = z
     items: z
       .array(
         z.object({
-          name: z
-            .string()
-            .nullable()
-            .describe('The user, group or month; null for the users without a group.'),
+          name: textOrNull.describe(
+            'The user, group or month; null for the users without a group.',
+          ),
           ...figures,
         }),
       )

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { programText, withValues } from '../../system/program-text.ts'
+import { numberOrNull } from '../answer-fields.ts'
 
 const SCRIPT = programText(new URL('disk-use.sh', import.meta.url))
 const KERNEL_QUOTA = programText(new URL('kernel-quota.pl', import.meta.url))
@@ -12,10 +13,7 @@ const SCARCE_BYTES = 5 * 2 ** 30
 
 const share = z.object({
   used: z.number(),
-  limit: z
-    .number()
-    .nullable()
-    .describe('Of a quota: the soft limit, else the hard one, else null.'),
+  limit: numberOrNull.describe('Of a quota: the soft limit, else the hard one, else null.'),
 })
 
 /** What a user's account reports about the disk of its home directory. */

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { PATH_PATTERN } from '../../files/path-text.ts'
+import { textOrNull, time } from '../answer-fields.ts'
 
 export const filePath = z
   .string()
@@ -20,7 +21,7 @@ const size = z.number().describe('In bytes.')
 export const folderAnswer = z
   .object({
     path: path.describe('Path of the folder. See the path of an entry.'),
-    parent: z.string().nullable().describe('The parent folder; null for the top folder.'),
+    parent: textOrNull.describe('The parent folder; null for the top folder.'),
     trail: z
       .array(z.object({ name, path }))
       .describe('The folders from the top folder to this one.'),
@@ -33,7 +34,7 @@ export const folderAnswer = z
         path,
         kind,
         size,
-        modifiedAt: z.iso.datetime(),
+        modifiedAt: time,
         link: z.boolean().describe('True for a symbolic link.'),
       }),
     ),
@@ -54,17 +55,13 @@ export const movedAnswer = z
     items: z.array(
       z.object({
         path: z.string().describe('The path in the request.'),
-        newPath: z
-          .string()
-          .nullable()
-          .describe('Where it or its copy is now; null if it is gone or has not moved.'),
-        problem: z.string().nullable().describe('Why it has not moved; null if it has.'),
-        code: z
-          .string()
-          .nullable()
-          .describe(
-            'The error code of the problem. After BIN_MISSING and DISK_FULL, `forGood` can delete the file.',
-          ),
+        newPath: textOrNull.describe(
+          'Where it or its copy is now; null if it is gone or has not moved.',
+        ),
+        problem: textOrNull.describe('Why it has not moved; null if it has.'),
+        code: textOrNull.describe(
+          'The error code of the problem. After BIN_MISSING and DISK_FULL, `forGood` can delete the file.',
+        ),
       }),
     ),
   })
@@ -79,7 +76,7 @@ export const binAnswer = z.object({
         kind,
         size,
         from: z.string().describe('The path that it had.'),
-        removedAt: z.iso.datetime(),
+        removedAt: time,
       })
       .meta({ id: 'BinEntry', description: 'A removed file or folder.' }),
   ),
@@ -88,7 +85,7 @@ export const binAnswer = z.object({
 export const uploadAnswer = z
   .object({
     offset: z.int().describe('How many bytes the server has. The next part starts there.'),
-    path: z.string().nullable().describe('The path of the complete file; null until then.'),
+    path: textOrNull.describe('The path of the complete file; null until then.'),
   })
   .meta({ id: 'Upload', description: 'The state of an upload.' })
 

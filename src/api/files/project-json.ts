@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { textOrNull, time } from '../answer-fields.ts'
 import { PROJECT_KINDS, type Project, type UnsavedNotebook } from '../projects/project.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
@@ -11,11 +12,8 @@ export const projectAnswer = z
       .describe(
         'Why the folder counts as a project. If several reasons apply, the first one in this list.',
       ),
-    lastUsedAt: z.iso
-      .datetime()
-      .nullable()
-      .describe('Taken from the times of its files; null if unknown.'),
-    branch: z.string().nullable().describe('The current Git branch.'),
+    lastUsedAt: time.nullable().describe('Taken from the times of its files; null if unknown.'),
+    branch: textOrNull.describe('The current Git branch.'),
   })
   .meta({ id: 'Project', description: 'A folder in which you work.' })
 
@@ -30,7 +28,7 @@ export const unsavedNotebookAnswer = z
   .object({
     path: z.string().describe('The absolute path of the notebook.'),
     versionPath: z.string().describe('The absolute path of the version, which is a notebook too.'),
-    keptAt: z.iso.datetime(),
+    keptAt: time,
     missing: z.boolean().describe('True if the notebook was moved or deleted.'),
   })
   .meta({

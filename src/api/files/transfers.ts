@@ -2,6 +2,7 @@ import type { Readable } from 'node:stream'
 import type { Context } from 'koa'
 import { z } from 'zod'
 import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
+import { optionalText } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 import { queryPlace } from '../request-fields.ts'
 import { ENTRY_ERRORS, fileName, filePath, uploadAnswer } from './file-json.ts'
@@ -26,11 +27,8 @@ const readFile = {
   description: 'A client that has lost its connection can continue with Range and If-Range.',
   query: { path: filePath },
   headers: {
-    range: z.string().optional().describe('One range of bytes, as in RFC 9110.'),
-    'if-range': z
-      .string()
-      .optional()
-      .describe('Send the whole file if it no longer has this ETag.'),
+    range: optionalText.describe('One range of bytes, as in RFC 9110.'),
+    'if-range': optionalText.describe('Send the whole file if it no longer has this ETag.'),
   },
   errors: ENTRY_ERRORS,
   answers: {

@@ -7,13 +7,12 @@ import {
   type WorkbenchJob,
 } from '../../jobs/workbench-job.ts'
 import type { Maintenance } from '../../nodes/maintenance/maintenance.ts'
+import { numberOrNull, textOrNull, time } from '../answer-fields.ts'
 import { deadlineAnswer, deadlineJson } from '../sessions/session-json.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
 import { type ClusterOutlook, NO_OUTLOOK, outlookFields } from '../sessions/cluster-outlook.ts'
 import { directiveAnswer } from './job-directives.ts'
-
-const time = z.iso.datetime()
 
 export const jobAnswer = z
   .object({
@@ -21,22 +20,22 @@ export const jobAnswer = z
     user: z.string().describe('The owner.'),
     name: z.string().describe('The name that the owner gave it.'),
     kind: z.enum(JOB_KINDS),
-    script: z.string().nullable().describe('The script that runs; null for a command.'),
-    command: z.string().nullable().describe('The allowed command that runs; null for a script.'),
+    script: textOrNull.describe('The script that runs; null for a command.'),
+    command: textOrNull.describe('The allowed command that runs; null for a script.'),
     args: z.array(z.string()),
     environmentNames: z
       .array(z.string())
       .describe('The names of the environment variables. Their values are never returned.'),
-    workingDirectory: z.string().nullable().describe('Null for the folder of the script.'),
-    python: z.string().nullable().describe('The id of the chosen Python; null for the default.'),
-    r: z.string().nullable().describe('The id of the chosen R; null for the default.'),
-    cluster: z.string().nullable().describe('The Launcher cluster; null for the default one.'),
+    workingDirectory: textOrNull.describe('Null for the folder of the script.'),
+    python: textOrNull.describe('The id of the chosen Python; null for the default.'),
+    r: textOrNull.describe('The id of the chosen R; null for the default.'),
+    cluster: textOrNull.describe('The Launcher cluster; null for the default one.'),
     options: resourceOptions.nullable(),
-    profile: z.string().nullable().describe('The resource profile; null if none applied.'),
+    profile: textOrNull.describe('The resource profile; null if none applied.'),
     limits: z
       .object({
-        cpus: z.number().nullable().describe('Number of processors.'),
-        memoryBytes: z.number().nullable(),
+        cpus: numberOrNull.describe('Number of processors.'),
+        memoryBytes: numberOrNull,
       })
       .describe('Resource limits; null means unlimited.'),
     directives: z
@@ -47,15 +46,15 @@ export const jobAnswer = z
     chosen: z
       .object({
         name: z.string(),
-        workingDirectory: z.string().nullable(),
-        profile: z.string().nullable(),
+        workingDirectory: textOrNull,
+        profile: textOrNull,
         options: resourceOptions.nullable(),
       })
       .optional()
       .describe('These fields as they were requested, if #SBATCH lines may have changed them.'),
-    schedule: z.string().nullable().describe('The schedule that submitted the job.'),
+    schedule: textOrNull.describe('The schedule that submitted the job.'),
     tick: time.nullable().describe('The scheduled time.'),
-    session: z.string().nullable().describe('The session from which the job was submitted.'),
+    session: textOrNull.describe('The session from which the job was submitted.'),
     node: z.string().describe('The name of the node whose Launcher runs it.'),
     ...outlookFields,
     state: z
@@ -64,7 +63,7 @@ export const jobAnswer = z
         'Finished, Failed, Killed and Canceled are final. A Finished job has an exit code.',
       ),
     desired: z.enum(JOB_DESIRES).describe('The requested state.'),
-    reason: z.string().nullable().describe('Why it is in this state, as a sentence.'),
+    reason: textOrNull.describe('Why it is in this state, as a sentence.'),
     maintenance: deadlineAnswer
       .optional()
       .describe('Set if a maintenance of its server will end it.'),
@@ -73,13 +72,13 @@ export const jobAnswer = z
     stateAt: time.describe('When the current state began.'),
     startedAt: time.nullable(),
     endedAt: time.nullable(),
-    cpuSeconds: z.number().nullable().describe('Total processor time; null while the job runs.'),
-    peakMemoryBytes: z.number().nullable().describe('Peak memory use.'),
-    cpuPercent: z.number().nullable().describe('Percent of one processor; null if unknown.'),
-    memoryBytes: z.number().nullable().describe('Null if unknown.'),
-    outputBytes: z.number().nullable().describe('Size of the output; null while the job runs.'),
+    cpuSeconds: numberOrNull.describe('Total processor time; null while the job runs.'),
+    peakMemoryBytes: numberOrNull.describe('Peak memory use.'),
+    cpuPercent: numberOrNull.describe('Percent of one processor; null if unknown.'),
+    memoryBytes: numberOrNull.describe('Null if unknown.'),
+    outputBytes: numberOrNull.describe('Size of the output; null while the job runs.'),
     outputRemovedAt: time.nullable().describe('When the output was deleted.'),
-    webhook: z.string().nullable().describe('The URL that is notified when the job has ended.'),
+    webhook: textOrNull.describe('The URL that is notified when the job has ended.'),
     version: z.int().describe('Increases with every change.'),
     reachable: z.boolean().describe("False while the job's node does not respond."),
   })

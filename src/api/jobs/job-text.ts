@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import type { Jobs } from '../../jobs/jobs.ts'
 import type { JobTexts } from '../../jobs/submitted-text.ts'
+import { textOrNull } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 
 const getJobText = {
@@ -14,10 +15,9 @@ const getJobText = {
     200: {
       description: 'Only for the owner of the job. A notebook lacks its output.',
       body: z.object({
-        base64: z
-          .string()
-          .nullable()
-          .describe('Null for commands, and if the file was too large or could not be read.'),
+        base64: textOrNull.describe(
+          'Null for commands, and if the file was too large or could not be read.',
+        ),
       }),
     },
   },

@@ -1,9 +1,8 @@
 import { z } from 'zod'
 import { MISSED_RULES, OVERLAP_RULES, type Schedule } from '../../jobs/schedules/schedule.ts'
+import { optionalText, textOrNull, time } from '../answer-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { iso, jobAnswer } from './job-json.ts'
-
-const time = z.iso.datetime()
 
 export const scheduleAnswer = z
   .object({
@@ -32,21 +31,17 @@ export const scheduleAnswer = z
         webhook: true,
       })
       .describe('The job that runs each time.'),
-    pythonEnvironment: z
-      .string()
-      .optional()
-      .describe(
-        'The path of the Python environment that the schedule keeps, unless a Python is chosen. It changes with the folder of the job, or if you set `request.python` to `default`.',
-      ),
+    pythonEnvironment: optionalText.describe(
+      'The path of the Python environment that the schedule keeps, unless a Python is chosen. It changes with the folder of the job, or if you set `request.python` to `default`.',
+    ),
     nextAt: time
       .nullable()
       .describe('The next run; null if the schedule is paused or never runs again.'),
     lastAt: time.nullable().describe('The scheduled time of the last run.'),
-    lastJob: z.string().nullable().describe('The id of the last job.'),
-    lastProblem: z
-      .string()
-      .nullable()
-      .describe('Why the last run could not start, as a sentence; null after a successful start.'),
+    lastJob: textOrNull.describe('The id of the last job.'),
+    lastProblem: textOrNull.describe(
+      'Why the last run could not start, as a sentence; null after a successful start.',
+    ),
     lastProblemAt: time.nullable(),
     createdAt: time,
     version: z.int().describe('Increases with every change.'),

@@ -7,6 +7,7 @@ import {
 } from '../../jobs/webhooks/delivery-store.ts'
 import { shownSecret } from '../../jobs/webhooks/signature.ts'
 import type { WebhookSecrets } from '../../jobs/webhooks/webhook-secrets.ts'
+import { textOrNull, time } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 
 export interface WebhookParts {
@@ -15,7 +16,6 @@ export interface WebhookParts {
   readonly webhookSecrets: WebhookSecrets
 }
 
-const time = z.iso.datetime()
 const secretAnswer = z
   .object({
     secret: z
@@ -39,7 +39,7 @@ const deliveryAnswer = z
           .int()
           .nullable()
           .describe("The receiver's HTTP status; null if it did not respond."),
-        problem: z.string().nullable().describe('Why the attempt failed; null if it succeeded.'),
+        problem: textOrNull.describe('Why the attempt failed; null if it succeeded.'),
       }),
     ),
     createdAt: time.describe('When the job ended.'),

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { JOB_STATUSES, type Job } from '../../launcher/service/job.ts'
+import { numberOrNull, optionalText, textOrNull } from '../answer-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
 /** A Launcher job in the API: its identity and state, without the submitted request. */
@@ -7,15 +8,15 @@ export const jobAnswer = z
   .object({
     id: z.string().describe('Includes the Launcher cluster, unless that is the default one.'),
     cluster: z.string(),
-    clusterJobId: z.string().optional().describe("The cluster's own id, such as Slurm's job id."),
+    clusterJobId: optionalText.describe("The cluster's own id, such as Slurm's job id."),
     name: z.string(),
     user: z.string(),
     status: z
       .enum(JOB_STATUSES)
       .describe('Failed: it could not be started. Finished: it ended, with any exit code.'),
     statusMessage: z.string().describe('The reason for the status, if known.'),
-    exitCode: z.number().nullable(),
-    pid: z.number().nullable(),
+    exitCode: numberOrNull,
+    pid: numberOrNull,
     host: z.string(),
     queues: z.array(z.string()),
     tags: z.array(z.string()),
@@ -43,11 +44,8 @@ export const launcherAnswer = z
         name: z.string(),
         isDefault: z.boolean().describe('True for the cluster that runs sessions.'),
         state: z.enum(['Available', 'Restarting', 'Unavailable']),
-        problem: z.string().nullable().describe('Why the cluster is not available.'),
-        version: z
-          .string()
-          .nullable()
-          .describe('Version of the plugin API that the plugin implements.'),
+        problem: textOrNull.describe('Why the cluster is not available.'),
+        version: textOrNull.describe('Version of the plugin API that the plugin implements.'),
         restarts: z.number(),
       }),
     ),

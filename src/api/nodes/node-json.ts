@@ -3,11 +3,10 @@ import { JOB_STATES } from '../../jobs/workbench-job.ts'
 import { NODE_STATES, type NodeView } from '../../nodes/cluster-node.ts'
 import { hasPassed } from '../../nodes/maintenance/deadlines.ts'
 import { SESSION_STATES, type Session } from '../../sessions/session.ts'
+import { numberOrNull, textOrNull, time } from '../answer-fields.ts'
 import { ideName } from '../sessions/ide-name.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { deadlineAnswer, deadlineJson, type SessionExtras } from '../sessions/session-json.ts'
-
-const time = z.iso.datetime()
 
 /** A node as administrators see it. */
 export const nodeAnswer = z
@@ -30,10 +29,7 @@ export const nodeAnswer = z
     self: z.boolean().describe('True for the node that responds to this request.'),
     sessions: z.int().describe('Number of its sessions that have not ended.'),
     jobs: z.int().describe('Number of Workbench jobs on it. They end if the server shuts down.'),
-    load: z
-      .number()
-      .nullable()
-      .describe('Load average of one minute per processor; null if unknown.'),
+    load: numberOrNull.describe('Load average of one minute per processor; null if unknown.'),
     joinedAt: time.describe('When a node with this name first joined.'),
     startedAt: time,
     seenAt: time.describe('When it last renewed its lease.'),
@@ -42,27 +38,22 @@ export const nodeAnswer = z
     lostAt: time
       .nullable()
       .describe('When the other nodes marked it as lost; null if they did not.'),
-    roundTripMs: z
-      .number()
-      .nullable()
-      .describe('Gossip round-trip time from the node that responds; null if unknown.'),
+    roundTripMs: numberOrNull.describe(
+      'Gossip round-trip time from the node that responds; null if unknown.',
+    ),
     unreachable: z
       .array(z.string())
       .describe('The running nodes between which and this one no connection is possible.'),
-    databaseMs: z
-      .number()
-      .nullable()
-      .describe('Duration of its last lease renewal in the database; null if unknown.'),
+    databaseMs: numberOrNull.describe(
+      'Duration of its last lease renewal in the database; null if unknown.',
+    ),
     listening: z
       .boolean()
       .nullable()
       .describe('False while it gets no notifications from the database; null if unknown.'),
-    clockAheadMs: z
-      .number()
-      .nullable()
-      .describe(
-        "By how much its clock is ahead of the database's; negative if it is behind, null if unknown.",
-      ),
+    clockAheadMs: numberOrNull.describe(
+      "By how much its clock is ahead of the database's; negative if it is behind, null if unknown.",
+    ),
   })
   .meta({ id: 'Node', description: 'A node of the cluster.' })
 
@@ -74,12 +65,12 @@ export const nodeSessionAnswer = z
   .object({
     id: z.string(),
     user: z.string(),
-    name: z.string().nullable().describe('The name that the owner gave it.'),
+    name: textOrNull.describe('The name that the owner gave it.'),
     ide: ideName,
     state: z.enum(SESSION_STATES),
     createdAt: time,
     lastUsedAt: time,
-    cpuPercent: z.number().nullable().describe('Percent of one processor; null if unknown.'),
+    cpuPercent: numberOrNull.describe('Percent of one processor; null if unknown.'),
     version: z.int().describe('Increases with every change of the session.'),
   })
   .meta({ id: 'NodeSession', description: 'A session of any user, as administrators see it.' })

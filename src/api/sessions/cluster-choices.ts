@@ -14,10 +14,11 @@ import type { GpuPool } from '../../sessions/gpu-pool.ts'
 import type { Profiles } from '../../sessions/grants.ts'
 import type { Limits } from '../../sessions/limits.ts'
 import { LOCAL_CLUSTER } from '../../launcher/service/service.ts'
+import { numberOrNull, optionalText } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 
 const amount = (what: string) =>
-  z.number().nullable().describe(`${what} of one session or job; null for unlimited or unknown.`)
+  numberOrNull.describe(`${what} of one session or job; null for unlimited or unknown.`)
 const names = (what: string) => z.array(z.string()).describe(what)
 
 const most = {
@@ -25,7 +26,7 @@ const most = {
   maxMemoryMib: amount('Most memory'),
   maxSeconds: amount('Longest time limit'),
   gpus: z
-    .array(z.object({ type: z.string(), max: z.number().nullable() }))
+    .array(z.object({ type: z.string(), max: numberOrNull }))
     .describe('The types of GPUs, and how many one session or job can have.'),
   features: names('The features that `constraint` can require.'),
   defaults: defaultResources
@@ -72,12 +73,9 @@ export const clusterAnswer = z
       .describe(
         'True if the cluster itself judges queue, account, QOS and time limit, and may accept more than it offers.',
       ),
-    warning: z
-      .string()
-      .optional()
-      .describe(
-        'What you must know before you work there, for example that your home is temporary.',
-      ),
+    warning: optionalText.describe(
+      'What you must know before you work there, for example that your home is temporary.',
+    ),
   })
   .meta({ id: 'ClusterChoice', description: 'What you can choose in a Launcher cluster.' })
 

@@ -13,6 +13,7 @@ import { type AppSharing, sharedAppsOf } from '../../sessions/web-apps/app-shari
 import { isFinal, type Session, type SharedApp } from '../../sessions/session.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { WebAppPorts } from '../../sessions/web-apps/web-app-ports.ts'
+import { textOrNull } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 
 export interface PortParts {
@@ -32,12 +33,9 @@ const portAnswer = z
       .string()
       .describe('For people: the script or tool and its folder, such as `app.py in sales`.'),
     url: z.string().describe('The path of the web app at this address: `/s/<id>/p/<port>/`.'),
-    address: z
-      .string()
-      .nullable()
-      .describe(
-        "The web app's own address, such as `http://8050--<id>.localhost:8787/`, for a browser that uses Atelier at the address of this request. Null if this server has no domain for web apps.",
-      ),
+    address: textOrNull.describe(
+      "The web app's own address, such as `http://8050--<id>.localhost:8787/`, for a browser that uses Atelier at the address of this request. Null if this server has no domain for web apps.",
+    ),
   })
   .meta({
     id: 'Port',
@@ -131,7 +129,7 @@ const listSharedApps = {
           z
             .object({
               session: z.string().describe('The id of the session.'),
-              name: z.string().nullable().describe('The name of the session.'),
+              name: textOrNull.describe('The name of the session.'),
               port: z.int(),
               owner: z.string(),
               url: z.string().describe('The path that opens the app: `/apps/<id>/<port>/`.'),

@@ -6,6 +6,7 @@ import { keptSentence, resumedSentence, willResume } from '../../sessions/mainte
 import type { Precondition } from '../../sessions/sessions.ts'
 import type { SessionReport } from '../../sessions/session-reports.ts'
 import { isFinal, type Session, SESSION_DESIRES, SESSION_STATES } from '../../sessions/session.ts'
+import { numberOrNull, optionalText, textOrNull, time, trueOrMissing } from '../answer-fields.ts'
 import { ideName } from './ide-name.ts'
 import { titleOfApp } from '../../ides/apps/chosen-app.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
@@ -13,8 +14,6 @@ import { resourceOptions } from '../../sessions/resource-options.ts'
 import { lineOfText } from '../request-fields.ts'
 import { type ClusterOutlook, NO_OUTLOOK, type Outlook, outlookFields } from './cluster-outlook.ts'
 import { usedProgramAnswer } from './versions.ts'
-
-const time = z.iso.datetime()
 
 /** Session fields that change without a new version. */
 const times = {
@@ -30,7 +29,7 @@ const times = {
 
 export const deadlineAnswer = z.object({
   at: time.describe('When the sessions and jobs on the node are stopped.'),
-  reason: z.string().nullable().describe('What the administrator has said about it.'),
+  reason: textOrNull.describe('What the administrator has said about it.'),
 })
 
 export function deadlineJson({ at, reason }: Deadline) {
@@ -42,7 +41,7 @@ export const sessionAnswer = z
   .object({
     id: z.string(),
     user: z.string().describe('The owner.'),
-    name: z.string().nullable().describe('The name that the owner gave it.'),
+    name: textOrNull.describe('The name that the owner gave it.'),
     ide: ideName,
     app: z
       .object({ title: z.string(), fields: z.record(z.string(), z.string()) })
@@ -50,43 +49,33 @@ export const sessionAnswer = z
       .describe(
         'For an app of the site: its title and the values of its fields when the run began.',
       ),
-    python: z.string().nullable().describe('The id of the chosen Python; null for the default.'),
-    r: z.string().nullable().describe('The id of the chosen R; null for the default.'),
+    python: textOrNull.describe('The id of the chosen Python; null for the default.'),
+    r: textOrNull.describe('The id of the chosen R; null for the default.'),
     programs: z
       .array(usedProgramAnswer)
       .optional()
       .describe(
         'The Python and R of its terminals, and of notebooks outside of projects. Missing until it has become ready.',
       ),
-    profile: z
-      .string()
-      .nullable()
-      .describe('The resource profile it was started with; null if none.'),
-    folder: z
-      .string()
-      .nullable()
-      .describe('The folder that the IDE opens; null for the home directory.'),
-    cluster: z.string().nullable().describe('The Launcher cluster; null for the default one.'),
+    profile: textOrNull.describe('The resource profile it was started with; null if none.'),
+    folder: textOrNull.describe('The folder that the IDE opens; null for the home directory.'),
+    cluster: textOrNull.describe('The Launcher cluster; null for the default one.'),
     options: resourceOptions.nullable(),
     ...outlookFields,
     limits: z
       .object({
-        cpus: z.number().nullable().describe('Number of processors.'),
-        memoryBytes: z.number().nullable(),
+        cpus: numberOrNull.describe('Number of processors.'),
+        memoryBytes: numberOrNull,
       })
       .describe('Resource limits; null means unlimited.'),
     url: z.string().describe('The URL of the IDE: `/s/<id>/`.'),
     state: z.enum(SESSION_STATES).describe('Stopped and Failed are final.'),
     desired: z.enum(SESSION_DESIRES).describe('The state that the owner requested.'),
-    reason: z.string().nullable().describe('Why it is in this state, as a sentence.'),
-    exposed: z
-      .literal(true)
-      .optional()
-      .describe('Set if other accounts of its host can use its app. `reason` has the warning.'),
-    suspended: z
-      .literal(true)
-      .optional()
-      .describe('Set while its Launcher cluster has suspended it.'),
+    reason: textOrNull.describe('Why it is in this state, as a sentence.'),
+    exposed: trueOrMissing.describe(
+      'Set if other accounts of its host can use its app. `reason` has the warning.',
+    ),
+    suspended: trueOrMissing.describe('Set while its Launcher cluster has suspended it.'),
     maintenance: deadlineAnswer
       .extend({
         keeps: z.string().describe('What the stop keeps and what not, in sentences.'),
@@ -94,18 +83,13 @@ export const sessionAnswer = z
       })
       .optional()
       .describe('Set while it runs on a server whose maintenance is announced.'),
-    willResume: z
-      .literal(true)
-      .optional()
-      .describe('Set while it is stopping or stopped, and will start again automatically.'),
-    resumed: z
-      .string()
-      .optional()
-      .describe('If it runs again after a stop for maintenance: what was lost, in sentences.'),
-    logTail: z
-      .string()
-      .nullable()
-      .describe("The last lines of the IDE's output, if it has failed."),
+    willResume: trueOrMissing.describe(
+      'Set while it is stopping or stopped, and will start again automatically.',
+    ),
+    resumed: optionalText.describe(
+      'If it runs again after a stop for maintenance: what was lost, in sentences.',
+    ),
+    logTail: textOrNull.describe("The last lines of the IDE's output, if it has failed."),
     createdAt: time,
     startedAt: time.describe(
       'When its current run was requested: at `createdAt` or its last restart.',
@@ -120,8 +104,8 @@ export const sessionAnswer = z
       .describe(
         'False while its node does not respond. The session then becomes reachable again, or Lost.',
       ),
-    cpuPercent: z.number().nullable().describe('Percent of one processor; null if unknown.'),
-    memoryBytes: z.number().nullable().describe('Null if unknown.'),
+    cpuPercent: numberOrNull.describe('Percent of one processor; null if unknown.'),
+    memoryBytes: numberOrNull.describe('Null if unknown.'),
     version: z
       .int()
       .describe(
@@ -229,23 +213,16 @@ const name = lineOfText(100)
   .nullable()
   .describe('A name of your choice.')
 
+/** A name of up to `most` characters that a request may leave to the server. */
+const choice = (most: number) => z.string().min(1).max(most).nullable().default(null)
+
 const versionOf = (language: string) =>
-  z
-    .string()
-    .min(1)
-    .max(1000)
-    .nullable()
-    .default(null)
-    .describe(`The id of a ${language} version from /versions; null for the default.`)
+  choice(1000).describe(`The id of a ${language} version from /versions; null for the default.`)
 
 /** The Launcher cluster of a request. */
-const clusterName = z
-  .string()
-  .min(1)
-  .max(100)
-  .nullable()
-  .default(null)
-  .describe('The Launcher cluster, one of /session-choices; null for the default one.')
+const clusterName = choice(100).describe(
+  'The Launcher cluster, one of /session-choices; null for the default one.',
+)
 
 export const startBody = z
   .strictObject({
@@ -259,13 +236,7 @@ export const startBody = z
       'The id of a Python version from /versions; null for the environment of the folder, else your own. A folder other than the home directory remembers your choice for its next sessions, until you choose `default`.',
     ),
     r: versionOf('R'),
-    profile: z
-      .string()
-      .min(1)
-      .max(100)
-      .nullable()
-      .default(null)
-      .describe('The name of a resource profile; null for the default.'),
+    profile: choice(100).describe('The name of a resource profile; null for the default.'),
     cluster: clusterName,
     options: resourceOptions.nullable().default(null),
     folder: z
@@ -275,17 +246,14 @@ export const startBody = z
       .nullable()
       .default(null)
       .describe('Absolute path of the folder that the IDE opens; null for your home directory.'),
-    node: z
-      .string()
-      .min(1)
-      .max(255)
-      .nullable()
-      .default(null)
-      .describe(
-        'For administrators: the node to start it on, even if that node is draining; null for automatic placement.',
-      ),
+    node: choice(255).describe(
+      'For administrators: the node to start it on, even if that node is draining; null for automatic placement.',
+    ),
   })
   .meta({ id: 'StartSession', description: 'The request for a new session.' })
+
+/** The settings of a new session. Missing settings have their defaults. */
+export type StartJson = z.input<typeof startBody>
 
 export const renameBody = z
   .strictObject({

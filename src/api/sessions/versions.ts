@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { versionJson } from '../../ides/environments/language-version.ts'
 import type { Versions } from '../../ides/environments/versions.ts'
+import { optionalText, trueOrMissing } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 import { queryFlag } from '../request-fields.ts'
 
@@ -15,22 +16,13 @@ const versionAnswer = z
     version: z.string().describe('For example 3.12.1.'),
     label: z.string().describe('The name shown to users.'),
     kernel: z.boolean().describe('True if Jupyter can use it as a kernel.'),
-    managed: z
-      .literal(true)
-      .optional()
-      .describe(
-        "True if pip refuses to install packages for it, because the system's package manager does that.",
-      ),
-    outsidePath: z
-      .literal(true)
-      .optional()
-      .describe(
-        'True for an R that is not in the PATH. Jupyter, VS Code and jobs use it only if it is chosen.',
-      ),
-    rstudioProblem: z
-      .string()
-      .optional()
-      .describe('Why RStudio cannot run this R. Missing if it can.'),
+    managed: trueOrMissing.describe(
+      "True if pip refuses to install packages for it, because the system's package manager does that.",
+    ),
+    outsidePath: trueOrMissing.describe(
+      'True for an R that is not in the PATH. Jupyter, VS Code and jobs use it only if it is chosen.',
+    ),
+    rstudioProblem: optionalText.describe('Why RStudio cannot run this R. Missing if it can.'),
     folders: z
       .array(z.string())
       .optional()

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { ROLES } from '../../auth/account-access.ts'
 import { RIGHTS } from '../../config/tables/roles-table.ts'
+import { time, trueOrMissing } from '../answer-fields.ts'
 import { waysAnswer } from './sign-in-ways.ts'
 
 export const meAnswer = z.object({
@@ -19,9 +20,8 @@ export const meAnswer = z.object({
   host: z.string().describe('The name of the node.'),
   version: z.string().describe('The Atelier version.'),
   signIn: waysAnswer,
-  hasCredentials: z.literal(true).optional().describe('Set if the site offers credentials.'),
-  accessEndsAt: z.iso
-    .datetime()
+  hasCredentials: trueOrMissing.describe('Set if the site offers credentials.'),
+  accessEndsAt: time
     .nullable()
     .describe(
       'When tokens and schedules stop unless the user signs in at the identity provider again; null if they do not.',

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import type { Arrival, Arrivals } from '../../auth/arrivals.ts'
 import { SIGN_IN_METHODS } from '../../config/tables/auth-table.ts'
 import type { Log } from '../../log.ts'
+import { textOrNull } from '../answer-fields.ts'
 
 export const waysAnswer = z
   .object({
@@ -11,14 +12,10 @@ export const waysAnswer = z
       .describe(
         'link: with a one-time link. pam: with user name and password. proxied: through an authenticating proxy. openid and saml: at an identity provider.',
       ),
-    signInUrl: z
-      .string()
-      .nullable()
-      .describe('The sign-in page of the proxy; null if not configured.'),
-    signOutUrl: z
-      .string()
-      .nullable()
-      .describe('The page to open after signing out; null for the sign-in page.'),
+    signInUrl: textOrNull.describe('The sign-in page of the proxy; null if not configured.'),
+    signOutUrl: textOrNull.describe(
+      'The page to open after signing out; null for the sign-in page.',
+    ),
     linkCommand: z.string().describe('The command that prints a new one-time link on the server.'),
   })
   .meta({ id: 'SignInWays', description: 'How users sign in.' })

@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import { type ApiToken, SCOPE_HELP, SCOPES } from '../../auth/api-token.ts'
+import { time } from '../answer-fields.ts'
 import { lineOfText } from '../request-fields.ts'
 
-const time = z.iso.datetime()
 const scopes = z.array(z.enum(SCOPES)).min(1).describe(SCOPE_HELP)
 
 export const createTokenBody = z

@@ -2,10 +2,9 @@ import { z } from 'zod'
 import { ROLES } from '../../auth/account-access.ts'
 import type { UserStanding } from '../../auth/users/user-access.ts'
 import { isFormerName, NO_ACCOUNT, OBSTACLES, type User } from '../../auth/users/user.ts'
+import { optionalText, textOrNull, time } from '../answer-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { tokenAnswer } from '../sign-in/token-json.ts'
-
-const time = z.iso.datetime()
 
 export const userAnswer = z
   .object({
@@ -15,34 +14,33 @@ export const userAnswer = z
       .describe(
         'other-account: the name now has another uid. denied: the identity provider refuses the user. expired: it has not confirmed the user for too long. refused: the account is missing, or not in a required group. former: only the data of an earlier owner of a name. unknown: the name service does not answer.',
       ),
-    refusal: z.string().nullable().describe('The sentence that the user reads; null with access.'),
+    refusal: textOrNull.describe('The sentence that the user reads; null with access.'),
     role: z.enum(ROLES).nullable(),
     uid: z.int().nullable().describe('The uid to which the name is bound.'),
-    issuer: z.string().nullable().describe('The identity provider to which the name is bound.'),
-    subject: z.string().nullable().describe('The id of the person there.'),
-    alias: z.string().nullable().describe('Another name there, with which the person signs in.'),
-    tokenSubject: z.string().optional().describe('The subject of the tokens that Atelier signs.'),
+    issuer: textOrNull.describe('The identity provider to which the name is bound.'),
+    subject: textOrNull.describe('The id of the person there.'),
+    alias: textOrNull.describe('Another name there, with which the person signs in.'),
+    tokenSubject: optionalText.describe('The subject of the tokens that Atelier signs.'),
     signedInAt: time.nullable(),
     lastActiveAt: time
       .nullable()
       .describe('The last sign-in, use of a session or token, or submission of a job.'),
-    signedInBy: z.string().nullable().describe('The method of the last sign-in.'),
+    signedInBy: textOrNull.describe('The method of the last sign-in.'),
     confirmedAt: time.nullable().describe('When the identity provider last confirmed the user.'),
     accessEndsAt: time
       .nullable()
       .describe('When access ends without a new sign-in; null while Atelier renews the claims.'),
-    warning: z
-      .string()
-      .nullable()
-      .describe('Why the identity provider does not confirm a user who still has access.'),
-    lock: z.object({ at: time, by: z.string(), reason: z.string().nullable() }).nullable(),
+    warning: textOrNull.describe(
+      'Why the identity provider does not confirm a user who still has access.',
+    ),
+    lock: z.object({ at: time, by: z.string(), reason: textOrNull }).nullable(),
     counts: z
       .object({ sessions: z.int(), jobs: z.int(), tokens: z.int(), schedules: z.int() })
       .describe('Sessions and jobs that have not ended, valid tokens, and all schedules.'),
   })
   .meta({ id: 'User', description: 'A user name, and the person who owns it.' })
 
-const work = z.object({ id: z.string(), name: z.string().nullable(), state: z.string() })
+const work = z.object({ id: z.string(), name: textOrNull, state: z.string() })
 
 /** A user with all that belongs to the user. */
 export const userDetailsAnswer = userAnswer
@@ -51,11 +49,7 @@ export const userDetailsAnswer = userAnswer
     providerGroups: z.array(z.string()).describe('The groups that the identity provider has sent.'),
     sessions: z.array(work.extend({ ide: z.string() })).describe('Those that have not ended.'),
     failedSessions: z
-      .array(
-        work
-          .omit({ state: true })
-          .extend({ ide: z.string(), reason: z.string().nullable(), at: time }),
-      )
+      .array(work.omit({ state: true }).extend({ ide: z.string(), reason: textOrNull, at: time }))
       .describe('Those that the user has not removed or started again.'),
     jobs: z.array(work).describe('Those that have not ended.'),
     tokens: z.array(tokenAnswer),

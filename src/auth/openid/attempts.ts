@@ -3,6 +3,7 @@ import { parse, serialize } from 'cookie'
 import { EncryptJWT, jwtDecrypt } from 'jose'
 import type { Config } from '../../config.ts'
 import type { ClusterKey } from '../cluster-key.ts'
+import { cookieAttributes } from '../credentials.ts'
 
 /** How long users have to sign in at the identity provider. */
 export const ATTEMPT_SECONDS = 3600
@@ -77,8 +78,8 @@ export class AttemptCookies<Attempt extends { readonly state: string } = SignInA
     const stored = Object.keys(parse(headers.cookie ?? '')).filter((name) => name.startsWith(start))
     const surplus = stored.slice(0, Math.max(0, stored.length + 1 - MOST))
     return [
-      ...surplus.map((name) => serialize(name, '', attributes(secure, 0))),
-      serialize(this.#nameOf(state, secure), sealed, attributes(secure, ATTEMPT_SECONDS)),
+      ...surplus.map((name) => serialize(name, '', cookieAttributes(secure, 0))),
+      serialize(this.#nameOf(state, secure), sealed, cookieAttributes(secure, ATTEMPT_SECONDS)),
     ]
   }
 
@@ -104,15 +105,11 @@ export class AttemptCookies<Attempt extends { readonly state: string } = SignInA
 
   /** Returns the Set-Cookie header that deletes an attempt, because each one can be finished once. */
   clear({ state }: Pick<SignInAttempt, 'state'>, secure: boolean): string {
-    return serialize(this.#nameOf(state, secure), '', attributes(secure, 0))
+    return serialize(this.#nameOf(state, secure), '', cookieAttributes(secure, 0))
   }
 
   // With this prefix, browsers accept the cookie only from this host, so that no other site can plant an attempt.
   #nameOf(state: string, secure: boolean): string {
     return `${secure ? '__Host-' : ''}${this.#prefix}${state.slice(0, 16)}`
   }
-}
-
-function attributes(secure: boolean, maxAge: number) {
-  return { httpOnly: true, sameSite: 'lax', path: '/', secure, maxAge } as const
 }

@@ -1,5 +1,5 @@
 import type { Config } from '../../config.ts'
-import { AtelierError } from '../../errors.ts'
+import { AtelierError, errorMessage } from '../../errors.ts'
 import { ownAddresses, ownOptions } from './own-side.ts'
 import type { ProviderMetadata } from './provider-metadata.ts'
 import { attributeOf, elementsAt, type XmlElement } from './xml.ts'
@@ -59,7 +59,7 @@ export async function verifyResponse(
   const { profile } = await saml
     .validatePostResponseAsync({ SAMLResponse: response })
     .catch((error: unknown) => {
-      const said = printable(error instanceof Error ? error.message : String(error))
+      const said = printable(errorMessage(error))
       if (!(error instanceof SamlStatusError)) throw explain(said, text, config)
       const status = said.replace(/^SAML provider returned /, '')
       throw failed(`Your identity provider refused the sign-in. It says: ${status}`)

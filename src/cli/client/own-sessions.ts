@@ -1,8 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
-import type { FieldValues } from '../../ides/apps/field-values.ts'
-import type { ResourceOptions } from '../../sessions/resource-options.ts'
+import type { StartJson } from '../../api/sessions/session-json.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import { maintenanceBody } from './own-jobs.ts'
 import { CommandFailure } from '../failure.ts'
@@ -37,20 +36,6 @@ const sessionBody = z.looseObject({
 const pageBody = z.object({ items: z.array(sessionBody), next: z.string().nullable() })
 
 export type OwnSession = z.infer<typeof sessionBody>
-
-/** The settings of a new session. Missing settings have their defaults. */
-export interface WantedSession {
-  readonly ide: string
-  readonly name?: string
-  readonly folder?: string
-  readonly python?: string
-  readonly r?: string
-  readonly profile?: string
-  readonly cluster?: string
-  readonly options?: ResourceOptions
-  readonly node?: string
-  readonly fields?: FieldValues
-}
 
 const portBody = z.looseObject({
   port: z.int(),
@@ -99,7 +84,7 @@ export class OwnSessions extends ApiCalls {
   }
 
   /** Starts a session, which is not ready yet when this returns. */
-  async start(body: WantedSession): Promise<OwnSession> {
+  async start(body: StartJson): Promise<OwnSession> {
     const headers = { 'idempotency-key': randomUUID() }
     return sessionBody.parse(await this.client.request('POST', '/api/v1/sessions', body, headers))
   }

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { KEY_FACTS, optionalPath } from '../key-facts.ts'
+import { KEY_FACTS, nameList, optionalPath } from '../key-facts.ts'
 import { A_NETWORK, networks } from '../networks.ts'
 
 const YEAR_SECONDS = 365 * 86_400
@@ -37,7 +37,7 @@ const ISSUER =
 /** The same as an issuer, but with an optional query. */
 export const PROVIDER_URL = new RegExp(ISSUER.source.replace(/\$$/, String.raw`(?:\?[^\s#]*)?$`))
 
-const attribute = z.string().min(1).max(255)
+const shortText = z.string().min(1).max(255)
 
 const endpoint = (description: string, path: string) =>
   z
@@ -86,6 +86,14 @@ function unlessWrong(...keys: readonly string[]) {
     issues.every(({ path }) => !keys.includes(String(path?.[0])))
 }
 
+const oneOrMoreGroups = z.union([z.string().min(1), nameList.min(1)])
+const headerName = z.string().regex(/^[A-Za-z0-9-]{1,64}$/)
+const printableSecret = z.string().regex(/^[\x21-\x7e]{16,200}$/)
+const scopeList = z.array(z.string().regex(/^[\x21\x23-\x5b\x5d-\x7e]+$/))
+const domainList = z.array(z.string().regex(/^[A-Za-z0-9][A-Za-z0-9.-]*$/))
+const sourceList = z.array(z.enum(ACCOUNT_SOURCES)).min(1)
+const organisationList = z.array(z.string().regex(/^[\w.-]{1,100}$/))
+
 /** `[auth]`: which users may sign in, how, and for how long. */
 export const authTable = z
   .strictObject({
@@ -93,17 +101,14 @@ export const authTable = z
       description:
         'How users sign in. link: a single user, with a link that works once. pam: every account of this system, with user name and password. proxied: a proxy signs users in and names them in a header. openid: users sign in at an identity provider that supports OpenID Connect. saml: users sign in at an identity provider that supports SAML 2.0.',
     }),
-    required_group: z
-      .union([z.string().min(1), z.array(z.string().min(1)).min(1)])
-      .optional()
-      .register(KEY_FACTS, {
-        description:
-          'Only members of this group may sign in, or with a list the members of any of its groups. Users who leave these groups lose access within about a minute.',
-        otherwise: 'every account may sign in',
-        example: 'workbench',
-        right: 'the name of a group, or a list such as ["staff", "students"]',
-        reloadable: true,
-      }),
+    required_group: oneOrMoreGroups.optional().register(KEY_FACTS, {
+      description:
+        'Only members of this group may sign in, or with a list the members of any of its groups. Users who leave these groups lose access within about a minute.',
+      otherwise: 'every account may sign in',
+      example: 'workbench',
+      right: 'the name of a group, or a list such as ["staff", "students"]',
+      reloadable: true,
+    }),
     admin_group: group(
       'Members of this group are administrators: they manage the nodes, and can see and stop all sessions.',
       'no administrators, except the single user of the method link',
@@ -123,15 +128,11 @@ export const authTable = z
       300,
       'While the name service (sssd, LDAP) does not answer, users keep their access and groups for this long after their last successful lookup on a node.',
     ),
-    proxied_header: z
-      .string()
-      .regex(/^[A-Za-z0-9-]{1,64}$/)
-      .default('x-atelier-user')
-      .register(KEY_FACTS, {
-        description:
-          'The header in which the proxy names the account. A node trusts it only from the addresses in auth.proxied_from, and never forwards it to an IDE.',
-        right: 'the name of a header: letters, digits and -',
-      }),
+    proxied_header: headerName.default('x-atelier-user').register(KEY_FACTS, {
+      description:
+        'The header in which the proxy names the account. A node trusts it only from the addresses in auth.proxied_from, and never forwards it to an IDE.',
+      right: 'the name of a header: letters, digits and -',
+    }),
     proxied_from: networks.default([]).register(KEY_FACTS, {
       description:
         'The addresses of the proxies that sign users in, as this server sees them. With the method proxied, a node trusts their user header. It also trusts them like server.trusted_proxies.',
@@ -139,18 +140,14 @@ export const authTable = z
       example: ['10.0.0.5', '10.1.0.0/16'],
       right: `a list in brackets, each ${A_NETWORK}`,
     }),
-    proxied_secret: z
-      .string()
-      .regex(/^[\x21-\x7e]{16,200}$/)
-      .optional()
-      .register(KEY_FACTS, {
-        description:
-          'The secret that the proxy sends with each request in the header x-atelier-proxy-secret. Without it, any user with a session on the same host could impersonate other users.',
-        otherwise: 'none; the method proxied needs one',
-        example: 'a-long-random-text-of-your-own',
-        right: 'a string of 16 to 200 printable characters without spaces',
-        secret: true,
-      }),
+    proxied_secret: printableSecret.optional().register(KEY_FACTS, {
+      description:
+        'The secret that the proxy sends with each request in the header x-atelier-proxy-secret. Without it, any user with a session on the same host could impersonate other users.',
+      otherwise: 'none; the method proxied needs one',
+      example: 'a-long-random-text-of-your-own',
+      right: 'a string of 16 to 200 printable characters without spaces',
+      secret: true,
+    }),
     sign_in_url: page(
       'Where the sign-in page sends users who have not signed in through the proxy.',
       'the page only says that users must come through the proxy',
@@ -169,7 +166,7 @@ export const authTable = z
       right: 'a URL of https, such as "https://sso.example.com/realms/staff"',
       reloadable: true,
     }),
-    openid_client_id: z.string().min(1).max(255).optional().register(KEY_FACTS, {
+    openid_client_id: shortText.optional().register(KEY_FACTS, {
       description: 'The client id that the identity provider has given to Atelier.',
       otherwise: 'none; the method openid needs one',
       example: 'atelier',
@@ -182,15 +179,12 @@ export const authTable = z
       example: '/etc/atelier/openid-client-secret',
       reloadable: true,
     }),
-    openid_scopes: z
-      .array(z.string().regex(/^[\x21\x23-\x5b\x5d-\x7e]+$/))
-      .default(['openid', 'profile', 'email'])
-      .register(KEY_FACTS, {
-        description:
-          'The scopes that Atelier requests. With offline_access, Atelier can ask the provider about users who are away. Some providers send groups only with a scope of their own.',
-        right: 'a list of scopes, such as ["openid", "profile", "groups"]',
-        reloadable: true,
-      }),
+    openid_scopes: scopeList.default(['openid', 'profile', 'email']).register(KEY_FACTS, {
+      description:
+        'The scopes that Atelier requests. With offline_access, Atelier can ask the provider about users who are away. Some providers send groups only with a scope of their own.',
+      right: 'a list of scopes, such as ["openid", "profile", "groups"]',
+      reloadable: true,
+    }),
     openid_renew_seconds: lasting(
       300,
       60,
@@ -201,51 +195,36 @@ export const authTable = z
       60,
       'How long a user keeps access and schedules if a renewal leaves in doubt whether the user has left the identity provider. A new sign-in ends the doubt.',
     ),
-    openid_user_claim: z
-      .string()
-      .min(1)
-      .max(255)
-      .default('preferred_username')
-      .register(KEY_FACTS, {
-        description:
-          'The claim that contains the name of the account. Choose one that users cannot change themselves.',
-        reloadable: true,
-      }),
-    openid_domains: z
-      .array(z.string().regex(/^[A-Za-z0-9][A-Za-z0-9.-]*$/))
-      .default([])
-      .register(KEY_FACTS, {
-        description:
-          'The domains of users whose names are addresses. Atelier removes them, so that alice@example.com has the account alice, and refuses addresses of other domains. It also applies to the method saml.',
-        otherwise: 'names stay as they are',
-        example: ['example.com'],
-        right: 'a list of domains, such as ["example.com"]',
-        reloadable: true,
-      }),
+    openid_user_claim: shortText.default('preferred_username').register(KEY_FACTS, {
+      description:
+        'The claim that contains the name of the account. Choose one that users cannot change themselves.',
+      reloadable: true,
+    }),
+    openid_domains: domainList.default([]).register(KEY_FACTS, {
+      description:
+        'The domains of users whose names are addresses. Atelier removes them, so that alice@example.com has the account alice, and refuses addresses of other domains. It also applies to the method saml.',
+      otherwise: 'names stay as they are',
+      example: ['example.com'],
+      right: 'a list of domains, such as ["example.com"]',
+      reloadable: true,
+    }),
     openid_trust_plain_names: z.boolean().default(false).register(KEY_FACTS, {
       description:
         'Whether names without a domain count as users of auth.openid_domains. Otherwise they need a verified email address there, and the method saml refuses them. Set it only if the provider gives such names to your own users alone.',
       reloadable: true,
     }),
-    openid_groups_claims: z
-      .array(z.string().min(1).max(255))
-      .default(['groups'])
-      .register(KEY_FACTS, {
-        description:
-          "The claims that contain the user's groups or roles. Dots lead into objects, as in realm_access.roles. These groups count like those of the system.",
-        right: 'a list of claims, such as ["groups", "roles"]',
-        reloadable: true,
-      }),
-    openid_accounts: z
-      .array(z.enum(ACCOUNT_SOURCES))
-      .min(1)
-      .default(['system'])
-      .register(KEY_FACTS, {
-        description:
-          'Where Atelier finds user id, group id and home of a user, in this order. system: the accounts of this server. files: auth.openid_passwd_file. claims: the claims uidNumber, gidNumber and homeDirectory. shared: auth.openid_shared_uid and /home/NAME for everybody, for Kubernetes. Sessions on the nodes themselves always need an account of the system. It also applies to the method saml, whose attributes count as claims.',
-        right: `a list of ${ACCOUNT_SOURCES.map((name) => `"${name}"`).join(', ')}`,
-        reloadable: true,
-      }),
+    openid_groups_claims: z.array(shortText).default(['groups']).register(KEY_FACTS, {
+      description:
+        "The claims that contain the user's groups or roles. Dots lead into objects, as in realm_access.roles. These groups count like those of the system.",
+      right: 'a list of claims, such as ["groups", "roles"]',
+      reloadable: true,
+    }),
+    openid_accounts: sourceList.default(['system']).register(KEY_FACTS, {
+      description:
+        'Where Atelier finds user id, group id and home of a user, in this order. system: the accounts of this server. files: auth.openid_passwd_file. claims: the claims uidNumber, gidNumber and homeDirectory. shared: auth.openid_shared_uid and /home/NAME for everybody, for Kubernetes. Sessions on the nodes themselves always need an account of the system. It also applies to the method saml, whose attributes count as claims.',
+      right: `a list of ${ACCOUNT_SOURCES.map((name) => `"${name}"`).join(', ')}`,
+      reloadable: true,
+    }),
     openid_shared_uid: z.int().min(1).max(2_147_483_647).default(1000).register(KEY_FACTS, {
       description:
         'The user id and group id of all users whose accounts come from the source shared of auth.openid_accounts.',
@@ -275,17 +254,14 @@ export const authTable = z
       otherwise: 'the provider has OpenID Connect',
       example: 'github',
     }),
-    oauth_organisations: z
-      .array(z.string().regex(/^[\w.-]{1,100}$/))
-      .default([])
-      .register(KEY_FACTS, {
-        description:
-          'The organisations at GitHub or Gitea whose members may sign in. They count as groups, and their teams as ORGANISATION:TEAM.',
-        otherwise: 'none; these services need one',
-        example: ['example-lab'],
-        right: 'a list of names, such as ["example-lab"]',
-        reloadable: true,
-      }),
+    oauth_organisations: organisationList.default([]).register(KEY_FACTS, {
+      description:
+        'The organisations at GitHub or Gitea whose members may sign in. They count as groups, and their teams as ORGANISATION:TEAM.',
+      otherwise: 'none; these services need one',
+      example: ['example-lab'],
+      right: 'a list of names, such as ["example-lab"]',
+      reloadable: true,
+    }),
     oauth_authorize_url: endpoint('The page at which users approve the sign-in.', 'authorize'),
     oauth_token_url: endpoint('The endpoint that issues access tokens.', 'token'),
     oauth_user_url: endpoint('The endpoint that describes the user of a token in JSON.', 'user'),
@@ -312,18 +288,18 @@ export const authTable = z
       right: 'a URI without spaces',
       reloadable: true,
     }),
-    saml_user_attribute: attribute.default('uid').register(KEY_FACTS, {
+    saml_user_attribute: shortText.default('uid').register(KEY_FACTS, {
       description:
         'The name or friendly name of the attribute that contains the name of the account, or "NameID". Choose one that users cannot change themselves.',
       reloadable: true,
     }),
-    saml_groups_attributes: z.array(attribute).default(['groups']).register(KEY_FACTS, {
+    saml_groups_attributes: z.array(shortText).default(['groups']).register(KEY_FACTS, {
       description:
         "The attributes that contain the user's groups or roles. These groups count like those of the system.",
       right: 'a list of attributes, such as ["groups", "eduPersonEntitlement"]',
       reloadable: true,
     }),
-    saml_subject_attribute: attribute.optional().register(KEY_FACTS, {
+    saml_subject_attribute: shortText.optional().register(KEY_FACTS, {
       description:
         'The attribute that identifies a person for ever, or "NameID" for a NameID of any format except transient. Atelier binds each user name to this value, so a later change locks out the users who have signed in.',
       otherwise: 'the NameID, which must have the format persistent',

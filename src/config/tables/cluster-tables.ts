@@ -23,6 +23,13 @@ export const nodeTable = z
   })
   .prefault({})
 
+const hostsWithPorts = z.array(z.string().regex(/^[^\s/]+:\d{1,5}$/))
+const domainName = z
+  .string()
+  .max(190)
+  .regex(/^(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z0-9-]{2,63}$/)
+const strategyName = z.enum(['sessions', 'system-load', 'user-hash', 'random', 'custom'])
+
 /** `[cluster]`: which nodes belong together. */
 export const clusterTable = z
   .strictObject({
@@ -36,16 +43,13 @@ export const clusterTable = z
       otherwise: 'cluster.key in data.directory',
       example: '/etc/atelier/cluster.key',
     }),
-    seeds: z
-      .array(z.string().regex(/^[^\s/]+:\d{1,5}$/))
-      .default([])
-      .register(KEY_FACTS, {
-        description:
-          'The gossip addresses of other nodes. A node finds the nodes in the database without this key.',
-        otherwise: 'none',
-        example: ['node-1.example.com:7946'],
-        right: 'a list of host:port',
-      }),
+    seeds: hostsWithPorts.default([]).register(KEY_FACTS, {
+      description:
+        'The gossip addresses of other nodes. A node finds the nodes in the database without this key.',
+      otherwise: 'none',
+      example: ['node-1.example.com:7946'],
+      right: 'a list of host:port',
+    }),
     lease_seconds: z.int().min(5).max(3600).default(40).register(KEY_FACTS, {
       description:
         'How long a node may lose contact with the database and the other nodes before its sessions are marked as lost.',
@@ -125,19 +129,14 @@ export const routingTable = z
       example: 'http://atelier.workbench.svc:8787',
       right: A_URL,
     }),
-    app_domain: z
-      .string()
-      .max(190)
-      .regex(/^(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z0-9-]{2,63}$/)
-      .optional()
-      .register(KEY_FACTS, {
-        description:
-          "The domain below which each web app of a session has its own address, such as https://8050--SESSION.apps.example.com. All names below it (*.apps.example.com) must lead to the same place as Atelier's own address.",
-        otherwise:
-          "web apps are below Atelier's own address, except for browsers on this machine, which use names below localhost",
-        example: 'apps.example.com',
-        right: 'a domain in lower case without a port, such as "apps.example.com"',
-      }),
+    app_domain: domainName.optional().register(KEY_FACTS, {
+      description:
+        "The domain below which each web app of a session has its own address, such as https://8050--SESSION.apps.example.com. All names below it (*.apps.example.com) must lead to the same place as Atelier's own address.",
+      otherwise:
+        "web apps are below Atelier's own address, except for browsers on this machine, which use names below localhost",
+      example: 'apps.example.com',
+      right: 'a domain in lower case without a port, such as "apps.example.com"',
+    }),
     node: z.string().min(1).max(63).optional().register(KEY_FACTS, {
       description: 'The name of the node that serves browsers in single-node mode.',
       otherwise: 'the first node that joined the cluster',
@@ -155,13 +154,10 @@ export const routingTable = z
 /** `[placement]`: which node gets a new session. */
 export const placementTable = z
   .strictObject({
-    strategy: z
-      .enum(['sessions', 'system-load', 'user-hash', 'random', 'custom'])
-      .default('sessions')
-      .register(KEY_FACTS, {
-        description:
-          'Which node gets a new session. sessions: the node with the fewest sessions. system-load: the node with the least load per processor. user-hash: always the same node for the same user. random: any node. custom: the node that placement.program chooses.',
-      }),
+    strategy: strategyName.default('sessions').register(KEY_FACTS, {
+      description:
+        'Which node gets a new session. sessions: the node with the fewest sessions. system-load: the node with the least load per processor. user-hash: always the same node for the same user. random: any node. custom: the node that placement.program chooses.',
+    }),
     program: optionalPath({
       description:
         'The program that chooses a node. Its environment has ATELIER_USER and ATELIER_NODES (names separated by commas), and it prints one of the names.',

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { KEY_FACTS, type KeyFacts } from '../key-facts.ts'
+import { KEY_FACTS, type KeyFacts, nameList } from '../key-facts.ts'
 
 /** The kinds for which Atelier signs tokens. */
 export const ISSUED_KINDS = ['aws', 'azure', 'google', 'databricks', 'token'] as const
@@ -52,8 +52,7 @@ const credential = z
       example: 'aws',
       reloadable: true,
     }),
-    groups: z
-      .array(z.string().min(1))
+    groups: nameList
       .min(1)
       .optional()
       .register(KEY_FACTS, {

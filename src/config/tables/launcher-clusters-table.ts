@@ -12,19 +12,19 @@ const ONLY_FOR = [
   ['installation_path', ['plugin', 'grid-engine']],
 ] as const
 
+const clusterType = z.enum(['local', 'slurm', 'kubernetes', 'grid-engine', 'plugin'])
+const timeout = z.number().positive().max(3600)
+
 /** `[launcher.clusters.NAME]`: the plugins that run jobs, one for each Launcher cluster. */
 export const launcherClustersTable = z
   .record(
     z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$/),
     z
       .strictObject({
-        type: z
-          .enum(['local', 'slurm', 'kubernetes', 'grid-engine', 'plugin'])
-          .default('plugin')
-          .register(KEY_FACTS, {
-            description:
-              "What runs its jobs. local: this machine. slurm: a Slurm cluster. kubernetes: a Kubernetes cluster. grid-engine: a Grid Engine cluster. plugin: any program that implements Posit's Launcher Plugin API 3.",
-          }),
+        type: clusterType.default('plugin').register(KEY_FACTS, {
+          description:
+            "What runs its jobs. local: this machine. slurm: a Slurm cluster. kubernetes: a Kubernetes cluster. grid-engine: a Grid Engine cluster. plugin: any program that implements Posit's Launcher Plugin API 3.",
+        }),
         exe: optionalPath({
           description: 'The program of its plugin, for type "plugin".',
           otherwise: "Atelier's own plugin, for all other types",
@@ -80,21 +80,16 @@ export const launcherClustersTable = z
             'How often the Launcher sends its plugin a heartbeat. It restarts a plugin that is silent for three times as long. 0 means never.',
           unit: 'seconds',
         }),
-        request_timeout_seconds: z.number().positive().max(3600).default(30).register(KEY_FACTS, {
+        request_timeout_seconds: timeout.default(30).register(KEY_FACTS, {
           description: 'How long its plugin may take to answer a request.',
           least: 2,
           unit: 'seconds',
         }),
-        bootstrap_timeout_seconds: z
-          .number()
-          .positive()
-          .max(3600)
-          .default(120)
-          .register(KEY_FACTS, {
-            description: 'How long its plugin may take to start.',
-            least: 5,
-            unit: 'seconds',
-          }),
+        bootstrap_timeout_seconds: timeout.default(120).register(KEY_FACTS, {
+          description: 'How long its plugin may take to start.',
+          least: 5,
+          unit: 'seconds',
+        }),
         job_expiry_hours: z.int().min(0).max(87_600).default(24).register(KEY_FACTS, {
           description: 'For how many hours its plugin still lists jobs that have ended.',
         }),

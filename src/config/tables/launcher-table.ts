@@ -3,6 +3,8 @@ import { launcherClustersTable } from './launcher-clusters-table.ts'
 import { SERVICE_NAME } from '../../system/pam/service-files.ts'
 import { KEY_FACTS, optionalPath } from '../key-facts.ts'
 
+const octalMask = z.string().regex(/^0?[0-7]{3}$/)
+
 /** `[launcher]`: the service that starts jobs. */
 export const launcherTable = z
   .strictObject({
@@ -44,14 +46,10 @@ export const launcherTable = z
       otherwise: 'none: Atelier does not check',
       example: '/home/.atelier-homes',
     }),
-    umask: z
-      .string()
-      .regex(/^0?[0-7]{3}$/)
-      .default('0022')
-      .register(KEY_FACTS, {
-        description: 'The umask of sessions, in octal.',
-        right: 'three octal digits, such as "027"',
-      }),
+    umask: octalMask.default('0022').register(KEY_FACTS, {
+      description: 'The umask of sessions, in octal.',
+      right: 'three octal digits, such as "027"',
+    }),
     private_ports: z.enum(['none', 'apps', 'all']).default('apps').register(KEY_FACTS, {
       description:
         "Which TCP ports of this server are closed to other accounts, which needs root and nftables. apps: $ATELIER_PORT of the site's apps. all: also every port of an account with a session or job, and nothing starts without this protection.",

@@ -1,11 +1,15 @@
 import { z } from 'zod'
 import { IDE_NAME } from '../ide-names.ts'
-import { CLUSTER_NAME, KEY_FACTS } from '../key-facts.ts'
+import { CLUSTER_NAME, KEY_FACTS, nameList } from '../key-facts.ts'
 
 /** `*`, `@GROUP` or a user. Groups of an identity provider may also contain spaces, colons and slashes. */
 export const LIMITS_NAME = /^(\*|@[^\0\r\n]{1,255}|[^-@*\0:/\s][^\0:/\s]{0,255})$/
 const YEAR_SECONDS = 365 * 86_400
 const NO_LIMIT = "the value of the user's other tables, else no limit"
+
+const ideList = z.array(z.string().regex(IDE_NAME))
+const clusterList = z.array(z.string().regex(CLUSTER_NAME)).min(1)
+const optionList = z.array(z.string().regex(/^\w[\w-]*$/))
 
 /** `[limits."*"]`, `[limits."@GROUP"]`, `[limits.USER]`: limits for all users, a group or a user. */
 export const limitsTable = z
@@ -78,16 +82,13 @@ export const limitsTable = z
         example: 5,
         reloadable: true,
       }),
-      ides: z
-        .array(z.string().regex(IDE_NAME))
-        .optional()
-        .register(KEY_FACTS, {
-          description: 'The IDEs and apps that a user may start.',
-          right: 'a list of names of IDEs and apps, such as ["jupyterlab", "vscode"]',
-          otherwise: "the value of the user's other tables, else all of them",
-          example: ['jupyterlab', 'vscode'],
-          reloadable: true,
-        }),
+      ides: ideList.optional().register(KEY_FACTS, {
+        description: 'The IDEs and apps that a user may start.',
+        right: 'a list of names of IDEs and apps, such as ["jupyterlab", "vscode"]',
+        otherwise: "the value of the user's other tables, else all of them",
+        example: ['jupyterlab', 'vscode'],
+        reloadable: true,
+      }),
       ssh: z.boolean().optional().register(KEY_FACTS, {
         description:
           'Whether a user may connect to own sessions with SSH, and start sessions without an IDE. Switching it off closes open connections.',
@@ -102,16 +103,12 @@ export const limitsTable = z
         example: false,
         reloadable: true,
       }),
-      profiles: z
-        .array(z.string().min(1))
-        .optional()
-        .register(KEY_FACTS, {
-          description:
-            'The resource profiles that a user may choose. The first one is the default.',
-          otherwise: "the value of the user's other tables, else all of them",
-          example: ['large'],
-          reloadable: true,
-        }),
+      profiles: nameList.optional().register(KEY_FACTS, {
+        description: 'The resource profiles that a user may choose. The first one is the default.',
+        otherwise: "the value of the user's other tables, else all of them",
+        example: ['large'],
+        reloadable: true,
+      }),
       custom_resources: z.boolean().optional().register(KEY_FACTS, {
         description:
           'Whether a user may choose processors, memory and GPUs freely instead of a resource profile, up to the limits of this table.',
@@ -136,19 +133,14 @@ export const limitsTable = z
         example: 86_400,
         reloadable: true,
       }),
-      clusters: z
-        .array(z.string().regex(CLUSTER_NAME))
-        .min(1)
-        .optional()
-        .register(KEY_FACTS, {
-          description: 'The Launcher clusters that a user may use. The first one is the default.',
-          otherwise: "the value of the user's other tables, else all of them",
-          example: ['Local', 'Slurm'],
-          right: 'a list of names of Launcher clusters, such as ["Local", "Slurm"]',
-          reloadable: true,
-        }),
-      queues: z
-        .array(z.string().min(1))
+      clusters: clusterList.optional().register(KEY_FACTS, {
+        description: 'The Launcher clusters that a user may use. The first one is the default.',
+        otherwise: "the value of the user's other tables, else all of them",
+        example: ['Local', 'Slurm'],
+        right: 'a list of names of Launcher clusters, such as ["Local", "Slurm"]',
+        reloadable: true,
+      }),
+      queues: nameList
         .min(1)
         .optional()
         .register(KEY_FACTS, {
@@ -159,29 +151,22 @@ export const limitsTable = z
           right: 'a list of names of queues, such as ["interactive", "gpu"]',
           reloadable: true,
         }),
-      images: z
-        .array(z.string().min(1))
-        .optional()
-        .register(KEY_FACTS, {
-          description:
-            'The container images that a user may choose in a Launcher cluster. An asterisk at the end stands for any text.',
-          otherwise:
-            "the value of the user's other tables, else all images that the cluster allows",
-          example: ['rocker/*'],
-          right: 'a list of images, such as ["rocker/*"]',
-          reloadable: true,
-        }),
-      sbatch_options: z
-        .array(z.string().regex(/^\w[\w-]*$/))
-        .optional()
-        .register(KEY_FACTS, {
-          description:
-            "Further options that the #SBATCH lines of a user's scripts may have on Slurm, such as those of a site's own plugins. Atelier passes them to sbatch without checking their values.",
-          otherwise: "the value of the user's other tables, else none",
-          example: ['reservation'],
-          right: 'a list of long names without dashes in front, such as ["reservation"]',
-          reloadable: true,
-        }),
+      images: nameList.optional().register(KEY_FACTS, {
+        description:
+          'The container images that a user may choose in a Launcher cluster. An asterisk at the end stands for any text.',
+        otherwise: "the value of the user's other tables, else all images that the cluster allows",
+        example: ['rocker/*'],
+        right: 'a list of images, such as ["rocker/*"]',
+        reloadable: true,
+      }),
+      sbatch_options: optionList.optional().register(KEY_FACTS, {
+        description:
+          "Further options that the #SBATCH lines of a user's scripts may have on Slurm, such as those of a site's own plugins. Atelier passes them to sbatch without checking their values.",
+        otherwise: "the value of the user's other tables, else none",
+        example: ['reservation'],
+        right: 'a list of long names without dashes in front, such as ["reservation"]',
+        reloadable: true,
+      }),
       stop_idle_after_seconds: overriding('stop_idle_after_seconds', 300),
       maximum_age_seconds: overriding('maximum_age_seconds', 600),
     }),

@@ -1,6 +1,8 @@
 import { z } from 'zod'
 import { KEY_FACTS } from '../key-facts.ts'
 
+const printableToken = z.string().regex(/^[\x21-\x7e]{16,}$/)
+
 /** `[metrics]`: the metrics that Prometheus reads from a node. */
 export const metricsTable = z
   .strictObject({
@@ -14,18 +16,14 @@ export const metricsTable = z
       otherwise: 'none: server.port serves them to clients that send metrics.token',
       example: 9464,
     }),
-    token: z
-      .string()
-      .regex(/^[\x21-\x7e]{16,}$/)
-      .optional()
-      .register(KEY_FACTS, {
-        description: 'The bearer token that Prometheus sends to read the metrics.',
-        otherwise:
-          'none: server.port does not serve metrics, and metrics.port serves them to every client',
-        example: 'a-long-random-text-from-openssl-rand',
-        right: 'at least 16 printable characters without spaces',
-        secret: true,
-        reloadable: true,
-      }),
+    token: printableToken.optional().register(KEY_FACTS, {
+      description: 'The bearer token that Prometheus sends to read the metrics.',
+      otherwise:
+        'none: server.port does not serve metrics, and metrics.port serves them to every client',
+      example: 'a-long-random-text-from-openssl-rand',
+      right: 'at least 16 printable characters without spaces',
+      secret: true,
+      reloadable: true,
+    }),
   })
   .prefault({})

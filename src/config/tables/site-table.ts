@@ -6,6 +6,9 @@ export const picturePath = z.string().regex(/^\/.*\.(?:svg|png|SVG|PNG)$/)
 /** Describes `picturePath` in messages. */
 export const A_PICTURE = 'the absolute path of a file that ends with .svg or .png'
 
+const hexColour = z.string().regex(/^#[\da-fA-F]{6}$/)
+const webOrMailUrl = z.url({ protocol: /^(?:https?|mailto)$/ })
+
 /** `[site]`: the name and look of this installation, and its terms of use. */
 export const siteTable = z
   .strictObject({
@@ -20,28 +23,21 @@ export const siteTable = z
       right: A_PICTURE,
       reloadable: true,
     }),
-    colour: z
-      .string()
-      .regex(/^#[\da-fA-F]{6}$/)
-      .optional()
-      .register(KEY_FACTS, {
-        description:
-          'The colour of buttons and links. Pages darken or lighten it until text is readable.',
-        otherwise: 'blue',
-        example: '#00693e',
-        right: 'a colour such as "#00693e"',
-        reloadable: true,
-      }),
-    help_url: z
-      .url({ protocol: /^(?:https?|mailto)$/ })
-      .optional()
-      .register(KEY_FACTS, {
-        description: 'Where the link "Help" leads, in the menu and on the sign-in page.',
-        otherwise: 'no such link',
-        example: 'https://it.example.org/workbench',
-        right: 'a URL that begins with https://, http:// or mailto:',
-        reloadable: true,
-      }),
+    colour: hexColour.optional().register(KEY_FACTS, {
+      description:
+        'The colour of buttons and links. Pages darken or lighten it until text is readable.',
+      otherwise: 'blue',
+      example: '#00693e',
+      right: 'a colour such as "#00693e"',
+      reloadable: true,
+    }),
+    help_url: webOrMailUrl.optional().register(KEY_FACTS, {
+      description: 'Where the link "Help" leads, in the menu and on the sign-in page.',
+      otherwise: 'no such link',
+      example: 'https://it.example.org/workbench',
+      right: 'a URL that begins with https://, http:// or mailto:',
+      reloadable: true,
+    }),
     sign_in_text: z.string().min(1).max(2000).optional().register(KEY_FACTS, {
       description: 'Plain text on the sign-in page.',
       otherwise: 'none',

@@ -1,4 +1,5 @@
-import { createHash, randomBytes } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
+import { bearerTokenHash } from '../../auth/bearer.ts'
 import { storableText } from '../storable-text.ts'
 import { PostgresStore } from './postgres-store.ts'
 
@@ -20,7 +21,7 @@ export class SignInLinks extends PostgresStore {
       `with purged as (delete from atelier.sign_in_links where expires_at <= now())
        insert into atelier.sign_in_links (token_hash, user_name, expires_at)
        values ($1, $2, now() + $3 * interval '1 millisecond')`,
-      [hash(token), storableText(user), lifetimeMs],
+      [bearerTokenHash(token), storableText(user), lifetimeMs],
     )
     return token
   }
@@ -33,12 +34,8 @@ export class SignInLinks extends PostgresStore {
     const [link] = await this.database.query<{ user_name: string }>(
       `update atelier.sign_in_links set used_at = now()
        where token_hash = $1 and used_at is null and expires_at > now() returning user_name`,
-      [hash(token)],
+      [bearerTokenHash(token)],
     )
     return link?.user_name
   }
-}
-
-function hash(token: string): Buffer {
-  return createHash('sha256').update(token).digest()
 }

@@ -2,11 +2,11 @@ import { bodyParser } from '@koa/bodyparser'
 import { Router } from '@koa/router'
 import Koa, { type Context, type Next } from 'koa'
 import { z } from 'zod'
-import { asAtelierError, AtelierError } from '../../errors.ts'
+import { asAtelierError, AtelierError, parseInput } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import type { AccountProgram } from './account-program.ts'
 import { milliseconds } from './job.ts'
-import { jobRoutes, parse, type RouteParts, sendLines, userOf } from './job-routes.ts'
+import { jobRoutes, type RouteParts, sendLines, userOf } from './job-routes.ts'
 import { loadBalancerNode, time } from './job-schemas.ts'
 import type { NewUser, PasswordSignIn, PromptAnswer } from './launcher.ts'
 import { fromPluginError, PluginError } from './plugin-error.ts'
@@ -62,7 +62,7 @@ export function launcherApi({
   jobStreamRoutes(parts)
   jobRoutes(parts)
   router.post('/team-folders', (ctx) => {
-    sendLines(ctx, runTeamOrder(teams, parse(teamOrder, ctx.request.body)), more.log)
+    sendLines(ctx, runTeamOrder(teams, parseInput(teamOrder, ctx.request.body)), more.log)
   })
 
   const app = new Koa()
@@ -108,14 +108,14 @@ function clusterRoutes({ router, jobs }: RouteParts): void {
     ctx.body = { problem: await jobs.privatePorts?.problem() }
   })
   router.get('/cluster-info', async (ctx) => {
-    const { cluster } = parse(clusterQuery, ctx.query)
+    const { cluster } = parseInput(clusterQuery, ctx.query)
     ctx.body = await jobs.clusterInfo(userOf(ctx), cluster)
   })
   router.get('/nodes', (ctx) => {
     ctx.body = { nodes: jobs.nodes }
   })
   router.put('/nodes', (ctx) => {
-    jobs.setNodes(parse(nodesBody, ctx.request.body).nodes)
+    jobs.setNodes(parseInput(nodesBody, ctx.request.body).nodes)
     ctx.status = 204
   })
   router.post('/config/reload', async (ctx) => {
@@ -129,11 +129,11 @@ function clusterRoutes({ router, jobs }: RouteParts): void {
  */
 function jobStreamRoutes({ router, jobs, log }: RouteParts): void {
   router.get('/jobs/events', async (ctx) => {
-    const { cluster } = parse(clusterQuery, ctx.query)
+    const { cluster } = parseInput(clusterQuery, ctx.query)
     sendLines(ctx, await jobs.watch(userOf(ctx), cluster), log)
   })
   router.get('/usage', async (ctx) => {
-    const { cluster } = parse(clusterQuery, ctx.query)
+    const { cluster } = parseInput(clusterQuery, ctx.query)
     sendLines(ctx, await jobs.usage(userOf(ctx), cluster), log)
   })
   router.get('/jobs/:id/events', async (ctx) => {
@@ -146,7 +146,7 @@ function jobStreamRoutes({ router, jobs, log }: RouteParts): void {
   })
   router.get('/jobs/:id/output', async (ctx) => {
     const { verbs, id } = jobs.at(ctx.params['id'] ?? '')
-    const { type } = parse(outputQuery, ctx.query)
+    const { type } = parseInput(outputQuery, ctx.query)
     sendLines(ctx, await verbs.output(userOf(ctx), id, type), log)
   })
 }
@@ -161,15 +161,15 @@ interface SignInRouteParts {
 function signInRoutes(router: Router, { signIn, accountProgram }: SignInRouteParts): void {
   router.post('/accounts', async (ctx) => {
     if (accountProgram === undefined) throw new AtelierError('NOT_FOUND')
-    await accountProgram.create(parse(newUser, ctx.request.body))
+    await accountProgram.create(parseInput(newUser, ctx.request.body))
     ctx.status = 204
   })
   router.post('/authenticate', async (ctx) => {
     if (signIn === undefined) throw new AtelierError('SIGN_IN_UNAVAILABLE')
-    ctx.body = await signIn.authenticate(parse(passwordSignIn, ctx.request.body))
+    ctx.body = await signIn.authenticate(parseInput(passwordSignIn, ctx.request.body))
   })
   router.post('/authenticate/answer', async (ctx) => {
     if (signIn === undefined) throw new AtelierError('SIGN_IN_UNAVAILABLE')
-    ctx.body = await signIn.answerPrompt(parse(promptAnswer, ctx.request.body))
+    ctx.body = await signIn.answerPrompt(parseInput(promptAnswer, ctx.request.body))
   })
 }

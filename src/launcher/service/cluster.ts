@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { errorMessage } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import { ClusterJobs } from './cluster-jobs.ts'
 import { clusterLog, type ClusterLog } from './cluster-log.ts'
@@ -140,8 +141,7 @@ async function outcomeOf(
     if (answer === null) return { cluster: name, outcome: 'unsupported', message: '' }
     return { cluster: name, outcome: outcomeName(answer.errorType), message: answer.errorMessage }
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error)
-    return { cluster: name, outcome: 'unknown', message }
+    return { cluster: name, outcome: 'unknown', message: errorMessage(error) }
   }
 }
 

@@ -2,16 +2,16 @@ import { pipeline } from 'node:stream/promises'
 import type { Router } from '@koa/router'
 import type { Context } from 'koa'
 import { z } from 'zod'
-import { AtelierError } from '../../errors.ts'
+import { AtelierError, parseInput } from '../../errors.ts'
 import type { Log } from '../../log.ts'
 import { tryOr } from '../../system/fallbacks.ts'
 import { UNAVAILABLE_HEADER, USER_HEADER } from './api-schemas.ts'
 import {
-  type Job,
   JOB_OPERATIONS,
   JOB_STATUSES,
   type JobQuery,
   type JobSpec,
+  onlyFields,
   type User,
 } from './job.ts'
 import { time } from './job-schemas.ts'
@@ -86,14 +86,14 @@ const jobsQuery = z
 /** Routes to submit, list, view and control jobs. */
 export function jobRoutes({ router, jobs }: RouteParts): void {
   router.get('/jobs', async (ctx) => {
-    const query = parse(jobsQuery, ctx.query)
+    const query = parseInput(jobsQuery, ctx.query)
     const found = await jobs.list(userOf(ctx), query)
     if (found.unavailable.length > 0) ctx.set(UNAVAILABLE_HEADER, found.unavailable.join(','))
-    ctx.body = found.jobs.map((job) => withFields(job, query.fields))
+    ctx.body = found.jobs.map((job) => onlyFields(job, query.fields))
   })
   router.post('/jobs', async (ctx) => {
-    const key = parse(idempotencyKey, ctx.get('Idempotency-Key'))
-    ctx.body = await jobs.submit(userOf(ctx), parse(jobSpec, ctx.request.body), key)
+    const key = parseInput(idempotencyKey, ctx.get('Idempotency-Key'))
+    ctx.body = await jobs.submit(userOf(ctx), parseInput(jobSpec, ctx.request.body), key)
   })
   router.get('/jobs/:id', async (ctx) => {
     const at = jobs.at(ctx.params['id'] ?? '')
@@ -101,14 +101,14 @@ export function jobRoutes({ router, jobs }: RouteParts): void {
   })
   router.post('/jobs/:id/control', async (ctx) => {
     const { verbs, id } = jobs.at(ctx.params['id'] ?? '')
-    const { operation } = parse(controlBody, ctx.request.body)
+    const { operation } = parseInput(controlBody, ctx.request.body)
     await verbs.control(userOf(ctx), id, operation)
     ctx.status = 204
   })
   // A route of its own, because an older Launcher would ignore the task and stop the whole job.
   router.post('/jobs/:id/stop-task', async (ctx) => {
     const { verbs, id } = jobs.at(ctx.params['id'] ?? '')
-    await verbs.control(userOf(ctx), id, 'stop', parse(taskBody, ctx.request.body).task)
+    await verbs.control(userOf(ctx), id, 'stop', parseInput(taskBody, ctx.request.body).task)
     ctx.status = 204
   })
   router.get('/jobs/:id/network', async (ctx) => {
@@ -121,17 +121,10 @@ export function jobRoutes({ router, jobs }: RouteParts): void {
   })
   router.get('/jobs/:id/tail', async (ctx) => {
     const { verbs, id } = jobs.at(ctx.params['id'] ?? '')
-    const { bytes } = parse(tailQuery, ctx.query)
+    const { bytes } = parseInput(tailQuery, ctx.query)
     ctx.type = 'text/plain; charset=utf-8'
     ctx.body = await verbs.tail(userOf(ctx), id, bytes)
   })
-}
-
-/** Returns a job with its id and these fields, or with all fields if the list is empty. */
-function withFields(job: Job, fields: readonly string[] = []): Partial<Job> {
-  if (fields.length === 0) return job
-  const wanted = Object.entries(job).filter(([name]) => name === 'id' || fields.includes(name))
-  return Object.fromEntries(wanted)
 }
 
 export interface RouteParts {
@@ -148,16 +141,6 @@ export function userOf(ctx: Context): User {
   const user = decoded(ctx.get(USER_HEADER))
   if (user !== '') return user
   throw new AtelierError('BAD_REQUEST', `The header ${USER_HEADER} must name the user.`)
-}
-
-/** Validates a part of a request. Throws BAD_REQUEST with all problems. */
-export function parse<S extends z.ZodType>(schema: S, value: unknown): z.output<S> {
-  const result = schema.safeParse(value)
-  if (result.success) return result.data
-  const problems = result.error.issues.map(({ path, message }) =>
-    path.length > 0 ? `${path.join('.')}: ${message}` : message,
-  )
-  throw new AtelierError('BAD_REQUEST', `${problems.join('; ')}.`)
 }
 
 /** Responds with JSON lines as long as there are values. If the values end with an error, it closes the connection. */

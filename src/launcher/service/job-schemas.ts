@@ -2,29 +2,21 @@ import { z } from 'zod'
 import { jobTask, TASKS_MOST } from '../job-array.ts'
 import { type Job, JOB_STATUSES, type JobPort, milliseconds } from './job.ts'
 
+/** Reads a missing value and null as `standard`. */
+const missingAs = <S extends z.ZodType, T>(schema: S, standard: T) =>
+  schema.nullish().transform((value) => value ?? standard)
+
 /** Text that may be missing or null, which means empty. Go omits empty strings. */
-export const text = z
-  .string()
-  .nullish()
-  .transform((value) => value ?? '')
+export const text = missingAs(z.string(), '')
 
 /** A number that may be missing, which differs from 0. */
-const number = z
-  .number()
-  .nullish()
-  .transform((value) => value ?? null)
+const number = missingAs(z.number(), null)
 
 /** A number that is 0 if it is missing. */
-export const amount = z
-  .number()
-  .nullish()
-  .transform((value) => value ?? 0)
+export const amount = missingAs(z.number(), 0)
 
 /** A boolean that is false if it is missing. */
-export const flag = z
-  .boolean()
-  .nullish()
-  .transform((value) => value ?? false)
+export const flag = missingAs(z.boolean(), false)
 
 /** A list that is empty if it is missing or null. Go writes empty lists as null. */
 export const list = <S extends z.ZodType>(item: S) =>
@@ -49,10 +41,7 @@ export const loadBalancerNode = z.object({
 
 export type LoadBalancerNode = z.infer<typeof loadBalancerNode>
 
-const int = z
-  .int()
-  .nullish()
-  .transform((value) => value ?? null)
+const int = missingAs(z.int(), null)
 
 export const environmentVariable = z.object({ name: z.string(), value: text })
 

@@ -125,25 +125,11 @@ export interface JobTask {
 }
 
 /** Optional fields that a plugin may report: those of the submission, and the code of the status. */
-interface JobDetails {
+interface JobDetails extends Omit<JobChoices, 'stdin'> {
   readonly statusCode?: string
-  readonly group?: string
-  readonly queues?: readonly string[]
   readonly workingDirectory?: string
-  readonly command?: string
   readonly exe?: string
   readonly args?: readonly string[]
-  readonly stdoutFile?: string
-  readonly stderrFile?: string
-  readonly container?: object
-  readonly initContainers?: readonly object[]
-  readonly placementConstraints?: readonly object[]
-  readonly exposedPorts?: readonly object[]
-  readonly mounts?: readonly object[]
-  readonly config?: readonly object[]
-  readonly resourceLimits?: readonly ResourceLimit[]
-  readonly metadata?: object
-  readonly resourceProfile?: string
   readonly instanceId?: string
   /** Atelier's extension: why a Pending job waits, in a sentence. */
   readonly waitsFor?: string
@@ -177,22 +163,23 @@ export interface Job extends JobDetails {
   readonly lastUpdateTime: string
 }
 
-/** The fields of a job without those of its submission, which are many times as large. */
-export const STATE_FIELDS: readonly (keyof Job)[] = [
+/** The fields that every job has. Thousands of ended jobs with their scripts would not fit into one answer. */
+export const BRIEF_FIELDS: readonly (keyof Job)[] = [
   'cluster',
   'name',
   'user',
   'status',
   'statusMessage',
-  'statusCode',
   'exitCode',
   'pid',
   'host',
   'tags',
   'submissionTime',
   'lastUpdateTime',
-  'clusterJobId',
 ]
+
+/** The fields of a job without those of its submission, which are many times as large. */
+export const STATE_FIELDS: readonly (keyof Job)[] = [...BRIEF_FIELDS, 'statusCode', 'clusterJobId']
 
 /** Returns the cluster's id of a job as a change of its row, or no change if the row has it. */
 export function newClusterJobId(
@@ -290,3 +277,11 @@ export function milliseconds(moment: string): number {
 
 /** A job with this variable, empty, asks for a port that other accounts cannot reach. The Launcher fills it in if it can. */
 export const PRIVATE_PORT_VARIABLE = 'ATELIER_PRIVATE_PORT'
+
+/** Returns a job with its id and these fields, or with all fields if the list is empty. */
+export function onlyFields(job: object, fields: readonly string[] = []): object {
+  if (fields.length === 0) return job
+  return Object.fromEntries(
+    Object.entries(job).filter(([name]) => name === 'id' || fields.includes(name)),
+  )
+}

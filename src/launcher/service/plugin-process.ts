@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { EventEmitter, once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { z } from 'zod'
+import { errorMessage } from '../../errors.ts'
 import { afterRunning } from '../../system/running-time.ts'
 import type { ClusterLog } from './cluster-log.ts'
 import { NO_METRICS, type PluginMetrics, type PluginState, withReport } from './launcher-status.ts'
@@ -202,7 +203,7 @@ export class PluginProcess {
       this.#stopping.signal.throwIfAborted()
     } catch (error) {
       await killPlugin(running)
-      this.#problem = error instanceof Error ? error.message : String(error)
+      this.#problem = errorMessage(error)
       throw error
     }
     return running
@@ -263,7 +264,7 @@ function spawnPlugin(options: SpawnOptions): RunningPlugin {
     child.once('exit', (code, signal) => end(`the plugin exited with ${signal ?? `code ${code}`}`))
   })
   connection.read(child.stdout).catch((error: unknown) => {
-    reason ??= error instanceof Error ? error.message : String(error)
+    reason ??= errorMessage(error)
     log.debug({ reason }, 'The plugin violated the protocol')
     child.kill('SIGKILL')
   })

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../errors.ts'
 import type { Check, Finding } from './check.ts'
 import type { DoctorContext } from './doctor-context.ts'
 import { CheckSkipped } from './check-skipped.ts'
@@ -31,6 +32,6 @@ export async function examine(
 
 /** Returns the finding of a check that has thrown this error. */
 export function findingOf(error: unknown): Finding {
-  const says = error instanceof Error ? error.message : String(error)
+  const says = errorMessage(error)
   return error instanceof CheckSkipped ? { result: 'skipped', says } : { result: 'failed', says }
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { createSecureContext, type SecureContext } from 'node:tls'
 import { systemCode } from '../../errors.ts'
+import { SYSTEM_AUTHORITIES } from '../../system/trusted-certificates.ts'
 
 /**
  * The TLS files for connections between nodes, in PEM: this node's certificate and key, and the
@@ -19,14 +20,6 @@ interface PeerFiles {
   readonly key_file?: string | undefined
   readonly ca_file?: string | undefined
 }
-
-/** The locations of the system's certificate authorities on Debian, Red Hat, SUSE and Alpine. */
-const SYSTEM_AUTHORITIES = [
-  '/etc/ssl/certs/ca-certificates.crt',
-  '/etc/pki/tls/certs/ca-bundle.crt',
-  '/etc/ssl/ca-bundle.pem',
-  '/etc/ssl/cert.pem',
-]
 
 /**
  * Reads the TLS files of the separate port for nodes; undefined if none is configured. Throws if a

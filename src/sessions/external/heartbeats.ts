@@ -3,6 +3,7 @@ import type { Task } from '../../system/task.ts'
 import { runningTime } from '../../system/running-time.ts'
 import type { SessionCache } from '../session-cache.ts'
 import type { Session } from '../session.ts'
+import { runKey } from '../take-back/session-copy.ts'
 import type { Usage } from '../usage.ts'
 import { isRefused, type SessionAgents } from './session-agents.ts'
 
@@ -47,7 +48,7 @@ export class Heartbeats implements Task {
   async activate(signal: AbortSignal): Promise<void> {
     const { node, sessionCache } = this.#parts
     const sessions = sessionCache.all().filter((each) => each.node === node && isOpen(each))
-    const known = new Set(sessions.map(keyOf))
+    const known = new Set(sessions.map(runKey))
     for (const key of this.#beats.keys()) if (!known.has(key)) this.#beats.delete(key)
     const apart = Math.min(APART_MS, this.period / 2 / sessions.length)
     const asked = sessions.map(async (session, place) => {
@@ -59,7 +60,7 @@ export class Heartbeats implements Task {
 
   /** Returns the last answer of a session's agent; undefined before the first one. */
   of(session: Session): Heartbeat | undefined {
-    return this.#beats.get(keyOf(session))
+    return this.#beats.get(runKey(session))
   }
 
   /** Asks the agent of a session now, and reports the answer as news. */
@@ -69,7 +70,7 @@ export class Heartbeats implements Task {
   }
 
   #ask(session: Session): Promise<void> {
-    const key = keyOf(session)
+    const key = runKey(session)
     const asking = this.#asking.get(key)
     if (asking !== undefined) return asking
     const asked = this.#hear(session, key).finally(() => this.#asking.delete(key))
@@ -96,8 +97,4 @@ export class Heartbeats implements Task {
 
 function isOpen({ state, location }: Session): boolean {
   return (state === 'Active' || state === 'Idle') && location?.kind === 'address'
-}
-
-function keyOf({ id, epoch }: Session): string {
-  return `${id}.${epoch}`
 }

@@ -1,7 +1,7 @@
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { pid, umask } from 'node:process'
-import { systemCode } from '../../errors.ts'
+import { errorMessage, systemCode } from '../../errors.ts'
 import type { TeamReport, TeamWork } from '../../launcher/service/team-folders.ts'
 import { PIN, pinnedPath } from '../../system/pinned.ts'
 import { TEAM_BIN, TEAMS_MARKER } from '../team.ts'
@@ -43,8 +43,8 @@ export function workOnTeamFolder(work: TeamWork, send: (report: TeamReport) => v
     }
   } catch (error) {
     const code = systemCode(error)
-    const message = error instanceof Error ? error.message : String(error)
-    report.problem = code === undefined ? message : `The file system reports ${code} for ${folder}.`
+    report.problem =
+      code === undefined ? errorMessage(error) : `The file system reports ${code} for ${folder}.`
   }
   send({ ...report, isDone: true })
 }

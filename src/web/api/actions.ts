@@ -1,25 +1,11 @@
 import { useMutation, type UseMutationResult } from '@tanstack/react-query'
 import { useLocation } from 'wouter'
-import type { ResourceOptions } from '../../sessions/resource-options.ts'
-import type { IdeName } from '../../config/ide-names.ts'
+import type { StartJson } from '../../api/sessions/session-json.ts'
 import { labelOf } from '../ides/ide-title.ts'
 import { showProblem } from '../shell/show-problem.ts'
 import { useServices } from './services.tsx'
 import type { SessionView } from './session-view.ts'
-import type { FieldValues } from '../../ides/apps/field-values.ts'
 import { usePostOnce } from './use-read.ts'
-
-interface NewSession {
-  readonly ide: IdeName
-  readonly fields?: FieldValues
-  readonly name?: string
-  readonly python?: string | null
-  readonly r?: string | null
-  readonly profile?: string | null
-  readonly folder?: string | null
-  readonly cluster?: string
-  readonly options?: ResourceOptions
-}
 
 /**
  * Creates a session and opens its start page. The caller reports a failure. `pathIn` returns the first page below the
@@ -28,12 +14,12 @@ interface NewSession {
 export function useCreateSession(
   onError?: (error: Error) => void,
   pathIn?: (sessionId: string) => string,
-): UseMutationResult<SessionView, Error, NewSession> {
+): UseMutationResult<SessionView, Error, StartJson> {
   const { cache } = useServices()
   const [, navigate] = useLocation()
   const post = usePostOnce<SessionView>()
   return useMutation({
-    mutationFn: (body: NewSession) => post('/sessions', body),
+    mutationFn: (body: StartJson) => post('/sessions', body),
     onSuccess: async (session) => {
       await cache.apply(session)
       navigate(`/sessions/${session.id}`, { state: { path: pathIn?.(session.id) } })

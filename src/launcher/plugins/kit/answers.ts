@@ -1,11 +1,13 @@
 import { once } from 'node:events'
 import { hostname } from 'node:os'
 import type { Writable } from 'node:stream'
+import { errorMessage } from '../../../errors.ts'
 import { encodeFrame, MAX_MESSAGE_BYTES } from '../../service/frames.ts'
+import { onlyFields } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
 import type { RequestOf } from '../../service/plugin-requests.ts'
 import { RESPONSE } from '../../service/protocol.ts'
-import { type JobRecord, maySee, onlyFields } from './job-record.ts'
+import { type JobRecord, maySee } from './job-record.ts'
 
 /** A response without its ids. */
 export interface Answer {
@@ -53,7 +55,7 @@ export class Answers {
     await this.send(requestId, {
       messageType: RESPONSE.error,
       errorCode: known ? error.errorCode : PLUGIN_ERROR.unknown,
-      errorMessage: error instanceof Error ? error.message : String(error),
+      errorMessage: errorMessage(error),
     })
   }
 

@@ -275,14 +275,6 @@ export function requireRunning<Job extends Pick<JobRecord, 'status'>>(job: Job):
   throw new PluginError(PLUGIN_ERROR.jobNotRunning, 'The job is not running.')
 }
 
-/** Returns a job with its id and these fields, or with all fields if the list is empty. */
-export function onlyFields(job: object, fields: readonly string[]): object {
-  if (fields.length === 0) return job
-  return Object.fromEntries(
-    Object.entries(job).filter(([name]) => name === 'id' || fields.includes(name)),
-  )
-}
-
 /**
  * Returns the user of a submitted job. Throws a PluginError if there is none, or if the requesting user may not submit
  * jobs for it.

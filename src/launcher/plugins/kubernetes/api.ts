@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Exec, KubeConfig } from '@kubernetes/client-node'
 import { Agent, type Dispatcher, ProxyAgent, request } from 'undici'
 import type { z } from 'zod'
+import { errorMessage } from '../../../errors.ts'
 import { tryJson } from '../../../system/fallbacks.ts'
 import { RELOAD_ERROR } from '../../service/protocol.ts'
 import { PluginConfigError } from '../kit/plugin-server.ts'
@@ -263,8 +264,7 @@ function statusIn(said: string): { readonly message: string; readonly reason: st
 }
 
 function noAnswer(cause: unknown): NoAnswer {
-  const reason = cause instanceof Error ? cause.message : String(cause)
-  return new NoAnswer(reason, { cause })
+  return new NoAnswer(errorMessage(cause), { cause })
 }
 
 function invalid(message: string): PluginConfigError {
@@ -295,7 +295,6 @@ export function readKubeConfig(
     config.loadFromFile(file)
     return config
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
-    throw invalid(`The kubeconfig file ${file} is invalid: ${reason}`)
+    throw invalid(`The kubeconfig file ${file} is invalid: ${errorMessage(error)}`)
   }
 }

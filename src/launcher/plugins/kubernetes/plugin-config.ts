@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { parse } from 'smol-toml'
 import { z } from 'zod'
-import { systemCode } from '../../../errors.ts'
+import { errorMessage, systemCode } from '../../../errors.ts'
 import { RELOAD_ERROR } from '../../service/protocol.ts'
 import { PluginConfigError } from '../kit/plugin-server.ts'
 import { helperSize } from './helper-size.ts'
@@ -221,7 +221,7 @@ export function parseKubernetesConfig(text: string): KubernetesConfig {
   try {
     content = parse(text)
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error)
+    const reason = errorMessage(error)
     throw new PluginConfigError(RELOAD_ERROR.load, `The file is not valid TOML: ${reason}`)
   }
   const parsed = kubernetesConfig.safeParse(content)

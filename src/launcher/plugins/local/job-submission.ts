@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { customAlphabet } from 'nanoid'
+import { errorMessage } from '../../../errors.ts'
 import type { Log } from '../../../log.ts'
 import { withoutGpus } from '../../service/job.ts'
 import { PLUGIN_ERROR, PluginError } from '../../service/plugin-error.ts'
@@ -109,8 +110,7 @@ export class JobSubmission {
     } catch (error) {
       await this.#undo(id, directory)
       if (error instanceof PluginError) throw error
-      const reason = error instanceof Error ? error.message : String(error)
-      throw new PluginError(PLUGIN_ERROR.unknown, reason, { cause: error })
+      throw new PluginError(PLUGIN_ERROR.unknown, errorMessage(error), { cause: error })
     }
   }
 

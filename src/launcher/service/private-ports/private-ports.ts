@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto'
+import { errorMessage } from '../../../errors.ts'
 import type { Log } from '../../../log.ts'
 import type { Task } from '../../../system/task.ts'
 import { type Job, type JobSpec, PRIVATE_PORT_VARIABLE } from '../job.ts'
@@ -82,7 +83,7 @@ export class PrivatePorts implements Task {
   async problem(): Promise<string | null> {
     const { scope, table, trusted } = this.#parts
     const sample = { ports: new Map([[1, 1]]), owners: scope() === 'all' ? [1] : [], trusted }
-    return table.check(chainsFor(sample)).then(() => null, messageOf)
+    return table.check(chainsFor(sample)).then(() => null, errorMessage)
   }
 
   async #claim(spec: JobSpec): Promise<JobSpec> {
@@ -95,7 +96,7 @@ export class PrivatePorts implements Task {
     } catch (error) {
       this.#parts.log.warn({ err: error }, 'Cannot close the ports of a job to other accounts')
       if (this.#parts.scope() !== 'all') return spec
-      const text = `This server cannot close your ports to other accounts, as launcher.private_ports demands. ${messageOf(error)} Please tell an administrator.`
+      const text = `This server cannot close your ports to other accounts, as launcher.private_ports demands. ${errorMessage(error)} Please tell an administrator.`
       throw invalidRequest(text)
     }
   }
@@ -147,8 +148,4 @@ function withPort(spec: JobSpec, port: number): JobSpec {
 
 function portsOf({ tags }: Claim): number[] {
   return tags.flatMap((tag) => (tag.startsWith(PORT_TAG) ? Number(tag.slice(PORT_TAG.length)) : []))
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
 }

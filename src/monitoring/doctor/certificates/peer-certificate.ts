@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../errors.ts'
 import { readPeerTls } from '../../../nodes/peers/peer-tls.ts'
 import { failed, ok, skipped, type Check } from '../check.ts'
 import { judgedFiles } from './certificate-files.ts'
@@ -14,9 +15,8 @@ export const peerCertificate: Check = {
       if (readPeerTls(config) === undefined)
         return ok('Nodes use plain HTTP among themselves, without certificates.')
     } catch (error) {
-      const says = error instanceof Error ? error.message : String(error)
       return failed(
-        says,
+        errorMessage(error),
         'Set all four keys in the configuration, with existing files, or none of them.',
       )
     }

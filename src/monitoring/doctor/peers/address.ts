@@ -1,5 +1,6 @@
 import { hostname } from 'node:os'
 import { z } from 'zod'
+import { errorMessage } from '../../../errors.ts'
 import { addressesOf, interfaceAddresses, ownUrl } from '../../../nodes/own-addresses.ts'
 import { type Check, failed, ok } from '../check.ts'
 
@@ -37,7 +38,7 @@ export const address: Check = {
       })
       return ok(`The other nodes will reach this node at ${url} (from ${why}).`)
     } catch (error) {
-      const said = error instanceof Error ? error.message : String(error)
+      const said = errorMessage(error)
       const at = said.indexOf('Set ')
       return failed(said.slice(0, at).trim(), said.slice(at))
     }

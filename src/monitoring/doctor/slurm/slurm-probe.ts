@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
+import { errorMessage } from '../../../errors.ts'
 import { findAgent } from '../../../launcher/agent/agent-client.ts'
 import { AGENT_PORTS, agentPorts } from '../../../launcher/agent/agent-protocol.ts'
 import { withOptions } from '../../../launcher/cluster-options.ts'
@@ -77,7 +78,7 @@ export async function probeSlurm(
   const { id } = await launcher
     .submit(withOptions(spec, options), `doctor-${key.toString('hex').slice(0, 20)}`)
     .catch((cause: unknown) => {
-      throw new ProbeRefused(cause instanceof Error ? cause.message : String(cause), { cause })
+      throw new ProbeRefused(errorMessage(cause), { cause })
     })
   try {
     const started = await until(WAIT_MS, context.signal, async () => {

@@ -2,11 +2,11 @@ import { execFileSync } from 'node:child_process'
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
+import { onlyFields } from '../../../../src/launcher/service/job.ts'
 import { submittedJob } from '../../../../src/launcher/service/plugin-requests.ts'
 import { Latencies } from '../../../../src/launcher/plugins/kit/metrics.ts'
 import {
   detailsOf,
-  onlyFields,
   userOf,
   refuseUnsupported,
 } from '../../../../src/launcher/plugins/kit/job-record.ts'

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { errorMessage } from '../../../../errors.ts'
 import { isFinalStatus } from '../../../service/job.ts'
 import type { ListedJob } from '../batch-system.ts'
 import { CANCELED } from './folder-state.ts'
@@ -155,8 +156,7 @@ export class JobUpdates {
 
   #noteSilence(error: unknown): undefined {
     const { system, log } = this.#parts
-    const reason = error instanceof Error ? error.message : String(error)
-    if (this.#answers) log.warn({ reason }, `${system.name} does not answer`)
+    if (this.#answers) log.warn({ reason: errorMessage(error) }, `${system.name} does not answer`)
     this.#answers = false
   }
 

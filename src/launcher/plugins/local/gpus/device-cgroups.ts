@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { errorMessage } from '../../../../errors.ts'
 import { attachDeviceFilter } from '../../../../system/linux/device-filter.ts'
 import { cgroupsIn, pidsIn, readOr, removeCgroup } from '../cgroup-files.ts'
 import { MOUNTS, OWN_CGROUPS, ownTrackingPlace, unitPlaces } from '../cgroup-places.ts'
@@ -44,7 +45,7 @@ export class DeviceCgroups {
       this.confine('trial', [])
       return null
     } catch (error) {
-      return error instanceof Error ? error.message : String(error)
+      return errorMessage(error)
     } finally {
       if (this.#parent !== undefined) removeCgroup(join(this.#parent, 'trial'))
     }

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { errorMessage } from '../../../../errors.ts'
 import type { Log } from '../../../../log.ts'
 import { unmeasured } from '../../../gpu-report.ts'
 import type { Gpu, NvidiaSmi } from './nvidia-smi.ts'
@@ -53,7 +54,7 @@ export class GpuWatch {
       this.#readAt = performance.now()
       this.#problem = null
     } catch (error) {
-      const problem = error instanceof Error ? error.message : String(error)
+      const problem = errorMessage(error)
       if (problem !== this.#problem) this.#parts.log.warn({ problem }, 'Cannot read the GPUs')
       this.#problem = problem
     }
