@@ -43,93 +43,47 @@ const HistoryPage = pageLater(async () => (await import('./history/history-page.
 export function App(): ReactNode {
   return (
     <Switch>
-      <Route path="/sign-in">
-        <SignInPage />
-      </Route>
+      <Route path="/sign-in" component={SignInPage} />
       <Route>
         <Shell>
-          <Switch>
-            <Route path="/">
-              <HomePage section="sessions" />
-            </Route>
-            <Route path="/jobs">
-              <HomePage section="jobs" />
-            </Route>
-            <Route path="/schedules">
-              <HomePage section="schedules" />
-            </Route>
-            <Route path="/files">
-              <Later page={<FilesPage />} />
-            </Route>
-            <Route path="/files/view">
-              <Later page={<ViewPage />} />
-            </Route>
-            <Route path="/tokens">
-              <TokensPage />
-            </Route>
-            <Route path="/admin">
-              <Later page={<AdminPage />} />
-            </Route>
-            <Route path="/admin/history">
-              <Later page={<AdminHistoryPage />} />
-            </Route>
-            <Route path="/admin/usage">
-              <Later page={<UsagePage />} />
-            </Route>
-            <Route path="/admin/notices">
-              <Later page={<AdminNoticesPage />} />
-            </Route>
-            <Route path="/admin/users">
-              <Later page={<UsersPage />} />
-            </Route>
-            <Route path="/admin/user">
-              <Later page={<UserPage />} />
-            </Route>
-            <Route path="/admin/audit">
-              <Later page={<AuditPage />} />
-            </Route>
-            <Route path="/history">
-              <Later page={<HistoryPage />} />
-            </Route>
-            <Route path="/cluster">
-              <ClusterPage />
-            </Route>
-            <Route path="/terms">
-              <TermsPage />
-            </Route>
-            <Route path="/settings">
-              <SettingsPage />
-            </Route>
-            {/* JupyterHub's address, which the generators of such links write. */}
-            <Route path="/hub/user-redirect/git-pull">
-              <Later page={<GitLinkPage />} />
-            </Route>
-            <Route path="/client">
-              <Later page={<ClientPage />} />
-            </Route>
-            <Route path="/sessions/:id/ssh">
-              {({ id }) => <Later page={<SshPage id={id} />} />}
-            </Route>
-            <Route path="/sessions/:id">{({ id }) => <StartPage key={id} id={id} />}</Route>
-            <Route path="/jobs/:id">
-              {({ id }) => (
-                <Suspense fallback={<Skeleton height={320} radius="md" />}>
-                  <JobPage key={id} id={id} />
-                </Suspense>
-              )}
-            </Route>
-            <Route>
-              <NotFoundPage />
-            </Route>
-          </Switch>
+          <Suspense fallback={<Skeleton height={240} radius="md" aria-hidden />}>
+            <Switch>
+              <Route path="/">
+                <HomePage section="sessions" />
+              </Route>
+              <Route path="/jobs">
+                <HomePage section="jobs" />
+              </Route>
+              <Route path="/schedules">
+                <HomePage section="schedules" />
+              </Route>
+              <Route path="/files" component={FilesPage} />
+              <Route path="/files/view" component={ViewPage} />
+              <Route path="/tokens" component={TokensPage} />
+              <Route path="/admin" component={AdminPage} />
+              <Route path="/admin/history" component={AdminHistoryPage} />
+              <Route path="/admin/usage" component={UsagePage} />
+              <Route path="/admin/notices" component={AdminNoticesPage} />
+              <Route path="/admin/users" component={UsersPage} />
+              <Route path="/admin/user" component={UserPage} />
+              <Route path="/admin/audit" component={AuditPage} />
+              <Route path="/history" component={HistoryPage} />
+              <Route path="/cluster" component={ClusterPage} />
+              <Route path="/terms" component={TermsPage} />
+              <Route path="/settings" component={SettingsPage} />
+              {/* JupyterHub's address, which the generators of such links write. */}
+              <Route path="/hub/user-redirect/git-pull" component={GitLinkPage} />
+              <Route path="/client" component={ClientPage} />
+              <Route path="/sessions/:id/ssh">{({ id }) => <SshPage id={id} />}</Route>
+              <Route path="/sessions/:id">{({ id }) => <StartPage key={id} id={id} />}</Route>
+              <Route path="/jobs/:id">{({ id }) => <JobPage key={id} id={id} />}</Route>
+              <Route component={NotFoundPage} />
+            </Switch>
+          </Suspense>
         </Shell>
       </Route>
     </Switch>
   )
-}
-
-function Later({ page }: { page: ReactNode }): ReactNode {
-  return <Suspense fallback={<Skeleton height={240} radius="md" aria-hidden />}>{page}</Suspense>
 }
 
 function NotFoundPage(): ReactNode {
