@@ -89,9 +89,7 @@ function tooMany(ctx: Limited, { limit, seconds }: Left): AtelierError {
 
 /** Limits how often a client can fail with a sign-in link, password or API token. */
 export class FailureLimit {
-  readonly #limit: Pick<RateLimit, 'reserve' | 'giveBack'>
-  readonly #clientOf: (request: IncomingMessage) => { readonly address: string }
-  readonly #onFailure: ((address: string) => void) | undefined
+  readonly #parts
 
   constructor(parts: {
     limit: Pick<RateLimit, 'reserve' | 'giveBack'>
@@ -99,9 +97,7 @@ export class FailureLimit {
     /** Called with the client's address after each failed attempt. */
     onFailure?: (address: string) => void
   }) {
-    this.#limit = parts.limit
-    this.#clientOf = parts.clientOf
-    this.#onFailure = parts.onFailure
+    this.#parts = parts
   }
 
   /**
@@ -109,10 +105,10 @@ export class FailureLimit {
    * many failures it throws TOO_MANY_REQUESTS without running the attempt.
    */
   async guard<T>(ctx: Limited, attempt: () => Promise<T | undefined>): Promise<T | undefined> {
-    const { address } = this.#clientOf(ctx.req)
+    const { address } = this.#parts.clientOf(ctx.req)
     return this.guardKey(ctx, clientKey(address), async () => {
       const answer = await attempt()
-      if (answer === undefined) this.#onFailure?.(address)
+      if (answer === undefined) this.#parts.onFailure?.(address)
       return answer
     })
   }
@@ -124,14 +120,14 @@ export class FailureLimit {
     attempt: () => Promise<T | undefined>,
   ): Promise<T | undefined> {
     // Reserve before the attempt; otherwise any number of attempts could run in parallel.
-    await this.#limit.reserve(ctx, key)
+    await this.#parts.limit.reserve(ctx, key)
     let failed = false
     try {
       const answer = await attempt()
       failed = answer === undefined
       return answer
     } finally {
-      if (!failed) await this.#limit.giveBack(key)
+      if (!failed) await this.#parts.limit.giveBack(key)
     }
   }
 }

@@ -33,9 +33,8 @@ const CLOCKS_MS = 60_000
  * answer, a sign-out applies on this node at once and is stored later.
  */
 export class SignOuts {
-  readonly #store: SignOutStore
+  readonly #parts
   readonly #now: () => number
-  readonly #onSignedOut: (signOut: SignOut) => void
   readonly #stopping = new AbortController()
   /** Ends of single sign-ins, by id. */
   readonly #single = new Map<string, SignOut>()
@@ -53,8 +52,7 @@ export class SignOuts {
     /** Returns the time in ms since 1970. */
     readonly now?: () => number
   }) {
-    this.#store = parts.store
-    this.#onSignedOut = parts.onSignedOut
+    this.#parts = parts
     this.#now = parts.now ?? Date.now
   }
 
@@ -103,7 +101,7 @@ export class SignOuts {
 
   /** Reads all sign-outs now. Throws DATABASE_UNAVAILABLE. */
   async readAll(): Promise<void> {
-    for (const signOut of await this.#store.list()) this.#apply(signOut)
+    for (const signOut of await this.#parts.store.list()) this.#apply(signOut)
   }
 
   /** Stops reading and writing, and resolves when current operations have ended. */
@@ -124,7 +122,7 @@ export class SignOuts {
   }
 
   async #write(signOut: SignOut): Promise<void> {
-    await this.#store.insert(signOut)
+    await this.#parts.store.insert(signOut)
     this.#unwritten.delete(signOut.id)
   }
 
@@ -153,7 +151,7 @@ export class SignOuts {
   async #catchUp(): Promise<void> {
     for (const signOut of this.#unwritten.values()) await this.#write(signOut)
     for (const id of this.#unread) {
-      const found = await this.#store.find(id)
+      const found = await this.#parts.store.find(id)
       this.#unread.delete(id)
       if (found !== undefined) this.#apply(found)
     }
@@ -161,7 +159,7 @@ export class SignOuts {
     if (wanted === undefined) return
     this.#wanted = undefined
     try {
-      const found = await this.#store.list(wanted === 'all' ? undefined : RECENT_SECONDS)
+      const found = await this.#parts.store.list(wanted === 'all' ? undefined : RECENT_SECONDS)
       for (const signOut of found) this.#apply(signOut)
     } catch (error) {
       this.#wanted = wanted
@@ -179,7 +177,7 @@ export class SignOuts {
       if ((this.#everywhere.get(user)?.before ?? 0) >= before) return
       this.#everywhere.set(user, { ...signOut, before })
     }
-    this.#onSignedOut(signOut)
+    this.#parts.onSignedOut(signOut)
   }
 
   #forgetOld(): void {

@@ -23,9 +23,7 @@ interface ConnectionsAllowed {
 
 /** Counts open connections, in total and per address, and refuses those above the limits. */
 export class ConnectionLimits {
-  readonly #allowed: () => ConnectionsAllowed
-  readonly #isTrusted: (address: string) => boolean
-  readonly #log: Log
+  readonly #parts
   readonly #open = new Map<string, number>()
   /** The open connections above a limit, with the error for their requests. */
   readonly refused = new Map<string, AtelierError>()
@@ -44,9 +42,7 @@ export class ConnectionLimits {
     readonly isTrusted: (address: string) => boolean
     readonly log: Log
   }) {
-    this.#allowed = parts.allowed
-    this.#isTrusted = parts.isTrusted
-    this.#log = parts.log
+    this.#parts = parts
   }
 
   /** Also counts the connections of this server. */
@@ -82,7 +78,7 @@ export class ConnectionLimits {
   }
 
   #refusal(address: string, ofClient: number): AtelierError | undefined {
-    const { all, perClient } = this.#allowed()
+    const { all, perClient } = this.#parts.allowed()
     if (this.#all > all) {
       this.#warn('server.connections', { limit: all })
       return new AtelierError(
@@ -90,7 +86,7 @@ export class ConnectionLimits {
         `This server has reached its limit of ${all} open connections. Try again shortly.`,
       )
     }
-    if (ofClient <= perClient || this.nodes.has(address) || this.#isTrusted(address)) return
+    if (ofClient <= perClient || this.nodes.has(address) || this.#parts.isTrusted(address)) return
     this.#warn('server.connections_per_client', { limit: perClient, address })
     return new AtelierError(
       'TOO_MANY_CONNECTIONS',
@@ -102,7 +98,7 @@ export class ConnectionLimits {
     const now = Date.now()
     if (now - (this.#loggedAt.get(key) ?? -Infinity) < LOG_AGAIN_MS) return
     this.#loggedAt.set(key, now)
-    this.#log.warn({ key, ...facts }, 'refusing connections above the limit')
+    this.#parts.log.warn({ key, ...facts }, 'refusing connections above the limit')
   }
 }
 

@@ -14,8 +14,7 @@ const CHECK_MS = 10_000
  * invalid, it logs that once and keeps the old certificate.
  */
 export class LiveCertificate {
-  readonly #files: CertificateFiles
-  readonly #log: Log
+  readonly #parts
   readonly #listeners: ((pair: CertificatePair) => void)[] = []
   #pair: CertificatePair
   #timer: NodeJS.Timeout | undefined
@@ -28,9 +27,8 @@ export class LiveCertificate {
     readonly pair: CertificatePair
     readonly log: Log
   }) {
-    this.#files = parts.files
+    this.#parts = parts
     this.#pair = parts.pair
-    this.#log = parts.log
   }
 
   get pair(): CertificatePair {
@@ -63,7 +61,7 @@ export class LiveCertificate {
    */
   check({ requested = false }: { readonly requested?: boolean } = {}): void {
     try {
-      const pair = readCertificatePair(this.#files)
+      const pair = readCertificatePair(this.#parts.files)
       this.#problem = undefined
       if (pair.cert === this.#pair.cert && pair.key === this.#pair.key) return
       this.#pair = pair
@@ -71,7 +69,7 @@ export class LiveCertificate {
       return this.#report(errorMessage(error), requested)
     }
     for (const listener of this.#listeners) listener(this.#pair)
-    this.#log.info({ expiresAt: this.#pair.expiresAt }, 'loaded a new certificate')
+    this.#parts.log.info({ expiresAt: this.#pair.expiresAt }, 'loaded a new certificate')
     this.#logExpired()
   }
 
@@ -79,13 +77,13 @@ export class LiveCertificate {
     const before = this.#problem?.why === why ? this.#problem : undefined
     const isTime = before !== undefined || requested
     if (isTime && before?.logged !== true) {
-      this.#log.error({ why }, 'cannot use the new certificate; keeping the old one')
+      this.#parts.log.error({ why }, 'cannot use the new certificate; keeping the old one')
     }
     this.#problem = { why, logged: isTime }
   }
 
   #logExpired(): void {
-    const why = overdue(this.#pair, this.#files)
-    if (why !== undefined) this.#log.error({ why }, 'the certificate has expired')
+    const why = overdue(this.#pair, this.#parts.files)
+    if (why !== undefined) this.#parts.log.error({ why }, 'the certificate has expired')
   }
 }

@@ -72,8 +72,7 @@ function holders(nodes: readonly string[], named: NamedNodes): string {
  * replaced atomically, and is checked by nginx first.
  */
 export class Upstreams {
-  readonly #file: string
-  readonly #nginx: Pick<Nginx, 'check' | 'reload'>
+  readonly #parts
   /**
    * The content that nginx last loaded. The first update always reloads nginx, because an earlier
    * process may have ended between writing and reloading.
@@ -81,8 +80,7 @@ export class Upstreams {
   #loaded: string | undefined
 
   constructor(parts: { file: string; nginx: Pick<Nginx, 'check' | 'reload'> }) {
-    this.#file = parts.file
-    this.#nginx = parts.nginx
+    this.#parts = parts
   }
 
   /**
@@ -93,24 +91,24 @@ export class Upstreams {
     const text = upstreamFile(nodes, named)
     if (text === this.#loaded) return false
     if (text !== (await this.#read())) {
-      await this.#nginx.check(text)
+      await this.#parts.nginx.check(text)
       await this.#write(text)
     }
-    await this.#nginx.reload()
+    await this.#parts.nginx.reload()
     this.#loaded = text
     return true
   }
 
   async #read(): Promise<string | undefined> {
-    return readFile(this.#file, 'utf8').catch(ignoring('ENOENT'))
+    return readFile(this.#parts.file, 'utf8').catch(ignoring('ENOENT'))
   }
 
   async #write(text: string): Promise<void> {
     // nginx reads only *.conf, so it ignores the temporary file.
-    const fresh = `${this.#file}.new`
+    const fresh = `${this.#parts.file}.new`
     try {
       await writeFile(fresh, text, { mode: 0o644, flush: true })
-      await rename(fresh, this.#file)
+      await rename(fresh, this.#parts.file)
     } catch (error) {
       await rm(fresh, { force: true })
       throw error
@@ -201,15 +199,13 @@ export function namedNodes(nodes: readonly NodeFacts[], port?: number): NamedNod
  * and must not change the nginx configuration.
  */
 export class Debounced {
-  readonly #settleMs: number
-  readonly #now: () => number
+  readonly #parts
   #value: string | undefined
   #since = -Infinity
 
   /** `now` is a monotonic clock in ms. */
-  constructor({ settleMs, now }: { settleMs: number; now: () => number }) {
-    this.#settleMs = settleMs
-    this.#now = now
+  constructor(parts: { settleMs: number; now: () => number }) {
+    this.#parts = parts
   }
 
   /**
@@ -217,11 +213,11 @@ export class Debounced {
    * is accepted immediately.
    */
   isStable(value: string): boolean {
-    const now = this.#now()
+    const now = this.#parts.now()
     if (value !== this.#value) {
       if (this.#value !== undefined) this.#since = now
       this.#value = value
     }
-    return now - this.#since >= this.#settleMs
+    return now - this.#since >= this.#parts.settleMs
   }
 }

@@ -32,12 +32,8 @@ export const NO_LOOK: LauncherLook = { answersFor: () => false, active: [] }
 
 /** Runs Workbench jobs as Launcher jobs, in any Launcher cluster. */
 export class JobRuns {
-  readonly #launcher: Pick<Launcher, 'submit'> &
-    Pick<LauncherClusters, 'find' | 'get' | 'control' | 'status'>
-  readonly #commandOf: (job: WorkbenchJob) => Promise<JobCommand>
-  readonly #copies: RowCopies<JobCopy>
+  readonly #parts
   readonly #tag: string
-  readonly #keptOutput: () => number
 
   constructor(parts: {
     launcher: Pick<Launcher, 'submit'> &
@@ -50,10 +46,7 @@ export class JobRuns {
     /** Returns how many bytes from the start of a job's output the Launcher should keep. */
     keptOutput: () => number
   }) {
-    this.#launcher = parts.launcher
-    this.#commandOf = parts.commandOf
-    this.#copies = parts.copies
-    this.#keptOutput = parts.keptOutput
+    this.#parts = parts
     this.#tag = `atelier-job:${parts.cluster}`
   }
 
@@ -64,8 +57,8 @@ export class JobRuns {
   async look(): Promise<LauncherLook> {
     const query = { cluster: EVERY_CLUSTER, tags: [this.#tag], statuses: ACTIVE }
     const [{ jobs, unavailable }, { clusters }] = await Promise.all([
-      this.#launcher.find(query),
-      this.#launcher.status(),
+      this.#parts.launcher.find(query),
+      this.#parts.launcher.status(),
     ])
     const standard = clusters.find(({ isDefault }) => isDefault)?.name
     const answering = new Set(
@@ -79,12 +72,13 @@ export class JobRuns {
 
   /** Returns the Launcher clusters, each with a function that lists all its jobs briefly. Both throw LAUNCHER_UNAVAILABLE. */
   async all(): Promise<readonly { cluster: string; list: () => Promise<readonly FoundJob[]> }[]> {
-    const { clusters } = await this.#launcher.status()
+    const { clusters } = await this.#parts.launcher.status()
     return clusters.map(({ name: cluster }) => ({
       cluster,
       list: async () =>
         foundJobs(
-          (await this.#launcher.find({ cluster, tags: [this.#tag], fields: BRIEF_FIELDS })).jobs,
+          (await this.#parts.launcher.find({ cluster, tags: [this.#tag], fields: BRIEF_FIELDS }))
+            .jobs,
         ),
     }))
   }
@@ -100,8 +94,8 @@ export class JobRuns {
   async copyOf(found: FoundJob): Promise<JobCopy | undefined> {
     const epoch = this.epochOf(found)
     if (epoch === undefined) return undefined
-    const whole = await this.#launcher.get(found.job.id)
-    return whole && this.#copies.read(whole, jobKey({ id: found.id, epoch }))
+    const whole = await this.#parts.launcher.get(found.job.id)
+    return whole && this.#parts.copies.read(whole, jobKey({ id: found.id, epoch }))
   }
 
   /**
@@ -113,9 +107,9 @@ export class JobRuns {
     const active = look.active.find((found) => found.id === job.id && found.job.user === job.user)
     if (active !== undefined) return active.job
     try {
-      if (job.jobId !== null) return (await this.#launcher.get(job.jobId)) ?? 'none'
+      if (job.jobId !== null) return (await this.#parts.launcher.get(job.jobId)) ?? 'none'
       const tags = [this.#tag, `workbench-job:${job.id}`]
-      const { jobs, unavailable } = await this.#launcher.find({
+      const { jobs, unavailable } = await this.#parts.launcher.find({
         tags,
         ...(job.cluster !== null && { cluster: job.cluster }),
       })
@@ -131,7 +125,7 @@ export class JobRuns {
    * Submits the job, only once per epoch even if called repeatedly. Throws if the job cannot run.
    */
   async submit(job: WorkbenchJob): Promise<Job> {
-    const command = await this.#commandOf(job)
+    const command = await this.#parts.commandOf(job)
     const spec: JobSpec = {
       user: job.user,
       ...(job.cluster !== null && { cluster: job.cluster }),
@@ -141,7 +135,7 @@ export class JobRuns {
         this.#tag,
         `workbench-job:${job.id}`,
         `epoch:${job.epoch}`,
-        keepOutputTag(this.#keptOutput()),
+        keepOutputTag(this.#parts.keptOutput()),
       ],
       ...(job.limits !== null && jobLimits(job.profile, job.limits)),
     }
@@ -150,12 +144,15 @@ export class JobRuns {
     const options = isLocal ? { ...job.options, timeLimitSeconds: null } : job.options
     const whole = withSbatchOptions(withOptions(spec, options), job.batch?.applied?.sbatch)
     const key = jobKey(job)
-    return this.#launcher.submit(await this.#copies.attach(whole, key, copyOfJob(job)), key)
+    return this.#parts.launcher.submit(
+      await this.#parts.copies.attach(whole, key, copyOfJob(job)),
+      key,
+    )
   }
 
   /** Ends the Launcher job, whether it waits or runs. */
   async end(job: Job, ending: Ending): Promise<void> {
-    await endJob(this.#launcher, job, ending)
+    await endJob(this.#parts.launcher, job, ending)
   }
 }
 

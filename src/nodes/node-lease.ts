@@ -24,10 +24,8 @@ const MISSING_SCHEMA = ['3F000', '42P01', '42703']
  * sessions then.
  */
 export class NodeLease {
-  readonly #store: NodeStore
+  readonly #parts
   readonly #node: Omit<NewNode, 'url' | 'gossipAddress'>
-  readonly #log: Log
-  readonly #listening: () => boolean
   readonly #rejoin: () => Promise<void>
   #url: string
   #gossipAddress: string | null
@@ -50,13 +48,11 @@ export class NodeLease {
     log: Log
   }) {
     const { url, gossipAddress, ...node } = parts.node
-    this.#store = parts.store
+    this.#parts = parts
     this.#node = node
     this.#url = url
     this.#gossipAddress = gossipAddress
-    this.#listening = parts.listening
     this.#rejoin = parts.rejoin ?? (async () => undefined)
-    this.#log = parts.log
   }
 
   /** Duration of the lease without renewal, in ms. */
@@ -98,9 +94,9 @@ export class NodeLease {
    */
   async take(): Promise<NodeRow> {
     const wanted = { ...this.#node, url: this.#url, gossipAddress: this.#gossipAddress }
-    const row = await this.#store.register(wanted)
+    const row = await this.#parts.store.register(wanted)
     if (row !== undefined) return this.#renewed(row)
-    const holder = (await this.#store.all()).find(({ name }) => name === this.#node.name)
+    const holder = (await this.#parts.store.all()).find(({ name }) => name === this.#node.name)
     throw nameTaken(this.#node.name, holder)
   }
 
@@ -119,7 +115,7 @@ export class NodeLease {
     const { name, bootId, lease } = this.#node
     const since = performance.now()
     const askedAt = Date.now()
-    const row = await this.#store
+    const row = await this.#parts.store
       .renew({
         name,
         bootId,
@@ -127,11 +123,11 @@ export class NodeLease {
         url: this.#url,
         gossipAddress: this.#gossipAddress,
         databaseMs: this.#databaseMs,
-        listening: this.#listening(),
+        listening: this.#parts.listening(),
         clockAheadMs: this.#clockAheadMs,
       })
       .catch((error: unknown) => {
-        this.#log.warn({ err: error }, 'cannot renew the lease of this node')
+        this.#parts.log.warn({ err: error }, 'cannot renew the lease of this node')
         if (MISSING_SCHEMA.includes(systemCode(error) ?? '')) return undefined
         throw error
       })
@@ -141,10 +137,10 @@ export class NodeLease {
       return this.#renewed(row)
     }
     await this.#rejoin()
-    const present = (await this.#store.all()).find((each) => each.name === name)
+    const present = (await this.#parts.store.all()).find((each) => each.name === name)
     // After a failover, the row may be that of an earlier start.
     if (present === undefined || present.startedAt < (this.#row?.startedAt ?? new Date(0))) {
-      this.#log.warn('the database has forgotten this node, so it registers again')
+      this.#parts.log.warn('the database has forgotten this node, so it registers again')
       return this.take()
     }
     // Only a column was missing.
@@ -156,7 +152,7 @@ export class NodeLease {
 
   /** Ends the lease normally; sessions keep running. Never rejects. */
   async release(): Promise<void> {
-    await this.#store.release(this.#node).catch(() => undefined)
+    await this.#parts.store.release(this.#node).catch(() => undefined)
   }
 
   #renewed(row: NodeRow): NodeRow {
@@ -175,9 +171,9 @@ export class NodeLease {
     this.#clockOrigin = clockOrigin()
     if (isWrong && !this.#isClockWrong) {
       const fix = 'Synchronize both clocks (NTP): above 30 s, this node cannot start again.'
-      this.#log.warn(`${clockSentence(ahead)} ${fix}`)
+      this.#parts.log.warn(`${clockSentence(ahead)} ${fix}`)
     } else if (!isWrong && this.#isClockWrong) {
-      this.#log.info("The clock of this server agrees with the database's clock again.")
+      this.#parts.log.info("The clock of this server agrees with the database's clock again.")
     }
     this.#isClockWrong = isWrong
   }

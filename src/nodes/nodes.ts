@@ -147,15 +147,13 @@ const GATHER_MS = 200
  * listeners share one read, and nothing is read without listeners.
  */
 export class NodeWatch {
-  readonly #nodes: { listNodes(): Promise<readonly NodeView[]> }
-  readonly #news: NodeNews
+  readonly #parts
   readonly #listeners = new Set<(update: NodesUpdate) => void>()
   #reading: AbortController | undefined
   #last: NodesUpdate | undefined
 
   constructor(parts: { nodes: { listNodes(): Promise<readonly NodeView[]> }; news: NodeNews }) {
-    this.#nodes = parts.nodes
-    this.#news = parts.news
+    this.#parts = parts
   }
 
   /** Calls `listener` until the returned function is called. */
@@ -179,8 +177,8 @@ export class NodeWatch {
 
   async #read(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const change = new Change(this.#news)
-      const update = await this.#nodes.listNodes().then(
+      const change = new Change(this.#parts.news)
+      const update = await this.#parts.nodes.listNodes().then(
         (nodes) => ({ nodes }),
         (problem: unknown) => ({ problem }),
       )

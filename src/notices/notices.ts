@@ -14,8 +14,7 @@ const READ_AGAIN_MS = 30_000
  * change.
  */
 export class Notices extends EventEmitter<{ changed: [] }> {
-  readonly #store: NoticeStore
-  readonly #log: Log
+  readonly #parts
   readonly #now: () => number
   #known: readonly Notice[] = []
   #shown = ''
@@ -27,8 +26,7 @@ export class Notices extends EventEmitter<{ changed: [] }> {
   constructor(parts: { store: NoticeStore; log: Log; now?: () => number }) {
     super()
     this.setMaxListeners(0)
-    this.#store = parts.store
-    this.#log = parts.log
+    this.#parts = parts
     this.#now = parts.now ?? (() => Date.now())
   }
 
@@ -40,13 +38,13 @@ export class Notices extends EventEmitter<{ changed: [] }> {
 
   /** Returns all notices, including past and future ones. */
   async listNotices(): Promise<readonly Notice[]> {
-    return inOrder(await this.#store.all())
+    return inOrder(await this.#parts.store.all())
   }
 
   /** Creates a notice. Throws BAD_REQUEST if it ends before it begins. */
   async createNotice(by: string, notice: NewNotice): Promise<Notice> {
     checkTimes(notice.beginsAt ?? new Date(this.#now()), notice.endsAt)
-    const created = await this.#store.insert(newId(), by, notice)
+    const created = await this.#parts.store.insert(newId(), by, notice)
     await this.#read()
     return created
   }
@@ -56,11 +54,11 @@ export class Notices extends EventEmitter<{ changed: [] }> {
    * like `createNotice`.
    */
   async changeNotice(id: string, changes: Partial<NewNotice>): Promise<Notice> {
-    const before = (await this.#store.all()).find((each) => each.id === id)
+    const before = (await this.#parts.store.all()).find((each) => each.id === id)
     if (before === undefined) throw new AtelierError('NOTICE_NOT_FOUND')
     const { beginsAt = before.beginsAt, endsAt = before.endsAt } = changes
     checkTimes(beginsAt ?? new Date(this.#now()), endsAt)
-    const changed = await this.#store.update(id, changes)
+    const changed = await this.#parts.store.update(id, changes)
     if (changed === undefined) throw new AtelierError('NOTICE_NOT_FOUND')
     await this.#read()
     return changed
@@ -68,7 +66,7 @@ export class Notices extends EventEmitter<{ changed: [] }> {
 
   /** Removes a notice. Throws NOTICE_NOT_FOUND. */
   async removeNotice(id: string): Promise<void> {
-    if (!(await this.#store.remove(id))) throw new AtelierError('NOTICE_NOT_FOUND')
+    if (!(await this.#parts.store.remove(id))) throw new AtelierError('NOTICE_NOT_FOUND')
     await this.#read()
   }
 
@@ -80,7 +78,7 @@ export class Notices extends EventEmitter<{ changed: [] }> {
   /** Reads all notices again. */
   resync(): void {
     this.#read().catch((error: unknown) =>
-      this.#log.warn({ err: error }, 'cannot read the notices'),
+      this.#parts.log.warn({ err: error }, 'cannot read the notices'),
     )
   }
 
@@ -103,7 +101,7 @@ export class Notices extends EventEmitter<{ changed: [] }> {
   async #readNow(): Promise<void> {
     do {
       this.#again = false
-      this.#known = await this.#store.current()
+      this.#known = await this.#parts.store.current()
       this.#readAt = performance.now()
     } while (this.#again)
     this.#tell()

@@ -144,8 +144,7 @@ type Headers = Readonly<Record<string, string>>
 /** Sends requests directly to one IDE, without the proxy. Close it when done. */
 export class IdeProbe {
   readonly #agent: Agent
-  readonly #headers: Headers
-  readonly #headersOf: ((path: string) => Headers | undefined) | undefined
+  readonly #parts
 
   /** `headersOf` returns additional headers for a path. */
   constructor(parts: {
@@ -157,15 +156,14 @@ export class IdeProbe {
       connections: 1,
       connect: ideConnector(parts.place, CONNECT_TIMEOUT_MS),
     })
-    this.#headers = parts.headers
-    this.#headersOf = parts.headersOf
+    this.#parts = parts
   }
 
   /** Sends one GET request. Throws if the IDE does not respond before `signal` is aborted. */
   readonly probe: Probe = async (path, signal) => {
     const answer = await request(`http://localhost${path}`, {
       dispatcher: this.#agent,
-      headers: { ...this.#headers, ...this.#headersOf?.(path) },
+      headers: { ...this.#parts.headers, ...this.#parts.headersOf?.(path) },
       signal,
     })
     let body = ''

@@ -28,8 +28,7 @@ const MOST_OUTPUT = 64 * 1024
 
 /** Runs the administrator's program that chooses the node for a new session. */
 export class PlacementProgram {
-  readonly #program: string
-  readonly #timeout: number
+  readonly #parts
 
   constructor(options: {
     /** Absolute path of the program. */
@@ -37,8 +36,7 @@ export class PlacementProgram {
     /** Timeout in ms. */
     readonly timeout: number
   }) {
-    this.#program = options.program
-    this.#timeout = options.timeout
+    this.#parts = options
   }
 
   /**
@@ -51,7 +49,7 @@ export class PlacementProgram {
   }
 
   async #run(environment: Readonly<Record<string, string>>): Promise<string> {
-    const child = execa(this.#program, [], {
+    const child = execa(this.#parts.program, [], {
       cwd: '/',
       env: environment,
       extendEnv: false,
@@ -80,8 +78,8 @@ export class PlacementProgram {
     const tooMuch = () => stop('wrote more than 64 KiB')
     const output = collect(child.stdout, tooMuch)
     const complaints = collect(child.stderr, tooMuch)
-    const late = () => stop(`took longer than ${this.#timeout / 1000} s`)
-    const timer = setTimeout(late, this.#timeout)
+    const late = () => stop(`took longer than ${this.#parts.timeout / 1000} s`)
+    const timer = setTimeout(late, this.#parts.timeout)
     await Promise.race([child, once(stopped.signal, 'abort')])
     clearTimeout(timer)
     stopped.signal.throwIfAborted()

@@ -10,20 +10,18 @@ export const ATTEMPTS = 30
 
 /** Changes rows of the sessions table, starting from the cache, which may be one version behind. */
 export class SessionRows {
-  readonly #store: Pick<SessionStore, 'some' | 'removals' | 'update'>
-  readonly #sessionCache: SessionCache
+  readonly #parts
 
   constructor(parts: {
     store: Pick<SessionStore, 'some' | 'removals' | 'update'>
     sessionCache: SessionCache
   }) {
-    this.#store = parts.store
-    this.#sessionCache = parts.sessionCache
+    this.#parts = parts
   }
 
   /** Updates the cache with a written row, if there is one. */
   known(row: Session | undefined): Session | undefined {
-    if (row !== undefined) this.#sessionCache.apply([row])
+    if (row !== undefined) this.#parts.sessionCache.apply([row])
     return row
   }
 
@@ -32,7 +30,7 @@ export class SessionRows {
    * DATABASE_UNAVAILABLE.
    */
   async readAgain(id: string): Promise<void> {
-    await readSome([id], { store: this.#store, sessionCache: this.#sessionCache })
+    await readSome([id], { store: this.#parts.store, sessionCache: this.#parts.sessionCache })
   }
 
   /**
@@ -49,11 +47,12 @@ export class SessionRows {
       const session = get()
       const wanted = changes(session)
       const changed =
-        wanted && this.known(await this.#store.update(session.id, session.version, wanted, origin))
+        wanted &&
+        this.known(await this.#parts.store.update(session.id, session.version, wanted, origin))
       if (changed !== undefined) return changed
       await this.readAgain(session.id)
       // Only the table can confirm that nothing needs to change, because the cache may have missed a restart.
-      const isConfirmed = wanted === undefined && !this.#sessionCache.isForgotten(session.id)
+      const isConfirmed = wanted === undefined && !this.#parts.sessionCache.isForgotten(session.id)
       if (isConfirmed && changes(get()) === undefined) return get()
       await delay(Math.random() * 10 * attempt)
     }
@@ -66,8 +65,7 @@ export class SessionRows {
  * an error.
  */
 export class OnceStarted {
-  readonly #store: Pick<SessionStore, 'insert' | 'insertOnce' | 'startedWith'>
-  readonly #sessionCache: SessionCache
+  readonly #parts
   /**
    * Starts without a key that returned an error but may still have a row: a stalled database can
    * execute a statement after its timeout. A start with a key is never withdrawn, because another
@@ -79,8 +77,7 @@ export class OnceStarted {
     store: Pick<SessionStore, 'insert' | 'insertOnce' | 'startedWith'>
     sessionCache: SessionCache
   }) {
-    this.#store = parts.store
-    this.#sessionCache = parts.sessionCache
+    this.#parts = parts
   }
 
   /**
@@ -92,9 +89,9 @@ export class OnceStarted {
     most: number | null,
     once: Idempotency | undefined,
   ): Promise<Session | undefined> {
-    if (once !== undefined) return this.#store.insertOnce(session, once, most)
+    if (once !== undefined) return this.#parts.store.insertOnce(session, once, most)
     try {
-      return await this.#store.insert(session, most)
+      return await this.#parts.store.insert(session, most)
     } catch (error) {
       // These errors guarantee that nothing was written, and the session may start with this id on
       // another node.
@@ -110,11 +107,11 @@ export class OnceStarted {
    */
   async replay(user: string, once: Idempotency | undefined): Promise<Session | undefined> {
     if (once === undefined) return undefined
-    const earlier = await this.#store.startedWith(user, once.key)
+    const earlier = await this.#parts.store.startedWith(user, once.key)
     if (earlier === undefined) return undefined
     if (earlier.fingerprint !== once.fingerprint) throw new AtelierError('IDEMPOTENCY_KEY_REUSED')
-    this.#sessionCache.apply([earlier.session])
-    return this.#sessionCache.get(earlier.session.id) ?? earlier.session
+    this.#parts.sessionCache.apply([earlier.session])
+    return this.#parts.sessionCache.get(earlier.session.id) ?? earlier.session
   }
 
   /** True if the start returned an error and the session has not been used since. */

@@ -6,19 +6,17 @@ const RETRY_MS = 500
 
 /** Keeps the built-in Postgres running. After a crash it restarts it, and Postgres recovers from its own log. */
 export class PostgresKeeper {
-  readonly #postgres: EmbeddedPostgres
-  readonly #log: Log
+  readonly #parts
   readonly #stopping = new AbortController()
   #keeping: Promise<void> | undefined
 
-  constructor({ postgres, log }: { postgres: EmbeddedPostgres; log: Log }) {
-    this.#postgres = postgres
-    this.#log = log
+  constructor(parts: { postgres: EmbeddedPostgres; log: Log }) {
+    this.#parts = parts
   }
 
   /** Starts Postgres and returns its URL, which contains the password and never changes. Throws if Postgres cannot start. */
   async start(): Promise<string> {
-    const running = await this.#postgres.start(this.#stopping.signal)
+    const running = await this.#parts.postgres.start(this.#stopping.signal)
     this.#keeping = this.#keep(running)
     return running.url
   }
@@ -26,7 +24,7 @@ export class PostgresKeeper {
   /** Shuts Postgres down cleanly. */
   async stop(): Promise<void> {
     this.#stopping.abort()
-    await this.#postgres.stop()
+    await this.#parts.postgres.stop()
     await this.#keeping
   }
 
@@ -36,9 +34,10 @@ export class PostgresKeeper {
     while (!signal.aborted) {
       await running?.exited
       if (signal.aborted) return
-      this.#log.warn({}, 'the built-in Postgres exited; restarting it')
-      running = await this.#postgres.start(signal).catch((error: unknown) => {
-        if (!signal.aborted) this.#log.error({ err: error }, 'the built-in Postgres cannot start')
+      this.#parts.log.warn({}, 'the built-in Postgres exited; restarting it')
+      running = await this.#parts.postgres.start(signal).catch((error: unknown) => {
+        if (!signal.aborted)
+          this.#parts.log.error({ err: error }, 'the built-in Postgres cannot start')
         return undefined
       })
       if (running === undefined) await delay(RETRY_MS, undefined, { signal }).catch(() => undefined)

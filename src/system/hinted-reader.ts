@@ -8,17 +8,15 @@ const RETRY_MS = 1000
  * connection causes a full read. If the database does not respond, it retries every second.
  */
 export abstract class HintedReader {
-  readonly #log: Log
-  readonly #what: string
+  readonly #parts
   readonly #hinted = new Set<string>()
   readonly #stopping = new AbortController()
   #everything = false
   #reading: Promise<void> | undefined
 
   /** `what` names the rows in the log. */
-  constructor({ log, what }: { readonly log: Log; readonly what: string }) {
-    this.#log = log
-    this.#what = what
+  constructor(parts: { readonly log: Log; readonly what: string }) {
+    this.#parts = parts
   }
 
   /** Reads all rows now, and those with the ids in `hinted`. Throws DATABASE_UNAVAILABLE. */
@@ -66,9 +64,9 @@ export abstract class HintedReader {
         for (const id of ids) this.#hinted.add(id)
         this.#everything = true
         if (!failed) {
-          this.#log.warn(
+          this.#parts.log.warn(
             { err: error },
-            `cannot read the ${this.#what} from the database; retrying`,
+            `cannot read the ${this.#parts.what} from the database; retrying`,
           )
         }
         failed = true

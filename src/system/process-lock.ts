@@ -68,23 +68,21 @@ function openLock(file: string, flags: number): Promise<FileHandle> {
 
 /** A lock that one process holds until it releases it or dies. */
 export class ProcessLock {
-  readonly #file: string
-  readonly #refusal: (holder: string) => string
+  readonly #parts
   #held: HeldLock | undefined
 
   /** `refusal` returns the error message if the process `holder` has the lock. */
   constructor(options: { readonly file: string; readonly refusal: (holder: string) => string }) {
-    this.#file = options.file
-    this.#refusal = options.refusal
+    this.#parts = options
   }
 
   /** Acquires the lock. Waits up to 3 s for another holder to exit, then throws an Error with the refusal. */
   async acquire(): Promise<void> {
     if (this.#held) return
     const deadline = Date.now() + PATIENCE_MS
-    while (!(this.#held = await tryLock(this.#file))) {
+    while (!(this.#held = await tryLock(this.#parts.file))) {
       if (Date.now() > deadline) {
-        throw new Error(this.#refusal(await this.#holder()))
+        throw new Error(this.#parts.refusal(await this.#holder()))
       }
       await delay(RETRY_MS)
     }
@@ -99,7 +97,7 @@ export class ProcessLock {
   }
 
   async #holder(): Promise<string> {
-    const handle = await openLock(this.#file, constants.O_RDONLY)
+    const handle = await openLock(this.#parts.file, constants.O_RDONLY)
     try {
       return (await handle.readFile('utf8')).trim()
     } finally {

@@ -17,10 +17,8 @@ const REST_MS = 5 * 60_000
  * home directory.
  */
 export class Projects {
-  readonly #runAs: RunAs
-  readonly #homeOf: (user: string) => Promise<string>
+  readonly #parts
   readonly #script: string
-  readonly #log: Log
   readonly #now: () => number
   readonly #known = new Map<
     string,
@@ -35,10 +33,8 @@ export class Projects {
     log: Log
     now?: () => number
   }) {
-    this.#runAs = parts.runAs
-    this.#homeOf = parts.homeOf
+    this.#parts = parts
     this.#script = projectsScript(parts.teamsDirectory)
-    this.#log = parts.log
     this.#now = parts.now ?? (() => performance.now())
   }
 
@@ -65,9 +61,10 @@ export class Projects {
   }
 
   async #look(user: string): Promise<FoundProjects> {
-    const home = await this.#homeOf(user)
-    const found = parseProjects(await this.#runAs(user, this.#script), home)
-    if (!found.complete) this.#log.warn({ user }, 'the home directory did not respond in time')
+    const home = await this.#parts.homeOf(user)
+    const found = parseProjects(await this.#parts.runAs(user, this.#script), home)
+    if (!found.complete)
+      this.#parts.log.warn({ user }, 'the home directory did not respond in time')
     return found
   }
 }

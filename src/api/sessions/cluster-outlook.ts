@@ -75,8 +75,7 @@ const UNFINISHED = ['Pending', 'Running', 'Suspended'] as const
  * all jobs of an external cluster, so each node asks its own.
  */
 export class ClusterOutlook {
-  readonly #launcher: Pick<LauncherClusters, 'find' | 'get'>
-  readonly #externalClusters: Pick<ExternalClusters, 'has'>
+  readonly #parts
   readonly #clusters = new Map<string | null, KnownCluster>()
   readonly #reading = new Map<string | null, Promise<void>>()
 
@@ -84,8 +83,7 @@ export class ClusterOutlook {
     readonly launcher: Pick<LauncherClusters, 'find' | 'get'>
     readonly externalClusters: Pick<ExternalClusters, 'has'>
   }) {
-    this.#launcher = parts.launcher
-    this.#externalClusters = parts.externalClusters
+    this.#parts = parts
   }
 
   /** Returns the last known outlook, without waiting. */
@@ -109,7 +107,7 @@ export class ClusterOutlook {
     const names = new Set(work.map(({ cluster }) => cluster))
     // Atelier's own servers start everything at once.
     const stale = [...names].filter(
-      (name) => this.#externalClusters.has(name) && !this.#isFresh(name, work),
+      (name) => this.#parts.externalClusters.has(name) && !this.#isFresh(name, work),
     )
     if (stale.length === 0) return
     const limit = new AbortController()
@@ -137,7 +135,7 @@ export class ClusterOutlook {
 
   async #read(cluster: string | null, work: readonly ClusterWork[]): Promise<void> {
     const query = { statuses: UNFINISHED, ...(cluster !== null && { cluster }) }
-    const found = await this.#launcher.find(query).catch(() => undefined)
+    const found = await this.#parts.launcher.find(query).catch(() => undefined)
     // Without an answer, the last known outlook is better than none.
     if (found === undefined || found.unavailable.length > 0) return
     this.#keep(cluster, found.jobs)
@@ -148,7 +146,7 @@ export class ClusterOutlook {
       .filter((id) => !listed.has(id))
       .slice(0, MOST_UNLISTED)
     const others = await Promise.all(
-      unlisted.map((id) => this.#launcher.get(id).catch(() => undefined)),
+      unlisted.map((id) => this.#parts.launcher.get(id).catch(() => undefined)),
     )
     this.#keep(cluster, [...found.jobs, ...others.filter((job) => job !== undefined)])
   }

@@ -26,9 +26,7 @@ type LockAgain = (name: string, lock: UserLock) => Promise<User>
  * node at once and stored later. If a failover loses a lock, the node stores it again.
  */
 export class KnownUsers extends HintedReader {
-  readonly #store: UserStore
-  readonly #onChange: (user: User, before: User | undefined) => void
-  readonly #lockAgain: LockAgain
+  readonly #parts
   readonly #users = new Map<string, User>()
   readonly #unwritten = new Map<string, NameUse>()
 
@@ -40,9 +38,7 @@ export class KnownUsers extends HintedReader {
     readonly log: Log
   }) {
     super({ log: parts.log, what: 'users' })
-    this.#store = parts.store
-    this.#onChange = parts.onChange
-    this.#lockAgain = parts.lockAgain
+    this.#parts = parts
   }
 
   get(name: string): User | undefined {
@@ -80,7 +76,7 @@ export class KnownUsers extends HintedReader {
         continue
       }
       this.#users.set(user.name, user)
-      this.#onChange(user, before)
+      this.#parts.onChange(user, before)
     }
   }
 
@@ -97,11 +93,11 @@ export class KnownUsers extends HintedReader {
 
   /** After a failover, rows may have lower versions than the `known` ones, or be missing. */
   async #read(known: readonly User[], names?: readonly string[]): Promise<void> {
-    const stored = new Map((await this.#store.list(names)).map((user) => [user.name, user]))
+    const stored = new Map((await this.#parts.store.list(names)).map((user) => [user.name, user]))
     const isCurrent = (user: User) => this.#users.get(user.name) === user
     for (const user of known) {
       const lock = isCurrent(user) && lostLock(user, stored.get(user.name))
-      if (lock) stored.set(user.name, await this.#lockAgain(user.name, lock))
+      if (lock) stored.set(user.name, await this.#parts.lockAgain(user.name, lock))
     }
     for (const user of known.filter(isCurrent)) {
       if ((stored.get(user.name)?.version ?? 0) < user.version) this.#users.delete(user.name)
@@ -112,7 +108,7 @@ export class KnownUsers extends HintedReader {
   async #write(name: string): Promise<void> {
     const use = this.#unwritten.get(name)
     if (use === undefined) return
-    this.apply([await this.#store.noteUse(name, use)])
+    this.apply([await this.#parts.store.noteUse(name, use)])
     if (this.#unwritten.get(name) === use) this.#unwritten.delete(name)
   }
 }

@@ -39,8 +39,7 @@ interface Plan {
  * root it needs an `account` to run as.
  */
 export class EmbeddedPostgres {
-  readonly #directory: string
-  readonly #log: Log
+  readonly #parts
   readonly #account: ServerAccount | undefined
   #lock: ProcessLock | undefined
   #process: ServerProcess | undefined
@@ -52,8 +51,7 @@ export class EmbeddedPostgres {
     readonly log: Log
     readonly account?: ServerAccount | undefined
   }) {
-    this.#directory = options.directory
-    this.#log = options.log
+    this.#parts = options
     this.#account = isRoot() ? options.account : undefined
   }
 
@@ -94,7 +92,7 @@ export class EmbeddedPostgres {
 
   async #plan(signal: AbortSignal | undefined): Promise<Plan> {
     const account = this.#account
-    const directory = await prepareDirectory(this.#directory, account)
+    const directory = await prepareDirectory(this.#parts.directory, account)
     // A second supervisor would stop the server of the first one.
     this.#lock ??= new ProcessLock({
       file: directory.lock,
@@ -126,11 +124,11 @@ export class EmbeddedPostgres {
     if (postmaster.argv.join('\0') === plan.argv.join('\0')) {
       const version = await awaitAnswer({ ...plan, ...process, patience: 5000 })
       if (version === plan.tree.version) {
-        this.#log.info({ pid, version }, 'adopted the running Postgres')
+        this.#parts.log.info({ pid, version }, 'adopted the running Postgres')
         return this.#keep(process)
       }
     }
-    this.#log.warn({ pid }, 'stopping an old Postgres server with different settings')
+    this.#parts.log.warn({ pid }, 'stopping an old Postgres server with different settings')
     await stopServer(process)
     return undefined
   }
@@ -140,7 +138,7 @@ export class EmbeddedPostgres {
     await this.#prepareData(plan)
     await awaitOrphans(directory.data)
     if (await removeStaleFiles(directory)) {
-      this.#log.warn('Postgres was not shut down normally and is recovering')
+      this.#parts.log.warn('Postgres was not shut down normally and is recovering')
     }
     const server = await spawnServer({
       argv: plan.argv,
@@ -153,7 +151,7 @@ export class EmbeddedPostgres {
       const words = await server.words()
       throw new Error(`Postgres failed to start: ${words || 'its log is empty'}`)
     }
-    this.#log.info({ pid: server.pid, version }, 'started Postgres')
+    this.#parts.log.info({ pid: server.pid, version }, 'started Postgres')
     return server
   }
 
@@ -161,7 +159,7 @@ export class EmbeddedPostgres {
     const version = await dataVersion(directory.data)
     const major = tree.version.split('.')[0]
     if (version === undefined) {
-      this.#log.info({ directory: directory.root }, 'creating the database')
+      this.#parts.log.info({ directory: directory.root }, 'creating the database')
       await initializeData({ tree, directory, account: this.#account, signal })
     } else if (version !== major) {
       throw new Error(
@@ -183,7 +181,7 @@ export class EmbeddedPostgres {
 
   #trimLog(file: string): void {
     trimServerLog(file, SERVER_LOG_LIMIT).catch((error: unknown) => {
-      this.#log.warn({ error }, 'cannot shorten the log of Postgres')
+      this.#parts.log.warn({ error }, 'cannot shorten the log of Postgres')
     })
   }
 }

@@ -15,8 +15,7 @@ const LOG_AGAIN_MS = 60_000
  * logged only once.
  */
 export class Failures {
-  readonly #log: Log
-  readonly #hops: Pick<SealedHops, 'open'>
+  readonly #parts
   readonly #homeOf: (request: IncomingMessage) => string | undefined
   #balancerLoggedAt = -Infinity
 
@@ -26,8 +25,7 @@ export class Failures {
     /** Returns the address of Atelier for a request to the own address of a web app, if it is known. */
     readonly homeOf?: (request: IncomingMessage) => string | undefined
   }) {
-    this.#log = parts.log
-    this.#hops = parts.hops
+    this.#parts = parts
     this.#homeOf = parts.homeOf ?? (() => undefined)
   }
 
@@ -43,13 +41,13 @@ export class Failures {
       return
     }
     if (code === 'INTERNAL') {
-      this.#log.error({ err, ...nameOf(target) }, 'a request to a session failed')
+      this.#parts.log.error({ err, ...nameOf(target) }, 'a request to a session failed')
     } else if (isUnreachable(code) && target?.reachable === true) {
       target.reachable = false
       const what = target.peer
         ? 'another node does not respond'
         : 'the IDE of a session does not respond'
-      this.#log.warn({ err, code, ...nameOf(target) }, what)
+      this.#parts.log.warn({ err, code, ...nameOf(target) }, what)
     }
     if (code === 'UPGRADE_LOST') this.#logBalancer()
     this.mark(request, response, code)
@@ -70,13 +68,13 @@ export class Failures {
     const now = performance.now()
     if (now - this.#balancerLoggedAt < LOG_AGAIN_MS) return
     this.#balancerLoggedAt = now
-    this.#log.warn(
+    this.#parts.log.warn(
       'WebSocket requests arrive without their Upgrade header, so IDEs cannot work. Configure the load balancer to use HTTP/1.1 and to forward the headers Upgrade and Connection, as in nginx/snippets/atelier-proxy.conf.',
     )
   }
 
   #isFromPeer(request: IncomingMessage): boolean {
-    return tryOr(() => this.#hops.open(request) !== undefined, false)
+    return tryOr(() => this.#parts.hops.open(request) !== undefined, false)
   }
 }
 

@@ -212,14 +212,12 @@ export class SessionTargets {
  * is unlimited.
  */
 export class PeerTargets {
-  readonly #hops: SealedHops
-  readonly #trust: SecureContext | undefined
+  readonly #parts
   readonly #targets = new Map<string, PeerTarget>()
 
   /** `trust` has the certificate authorities for nodes with https URLs. */
-  constructor({ hops, trust }: { hops: SealedHops; trust?: SecureContext | undefined }) {
-    this.#hops = hops
-    this.#trust = trust
+  constructor(parts: { hops: SealedHops; trust?: SecureContext | undefined }) {
+    this.#parts = parts
   }
 
   /** Returns the target of a node; a new one if its address has changed. */
@@ -247,7 +245,7 @@ export class PeerTargets {
     const { protocol, host, hostname: bracketed, port } = new URL(url)
     const hostname = bracketed.replace(/^\[(.*)\]$/, '$1')
     const build = buildConnector({
-      ...(this.#trust && { secureContext: this.#trust }),
+      ...(this.#parts.trust && { secureContext: this.#parts.trust }),
       timeout: PEER_CONNECT_TIMEOUT_MS,
     })
     // Check the certificate against the node's name; undici would use the browser's Host header.
@@ -270,7 +268,7 @@ export class PeerTargets {
       place,
       requestHeaders: (request, client, session) => {
         const headers = forwardedRequestHeaders(request.headers)
-        headers[HOP_HEADER] = this.#hops.seal(request, {
+        headers[HOP_HEADER] = this.#parts.hops.seal(request, {
           session,
           to: via ?? name,
           client,

@@ -38,13 +38,11 @@ export interface WantedVersions {
  * regularly.
  */
 export class Versions {
-  readonly #places: VersionPlaces
-  readonly #runAs: RunAs
+  readonly #parts
   readonly #glance: RunAs
   readonly #install: RunAs
   readonly #choiceMs: number
   readonly #read: ReadVersions
-  readonly #log: Log
   readonly #now: () => number
   readonly #running = new Map<string, Promise<readonly LanguageVersion[]>>()
   readonly #waiting = new Map<string, Promise<readonly LanguageVersion[]>>()
@@ -64,13 +62,11 @@ export class Versions {
     log: Log
     now?: () => number
   }) {
-    this.#places = parts.places
-    this.#runAs = parts.runAs
+    this.#parts = parts
     this.#glance = parts.glance ?? parts.runAs
     this.#choiceMs = parts.choiceMs ?? FRESH_MS
     this.#install = parts.install ?? parts.runAs
     this.#read = parts.read ?? (async (output) => parseVersions(output))
-    this.#log = parts.log
     this.#now = parts.now ?? (() => performance.now())
   }
 
@@ -79,7 +75,7 @@ export class Versions {
    * LAUNCHER_UNAVAILABLE if there is no earlier result.
    */
   async list(user: string, { rescan = false } = {}): Promise<readonly LanguageVersion[]> {
-    if (rescan) return this.#scanned(user, this.#now() - RESCAN_MS, this.#runAs)
+    if (rescan) return this.#scanned(user, this.#now() - RESCAN_MS, this.#parts.runAs)
     return this.#scanned(user, this.#now() - FRESH_MS, this.#glance)
   }
 
@@ -107,7 +103,7 @@ export class Versions {
   async addKernel(user: string, id: string): Promise<LanguageVersion> {
     const before = await this.#require(user, 'python', id)
     if (before.kernel) return before
-    const output = await this.#install(user, addKernelScript(before, this.#places))
+    const output = await this.#install(user, addKernelScript(before, this.#parts.places))
     const after = await this.#require(user, 'python', id)
     if (after.kernel) return after
     const said = output.trim().split('\n').slice(-3).join(' ').slice(-600)
@@ -129,7 +125,7 @@ export class Versions {
     const now = this.#now()
     // Scans again if a version is missing or incomplete, because it may have just been installed.
     for (const since of [now - this.#choiceMs, now]) {
-      const versions = await this.#scanned(user, since, this.#runAs)
+      const versions = await this.#scanned(user, since, this.#parts.runAs)
       const found = versions.find((each) => each.language === language && each.id === id)
       if (found !== undefined && (found.kernel || since === now)) return found
     }
@@ -152,7 +148,7 @@ export class Versions {
       if (known === undefined) this.#scans.delete(user)
       else this.#scans.set(user, { at: -Infinity, found: known.found })
       if (known === undefined) throw error
-      this.#log.warn({ err: error, user }, 'cannot search for versions of Python and R')
+      this.#parts.log.warn({ err: error, user }, 'cannot search for versions of Python and R')
       return known.found
     }
   }
@@ -182,7 +178,7 @@ export class Versions {
   }
 
   async #scanNow(user: string, runAs: RunAs): Promise<readonly LanguageVersion[]> {
-    return this.#read(await runAs(user, versionsScript(this.#places)))
+    return this.#read(await runAs(user, versionsScript(this.#parts.places)))
   }
 }
 

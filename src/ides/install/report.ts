@@ -4,9 +4,7 @@ import type { InstallProgress } from './steps.ts'
 
 /** Reports the progress of an installation to its caller and, through the family's state file, to other processes. */
 export class InstallReport {
-  readonly #file: string
-  readonly #log: Log
-  readonly #report: (progress: InstallProgress) => void
+  readonly #parts
   readonly #heartbeatMs: number
   #last = ''
   #writes: Promise<void> = Promise.resolve()
@@ -18,9 +16,7 @@ export class InstallReport {
     report: (progress: InstallProgress) => void
     heartbeatMs?: number
   }) {
-    this.#file = options.file
-    this.#log = options.log
-    this.#report = options.report
+    this.#parts = options
     this.#heartbeatMs = options.heartbeatMs ?? HEARTBEAT_MS
   }
 
@@ -29,7 +25,7 @@ export class InstallReport {
     const reported = JSON.stringify(progress)
     if (reported === this.#last) return
     this.#last = reported
-    this.#report(progress)
+    this.#parts.report(progress)
     const state = { state: 'installing', ...progress, message: null, mend: null } as const
     this.#write(state)
     clearInterval(this.#heartbeat)
@@ -51,9 +47,9 @@ export class InstallReport {
   #write(state: Omit<InstallState, 'time'>): void {
     const time = new Date().toISOString()
     this.#writes = this.#writes
-      .then(() => writeInstallState(this.#file, { ...state, time }))
+      .then(() => writeInstallState(this.#parts.file, { ...state, time }))
       .catch((error: unknown) => {
-        this.#log.warn({ err: error }, 'cannot write the state of an installation')
+        this.#parts.log.warn({ err: error }, 'cannot write the state of an installation')
       })
   }
 }

@@ -26,8 +26,7 @@ const REQUIRED_OPTIONS = [
 
 /** Finds the RStudio Server of the system. Atelier uses it but does not install it. */
 export class RStudioServer {
-  readonly #system: SystemPrograms
-  readonly #file: string | undefined
+  readonly #parts
   readonly #isInImages: boolean
   readonly #options = new Map<string, Promise<ReadonlySet<string>>>()
 
@@ -36,8 +35,7 @@ export class RStudioServer {
    * of sessions contain one at that place.
    */
   constructor(parts: { system: SystemPrograms; file: string | undefined; isInImages?: boolean }) {
-    this.#system = parts.system
-    this.#file = parts.file
+    this.#parts = parts
     this.#isInImages = parts.isInImages ?? false
   }
 
@@ -51,9 +49,9 @@ export class RStudioServer {
   async problem(): Promise<string | undefined> {
     const found = await this.#installed()
     if (found === undefined) {
-      return this.#file === undefined
+      return this.#parts.file === undefined
         ? undefined
-        : `ides.rserver is ${this.#file}, which is not a program that every account can run.`
+        : `ides.rserver is ${this.#parts.file}, which is not a program that every account can run.`
     }
     if (isNewEnough(found)) return undefined
     return `The installed RStudio Server (${found.version ?? 'unknown version'}) does not support private sockets. Sessions need 2024.12 or newer.`
@@ -70,16 +68,16 @@ export class RStudioServer {
 
   /** Returns the server of a container image. Its options are unknown, because it cannot run here. */
   #inImage(): RServer | undefined {
-    const file = this.#file
+    const file = this.#parts.file
     if (!this.#isInImages || file === undefined) return undefined
     const rsession = join(dirname(file), 'rsession')
     return { kind: 'server', file, version: null, options: { has: () => true }, rsession }
   }
 
   async #program(): Promise<Program | undefined> {
-    const file = this.#file
-    if (file === undefined) return this.#system.find('rstudio')
-    return (await usableByAll(file)) ? this.#system.program(file) : undefined
+    const file = this.#parts.file
+    if (file === undefined) return this.#parts.system.find('rstudio')
+    return (await usableByAll(file)) ? this.#parts.system.program(file) : undefined
   }
 
   async #optionsOf(file: string): Promise<ReadonlySet<string>> {

@@ -7,24 +7,22 @@ const BATCH = 4096
 
 /** Reads a file of sorted records of equal size. */
 export class RecordFile<T> {
-  readonly #file: StoredFile
-  readonly #format: RecordFormat<T>
+  readonly #parts
 
-  constructor({ file, format }: { file: StoredFile; format: RecordFormat<T> }) {
-    this.#file = file
-    this.#format = format
+  constructor(parts: { file: StoredFile; format: RecordFormat<T> }) {
+    this.#parts = parts
   }
 
   /** Returns the number of complete records. */
   async count(): Promise<number> {
-    const { size } = await this.#file.stat()
-    return Math.floor(size / this.#format.size)
+    const { size } = await this.#parts.file.stat()
+    return Math.floor(size / this.#parts.format.size)
   }
 
   /** Reads up to `count` records, starting at `place`. */
   async read(place: number, count: number): Promise<T[]> {
-    const { size } = this.#format
-    return fromBytes(this.#format, await readAt(this.#file, place * size, count * size))
+    const { size } = this.#parts.format
+    return fromBytes(this.#parts.format, await readAt(this.#parts.file, place * size, count * size))
   }
 
   /** Yields all records from `place` in batches. */

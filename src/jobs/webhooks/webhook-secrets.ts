@@ -21,12 +21,10 @@ export interface SecretStore {
  * random seed in the database, so neither alone reveals them.
  */
 export class WebhookSecrets {
-  readonly #store: SecretStore
-  readonly #clusterKey: KeySource
+  readonly #parts
 
   constructor(parts: { store: SecretStore; clusterKey: KeySource }) {
-    this.#store = parts.store
-    this.#clusterKey = parts.clusterKey
+    this.#parts = parts
   }
 
   /**
@@ -34,16 +32,16 @@ export class WebhookSecrets {
    * the previous one.
    */
   async of(user: string): Promise<readonly [Buffer, ...Buffer[]]> {
-    return this.#derived(user, await this.#store.of(user))
+    return this.#derived(user, await this.#parts.store.of(user))
   }
 
   async replace(user: string): Promise<readonly [Buffer, ...Buffer[]]> {
-    return this.#derived(user, await this.#store.replace(user))
+    return this.#derived(user, await this.#parts.store.replace(user))
   }
 
   #derived(user: string, { seed, before }: SecretSeeds): readonly [Buffer, ...Buffer[]] {
     const secretOf = (from: string) =>
-      this.#clusterKey.derive(`webhooks ${JSON.stringify([user, from])}`)
+      this.#parts.clusterKey.derive(`webhooks ${JSON.stringify([user, from])}`)
     return before === null ? [secretOf(seed)] : [secretOf(seed), secretOf(before)]
   }
 }

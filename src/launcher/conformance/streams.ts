@@ -8,33 +8,27 @@ import { expect } from './verdict.ts'
 
 class AnswerStream<S extends z.ZodType> {
   readonly requestId: number
-  readonly #plugin: Conversation
-  readonly #question: Question
-  readonly #schema: S
-  readonly #what: string
+  readonly #parts
 
   /** Sends the request. */
   constructor(parts: { plugin: Conversation; question: Question; schema: S; what: string }) {
-    this.#plugin = parts.plugin
-    this.#question = parts.question
-    this.#schema = parts.schema
-    this.#what = parts.what
+    this.#parts = parts
     this.requestId = parts.plugin.send({ ...parts.question, cancel: false })
   }
 
   /** Returns the responses so far. Throws CheckFailure if one is invalid, and NotSupported if the plugin reports that. */
   reported(): z.output<S>[] {
-    return this.raw().map((message) => answerOf(message, this.#schema, this.#what))
+    return this.raw().map((message) => answerOf(message, this.#parts.schema, this.#parts.what))
   }
 
   /** Returns the responses so far without validation. */
   raw(): readonly Message[] {
-    return this.#plugin.answers(this.requestId)
+    return this.#parts.plugin.answers(this.requestId)
   }
 
   /** Waits until the responses satisfy `isIt`. */
   async until(isIt: (reported: z.output<S>[]) => boolean, what: string): Promise<z.output<S>[]> {
-    return this.#plugin.until(() => {
+    return this.#parts.plugin.until(() => {
       const reported = this.reported()
       return isIt(reported) ? reported : undefined
     }, what)
@@ -42,7 +36,7 @@ class AnswerStream<S extends z.ZodType> {
 
   /** Closes the stream like a Launcher. */
   cancel(): void {
-    this.#plugin.sendAs(this.requestId, { ...this.#question, cancel: true })
+    this.#parts.plugin.sendAs(this.requestId, { ...this.#parts.question, cancel: true })
   }
 }
 

@@ -26,10 +26,8 @@ export type Relay = Pick<Member, 'name' | 'url'>
 export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements Task {
   readonly name = 'check-links'
   readonly period = 1000
-  readonly #membership: Pick<Membership, 'members' | 'local' | 'updateMeta'>
-  readonly #lease: Pick<NodeLease, 'age'>
+  readonly #parts
   readonly #connects: (url: string) => Promise<boolean>
-  readonly #log: Log
   readonly #cutSince = new Map<string, Date>()
   #isolatedAt = -Infinity
 
@@ -41,9 +39,7 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
     connects?: (url: string) => Promise<boolean>
   }) {
     super()
-    this.#membership = parts.membership
-    this.#lease = parts.lease
-    this.#log = parts.log
+    this.#parts = parts
     this.#connects = parts.connects ?? connects
   }
 
@@ -59,7 +55,7 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
 
   /** The names of the running nodes to which this node cannot connect. */
   get unreachable(): readonly string[] {
-    return this.#membership
+    return this.#parts.membership
       .members()
       .filter(({ name, state }) => state !== 'failed' && this.#cutSince.has(name))
       .map(({ name }) => name)
@@ -67,8 +63,8 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
 
   /** Returns a node that can forward requests to `name`, which this node cannot reach. */
   relayTo(name: string): Relay | undefined {
-    const { local } = this.#membership
-    return this.#membership
+    const { local } = this.#parts.membership
+    return this.#parts.membership
       .members()
       .find(
         (member) =>
@@ -82,14 +78,14 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
 
   /** Checks all members, also failed ones, whose connections must be closed. */
   async activate(): Promise<void> {
-    const others = this.#membership
+    const others = this.#parts.membership
       .members()
-      .filter(({ name }) => name !== this.#membership.local.name)
+      .filter(({ name }) => name !== this.#parts.membership.local.name)
     const names = new Set(others.map(({ name }) => name))
     for (const name of this.#cutSince.keys()) if (!names.has(name)) this.#cutSince.delete(name)
     await Promise.all(others.map((member) => this.#check(member)))
     const isAlone = others.length > 0 && others.every(({ name }) => this.#cutSince.has(name))
-    if (isAlone && this.#lease.age() > MISSED_RENEWAL_MS) this.#isolatedAt = performance.now()
+    if (isAlone && this.#parts.lease.age() > MISSED_RENEWAL_MS) this.#isolatedAt = performance.now()
     this.#publish()
   }
 
@@ -99,10 +95,10 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
     const wasCut = this.#cutSince.has(name)
     if (isIntact && wasCut) {
       this.#cutSince.delete(name)
-      this.#log.info({ node: name }, 'connections to a node are possible again')
+      this.#parts.log.info({ node: name }, 'connections to a node are possible again')
     } else if (!isIntact && !wasCut) {
       this.#cutSince.set(name, new Date())
-      this.#log.warn({ node: name, url }, 'cannot connect to a node')
+      this.#parts.log.warn({ node: name, url }, 'cannot connect to a node')
       this.emit('cut', name)
     }
   }
@@ -111,7 +107,7 @@ export class PeerLinks extends EventEmitter<{ cut: [node: string] }> implements 
   #publish(): void {
     for (let names = this.unreachable; ; names = names.slice(0, -1)) {
       try {
-        this.#membership.updateMeta({ unreachable: names.length === 0 ? undefined : names })
+        this.#parts.membership.updateMeta({ unreachable: names.length === 0 ? undefined : names })
         return
       } catch (error) {
         if (!(error instanceof MetaTooLargeError) || names.length === 0) throw error

@@ -5,9 +5,7 @@ import type { PeerClient } from './peer-client.ts'
 
 /** Follows the session reports of all other members. */
 export class PeerReports {
-  readonly #membership: Membership
-  readonly #client: Pick<PeerClient, 'lines'>
-  readonly #reports: SessionReports
+  readonly #parts
   readonly #followed = new Map<string, { readonly url: string; readonly end: AbortController }>()
   readonly #following = new Set<Promise<void>>()
   #stopped = false
@@ -17,16 +15,14 @@ export class PeerReports {
     client: Pick<PeerClient, 'lines'>
     reports: SessionReports
   }) {
-    this.#membership = parts.membership
-    this.#client = parts.client
-    this.#reports = parts.reports
+    this.#parts = parts
   }
 
   /** Starts following all current and future members. */
   start(): void {
     const update = () => this.#update()
     for (const event of ['join', 'update', 'restart', 'leave', 'fail'] as const) {
-      this.#membership.on(event, update)
+      this.#parts.membership.on(event, update)
     }
     update()
   }
@@ -39,8 +35,8 @@ export class PeerReports {
 
   #update(): void {
     if (this.#stopped) return
-    const local = this.#membership.local.name
-    const here = this.#membership
+    const local = this.#parts.membership.local.name
+    const here = this.#parts.membership
       .members()
       .filter(({ name, state }) => name !== local && state !== 'failed')
     const urls = new Map(here.map(({ name, url }) => [name, url]))
@@ -56,10 +52,10 @@ export class PeerReports {
     const end = new AbortController()
     this.#followed.set(name, { url, end })
     const following = follow(
-      (signal) => this.#client.lines({ name, url }, '/peer/v1/reports', signal),
+      (signal) => this.#parts.client.lines({ name, url }, '/peer/v1/reports', signal),
       (report) => {
         const { data } = sessionReport.safeParse(report)
-        if (data !== undefined) this.#reports.take(name, data)
+        if (data !== undefined) this.#parts.reports.take(name, data)
       },
       end.signal,
     ).finally(() => this.#following.delete(following))

@@ -97,9 +97,7 @@ export class Activity {
  */
 export class WriteActivity implements Task {
   readonly name = 'write-activity'
-  readonly #activity: Activity
-  readonly #watch: { readonly times: readonly number[] }
-  readonly #store: Pick<SessionStore, 'touch'>
+  readonly #parts
 
   constructor(parts: {
     activity: Activity
@@ -107,29 +105,27 @@ export class WriteActivity implements Task {
     watch: { readonly times: readonly number[] }
     store: Pick<SessionStore, 'touch'>
   }) {
-    this.#activity = parts.activity
-    this.#watch = parts.watch
-    this.#store = parts.store
+    this.#parts = parts
   }
 
   /**
    * Short enough that the node that manages a session on an external cluster learns of its use at other nodes before the session counts as idle.
    */
   get period(): number {
-    return Math.min(30_000, ...this.#watch.times.map((time) => time / 4))
+    return Math.min(30_000, ...this.#parts.watch.times.map((time) => time / 4))
   }
 
   /** Writes new times. While the database is unavailable, they are kept for the next run. */
   async activate(): Promise<void> {
-    await this.#write(this.#activity.uses, 'used')
-    await this.#write(this.#activity.computing, 'busy')
+    await this.#write(this.#parts.activity.uses, 'used')
+    await this.#write(this.#parts.activity.computing, 'busy')
   }
 
   async #write(times: LatestTimes, what: 'used' | 'busy'): Promise<void> {
     const taken = times.take()
     if (taken.size === 0) return
     try {
-      await this.#store.touch(taken, what)
+      await this.#parts.store.touch(taken, what)
     } catch (error) {
       times.untaken(taken)
       throw error

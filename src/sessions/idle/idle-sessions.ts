@@ -27,12 +27,10 @@ const WINDOW_MS = 60_000
  * terminals and its IDE.
  */
 export class BusySigns {
-  readonly #usage: Pick<Usage, 'load'>
-  readonly #jobs: Pick<SessionJobs, 'isBusy'>
+  readonly #parts
 
   constructor(parts: { usage: Pick<Usage, 'load'>; jobs: Pick<SessionJobs, 'isBusy'> }) {
-    this.#usage = parts.usage
-    this.#jobs = parts.jobs
+    this.#parts = parts
   }
 
   /**
@@ -44,13 +42,13 @@ export class BusySigns {
     window: number,
     signal: AbortSignal,
   ): Promise<boolean | undefined> {
-    const load = this.#usage.load(session, Math.min(window, WINDOW_MS))
+    const load = this.#parts.usage.load(session, Math.min(window, WINDOW_MS))
     if (load !== undefined) {
       if (load.cpuPercent >= COMPUTING_PERCENT || (load.terminalPrograms ?? 0) > 0) return true
       if ((load.gpuPercent ?? 0) >= GPU_PERCENT) return true
     }
     if (session.location === null) return undefined
-    const own = await this.#jobs.isBusy(session, session.location, signal)
+    const own = await this.#parts.jobs.isBusy(session, session.location, signal)
     if (own === true) return true
     return load === undefined || load.gpuPercent === null ? undefined : own
   }

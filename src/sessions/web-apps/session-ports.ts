@@ -28,8 +28,7 @@ interface Seen {
  * missing ports are throttled.
  */
 export class SessionPorts {
-  readonly #launcher: Pick<Launcher, 'ports'>
-  readonly #agents: { ports(session: PortOwner): Promise<readonly JobPort[]> } | undefined
+  readonly #parts
   readonly #seen = new Map<string, Seen>()
   readonly #current = new Map<string, Promise<readonly JobPort[]>>()
   readonly #next = new Map<string, Promise<readonly JobPort[]>>()
@@ -39,8 +38,7 @@ export class SessionPorts {
     /** Knows the ports of sessions on other hosts. */
     agents?: { ports(session: PortOwner): Promise<readonly JobPort[]> }
   }) {
-    this.#launcher = parts.launcher
-    this.#agents = parts.agents
+    this.#parts = parts
   }
 
   /**
@@ -108,8 +106,8 @@ export class SessionPorts {
   #begin(session: PortOwner, jobId: string): Promise<readonly JobPort[]> {
     this.#next.delete(jobId)
     const at = performance.now()
-    const agents = session.location?.kind === 'address' ? this.#agents : undefined
-    const check = (agents?.ports(session) ?? this.#launcher.ports(jobId))
+    const agents = session.location?.kind === 'address' ? this.#parts.agents : undefined
+    const check = (agents?.ports(session) ?? this.#parts.launcher.ports(jobId))
       .then((ports) => {
         this.#seen.set(session.id, { jobId, at, ports })
         return ports

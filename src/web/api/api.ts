@@ -40,11 +40,7 @@ interface RequestOptions {
 
 /** Calls the server's API. Every failure is an ApiError; a 401 also calls `onNotSignedIn`. */
 export class Api {
-  readonly #fetch: typeof fetch
-  readonly #clock: ServerClock
-  readonly #pageKey: string | undefined
-  readonly #isPersonHere: () => boolean
-  readonly #onNotSignedIn: () => void
+  readonly #parts
 
   constructor(parts: {
     fetch: typeof globalThis.fetch
@@ -55,11 +51,7 @@ export class Api {
     isPersonHere: () => boolean
     onNotSignedIn: () => void
   }) {
-    this.#fetch = parts.fetch
-    this.#clock = parts.clock
-    this.#pageKey = parts.pageKey
-    this.#isPersonHere = parts.isPersonHere
-    this.#onNotSignedIn = parts.onNotSignedIn
+    this.#parts = parts
   }
 
   /** Returns the JSON of the response, or `null` if it has no body. */
@@ -69,11 +61,11 @@ export class Api {
     options: RequestOptions = {},
   ): Promise<T> {
     const response = await this.#send(method, path, options)
-    this.#clock.observe(response.headers.get('date'))
+    this.#parts.clock.observe(response.headers.get('date'))
     const text = await response.text().catch(() => '')
     if (response.ok) return (text === '' ? null : JSON.parse(text)) as T
     const error = errorOf(response.status, text)
-    if (error.status === 401 && !OF_SIGN_IN.has(error.code)) this.#onNotSignedIn()
+    if (error.status === 401 && !OF_SIGN_IN.has(error.code)) this.#parts.onNotSignedIn()
     throw error
   }
 
@@ -88,7 +80,7 @@ export class Api {
     if (response.status === 416) return { bytes: new Uint8Array(), size: 0, version: null }
     if (!response.ok) {
       const error = errorOf(response.status, await response.text().catch(() => ''))
-      if (error.status === 401) this.#onNotSignedIn()
+      if (error.status === 401) this.#parts.onNotSignedIn()
       throw error
     }
     const bytes = new Uint8Array(await response.arrayBuffer())
@@ -112,13 +104,13 @@ export class Api {
       throw new ApiError('BAD_REQUEST', 400, 'This address is invalid. Reload the page.')
     }
     try {
-      return await this.#fetch(API + path, {
+      return await this.#parts.fetch(API + path, {
         method,
         headers: {
           accept: 'application/json',
           'content-type': 'application/json',
-          ...(this.#isPersonHere() ? { 'x-atelier-person': 'true' } : {}),
-          ...(this.#pageKey === undefined ? {} : { 'x-atelier-page': this.#pageKey }),
+          ...(this.#parts.isPersonHere() ? { 'x-atelier-person': 'true' } : {}),
+          ...(this.#parts.pageKey === undefined ? {} : { 'x-atelier-page': this.#parts.pageKey }),
           ...(range === undefined ? {} : { range }),
           ...(idempotencyKey === undefined ? {} : { 'idempotency-key': idempotencyKey }),
         },

@@ -35,23 +35,19 @@ export class Latencies {
 
 /** Regularly reports the metrics of the plugin: its uptime, its memory, and how long jobs take to start. */
 export class Metrics {
-  readonly #answers: Answers
-  readonly #interval: number
-  readonly #log: Log
+  readonly #parts
   readonly #latencies = new Latencies()
   readonly #begin = performance.now()
   #timer: NodeJS.Timeout | undefined
 
   /** `interval` is the time between two reports in ms; 0 means never. */
-  constructor({ answers, interval, log }: { answers: Answers; interval: number; log: Log }) {
-    this.#answers = answers
-    this.#interval = interval
-    this.#log = log
+  constructor(parts: { answers: Answers; interval: number; log: Log }) {
+    this.#parts = parts
   }
 
   start(): void {
-    if (this.#interval === 0 || this.#timer !== undefined) return
-    this.#timer = setInterval(() => void this.#report(), this.#interval).unref()
+    if (this.#parts.interval === 0 || this.#timer !== undefined) return
+    this.#timer = setInterval(() => void this.#report(), this.#parts.interval).unref()
   }
 
   stop(): void {
@@ -70,14 +66,14 @@ export class Metrics {
 
   async #report(): Promise<void> {
     try {
-      await this.#answers.sendUnrequested({
+      await this.#parts.answers.sendUnrequested({
         messageType: RESPONSE.metrics,
         uptimeSeconds: Math.floor((performance.now() - this.#begin) / 1000),
         memoryUsageBytes: memoryUsage.rss(),
         clusterInteractionLatencySample: this.#latencies.drain(),
       })
     } catch (error) {
-      this.#log.warn({ err: error }, 'Cannot report metrics')
+      this.#parts.log.warn({ err: error }, 'Cannot report metrics')
     }
   }
 }

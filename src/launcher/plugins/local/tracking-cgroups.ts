@@ -29,9 +29,8 @@ const FILES_IN_MEMORY =
  * move them out (`UserScopes`). Without cgroups, jobs are only identified by session and environment.
  */
 export class TrackingCgroups {
-  readonly #place: TrackingPlace | undefined
+  readonly #parts
   readonly #parent: string
-  readonly #log: Log
   #failed = false
 
   constructor(parts: {
@@ -40,25 +39,24 @@ export class TrackingCgroups {
     readonly scratchPath: string
     readonly log: Log
   }) {
-    this.#place = parts.place
+    this.#parts = parts
     this.#parent = join(parts.place?.folder ?? '/nowhere', cgroupOfScratch(parts.scratchPath))
-    this.#log = parts.log
   }
 
   /** The cgroup of version 2 that contains the systemd of each user; undefined if jobs are tracked in version 1. */
   get userSlice(): string | undefined {
-    return this.#place?.userSlice
+    return this.#parts.place?.userSlice
   }
 
   /** Creates the cgroup of a job and returns its folder, or undefined if that is not possible. */
   create(id: string): string | undefined {
-    if (this.#place === undefined) return undefined
+    if (this.#parts.place === undefined) return undefined
     const folder = join(this.#parent, id)
     try {
       mkdirSync(folder, { recursive: true })
       return folder
     } catch (error) {
-      if (!this.#failed) this.#log.warn({ err: error }, 'Cannot create cgroups for jobs')
+      if (!this.#failed) this.#parts.log.warn({ err: error }, 'Cannot create cgroups for jobs')
       this.#failed = true
       return undefined
     }
@@ -71,9 +69,9 @@ export class TrackingCgroups {
   /** Sends SIGKILL to all processes of a job's cgroup at once, so that none can fork meanwhile. */
   async kill(folder: string | undefined): Promise<void> {
     if (folder === undefined || this.pids(folder).length === 0) return
-    if (this.#place?.kills === 'unified' && tryWrite(join(folder, 'cgroup.kill'), '1')) return
+    if (this.#parts.place?.kills === 'unified' && tryWrite(join(folder, 'cgroup.kill'), '1')) return
     const freezer = join(folder, 'freezer.state')
-    const freezes = this.#place?.kills === 'freezer' && tryWrite(freezer, 'FROZEN')
+    const freezes = this.#parts.place?.kills === 'freezer' && tryWrite(freezer, 'FROZEN')
     const begin = performance.now()
     while (freezes && readOr(freezer, 'FROZEN') !== 'FROZEN\n') {
       if (performance.now() - begin > FREEZE_LIMIT) break
@@ -91,7 +89,7 @@ export class TrackingCgroups {
 
   /** Returns the cgroups of our jobs except for these ids. Their processes are leftovers. */
   strays(ids: ReadonlySet<string>): string[] {
-    if (this.#place === undefined) return []
+    if (this.#parts.place === undefined) return []
     return cgroupsIn(this.#parent)
       .filter((name) => !ids.has(name))
       .map((name) => join(this.#parent, name))
@@ -109,32 +107,30 @@ export function cgroupOfScratch(scratchPath: string): string {
  * administrators can limit all jobs together.
  */
 export class UnitCgroups {
-  readonly #file: string | undefined
-  readonly #log: Log
+  readonly #parts
 
   /** `file` is a copy of OWN_CGROUPS from that unit. Without it, jobs stay in the Launcher's cgroups. */
-  constructor({ file, log }: { file: string | undefined; log: Log }) {
-    this.#file = file
-    this.#log = log
+  constructor(parts: { file: string | undefined; log: Log }) {
+    this.#parts = parts
   }
 
   /** The file that the unit creates before it stops its processes. */
   get stoppingFile(): string | undefined {
-    return this.#file && `${this.#file}.stopping`
+    return this.#parts.file && `${this.#parts.file}.stopping`
   }
 
   /** Returns the folders that a job enters first. If the unit is not running, it logs a warning and returns none. */
   folders(): readonly string[] {
-    if (this.#file === undefined) return []
+    if (this.#parts.file === undefined) return []
     try {
-      const [unit = '', own = '', mounts = ''] = [this.#file, OWN_CGROUPS, MOUNTS].map((file) =>
-        readFileSync(file, 'utf8'),
+      const [unit = '', own = '', mounts = ''] = [this.#parts.file, OWN_CGROUPS, MOUNTS].map(
+        (file) => readFileSync(file, 'utf8'),
       )
       const folders = unitPlaces(unit, own, mounts)
       for (const folder of folders) mkdirSync(folder, { recursive: true })
       return folders
     } catch (error) {
-      this.#log.warn(
+      this.#parts.log.warn(
         { err: error },
         "Cannot use the cgroup for jobs; a job starts in the Launcher's cgroup",
       )
