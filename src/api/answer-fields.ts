@@ -6,3 +6,9 @@ export const numberOrNull = z.number().nullable()
 export const optionalText = z.string().optional()
 /** A flag that is left out instead of being false. */
 export const trueOrMissing = z.literal(true).optional()
+
+/** The response with one page of a list. */
+export const pageOf = <S extends z.ZodType>(item: S) => ({
+  description: 'One page. `next` is the cursor of the next page, or null on the last page.',
+  body: z.object({ items: z.array(item), next: textOrNull }),
+})

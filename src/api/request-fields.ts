@@ -49,6 +49,9 @@ export function lineOfText(most: number) {
     .regex(/^[^\p{Cc}\p{Cs}]*$/u, 'must not contain control characters')
 }
 
+/** Schema of a text that the items of a list must contain. */
+export const querySearch = z.string().max(200).optional()
+
 /** Schema of the user whose items a list shows. */
 export const queryUser = z
   .string()

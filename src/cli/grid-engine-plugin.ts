@@ -17,13 +17,7 @@ export function gridEnginePlugin(): Command {
   })
     .requiredOption('--scratch-path <directory>', 'the directory for the records of jobs')
     .option('--plugin-name <name>', 'the name of this Launcher cluster')
-    .option(
-      '--user <name>',
-      'the only account that may have jobs (default: all but system accounts)',
-    )
-    .option('--minimum-uid <n>', 'the smallest uid that is not a system account (default: 1000)')
     .option('--umask <octal>', 'the umask of jobs (default: 0022)')
-    .option('--server-user <name>', 'the account of the nodes, which cannot have jobs')
     .action(async () => {
       const { runBatchPlugin } = await import('../launcher/plugins/kit/index.ts')
       const { gridEngine } = await import('../launcher/plugins/grid-engine/plugin.ts')

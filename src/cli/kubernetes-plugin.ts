@@ -18,12 +18,6 @@ export function kubernetesPlugin(context: CliContext): Command {
   })
     .option('--scratch-path <directory>', 'ignored: the plugin keeps all state in Kubernetes')
     .option('--plugin-name <name>', 'the name of this Launcher cluster', 'Kubernetes')
-    .option(
-      '--user <name>',
-      'the only account that may have jobs (default: all but system accounts)',
-    )
-    .option('--minimum-uid <n>', 'the smallest uid that is not a system account', Number, 1000)
-    .option('--server-user <name>', 'the account of the nodes, which cannot have jobs')
     .action(async (options: PluginFlags) => {
       const { runKubernetesPlugin } = await import('../launcher/plugins/kubernetes/plugin.ts')
       await runKubernetesPlugin({

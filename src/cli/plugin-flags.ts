@@ -20,9 +20,15 @@ export interface PluginFlags {
 export const UNIT_CGROUP_FILE =
   "a copy of /proc/self/cgroup from the systemd unit for jobs (default: the Launcher's unit)"
 
-/** Adds the flags of Posit's Launcher to a plugin's command, so that any Launcher can start it. */
+/** Adds the common flags to a plugin's command. They include those of Posit's Launcher, so that any Launcher can start it. */
 export function withPluginFlags(command: Command): Command {
   return command
+    .option(
+      '--user <name>',
+      'the only account that may have jobs (default: all but system accounts)',
+    )
+    .option('--minimum-uid <n>', 'the smallest uid that is not a system account', Number, 1000)
+    .option('--server-user <name>', 'the account of the nodes, which cannot have jobs')
     .option(
       '--config-file <file>',
       "the plugin's own configuration file, which the Launcher can reload",

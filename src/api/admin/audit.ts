@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { detailsSchema } from '../../audit/audit-entry.ts'
 import { ACTION_FILTERS } from '../../audit/audit-event.ts'
 import type { AuditStore } from '../../audit/audit-store.ts'
-import { textOrNull, time } from '../answer-fields.ts'
+import { pageOf, textOrNull, time } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 import { reachedUsers } from '../others.ts'
 import { queryInteger, readCursor, writeCursor } from '../request-fields.ts'
@@ -55,12 +55,7 @@ const listAudit = {
     limit: queryInteger(1, 200, 50).describe('Maximum number of items.'),
     cursor: z.string().max(500).optional().describe('The `next` value of the previous page.'),
   },
-  answers: {
-    200: {
-      description: 'One page. `next` is the cursor of the next page, or null on the last page.',
-      body: z.object({ items: z.array(entryAnswer), next: textOrNull }),
-    },
-  },
+  answers: { 200: pageOf(entryAnswer) },
 } as const
 
 const exportAudit = {

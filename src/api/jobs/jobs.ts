@@ -1,12 +1,14 @@
 import { z } from 'zod'
 import type { Jobs, SubmittedJob } from '../../jobs/jobs.ts'
 import { isFinalJob, JOB_STATES, type WorkbenchJob } from '../../jobs/workbench-job.ts'
+import { pageOf } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 import {
   fingerprintOf,
   idempotencyKey,
   queryInteger,
   queryList,
+  querySearch,
   readCursor,
   writeCursor,
 } from '../request-fields.ts'
@@ -46,23 +48,16 @@ const listJobs = {
     cluster: word.optional().describe('Filter by Launcher cluster.'),
     node: word.optional().describe('Filter by node.'),
     schedule: word.optional().describe('Filter by the schedule that submitted them.'),
-    q: z
-      .string()
-      .max(200)
-      .optional()
-      .describe('Only jobs whose name, script, id or `clusterJobId` contains this text.'),
+    q: querySearch.describe(
+      'Only jobs whose name, script, id or `clusterJobId` contains this text.',
+    ),
     from: day.optional().describe('Only jobs submitted at this time or later.'),
     to: day.optional().describe('Only jobs submitted before this time.'),
     limit: queryInteger(1, 200, 50).describe('Maximum number of items.'),
     cursor: z.string().max(500).optional().describe('The `next` value of the previous page.'),
   },
   errors: ['ADMINISTRATORS_ONLY'],
-  answers: {
-    200: {
-      description: 'One page. `next` is the cursor of the next page, or null on the last page.',
-      body: z.object({ items: z.array(jobAnswer), next: z.string().nullable() }),
-    },
-  },
+  answers: { 200: pageOf(jobAnswer) },
 } as const
 
 const submitted = {

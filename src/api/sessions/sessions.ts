@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { z } from 'zod'
+import { pageOf } from '../answer-fields.ts'
 import { SESSION_SORTS, sessionPage } from './session-page.ts'
 import { isFinal, type Session, SESSION_STATES } from '../../sessions/session.ts'
 import { ideName } from './ide-name.ts'
@@ -11,6 +12,7 @@ import {
   queryFlag,
   queryInteger,
   queryList,
+  querySearch,
   queryUser,
 } from '../request-fields.ts'
 import { checkChoice, type ClusterChoiceParts } from './cluster-choices.ts'
@@ -58,23 +60,14 @@ const listSessions = {
   query: {
     state: queryList(SESSION_STATES).optional().describe('Filter by state.'),
     ide: ideName.optional().describe('Filter by IDE.'),
-    q: z
-      .string()
-      .max(200)
-      .optional()
-      .describe('Only sessions whose name or id contains this text.'),
+    q: querySearch.describe('Only sessions whose name or id contains this text.'),
     sort: z.enum(SESSION_SORTS).default('createdAt').describe('A minus means latest first.'),
     limit: queryInteger(1, 200, 50).describe('Maximum number of items.'),
     user: queryUser,
     cursor: z.string().max(500).optional().describe('The `next` value of the previous page.'),
   },
   errors: ['ADMINISTRATORS_ONLY'],
-  answers: {
-    200: {
-      description: 'One page. `next` is the cursor of the next page, or null on the last page.',
-      body: z.object({ items: z.array(sessionAnswer), next: z.string().nullable() }),
-    },
-  },
+  answers: { 200: pageOf(sessionAnswer) },
 } as const
 
 const startSession = {

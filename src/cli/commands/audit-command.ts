@@ -73,14 +73,13 @@ export function auditCommand(context: CliContext): Command {
     )
     .action(async (options) => (await actions()).verifyAudit(context, options))
 
-  const command = describe(new Command('audit'), {
+  return describe(new Command('audit'), {
     summary: 'read and check the audit log',
     description:
       'The audit log records sign-ins, tokens, sessions, jobs, sharing, file transfers and what administrators do.',
     examples: [['atelier audit list', 'shows the latest entries']],
+    subcommands: [list, exportAll, verify],
   })
-  for (const each of [list, exportAll, verify]) command.addCommand(each)
-  return command
 }
 
 function withFilter(command: Command): Command {

@@ -19,14 +19,13 @@ import type { UserOption } from '../user-option.ts'
 const NAME = ['<name>', 'the name of the credential'] as const
 
 export function credentialCommand(context: CliContext): Command {
-  const command = describe(new Command('credential'), {
+  return describe(new Command('credential'), {
     summary: 'reach other services without secrets in your home',
     description:
       'The tokens and tickets that sessions and jobs get for object stores, Git servers and databases.',
     examples: [['atelier credential list', 'shows your credentials']],
+    subcommands: [...forUsers(context), ...forAdministrators(context)],
   })
-  for (const each of [...forUsers(context), ...forAdministrators(context)]) command.addCommand(each)
-  return command
 }
 
 function forUsers(context: CliContext): readonly Command[] {

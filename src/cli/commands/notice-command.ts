@@ -70,13 +70,12 @@ export function noticeCommand(context: CliContext): Command {
     .argument('<id>', 'the id of the notice')
     .action((id: string, options: Options) => deleteNotice(context, id, options))
 
-  const command = describe(new Command('notice'), {
+  return describe(new Command('notice'), {
     summary: 'show notices to all users',
     description: 'Notices from administrators, which all signed-in users see above every page.',
     examples: [['atelier notice create "Maintenance on Friday."', 'shows a notice to all users']],
+    subcommands: [create, list, remove],
   })
-  for (const each of [create, list, remove]) command.addCommand(each)
-  return command
 }
 
 async function createNotice(

@@ -23,15 +23,6 @@ export function pluginCommand(context: CliContext): Command {
   })
     .requiredOption('--scratch-path <directory>', 'the directory for the files of jobs')
     .option('--plugin-name <name>', 'the name of this Launcher cluster', 'local')
-    .option(
-      '--user <name>',
-      'the only account that may have jobs (default: all but system accounts)',
-    )
-    .option('--minimum-uid <n>', 'the smallest uid that is not a system account', Number, 1000)
-    .option(
-      '--server-user <name>',
-      'the account of the nodes, which connects to sessions and cannot have jobs',
-    )
     .option('--unit-cgroup-file <file>', UNIT_CGROUP_FILE)
     .addOption(
       new Option(
@@ -56,13 +47,7 @@ export function pluginCommand(context: CliContext): Command {
   })
     .requiredOption('--scratch-path <directory>', 'the directory for the records of jobs')
     .option('--plugin-name <name>', 'the name of this Launcher cluster', 'Slurm')
-    .option(
-      '--user <name>',
-      'the only account that may have jobs (default: all but system accounts)',
-    )
-    .option('--minimum-uid <n>', 'the smallest uid that is not a system account', Number, 1000)
     .option('--umask <octal>', 'the umask of jobs', '0022')
-    .option('--server-user <name>', 'the account of the nodes, which cannot have jobs')
     .option('--ides-directory <directory>', 'the directory of the IDEs, which containers see')
     .action((options: SlurmOptions) => runSlurm(context, options))
   return new Command('plugin')

@@ -1,8 +1,7 @@
 import { access, constants, realpath, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { execa } from 'execa'
 import type { Program } from '../ide.ts'
-import { type SystemPrograms, usableByAll } from '../system-programs.ts'
+import { askProgram, type SystemPrograms, usableByAll } from '../system-programs.ts'
 
 /** An RStudio Server that can run sessions. */
 export interface RServer {
@@ -115,12 +114,5 @@ async function rsessionBeside(file: string): Promise<string | null> {
 }
 
 async function askOptions(file: string): Promise<ReadonlySet<string>> {
-  const { stdout } = await execa(file, ['--help'], {
-    env: { HOME: '/nonexistent', PATH: '/usr/local/bin:/usr/bin:/bin', LANG: 'C.UTF-8' },
-    extendEnv: false,
-    stdin: 'ignore',
-    timeout: 20_000,
-    reject: false,
-  })
-  return optionsIn(stdout ?? '')
+  return optionsIn(await askProgram(file, '--help'))
 }

@@ -1,19 +1,24 @@
 import { Checkbox, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
-import type { RunningJson } from '../../api/admin/dashboard-json.ts'
+import type { QueryKey } from '@tanstack/react-query'
+import { useChange } from '../api/use-read.ts'
 import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
-import { useStopWork } from './use-dashboard.ts'
-import { workName } from './work-words.ts'
+import { type NamedWork, workName } from './work-words.ts'
 
-/** Asks an administrator to confirm before a user's session or job is stopped. */
+/** Asks an administrator to confirm before a user's session or job is stopped. Then reloads the list with `listKey`. */
 export function StopWorkDialog({
   work,
+  listKey,
   opened,
   onClose,
-}: DialogProps & { work: RunningJson }): ReactNode {
-  const stop = useStopWork()
+}: DialogProps & { work: NamedWork & { id: string }; listKey: QueryKey }): ReactNode {
   const [force, setForce] = useState(false)
-  const { kind, user } = work
+  const { kind, user, id } = work
+  const stop = useChange<unknown, void>(listKey, (api) =>
+    kind === 'session'
+      ? api.request('DELETE', `/sessions/${encodeURIComponent(id)}${force ? '?force=true' : ''}`)
+      : api.request('POST', `/jobs/${encodeURIComponent(id)}/stop`, { body: { force } }),
+  )
   return (
     <QuestionDialog
       title={`Stop the ${kind} of ${user}?`}
@@ -23,7 +28,7 @@ export function StopWorkDialog({
       pending={stop.isPending}
       error={stop.error}
       opened={opened}
-      onConfirm={() => stop.mutate({ work, force }, { onSuccess: onClose })}
+      onConfirm={() => stop.mutate(undefined, { onSuccess: onClose })}
       onClose={onClose}
     >
       <Text>

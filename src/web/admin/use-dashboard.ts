@@ -1,13 +1,8 @@
-import {
-  keepPreviousData,
-  useQuery,
-  type UseMutationResult,
-  type UseQueryResult,
-} from '@tanstack/react-query'
+import { keepPreviousData, useQuery, type UseQueryResult } from '@tanstack/react-query'
 import type { DashboardJson, RunningJson, SeriesJson } from '../../api/admin/dashboard-json.ts'
 import { ApiError } from '../api/api.ts'
 import { useServices } from '../api/services.tsx'
-import { useChange, useRead } from '../api/use-read.ts'
+import { useRead } from '../api/use-read.ts'
 import { type SpanName, SPANS } from './chart-points.ts'
 import type { LauncherState } from './cluster-problems.ts'
 
@@ -78,17 +73,4 @@ export function useSeries(span: SpanName): UseQueryResult<SeriesJson> {
     refetchInterval: SERIES_MS,
     placeholderData: keepPreviousData,
   })
-}
-
-/** Stops a session or job of any user, by force if wanted. */
-export function useStopWork(): UseMutationResult<
-  unknown,
-  Error,
-  { readonly work: RunningJson; readonly force: boolean }
-> {
-  return useChange(['dashboard'], (api, { work: { kind, id }, force }) =>
-    kind === 'session'
-      ? api.request('DELETE', `/sessions/${encodeURIComponent(id)}${force ? '?force=true' : ''}`)
-      : api.request('POST', `/jobs/${encodeURIComponent(id)}/stop`, { body: { force } }),
-  )
 }

@@ -68,7 +68,12 @@ function WorkRow({ work, now }: { work: RunningJson; now: number }): ReactNode {
           <TinyButton onClick={() => setAsking(true)} aria-label={`Stop ${workName(work)}`}>
             Stop…
           </TinyButton>
-          <StopWorkDialog work={work} opened={asking} onClose={() => setAsking(false)} />
+          <StopWorkDialog
+            listKey={['dashboard']}
+            work={work}
+            opened={asking}
+            onClose={() => setAsking(false)}
+          />
         </Cell>
       )}
     </tr>

@@ -17,7 +17,9 @@ export function whatRuns({ what }: Pick<RunningJson, 'what'>): string {
   return kind === undefined ? what : KIND_LOOKS[kind].title
 }
 
+export type NamedWork = Pick<RunningJson, 'kind' | 'name' | 'user' | 'what'>
+
 /** Names a session or job in a sentence: `the session “thesis” of alice`. */
-export function workName({ kind, name, user, what }: RunningJson): string {
+export function workName({ kind, name, user, what }: NamedWork): string {
   return `the ${kind} ${name === null ? whatRuns({ what }) : `“${name}”`} of ${user}`
 }

@@ -3,6 +3,7 @@ import { useLocation } from 'wouter'
 import type { StartJson } from '../../api/sessions/session-json.ts'
 import { labelOf } from '../ides/ide-title.ts'
 import { showProblem } from '../shell/show-problem.ts'
+import type { Api } from './api.ts'
 import { useServices } from './services.tsx'
 import type { SessionView } from './session-view.ts'
 import { usePostOnce } from './use-read.ts'
@@ -59,44 +60,35 @@ export function useMoveSession(): UseMutationResult<SessionView, Error, SessionV
 }
 
 /** Renames a session; an empty name removes the name. */
-export function useRenameSession(): UseMutationResult<
-  SessionView,
-  Error,
-  { session: SessionView; name: string }
-> {
+export function useRenameSession(): SessionChange<{ name: string }> {
+  // Without a version: the last rename wins, even if the session has changed since.
+  return useSessionChange('renamed', (api, path, { name }) =>
+    api.request('PATCH', path, { body: { name: name === '' ? null : name } }),
+  )
+}
+
+/** Stops a session, by force if wanted; removes one that has ended. */
+export function useStopSession(): SessionChange<{ force?: boolean }> {
+  return useSessionChange('stopped', (api, path, { force }) =>
+    api.request('DELETE', force ? `${path}?force=true` : path),
+  )
+}
+
+/** Changes a session, and shows the answer in all lists. `done` completes "… could not be". */
+export function useSessionChange<Wish>(
+  done: string,
+  send: (api: Api, path: string, wish: Wish) => Promise<SessionView | null>,
+): SessionChange<Wish> {
   const { api, cache } = useServices()
   return useMutation({
-    // Without a version: the last rename wins, even if the session has changed since.
-    mutationFn: ({ session, name }) =>
-      api.request<SessionView>('PATCH', `/sessions/${session.id}`, {
-        body: { name: name === '' ? null : name },
-      }),
-    onSuccess: (session) => cache.apply(session),
+    mutationFn: (wish) => send(api, `/sessions/${wish.session.id}`, wish),
+    onSuccess: (answer, { session }) =>
+      answer === null ? cache.remove(session.id) : cache.apply(answer),
     onError: (error, { session }) => {
-      showProblem(`${labelOf(session)} could not be renamed`, error)
+      showProblem(`${labelOf(session)} could not be ${done}`, error)
       void cache.refresh()
     },
   })
 }
 
-/** Stops a session, by force if wanted; removes one that has ended. */
-export function useStopSession(): UseMutationResult<
-  SessionView | null,
-  Error,
-  { session: SessionView; force?: boolean }
-> {
-  const { api, cache } = useServices()
-  return useMutation({
-    mutationFn: ({ session, force = false }) =>
-      api.request<SessionView | null>(
-        'DELETE',
-        `/sessions/${session.id}${force ? '?force=true' : ''}`,
-      ),
-    onSuccess: (answer, { session }) =>
-      answer === null ? cache.remove(session.id) : cache.apply(answer),
-    onError: (error, { session }) => {
-      showProblem(`${labelOf(session)} could not be stopped`, error)
-      void cache.refresh()
-    },
-  })
-}
+export type SessionChange<Wish> = UseMutationResult<unknown, Error, Wish & { session: SessionView }>

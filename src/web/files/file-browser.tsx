@@ -120,7 +120,7 @@ export function FileBrowser({
         <LoadProblem
           title="The folder could not be loaded"
           error={error}
-          onRetry={() => folder.refetch()}
+          onRetry={folder.refetch}
         />
       )}
       {error === null && (

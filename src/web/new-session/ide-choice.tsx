@@ -31,11 +31,7 @@ export function IdeChoice({
   const [search, setSearch] = useState('')
   if (ides.data === undefined && ides.error !== null) {
     return (
-      <LoadProblem
-        title="The IDEs could not be loaded"
-        error={ides.error}
-        onRetry={() => ides.refetch()}
-      />
+      <LoadProblem title="The IDEs could not be loaded" error={ides.error} onRetry={ides.refetch} />
     )
   }
   const none = offered?.every(({ state }) => state !== 'installed') === true

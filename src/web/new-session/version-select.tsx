@@ -1,5 +1,6 @@
-import { NativeSelect, Select } from '@mantine/core'
+import { Select } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { ValueSelect } from '../shell/value-select.tsx'
 import type { VersionOption } from './offered-versions.ts'
 
 // Short lists use the native select, which works best on phones.
@@ -25,25 +26,11 @@ export function VersionSelect({
   onChange: (id: string) => void
 }): ReactNode {
   const data = [{ value: '', label: automatic }, ...options]
-  if (data.length <= MANY) {
-    return (
-      <NativeSelect
-        label={label}
-        description={note}
-        inputWrapperOrder={ORDER}
-        data={data}
-        value={value}
-        onChange={(event) => onChange(event.currentTarget.value)}
-      />
-    )
-  }
+  const field = { label, description: note, inputWrapperOrder: ORDER, data, value }
+  if (data.length <= MANY) return <ValueSelect {...field} onChange={onChange} />
   return (
     <Select
-      label={label}
-      description={note}
-      inputWrapperOrder={ORDER}
-      data={data}
-      value={value}
+      {...field}
       onChange={(id) => onChange(id ?? '')}
       searchable
       allowDeselect={false}

@@ -1,6 +1,8 @@
 import { Skeleton, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import { isFinal } from '../../sessions/session.ts'
+import { StopWorkDialog } from '../admin/stop-work-dialog.tsx'
+import { KEYS } from '../api/session-cache.ts'
 import { formatPercent } from '../format/format-usage.ts'
 import { isComputing } from '../home/bulk-action.ts'
 import { StateSign } from '../home/state-sign.tsx'
@@ -13,7 +15,6 @@ import { LoadProblem } from '../shell/load-problem.tsx'
 import { Hint } from '../shell/texts.ts'
 import styles from './nodes.module.css'
 import type { NodeSessionView } from './node-view.ts'
-import { StopDialog } from './stop-dialog.tsx'
 import { useNodeSessions } from './use-nodes.ts'
 import { CardTable } from '../shell/card-table.tsx'
 
@@ -85,9 +86,9 @@ function SessionRow({
         >
           Stop…
         </TinyButton>
-        <StopDialog
-          session={session}
-          node={node}
+        <StopWorkDialog
+          listKey={KEYS.nodeSessions(node)}
+          work={{ ...session, kind: 'session', what: ide }}
           opened={asking}
           onClose={() => setAsking(false)}
         />

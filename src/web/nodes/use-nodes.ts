@@ -27,15 +27,6 @@ export function useNodeSessions(name: string): UseQueryResult<readonly NodeSessi
   return useItems(KEYS.nodeSessions(name), path, { refetchInterval: SESSIONS_MS })
 }
 
-/** Stops a user's session on this node, by force if wanted. */
-export function useStopHeld(
-  node: string,
-): UseMutationResult<unknown, Error, { readonly id: string; readonly force: boolean }> {
-  return useChange(KEYS.nodeSessions(node), (api, { id, force }) =>
-    api.request('DELETE', `/sessions/${encodeURIComponent(id)}${force ? '?force=true' : ''}`),
-  )
-}
-
 export function useDrainNode(
   verb: 'drain' | 'undrain',
   body?: DeadlineChange,

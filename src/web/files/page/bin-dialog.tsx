@@ -1,8 +1,9 @@
 import { Button, Group, Modal, Skeleton, Stack, Text } from '@mantine/core'
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
 import type { BinEntry } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
+import { useItems } from '../../api/use-read.ts'
 import { useNow } from '../../live/use-now.ts'
 import { Ago } from '../../shell/ago.tsx'
 import { SmallButton } from '../../shell/buttons.tsx'
@@ -45,12 +46,7 @@ function Bin({ near, onChanged }: { near: string | null; onChanged: () => void }
   /** The entries to delete after the user has confirmed it. */
   const [asked, setAsked] = useState<readonly BinEntry[] | null>(null)
   const query = near === null ? '' : `?${new URLSearchParams({ near }).toString()}`
-  const bin = useQuery({
-    queryKey: [...FOLDERS, 'bin', near],
-    queryFn: async ({ signal }) =>
-      (await api.request<{ items: readonly BinEntry[] }>('GET', `/files/bin${query}`, { signal }))
-        .items,
-  })
+  const bin = useItems<BinEntry>([...FOLDERS, 'bin', near], `/files/bin${query}`)
   const move = useMutation({
     mutationFn: ({
       operation,

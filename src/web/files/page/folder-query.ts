@@ -1,5 +1,5 @@
 import { keepPreviousData, useQueries, type UseQueryResult } from '@tanstack/react-query'
-import type { FileEntry, FolderPage } from '../../../files/protocol.ts'
+import type { FileEntry, FolderPage, FolderQuery } from '../../../files/protocol.ts'
 import type { Api } from '../../api/api.ts'
 import { useServices } from '../../api/services.tsx'
 
@@ -9,13 +9,9 @@ export const PAGE_ENTRIES = 200
 const MOST_ENTRIES = 2000
 
 /** What to list, and in which order. */
-export interface FolderView {
+export interface FolderView extends Omit<FolderQuery, 'path' | 'offset' | 'limit'> {
   /** Null for the home folder. */
   readonly path: string | null
-  readonly sort: 'name' | 'size' | 'modifiedAt'
-  readonly descending: boolean
-  readonly hidden: boolean
-  readonly filter: string
 }
 
 /** The order and filter that stay while the user opens other folders. */
