@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { leftOutChanges } from '../../src/monitoring/doctor/sessions/jupyter-changes.ts'
+import { leftOutChanges } from '../../src/monitoring/doctor/sessions/ide.ts'
 import { until } from '../fixtures/until.ts'
 import { makeFolder, write } from './fixtures/home-jobs.ts'
 import { openNotebookKernel } from './fixtures/kernel-socket.ts'

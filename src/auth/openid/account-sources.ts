@@ -1,14 +1,16 @@
+import { readFile } from 'node:fs/promises'
 import type { AccountSourceName } from '../../config/tables/auth-table.ts'
 import type { LiveConfig } from '../../config/live-config.ts'
 import { AtelierError } from '../../errors.ts'
 import {
+  type Account,
   type AccountSource,
   canonicalName,
   findAccount,
   nameService,
+  parsePasswd,
   setAccountSources,
 } from '../../system/accounts.ts'
-import { accountFiles } from './account-files.ts'
 import type { Identity } from './identity.ts'
 import { PublishedAccounts } from './published-accounts.ts'
 import {
@@ -59,4 +61,38 @@ function cure(sources: readonly AccountSourceName[], user: string): string {
   if (sources.includes('system')) return `to create the account ${user} on every server`
   if (sources.includes('files')) return `to add ${user} to the file of accounts`
   return 'to let your identity provider send the claim uidNumber'
+}
+
+/**
+ * Accounts in files of the formats passwd(5) and group(5). The files are read each time, so that changes need no reload.
+ */
+export function accountFiles(files: {
+  readonly passwd: string
+  readonly group: string | undefined
+}): AccountSource {
+  const find = async (name: string): Promise<Account | undefined> => {
+    const accounts = (await linesOf(files.passwd)).map((line) => parsePasswd(line))
+    return accounts.find((account) => account?.name === name)
+  }
+  return {
+    find,
+    async groupsOf(name) {
+      const account = await find(name)
+      if (account === undefined) return undefined
+      const groups = files.group === undefined ? [] : (await linesOf(files.group)).map(groupOf)
+      const primary = groups.filter(({ gid }) => gid === account.gid)
+      const others = groups.filter(({ members }) => members.includes(name))
+      return [...new Set([...primary, ...others].map((group) => group.name))]
+    },
+  }
+}
+
+async function linesOf(file: string): Promise<readonly string[]> {
+  const lines = (await readFile(file, 'utf8')).split('\n')
+  return lines.filter((line) => line.trim() !== '' && !line.startsWith('#'))
+}
+
+function groupOf(line: string) {
+  const [name = '', , gid, members = ''] = line.trimEnd().split(':')
+  return { name, gid: Number(gid), members: members.split(',') }
 }

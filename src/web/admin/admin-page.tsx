@@ -1,20 +1,21 @@
-import { Skeleton, Title } from '@mantine/core'
+import { Anchor, Skeleton, Text, Title } from '@mantine/core'
 import type { ReactNode } from 'react'
+import { Link } from 'wouter'
 import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
 import { useMe } from '../api/queries.ts'
 import { DiskCard } from '../disks/disk-card.tsx'
 import { GpuSection } from '../gpus/gpu-section.tsx'
 import { NodeTable } from '../nodes/node-table.tsx'
-import { LoadProblem } from '../shell/load-problem.tsx'
+import { LoadProblem, Problem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
 import { AdminHead } from './admin-head.tsx'
 import styles from './admin.module.css'
 import { AdministratorsOnly } from './administrators-only.tsx'
 import { CapacitySection } from './capacity-section.tsx'
 import { ClusterCharts } from './cluster-charts.tsx'
-import { NeedsAttention } from './needs-attention.tsx'
+import { clusterProblems } from './cluster-problems.ts'
 import { RunningSection } from './running-section.tsx'
-import { useDashboard } from './use-dashboard.ts'
+import { useDashboard, useLauncher } from './use-dashboard.ts'
 import { UsersTable } from './users-table.tsx'
 
 /** The dashboard for administrators: the cluster now and over time. A role sees only the work of its users. */
@@ -104,5 +105,29 @@ function Tiles({ dashboard: { totals, nodes } }: { dashboard: DashboardJson }): 
         </div>
       ))}
     </dl>
+  )
+}
+
+/** Lists what needs an administrator now; shows nothing if all is well. */
+function NeedsAttention({ dashboard }: { dashboard: DashboardJson }): ReactNode {
+  const { data: launcher = [] } = useLauncher()
+  const problems = clusterProblems(dashboard, launcher, Date.parse(dashboard.at))
+  if (problems.length === 0) return null
+  return (
+    <Problem mb="md" radius="lg" title="Needs attention">
+      <ul className={styles['problems']}>
+        {problems.map(({ says, fix }) => (
+          <li key={says}>
+            <Text span inherit fw={600}>
+              {says}
+            </Text>{' '}
+            {fix}
+          </li>
+        ))}
+      </ul>
+      <Anchor component={Link} href="/cluster" size="sm" c="inherit" underline="always">
+        Go to the page Cluster
+      </Anchor>
+    </Problem>
   )
 }

@@ -20,7 +20,6 @@ import { useAdminPages } from '../admin/use-may.ts'
 import type { Me } from '../api/session-view.ts'
 import { useSignOut } from '../api/use-sign-out.ts'
 import { useSite } from '../site/use-site.ts'
-import { manualPage } from './manual-page.ts'
 import styles from './shell.module.css'
 
 /** The user menu, with the pages that are not on the home page and the sign-out. */
@@ -110,4 +109,26 @@ export function UserMenu({ me, onShortcuts }: { me: Me; onShortcuts: () => void 
       </Menu.Dropdown>
     </Menu>
   )
+}
+
+/** The part of the manual about each page, by the beginning of the page's path. The first match counts. */
+const PARTS: readonly (readonly [path: RegExp, address: string])[] = [
+  [/^\/jobs/, '/manual/users/jobs.html'],
+  [/^\/schedules/, '/manual/users/jobs.html#schedules'],
+  [/^\/files/, '/manual/users/files.html'],
+  [/^\/tokens/, '/manual/users/api.html'],
+  [/^\/client|\/ssh$/, '/manual/users/ssh.html'],
+  [/^\/hub\//, '/manual/users/notebooks.html#links-that-open-a-repository'],
+  [/^\/admin\/usage/, '/manual/administrators/dashboard.html#usage'],
+  [/^\/admin\/notices/, '/manual/administrators/dashboard.html#notices'],
+  [/^\/admin\/user/, '/manual/administrators/users.html#when-people-leave'],
+  [/^\/admin\/audit/, '/manual/administrators/audit.html'],
+  [/^\/admin/, '/manual/administrators/dashboard.html'],
+  [/^\/cluster/, '/manual/administrators/nodes.html'],
+  [/^\/$|^\/sessions\//, '/manual/users/sessions.html'],
+]
+
+/** Returns the address of the part of the manual that explains the page at this path. */
+function manualPage(path: string): string {
+  return PARTS.find(([pattern]) => pattern.test(path))?.[1] ?? '/manual/'
 }

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { accountFiles } from '../../../src/auth/openid/account-files.ts'
+import { accountFiles } from '../../../src/auth/openid/account-sources.ts'
 import type { Identity } from '../../../src/auth/openid/identity.ts'
 import {
   accountsFromClaims,

@@ -1,8 +1,8 @@
 import t from 'tap'
-import { withoutConsequences } from '../../../src/monitoring/doctor/causes.ts'
 import type { Examined } from '../../../src/monitoring/doctor/examine.ts'
 import { type AbsentNode, judgedNodes } from '../../../src/monitoring/doctor/peers/nodes.ts'
 import { reportText } from '../../../src/monitoring/doctor/report.ts'
+import { withoutConsequences } from '../../../src/monitoring/doctor/run-checks.ts'
 import { SUITE } from '../../../src/monitoring/doctor/suite.ts'
 
 const check = (name: string, result: Examined['result'], ...dependsOn: string[]): Examined => ({

@@ -1,14 +1,14 @@
 import { ok } from 'node:assert/strict'
-import { fc } from '../../fixtures/properties.ts'
-import t from 'tap'
-import { isComputing, isMeant } from '../../../src/web/home/bulk-action.ts'
 import {
   afterAll,
   afterClick,
   NO_SELECTION,
   onlyShown,
   type Selection,
-} from '../../../src/web/list/selection.ts'
+} from '../../../src/web/list/use-selection.ts'
+import { fc } from '../../fixtures/properties.ts'
+import t from 'tap'
+import { isComputing, isMeant } from '../../../src/web/home/bulk-action.ts'
 import { SESSION_STATES } from '../../../src/sessions/session.ts'
 import { inParallel } from '../../../src/web/list/use-bulk.ts'
 import { sessionView } from '../../browser/scenes.ts'
