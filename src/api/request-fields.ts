@@ -30,7 +30,7 @@ function canonical(value: unknown): string {
 /** Schema of an integer in the query, from `least` to `most`, with the default `standard`. */
 export function queryInteger(least: number, most: number, standard: number) {
   return z.preprocess(
-    (text) => (typeof text === 'string' && /^\d{1,9}$/.test(text) ? Number(text) : text),
+    (text) => (typeof text === 'string' && /^\d{1,15}$/.test(text) ? Number(text) : text),
     z.int().min(least).max(most).default(standard),
   )
 }
@@ -51,6 +51,12 @@ export function lineOfText(most: number) {
 
 /** Schema of a text that the items of a list must contain. */
 export const querySearch = z.string().max(200).optional()
+
+/** Schema of a time that a request sets, or removes with null. */
+export const dateOrNull = z.iso
+  .datetime({ offset: true, error: 'must be a time such as 2026-11-23T18:00:00Z, or null' })
+  .transform((text) => new Date(text))
+  .nullable()
 
 /** Schema of the user whose items a list shows. */
 export const queryUser = z
@@ -73,10 +79,7 @@ export const LAST_PLACE = 999_999_999_999_999
 
 /** Schema of a byte or line number, counted from 0, with the default `standard`. */
 export function queryPlace(standard = 0) {
-  return z.preprocess(
-    (text) => (typeof text === 'string' && /^\d{1,15}$/.test(text) ? Number(text) : text),
-    z.int().min(0).max(LAST_PLACE).default(standard),
-  )
+  return queryInteger(0, LAST_PLACE, standard)
 }
 
 /** The end of a page: the last item's sort value and id. */

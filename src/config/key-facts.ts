@@ -44,14 +44,15 @@ export const nodeUrl = z.string().regex(/^https?:\/\/[^\s/?#@]+$/)
 /** Describes `nodeUrl` in messages. */
 export const A_URL = 'a URL of scheme, host and port, such as "http://node-1.example.com:8787"'
 
-/** A positive number of seconds, at most a day, for a time that may have a fraction; a reload applies it. */
-export const seconds = (standard: number, least: number, description: string) =>
-  z
-    .number()
-    .positive()
-    .max(86_400)
-    .default(standard)
-    .register(KEY_FACTS, { description, unit: 'seconds', least, reloadable: true })
+/** Returns a function that defines keys for a time within this range. A reload applies them. */
+export const secondsWithin =
+  (range: z.ZodNumber) => (standard: number, least: number, description: string) =>
+    range
+      .default(standard)
+      .register(KEY_FACTS, { description, unit: 'seconds', least, reloadable: true })
+
+/** A positive number of seconds, at most a day, for a time that may have a fraction. */
+export const seconds = secondsWithin(z.number().positive().max(86_400))
 
 /** A rate per minute; a reload applies it. */
 export const perMinute = (
@@ -67,13 +68,7 @@ export const perMinute = (
     .default(standard)
     .register(KEY_FACTS, { description, unit: `${what} per minute`, least, reloadable: true })
 
-const YEAR_SECONDS = 365 * 86_400
+export const YEAR_SECONDS = 365 * 86_400
 
-/** A whole number of seconds, at most a year, where 0 means never; a reload applies it. */
-export const secondsOrNever = (standard: number, least: number, description: string) =>
-  z
-    .int()
-    .min(0)
-    .max(YEAR_SECONDS)
-    .default(standard)
-    .register(KEY_FACTS, { description, unit: 'seconds', least, reloadable: true })
+/** A whole number of seconds, at most a year, where 0 means never. */
+export const secondsOrNever = secondsWithin(z.int().min(0).max(YEAR_SECONDS))

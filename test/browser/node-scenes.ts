@@ -1,12 +1,12 @@
 import type { Page } from 'playwright-core'
+import type { NodeJson, NodeSessionJson } from '../../src/api/nodes/node-json.ts'
 import { IDE_NAMES } from '../../src/config/ide-names.ts'
-import type { NodeSessionView, NodeView } from '../../src/web/nodes/node-view.ts'
 import { json, refuse } from './answers.ts'
 
 const NAMES = ['analysis', 'thesis with a rather long name that has to wrap', 'model']
 
 /** Returns the UI data of a healthy node, with these changes. */
-export function clusterNode(name: string, changes: Partial<NodeView> = {}): NodeView {
+export function clusterNode(name: string, changes: Partial<NodeJson> = {}): NodeJson {
   const at = (seconds: number) => new Date(Date.now() + seconds * 1000).toISOString()
   return {
     name,
@@ -34,7 +34,7 @@ export function clusterNode(name: string, changes: Partial<NodeView> = {}): Node
 }
 
 /** Nodes in all states, during an upgrade. */
-export function someNodes(): readonly NodeView[] {
+export function someNodes(): readonly NodeJson[] {
   const at = (minutes: number) => new Date(Date.now() + minutes * 60_000).toISOString()
   const silent = { load: null, roundTripMs: null }
   return [
@@ -61,7 +61,7 @@ export function someNodes(): readonly NodeView[] {
 }
 
 /** Sessions of several users on one node. */
-export function nodeSessions(): readonly NodeSessionView[] {
+export function nodeSessions(): readonly NodeSessionJson[] {
   const at = (hours: number) => new Date(Date.now() - hours * 3_600_000).toISOString()
   return (['Active', 'Idle', 'Starting', 'Lost', 'Stopped'] as const).map((state, n) => ({
     id: `held${n}`,
@@ -82,8 +82,8 @@ export function nodeSessions(): readonly NodeSessionView[] {
  */
 export async function answerNodes(
   page: Page,
-  given: readonly NodeView[] | 'unavailable',
-  held: readonly NodeSessionView[],
+  given: readonly NodeJson[] | 'unavailable',
+  held: readonly NodeSessionJson[],
 ): Promise<void> {
   if (given === 'unavailable') {
     await page.route(/\/api\/v1\/nodes(\/|$)/, (route) => refuse(route, 'DATABASE_UNAVAILABLE'))

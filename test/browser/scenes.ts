@@ -1,10 +1,10 @@
 import type { Page } from 'playwright-core'
+import type { NodeJson, NodeSessionJson } from '../../src/api/nodes/node-json.ts'
 import { AtelierError, type ErrorCode } from '../../src/errors.ts'
 import { errorAnswer } from '../../src/gateway/proxy/error-answers.ts'
 import { SESSION_STATES } from '../../src/sessions/session.ts'
 import { IDE_NAMES } from '../../src/config/ide-names.ts'
 import type { SessionView } from '../../src/web/api/session-view.ts'
-import type { NodeSessionView, NodeView } from '../../src/web/nodes/node-view.ts'
 import type { TokenView } from '../../src/web/tokens/token-view.ts'
 import { json, refuse } from './answers.ts'
 import { answerJobs, type JobAnswers } from './job-scenes.ts'
@@ -20,8 +20,8 @@ export interface Answers extends JobAnswers {
   isUser?: boolean
   /** The ids of sessions that fail to stop, for tests of failed bulk actions. */
   failing?: readonly string[]
-  nodes?: readonly NodeView[] | 'unavailable'
-  nodeSessions?: readonly NodeSessionView[]
+  nodes?: readonly NodeJson[] | 'unavailable'
+  nodeSessions?: readonly NodeSessionJson[]
   /** Adds API responses that are defined in other files. */
   more?: (page: Page) => Promise<void>
 }

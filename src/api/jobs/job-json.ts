@@ -7,7 +7,7 @@ import {
   type WorkbenchJob,
 } from '../../jobs/workbench-job.ts'
 import type { Maintenance } from '../../nodes/maintenance/maintenance.ts'
-import { numberOrNull, textOrNull, time } from '../answer-fields.ts'
+import { numberOrNull, textList, textOrNull, time } from '../answer-fields.ts'
 import { deadlineAnswer, deadlineJson } from '../sessions/session-json.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
@@ -22,10 +22,10 @@ export const jobAnswer = z
     kind: z.enum(JOB_KINDS),
     script: textOrNull.describe('The script that runs; null for a command.'),
     command: textOrNull.describe('The allowed command that runs; null for a script.'),
-    args: z.array(z.string()),
-    environmentNames: z
-      .array(z.string())
-      .describe('The names of the environment variables. Their values are never returned.'),
+    args: textList,
+    environmentNames: textList.describe(
+      'The names of the environment variables. Their values are never returned.',
+    ),
     workingDirectory: textOrNull.describe('Null for the folder of the script.'),
     python: textOrNull.describe('The id of the chosen Python; null for the default.'),
     r: textOrNull.describe('The id of the chosen R; null for the default.'),

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { JOB_STATUSES, type Job } from '../../launcher/service/job.ts'
-import { numberOrNull, optionalText, textOrNull } from '../answer-fields.ts'
+import { numberOrNull, optionalText, textList, textOrNull } from '../answer-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 
 /** A Launcher job in the API: its identity and state, without the submitted request. */
@@ -18,8 +18,8 @@ export const jobAnswer = z
     exitCode: numberOrNull,
     pid: numberOrNull,
     host: z.string(),
-    queues: z.array(z.string()),
-    tags: z.array(z.string()),
+    queues: textList,
+    tags: textList,
     submissionTime: z.string().describe('The time that the plugin reports; empty if none.'),
     lastUpdateTime: z.string(),
   })
@@ -28,9 +28,7 @@ export const jobAnswer = z
 /** Launcher jobs, and the clusters that did not respond. */
 export const jobsAnswer = z.object({
   items: z.array(jobAnswer),
-  unavailable: z
-    .array(z.string())
-    .describe('Launcher clusters that did not respond; their jobs are missing.'),
+  unavailable: textList.describe('Launcher clusters that did not respond; their jobs are missing.'),
 })
 
 export const launcherAnswer = z
@@ -63,9 +61,9 @@ const named = z.array(z.looseObject({ name: z.string() }))
 export const launcherClusterAnswer = z
   .looseObject({
     supportsContainers: z.boolean(),
-    queues: z.array(z.string()),
+    queues: textList,
     defaultQueue: z.string(),
-    images: z.array(z.string()),
+    images: textList,
     defaultImage: z.string(),
     allowUnknownImages: z.boolean(),
     resourceLimits: z.array(limit),

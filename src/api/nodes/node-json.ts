@@ -3,7 +3,7 @@ import { JOB_STATES } from '../../jobs/workbench-job.ts'
 import { NODE_STATES, type NodeView } from '../../nodes/cluster-node.ts'
 import { hasPassed } from '../../nodes/maintenance/deadlines.ts'
 import { SESSION_STATES, type Session } from '../../sessions/session.ts'
-import { numberOrNull, textOrNull, time } from '../answer-fields.ts'
+import { numberOrNull, textList, textOrNull, time } from '../answer-fields.ts'
 import { ideName } from '../sessions/ide-name.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { deadlineAnswer, deadlineJson, type SessionExtras } from '../sessions/session-json.ts'
@@ -41,9 +41,9 @@ export const nodeAnswer = z
     roundTripMs: numberOrNull.describe(
       'Gossip round-trip time from the node that responds; null if unknown.',
     ),
-    unreachable: z
-      .array(z.string())
-      .describe('The running nodes between which and this one no connection is possible.'),
+    unreachable: textList.describe(
+      'The running nodes between which and this one no connection is possible.',
+    ),
     databaseMs: numberOrNull.describe(
       'Duration of its last lease renewal in the database; null if unknown.',
     ),

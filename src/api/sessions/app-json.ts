@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { APP_ICONS, appField, type AppTable } from '../../config/tables/apps-table.ts'
 import { titleOfApp } from '../../ides/apps/chosen-app.ts'
+import { textList } from '../answer-fields.ts'
 
 const least = z.number().nullable()
 
@@ -13,10 +14,7 @@ export const appAnswer = z
     kind: z.enum(['web', 'desktop']),
     icon: z.enum(APP_ICONS).describe('The icon if `iconUrl` is null.'),
     iconUrl: z.string().nullable(),
-    clusters: z
-      .array(z.string())
-      .nullable()
-      .describe('The Launcher clusters that can run it; null for all.'),
+    clusters: textList.nullable().describe('The Launcher clusters that can run it; null for all.'),
     hasImage: z.boolean().describe('True if it has a container image of its own.'),
     least: z
       .object({ cpus: least, memoryMib: least, gpus: least })

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Api } from '../api.ts'
+import { dateOrNull } from '../request-fields.ts'
 import { sessionAnswer, type SessionExtras, sessionJson } from './session-json.ts'
 
 export interface KeepParts {
@@ -10,11 +11,7 @@ export interface KeepParts {
 
 const keepBody = z
   .strictObject({
-    until: z.iso
-      .datetime({ offset: true, error: 'must be a time such as 2026-11-23T18:00:00Z, or null' })
-      .transform((text) => new Date(text))
-      .nullable()
-      .describe('Null to apply the normal limits again.'),
+    until: dateOrNull.describe('Null to apply the normal limits again.'),
   })
   .meta({ id: 'KeepSession', description: 'Until when to keep a session.' })
 

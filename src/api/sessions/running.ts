@@ -2,6 +2,7 @@ import { z } from 'zod'
 import type { SessionJobs } from '../../sessions/session-jobs.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
 import type { Usage } from '../../sessions/usage.ts'
+import { textList } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 
 export interface RunningParts {
@@ -12,9 +13,9 @@ export interface RunningParts {
 
 const runningAnswer = z
   .object({
-    notebooks: z
-      .array(z.string())
-      .describe('Paths of the notebooks and consoles whose kernel is busy, as the IDE names them.'),
+    notebooks: textList.describe(
+      'Paths of the notebooks and consoles whose kernel is busy, as the IDE names them.',
+    ),
     terminalPrograms: z
       .int()
       .nullable()

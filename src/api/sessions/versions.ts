@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { versionJson } from '../../ides/environments/language-version.ts'
 import type { Versions } from '../../ides/environments/versions.ts'
-import { optionalText, trueOrMissing } from '../answer-fields.ts'
+import { optionalText, textList, trueOrMissing } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 import { queryFlag } from '../request-fields.ts'
 
@@ -23,12 +23,10 @@ const versionAnswer = z
       'True for an R that is not in the PATH. Jupyter, VS Code and jobs use it only if it is chosen.',
     ),
     rstudioProblem: optionalText.describe('Why RStudio cannot run this R. Missing if it can.'),
-    folders: z
-      .array(z.string())
+    folders: textList
       .optional()
       .describe('The folders whose sessions use this environment, because it was chosen there.'),
-    automaticIn: z
-      .array(z.string())
+    automaticIn: textList
       .optional()
       .describe(
         'The folders in and below which this version runs if none is chosen. The nearest folder counts. `~` is the home directory.',

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { ROLES } from '../../auth/account-access.ts'
 import { RIGHTS } from '../../config/tables/roles-table.ts'
-import { time, trueOrMissing } from '../answer-fields.ts'
+import { textList, time, trueOrMissing } from '../answer-fields.ts'
 import { waysAnswer } from './sign-in-ways.ts'
 
 export const meAnswer = z.object({
@@ -9,10 +9,7 @@ export const meAnswer = z.object({
   role: z
     .enum(ROLES)
     .describe("Administrators manage the nodes, and can see and stop all users' sessions."),
-  roles: z
-    .array(z.string())
-    .readonly()
-    .describe('The roles that the configuration gives the user.'),
+  roles: textList.readonly().describe('The roles that the configuration gives the user.'),
   rights: z
     .array(z.enum(RIGHTS))
     .readonly()

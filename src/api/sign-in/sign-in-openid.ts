@@ -48,6 +48,22 @@ export const BEGINNING = {
   },
 } as const
 
+/** What the operations that finish a sign-in at a provider have in common. */
+export const FINISHING = {
+  errors: [
+    'SIGN_IN_FAILED',
+    'ACCOUNT_REFUSED',
+    'SIGN_IN_OTHERWISE',
+    'SIGN_IN_UNAVAILABLE',
+    'TOO_MANY_REQUESTS',
+    'DATABASE_UNAVAILABLE',
+    'NAME_SERVICE_UNAVAILABLE',
+  ],
+  answers: {
+    204: { description: 'Signed in.', headers: { 'Set-Cookie': 'The sign-in cookie.' } },
+  },
+} as const
+
 const answerBody = z
   .strictObject({
     query: z
@@ -104,18 +120,7 @@ export function openIdRoutes(api: Api, parts: OpenIdParts): void {
       path: '/sign-in/openid',
       summary: 'Sign in with the answer of the identity provider',
       body: answerBody,
-      errors: [
-        'SIGN_IN_FAILED',
-        'ACCOUNT_REFUSED',
-        'SIGN_IN_OTHERWISE',
-        'SIGN_IN_UNAVAILABLE',
-        'TOO_MANY_REQUESTS',
-        'DATABASE_UNAVAILABLE',
-        'NAME_SERVICE_UNAVAILABLE',
-      ],
-      answers: {
-        204: { description: 'Signed in.', headers: { 'Set-Cookie': 'The sign-in cookie.' } },
-      },
+      ...FINISHING,
     },
     async ({ body, ctx }) => {
       const browser = browserOf(ctx)

@@ -10,7 +10,7 @@ import { AtelierError } from '../../errors.ts'
 import type { Api } from '../api.ts'
 import { unreadableBody } from '../middleware.ts'
 import type { FailureLimit } from '../rate-limit.ts'
-import { addressOf, BEGINNING, countingFailure } from './sign-in-openid.ts'
+import { addressOf, BEGINNING, countingFailure, FINISHING } from './sign-in-openid.ts'
 import { arrivalOf, type SignInParts } from './sign-in-ways.ts'
 
 export interface SamlParts extends SignInParts {
@@ -47,20 +47,8 @@ const finish = {
   summary: 'Sign in with the response of the SAML identity provider',
   upload:
     'JSON with the two fields that the provider has posted to /sign-in: state is RelayState, and response is SAMLResponse, of up to 512 KiB.',
-  errors: [
-    'BAD_REQUEST',
-    'REQUEST_TOO_LARGE',
-    'SIGN_IN_FAILED',
-    'ACCOUNT_REFUSED',
-    'SIGN_IN_OTHERWISE',
-    'SIGN_IN_UNAVAILABLE',
-    'TOO_MANY_REQUESTS',
-    'DATABASE_UNAVAILABLE',
-    'NAME_SERVICE_UNAVAILABLE',
-  ],
-  answers: {
-    204: { description: 'Signed in.', headers: { 'Set-Cookie': 'The sign-in cookie.' } },
-  },
+  ...FINISHING,
+  errors: ['BAD_REQUEST', 'REQUEST_TOO_LARGE', ...FINISHING.errors],
 } as const
 
 // A response with hundreds of groups is larger than the bodies of other operations may be.

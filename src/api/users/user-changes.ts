@@ -4,6 +4,7 @@ import { z } from 'zod'
 import type { Administrator } from '../../auth/users/user-administration.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Jobs } from '../../jobs/jobs.ts'
+import { textList } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 import { requireReach } from '../others.ts'
 import { stopJobFor, stopSessionFor } from '../stops.ts'
@@ -114,11 +115,9 @@ const releaseUser = {
       description: 'The name is free.',
       body: z.object({
         dataTo: z.string().describe('The user who has the data now.'),
-        warnings: z
-          .array(z.string())
-          .describe(
-            'One for each home directory or volume that stays for the next person with this name.',
-          ),
+        warnings: textList.describe(
+          'One for each home directory or volume that stays for the next person with this name.',
+        ),
       }),
     },
   },

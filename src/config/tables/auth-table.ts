@@ -1,8 +1,6 @@
 import { z } from 'zod'
-import { KEY_FACTS, nameList, optionalPath } from '../key-facts.ts'
+import { KEY_FACTS, nameList, optionalPath, secondsWithin, YEAR_SECONDS } from '../key-facts.ts'
 import { A_NETWORK, networks } from '../networks.ts'
-
-const YEAR_SECONDS = 365 * 86_400
 
 export const SIGN_IN_METHODS = ['link', 'pam', 'proxied', 'openid', 'saml'] as const
 
@@ -52,13 +50,7 @@ const endpoint = (description: string, path: string) =>
       reloadable: true,
     })
 
-const lasting = (standard: number, least: number, description: string) =>
-  z
-    .int()
-    .positive()
-    .max(YEAR_SECONDS)
-    .default(standard)
-    .register(KEY_FACTS, { description, unit: 'seconds', least, reloadable: true })
+const lasting = secondsWithin(z.int().positive().max(YEAR_SECONDS))
 
 const group = (description: string, otherwise: string) =>
   z

@@ -1,10 +1,9 @@
 import { z } from 'zod'
 import { IDE_NAME } from '../ide-names.ts'
-import { CLUSTER_NAME, KEY_FACTS, nameList } from '../key-facts.ts'
+import { CLUSTER_NAME, KEY_FACTS, nameList, YEAR_SECONDS } from '../key-facts.ts'
 
 /** `*`, `@GROUP` or a user. Groups of an identity provider may also contain spaces, colons and slashes. */
 export const LIMITS_NAME = /^(\*|@[^\0\r\n]{1,255}|[^-@*\0:/\s][^\0:/\s]{0,255})$/
-const YEAR_SECONDS = 365 * 86_400
 const NO_LIMIT = "the value of the user's other tables, else no limit"
 
 const ideList = z.array(z.string().regex(IDE_NAME))

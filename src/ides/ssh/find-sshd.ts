@@ -14,15 +14,12 @@ export interface Sshd {
 }
 
 /** Finds the system's sshd, or else one in the folders of `path`. */
-export function findSshd(
-  path = '',
-  exists: (file: string) => boolean = existsSync,
-): Sshd | undefined {
+export function findSshd(path = ''): Sshd | undefined {
   const folders = [...SYSTEM_FOLDERS, ...path.split(':').filter((each) => isAbsolute(each))]
-  const sshd = folders.map((folder) => join(folder, 'sshd')).find((file) => exists(file))
+  const sshd = folders.map((folder) => join(folder, 'sshd')).find((file) => existsSync(file))
   if (sshd === undefined) return undefined
   const servers = SFTP_FOLDERS.map((folder) => join(dirname(sshd), '..', folder, 'sftp-server'))
-  return { sshd, sftpServer: servers.find((file) => exists(file)) }
+  return { sshd, sftpServer: servers.find((file) => existsSync(file)) }
 }
 
 /** sshd gives each terminal to the group tty, which a user can only do if the terminal already has that group. */

@@ -138,7 +138,7 @@ export interface RouteParts {
  * users' jobs is always explicit.
  */
 export function userOf(ctx: Context): User {
-  const user = decoded(ctx.get(USER_HEADER))
+  const user = tryOr(() => decodeURIComponent(ctx.get(USER_HEADER)), '')
   if (user !== '') return user
   throw new AtelierError('BAD_REQUEST', `The header ${USER_HEADER} must name the user.`)
 }
@@ -152,8 +152,4 @@ export function sendLines(ctx: Context, values: LiveStream<unknown>, log: Log): 
   pipeline(values, toLines, ctx.res).catch((error: unknown) => {
     log.debug({ err: error, path: ctx.path }, 'A stream of the Launcher ended with an error')
   })
-}
-
-function decoded(text: string): string {
-  return tryOr(() => decodeURIComponent(text), '')
 }

@@ -1,9 +1,9 @@
 import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
+import type { NodeJson } from '../../api/nodes/node-json.ts'
 import { NOTABLE_CLOCK_DIFFERENCE_MS } from '../../nodes/cluster-node.ts'
 import { formatMoment } from '../format/format-moment.ts'
 import { formatBytesOf } from '../format/format-usage.ts'
 import { counted } from '../list/bulk.ts'
-import type { NodeView } from '../nodes/node-view.ts'
 import { isHere } from '../nodes/node-words.ts'
 
 /** From this share of a server's memory, the next session may cause the kernel to kill programs. */
@@ -66,7 +66,7 @@ export function clusterProblems(
   ]
 }
 
-function absence({ name, state, sessions, seenAt }: NodeView, now: number): ClusterProblem {
+function absence({ name, state, sessions, seenAt }: NodeJson, now: number): ClusterProblem {
   const what =
     state === 'offline'
       ? 'was shut down.'
@@ -89,7 +89,7 @@ function launcherProblems(launcher: LauncherState, node: string): readonly Clust
     }))
 }
 
-function nodeProblems(node: NodeView, now: number): readonly ClusterProblem[] {
+function nodeProblems(node: NodeJson, now: number): readonly ClusterProblem[] {
   const { name, unreachable, listening, clockAheadMs, leaseUntil } = node
   const clockOff = Math.abs(clockAheadMs ?? 0)
   const ofDatabase =

@@ -3,6 +3,7 @@ import { useDocumentVisibility } from '@mantine/hooks'
 import { IconInfoCircle } from '@tabler/icons-react'
 import { useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useEffect, useState } from 'react'
+import type { NodeJson } from '../../api/nodes/node-json.ts'
 import { AdminHead } from '../admin/admin-head.tsx'
 import { NotForYou } from '../admin/administrators-only.tsx'
 import { useMe } from '../api/queries.ts'
@@ -14,7 +15,6 @@ import { useAnnouncedChanges } from '../live/use-announced-changes.ts'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { Announcement, useFocusRescue, usePageHeading } from '../shell/page.tsx'
 import { NodeTable } from './node-table.tsx'
-import type { NodeView } from './node-view.ts'
 import { changedNodes, clusterSummary, versionsOf } from './node-words.ts'
 import { useNodes } from './use-nodes.ts'
 
@@ -50,7 +50,7 @@ function LiveCluster(): ReactNode {
   )
 }
 
-function Nodes({ nodes }: { nodes: readonly NodeView[] }): ReactNode {
+function Nodes({ nodes }: { nodes: readonly NodeJson[] }): ReactNode {
   return (
     <>
       <Text c="dimmed" mb="lg">
@@ -68,7 +68,7 @@ function Nodes({ nodes }: { nodes: readonly NodeView[] }): ReactNode {
   )
 }
 
-function Versions({ nodes }: { nodes: readonly NodeView[] }): ReactNode {
+function Versions({ nodes }: { nodes: readonly NodeJson[] }): ReactNode {
   const versions = versionsOf(nodes)
   if (versions.length < 2) return null
   return (
@@ -105,7 +105,7 @@ function useNodeEvents(): Error | null {
       events: {
         nodes: (data) => {
           setProblem(null)
-          queries.setQueryData(KEYS.nodes, (data as Items<NodeView>).items)
+          queries.setQueryData(KEYS.nodes, (data as Items<NodeJson>).items)
         },
         problem: (data) => {
           const { error } = data as { error: { message: string } }

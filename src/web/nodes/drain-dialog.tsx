@@ -1,9 +1,9 @@
 import { Text, TextInput } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
+import type { NodeJson } from '../../api/nodes/node-json.ts'
 import { formatTime } from '../../system/format-time.ts'
 import { sessionCount } from '../home/bulk-words.ts'
 import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
-import type { NodeView } from './node-view.ts'
 import { useDrainNode } from './use-nodes.ts'
 
 const WITH_DEADLINE =
@@ -17,7 +17,7 @@ export function DrainDialog({
   onClose,
   onGone,
 }: DialogProps & {
-  node: NodeView
+  node: NodeJson
   /** True if no other node accepts new sessions. */
   isLast: boolean
   onGone: () => void

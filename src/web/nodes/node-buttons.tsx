@@ -2,6 +2,7 @@ import { Group, Text } from '@mantine/core'
 import { useDisclosure } from '@mantine/hooks'
 import { IconPlayerPlay, IconPlugConnectedX, IconTrash } from '@tabler/icons-react'
 import type { ReactNode } from 'react'
+import type { NodeJson } from '../../api/nodes/node-json.ts'
 import { sessionCount } from '../home/bulk-words.ts'
 import { useKeptFocus } from '../list/use-kept-focus.ts'
 import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
@@ -9,7 +10,6 @@ import { showProblem } from '../shell/show-problem.ts'
 import { SmallButton } from '../shell/buttons.tsx'
 import styles from './nodes.module.css'
 import { DrainDialog } from './drain-dialog.tsx'
-import type { NodeView } from './node-view.ts'
 import { isHere, nodeActions } from './node-words.ts'
 import { useDrainNode, useRemoveNode } from './use-nodes.ts'
 
@@ -17,7 +17,7 @@ export function NodeButtons({
   node,
   isLast,
 }: {
-  node: NodeView
+  node: NodeJson
   /** True if no other node accepts new sessions. */
   isLast: boolean
 }): ReactNode {
@@ -94,7 +94,7 @@ function RemoveDialog({
   opened,
   onClose,
   onGone,
-}: DialogProps & { node: NodeView; onGone: () => void }): ReactNode {
+}: DialogProps & { node: NodeJson; onGone: () => void }): ReactNode {
   const remove = useRemoveNode()
   const { name, sessions } = node
   return (

@@ -10,6 +10,7 @@ import {
   IconLogout,
 } from '@tabler/icons-react'
 import { type ReactNode, useId, useState } from 'react'
+import type { NodeJson } from '../../api/nodes/node-json.ts'
 import type { NodeState } from '../../nodes/cluster-node.ts'
 import { formatMs } from '../format/format-time.ts'
 import { sessionCount } from '../home/bulk-words.ts'
@@ -19,11 +20,11 @@ import { Cell, Unknown } from '../shell/card-cell.tsx'
 import card from '../shell/card-table.module.css'
 import { Sign, type SignLook } from '../shell/sign.tsx'
 import { FinePrint, RowName } from '../shell/texts.ts'
+import { UsageBar } from '../shell/usage-bar.tsx'
 import styles from './nodes.module.css'
 import { NodeButtons } from './node-buttons.tsx'
 import { NodeSessions } from './node-sessions.tsx'
-import type { NodeView } from './node-view.ts'
-import { isHere, loadBar, NODE_WORDS, nodeNotices } from './node-words.ts'
+import { isHere, NODE_WORDS, nodeNotices } from './node-words.ts'
 
 const LOOKS: Readonly<Record<NodeState, SignLook>> = {
   alive: { icon: IconCircleCheck, tone: 'good' },
@@ -41,7 +42,7 @@ export function NodeRow({
   columns,
   now,
 }: {
-  node: NodeView
+  node: NodeJson
   /** True if no other node accepts new sessions. */
   isLast: boolean
   columns: number
@@ -88,7 +89,15 @@ export function NodeRow({
           </span>
         </Cell>
         <Cell label="Load" className={styles['cell']}>
-          {here && load !== null ? <LoadBar load={load} /> : <Unknown />}
+          {here && load !== null ? (
+            <span title="Load average per processor, last minute">
+              <UsageBar used={load} limit={1}>
+                {load.toFixed(2)}
+              </UsageBar>
+            </span>
+          ) : (
+            <Unknown />
+          )}
         </Cell>
         <Cell label="Gossip" className={styles['cell']}>
           {here && roundTripMs !== null ? formatMs(roundTripMs) : <Unknown />}
@@ -115,7 +124,7 @@ export function NodeRow({
   )
 }
 
-function State({ node, now }: { node: NodeView; now: number }): ReactNode {
+function State({ node, now }: { node: NodeJson; now: number }): ReactNode {
   return (
     <>
       <span className={styles['signs']}>
@@ -135,7 +144,7 @@ function State({ node, now }: { node: NodeView; now: number }): ReactNode {
   )
 }
 
-function DatabaseLink({ node: { databaseMs, listening } }: { node: NodeView }): ReactNode {
+function DatabaseLink({ node: { databaseMs, listening } }: { node: NodeJson }): ReactNode {
   return (
     <>
       {databaseMs === null ? <Unknown /> : formatMs(databaseMs)}
@@ -152,19 +161,6 @@ function DatabaseLink({ node: { databaseMs, listening } }: { node: NodeView }): 
         </span>
       )}
     </>
-  )
-}
-
-/** The load of a node per processor, as a bar and a number. */
-function LoadBar({ load }: { load: number }): ReactNode {
-  const { share, isFull } = loadBar(load)
-  return (
-    <span className={styles['load']} title="Load average per processor, last minute">
-      <span className={styles['bar']} aria-hidden>
-        <span data-full={isFull} style={{ width: `${share * 100}%` }} />
-      </span>
-      {load.toFixed(2)}
-    </span>
   )
 }
 

@@ -1,5 +1,6 @@
 import { Skeleton, Text } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
+import type { NodeSessionJson } from '../../api/nodes/node-json.ts'
 import { isFinal } from '../../sessions/session.ts'
 import { StopWorkDialog } from '../admin/stop-work-dialog.tsx'
 import { KEYS } from '../api/session-cache.ts'
@@ -14,7 +15,6 @@ import card from '../shell/card-table.module.css'
 import { LoadProblem } from '../shell/load-problem.tsx'
 import { Hint } from '../shell/texts.ts'
 import styles from './nodes.module.css'
-import type { NodeSessionView } from './node-view.ts'
 import { useNodeSessions } from './use-nodes.ts'
 import { CardTable } from '../shell/card-table.tsx'
 
@@ -40,7 +40,7 @@ function SessionsTable({
   now,
 }: {
   name: string
-  sessions: readonly NodeSessionView[]
+  sessions: readonly NodeSessionJson[]
   now: number
 }): ReactNode {
   return (
@@ -62,7 +62,7 @@ function SessionRow({
   now,
 }: {
   node: string
-  session: NodeSessionView
+  session: NodeSessionJson
   now: number
 }): ReactNode {
   const [asking, setAsking] = useState(false)

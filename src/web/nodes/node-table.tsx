@@ -1,8 +1,8 @@
 import type { ReactNode } from 'react'
+import type { NodeJson } from '../../api/nodes/node-json.ts'
 import { useNow } from '../live/use-now.ts'
 import styles from './nodes.module.css'
 import { NodeRow } from './node-row.tsx'
-import type { NodeView } from './node-view.ts'
 import { takesSessions } from './node-words.ts'
 import { CardTable, Head } from '../shell/card-table.tsx'
 
@@ -19,7 +19,7 @@ const COLUMNS: readonly { readonly title: string; readonly meaning?: string }[] 
 ]
 
 /** The nodes of the cluster; cards on a narrow screen. */
-export function NodeTable({ nodes }: { nodes: readonly NodeView[] }): ReactNode {
+export function NodeTable({ nodes }: { nodes: readonly NodeJson[] }): ReactNode {
   const now = useNow(5000)
   return (
     <CardTable

@@ -1,8 +1,8 @@
+import type { NodeJson } from '../../api/nodes/node-json.ts'
 import type { NodeState } from '../../nodes/cluster-node.ts'
 import { formatMoment } from '../format/format-moment.ts'
 import { sessionCount } from '../home/bulk-words.ts'
 import { counted } from '../list/bulk.ts'
-import type { NodeView } from './node-view.ts'
 
 export const NODE_WORDS: Readonly<Record<NodeState, string>> = {
   alive: 'Alive',
@@ -14,21 +14,21 @@ export const NODE_WORDS: Readonly<Record<NodeState, string>> = {
 }
 
 /** True if a node responds or may respond; only then are its numbers meaningful. */
-export function isHere({ state }: Pick<NodeView, 'state'>): boolean {
+export function isHere({ state }: Pick<NodeJson, 'state'>): boolean {
   return state === 'alive' || state === 'suspect' || state === 'leaving'
 }
 
 /** True if new sessions may be placed on the node. */
-export function takesSessions({ state, draining }: Pick<NodeView, 'state' | 'draining'>): boolean {
+export function takesSessions({ state, draining }: Pick<NodeJson, 'state' | 'draining'>): boolean {
   return state === 'alive' && !draining
 }
 
 type Noticed = Pick<
-  NodeView,
+  NodeJson,
   'state' | 'draining' | 'sessions' | 'jobs' | 'seenAt' | 'leaseUntil' | 'lostAt' | 'leftAt'
 > &
   // Nodes of release e6071a9 do not send it.
-  Partial<Pick<NodeView, 'unreachable' | 'deadline'>>
+  Partial<Pick<NodeJson, 'unreachable' | 'deadline'>>
 
 /** Explains the state of a node in sentences; none if all is well. `now` is the server's time in ms. */
 export function nodeNotices(node: Noticed, now: number): readonly string[] {
@@ -89,7 +89,7 @@ function drainNotices(node: Noticed, now: number): readonly string[] {
 }
 
 export function nodeActions(
-  node: Pick<NodeView, 'state' | 'draining'>,
+  node: Pick<NodeJson, 'state' | 'draining'>,
 ): readonly ('drain' | 'undrain' | 'remove')[] {
   const { state, draining } = node
   const isGone = state === 'failed' || state === 'lost' || state === 'offline'
@@ -101,7 +101,7 @@ export function nodeActions(
 
 /** Summarizes the cluster: the number of nodes, of those that accept new sessions, and of sessions. */
 export function clusterSummary(
-  nodes: readonly Pick<NodeView, 'state' | 'draining' | 'sessions'>[],
+  nodes: readonly Pick<NodeJson, 'state' | 'draining' | 'sessions'>[],
 ): string {
   const taking = nodes.filter(takesSessions).length
   const held = nodes.reduce((sum, { sessions }) => sum + sessions, 0)
@@ -117,7 +117,7 @@ export function clusterSummary(
 
 /** Returns the running versions with the names of their nodes; there are several during an upgrade. */
 export function versionsOf(
-  nodes: readonly Pick<NodeView, 'name' | 'state' | 'version'>[],
+  nodes: readonly Pick<NodeJson, 'name' | 'state' | 'version'>[],
 ): readonly { readonly version: string; readonly names: readonly string[] }[] {
   const here = nodes.filter(isHere)
   return [...new Set(here.map(({ version }) => version))]
@@ -131,7 +131,7 @@ export function versionsOf(
 const VERSIONS = new Intl.Collator('en', { numeric: true })
 
 /** Describes new, removed and changed nodes for screen readers. */
-export function changedNodes(before: readonly NodeView[], now: readonly NodeView[]): string {
+export function changedNodes(before: readonly NodeJson[], now: readonly NodeJson[]): string {
   const states = new Map(before.map(({ name, state }) => [name, state]))
   const names = new Set(now.map(({ name }) => name))
   return [
@@ -140,9 +140,4 @@ export function changedNodes(before: readonly NodeView[], now: readonly NodeView
       .map(({ name, state }) => `${name} is now ${NODE_WORDS[state]}.`),
     ...before.filter(({ name }) => !names.has(name)).map(({ name }) => `${name} was removed.`),
   ].join(' ')
-}
-
-/** Converts a load per processor to the filled share of its bar, 0 to 1, and says if the processors are overloaded. */
-export function loadBar(load: number): { readonly share: number; readonly isFull: boolean } {
-  return { share: Math.min(Math.max(load, 0), 1), isFull: load >= 1 }
 }

@@ -4,10 +4,10 @@ import {
   type UseMutationResult,
   type UseQueryResult,
 } from '@tanstack/react-query'
+import type { NodeJson, NodeSessionJson } from '../../api/nodes/node-json.ts'
 import type { DeadlineChange } from '../../nodes/cluster-node.ts'
 import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
-import type { NodeSessionView, NodeView } from './node-view.ts'
 import { useChange, useItems } from '../api/use-read.ts'
 
 // Events report changes; this poll is for lost events.
@@ -15,14 +15,14 @@ const SLOW_MS = 30_000
 const RETRY_MS = 5000
 const SESSIONS_MS = 5000
 
-export function useNodes(): UseQueryResult<readonly NodeView[]> {
+export function useNodes(): UseQueryResult<readonly NodeJson[]> {
   return useItems(KEYS.nodes, '/nodes', {
     refetchInterval: ({ state }) => (state.status === 'error' ? RETRY_MS : SLOW_MS),
   })
 }
 
 /** Reads the sessions of a node, of all users, again and again while they are shown. */
-export function useNodeSessions(name: string): UseQueryResult<readonly NodeSessionView[]> {
+export function useNodeSessions(name: string): UseQueryResult<readonly NodeSessionJson[]> {
   const path = `/nodes/${encodeURIComponent(name)}/sessions`
   return useItems(KEYS.nodeSessions(name), path, { refetchInterval: SESSIONS_MS })
 }
@@ -30,20 +30,20 @@ export function useNodeSessions(name: string): UseQueryResult<readonly NodeSessi
 export function useDrainNode(
   verb: 'drain' | 'undrain',
   body?: DeadlineChange,
-): UseMutationResult<NodeView, Error, NodeView> {
+): UseMutationResult<NodeJson, Error, NodeJson> {
   const { api } = useServices()
   const queries = useQueryClient()
   return useMutation({
-    mutationFn: ({ name }: NodeView) =>
-      api.request<NodeView>('POST', `/nodes/${encodeURIComponent(name)}/${verb}`, body && { body }),
+    mutationFn: ({ name }: NodeJson) =>
+      api.request<NodeJson>('POST', `/nodes/${encodeURIComponent(name)}/${verb}`, body && { body }),
     onSuccess: (node) =>
-      queries.setQueryData<readonly NodeView[]>(KEYS.nodes, (known) =>
+      queries.setQueryData<readonly NodeJson[]>(KEYS.nodes, (known) =>
         known?.map((each) => (each.name === node.name ? node : each)),
       ),
   })
 }
 
-export function useRemoveNode(): UseMutationResult<null, Error, NodeView> {
+export function useRemoveNode(): UseMutationResult<null, Error, NodeJson> {
   return useChange(KEYS.nodes, (api, { name }) =>
     api.request<null>('DELETE', `/nodes/${encodeURIComponent(name)}`),
   )

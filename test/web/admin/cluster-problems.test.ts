@@ -1,9 +1,9 @@
 import t from 'tap'
+import type { NodeJson } from '../../../src/api/nodes/node-json.ts'
 import { clusterProblems, type LauncherState } from '../../../src/web/admin/cluster-problems.ts'
-import type { NodeView } from '../../../src/web/nodes/node-view.ts'
 import { clusterNode } from '../../browser/node-scenes.ts'
 
-function problems(nodes: readonly NodeView[], launcher: LauncherState = [], usedMemoryBytes = 89) {
+function problems(nodes: readonly NodeJson[], launcher: LauncherState = [], usedMemoryBytes = 89) {
   const capacity = [
     { node: 'n1', processors: 1, memoryBytes: 100, usedCpuPercent: 0, usedMemoryBytes },
   ]

@@ -3,7 +3,6 @@ import { NODE_STATES } from '../../../src/nodes/cluster-node.ts'
 import {
   changedNodes,
   clusterSummary,
-  loadBar,
   nodeActions,
   nodeNotices,
   versionsOf,
@@ -97,12 +96,5 @@ t.test('announces changed nodes to screen readers', (t) => {
   t.equal(changedNodes(before, after), 'b is now Failed. c was removed.')
   t.equal(changedNodes(after, [...after, clusterNode('d')]), 'd is now Alive.')
   t.equal(changedNodes(before, before), '')
-  t.end()
-})
-
-t.test('limits the load bar to 100 %', (t) => {
-  t.strictSame(loadBar(0.4), { share: 0.4, isFull: false })
-  t.strictSame(loadBar(1), { share: 1, isFull: true })
-  t.strictSame(loadBar(7), { share: 1, isFull: true })
   t.end()
 })

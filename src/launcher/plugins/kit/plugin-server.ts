@@ -288,3 +288,7 @@ function readLine(line: string, index: number): [string, string][] {
     `Line ${index + 1} does not have the form name=value.`,
   )
 }
+
+export function invalidConfig(message: string): PluginConfigError {
+  return new PluginConfigError(RELOAD_ERROR.validate, message)
+}

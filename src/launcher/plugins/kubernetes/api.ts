@@ -7,8 +7,7 @@ import { Agent, type Dispatcher, ProxyAgent, request } from 'undici'
 import type { z } from 'zod'
 import { errorMessage } from '../../../errors.ts'
 import { tryJson } from '../../../system/fallbacks.ts'
-import { RELOAD_ERROR } from '../../service/protocol.ts'
-import { PluginConfigError } from '../kit/plugin-server.ts'
+import { invalidConfig } from '../kit/plugin-server.ts'
 import { apiStatus } from './objects.ts'
 
 /** Kubernetes refuses a request. `message` is its own explanation. */
@@ -66,7 +65,7 @@ export class KubernetesApi {
   }) {
     const cluster = config.getCurrentCluster()
     if (cluster === null) {
-      throw invalid('The kubeconfig file has no current context with a cluster.')
+      throw invalidConfig('The kubeconfig file has no current context with a cluster.')
     }
     this.#config = config
     this.#answerWithin = answerWithin
@@ -267,10 +266,6 @@ function noAnswer(cause: unknown): NoAnswer {
   return new NoAnswer(errorMessage(cause), { cause })
 }
 
-function invalid(message: string): PluginConfigError {
-  return new PluginConfigError(RELOAD_ERROR.validate, message)
-}
-
 /** The address of the API in the environment of each pod. */
 const OWN_CLUSTER = 'KUBERNETES_SERVICE_HOST'
 
@@ -288,13 +283,15 @@ export function readKubeConfig(
       config.loadFromCluster()
       return config
     }
-    throw invalid('kubeconfig is missing. Only a Launcher that runs in Kubernetes needs none.')
+    throw invalidConfig(
+      'kubeconfig is missing. Only a Launcher that runs in Kubernetes needs none.',
+    )
   }
-  if (!existsSync(file)) throw invalid(`The kubeconfig file ${file} does not exist.`)
+  if (!existsSync(file)) throw invalidConfig(`The kubeconfig file ${file} does not exist.`)
   try {
     config.loadFromFile(file)
     return config
   } catch (error) {
-    throw invalid(`The kubeconfig file ${file} is invalid: ${errorMessage(error)}`)
+    throw invalidConfig(`The kubeconfig file ${file} is invalid: ${errorMessage(error)}`)
   }
 }

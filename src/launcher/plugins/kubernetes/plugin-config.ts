@@ -3,7 +3,7 @@ import { parse } from 'smol-toml'
 import { z } from 'zod'
 import { errorMessage, systemCode } from '../../../errors.ts'
 import { RELOAD_ERROR } from '../../service/protocol.ts'
-import { PluginConfigError } from '../kit/plugin-server.ts'
+import { invalidConfig, PluginConfigError } from '../kit/plugin-server.ts'
 import { helperSize } from './helper-size.ts'
 import { patchMistake } from './pod-patch.ts'
 
@@ -229,7 +229,7 @@ export function parseKubernetesConfig(text: string): KubernetesConfig {
   const mistakes = parsed.error.issues.map(({ path, message }) =>
     path.length === 0 ? message : `${path.map(String).join('.')}: ${message}`,
   )
-  throw new PluginConfigError(RELOAD_ERROR.validate, mistakes.join('\n'))
+  throw invalidConfig(mistakes.join('\n'))
 }
 
 /**

@@ -1,8 +1,8 @@
 // Access to the files of cgroups. None of these functions throws, because cgroups and processes can vanish at any time.
-import { accessSync, constants, readdirSync, rmdirSync, writeFileSync } from 'node:fs'
+import { readdirSync, rmdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { succeeds, tryOr } from '../../../system/fallbacks.ts'
-import { readText } from '../../../system/read-text.ts'
+import { readText } from '../../../system/file-access.ts'
 
 /** Returns the text of a file, or `otherwise` if it cannot be read. */
 export function readOr(file: string, otherwise: string): string {
@@ -13,11 +13,6 @@ export function readOr(file: string, otherwise: string): string {
 export function tryWrite(file: string, text: string): boolean {
   // Does not create the file, because in a test's folder that would hide a missing kernel feature.
   return succeeds(() => writeFileSync(file, text, { flag: 'r+' }))
-}
-
-/** Returns whether this process may create cgroups in a folder. */
-export function isWritable(folder: string): boolean {
-  return succeeds(() => accessSync(folder, constants.W_OK))
 }
 
 export function cgroupsIn(parent: string): string[] {

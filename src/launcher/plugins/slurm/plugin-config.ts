@@ -1,8 +1,7 @@
 import { isAbsolute } from 'node:path'
-import { RELOAD_ERROR } from '../../service/protocol.ts'
 import {
+  invalidConfig,
   type PluginConfig,
-  PluginConfigError,
   readPluginConfig,
   readSettings,
 } from '../kit/plugin-server.ts'
@@ -46,21 +45,17 @@ export function readSlurmConfig(file: string | undefined): SlurmConfig {
 
 function absolute(name: string, value: string | undefined): string | undefined {
   if (value === undefined || isAbsolute(value)) return value
-  throw invalid(`${name} must be an absolute path, not “${value}”.`)
+  throw invalidConfig(`${name} must be an absolute path, not “${value}”.`)
 }
 
 function addressPattern(value: string | undefined): string | undefined {
   if (value === undefined || /^[\w.-]*%n[\w.-]*$/.test(value)) return value
-  throw invalid(
+  throw invalidConfig(
     `node-address must be a host name with %n for the node's name, such as %n-eth.example.com, not “${value}”.`,
   )
 }
 
 function memoryOption(value = 'mem'): string {
   if (value === 'mem' || value === 'mem-per-cpu') return value
-  throw invalid(`memory-option must be mem or mem-per-cpu, not “${value}”.`)
-}
-
-function invalid(message: string): PluginConfigError {
-  return new PluginConfigError(RELOAD_ERROR.validate, message)
+  throw invalidConfig(`memory-option must be mem or mem-per-cpu, not “${value}”.`)
 }

@@ -1,6 +1,6 @@
-import { accessSync, constants, existsSync, statSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { succeeds } from '../../../system/fallbacks.ts'
+import { isWritable } from '../../../system/file-access.ts'
 import { failed, ok, type Check } from '../check.ts'
 
 /** Checks that the node can write there, and that other accounts can reach the folders of their sessions. */
@@ -11,7 +11,7 @@ export const dataDirectory: Check = {
   async run({ config, account }) {
     const { directory } = config.data
     const there = existing(directory)
-    if (!mayWrite(there)) {
+    if (!isWritable(there)) {
       return failed(
         `${account.name} cannot write to ${there}, where Atelier keeps its data.`,
         `Set data.directory to one of your own folders, or run as root: chown ${account.name} ${there}`,
@@ -42,8 +42,4 @@ function parentsOf(path: string): readonly string[] {
 
 function isOpen(path: string): boolean {
   return (statSync(path).mode & 0o001) !== 0
-}
-
-function mayWrite(path: string): boolean {
-  return succeeds(() => accessSync(path, constants.W_OK))
 }

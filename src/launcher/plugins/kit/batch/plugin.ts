@@ -1,13 +1,13 @@
 import { lookup } from 'node:dns/promises'
 import { env, geteuid } from 'node:process'
 import type { SubmittedJob } from '../../../service/plugin-requests.ts'
-import { RELOAD_ERROR, RESPONSE } from '../../../service/protocol.ts'
+import { RESPONSE } from '../../../service/protocol.ts'
 import { type Answer } from '../answers.ts'
 import type { BatchSystem, PluginContext } from '../batch-system.ts'
 import { JobAccounts } from '../job-accounts.ts'
 import {
   type ClusterPluginOptions,
-  PluginConfigError,
+  invalidConfig,
   readPluginConfig,
   readSettings,
   servePlugin,
@@ -78,7 +78,7 @@ export function pollInterval(settings: ReadonlyMap<string, string>): number {
   const value = settings.get('poll-interval-seconds') || POLL_SECONDS
   if (Number(value) >= LEAST_POLL_SECONDS && Number(value) <= 3600) return Number(value) * 1000
   const message = `poll-interval-seconds must be a number from ${LEAST_POLL_SECONDS} to 3600, not “${value}”.`
-  throw new PluginConfigError(RELOAD_ERROR.validate, message)
+  throw invalidConfig(message)
 }
 
 async function resolved(host: string): Promise<string[]> {

@@ -1,7 +1,0 @@
-import { readFileSync } from 'node:fs'
-import { tryOr } from './fallbacks.ts'
-
-/** Returns the text of a file, or undefined if the file cannot be read. */
-export function readText(file: string): string | undefined {
-  return tryOr(() => readFileSync(file, 'utf8'), undefined)
-}
