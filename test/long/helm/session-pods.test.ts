@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { settingsFor } from '../../../src/launcher/plugins/kubernetes/plugin-config.ts'
 import { userLimits } from '../../../src/sessions/limits.ts'
@@ -5,6 +6,10 @@ import { strictly } from '../../fixtures/strictly.ts'
 import { launcherObjects } from '../../fixtures/kubernetes/launcher-objects.ts'
 import { manifests } from './fixtures/chart.ts'
 import { configOf, named, pluginConfigOf, podOf } from './fixtures/objects.ts'
+
+const { version } = JSON.parse(
+  readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'),
+) as { version: string }
 
 t.test('the settings for the pods of sessions', (t) => {
   const all = manifests({
@@ -65,7 +70,7 @@ t.test('the settings for the pods of sessions', (t) => {
     const pod = podOf(named(all, 'DaemonSet', 'atelier-image-puller'))
     t.strictSame(
       pod.containers.map(({ image }) => image),
-      ['atelier-sessions:0.2.0', 'course:1', 'atelier:0.2.0', 'extra:1'],
+      [`atelier-sessions:${version}`, 'course:1', `atelier:${version}`, 'extra:1'],
     )
     const imagePullSecrets = ['site', 'more', 'lab'].map((name) => ({ name }))
     t.match(pod, strictly({ nodeSelector: { pool: 'users' }, imagePullSecrets }))
