@@ -1,10 +1,9 @@
-import { timingSafeEqual } from 'node:crypto'
+import { createHash, timingSafeEqual } from 'node:crypto'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
 import type { Config } from '../config.ts'
 import { addressesIn } from '../config/networks.ts'
 import type { Client, SealedHops } from '../nodes/peers/sealed-hops.ts'
-import { bearerTokenHash } from './bearer.ts'
 
 const SAFE_METHODS = new Set(['GET', 'HEAD', 'OPTIONS'])
 const SECRET_HEADER = 'x-atelier-proxy-secret'
@@ -146,10 +145,11 @@ export function proxiedUser(
 
 function hasSecret(rawHeaders: readonly string[], secret: string): boolean {
   const secrets = valuesOf(rawHeaders, SECRET_HEADER)
-  return (
-    secrets.length === 1 &&
-    timingSafeEqual(bearerTokenHash(secrets[0] ?? ''), bearerTokenHash(secret))
-  )
+  return secrets.length === 1 && timingSafeEqual(digest(secrets[0] ?? ''), digest(secret))
+}
+
+function digest(text: string): Buffer {
+  return createHash('sha256').update(text).digest()
 }
 
 function valuesOf(rawHeaders: readonly string[], name: string): readonly string[] {

@@ -1,5 +1,4 @@
 import { Text, Title } from '@mantine/core'
-import styles from './card-table.module.css'
 
 /** An explanation or status beside the main content. */
 export const Hint = Text.withProps({ size: 'sm', c: 'dimmed' })
@@ -13,4 +12,10 @@ export const RowName = Text.withProps({ span: true, fw: 600 })
 export const SectionTitle = Title.withProps({ order: 2, size: 'h4' })
 
 /** The text in place of a table without rows. */
-export const EmptyNote = Text.withProps({ c: 'dimmed', className: styles['empty'] ?? '' })
+export const EmptyNote = Text.withProps({
+  c: 'dimmed',
+  px: 'md',
+  py: 'lg',
+  bd: '1px dashed var(--atelier-line)',
+  bdrs: 'lg',
+})

@@ -1,4 +1,7 @@
 import { ok } from 'node:assert/strict'
+import { fc } from '../../fixtures/properties.ts'
+import t from 'tap'
+import { isComputing, isMeant } from '../../../src/web/home/bulk-action.ts'
 import {
   afterAll,
   afterClick,
@@ -6,9 +9,6 @@ import {
   onlyShown,
   type Selection,
 } from '../../../src/web/list/use-selection.ts'
-import { fc } from '../../fixtures/properties.ts'
-import t from 'tap'
-import { isComputing, isMeant } from '../../../src/web/home/bulk-action.ts'
 import { SESSION_STATES } from '../../../src/sessions/session.ts'
 import { inParallel } from '../../../src/web/list/use-bulk.ts'
 import { sessionView } from '../../browser/scenes.ts'
