@@ -81,19 +81,30 @@ await t.test('the affected users are told, and can move a session', async (t) =>
 
 await t.test('the loop of the manual reboots both servers, and nothing is lost', async (t) => {
   const check = await user.work('cluster')
-  const shortenWarnings = async () => {
+  // node-1 is the only entrance, and a tab that is loading when it stops needs a reload. So its updates last until all tabs are back.
+  const hook = 'APT::Update::Pre-Invoke { "until [ -e /run/tabs-back ]; do sleep 1; done"; };'
+  await on('node-1', 'cat > /etc/apt/apt.conf.d/slow-updates', hook)
+  const setPace = async () => {
     for (const node of ['node-2', 'node-1']) {
       await until(async () => (await deadlineOf(node)) !== undefined)
       if (node === 'node-1') await user.untilBack()
       await drain(node, '--deadline 0.1m')
     }
+    for (const session of Object.values(sessions)) {
+      await until(async () => {
+        const { node, state } = await user.read(session)
+        return node === 'node-2' && state === 'Active'
+      })
+    }
+    await user.untilBack()
+    await on('node-1', 'touch /run/tabs-back')
   }
-  await Promise.all([site.patch(), shortenWarnings()])
+  await Promise.all([site.patch(), setPace()])
   t.strictSame(site.reboots, ['node-2', 'node-1'])
-  const { sessions, stopped } = await check(t)
+  const { sessions: after, stopped } = await check(t)
   t.match(stopped.reason, /^Stopped for maintenance of the server node-\d \(Updates\)/)
   t.ok(
-    sessions.some(({ node }) => node === 'node-2'),
+    after.every(({ node }) => node === 'node-2'),
     'sessions have moved back',
   )
   const ticks = (await runsOfBob()).map(({ tick }) => tick)
