@@ -66,7 +66,10 @@ export class TaskDriver {
     const { wanted = new Set<string>() } = running
     const isAll = subject === undefined || wanted === 'all' || wanted.size >= MOST_SUBJECTS
     running.wanted = isAll ? 'all' : wanted.add(subject)
-    running.active ??= this.#run(running)
+    if (running.active !== undefined) return
+    // Marks the task first, because it may hint itself before `#run` returns.
+    running.active = Promise.resolve()
+    running.active = this.#run(running)
   }
 
   /** Returns the statistics of all tasks. */

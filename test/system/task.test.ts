@@ -90,3 +90,21 @@ t.test('constant hints about subjects do not postpone the complete run', async (
   t.strictSame(runs.slice(0, 2), ['all', ['a']])
   await Promise.all([driver.stop(), finish()])
 })
+
+t.test('a task that hints itself before its first await never runs twice at once', async (t) => {
+  const steps: string[] = []
+  const task = {
+    name: 'own',
+    period: 3_600_000,
+    async activate() {
+      if (steps.push('begins') === 1) driver.hint('own')
+      await Promise.resolve()
+      steps.push('ends')
+    },
+  }
+  const driver = new TaskDriver({ tasks: [task], log: silent })
+  t.teardown(() => driver.stop())
+  driver.start()
+  await until(() => steps.length === 4)
+  t.strictSame(steps, ['begins', 'ends', 'begins', 'ends'])
+})
