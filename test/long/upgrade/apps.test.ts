@@ -3,6 +3,7 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
+import { untilOwnAnswers } from '../../fixtures/releases/own-answers.ts'
 import { programOf } from '../../fixtures/releases/releases.ts'
 import { echoOf, placeEchoApp } from '../../fixtures/sessions/apps.ts'
 import { until } from '../../fixtures/until.ts'
@@ -17,6 +18,7 @@ t.test('a node of release 17db7533 works beside sessions of apps', async (t) => 
   const added = await cluster.add('node-2', { apps: { notes: { command, keep_path: true } } })
   await added.revive()
   const user = atOld.at(added.address)
+  await untilOwnAnswers(user)
   await untilAllSeeAll(user, { ...cluster, nodes: [old, added] })
 
   const sessions = [await user.start('notes'), await user.start('notes')]

@@ -4,6 +4,7 @@ import t from 'tap'
 import { auditEntries } from '../../fixtures/audit.ts'
 import { BUILT_PROGRAM, startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { newToken } from '../../fixtures/identity/user-access.ts'
+import { untilOwnAnswers } from '../../fixtures/releases/own-answers.ts'
 import { programOf } from '../../fixtures/releases/releases.ts'
 
 const released = programOf('17db7533')
@@ -14,6 +15,7 @@ t.test('this version and release 17db7533 keep one audit log, which both verify'
   const user = await cluster.signIn(old)
   await newToken(user.at(old.address), ['read'])
   await next.change(BUILT_PROGRAM)
+  await untilOwnAnswers(user.at(next.address))
   for (const node of [old, next]) await newToken(user.at(node.address), ['read'])
 
   const entries = await auditEntries(user.at(old.address), { action: 'token.created' }, 3)

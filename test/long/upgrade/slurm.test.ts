@@ -3,6 +3,7 @@ import { dataDirectory } from '../../fixtures/atelier.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { BUILT_PROGRAM } from '../../fixtures/cluster.ts'
 import { JobScripts, jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
+import { untilOwnAnswers } from '../../fixtures/releases/own-answers.ts'
 import { programOf } from '../../fixtures/releases/releases.ts'
 import { startKernel } from '../../fixtures/sessions/kernel.ts'
 import { until } from '../../fixtures/until.ts'
@@ -17,6 +18,7 @@ t.test('sessions and jobs that release b05062c4 has started on Slurm keep runnin
   await two.change(BUILT_PROGRAM)
   await untilAllSeeAll(user, cluster)
   const there = user.at(two.address)
+  await untilOwnAnswers(there)
   await there.ask('POST', '/api/v1/nodes/node-2/drain')
   const session = await user.start('jupyterlab', 'Active', { cluster: HPC, node: 'node-1' })
   const start = async (name: string, state: 'Running' | 'Pending') => {

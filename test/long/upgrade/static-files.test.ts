@@ -1,6 +1,7 @@
 import t from 'tap'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { BUILT_PROGRAM, startTestCluster } from '../../fixtures/cluster.ts'
+import { untilOwnAnswers } from '../../fixtures/releases/own-answers.ts'
 import { programOf } from '../../fixtures/releases/releases.ts'
 import { until } from '../../fixtures/until.ts'
 import { LAB_SCRIPT, scriptOfPage } from '../static-files/page-script.ts'
@@ -15,6 +16,7 @@ t.test('pages get the shared address of their files only after the last node', a
   const added = await cluster.add('node-2')
   await added.revive()
   const user = atOld.at(added.address)
+  await untilOwnAnswers(user)
   await untilAllSeeAll(user, { ...cluster, nodes: [old, added] })
   // The node with fewer sessions gets this one.
   const ofNew = await user.start('jupyterlab')
