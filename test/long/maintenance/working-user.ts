@@ -121,7 +121,10 @@ export async function workingUser(t: Test, site: Awaited<ReturnType<typeof reboo
       t.equal(await rstudio.value(mark), String(at), 'R has its object')
 
       await browser.screenshot(notebook.page, 'maintenance-jupyter-resumed')
-      t.equal((await notebook.run(0)).trim(), '42', 'the notebook has a new kernel')
+      await notebook.run(0)
+      // JupyterLab paints text in a later frame than the cell's number.
+      const printed = await until(async () => (await notebook.output(0).innerText()) || undefined)
+      t.equal(printed.trim(), '42', 'the notebook has a new kernel')
       await notebook.save()
       // Jupyter empties the file while it saves.
       const saved = await until(() => file('study.ipynb') || undefined)
