@@ -26,6 +26,8 @@ export async function startConfigurableHttpProxy(
       `--port=${port}`,
       '--api-ip=127.0.0.1',
       `--api-port=${apiPort}`,
+      // As long as a node. The default would close a balancer's idle connections just when their next round begins.
+      '--keep-alive-timeout=75000',
     ],
     { env: { CONFIGPROXY_AUTH_TOKEN: token } },
   )
