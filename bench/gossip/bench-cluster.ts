@@ -105,7 +105,13 @@ export class BenchCluster {
       },
       AGREE_MS,
       `news of ${name} to reach ${observers.length} members of ${this.#contender.name}`,
-    )
+    ).catch((cause: unknown) => {
+      const last = observers.map((observer) => {
+        const sighting = observer.seen.findLast((each) => each.name === name)
+        return `${observer.name} last saw ${JSON.stringify(sighting)}`
+      })
+      throw new Error([`${name} changed at ${since}.`, ...last].join('\n'), { cause })
+    })
   }
 
   /** Ends all processes of the cluster. */

@@ -16,7 +16,8 @@ const member = new SwimMembership({
   url: `http://${name}.example:8787`,
   meta: { version: '0.1.0', sessions: 0, load: 0, draining: false },
   transport: new UdpTransport({ ip: '127.0.0.1', port: 0 }),
-  keys: [gossipKey('the secret of the gossip benchmark')],
+  // Clusters of both timings run at once. With one key, they would merge when a member gets the port of a dead one.
+  keys: [gossipKey(`the secret of the gossip benchmark with ${timing}`)],
   label: 'bench',
   seeds: () => (seed === '' ? [] : [seed]),
   timing: JSON.parse(timing) as Partial<Timing>,
