@@ -6,6 +6,9 @@ const SECONDS_UNTIL_MS = 120_000
 const LIFETIME_MOST_DAYS = 3650
 const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday']
 const CLOCK = /^([01]?\d|2[0-3]):([0-5]\d)$/
+const DATE_TIME = /^(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d/
+/** A range such as `2026-11-24 08:00-10:00`, whose end looks like an offset from UTC. No zone is over 12 hours behind. */
+const WINDOW = /^[\d-]{10}(?: \d\d:\d\d ?- ?\d\d?(?::\d\d)?|[T ][\d:.]+ ?- ?(?:1[3-9]|2\d):?\d\d)$/
 
 /** Parses a duration such as `90m`, `4h` or `2d` and returns ms. Throws an InvalidArgumentError for anything else. */
 export function parseDuration(text: string): number {
@@ -21,19 +24,35 @@ export function parseDuration(text: string): number {
  * an InvalidArgumentError for anything else.
  */
 export function parseMoment(text: string, now: Date): Date {
+  const moment = nextOnClock(text, now) ?? readDateTime(text)
+  if (moment !== undefined) return moment
+  throw new InvalidArgumentError('Use a form like 18:00 or 2026-11-24T18:00.')
+}
+
+/** Returns the next occurrence of a time such as `18:00`, on a weekday if one is given; undefined for other texts. */
+function nextOnClock(text: string, now: Date, weekday?: number): Date | undefined {
   const [, hour, minute] = CLOCK.exec(text) ?? []
-  if (hour !== undefined) {
-    const moment = new Date(now)
-    moment.setHours(Number(hour), Number(minute), 0, 0)
-    if (moment <= now) moment.setDate(moment.getDate() + 1)
-    return moment
+  if (hour === undefined) return undefined
+  // Each day gets its own date, because a change to summer time shifts the hour that it skips.
+  for (let day = now.getDate(); ; day++) {
+    const moment = new Date(now.getFullYear(), now.getMonth(), day, Number(hour), Number(minute))
+    if (moment > now && (weekday ?? moment.getDay()) === moment.getDay()) return moment
   }
-  const isDate = /^\d{4}-\d{2}-\d{2}[T ]\d{2}:\d{2}/.test(text)
-  const moment = new Date(isDate ? text : Number.NaN)
-  if (Number.isNaN(moment.getTime())) {
-    throw new InvalidArgumentError('Use a form like 18:00 or 2026-11-24T18:00.')
+}
+
+/** Reads a date with a time; undefined for other texts. Throws an InvalidArgumentError for what `Date` would misread. */
+function readDateTime(text: string): Date | undefined {
+  const [, day] = DATE_TIME.exec(text) ?? []
+  if (day === undefined) return undefined
+  if (WINDOW.test(text)) {
+    throw new InvalidArgumentError(
+      'Give one time, not a range. For an offset from UTC, use a form like 2026-11-24T18:00-05:00.',
+    )
   }
-  return moment
+  const moment = new Date(text)
+  if (Number.isNaN(moment.getTime())) return undefined
+  if (new Date(day).toISOString().startsWith(day)) return moment
+  throw new InvalidArgumentError(`The calendar has no day ${day}.`)
 }
 
 /**
@@ -48,9 +67,7 @@ export function parseDeadline(text: string, now: Date): Date {
   if (weekday === -1 && !/^\d.*:/.test(text)) {
     throw new InvalidArgumentError('Use a form like "Tuesday 18:00", 2026-11-24T18:00, 30m or now.')
   }
-  const moment = parseMoment(clock, now)
-  if (weekday !== -1) moment.setDate(moment.getDate() + ((weekday - moment.getDay() + 7) % 7))
-  return moment
+  return (weekday === -1 ? undefined : nextOnClock(clock, now, weekday)) ?? parseMoment(clock, now)
 }
 
 /**
@@ -58,15 +75,10 @@ export function parseDeadline(text: string, now: Date): Date {
  * this machine's clock. Throws an InvalidArgumentError for anything else.
  */
 export function parsePast(text: string, now: Date): Date {
-  const [, day, time = 'T00:00'] = /^(\d{4}-\d\d-\d\d)([T ]\d\d:\d\d.*)?$/.exec(text) ?? []
-  const moment = new Date(
-    DURATION.test(text)
-      ? now.getTime() - parseDuration(text)
-      : day === undefined
-        ? Number.NaN
-        : day + time,
-  )
-  if (moment.getTime() >= 0) return moment
+  const moment = DURATION.test(text)
+    ? new Date(now.getTime() - parseDuration(text))
+    : readDateTime(text.includes(':') ? text : `${text}T00:00`)
+  if (moment !== undefined && moment.getTime() >= 0) return moment
   throw new InvalidArgumentError('Use a form like 2026-11-24, 2026-11-24T18:00 or 4h.')
 }
 
