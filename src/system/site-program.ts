@@ -1,0 +1,104 @@
+import { once } from 'node:events'
+import type { Readable } from 'node:stream'
+import { execa } from 'execa'
+import { sendSignal } from './send-signal.ts'
+
+const MOST_OUTPUT = 64 * 1024
+const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
+const LONGEST_SHOWN = 80
+
+interface SiteProgram {
+  /** Absolute path of the program. */
+  readonly program: string
+  /** Timeout in ms. */
+  readonly timeout: number
+  /** Its variables besides PATH. */
+  readonly environment: Readonly<Record<string, string>>
+  readonly signal?: AbortSignal
+}
+
+/**
+ * Runs a program of the administrator, and returns its output. Kills its whole process group at the end. If it fails,
+ * throws an Error whose printable message completes "The program …".
+ */
+export async function runSiteProgram({
+  program,
+  timeout,
+  environment,
+  signal: cancel,
+}: SiteProgram): Promise<string> {
+  const child = execa(program, [], {
+    cwd: '/',
+    env: { PATH, ...environment },
+    extendEnv: false,
+    stdin: 'ignore',
+    // A separate process group can be killed as a whole.
+    detached: true,
+    buffer: false,
+    reject: false,
+    ...(cancel && { cancelSignal: cancel }),
+  })
+  let exited = false
+  // Remaining child processes would keep the output open, and we would wait for its end.
+  child.once('exit', () => {
+    exited = true
+    killGroup(child.pid)
+  })
+  const stopped = new AbortController()
+  const stop = (problem: string) => {
+    // After the exit, the system may reuse the process id.
+    if (!exited) killGroup(child.pid)
+    // Processes that left the group or cannot be killed may still hold the other ends of the
+    // pipes.
+    child.stdout.destroy()
+    child.stderr.destroy()
+    stopped.abort(new Error(problem))
+  }
+  const tooMuch = () => stop('wrote more than 64 KiB')
+  const output = collect(child.stdout, tooMuch)
+  const complaints = collect(child.stderr, tooMuch)
+  const late = () => stop(`took longer than ${timeout / 1000} s`)
+  const timer = setTimeout(late, timeout)
+  await Promise.race([child, once(stopped.signal, 'abort')])
+  clearTimeout(timer)
+  stopped.signal.throwIfAborted()
+  const { exitCode, signal, failed, code } = await child
+  if (exitCode === undefined && signal === undefined) {
+    throw new Error(`cannot run (${code ?? 'unknown'})`)
+  }
+  if (failed) throw new Error(`ended with ${exitCode ?? signal}${lastLine(complaints())}`)
+  return output()
+}
+
+/**
+ * Collects the output of a stream and returns a function that reads it. Calls `tooMuch` above the
+ * limit.
+ */
+function collect(stream: Readable, tooMuch: () => void): () => string {
+  const chunks: Buffer[] = []
+  let size = 0
+  stream.on('data', (chunk: Buffer) => {
+    size += chunk.length
+    if (size > MOST_OUTPUT) tooMuch()
+    else chunks.push(chunk)
+  })
+  return () => Buffer.concat(chunks).toString()
+}
+
+function lastLine(stderr: string): string {
+  const line = stderr.trimEnd().split('\n').at(-1)
+  return line === undefined || line === '' ? '' : `: ${printable(line)}`
+}
+
+function killGroup(pid: number | undefined): void {
+  if (pid !== undefined) sendSignal(-pid, 'SIGKILL')
+}
+
+/**
+ * Replaces characters that are not printable ASCII with question marks and cuts the text after 80
+ * characters.
+ */
+export function printable(text: string): string {
+  const shown = text.slice(0, LONGEST_SHOWN).replaceAll(/[^\x20-\x7e]/g, '?')
+  return text.length > LONGEST_SHOWN ? `${shown}...` : shown
+}
