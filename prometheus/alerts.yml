@@ -45,7 +45,47 @@ groups:
           summary: The node {{ $labels.member }} does not respond
           description: >-
             Sessions on other nodes keep running. Start the server again: sessions that still run there continue. If the server is gone for
-            good, its users can restart their sessions on other nodes. Then remove it: atelier node remove {{ $labels.member }}.
+            good, remove it, which starts its sessions on other nodes: atelier node remove {{ $labels.member }}.
+
+      - alert: AtelierNodeOffline
+        expr: max by (member) (atelier_node_offline) == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: The node {{ $labels.member }} has shut down and not returned
+          description: >-
+            Check that its server boots, and run there: systemctl status atelier. If the server is gone for good, remove it:
+            atelier node remove {{ $labels.member }}.
+
+      - alert: AtelierSessionsLost
+        expr: max by (member) (atelier_lost_sessions) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: Users cannot reach their sessions on {{ $labels.member }}
+          description: >-
+            The sessions wait for their node, because they may still compute. Start the node, or repair its network. If its server is off,
+            start them on other nodes: atelier node declare-dead {{ $labels.member }}.
+
+      - alert: AtelierNodeUnhealthy
+        expr: max by (member, reason) (atelier_node_unhealthy) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The node {{ $labels.member }} takes no new work. {{ $labels.reason }}'
+          description: >-
+            Its running sessions stay reachable. For the fix, run on that server: atelier doctor. The node takes work again seconds after
+            the repair.
+
+      - alert: AtelierNodeDemoted
+        expr: max by (member) (atelier_node_demoted) == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: Sessions fail to start on {{ $labels.member }}, and start on other nodes
+          description: >-
+            The page History has the reasons of the failed runs. After the repair, run on that server: atelier doctor --user NAME. The first
+            session that starts there ends the demotion.
 
       - alert: AtelierNodesApart
         expr: max by (node, member) (atelier_unreachable_nodes) > 0

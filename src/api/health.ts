@@ -8,8 +8,8 @@ export interface HealthParts {
 }
 
 /**
- * `/health`: the process responds. `/ready`: the database and the Launcher respond too, so new
- * sessions can start.
+ * `/health`: the process responds. `/ready`: the database and the Launcher respond too, and the
+ * server passes its checks, so new sessions can start.
  */
 export function healthRoutes(router: Router, { ready, fallbackNode }: HealthParts): void {
   router.get('/health', (ctx) => {

@@ -239,8 +239,7 @@ export function routingOf(
 ): Routing {
   const { mode, direct, node, public_url } = config.routing
   const { name, url: ownUrl } = membership.local
-  const known = mode === 'single-node' ? nodes.all() : []
-  const publicNode = known.find((each) => each.name === (node ?? firstNode(known)?.name))
+  const publicNode = entranceOf(config, nodes)
   return {
     mode,
     direct,
@@ -248,6 +247,15 @@ export function routingOf(
     isPublicNode: mode === 'single-node' && (node ?? publicNode?.name) === name,
     ownUrl,
   }
+}
+
+/** Returns the only node that serves browsers; undefined behind a load balancer. */
+export function entranceOf(
+  { routing }: Pick<Config, 'routing'>,
+  nodes: Pick<KnownNodes, 'all'>,
+): NodeRow | undefined {
+  const known = routing.mode === 'single-node' ? nodes.all() : []
+  return known.find(({ name }) => name === (routing.node ?? firstNode(known)?.name))
 }
 
 /**

@@ -52,14 +52,15 @@ export class JobOrphans {
 
   /** Compares Launcher jobs with their rows. Returns false if one is still to be taken back. Throws DATABASE_UNAVAILABLE. */
   async check(found: readonly FoundJob[]): Promise<boolean> {
-    const { store, keptFor, log } = this.#parts
+    const { store, runs, keptFor, log } = this.#parts
     let isDone = true
     for (let from = 0; from < found.length; from += BATCH) {
       const batch = found.slice(from, from + BATCH)
       const rows = new Map((await store.some(batch.map(({ id }) => id))).map((r) => [r.id, r]))
       for (const each of batch) {
         const row = rows.get(each.id)
-        const step = orphanJobStep(each.job, row, Date.now() - keptFor())
+        const job = { ...each.job, epoch: runs.epochOf(each) }
+        const step = orphanJobStep(job, row, Date.now() - keptFor())
         try {
           if (step === 'stop') await this.#stop(each)
           if (step === 'take-back') isDone = (await this.#takeBack(each, row)) && isDone

@@ -2,7 +2,7 @@ import { withOptions, withSbatchOptions } from '../launcher/cluster-options.ts'
 import { endJob, type Ending } from '../launcher/end-job.ts'
 import { type RowCopies, submissionKey } from '../launcher/row-copies.ts'
 import { keepOutputTag } from '../launcher/service/plugin-requests.ts'
-import { BRIEF_FIELDS, type Job, type JobSpec } from '../launcher/service/job.ts'
+import { type Job, type JobSpec, NOT_STARTED_CODE, STATE_FIELDS } from '../launcher/service/job.ts'
 import type { Launcher, LauncherClusters } from '../launcher/service/launcher.ts'
 import { LOCAL_CLUSTER } from '../launcher/service/service.ts'
 import { jobLimits } from '../sessions/grants.ts'
@@ -77,7 +77,7 @@ export class JobRuns {
       cluster,
       list: async () =>
         foundJobs(
-          (await this.#parts.launcher.find({ cluster, tags: [this.#tag], fields: BRIEF_FIELDS }))
+          (await this.#parts.launcher.find({ cluster, tags: [this.#tag], fields: STATE_FIELDS }))
             .jobs,
         ),
     }))
@@ -113,9 +113,11 @@ export class JobRuns {
         tags,
         ...(job.cluster !== null && { cluster: job.cluster }),
       })
-      return (
-        jobs.find(({ user }) => user === job.user) ?? (unavailable.length > 0 ? 'unknown' : 'none')
-      )
+      // A job may return to the node on which its start has failed.
+      const isEarlierTry = (each: Job) =>
+        each.statusCode === NOT_STARTED_CODE && submissionKey(each) !== jobKey(job)
+      const own = jobs.find((each) => each.user === job.user && !isEarlierTry(each))
+      return own ?? (unavailable.length > 0 ? 'unknown' : 'none')
     } catch {
       return 'unknown'
     }

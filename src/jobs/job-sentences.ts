@@ -5,6 +5,16 @@ export function lostJobSentence(node: string): string {
   return `The server ${node} is lost. The job may still be running there. Its state is updated when the server returns.`
 }
 
+/** Explains the end of a job whose server was declared dead or fenced. */
+export function deadServerSentence(node: string): string {
+  return `The server ${node} has failed, so the result of the job is unknown. It does not run again automatically.`
+}
+
+/** Explains why a job waits on an unhealthy node while no other node accepts it. */
+export function unhealthySentence(problem: string): string {
+  return `Its server cannot start jobs. ${problem} This job starts when a server can.`
+}
+
 /** Explains why a user with this many running and waiting jobs cannot submit another. */
 export function jobsLimitSentence(most: number, tasks = 1): string {
   if (most === 0) return 'Your administrator does not allow you any jobs.'

@@ -1,6 +1,6 @@
 import { asAtelierError, type AtelierError, type ErrorCode } from '../errors.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
-import type { Job } from '../launcher/service/job.ts'
+import { type Job, NOT_STARTED_CODE } from '../launcher/service/job.ts'
 import type { Log } from '../log.ts'
 import { HelperUnavailable } from '../sessions/helper/helper-error.ts'
 import type { Placement } from '../sessions/placement.ts'
@@ -12,7 +12,13 @@ import { DOES_NOT_FIT, endSentence, gpuSentence, NO_SERVER } from './job-sentenc
 import type { JobChanges, JobStore } from './job-store.ts'
 import type { JobWatch } from './job-watch.ts'
 import type { RunningJobs } from './running-jobs.ts'
-import { type JobFacts, type JobStep, nextJobStep, type SeenJob } from './next-job-step.ts'
+import {
+  type JobFacts,
+  type JobStep,
+  mayRetryStart,
+  nextJobStep,
+  type SeenJob,
+} from './next-job-step.ts'
 import { isFinalJob, type WorkbenchJob } from './workbench-job.ts'
 
 /** Timeout for storing a job's output. Normally it ends earlier, when no more output arrives. */
@@ -27,14 +33,14 @@ const PASSING: readonly ErrorCode[] = [
 ]
 
 interface JobStepsParts {
-  readonly store: Pick<JobStore, 'update' | 'move'>
+  readonly store: Pick<JobStore, 'update' | 'move' | 'retryStart'>
   readonly unfinished: RunningJobs
   readonly runs: JobRuns
   readonly outputs: JobOutputs
   readonly watch: JobWatch
   readonly placement: Pick<Placement, 'place'>
   readonly facts: () => Omit<JobFacts, 'now' | 'stoppingFor'>
-  readonly externalClusters: Pick<ExternalClusters, 'isShared'>
+  readonly externalClusters: Pick<ExternalClusters, 'has' | 'isShared'>
   readonly log: Log
 }
 
@@ -57,7 +63,16 @@ export class JobSteps {
     const facts = this.#parts.facts()
     // A job on an external cluster does not use this server, so draining it changes nothing.
     const draining = facts.draining && !this.#parts.externalClusters.isShared(job.cluster)
-    return nextJobStep(job, seen, { ...facts, draining, now: Date.now(), stoppingFor })
+    const startProblem = this.#parts.externalClusters.has(job.cluster)
+      ? undefined
+      : facts.startProblem
+    return nextJobStep(job, seen, {
+      ...facts,
+      draining,
+      startProblem,
+      now: Date.now(),
+      stoppingFor,
+    })
   }
 
   /** Carries out a step. Throws if that fails. */
@@ -111,6 +126,7 @@ export class JobSteps {
   async #refused(job: WorkbenchJob, error: AtelierError): Promise<void> {
     if (error.code === 'GPUS_IN_USE') return this.say(job, error.message)
     if (!PASSING.includes(error.code)) {
+      if (await this.#retryStart(job, error.message)) return
       const endedAt = new Date()
       return this.write(job, { state: 'Failed', reason: error.message, endedAt })
     }
@@ -124,6 +140,11 @@ export class JobSteps {
     job: WorkbenchJob,
     { changes, ended }: Extract<JobStep, { do: 'end' }>,
   ): Promise<void> {
+    if (
+      ended?.statusCode === NOT_STARTED_CODE &&
+      (await this.#retryStart(job, ended.statusMessage))
+    )
+      return
     const isKept = job.jobId !== null || changes.jobId != null
     const { lastError, ...totals } = isKept ? await this.#totals({ ...job, ...changes }) : {}
     const told = ended && { reason: endSentence(ended, lastError) }
@@ -161,10 +182,30 @@ export class JobSteps {
     job: WorkbenchJob,
     { mayWait, onlyOpen = true }: { mayWait: boolean; onlyOpen?: boolean },
   ): Promise<boolean> {
-    const wish = { ...jobPlacementWish(job), last: job.node, mayWait, onlyOpen }
+    return this.#place(job, 'move', { mayWait, onlyOpen })
+  }
+
+  /** Moves a job of which no code has run. Returns false if it must fail instead. */
+  async #retryStart(job: WorkbenchJob, reason: string): Promise<boolean> {
+    if (!mayRetryStart(job) || this.#parts.externalClusters.has(job.cluster)) return false
+    if (!(await this.#place(job, 'retryStart'))) return false
+    this.#parts.log.warn({ job: job.id, reason }, 'a job failed to start, and tries another node')
+    return true
+  }
+
+  async #place(
+    job: WorkbenchJob,
+    change: 'move' | 'retryStart',
+    needs?: { mayWait: boolean; onlyOpen: boolean },
+  ): Promise<boolean> {
+    const wish = {
+      ...jobPlacementWish(job),
+      except: [job.node, job.failedOn ?? job.node],
+      ...needs,
+    }
     try {
       await this.#parts.placement.place(wish, async (to) => {
-        const moved = await this.#parts.store.move(job.id, job.version, to)
+        const moved = await this.#parts.store[change](job.id, job.version, to)
         if (moved !== undefined) this.#parts.unfinished.apply([moved])
       })
       return true

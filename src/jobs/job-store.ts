@@ -118,6 +118,8 @@ export interface JobStore {
    * Throws NO_NODE if that node accepts no new jobs.
    */
   move(id: string, version: number, node: string): Promise<WorkbenchJob | undefined>
+  /** Does the same as `move` for a submitted job that has certainly not run, and lets it wait again. */
+  retryStart(id: string, version: number, node: string): Promise<WorkbenchJob | undefined>
   /**
    * Marks submitted jobs on a lost or removed node as Lost, or as Killed if they were to be
    * stopped, but not those on the external clusters. Returns the changed jobs; none if the node has

@@ -4,9 +4,17 @@ import {
   isFinalStatus,
   type Job,
   newClusterJobId,
+  PREPARING_CODE,
 } from '../launcher/service/job.ts'
 import { noAnswerSentence } from '../sessions/lost-sentences.ts'
-import { DOES_NOT_FIT, endSentence, FORGOTTEN, IN_MAINTENANCE, NOT_KNOWN } from './job-sentences.ts'
+import {
+  DOES_NOT_FIT,
+  endSentence,
+  FORGOTTEN,
+  IN_MAINTENANCE,
+  NOT_KNOWN,
+  unhealthySentence,
+} from './job-sentences.ts'
 import type { JobChanges } from './job-store.ts'
 import { isFinalJob, type WorkbenchJob } from './workbench-job.ts'
 
@@ -43,6 +51,8 @@ export interface JobFacts {
   readonly draining: boolean
   /** The time until the deadline of that drain, negative after it; undefined without one. */
   readonly timeLeft?: number | undefined
+  /** Why this node's server cannot start work; undefined if it can. */
+  readonly startProblem?: string | undefined
   /** How long after its first submission a job unknown to the Launcher may be submitted again. */
   readonly submitAgainWithin: number
   /** How long ago the job was asked to stop; undefined if it was not. */
@@ -63,16 +73,24 @@ export function nextJobStep(job: WorkbenchJob, seen: SeenJob, facts: JobFacts): 
     const changes = { ...endChanges(job, ended), ...endTimes(job, seen, facts.now) }
     return { do: 'end', changes, ...(job.desired === 'running' && { ended }) }
   }
+  // The row gets no Launcher job yet, so that no output is stored of a start that fails and moves.
+  if (seen.statusCode === PREPARING_CODE && job.desired === 'running') return NOTHING
   const changes = newsOf(job, seen, facts.now)
   if (Object.keys(changes).length > 0) return { do: 'set', changes }
   return job.desired === 'running' ? NOTHING : stepToStop(job, seen, facts)
 }
 
+/** True if a job whose start has failed before its user's code ran may try another node. */
+export function mayRetryStart({ state, desired, jobId, failedOn }: WorkbenchJob): boolean {
+  return state === 'Pending' && desired === 'running' && jobId === null && failedOn === undefined
+}
+
 function stepOfWaiting(job: WorkbenchJob, seen: SeenJob, facts: JobFacts): JobStep {
-  const { draining, timeLeft, now } = facts
+  const { draining, timeLeft, startProblem, now } = facts
   if (job.desired !== 'running') {
     return { do: 'end', changes: { state: 'Canceled', endedAt: new Date(now) } }
   }
+  if (startProblem !== undefined) return { do: 'move', waitsFor: unhealthySentence(startProblem) }
   if (draining) {
     if (timeLeft === undefined || seen === 'unknown') return { do: 'move' }
     if (timeLeft <= 0) return { do: 'move', waitsFor: IN_MAINTENANCE }

@@ -82,6 +82,8 @@ export interface WorkbenchJob extends JobRequest {
    * submitted to the Launcher.
    */
   readonly epoch: number
+  /** The node on which it could not start before it moved. */
+  readonly failedOn?: string
   /** Increases by one with every change of the row; hints contain it. */
   readonly version: number
   readonly desired: JobDesire

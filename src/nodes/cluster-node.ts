@@ -67,6 +67,16 @@ export interface NodeRow {
   readonly clockAheadMs: number | null
   /** The GPUs of its server; missing if its Launcher assigns none. */
   readonly gpus?: GpuReport
+  /** The memory of its server; missing if it does not report it. */
+  readonly memory?: { readonly totalBytes: number; readonly availableBytes: number }
+  /** Why its server cannot start work, as a sentence; missing if its checks pass. */
+  readonly startProblem?: string
+  /** When failed starts last put it behind all other nodes; missing if a start has succeeded since. */
+  readonly demotedAt?: Date
+  /** When its lost server was declared dead or fenced. */
+  readonly deadAt?: Date
+  /** Why its lost server was not fenced, as a sentence. */
+  readonly fenceProblem?: string
 }
 
 export const NODE_STATES = [
@@ -124,11 +134,24 @@ export type NewNode = Pick<
   readonly bootedAt?: number | undefined
   /** What its server has. */
   readonly capacity?: { readonly processors: number; readonly memoryBytes: number }
+  /** True if its server runs no sessions or jobs itself, as in a pod. A successor with its name can then destroy nothing. */
+  readonly isReplaceable?: boolean
 }
 
 /** The data that a node sends with each lease renewal. Its addresses may have changed. */
 export type Renewal = Pick<NewNode, 'name' | 'bootId' | 'lease'> &
-  Partial<Pick<NodeRow, 'url' | 'gossipAddress' | 'databaseMs' | 'listening' | 'clockAheadMs'>>
+  Partial<Pick<NodeRow, 'url' | 'gossipAddress' | 'databaseMs' | 'listening' | 'clockAheadMs'>> & {
+    readonly availableMemoryBytes?: number
+  }
+
+/** A run of a session whose start has failed. */
+export interface FailedRun {
+  /** Its id in the history. */
+  readonly id: string
+  readonly user: string
+  /** True if its user's own files can be the cause. Then it demotes a node only together with a run of another user. */
+  readonly ranUserCode: boolean
+}
 
 /** Stores the nodes. Every method throws DATABASE_UNAVAILABLE if the database does not respond. */
 export interface NodeStore {
@@ -142,15 +165,27 @@ export interface NodeStore {
   all(): Promise<readonly NodeRow[]>
   /**
    * Registers a node name with a lease; undefined if another installation uses it. The same
-   * installation, or any other after the lease has expired, gets the next epoch.
+   * installation, or any other after the lease has expired, gets the next epoch. An installation
+   * that was refused while the holder ran stays refused, unless the holder is declared dead.
    */
   register(node: NewNode): Promise<NodeRow | undefined>
   /** Renews the lease; undefined if the row was removed or taken over by another process. */
   renew(renewal: Renewal): Promise<NodeRow | undefined>
   /** Writes the GPUs of a node. With `isNews`, all nodes read them at once. */
   noteGpus(name: string, gpus: GpuReport | undefined, isNews: boolean): Promise<void>
-  /** Ends the lease normally. */
-  release(node: Pick<NodeRow, 'name' | 'bootId'>): Promise<void>
+  /** Writes why the server of a node cannot start work, or null. */
+  noteStartProblem(name: string, problem: string | null): Promise<void>
+  /** Notes a run that failed on this node and then started elsewhere. Returns true if the node is demoted now. */
+  noteFailedRun(name: string, run: FailedRun): Promise<boolean>
+  /** Forgets the failed runs of a node, which ends its demotion. */
+  clearFailedRuns(name: string): Promise<void>
+  /** Marks a node as lost and its server as dead; undefined if its lease is valid, or if there is no such node. */
+  markDead(name: string): Promise<NodeRow | undefined>
+  /** Returns true for only one caller in `everyMs`, and only while the node is still lost with this epoch. */
+  claimFencing(node: Pick<NodeRow, 'name' | 'epoch'>, everyMs: number): Promise<boolean>
+  noteFenceProblem(name: string, problem: string): Promise<void>
+  /** Ends the lease normally. `idleMs` is the time for which the node has already taken no work. */
+  release(node: Pick<NodeRow, 'name' | 'bootId'>, idleMs?: number): Promise<void>
   /**
    * Marks a node with an expired lease as lost. Compare-and-set by epoch ensures that only one node
    * does so.

@@ -91,10 +91,9 @@ export function checkOthers(own: OwnFacts, nodes: readonly NodeRow[]): void {
 
 /** Builds the error for a node name that another installation uses. */
 export function nameTaken(name: string, holder: NodeRow | undefined): JoinError {
-  const until = holder === undefined ? '' : ` until at least ${holder.leaseUntil.toISOString()}`
   const where = holder === undefined ? '' : ` (${holder.url})`
   return new JoinError(
-    `Another server${where} already uses the node name ${name}${until}. Set a different name in node.name. If the other server is permanently offline, wait until its lease has expired, and then start this node again.`,
+    `Another server${where} already uses the node name ${name}. Set a different name in node.name. If this server replaces the other one, switch that one off, and run on a third node: ${ownCommand(`node declare-dead ${name}`)}`,
   )
 }
 

@@ -1,4 +1,4 @@
-import { loadavg } from 'node:os'
+import { freemem, loadavg } from 'node:os'
 import type { Membership } from '../../cluster/index.ts'
 import { systemCode } from '../errors.ts'
 import type { Log } from '../log.ts'
@@ -125,6 +125,7 @@ export class NodeLease {
         databaseMs: this.#databaseMs,
         listening: this.#parts.listening(),
         clockAheadMs: this.#clockAheadMs,
+        availableMemoryBytes: freemem(),
       })
       .catch((error: unknown) => {
         this.#parts.log.warn({ err: error }, 'cannot renew the lease of this node')
@@ -151,8 +152,8 @@ export class NodeLease {
   }
 
   /** Ends the lease normally; sessions keep running. Never rejects. */
-  async release(): Promise<void> {
-    await this.#parts.store.release(this.#node).catch(() => undefined)
+  async release(idleMs?: number): Promise<void> {
+    await this.#parts.store.release(this.#node, idleMs).catch(() => undefined)
   }
 
   #renewed(row: NodeRow): NodeRow {

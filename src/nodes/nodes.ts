@@ -8,6 +8,7 @@ import type { ExternalClusters } from '../launcher/external-clusters.ts'
 import type { SessionCache } from '../sessions/session-cache.ts'
 import { isFinal, type Session } from '../sessions/session.ts'
 import type { DeadlineChange, NodeRow, NodeState, NodeStore, NodeView } from './cluster-node.ts'
+import type { DeadServers } from './recovery/dead-servers.ts'
 
 interface NodesParts {
   readonly store: NodeStore
@@ -15,6 +16,7 @@ interface NodesParts {
   readonly sessionCache: SessionCache
   readonly jobs: Pick<RunningJobs, 'all'>
   readonly externalClusters: Pick<ExternalClusters, 'isShared'>
+  readonly deadServers: Pick<DeadServers, 'declare'>
 }
 
 export class Nodes {
@@ -60,14 +62,31 @@ export class Nodes {
     return this.#setDraining(name, false)
   }
 
+  /** Ends the work of a server that is off, so that its sessions start again. Throws NODE_NOT_FOUND and NODE_ONLINE. */
+  async declareNodeDead(name: string): Promise<NodeView> {
+    const dead = this.#responds(name) ? undefined : await this.#parts.deadServers.declare(name)
+    if (dead !== undefined) return this.#view(dead)
+    const { leaseUntil, now } = await this.#find(name)
+    const seconds = Math.max(1, Math.ceil((leaseUntil.getTime() - now.getTime()) / 1000))
+    const message = this.#responds(name)
+      ? `The node ${name} still responds, so its server is not dead. To move its sessions, drain it with a deadline.`
+      : `The node ${name} has reached the database recently. If its server is off, try again in ${seconds} s.`
+    throw new AtelierError('NODE_ONLINE', message)
+  }
+
   /**
-   * Removes a node that is permanently offline. Throws NODE_NOT_FOUND, and NODE_ONLINE while its
-   * lease is valid.
+   * Removes a node that is permanently offline, which declares its server dead. Throws NODE_NOT_FOUND, and NODE_ONLINE
+   * while its lease is valid.
    */
   async removeNode(name: string): Promise<void> {
+    if (!this.#responds(name)) await this.#parts.deadServers.declare(name)
     if (await this.#parts.store.remove(name)) return
     await this.#find(name)
     throw new AtelierError('NODE_ONLINE')
+  }
+
+  #responds(name: string): boolean {
+    return (this.#parts.membership.get(name)?.state ?? 'failed') !== 'failed'
   }
 
   async #setDraining(name: string, draining: boolean, change?: DeadlineChange): Promise<NodeView> {

@@ -22,8 +22,13 @@ export class Notices extends EventEmitter<{ changed: [] }> {
   #reading: Promise<void> | undefined
   #again = false
 
-  /** `now` is in ms since 1970. */
-  constructor(parts: { store: NoticeStore; log: Log; now?: () => number }) {
+  /** `now` is in ms since 1970. `automatic` returns Atelier's own notices, which are not stored. */
+  constructor(parts: {
+    store: NoticeStore
+    log: Log
+    now?: () => number
+    automatic?: () => readonly Notice[]
+  }) {
     super()
     this.setMaxListeners(0)
     this.#parts = parts
@@ -33,7 +38,8 @@ export class Notices extends EventEmitter<{ changed: [] }> {
   /** Returns the notices that are visible now, highest severity first. */
   shown(): readonly Notice[] {
     const now = this.#now()
-    return inOrder(this.#known.filter((notice) => isShown(notice, now)))
+    const stored = this.#known.filter((notice) => isShown(notice, now))
+    return inOrder([...stored, ...(this.#parts.automatic?.() ?? [])])
   }
 
   /** Returns all notices, including past and future ones. */

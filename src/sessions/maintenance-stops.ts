@@ -1,7 +1,7 @@
 import type { SessionChanges } from './session-store.ts'
 import { savesWorkspace, type Session } from './session.ts'
 
-const RETURNS = 'It starts again automatically.'
+export const RETURNS = 'It starts again automatically.'
 
 /** The reason of a session that has ended with an orderly shutdown of its server. */
 export const SHUT_DOWN = `Stopped because its server shut down. ${RETURNS}`
@@ -15,7 +15,8 @@ export function stopToResume(why: string): SessionChanges {
 
 /** True if the session is stopping or has stopped, and Atelier will start it again. */
 export function willResume({ state, stopCode }: Pick<Session, 'state' | 'stopCode'>): boolean {
-  return stopCode === 'maintenance' && (state === 'Stopping' || state === 'Stopped')
+  const isInterrupted = stopCode === 'maintenance' || stopCode === 'server-failure'
+  return isInterrupted && (state === 'Stopping' || state === 'Stopped')
 }
 
 /** Tells the owner what a stop for maintenance keeps. JupyterLab shows at most 140 characters. */
@@ -31,9 +32,10 @@ export function keptSentence(session: Pick<Session, 'ide'>): string {
 }
 
 /** Tells the owner what a session has lost that Atelier has started again. */
-export function resumedSentence(session: Pick<Session, 'ide'>): string {
+export function resumedSentence(session: Pick<Session, 'ide' | 'serverFailures'>): string {
   const lost = savesWorkspace(session)
     ? 'R has its last saved workspace. Running code and programs in terminals have ended.'
     : 'Running programs have ended, and variables are lost.'
-  return `This session was restarted for maintenance. ${lost}`
+  const why = session.serverFailures ? 'because its server failed' : 'for maintenance'
+  return `This session was restarted ${why}. ${lost}`
 }

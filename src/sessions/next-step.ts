@@ -1,4 +1,10 @@
-import { isFinalStatus, type Job, SHUTDOWN_CODE, TIME_LIMIT_CODE } from '../launcher/service/job.ts'
+import {
+  isFinalStatus,
+  type Job,
+  SERVER_FAILED_CODE,
+  SHUTDOWN_CODE,
+  TIME_LIMIT_CODE,
+} from '../launcher/service/job.ts'
 import { stoppedBy } from './lost-sentences.ts'
 import { SHUT_DOWN } from './maintenance-stops.ts'
 import {
@@ -16,6 +22,8 @@ export type Step =
   | { readonly do: 'probe'; readonly job: Job }
   | { readonly do: 'stop'; readonly job: Job }
   | { readonly do: 'kill'; readonly job: Job }
+  /** The job has ended with a crash of this server. */
+  | { readonly do: 'recover'; readonly job: Job }
   | {
       readonly do: 'set'
       readonly state: SessionState
@@ -57,6 +65,7 @@ export function nextStep(
   if (job?.statusCode === SHUTDOWN_CODE) {
     return { do: 'set', state: 'Stopped', reason: SHUT_DOWN, stopCode: 'maintenance' }
   }
+  if (job?.statusCode === SERVER_FAILED_CODE) return { do: 'recover', job }
   if (session.state === 'Lost') return stepToReclaim(session, job)
   if (job === undefined) {
     if (session.state === 'Starting') return { do: 'submit' }

@@ -8,10 +8,21 @@ import { type GpuPool, gpusInUse, type GpuWish, type GpuWork, nodesWithGpus } fr
 import type { PlacementProgram } from './placement-program.ts'
 import { isFinal, type Session } from './session.ts'
 
+/**
+ * Whether a node can start work. A demoted node comes after all others. On trial, it competes with them for one session
+ * at a time. An unhealthy node starts nothing.
+ */
+export interface Standing {
+  readonly state: 'healthy' | 'on-trial' | 'demoted' | 'unhealthy'
+  readonly reason: string | null
+}
+
 /** The request for a node. */
 interface PlacementWish extends PlacementRequest {
   /** A node to use only if no other node accepts the session. */
   readonly last?: string
+  /** The nodes that the work leaves or has failed on. Unhealthy nodes are of no use then. */
+  readonly except?: readonly string[]
   /** True for an app of the site, which nodes of release 17db7533 cannot start. */
   readonly isApp?: boolean
   /** The session or job, which may need GPUs. */
@@ -28,6 +39,8 @@ interface PlacementParts {
   readonly sessions: () => readonly PlacedWork[]
   /** Returns the draining nodes that take what no other node accepts, best first. With `mayWait`, all that have a deadline. */
   readonly lastResorts?: (mayWait: boolean) => readonly string[]
+  /** Without it, all nodes are healthy. */
+  readonly standing?: (node: string) => Standing
   readonly gpus?: Pick<GpuPool, 'wanted' | 'rooms'>
   readonly strategy: PlacementStrategy
   /** If set, this program chooses first. The strategy is the fallback if the program fails. */
@@ -41,7 +54,8 @@ interface PlacementParts {
 }
 
 /**
- * Decides which node gets a new session. Nodes that are alive and not draining are candidates, else one with a deadline.
+ * Decides which node gets a new session. Healthy nodes that are alive and not draining are candidates, else one with a
+ * deadline, else those that are demoted.
  */
 export class Placement {
   readonly #parts: PlacementParts
@@ -59,7 +73,7 @@ export class Placement {
    * the row known before.
    */
   async place<T>(wish: PlacementWish, put: (node: string) => Promise<T>): Promise<T> {
-    const refused = new Set<string>()
+    const refused = new Set(wish.except)
     let hasFull = false
     for (;;) {
       const placing = await this.#choose(wish, refused)
@@ -79,7 +93,7 @@ export class Placement {
 
   /**
    * Calls `put` to write the session on the named node, even if that node is draining. Throws
-   * NODE_NOT_FOUND if the node is not online, NO_NODE if it does not respond or is stopping, and GPUS_IN_USE.
+   * NODE_NOT_FOUND if the node is not online, NO_NODE if it does not respond, is stopping or is unhealthy, and GPUS_IN_USE.
    */
   async placeOn<T>(
     node: string,
@@ -91,6 +105,7 @@ export class Placement {
     if (isApp && !member.meta.runsApps) {
       throw new AtelierError('NO_NODE', `The node ${node} needs an upgrade to start apps.`)
     }
+    if (work.cluster == null && this.#isUnhealthy(member)) throw this.#cannotStart(node)
     if (this.#withGpus([member], { work }).length === 0) {
       throw gpusInUse(work.options?.gpus ?? 0, `The node ${node} does not have`)
     }
@@ -123,7 +138,10 @@ export class Placement {
   async #isThere(node: string): Promise<boolean> {
     const member = this.#parts.members().find(({ name }) => name === node)
     if (member === undefined) return false
-    return this.#parts.answers === undefined || this.#parts.answers(member)
+    // An unhealthy node never reports that it is ready.
+    return (
+      this.#parts.answers === undefined || this.#isUnhealthy(member) || this.#parts.answers(member)
+    )
   }
 
   async #ask(wish: PlacementWish, refused: ReadonlySet<string>): Promise<string | undefined> {
@@ -148,11 +166,42 @@ export class Placement {
   }
 
   #candidates(wish: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
-    const open = this.#withGpus(this.#open(wish, refused), wish)
+    const [open, closing] = [this.#open(wish, refused), this.#closing(wish, refused)]
+    const bestOf = (isFit: (member: Member) => boolean) => {
+      const fit = this.#withGpus(open.filter(isFit), wish)
+      return fit.length > 0 ? fit : this.#withGpus(closing.filter(isFit), wish).slice(0, 1)
+    }
     const all =
-      open.length > 0 ? open : this.#withGpus(this.#closing(wish, refused), wish).slice(0, 1)
+      this.#tiers(wish)
+        .map(bestOf)
+        .find((members) => members.length > 0) ?? []
     const preferred = all.filter(({ name }) => name !== wish.last)
     return preferred.length > 0 ? preferred : all
+  }
+
+  /** Returns the conditions that the standing of a node may meet, best first. */
+  #tiers(wish: PlacementWish): readonly ((member: Member) => boolean)[] {
+    const { mayWait = false, except, work } = wish
+    const isLocalSession = !mayWait && work?.cluster == null
+    const isMove = except !== undefined
+    // Only work that still has its second try can be a trial.
+    const isTrial = isLocalSession && !isMove
+    const isTrusted = ({ name }: Member) => {
+      const state = this.#parts.standing?.(name).state ?? 'healthy'
+      return state === 'healthy' || (state === 'on-trial' && isTrial && !this.#isStarting(name))
+    }
+    const canStart = (member: Member) => !this.#isUnhealthy(member)
+    // A job waits on an unhealthy node, and work on an external cluster may not need what the node lacks.
+    return isLocalSession || isMove ? [isTrusted, canStart] : [isTrusted, canStart, () => true]
+  }
+
+  #isUnhealthy({ name }: Member): boolean {
+    return this.#parts.standing?.(name).state === 'unhealthy'
+  }
+
+  #isStarting(name: string): boolean {
+    const starting = this.#parts.sessions().filter(({ state }) => state === 'Starting')
+    return [...starting, ...this.#placing].some(({ node }) => node === name)
   }
 
   #open(wish: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
@@ -190,9 +239,16 @@ export class Placement {
 
   /** Returns the error if no node is a candidate. */
   #refusal(wish: PlacementWish, refused: ReadonlySet<string>): AtelierError {
-    const isAnyOpen = this.#open(wish, refused).length + this.#closing(wish, refused).length > 0
+    const open = [...this.#open(wish, refused), ...this.#closing(wish, refused)]
     const wanted = this.#parts.gpus?.wanted(wish.work ?? {}) ?? 0
-    return isAnyOpen && wanted > 0 ? gpusInUse(wanted) : new AtelierError('NO_NODE')
+    if (wanted > 0 && open.some((each) => !this.#isUnhealthy(each))) return gpusInUse(wanted)
+    return open[0] ? this.#cannotStart(open[0].name) : new AtelierError('NO_NODE')
+  }
+
+  #cannotStart(node: string): AtelierError {
+    const reason = this.#parts.standing?.(node).reason ?? ''
+    const message = `The server ${node} cannot start sessions. ${reason} Please tell an administrator.`
+    return new AtelierError('NO_NODE', message)
   }
 }
 

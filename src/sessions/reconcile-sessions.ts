@@ -6,12 +6,21 @@ import { runningTime } from '../system/running-time.ts'
 import { HelperUnavailable } from './helper/helper-error.ts'
 import { noAnswerSentence } from './lost-sentences.ts'
 import { nextStep, type Step } from './next-step.ts'
-import { isFinal, type Location, savesWorkspace, type Session } from './session.ts'
+import {
+  isFinal,
+  type Location,
+  savesWorkspace,
+  type Session,
+  type StartFailure,
+} from './session.ts'
 import { jobFinder, type SessionJobs } from './session-jobs.ts'
 import { SessionOrphans, type SessionOrphansParts } from './take-back/session-orphans.ts'
 import type { SessionChanges, SessionStore } from './session-store.ts'
 import { isSaving, type Save, savingSentence, withReport } from './workspace-saves.ts'
 import type { Task } from '../system/task.ts'
+import { willResume } from './maintenance-stops.ts'
+import { afterServerFailure } from './server-failures.ts'
+import { startFailureOf, withFirstTry } from './start-failure.ts'
 
 /** A session that has waited this long for its job does not start any more, in ms. */
 const START_WITHIN_MS = 12 * 3_600_000
@@ -49,6 +58,12 @@ export function reconcilerOf(cluster: string | null): string {
 interface ReconcileSessionsParts extends SessionOrphansParts {
   readonly store: SessionStore
   readonly jobs: ReconciledJobs
+  /** Missing for external clusters, where a start does not depend on its node. */
+  readonly starts?: {
+    /** Moves a session to another node. Returns false if it must fail instead. */
+    retry(session: Session, failure: StartFailure): Promise<boolean>
+    succeeded(session: Session): Promise<void>
+  }
   readonly again: (id: string) => void
 }
 
@@ -150,6 +165,8 @@ export class ReconcileSessions implements Task {
       if (this.#askedSince.has(probeKey(session))) return
       await this.#parts.jobs.end(step.job, 'stop', session)
       this.#askedSince.set(probeKey(session), runningTime())
+    } else if (step.do === 'recover') {
+      await this.#write(session, afterServerFailure(session, new Date(step.job.lastUpdateTime)))
     } else if (step.do === 'set') {
       const logTail = step.withLog
         ? await this.#parts.jobs.lastLines(session, step.withLog)
@@ -159,9 +176,11 @@ export class ReconcileSessions implements Task {
       if (step.withLog && !isFinalStatus(step.withLog.status)) {
         await this.#parts.jobs.end(step.withLog, 'kill', session)
       }
+      const failure = startFailureOf(step)
+      if (failure && (await this.#parts.starts?.retry(session, failure))) return
       await this.#write(session, {
         state: step.state,
-        reason: step.reason,
+        reason: failure ? withFirstTry(session, failure.reason) : step.reason,
         reasonCode: step.reasonCode ?? null,
         ...(step.stopCode && { stopReason: step.reason, stopCode: step.stopCode }),
         ...(isFinal(step.state) && { location: null }),
@@ -182,7 +201,8 @@ export class ReconcileSessions implements Task {
     const save = withReport(this.#saves.get(key), bytes ?? 0, now)
     this.#saves.set(key, save)
     if (save === undefined || !isSaving(save, now)) return false
-    const reason = savingSentence(save)
+    const why = willResume(session) ? `${session.stopReason} ` : ''
+    const reason = why + savingSentence(save)
     if (reason !== session.reason) await this.#write(session, { reason })
     return true
   }
@@ -215,6 +235,7 @@ export class ReconcileSessions implements Task {
           ...newClusterJobId(session, job),
           programs,
         })
+        await this.#parts.starts?.succeeded(session)
         return
       }
       await delay(probeDelay(runningTime() - since), undefined, { signal })
@@ -236,7 +257,7 @@ export class ReconcileSessions implements Task {
   }
 
   // If the Launcher or the database is unavailable, or GPUs are in use, the step is retried. All other
-  // errors of a start are permanent.
+  // errors of a start are permanent on this node.
   async #failed(session: Session, step: Step, error: AtelierError): Promise<void> {
     if (error.code === 'GPUS_IN_USE') return this.#sayWaiting([session], error.message)
     this.#parts.log.warn(
@@ -246,8 +267,14 @@ export class ReconcileSessions implements Task {
     if (step.do !== 'submit' || error.code === 'DATABASE_UNAVAILABLE') return
     if (error instanceof HelperUnavailable) return this.#sayWaiting([session], error.message)
     if (error.code === 'LAUNCHER_UNAVAILABLE') return this.#sayWaiting([session])
-    const failed = { state: 'Failed', reason: error.message } as const
-    await this.#write(session, failed).catch(() => undefined)
+    await this.#refused(session, error).catch(() => undefined)
+  }
+
+  async #refused(session: Session, { code, message: reason }: AtelierError): Promise<void> {
+    // Atelier finds a user's versions in the user's own shell.
+    const failure = { reason, reasonCode: null, ranUserCode: code === 'VERSION_UNUSABLE' }
+    if (await this.#parts.starts?.retry(session, failure)) return
+    await this.#write(session, { state: 'Failed', reason: withFirstTry(session, reason) })
   }
 
   async #sayWaiting(sessions: readonly Session[], reason = this.#waiting): Promise<void> {

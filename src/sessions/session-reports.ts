@@ -117,7 +117,9 @@ const START_BOUNDS = [0.5, 1, 2, 3, 5, 7.5, 10, 15, 20, 30, 45, 60, 90, 120, 180
 /** Reasons for a failed start: the IDE did not respond in time, ended early, or could not be launched. */
 const START_FAILURES = ['timeout', 'ended', 'refused'] as const
 
-function startFailure({ reasonCode }: Session): (typeof START_FAILURES)[number] {
+function startFailure({
+  reasonCode,
+}: Pick<Session, 'reasonCode'>): (typeof START_FAILURES)[number] {
   if (reasonCode === 'start-timeout') return 'timeout'
   return reasonCode === 'ended-early' ? 'ended' : 'refused'
 }
@@ -136,6 +138,10 @@ export class SessionStarts {
 
   constructor({ node, sessionCache }: { node: string; sessionCache: Pick<SessionCache, 'on'> }) {
     sessionCache.on('changed', (session, before) => {
+      const { failedStart } = session
+      if (failedStart?.node === node && before?.epoch === failedStart.epoch) {
+        this.failures.add(startFailure(failedStart))
+      }
       if (session.node !== node || before === undefined) return
       if (before.state === 'Starting') this.#started(session, before)
       if (session.stopCode === 'limit' && before.stopCode !== 'limit') this.#stoppedByLimits += 1

@@ -1,5 +1,5 @@
 import type { Origin } from '../audit/audit-event.ts'
-import type { Session } from './session.ts'
+import type { FailedStart, Session } from './session.ts'
 
 /** The columns that change during a session's life. A code changes only with its sentence, and is null if it is missing. */
 export type SessionChanges = Partial<
@@ -21,6 +21,7 @@ export type SessionChanges = Partial<
     | 'stopCode'
     | 'sharedApps'
     | 'programs'
+    | 'serverFailures'
   >
 >
 
@@ -32,6 +33,7 @@ export type NewSession = Pick<
   Partial<Pick<Session, 'limits' | 'folder' | 'cluster' | 'options' | 'app'>> & {
     /**
      * True if an administrator named the node, so that it accepts the session even while draining.
+     * The session then tries no other node.
      */
     readonly evenIfDrained?: boolean
     readonly origin?: Origin | undefined
@@ -125,6 +127,13 @@ export interface SessionStore {
     node: string,
     grant?: NewGrant,
     origin?: Origin,
+  ): Promise<Session | undefined>
+  /** Does the same as `restart` for the second try of a start, and writes the first one to the history. */
+  retryStart(
+    id: string,
+    version: number,
+    node: string,
+    failed: FailedStart,
   ): Promise<Session | undefined>
   /** Deletes the row if it still has this version. */
   remove(id: string, version: number): Promise<boolean>

@@ -64,7 +64,18 @@ export type ReasonCode =
   | 'exposed'
 
 /** What stops a session, if its owner does not. The codes are stored, so never change one. */
-export type StopCode = 'limit' | 'administrator' | 'maintenance'
+export type StopCode = 'limit' | 'administrator' | 'maintenance' | 'server-failure'
+
+/** Why a session did not become ready. */
+export interface StartFailure {
+  readonly reason: string
+  readonly reasonCode: ReasonCode | null
+  /** False if it failed before the startup files of its user's shell ran. */
+  readonly ranUserCode: boolean
+}
+
+/** A run that has failed to start, and its node. */
+export type FailedStart = StartFailure & Pick<Session, 'node' | 'epoch'>
 
 /** One running IDE of one user, at `/s/<id>/`: a row of the sessions table. */
 export interface Session {
@@ -122,8 +133,14 @@ export interface Session {
   /** Why it is being stopped, as a sentence; null if its owner stops it. */
   readonly stopReason: string | null
   readonly stopCode: StopCode | null
-  /** Set if its current run follows a stop for maintenance. */
+  /** Set if its current run follows a stop for maintenance or the failure of a server. */
   readonly isResumed?: true
+  /** How many of its runs in a row have ended with the failure of their server; missing if none has. */
+  readonly serverFailures?: number
+  /** Set if its current run may try another node after a failed start. */
+  readonly isMovable?: true
+  /** Set if its current run is such a second try. */
+  readonly failedStart?: FailedStart
   /** The web apps that its owner has opened for others; see `sharedAppsOf`. */
   readonly sharedApps?: readonly SharedApp[] | null
   /** The Python and R with which it last became ready; null if unknown. */

@@ -29,6 +29,7 @@ import type { PeerLinks } from '../nodes/peers/peer-links.ts'
 import { SessionStarts } from '../sessions/session-reports.ts'
 import { isFinal } from '../sessions/session.ts'
 import type { TaskDriver } from '../system/task.ts'
+import { healthOf } from '../nodes/health/node-health.ts'
 
 /** How long a scrape waits for the Launcher, in ms. Prometheus waits 10 s in total. */
 const LAUNCHER_LIMIT_MS = 2000
@@ -129,6 +130,10 @@ function scrapeOf(opened: OpenedNode, sources: MetricsSources): Scrape {
       nodes: nodes.all().map((row) => ({
         name: row.name,
         state: nodeState(row, membership.get(row.name)),
+        health: healthOf(row),
+        lostSessions: sessionCache
+          .all()
+          .filter((each) => each.state === 'Lost' && each.node === row.name).length,
       })),
       members: membership.members(),
       unreachable: sources.links.unreachable,

@@ -51,6 +51,7 @@ import type { TeamServices } from './build-teams.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import { FailureLimit, RateLimit } from '../api/rate-limit.ts'
 import { SshAccess } from '../auth/ssh-access.ts'
+import type { RecoveryServices } from './build-recovery.ts'
 
 interface PlaneParts {
   readonly auditServices: AuditServices
@@ -66,6 +67,7 @@ interface PlaneParts {
   readonly credentialServices: CredentialServices
   readonly teamServices: TeamServices
   readonly history: HistoryServices
+  readonly recoveryServices: Pick<RecoveryServices, 'deadServers'>
   readonly notices: Notices
   readonly metrics: MetricsServices
   readonly sessions: Sessions
@@ -329,6 +331,11 @@ function jobsGroup(
     homeOf,
     fileServers: sessionServices.fileServers,
     isJobComplete: (id) => isComplete(id, jobServices),
+    hasJobLeft: async (id) => {
+      if (live.config.jobs.shared) return false
+      const job = jobServices.unfinished.get(id) ?? (await jobServices.store.get(id))
+      return job !== undefined && job.node !== node
+    },
     runningJobs: jobServices.unfinished,
     jobCommands: jobServices.commands,
     jobExtras: {
@@ -344,7 +351,7 @@ function jobsGroup(
 
 function clusterGroup(
   common: CommonParts,
-  { placementServices, metrics, sessionServices, jobServices, peers }: PlaneParts,
+  { placementServices, recoveryServices, metrics, sessionServices, jobServices, peers }: PlaneParts,
 ): ControlParts['cluster'] {
   const { node, nodeStore, joined, peerClient } = common
   const { membership, news } = joined
@@ -355,6 +362,7 @@ function clusterGroup(
     sessionCache,
     jobs: jobServices.unfinished,
     externalClusters,
+    deadServers: recoveryServices.deadServers,
   })
   return {
     ...common,

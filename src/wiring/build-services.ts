@@ -11,7 +11,7 @@ import { PeerTargets } from '../gateway/proxy/targets.ts'
 import { SubmittedScripts } from '../jobs/submitted-scripts.ts'
 import { Jobs } from '../jobs/jobs.ts'
 import { LauncherClient } from '../launcher/service/client.ts'
-import { browserRedirects } from '../gateway/request-guard.ts'
+import { browserRedirects, entranceOf } from '../gateway/request-guard.ts'
 import { AnswerTimes } from '../monitoring/metrics/traffic-metrics.ts'
 import { KnownPeers } from '../nodes/peers/known-peers.ts'
 import { PeerLinks } from '../nodes/peers/peer-links.ts'
@@ -37,6 +37,8 @@ import { buildTeams } from './build-teams.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import { NodeServers } from './servers.ts'
 import type { TaskDriver } from '../system/task.ts'
+import { entranceNotices } from '../nodes/maintenance/entrance-notice.ts'
+import { buildRecovery } from './build-recovery.ts'
 
 /** The services of a node. Nothing is started. */
 export type NodeServices = ReturnType<typeof buildServices>
@@ -94,7 +96,11 @@ export function buildServices(opened: OpenedNode) {
     address,
   })
   const history = buildHistory(database)
-  const notices = new Notices({ store: new PostgresNotices({ database }), log })
+  const notices = new Notices({
+    store: new PostgresNotices({ database }),
+    automatic: () => entranceNotices(entranceOf(config, nodes)),
+    log,
+  })
   const apiTokens = new ApiTokens({ store: new PostgresApiTokens({ database }), isRevoked })
   const signInLinks = new SignInLinks({ database })
   const placementServices = buildPlacement(opened, {
@@ -145,6 +151,13 @@ export function buildServices(opened: OpenedNode) {
     jobServices,
     scheduleServices,
     placementServices,
+    recoveryServices: buildRecovery(opened, {
+      sessionServices,
+      jobServices,
+      launcher,
+      placement,
+      audit: auditServices.audit,
+    }),
     signInServices,
     credentialServices,
     teamServices: buildTeams(opened, {

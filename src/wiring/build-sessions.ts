@@ -38,6 +38,9 @@ import { groupsOf } from '../system/accounts.ts'
 import { buildHomes, homeOf } from './build-homes.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import { SSH_ONLY_APP } from '../ides/ssh/ssh-only.ts'
+import { AtelierError } from '../errors.ts'
+import { standingOf } from '../nodes/health/node-health.ts'
+import { hasRoomToMove } from '../nodes/maintenance/room-to-move.ts'
 
 /** Maximum duration of an installation of ipykernel, in ms. */
 const INSTALL_MS = 300_000
@@ -183,6 +186,9 @@ export function buildSessions(
  * jobs.
  */
 export interface PlacementServices {
+  /** The database and the Launcher. */
+  readonly connected: Needs
+  /** These, and what the server needs to start work. */
   readonly ready: Needs
   readonly fallbackNode: FallbackNode
   readonly placement: Placement
@@ -206,9 +212,15 @@ export function buildPlacement(
 ): PlacementServices {
   const { launcher, sessionCache, unfinished, externalClusters, readers } = parts
   const { membership } = joined
-  const ready = {
+  const connected = {
     database: async () => void (await database.query('select 1')),
     launcher: async () => void (await launcher.list(['none'])),
+  }
+  const ready = {
+    ...connected,
+    starts: async () => {
+      if (!maintenance.canStart()) throw new AtelierError('NO_NODE')
+    },
   }
   // Work on external clusters uses none of a node's resources.
   const sessions = () => sessionCache.all().filter(({ cluster }) => cluster === null)
@@ -216,26 +228,38 @@ export function buildPlacement(
   const isReady = (member: Member) => isPeerReady(member, node, peerClient)
   const catchUp = () => Promise.all(readers.map((reader) => reader.readAll()))
   const local = clustersOfType(live.config, 'local').slice(0, 1)
-  const gpuPool = new GpuPool({
+  const gpuPool: GpuPool = new GpuPool({
     nodes: () => joined.nodes.all(),
     open: () =>
       membership
         .members()
-        .filter(takesSessions)
+        .filter((member) => takesSessions(member) && maintenance.canStart(member))
         .map(({ name }) => name),
     work: () => gpuWork(sessions(), jobs()),
     clusters: local[0] === defaultCluster(live.config) ? [...local, null] : local,
   })
-  const maintenance = new Maintenance({ nodes: joined.nodes, membership, externalClusters })
+  const maintenance: Maintenance = new Maintenance({
+    nodes: joined.nodes,
+    membership,
+    externalClusters,
+    hasRoom: (session, members) =>
+      hasRoomToMove(session, members, {
+        sessions,
+        nodeLimit: live.config.sessions.node_limit,
+        gpus: gpuPool,
+      }),
+  })
   const placing = {
     ...configuredPlacement(live.config),
     members: () => membership.members(),
     lastResorts: (mayWait: boolean) => maintenance.lastResorts(mayWait),
+    standing: (name: string) => standingOf(joined.nodes.get(name), joined.nodes.now()),
     gpus: gpuPool,
     answers: isReady,
     log,
   }
   return {
+    connected,
     ready,
     gpuPool,
     maintenance,

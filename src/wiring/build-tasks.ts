@@ -43,6 +43,7 @@ import type { SignInServices } from './build-sign-in.ts'
 import type { TeamServices } from './build-teams.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import { TaskDriver } from '../system/task.ts'
+import type { RecoveryServices } from './build-recovery.ts'
 
 /** Time without hints in ms after which a test hint is sent. */
 const HINT_SILENCE_MS = 10_000
@@ -57,6 +58,7 @@ interface TaskParts {
   readonly jobServices: JobServices
   readonly scheduleServices: Pick<ScheduleServices, 'tasks'>
   readonly placementServices: PlacementServices
+  readonly recoveryServices: Pick<RecoveryServices, 'starts' | 'tasks'>
   readonly signInServices: Pick<SignInServices, 'tasks' | 'signOuts' | 'users' | 'accounts'>
   readonly credentialServices: Pick<CredentialServices, 'tasks'>
   readonly teamServices: Pick<TeamServices, 'task'>
@@ -73,9 +75,9 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
   const { membership, lease, nodes } = joined
   const { launcher, sessionServices, jobServices, history, superseded } = parts
   const { store, sessionCache, reader, externalClusters } = sessionServices
-  const { ready, fallbackNode, jobPlacement, gpuPool, maintenance } = parts.placementServices
+  const { connected, fallbackNode, jobPlacement, gpuPool, maintenance } = parts.placementServices
   const { users, signOuts, accounts } = parts.signInServices
-  const canSee = () => Promise.all(Object.values(ready).map((look) => look()))
+  const canSee = () => Promise.all(Object.values(connected).map((look) => look()))
   const stopTimeout = () => live.config.sessions.stop_timeout_seconds * 1000
   const idle = { ...sessionServices, node, log, canSee }
   const drained = { ...jobServices, nodes, maintenance, store, sessionCache, log }
@@ -99,6 +101,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
       isOwn: (session) => session.node === node && !externalClusters.has(session.cluster),
       log,
       limits,
+      starts: parts.recoveryServices.starts,
       again: (id) => driver.hint('reconcile-sessions', id),
     }),
     ...externalTasks(opened, { ...parts, limits, hint: (task) => driver.hint(task) }),
@@ -117,6 +120,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
           placement: jobPlacement,
           facts: () => ({
             draining: nodes.get(node)?.draining ?? membership.local.meta.draining,
+            startProblem: nodes.get(node)?.startProblem,
             timeLeft: maintenance.timeLeft(node),
             submitAgainWithin: submitAgainWithin(live.config),
             stopTimeout: stopTimeout(),
@@ -169,6 +173,7 @@ export function buildTasks(opened: OpenedNode, parts: TaskParts): TaskDriver {
         sessions: store,
         log,
       }),
+      ...parts.recoveryServices.tasks,
       new RescueJobs({ ...jobServices, externalClusters, nodes, placement: jobPlacement, log }),
       new RemoveOutputs({
         ...jobServices,

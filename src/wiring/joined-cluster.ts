@@ -34,6 +34,7 @@ import { checkOwnUrl } from '../gateway/certificate-pair.ts'
 import { closeToOthers } from '../system/secret-access.ts'
 import { logGossip } from '../nodes/gossip-events.ts'
 import type { NodeFiles } from './files.ts'
+import { clustersOfType } from '../config/launcher-clusters.ts'
 
 interface JoinParts {
   readonly config: Config
@@ -67,9 +68,9 @@ interface JoinedNode {
   startLeaving(): void
   /**
    * Leaves the cluster normally: the name is free at once, and other nodes do not wait for this
-   * one.
+   * one. `idleMs` is the time for which the node has waited for its sessions to stop.
    */
-  leave(): Promise<void>
+  leave(idleMs?: number): Promise<void>
 }
 
 export interface NodeProcess {
@@ -125,6 +126,7 @@ export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
       gossipAddress: place === undefined ? null : '',
       lease: config.cluster.lease_seconds * 1000,
       capacity: { processors: availableParallelism(), memoryBytes: totalmem() },
+      isReplaceable: clustersOfType(config, 'local').length === 0,
       // systemd creates this folder at its start. In a container, the uptime is that of the host.
       bootedAt: statSync('/run/systemd/system', { throwIfNoEntry: false })?.ctimeMs,
     },
@@ -176,9 +178,9 @@ export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
       log.info({ url: currentUrl, gossip: membership.local.address }, 'joined the cluster')
     },
     startLeaving: () => membership.startLeaving(),
-    async leave() {
+    async leave(idleMs) {
       await nodes.stop()
-      await lease.release()
+      await lease.release(idleMs)
       await membership.leave()
     },
   }

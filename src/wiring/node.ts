@@ -1,4 +1,5 @@
 import type { SendHandle } from 'node:child_process'
+import { existsSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Membership } from '../../cluster/index.ts'
 import { singleUser } from '../config/session-users.ts'
@@ -22,8 +23,12 @@ import { joinCluster, type NodeProcess, type OpenedNode } from './joined-cluster
 import type { UnavailableServer } from './unavailable-server.ts'
 import { nameService } from '../system/accounts.ts'
 import { lookupShells } from '../system/lookup-shells.ts'
+import { SHUTDOWN_FILE, stopAtShutdown } from '../nodes/maintenance/stop-at-shutdown.ts'
+import { formatCount } from '../system/format-count.ts'
 
 const STOP_GRACE_MS = 10_000
+/** The time that the node asks of systemd, again and again, while its sessions stop. */
+const SHUTDOWN_STEP_MS = 60_000
 
 /**
  * Maximum duration of a migration, longer than even the largest tables need. Without this
@@ -48,7 +53,7 @@ export interface NodeOptions extends NodeProcess {
   readonly unavailable: Pick<UnavailableServer, 'open' | 'close'>
   readonly signal: AbortSignal
   /**
-   * Called with a sentence about what the start is waiting for, and with the maximum duration if it
+   * Called with a sentence about what the start or stop is waiting for, and with the maximum duration if it
    * may be long.
    */
   readonly onWait?: (what: string, options?: { readonly atMostMs: number }) => void
@@ -67,7 +72,7 @@ export interface RunningNode {
    * stop.
    */
   readonly superseded: AbortSignal
-  /** Waits up to 10 s for requests in progress and closes everything; sessions keep running. */
+  /** Waits up to 10 s for requests in progress and closes everything. Sessions keep running, unless the server shuts down. */
   stop(): Promise<void>
 }
 
@@ -214,18 +219,44 @@ async function startServices(
     status: () => nodeStatus({ local: membership.local, members: membership.members() }, port),
     signInToken,
     superseded,
-    stop: () => stop(opened, services, following),
+    stop: () => stop(opened, services, following, options),
   }
 }
 
-/** Stops the services of a node in order. Sessions keep running. */
+/** Stops the sessions if the whole server shuts down. Returns how many ms that took. */
+async function stopSessions(
+  { node, log }: OpenedNode,
+  { sessionServices: { store, sessionCache }, placementServices }: NodeServices,
+  options: Pick<NodeOptions, 'onWait'>,
+): Promise<number> {
+  if (!existsSync(SHUTDOWN_FILE)) return 0
+  const beganAt = performance.now()
+  const onWait = (sessions: number) =>
+    options.onWait?.(`Waiting for ${formatCount(sessions, 'session')} to stop.`, {
+      atMostMs: SHUTDOWN_STEP_MS,
+    })
+  await stopAtShutdown({
+    node,
+    store,
+    sessionCache,
+    needs: placementServices.connected,
+    onWait,
+    log,
+  })
+  return performance.now() - beganAt
+}
+
+/** Stops the services of a node in order. */
 async function stop(
-  { live, log, joined, hints, database, peerClient }: OpenedNode,
+  opened: OpenedNode,
   services: NodeServices,
   following: readonly Promise<void>[],
+  options: Pick<NodeOptions, 'onWait'>,
 ): Promise<void> {
+  const { live, log, joined, hints, database, peerClient } = opened
   const { sessionServices, jobServices } = services
   joined.startLeaving()
+  const waitedMs = await stopSessions(opened, services, options)
   const { config } = live
   const { stop_delay_seconds: seconds } = config.server
   if (seconds > 0) {
@@ -251,7 +282,7 @@ async function stop(
   await hints.close()
   await services.signInServices.signOuts.stop()
   await services.signInServices.users.stop()
-  await joined.leave()
+  await joined.leave(waitedMs)
   await new WriteActivity(sessionServices).activate().catch(() => undefined)
   await services.launcher.close()
   await database.close()

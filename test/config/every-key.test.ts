@@ -270,6 +270,8 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     file: 'job-cluster.ts',
     sets: /lease_seconds: 5/,
   },
+  'cluster.fence_program': { file: 'fencing.test.ts', sets: /fence_program/ },
+  'cluster.fence_after_seconds': { file: 'fencing.test.ts', sets: /fence_after_seconds/ },
   'gossip.host': { file: 'cluster.ts', sets: /gossip: \{ host: ip/ },
   'gossip.port': { file: 'cluster.ts', sets: /port: host === undefined \? 0 : 7946/ },
   'gossip.key_file': { file: 'join.test.ts', sets: /key_file/ },

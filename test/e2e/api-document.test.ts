@@ -140,7 +140,13 @@ t.test('the API matches its OpenAPI document', async (t) => {
     await call('listNodes')
     await withBuiltInDatabase(atelier.directory, (client) => client.query(A_NODE_THAT_ENDED))
     await call('followNodes', { enough: (text) => text.includes('node-gone') })
-    for (const operation of ['listNodeSessions', 'drainNode', 'undrainNode', 'removeNode']) {
+    for (const operation of [
+      'listNodeSessions',
+      'drainNode',
+      'undrainNode',
+      'declareNodeDead',
+      'removeNode',
+    ]) {
       t.equal((await call(operation, { name: 'node-gone' })).status < 300, true, operation)
       t.equal((await call(operation, { name: 'no-such' })).status, 404, operation)
     }

@@ -5,14 +5,14 @@ import { join } from 'node:path'
 import t from 'tap'
 import { signIn } from '../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../fixtures/atelier.ts'
-import { leavesNothing } from '../fixtures/hosts/leaves-nothing.ts'
 import { placePlainIde } from '../fixtures/sessions/plain-ide.ts'
+import { until } from '../fixtures/until.ts'
 
 t.test('a full disk is reported, and sessions start again when there is space', async (t) => {
   const directory = await dataDirectory(t)
   const disk = join(directory, 'jobs')
   await mkdir(disk)
-  execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=1m,mode=755', 'atelier-test', disk])
+  execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=8m,mode=755', 'atelier-test', disk])
   t.teardown(() => execFileSync('umount', ['-l', disk]))
   const ides = await placePlainIde(await dataDirectory(t))
   const atelier = await startTestAtelier(t, [
@@ -25,10 +25,13 @@ t.test('a full disk is reported, and sessions start again when there is space', 
   spawnSync('dd', ['if=/dev/zero', `of=${filler}`, 'bs=4k'])
   t.ok(statSync(filler).size > 500_000)
 
-  const failed = await user.start('jupyterlab', 'Failed')
-  t.match(failed.reason, /disk is full/)
-  await leavesNothing(t, directory, user, failed)
+  await until(async () => (await user.fetch('/ready')).status === 503)
+  t.match(await user.ask('POST', '/api/v1/sessions', { ide: 'jupyterlab' }), {
+    status: 503,
+    body: { error: { code: 'NO_NODE', message: `The disk is full at ${disk}` } },
+  })
   await rm(filler)
+  await until(async () => (await user.fetch('/ready')).ok)
   const { id } = await user.start('jupyterlab')
   await user.ask('DELETE', `/api/v1/sessions/${id}?force=true`)
   await user.untilState(id, 'Stopped')

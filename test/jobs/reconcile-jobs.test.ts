@@ -17,7 +17,13 @@ import { noAnswerSentence } from '../../src/sessions/lost-sentences.ts'
 import { JobWatch } from '../../src/jobs/job-watch.ts'
 import { RunningJobs } from '../../src/jobs/running-jobs.ts'
 import type { WorkbenchJob } from '../../src/jobs/workbench-job.ts'
-import type { Job, JobQuery, JobSpec } from '../../src/launcher/service/job.ts'
+import {
+  type Job,
+  type JobQuery,
+  type JobSpec,
+  NOT_STARTED_CODE,
+  PREPARING_CODE,
+} from '../../src/launcher/service/job.ts'
 import { ReconcileJobs } from '../../src/jobs/reconcile-jobs.ts'
 import { gpuWork } from '../../src/jobs/held-job.ts'
 import { GpuPool } from '../../src/sessions/gpu-pool.ts'
@@ -28,6 +34,7 @@ import { logFields } from '../fixtures/log-fields.ts'
 import { plainCopies } from '../fixtures/row-copies.ts'
 import { stoppedClock } from '../fixtures/stopped-clock.ts'
 import { strictly } from '../fixtures/strictly.ts'
+import { orphanJobStep } from '../../src/jobs/orphan-job-step.ts'
 
 /** A fake Launcher in memory. It can be unavailable, reject jobs, or accept a job without a response. */
 class MemoryLauncher {
@@ -38,6 +45,8 @@ class MemoryLauncher {
   isAway = false
   refusal: Error | undefined
   losesAnswer = false
+  /** What new jobs have besides their submission. */
+  beginning: Partial<Job> = {}
 
   async submit({ tags, name, user, metadata = {} }: JobSpec, key: string): Promise<Job> {
     this.submitted.push(name)
@@ -45,7 +54,15 @@ class MemoryLauncher {
     if (this.refusal !== undefined) throw this.refusal
     const known = [...this.jobs.values()].find((job) => job.tags.includes(`key:${key}`))
     const job =
-      known ?? launcherJob({ id: `L-${name}`, name, user, metadata, tags: [...tags, `key:${key}`] })
+      known ??
+      launcherJob({
+        id: `L-${name}`,
+        name,
+        user,
+        metadata,
+        tags: [...tags, `key:${key}`],
+        ...this.beginning,
+      })
     this.jobs.set(job.id, job)
     if (!this.losesAnswer) return job
     throw new AtelierError('LAUNCHER_UNAVAILABLE')
@@ -108,19 +125,21 @@ function nodeWith(
   const state = {
     draining: false,
     timeLeft: undefined as number | undefined,
+    startProblem: undefined as string | undefined,
     nodes: ['n1', 'n2'],
     isChecked: true,
     againCalls: 0,
   }
-  const externalClusters = { isShared: (cluster: string | null) => cluster === 'hpc' }
+  const isShared = (cluster: string | null) => cluster === 'hpc'
+  const externalClusters = { isShared, has: isShared }
   const shared = { node: 'n1', store, unfinished, runs, externalClusters, log }
   const steps = new JobSteps({
     ...shared,
     watch,
     outputs: { finish },
     placement: {
-      place: async ({ last }, put) => {
-        const other = state.nodes.find((name) => name !== last)
+      place: async ({ except }, put) => {
+        const other = state.nodes.find((name) => !except?.includes(name))
         if (other === undefined) throw new AtelierError('NO_NODE')
         return put(other)
       },
@@ -128,6 +147,7 @@ function nodeWith(
     facts: () => ({
       draining: state.draining,
       timeLeft: state.timeLeft,
+      startProblem: state.startProblem,
       submitAgainWithin: HOUR,
       stopTimeout: 1000,
     }),
@@ -239,9 +259,10 @@ t.test('while the Launcher is unavailable, a job waits and shows the reason', as
   t.match(node.job(), { state: 'Running', reason: null })
 })
 
-t.test('a job that the Launcher rejects fails with the reason', async (t) => {
+t.test('a job that the only Launcher rejects fails with the reason', async (t) => {
   const node = nodeWith([A])
   node.launcher.refusal = new AtelierError('BAD_REQUEST', 'It cannot be.')
+  node.state.nodes = ['n1']
   await node.run()
   t.match(node.job(), { state: 'Failed', reason: 'It cannot be.' })
   t.ok(node.job()?.endedAt)
@@ -505,4 +526,39 @@ t.test('a job waits if the Launcher has fewer free GPUs than the node has counte
   node.launcher.refusal = undefined
   await node.run()
   t.match(node.job('a'), { state: 'Running', reason: null })
+})
+
+t.test('a job waits on an unhealthy node until another node accepts it', async (t) => {
+  const node = nodeWith([A])
+  Object.assign(node.state, { startProblem: 'No homes.', nodes: ['n1'] })
+  await node.run()
+  t.match(node.job(), { state: 'Pending', reason: /No homes/ })
+  node.state.nodes.push('n2')
+  await node.run()
+  t.strictSame([node.job()?.node, node.launcher.submitted], ['n2', []])
+})
+
+t.test('a failed job moves once, and only if none of its code has run', async (t) => {
+  const after = async (job: WorkbenchJob, statusCode: string, first = PREPARING_CODE) => {
+    const node = nodeWith([job])
+    node.launcher.beginning = { statusCode: first }
+    await node.run(2)
+    node.launcher.end('L-a', { status: 'Failed', statusCode })
+    await node.run(2)
+    return `${node.job()?.state} on ${node.job()?.node}`
+  }
+  t.equal(await after(A, NOT_STARTED_CODE), 'Pending on n2')
+  t.equal(await after(A, ''), 'Failed on n1')
+  t.equal(await after(A, NOT_STARTED_CODE, ''), 'Failed on n1', 'its output is already stored')
+  t.equal(await after({ ...A, failedOn: 'n3' }, NOT_STARTED_CODE), 'Failed on n1')
+  t.equal(await after({ ...A, cluster: 'hpc' }, NOT_STARTED_CODE), 'Failed on n1')
+})
+
+t.test('after a failover, the row of a moved job belongs to its second try', async (t) => {
+  const first = launcherJob({ status: 'Failed', statusCode: NOT_STARTED_CODE })
+  t.equal(orphanJobStep(first, A, 0), 'nothing')
+  t.equal(
+    orphanJobStep({ ...launcherJob(), epoch: 2 }, { ...A, submittedAt: new Date() }, 0),
+    'take-back',
+  )
 })

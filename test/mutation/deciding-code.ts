@@ -17,7 +17,7 @@ export const DECIDING_CODE: Readonly<Record<string, readonly string[]>> = {
   sessions: inside(
     'src/sessions/',
     `next-step.ts reconcile-sessions.ts idle/idle-sessions.ts idle/idle-watch.ts external/next-external-step.ts
-     helper/next-helper-step.ts`,
+     helper/next-helper-step.ts server-failures.ts start-failure.ts`,
   ),
   jobs: [
     ...inside(

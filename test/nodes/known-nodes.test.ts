@@ -15,6 +15,8 @@ t.test('a node joins gossip through the configured seeds and the running nodes',
     row('single', { gossipAddress: null }),
     row('new', { gossipAddress: '' }),
   ]
-  const seeds = { cluster: { enabled: true, lease_seconds: 40, seeds: ['seed:7946'] } }
+  const seeds = {
+    cluster: { enabled: true, fence_after_seconds: 0, lease_seconds: 40, seeds: ['seed:7946'] },
+  }
   t.strictSame(seedsOf(seeds, rows, 'own'), ['seed:7946', 'a:1'])
 })

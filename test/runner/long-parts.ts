@@ -159,6 +159,14 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/web/api/page-key.ts',
     'src/web/live/',
   ],
+  recovery: [
+    'src/launcher/plugins/local/start-needs.ts',
+    'src/nodes/health/',
+    'src/nodes/maintenance/stop-at-shutdown.ts',
+    'src/nodes/recovery/',
+    'src/sessions/server-failures.ts',
+    'src/sessions/start-failure.ts',
+  ],
   reports: ['src/jobs/scripts/'],
   rstudio: [
     'src/ides/environments/repositor',

@@ -38,7 +38,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
     'trixie',
   ],
   [
-    /^maintenance\/reboots\./,
+    /^(maintenance\/reboots\.|recovery\/)/,
     'test/fixtures/hosts/debian-root.sh',
     TEST_CACHE,
     'python3 r-base-core',

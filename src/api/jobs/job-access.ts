@@ -8,6 +8,8 @@ export interface JobOutputAccess extends Pick<JobHolderParts, 'jobFor'> {
   /** True if the complete output of the job is stored; false while that is unknown. */
   readonly isJobComplete: (id: string) => Promise<boolean>
   /** Aborted when the node stops. */
+  /** True if the job has moved to another node, which has its output. */
+  readonly hasJobLeft?: (id: string) => Promise<boolean>
   readonly stopping: AbortSignal
 }
 

@@ -47,14 +47,19 @@ export function jobOutputEventRoutes(api: Api, parts: JobOutputAccess): void {
 async function follow(
   stream: StreamOf<typeof followJob>,
   { id, from }: { id: string; from: number },
-  { jobFiles, isJobComplete, stopping }: JobOutputAccess,
+  { jobFiles, isJobComplete, hasJobLeft, stopping }: JobOutputAccess,
 ): Promise<void> {
   const signal = AbortSignal.any([stream.signal, stopping])
   try {
     const events = followOutput({
       open: () => OutputReader.open(jobFiles(id)),
       from,
-      isComplete: () => isJobComplete(id),
+      isComplete: async () => {
+        const isComplete = await isJobComplete(id)
+        // This node would report an empty output. The client reconnects, and reaches the job's new node.
+        if (await hasJobLeft?.(id)) throw new Error('the job has moved')
+        return isComplete
+      },
       signal,
     })
     for await (const event of events) {

@@ -3,10 +3,11 @@ import { JOB_STATES } from '../../jobs/workbench-job.ts'
 import { NODE_STATES, type NodeView } from '../../nodes/cluster-node.ts'
 import { hasPassed } from '../../nodes/maintenance/deadlines.ts'
 import { SESSION_STATES, type Session } from '../../sessions/session.ts'
-import { numberOrNull, textList, textOrNull, time } from '../answer-fields.ts'
+import { numberOrNull, optionalText, textList, textOrNull, time } from '../answer-fields.ts'
 import { ideName } from '../sessions/ide-name.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { deadlineAnswer, deadlineJson, type SessionExtras } from '../sessions/session-json.ts'
+import { healthOf, NODE_HEALTHS } from '../../nodes/health/node-health.ts'
 
 /** A node as administrators see it. */
 export const nodeAnswer = z
@@ -24,6 +25,29 @@ export const nodeAnswer = z
       .describe(
         'The deadline of its drain. Until then it gets the work that no other node accepts.',
       ),
+    health: z
+      .object({
+        state: z
+          .enum(NODE_HEALTHS)
+          .describe(
+            'Unhealthy: its checks fail, and it starts no work. Demoted: its starts fail, and it gets only work that no other node accepts.',
+          ),
+        reason: textOrNull.describe('Why it is not healthy, in sentences.'),
+      })
+      .optional()
+      .describe('Whether it can start work; missing while it has no lease.'),
+    memory: z
+      .object({ totalBytes: z.number(), availableBytes: z.number() })
+      .optional()
+      .describe('The memory of its server; missing if unknown.'),
+    gpus: z
+      .object({ total: z.int(), used: z.int() })
+      .optional()
+      .describe('The GPUs of its server; missing if it assigns none.'),
+    deadAt: time
+      .optional()
+      .describe('When its server was declared dead or fenced, until it returns.'),
+    fenceProblem: optionalText.describe('Why its lost server was not switched off.'),
     version: z.string().describe('The Atelier version.'),
     url: z.string().describe('The URL at which other nodes reach it.'),
     self: z.boolean().describe('True for the node that responds to this request.'),
@@ -87,7 +111,7 @@ export type NodeJson = DeepReadonly<z.input<typeof nodeAnswer>>
 export type NodeSessionJson = DeepReadonly<z.input<typeof nodeSessionAnswer>>
 
 export function nodeJson(node: NodeView): NodeJson {
-  const { deadline, now } = node
+  const { deadline, now, memory, gpus, deadAt, fenceProblem } = node
   return {
     name: node.name,
     state: node.state,
@@ -95,6 +119,16 @@ export function nodeJson(node: NodeView): NodeJson {
     ...(deadline && {
       deadline: { ...deadlineJson(deadline), passed: hasPassed(deadline, now.getTime()) },
     }),
+    ...(node.leased && { health: healthOf(node) }),
+    ...(memory && { memory }),
+    ...(gpus && {
+      gpus: {
+        total: gpus.devices.length,
+        used: gpus.devices.filter(({ jobId }) => jobId !== null).length,
+      },
+    }),
+    ...(deadAt && { deadAt: deadAt.toISOString() }),
+    ...(fenceProblem !== undefined && { fenceProblem }),
     version: node.version,
     url: node.url,
     self: node.self,

@@ -8,7 +8,13 @@ import type { SessionExtras } from '../sessions/session-json.ts'
 export interface NodeParts {
   readonly nodes: Pick<
     Nodes,
-    'listNodes' | 'sessionsOf' | 'jobsOf' | 'drainNode' | 'undrainNode' | 'removeNode'
+    | 'listNodes'
+    | 'sessionsOf'
+    | 'jobsOf'
+    | 'drainNode'
+    | 'undrainNode'
+    | 'declareNodeDead'
+    | 'removeNode'
   >
   readonly extras: Pick<SessionExtras, 'report'>
 }
@@ -89,19 +95,33 @@ const undrainNode = {
   answers: isNow,
 } as const
 
+const declareNodeDead = {
+  id: 'declareNodeDead',
+  administrators: true,
+  method: 'post',
+  path: '/nodes/{name}/declare-dead',
+  summary: 'Declare that the server of a node is off',
+  description:
+    'Its sessions start again on other nodes, and its running jobs fail. If the server still runs, their programs end when it returns.',
+  params,
+  errors: ['NODE_NOT_FOUND', 'NODE_ONLINE'],
+  answers: isNow,
+} as const
+
 const removeNode = {
   id: 'removeNode',
   administrators: true,
   method: 'delete',
   path: '/nodes/{name}',
   summary: 'Remove a node that is permanently offline',
+  description: 'This also declares its server dead.',
   params,
   errors: ['NODE_NOT_FOUND', 'NODE_ONLINE'],
   answers: { 204: { description: 'The node is removed. It is added again if it starts.' } },
 } as const
 
 /**
- * Routes to list, drain, undrain and remove nodes, and to list their sessions, for administrators.
+ * Routes to list, drain, undrain and remove nodes, to declare them dead, and to list their sessions, for administrators.
  */
 export function nodeRoutes(api: Api, { nodes, extras }: NodeParts): void {
   api.add('admin', listNodes, async () => ({
@@ -126,6 +146,11 @@ export function nodeRoutes(api: Api, { nodes, extras }: NodeParts): void {
   api.add('admin', undrainNode, async ({ params }) => ({
     status: 200,
     body: nodeJson(await nodes.undrainNode(params.name)),
+  }))
+
+  api.add('admin', declareNodeDead, async ({ params }) => ({
+    status: 200,
+    body: nodeJson(await nodes.declareNodeDead(params.name)),
   }))
 
   api.add('admin', removeNode, async ({ params }) => {

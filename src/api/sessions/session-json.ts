@@ -87,7 +87,7 @@ export const sessionAnswer = z
       'Set while it is stopping or stopped, and will start again automatically.',
     ),
     resumed: optionalText.describe(
-      'If it runs again after a stop for maintenance: what was lost, in sentences.',
+      'If it runs again after a maintenance or the failure of its server: what was lost, in sentences.',
     ),
     logTail: textOrNull.describe("The last lines of the IDE's output, if it has failed."),
     createdAt: time,

@@ -11,6 +11,9 @@ const nodeBody = z.looseObject({
   deadline: z
     .looseObject({ at: z.string(), reason: z.string().nullable(), passed: z.boolean() })
     .optional(),
+  health: z.looseObject({ state: z.string(), reason: z.string().nullable() }).optional(),
+  deadAt: z.string().optional(),
+  fenceProblem: z.string().optional(),
   version: z.string(),
   sessions: z.int(),
   jobs: z.int(),
@@ -70,6 +73,11 @@ export class ClusterNodes extends ApiCalls {
   /** Allows new sessions on a drained node again. */
   async undrain(name: string): Promise<ClusterNode> {
     return nodeBody.parse(await this.client.request('POST', `${pathOf(name)}/undrain`))
+  }
+
+  /** Declares that the server of a node is off. */
+  async declareDead(name: string): Promise<ClusterNode> {
+    return nodeBody.parse(await this.client.request('POST', `${pathOf(name)}/declare-dead`))
   }
 
   /** Removes a node that is offline. */

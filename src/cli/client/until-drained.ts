@@ -3,6 +3,7 @@ import type { ClusterNode, ClusterNodes, NodeWork } from './cluster-nodes.ts'
 import { formatCount } from '../../system/format-count.ts'
 import { CommandFailure } from '../failure.ts'
 import type { Outage } from './outage.ts'
+import { ownCommand } from '../../system/own-command.ts'
 
 const POLL_MS = 500
 
@@ -17,7 +18,7 @@ const PASSING: readonly string[] = [
 
 /**
  * Waits until a drained node has no sessions and jobs and its deadline has passed, and returns the node. Calls `say` with
- * what is left after each change. Throws a CommandFailure if the node is undrained or removed.
+ * what is left after each change. Throws a CommandFailure if the node is undrained or removed, or is lost with its work.
  */
 export async function untilDrained(
   nodes: Pick<ClusterNodes, 'find' | 'workOf'>,
@@ -43,6 +44,12 @@ export async function untilDrained(
     }
     // Until its deadline, the node may get new work.
     if (node.sessions === 0 && node.jobs === 0 && node.deadline?.passed !== false) return node
+    if (node.lostAt !== null && node.sessions + node.jobs > 0) {
+      throw new CommandFailure(
+        'NODE_LOST',
+        `${name} does not respond, so its ${heldBy(node)} cannot stop. Start the node. If its server is off, run: ${ownCommand(`node declare-dead ${name}`)}`,
+      )
+    }
     const work = node.deadline?.passed ? await nodes.workOf(name).catch(() => []) : []
     const left = [
       `${heldBy(node)}.`,

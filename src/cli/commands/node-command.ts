@@ -23,7 +23,7 @@ export function nodeCommand(context: CliContext): Command {
   const list = leaf('list', {
     summary: 'show the nodes of the cluster',
     description:
-      'Shows the nodes of the cluster: state, version, number of sessions and jobs, load per processor, when each was last seen, and since when it is up or down.',
+      'Shows the nodes of the cluster: state, version, number of sessions and jobs, load per processor, when each was last seen, and since when it is up or down. Below the table, it says why a node is unhealthy or demoted.',
     examples: [
       ['atelier node list', 'as a table'],
       ['atelier node list --json', 'with all fields of the API'],
@@ -67,10 +67,21 @@ export function nodeCommand(context: CliContext): Command {
       undrainNode(context, name, merged(options, command)),
     )
 
+  const declareDead = leaf('declare-dead', {
+    summary: 'start the sessions of a server that is off on other nodes',
+    description:
+      'Declares that the server of a node is off. Its sessions start again on other nodes, and its running jobs fail. Make sure first: if only its network is cut, this ends computations that would have continued. If the node starts again, it gets new work as before.',
+    examples: [['atelier node declare-dead node-2', 'after a hardware failure']],
+  })
+    .argument('<name>', 'the name of the node')
+    .action((name: string, options: Options, command: Command) =>
+      declareNodeDead(context, name, merged(options, command)),
+    )
+
   const remove = leaf('remove', {
     summary: 'remove a node permanently',
     description:
-      "Removes a node from the cluster's list. Drain and stop the node first: an online node cannot be removed. If the node starts again, it rejoins the cluster.",
+      "Removes a node from the cluster's list. Drain and stop the node first: an online node cannot be removed. This also declares its server dead, so sessions that are left start again on other nodes. If the node starts again, it rejoins the cluster.",
     examples: [['atelier node remove node-2', 'after its server was decommissioned']],
   })
     .argument('<name>', 'the name of the node')
@@ -95,7 +106,7 @@ export function nodeCommand(context: CliContext): Command {
       const { runNode } = await import('../run-node.ts')
       await runNode(context, options)
     })
-  for (const each of [list, drain, undrain, remove]) command.addCommand(each)
+  for (const each of [list, drain, undrain, declareDead, remove]) command.addCommand(each)
   return command
 }
 
@@ -124,7 +135,8 @@ async function listNodes(context: CliContext, options: Options): Promise<void> {
     formatTime(node.lostAt ?? node.leftAt ?? node.startedAt),
   ])
   const headings = ['NAME', 'STATE', 'VERSION', 'SESSIONS', 'JOBS', 'LOAD', 'SEEN', 'SINCE']
-  print(context, options, { text: textTable(headings, rows), json: { items } })
+  const text = [textTable(headings, rows), ...items.flatMap(problemsOf)].join('\n')
+  print(context, options, { text, json: { items } })
 }
 
 async function drainNode(
@@ -153,7 +165,15 @@ async function drainNode(
 
 async function undrainNode(context: CliContext, name: string, options: Options): Promise<void> {
   const node = await (await clusterNodes(context, options)).undrain(name)
-  print(context, options, { text: lineOf(node), json: node })
+  print(context, options, { text: [lineOf(node), ...problemsOf(node)].join('\n'), json: node })
+}
+
+async function declareNodeDead(context: CliContext, name: string, options: Options): Promise<void> {
+  const node = await (await clusterNodes(context, options)).declareDead(name)
+  print(context, options, {
+    text: `${name}  declared dead. Its sessions start again on other nodes.`,
+    json: node,
+  })
 }
 
 async function removeNode(context: CliContext, name: string, options: Options): Promise<void> {
@@ -165,12 +185,22 @@ function lineOf(node: ClusterNode): string {
   return `${node.name}  ${stateOf(node)}  ${heldBy(node)}`
 }
 
-function stateOf({ state, draining, deadline, clockAheadMs, unreachable }: ClusterNode): string {
+function problemsOf({ name, health, fenceProblem }: ClusterNode): readonly string[] {
+  return [
+    ...(health?.reason ? [`${name} is ${health.state}. ${health.reason}`] : []),
+    ...(fenceProblem ? [`${name} was not switched off. ${fenceProblem}`] : []),
+  ]
+}
+
+function stateOf(node: ClusterNode): string {
+  const { state, health, deadAt, draining, deadline, clockAheadMs, unreachable } = node
   const ahead = Math.round((clockAheadMs ?? 0) / 1000)
   const isClockWrong = Math.abs(ahead) * 1000 >= NOTABLE_CLOCK_DIFFERENCE_MS
   const clock = `clock ${Math.abs(ahead)} s ${ahead > 0 ? 'ahead' : 'behind'}`
   const cut = `no connection to ${unreachable.join(' and ')}`
   const notes = [
+    ...(health?.reason ? [health.state] : []),
+    ...(deadAt ? ['dead'] : []),
     ...(draining ? ['draining'] : []),
     ...(deadline ? [`deadline ${formatTime(deadline.at)}`] : []),
     ...(isClockWrong ? [clock] : []),

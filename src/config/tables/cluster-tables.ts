@@ -56,6 +56,17 @@ export const clusterTable = z
       unit: 'seconds',
       least: 15,
     }),
+    fence_program: optionalPath({
+      description:
+        'The program that switches off a lost server, so that its sessions can start again elsewhere. Its environment has ATELIER_NODE_NAME and ATELIER_NODE_URL. It must exit with 0 only when the server is off.',
+      otherwise: 'none: lost sessions wait for their server, or for an administrator',
+      example: '/usr/local/bin/fence-server',
+    }),
+    fence_after_seconds: z.int().min(0).max(86_400).default(120).register(KEY_FACTS, {
+      description:
+        'How long a node must be lost before cluster.fence_program switches off its server.',
+      unit: 'seconds',
+    }),
   })
   .prefault({})
 

@@ -42,6 +42,7 @@ export function toJob(row: JobRow): WorkbenchJob {
     session: row.session,
     node: row.node,
     epoch: row.epoch,
+    ...(row.failed_on != null && { failedOn: row.failed_on }),
     version: row.version,
     desired: row.desired,
     state: row.state,

@@ -139,14 +139,23 @@ export class PostgresJobStore extends PostgresStore implements JobStore {
     return row?.used != null && most !== null && row.used >= most ? 'waits' : undefined
   }
 
-  /** Compares the version and checks the node in one statement. */
   async move(id: string, version: number, node: string): Promise<WorkbenchJob | undefined> {
+    return this.#move(id, version, node, false)
+  }
+
+  async retryStart(id: string, version: number, node: string): Promise<WorkbenchJob | undefined> {
+    return this.#move(id, version, node, true)
+  }
+
+  /** Compares the version and checks the node in one statement. */
+  async #move(id: string, version: number, node: string, hasFailed: boolean) {
     const rows = await this.database.query<JobRow>(
       `${nodeOf('$3')} update atelier.jobs set
-         node = $3, epoch = epoch + 1, version = version + 1, reason = null, stands_aside = false
-       where id = $1 and version = $2 and submitted_at is null and state = 'Pending'
+         node = $3, epoch = epoch + 1, version = version + 1, reason = null, stands_aside = false,
+         submitted_at = null, failed_on = case when $4 then jobs.node else failed_on end
+       where id = $1 and version = $2 and (submitted_at is null or $4) and state = 'Pending'
          and not coalesce((select closed from node), false) returning *`,
-      [storableText(id), version, storableText(node)],
+      [storableText(id), version, storableText(node), hasFailed],
     )
     if (rows.length === 0) await this.#requireNode(node)
     return this.#hint(rows)[0]

@@ -30,7 +30,8 @@ export async function takeBackJob(
      from given, holder
      on conflict (id) do update set node = excluded.node, job_id = excluded.job_id, epoch = excluded.epoch,
        submitted_at = excluded.submitted_at, reason = null, stands_aside = false, version = jobs.version + excluded.version
-     where jobs.submitted_at is null and jobs.state = 'Pending' and jobs.user_name = excluded.user_name
+     where (jobs.submitted_at is null or jobs.epoch < excluded.epoch) and jobs.state = 'Pending'
+       and jobs.user_name = excluded.user_name
      returning *`,
     [
       nodes,

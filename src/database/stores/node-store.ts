@@ -2,6 +2,7 @@ import { type GpuReport, gpuReport } from '../../launcher/gpu-report.ts'
 import type {
   ClusterRow,
   DeadlineChange,
+  FailedRun,
   NewNode,
   NodeRow,
   NodeStore,
@@ -13,12 +14,15 @@ import type { Columns } from './columns.ts'
 import { PostgresStore } from './postgres-store.ts'
 
 /** A row of the table `atelier.nodes` with the columns of `NODE_COLUMNS`. */
-type NodeTableRow = Columns<Omit<NodeRow, 'deadline' | 'maintained' | 'gpus'>> & {
+type NodeTableRow = Columns<Omit<NodeRow, 'deadline' | 'maintained' | 'gpus' | 'memory'>> & {
   readonly deadline: Date | null
   readonly deadline_reason: string | null
   readonly maintained_from: Date | null
   readonly maintained_until: Date | null
   readonly gpus: unknown
+  readonly memory_bytes: string | null
+  readonly available_memory_bytes: string | null
+  readonly fence_tried_at: Date | null
 }
 
 /** SQL condition for a valid lease. A node that shut down normally has none. */
@@ -27,9 +31,19 @@ const LEASED = 'nodes.lease_until > now() and nodes.left_at is null'
 /** The columns to read: the whole row, and whether its lease is valid. */
 const NODE_COLUMNS = `nodes.*, ${LEASED} as leased, now() as now`
 
+/** SQL condition for a server that was declared dead or fenced since it was last lost. */
+const DEAD = 'coalesce(nodes.dead_at >= nodes.lost_at, false)'
+
+/** SQL condition for an installation that has run at the same time as the holder of the name, and so is another server. */
+const RIVAL = `coalesce((nodes.refused_installations ->> excluded.installation)::timestamptz
+  < greatest(nodes.renewed_at, nodes.left_at), false)`
+
 function toNode(row: NodeTableRow): NodeRow {
   const { data: gpus } = gpuReport.safeParse(row.gpus)
   const { maintained_from: from, maintained_until: until } = row
+  const { memory_bytes: total, available_memory_bytes: available } = row
+  const isSinceLoss = (time: Date | null): time is Date =>
+    !!time && !!row.lost_at && time >= row.lost_at
   return {
     name: row.name,
     installation: row.installation,
@@ -53,6 +67,13 @@ function toNode(row: NodeTableRow): NodeRow {
     listening: row.listening,
     clockAheadMs: row.clock_ahead_ms,
     ...(gpus && { gpus }),
+    ...(total &&
+      available && { memory: { totalBytes: Number(total), availableBytes: Number(available) } }),
+    ...(row.start_problem && { startProblem: row.start_problem }),
+    ...(row.demoted_at && { demotedAt: row.demoted_at }),
+    ...(isSinceLoss(row.dead_at) && { deadAt: row.dead_at }),
+    ...(isSinceLoss(row.fence_tried_at) &&
+      row.fence_problem && { fenceProblem: row.fence_problem }),
   }
 }
 
@@ -102,10 +123,11 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
     lease,
     capacity,
     bootedAt,
+    isReplaceable = false,
   }: NewNode) {
     const rebooted = "nodes.left_at < now() - $10 * interval '1 millisecond'"
     const values = [name, installation, bootId, url, gossipAddress, version]
-    return this.#change(
+    const row = await this.#change(
       `insert into atelier.nodes
          (name, installation, boot_id, url, gossip_address, version, lease_until, processors, memory_bytes)
        values ($1, $2, $3, $4, $5, $6, ${LEASE('$7')}, $8, $9)
@@ -117,9 +139,9 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
          lease_until = excluded.lease_until, left_at = null, lost_at = null,
          maintained_from = case when ${rebooted} then nodes.left_at else nodes.maintained_from end,
          maintained_until = case when ${rebooted} then now() else nodes.maintained_until end,
-         database_ms = null, listening = null, clock_ahead_ms = null
-       where nodes.lease_until <= now() or nodes.left_at is not null
-         or nodes.installation = excluded.installation
+         database_ms = null, listening = null, clock_ahead_ms = null,
+         refused_installations = nodes.refused_installations - excluded.installation
+       where nodes.installation = excluded.installation or ${DEAD} or not ((${LEASED}) or ${RIVAL})
        returning ${NODE_COLUMNS}`,
       [
         ...values.map((value) => (value === null ? null : storableText(value))),
@@ -129,19 +151,36 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
         bootedAt === undefined ? null : Date.now() - bootedAt,
       ],
     )
+    if (row !== undefined || isReplaceable) return row
+    await this.database.query(
+      `update atelier.nodes set refused_installations = refused_installations || jsonb_build_object($2::text, now())
+       where name = $1 and not refused_installations ? $2`,
+      [name, installation].map(storableText),
+    )
+    return undefined
   }
 
   async renew({ name, bootId, lease, ...state }: Renewal): Promise<NodeRow | undefined> {
     const { url = null, gossipAddress = null, databaseMs = null, listening = null } = state
-    const { clockAheadMs = null } = state
+    const { clockAheadMs = null, availableMemoryBytes = null } = state
     // Send no hint, because leases are renewed every few seconds.
     const [row] = await this.database.query<NodeTableRow>(
       `update atelier.nodes set renewed_at = now(), lease_until = ${LEASE('$3')},
          lost_at = null, left_at = null, database_ms = $4, listening = $5,
          url = coalesce($6, url), gossip_address = coalesce($7, gossip_address),
-         clock_ahead_ms = $8
+         clock_ahead_ms = $8, available_memory_bytes = $9
        where name = $1 and boot_id = $2 returning ${NODE_COLUMNS}`,
-      [storableText(name), bootId, lease, databaseMs, listening, url, gossipAddress, clockAheadMs],
+      [
+        storableText(name),
+        bootId,
+        lease,
+        databaseMs,
+        listening,
+        url,
+        gossipAddress,
+        clockAheadMs,
+        availableMemoryBytes,
+      ],
     )
     return row && toNode(row)
   }
@@ -152,11 +191,64 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
     await (isNews ? this.#change(sql, values) : this.database.query(sql, values))
   }
 
-  async release({ name, bootId }: Pick<NodeRow, 'name' | 'bootId'>): Promise<void> {
+  async noteStartProblem(name: string, problem: string | null): Promise<void> {
     await this.#change(
-      `update atelier.nodes set left_at = now()
+      `update atelier.nodes set start_problem = $2 where name = $1 returning ${NODE_COLUMNS}`,
+      [storableText(name), problem && storableText(problem)],
+    )
+  }
+
+  async noteFailedRun(name: string, { id, user, ranUserCode }: FailedRun): Promise<boolean> {
+    const row = await this.#change(
+      `update atelier.nodes set failed_run = $2, demoted_at = case when not $4 or demoted_at is not null
+         or exists (select from atelier.session_history where id = failed_run and user_name <> $3) then now() end
+       where name = $1 returning ${NODE_COLUMNS}`,
+      [...[name, id, user].map(storableText), ranUserCode],
+    )
+    return row?.demotedAt !== undefined
+  }
+
+  async clearFailedRuns(name: string): Promise<void> {
+    await this.#change(
+      `update atelier.nodes set failed_run = null, demoted_at = null
+       where name = $1 and failed_run is not null returning ${NODE_COLUMNS}`,
+      [storableText(name)],
+    )
+  }
+
+  async markDead(name: string): Promise<NodeRow | undefined> {
+    return this.#change(
+      `update atelier.nodes set dead_at = now(), lost_at = coalesce(lost_at, now()), fence_problem = null
+       where name = $1 and not (${LEASED}) returning ${NODE_COLUMNS}`,
+      [storableText(name)],
+    )
+  }
+
+  async claimFencing(
+    { name, epoch }: Pick<NodeRow, 'name' | 'epoch'>,
+    everyMs: number,
+  ): Promise<boolean> {
+    const rows = await this.database.query(
+      `update atelier.nodes set fence_tried_at = now(), fence_problem = null
+       where name = $1 and epoch = $2 and lost_at is not null
+         and coalesce(fence_tried_at < now() - $3 * interval '1 millisecond', true) returning name`,
+      [storableText(name), epoch, everyMs],
+    )
+    return rows.length > 0
+  }
+
+  async noteFenceProblem(name: string, problem: string): Promise<void> {
+    await this.#change(
+      `update atelier.nodes set fence_problem = $2 where name = $1 returning ${NODE_COLUMNS}`,
+      [name, problem].map(storableText),
+    )
+  }
+
+  async release({ name, bootId }: Pick<NodeRow, 'name' | 'bootId'>, idleMs = 0): Promise<void> {
+    await this.#change(
+      `update atelier.nodes set left_at = now() - $3 * interval '1 millisecond'
        where name = $1 and boot_id = $2 returning ${NODE_COLUMNS}`,
-      [storableText(name), bootId],
+      [storableText(name), bootId, idleMs],
     )
   }
 

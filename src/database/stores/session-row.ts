@@ -4,7 +4,7 @@ import { assignmentsOf, type Columns } from './columns.ts'
 import { type Coded, coded, reasonCodeOf, stopCodeOf } from './reason-codes.ts'
 
 export type SessionRow = Columns<
-  Omit<Session, 'app' | 'reasonCode' | 'stopCode' | 'startedAt' | 'isResumed'>
+  Omit<Session, 'app' | 'reasonCode' | 'stopCode' | 'startedAt' | 'isResumed' | 'isMovable'>
 > & {
   readonly site_app: Session['app'] | null
   readonly coded_reason: Coded<ReasonCode> | null
@@ -12,6 +12,7 @@ export type SessionRow = Columns<
   /** Null until the first restart. */
   readonly begun_at: Date | null
   readonly resumed_epoch: number | null
+  readonly movable_epoch: number | null
   readonly idempotency_fingerprint: string | null
 }
 
@@ -49,6 +50,9 @@ export function toSession(row: SessionRow): Session {
     stopReason: row.stop_reason,
     stopCode: stopCodeOf(row.stop_reason, row.coded_stop_reason),
     ...(row.resumed_epoch === row.epoch && { isResumed: true }),
+    ...(row.server_failures ? { serverFailures: row.server_failures } : {}),
+    ...(row.movable_epoch === row.epoch && { isMovable: true }),
+    ...(row.failed_start?.epoch === row.epoch - 1 && { failedStart: row.failed_start }),
     sharedApps: row.shared_apps ?? null,
     programs: row.programs ?? null,
   }
@@ -76,6 +80,7 @@ const COLUMNS = {
   stopCode: 'coded_stop_reason',
   sharedApps: 'shared_apps',
   programs: 'programs',
+  serverFailures: 'server_failures',
 } as const satisfies Record<keyof SessionChanges, keyof SessionRow>
 
 /** Like `assignmentsOf`, for the changes of a session. */

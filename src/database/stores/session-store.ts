@@ -12,7 +12,7 @@ import { type Capacity, NodeFull, siteFull } from '../../sessions/capacity.ts'
 import { limitSentence } from '../../sessions/limit-sentence.ts'
 import { lostSentence, stoppedWhileLost } from '../../sessions/lost-sentences.ts'
 import { AtelierError } from '../../errors.ts'
-import type { Session } from '../../sessions/session.ts'
+import type { FailedStart, Session, StopCode } from '../../sessions/session.ts'
 import type { Database } from '../connect.ts'
 import { sendHint } from '../hints.ts'
 import { assignments, type SessionRow, storedIde, toSession } from './session-row.ts'
@@ -29,8 +29,10 @@ const KEY_LIFE = "interval '24 hours'"
 const nodeOf = (name: string, evenIfDrained = 'false'): string => `with node as materialized (
   select (draining and coalesce(deadline <= now(), true) and not ${evenIfDrained})
     or left_at is not null or lost_at is not null as closed from atelier.nodes where name = ${name} for share)`
-const FOR_MAINTENANCE =
-  "coded_stop_reason @> jsonb_build_object('code', 'maintenance', 'sentence', stop_reason)"
+const stoppedFor = (code: StopCode): string =>
+  `coded_stop_reason @> jsonb_build_object('code', '${code}', 'sentence', stop_reason)`
+const FOR_MAINTENANCE = stoppedFor('maintenance')
+const AFTER_SERVER_FAILURE = stoppedFor('server-failure')
 const ONCE = 'on conflict (user_name, idempotency_key) where idempotency_key is not null do nothing'
 
 /** The result of an insert: the new row, or the reason why there is none. */
@@ -38,6 +40,12 @@ type InsertedRow = SessionRow & {
   readonly used: number | null
   readonly closed: boolean
   readonly reached: keyof Capacity | null
+}
+
+interface NextRun {
+  readonly grant?: NewGrant | undefined
+  readonly origin?: Origin | undefined
+  readonly failed?: FailedStart
 }
 
 export class PostgresSessionStore extends PostgresStore implements SessionStore {
@@ -152,7 +160,6 @@ export class PostgresSessionStore extends PostgresStore implements SessionStore 
     return this.#hint(rows)
   }
 
-  /** Compares the version, and checks the node and the limits, in one statement. */
   async restart(
     id: string,
     version: number,
@@ -160,6 +167,26 @@ export class PostgresSessionStore extends PostgresStore implements SessionStore 
     grant?: NewGrant,
     origin?: Origin,
   ): Promise<Session | undefined> {
+    return this.#nextRun(id, version, node, { grant, origin })
+  }
+
+  async retryStart(
+    id: string,
+    version: number,
+    node: string,
+    failed: FailedStart,
+  ): Promise<Session | undefined> {
+    return this.#nextRun(id, version, node, { failed })
+  }
+
+  /** Compares the version, and checks the node and the limits, in one statement. */
+  async #nextRun(
+    id: string,
+    version: number,
+    node: string,
+    { grant, origin, failed }: NextRun,
+  ): Promise<Session | undefined> {
+    const isRetry = '$15::jsonb is not null'
     const { user = null, most = null, profile = null, cluster = null } = grant ?? {}
     const [limits, options] = [grant?.limits, grant?.options].map((value) =>
       value == null ? null : JSON.stringify(value),
@@ -179,7 +206,10 @@ export class PostgresSessionStore extends PostgresStore implements SessionStore 
              cluster = case when $6 then $9 else cluster end,
              options = case when $6 then $10::jsonb else options end,
              site_app = coalesce($14::jsonb, site_app),
-             resumed_epoch = case when state = 'Stopped' and ${FOR_MAINTENANCE} then epoch + 1 end,
+             resumed_epoch = case when state = 'Stopped' and (${FOR_MAINTENANCE} or ${AFTER_SERVER_FAILURE})
+               or ${isRetry} and resumed_epoch = epoch then epoch + 1 end,
+             server_failures = case when ${isRetry} or ${AFTER_SERVER_FAILURE} then server_failures else 0 end,
+             movable_epoch = case when not ${isRetry} then epoch + 1 end, failed_start = $15::jsonb,
              reason = null, log_tail = null, job_id = null, cluster_job_id = null,
              location = null, stop_reason = null
            from used
@@ -201,6 +231,7 @@ export class PostgresSessionStore extends PostgresStore implements SessionStore 
         grant === undefined ? null : capacity.site,
         capacity.node,
         storable(grant?.app ?? null),
+        storable(failed ?? null),
       ],
     )
     if (row?.id) return this.#hint([row])[0]
@@ -308,8 +339,9 @@ export class PostgresSessionStore extends PostgresStore implements SessionStore 
          inserted as (
            insert into atelier.sessions
              (id, user_name, name, ide, python, r, profile, node, idempotency_key, idempotency_fingerprint, limits, folder,
-              cluster, options, site_app)
-           select $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11::jsonb, $12, $15, $16::jsonb, $20::jsonb from used
+              cluster, options, site_app, movable_epoch)
+           select $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11::jsonb, $12, $15, $16::jsonb, $20::jsonb,
+             case when not $14::boolean then 1 end from used
            where not coalesce((select closed from node), false) and coalesce(count < $13::int, true) and reached is null
            ${conflict} returning *, ${originSetting(17)})
        select inserted.*, used.count as used, reached, coalesce((select closed from node), false) as closed

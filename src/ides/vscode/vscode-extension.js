@@ -52,7 +52,10 @@ async function lookAtSession() {
   }
   if (hasEnded(session)) {
     if (isTold(stateAt)) return
-    const message = `This session has ended. ${reason ?? ''} Start it again to continue.`
+    const message =
+      session.state === 'Lost'
+        ? reason
+        : `This session has ended. ${reason ?? ''} Start it again to continue.`
     if ((await window.showErrorMessage(message, START_AGAIN)) === START_AGAIN) {
       await reloadWhenRunning(() => ask('POST', `/sessions/${SESSION}/restart`))
     }

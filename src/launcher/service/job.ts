@@ -116,6 +116,15 @@ export const INTERRUPTED_CODE = 'Interrupted'
 /** The `statusCode` of a job that has ended with an orderly shutdown of its server. */
 export const SHUTDOWN_CODE = 'Shutdown'
 
+/** The `statusCode` of a job that was running when its server crashed or lost power. */
+export const SERVER_FAILED_CODE = 'ServerFailed'
+
+/** The `statusCode` of a running job that may still end with NOT_STARTED_CODE. */
+export const PREPARING_CODE = 'Preparing'
+
+/** The `statusCode` of a job that has failed before any code of its user ran, including the startup files of the shell. */
+export const NOT_STARTED_CODE = 'NotStarted'
+
 export interface JobTask {
   readonly index: number
   readonly state: JobStatus
@@ -163,8 +172,8 @@ export interface Job extends JobDetails {
   readonly lastUpdateTime: string
 }
 
-/** The fields that every job has. Thousands of ended jobs with their scripts would not fit into one answer. */
-export const BRIEF_FIELDS: readonly (keyof Job)[] = [
+/** The fields of a job without those of its submission. Thousands of ended jobs with their scripts would not fit into one answer. */
+export const STATE_FIELDS: readonly (keyof Job)[] = [
   'cluster',
   'name',
   'user',
@@ -176,10 +185,9 @@ export const BRIEF_FIELDS: readonly (keyof Job)[] = [
   'tags',
   'submissionTime',
   'lastUpdateTime',
+  'statusCode',
+  'clusterJobId',
 ]
-
-/** The fields of a job without those of its submission, which are many times as large. */
-export const STATE_FIELDS: readonly (keyof Job)[] = [...BRIEF_FIELDS, 'statusCode', 'clusterJobId']
 
 /** Returns the cluster's id of a job as a change of its row, or no change if the row has it. */
 export function newClusterJobId(

@@ -15,6 +15,7 @@ import { clocks } from './peers/clocks.ts'
 import { gossip } from './peers/gossip.ts'
 import { http } from './peers/http.ts'
 import { membership } from './peers/membership.ts'
+import { nodeHealth } from './peers/node-health.ts'
 import { nodes } from './peers/nodes.ts'
 import { sharedHome } from './peers/shared-home.ts'
 import { account } from './server/account.ts'
@@ -71,6 +72,7 @@ export const SUITE: readonly Check[] = [
   settings,
   clock,
   nodes,
+  nodeHealth,
   membership,
   address,
   http,

@@ -2,10 +2,18 @@ import type { DatagramCounts, Member } from '../../../cluster/index.ts'
 import { NODE_STATES, type NodeState } from '../../nodes/cluster-node.ts'
 import { Tally } from '../../system/tally.ts'
 import { by, type Metric } from './metric.ts'
+import type { NodeHealth } from '../../nodes/health/node-health.ts'
+
+interface MeasuredNode {
+  readonly name: string
+  readonly state: NodeState
+  readonly health: NodeHealth
+  readonly lostSessions: number
+}
 
 interface ClusterSource {
   /** All nodes, including lost and offline ones. */
-  readonly nodes: readonly { readonly name: string; readonly state: NodeState }[]
+  readonly nodes: readonly MeasuredNode[]
   readonly members: readonly Member[]
   /** The names of running nodes to which this node cannot connect. */
   readonly unreachable: readonly string[]
@@ -19,6 +27,21 @@ interface ClusterSource {
 
 const MEMBER_STATES = ['alive', 'suspect', 'leaving', 'failed'] as const satisfies Member['state'][]
 
+/** Returns a gauge with one value for each node of the cluster. */
+function byMember(
+  name: Metric<ClusterSource>['name'],
+  help: string,
+  value: (node: MeasuredNode) => number | boolean,
+): Metric<ClusterSource> {
+  return {
+    name,
+    type: 'gauge',
+    help,
+    labels: ['member'],
+    read: ({ nodes }) => nodes.map((node) => [{ member: node.name }, Number(value(node))]),
+  }
+}
+
 export const CLUSTER_METRICS: readonly Metric<ClusterSource>[] = [
   {
     name: 'atelier_nodes',
@@ -30,17 +53,36 @@ export const CLUSTER_METRICS: readonly Metric<ClusterSource>[] = [
       return by('state', new Tally(NODE_STATES, states).counts)
     },
   },
+  byMember(
+    'atelier_node_lost',
+    '1 while a node does not respond although it was not shut down, by its name; otherwise 0.',
+    ({ state }) => state === 'failed' || state === 'lost',
+  ),
+  byMember(
+    'atelier_node_offline',
+    '1 while a node is shut down and not removed, by its name; otherwise 0.',
+    ({ state }) => state === 'offline',
+  ),
+  byMember(
+    'atelier_node_demoted',
+    '1 while a running node comes last because its starts fail, by its name; otherwise 0.',
+    ({ state, health }) => state === 'alive' && health.state === 'demoted',
+  ),
   {
-    name: 'atelier_node_lost',
+    name: 'atelier_node_unhealthy',
     type: 'gauge',
-    help: '1 while a node does not respond although it was not shut down, by its name; otherwise 0.',
-    labels: ['member'],
+    help: '1 for each running node that takes no new work because its checks fail, with the reason.',
+    labels: ['member', 'reason'],
     read: ({ nodes }) =>
-      nodes.map(({ name, state }) => [
-        { member: name },
-        Number(state === 'failed' || state === 'lost'),
-      ]),
+      nodes
+        .filter(({ state, health }) => state === 'alive' && health.state === 'unhealthy')
+        .map(({ name, health }) => [{ member: name, reason: health.reason ?? '' }, 1]),
   },
+  byMember(
+    'atelier_lost_sessions',
+    'Sessions in state Lost, by the name of their node.',
+    ({ lostSessions }) => lostSessions,
+  ),
   {
     name: 'atelier_unreachable_nodes',
     type: 'gauge',

@@ -1,4 +1,4 @@
-import type { Membership } from '../../../cluster/index.ts'
+import type { Member, Membership } from '../../../cluster/index.ts'
 import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
 import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import { takesSessions } from '../../sessions/placement.ts'
@@ -6,11 +6,14 @@ import type { Session } from '../../sessions/session.ts'
 import type { Deadline } from '../cluster-node.ts'
 import type { KnownNodes } from '../known-nodes.ts'
 import { hasPassed, isDuringMaintenance, openUntil } from './deadlines.ts'
+import { healthOf } from '../health/node-health.ts'
 
 interface MaintenanceParts {
   readonly nodes: Pick<KnownNodes, 'get' | 'all' | 'now'>
-  readonly membership: Pick<Membership, 'members'>
+  readonly membership: Pick<Membership, 'members' | 'local'>
   readonly externalClusters: Pick<ExternalClusters, 'isShared'>
+  /** Returns true if one of these nodes has room for the session. */
+  readonly hasRoom: (session: Session, members: readonly Member[]) => boolean
 }
 
 /** Answers from memory what the deadlines of drains mean for sessions, jobs and schedules. */
@@ -47,30 +50,59 @@ export class Maintenance {
     return openUntil(nodes.all(), mayWait ? -Infinity : nodes.now())
   }
 
-  /** True if a node has no deadline and takes sessions, or has a deadline after this time. By default, that is now. */
-  hasNode(after = this.#parts.nodes.now()): boolean {
+  /** True if a node takes sessions now. */
+  hasNode(): boolean {
+    return this.#openAfter(this.#parts.nodes.now()).length > 0
+  }
+
+  /** True if another healthy node has room for the session, and would run it for longer than its own does. */
+  canMove(session: Session): boolean {
+    const { nodes, hasRoom } = this.#parts
+    const deadline = this.ofSession(session)
+    if (deadline === undefined) return false
+    const open = this.#openAfter(Math.max(deadline.at.getTime(), nodes.now()))
+    return hasRoom(
+      session,
+      open.filter(({ name }) => healthOf(nodes.get(name) ?? {}).state === 'healthy'),
+    )
+  }
+
+  /** True while a maintenance leaves no node that could start a job, or while this node leaves schedules to others. */
+  holdsSchedules(): boolean {
     const { nodes, membership } = this.#parts
-    const later = openUntil(nodes.all(), after)
+    const { local } = membership
+    if (local.state === 'leaving') return true
+    // Without its homes, this node cannot read the scripts.
+    if (!this.canStart(local) && this.#openAfter(nodes.now()).some((each) => this.canStart(each)))
+      return true
+    return nodes.all().some(({ deadline }) => hasPassed(deadline, nodes.now())) && !this.hasNode()
+  }
+
+  /** False if the checks of a node fail. By default, that is this node. */
+  canStart({ name }: Pick<Member, 'name'> = this.#parts.membership.local): boolean {
+    return this.#parts.nodes.get(name)?.startProblem === undefined
+  }
+
+  /** True if a node belongs to the cluster, but is shutting down or does not respond. */
+  isAbsent(node: string): boolean {
+    const { nodes, membership } = this.#parts
+    const isAlive = membership
+      .members()
+      .some(({ name, state }) => name === node && state === 'alive')
+    return nodes.get(node) !== undefined && !isAlive
+  }
+
+  /** Returns the nodes that have no deadline and take sessions, or have a deadline after this time. */
+  #openAfter(time: number): readonly Member[] {
+    const { nodes, membership } = this.#parts
+    const later = openUntil(nodes.all(), time)
     return membership
       .members()
-      .some((member) =>
+      .filter((member) =>
         nodes.get(member.name)?.deadline === undefined
           ? takesSessions(member)
           : member.state === 'alive' && later.includes(member.name),
       )
-  }
-
-  /** True if another node would run the session for longer than its own does. */
-  canMove(session: Session): boolean {
-    const deadline = this.ofSession(session)
-    if (deadline === undefined) return false
-    return this.hasNode(Math.max(deadline.at.getTime(), this.#parts.nodes.now()))
-  }
-
-  /** True while a maintenance leaves no node that could start a job. */
-  holdsSchedules(): boolean {
-    const { nodes } = this.#parts
-    return nodes.all().some(({ deadline }) => hasPassed(deadline, nodes.now())) && !this.hasNode()
   }
 
   /** True if a server was in maintenance at this time, by the database's clock. */

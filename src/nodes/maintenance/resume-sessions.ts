@@ -23,12 +23,12 @@ const PASSING: readonly ErrorCode[] = [
   'VERSION_CONFLICT',
   'INTERNAL',
 ]
-/** For how many ms after the end of a drain other errors are retried, because the node may not accept sessions yet. */
+/** For how many ms after the end of a drain or the start of a node other errors are retried, because the node may not accept sessions yet. */
 const SETTLE_MS = 60_000
 
 interface ResumeSessionsParts {
   readonly nodes: Pick<KnownNodes, 'get' | 'now'>
-  readonly maintenance: Pick<Maintenance, 'hasNode'>
+  readonly maintenance: Pick<Maintenance, 'hasNode' | 'canStart' | 'isAbsent'>
   readonly sessions: Pick<Sessions, 'restartSession'>
   readonly store: Pick<SessionStore, 'update'>
   readonly sessionCache: SessionCache
@@ -37,7 +37,7 @@ interface ResumeSessionsParts {
   readonly log: Log
 }
 
-/** Starts the sessions again that were stopped for maintenance. All nodes do it, and only one succeeds with each session. */
+/** Starts the sessions again that a maintenance or the failure of a server has stopped. All nodes do it, and only one succeeds with each session. */
 export class ResumeSessions implements Task {
   readonly name = 'resume-sessions'
   readonly period = 1000
@@ -57,6 +57,8 @@ export class ResumeSessions implements Task {
     }
     const next = () => nextToResume(sessionCache.all(), nodes.now())
     const waiting = next().waiting.filter(({ id }) => !this.#refusedAt.has(id))
+    // Without its homes, this node would not find the Python and R of a session.
+    if (!maintenance.canStart()) return
     // After a failover, a session that seems to wait may already run again.
     if (waiting.length === 0 || !maintenance.hasNode() || !(await gate.isOpen())) return
     for (const session of waiting) {
@@ -75,18 +77,28 @@ export class ResumeSessions implements Task {
     log.info({ session: id, node }, 'started a session again after maintenance')
   }
 
-  async #refused({ id, version, node }: Session, error: AtelierError): Promise<void> {
-    const { nodes, store, sessionCache, log } = this.#parts
+  async #refused(
+    { id, version, node, stopCode, stopReason, reason: shown }: Session,
+    error: AtelierError,
+  ): Promise<void> {
+    const { nodes, maintenance, store, sessionCache, log } = this.#parts
     // The owner or another node was faster.
     if (error.code === 'PRECONDITION_FAILED' || error.code === 'SESSION_NOT_FOUND') return
     log.warn({ err: error, session: id }, 'cannot start a session again after maintenance')
     this.#refusedAt.set(id, performance.now())
     // Its own node may have the room, GPUs or programs that the others lack.
-    const { draining = false, maintained } = nodes.get(node) ?? {}
-    const isAway = draining || nodes.now() - (maintained?.until.getTime() ?? 0) < SETTLE_MS
-    if (PASSING.includes(error.code) || (isAway && error.code !== 'ACCOUNT_REFUSED')) return
-    const reason = `Stopped for maintenance, and could not start again: ${error.message}`
-    const changed = await store.update(id, version, { reason, stopReason: null })
+    const { draining = false, maintained, startedAt, startProblem } = nodes.get(node) ?? {}
+    const backAt = Math.max(maintained?.until.getTime() ?? 0, startedAt?.getTime() ?? 0)
+    const isClosed = draining || maintenance.isAbsent(node) || startProblem !== undefined
+    const isAway = isClosed || nodes.now() - backAt < SETTLE_MS
+    if (PASSING.includes(error.code)) return
+    const waits = isAway && error.code !== 'ACCOUNT_REFUSED'
+    const why = stopCode === 'maintenance' ? 'for maintenance' : 'because its server failed'
+    const changes = waits
+      ? { reason: `${stopReason} It cannot start yet: ${error.message}` }
+      : { reason: `Stopped ${why}, and could not start again: ${error.message}`, stopReason: null }
+    if (changes.reason === shown) return
+    const changed = await store.update(id, version, changes)
     if (changed !== undefined) sessionCache.apply([changed])
   }
 }

@@ -11,7 +11,7 @@ import { SmallButton } from '../shell/buttons.tsx'
 import styles from './nodes.module.css'
 import { DrainDialog } from './drain-dialog.tsx'
 import { isHere, nodeActions } from './node-words.ts'
-import { useDrainNode, useRemoveNode } from './use-nodes.ts'
+import { useDeclareDead, useDrainNode, useRemoveNode } from './use-nodes.ts'
 
 export function NodeButtons({
   node,
@@ -23,6 +23,7 @@ export function NodeButtons({
 }): ReactNode {
   const [draining, drain] = useDisclosure(false)
   const [removing, remove] = useDisclosure(false)
+  const [declaring, declare] = useDisclosure(false)
   const undrain = useDrainNode('undrain')
   const { name } = node
   const actions = nodeActions(node)
@@ -66,6 +67,11 @@ export function NodeButtons({
             Deadline…
           </SmallButton>
         )}
+        {actions.includes('declare-dead') && (
+          <SmallButton aria-label={`Declare dead: ${name}`} onClick={declare.open}>
+            Declare dead
+          </SmallButton>
+        )}
         {actions.includes('remove') && (
           <SmallButton
             leftSection={<IconTrash size={16} />}
@@ -83,8 +89,35 @@ export function NodeButtons({
         onClose={drain.close}
         onGone={keepFocus}
       />
+      <DeadDialog node={node} opened={declaring} onClose={declare.close} onGone={keepFocus} />
       <RemoveDialog node={node} opened={removing} onClose={remove.close} onGone={keepFocus} />
     </>
+  )
+}
+
+/** Asks whether the server of a node is certainly off. */
+function DeadDialog({
+  node,
+  ...dialog
+}: DialogProps & { node: NodeJson; onGone: () => void }): ReactNode {
+  const declare = useDeclareDead()
+  return (
+    <QuestionDialog
+      {...dialog}
+      title={`Declare ${node.name} dead?`}
+      button="Declare dead"
+      dangerous
+      problem={`${node.name} could not be declared dead`}
+      pending={declare.isPending}
+      error={declare.error}
+      onConfirm={() => declare.mutate(node, { onSuccess: dialog.onClose })}
+    >
+      <Text>Its sessions start again on other nodes, and its running jobs fail.</Text>
+      <Text>
+        Make sure that the server is off. If only its network is cut, this ends computations that
+        would have continued.
+      </Text>
+    </QuestionDialog>
   )
 }
 
@@ -114,7 +147,7 @@ function RemoveDialog({
       {sessions > 0 && (
         <Text>
           Remove the node only if it is gone for good. It still has {sessionCount(sessions)}, which
-          the owners can start again elsewhere.
+          will start again on other nodes.
         </Text>
       )}
     </QuestionDialog>

@@ -6,6 +6,7 @@ import {
   IconCircleCheck,
   IconCircleOff,
   IconCloudOff,
+  IconHeartbeat,
   IconHourglass,
   IconLogout,
 } from '@tabler/icons-react'
@@ -25,6 +26,7 @@ import styles from './nodes.module.css'
 import { NodeButtons } from './node-buttons.tsx'
 import { NodeSessions } from './node-sessions.tsx'
 import { isHere, NODE_WORDS, nodeNotices } from './node-words.ts'
+import { formatBytes } from '../format/format-usage.ts'
 
 const LOOKS: Readonly<Record<NodeState, SignLook>> = {
   alive: { icon: IconCircleCheck, tone: 'good' },
@@ -34,6 +36,12 @@ const LOOKS: Readonly<Record<NodeState, SignLook>> = {
   lost: { icon: IconCloudOff, tone: 'bad' },
   offline: { icon: IconCircleOff, tone: 'quiet' },
 }
+
+const HEALTH_SIGNS = {
+  healthy: { word: 'Healthy', look: { icon: IconHeartbeat, tone: 'good' } },
+  demoted: { word: 'Demoted', look: { icon: IconAlertTriangle, tone: 'warn' } },
+  unhealthy: { word: 'Unhealthy', look: { icon: IconAlertTriangle, tone: 'bad' } },
+} as const
 
 /** A node as a row that expands to its sessions, or as a card on a narrow screen. `now` is the server's time in ms. */
 export function NodeRow({
@@ -99,6 +107,9 @@ export function NodeRow({
             <Unknown />
           )}
         </Cell>
+        <Cell label="Memory" className={styles['cell']}>
+          {here ? <Memory node={node} /> : <Unknown />}
+        </Cell>
         <Cell label="Gossip" className={styles['cell']}>
           {here && roundTripMs !== null ? formatMs(roundTripMs) : <Unknown />}
         </Cell>
@@ -129,6 +140,7 @@ function State({ node, now }: { node: NodeJson; now: number }): ReactNode {
     <>
       <span className={styles['signs']}>
         <NodeSign state={node.state} />
+        {isHere(node) && node.health && <Sign {...HEALTH_SIGNS[node.health.state]} />}
         {node.draining && (
           <Badge variant="outline" color="gray" c="var(--mantine-color-text)" tt="none">
             Draining
@@ -140,6 +152,29 @@ function State({ node, now }: { node: NodeJson; now: number }): ReactNode {
           {notice}
         </Text>
       ))}
+    </>
+  )
+}
+
+function Memory({ node: { memory, gpus } }: { node: NodeJson }): ReactNode {
+  const used = memory ? memory.totalBytes - memory.availableBytes : 0
+  return (
+    <>
+      {memory ? (
+        <>
+          <UsageBar used={used} limit={memory.totalBytes}>
+            {formatBytes(used)}
+          </UsageBar>
+          <FinePrint>of {formatBytes(memory.totalBytes)}</FinePrint>
+        </>
+      ) : (
+        <Unknown />
+      )}
+      {gpus && gpus.total > 0 && (
+        <FinePrint>
+          GPUs: {gpus.used} of {gpus.total} in use
+        </FinePrint>
+      )}
     </>
   )
 }

@@ -12,6 +12,7 @@ const COLUMNS: readonly { readonly title: string; readonly meaning?: string }[] 
   { title: 'Version' },
   { title: 'Sessions' },
   { title: 'Load', meaning: 'Load average per processor, last minute' },
+  { title: 'Memory', meaning: 'Memory in use on the server, and GPUs that sessions and jobs hold' },
   { title: 'Gossip', meaning: 'Round trip from this node' },
   { title: 'Database', meaning: 'Round trip from the node to the database' },
   { title: 'Started' },

@@ -19,22 +19,43 @@ export function isHere({ state }: Pick<NodeJson, 'state'>): boolean {
 }
 
 /** True if new sessions may be placed on the node. */
-export function takesSessions({ state, draining }: Pick<NodeJson, 'state' | 'draining'>): boolean {
-  return state === 'alive' && !draining
+export function takesSessions({
+  state,
+  draining,
+  health,
+}: Pick<NodeJson, 'state' | 'draining' | 'health'>): boolean {
+  return state === 'alive' && !draining && health?.state !== 'unhealthy'
 }
 
 type Noticed = Pick<
   NodeJson,
   'state' | 'draining' | 'sessions' | 'jobs' | 'seenAt' | 'leaseUntil' | 'lostAt' | 'leftAt'
 > &
-  // Nodes of release e6071a9 do not send it.
-  Partial<Pick<NodeJson, 'unreachable' | 'deadline'>>
+  // Nodes of release e6071a9 do not send these.
+  Partial<Pick<NodeJson, 'unreachable' | 'deadline' | 'health' | 'deadAt' | 'fenceProblem'>>
 
 /** Explains the state of a node in sentences; none if all is well. `now` is the server's time in ms. */
 export function nodeNotices(node: Noticed, now: number): readonly string[] {
   const { unreachable = [] } = node
   const cut = unreachable.map((name) => `No connection to ${name}. Check the network.`)
-  return [...stateNotices(node, now), ...cut, ...drainNotices(node, now)]
+  return [
+    ...stateNotices(node, now),
+    ...healthNotices(node, now),
+    ...cut,
+    ...drainNotices(node, now),
+  ]
+}
+
+function healthNotices(node: Noticed, now: number): readonly string[] {
+  const { health, deadAt, fenceProblem } = node
+  if (deadAt) return [`Known to be off since ${formatMoment(Date.parse(deadAt), now)}.`]
+  if (fenceProblem) return [`Not switched off. ${fenceProblem}`]
+  if (!health?.reason || !isHere(node)) return []
+  const effect =
+    health.state === 'unhealthy'
+      ? 'Gets no new work. Its sessions stay reachable.'
+      : 'Comes last until a session starts there.'
+  return [health.reason, effect]
 }
 
 function stateNotices(node: Noticed, now: number): readonly string[] {
@@ -89,19 +110,20 @@ function drainNotices(node: Noticed, now: number): readonly string[] {
 }
 
 export function nodeActions(
-  node: Pick<NodeJson, 'state' | 'draining'>,
-): readonly ('drain' | 'undrain' | 'remove')[] {
-  const { state, draining } = node
+  node: Pick<NodeJson, 'state' | 'draining'> & Partial<Pick<NodeJson, 'sessions' | 'jobs'>>,
+): readonly ('drain' | 'undrain' | 'declare-dead' | 'remove')[] {
+  const { state, draining, sessions = 0, jobs = 0 } = node
   const isGone = state === 'failed' || state === 'lost' || state === 'offline'
   return [
     ...(draining ? (['undrain'] as const) : isGone ? [] : (['drain'] as const)),
+    ...(isGone && sessions + jobs > 0 ? (['declare-dead'] as const) : []),
     ...(isGone ? (['remove'] as const) : []),
   ]
 }
 
 /** Summarizes the cluster: the number of nodes, of those that accept new sessions, and of sessions. */
 export function clusterSummary(
-  nodes: readonly Pick<NodeJson, 'state' | 'draining' | 'sessions'>[],
+  nodes: readonly Pick<NodeJson, 'state' | 'draining' | 'health' | 'sessions'>[],
 ): string {
   const taking = nodes.filter(takesSessions).length
   const held = nodes.reduce((sum, { sessions }) => sum + sessions, 0)

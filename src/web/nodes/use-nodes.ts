@@ -48,3 +48,9 @@ export function useRemoveNode(): UseMutationResult<null, Error, NodeJson> {
     api.request<null>('DELETE', `/nodes/${encodeURIComponent(name)}`),
   )
 }
+
+export function useDeclareDead(): UseMutationResult<NodeJson, Error, NodeJson> {
+  return useChange(KEYS.nodes, (api, { name }) =>
+    api.request<NodeJson>('POST', `/nodes/${encodeURIComponent(name)}/declare-dead`),
+  )
+}

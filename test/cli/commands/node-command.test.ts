@@ -235,3 +235,20 @@ t.test('formats the time since an event', (t) => {
 function failure(code: string, message: string) {
   return { error: { code, message } }
 }
+
+t.test('node list says why a node is unhealthy', async (t) => {
+  const items = [{ ...node, health: { state: 'unhealthy', reason: 'No homes.' } }]
+  const { environment } = await fakeApi(t, () => [200, { items }])
+  t.match(await runWith(environment, 'node', 'list'), {
+    stdout: /alive, unhealthy.*\nnode-1 is unhealthy\. No homes\./,
+  })
+})
+
+t.test('node drain --wait does not wait for a lost server', async (t) => {
+  const lost = { ...node, state: 'lost', draining: true, lostAt: node.seenAt }
+  const { environment } = await fakeApi(t, () => [200, lost])
+  t.match(await runWith(environment, 'node', 'drain', 'node-1', '--wait'), {
+    code: 1,
+    stderr: /node declare-dead node-1/,
+  })
+})

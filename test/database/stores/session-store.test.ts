@@ -128,6 +128,7 @@ t.test('an update changes only the given columns', async (t) => {
   const before = await store.insert({ ...newSession, id: 'columns' })
   const changes: Required<SessionChanges> = {
     name: 'Named',
+    serverFailures: 2,
     clusterJobId: '4711',
     programs: [{ language: 'python', version: '3.12.1', path: '/env/bin/python3' }],
     desired: 'stopped',

@@ -71,7 +71,7 @@ await t.test('without controllers, doctor and session say that limits do not hol
   await bob.ask('DELETE', `/api/v1/sessions/${id}`)
 })
 
-await t.test('a shutdown waits while R saves its workspace', async (t) => {
+await t.test('a shutdown waits while R saves its workspace, also without a node', async (t) => {
   await run(`mkdir /etc/systemd/system/atelier-sessions.service.d
     printf '[Service]\\nTimeoutStopSec=${STOP_SECONDS}\\n' > /etc/systemd/system/atelier-sessions.service.d/short.conf
     systemctl daemon-reload
@@ -88,7 +88,7 @@ await t.test('a shutdown waits while R saves its workspace', async (t) => {
   )
   await before.page.close()
 
-  await host.run('systemctl poweroff')
+  await host.run('systemctl stop atelier.socket atelier; systemctl poweroff')
   await until(() => !existsSync(host.root))
   await host.kill()
   await host.boot()

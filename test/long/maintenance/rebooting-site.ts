@@ -17,6 +17,8 @@ const SETTINGS = `
 shortest_interval_seconds = 10
 [sessions]
 start_timeout_seconds = 300
+[launcher]
+home_marker = "/home/.atelier-homes"
 [limits.ada]
 jobs = 1`
 
@@ -58,6 +60,7 @@ export async function rebootingSite(t: Test) {
       apt-get install -y --no-install-recommends openssh-server
       mkdir -p .ssh; echo '${key}' > .ssh/authorized_keys
       useradd --uid 2002 --create-home --shell /bin/bash bob
+      touch /home/.atelier-homes
       cat >> /etc/atelier/atelier.toml
       systemctl restart atelier-launcher atelier`,
       SETTINGS,
@@ -72,8 +75,10 @@ export async function rebootingSite(t: Test) {
 
   /** The names of the servers, in the order of their reboots. */
   const reboots: string[] = []
+  /** The servers without power. */
+  const off = new Set<string>()
   const stop = new AbortController()
-  const firmware = NODES.map((name) => bootAgain(site.server(name), reboots, stop.signal))
+  const firmware = NODES.map((name) => bootAgain(site.server(name), { reboots, off }, stop.signal))
   t.teardown(async () => {
     stop.abort()
     await Promise.all(firmware)
@@ -86,6 +91,15 @@ export async function rebootingSite(t: Test) {
     address: site.server('node-1').address,
     /** Runs the loop of the manual. */
     patch: () => site.follow('nodes.md', { section: 'Reboot servers', folder: '/root' }),
+    /** Cuts the power of a server. Returns the function that switches it on again. */
+    async cutPower(name: string) {
+      off.add(name)
+      await site.server(name).kill()
+      return async () => {
+        await site.server(name).boot()
+        off.delete(name)
+      }
+    },
     /** Reboots a server without a word to Atelier. */
     async reboot(name: string) {
       const before = reboots.length
@@ -96,9 +110,13 @@ export async function rebootingSite(t: Test) {
 }
 
 /** Does the part of a server's firmware: a container that reboots only exits. */
-async function bootAgain(host: DebianHost, reboots: string[], signal: AbortSignal): Promise<void> {
+async function bootAgain(
+  host: DebianHost,
+  { reboots, off }: { reboots: string[]; off: ReadonlySet<string> },
+  signal: AbortSignal,
+): Promise<void> {
   while (!signal.aborted) {
-    if (!existsSync(host.root)) {
+    if (!off.has(host.name) && !existsSync(host.root)) {
       await host.kill()
       reboots.push(host.name)
       await host.boot()

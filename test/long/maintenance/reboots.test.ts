@@ -81,13 +81,19 @@ await t.test('the affected users are told, and can move a session', async (t) =>
 
 await t.test('the loop of the manual reboots both servers, and nothing is lost', async (t) => {
   const check = await user.work('cluster')
+  const runsOfAda = async () => {
+    const sql = 'select sum(epoch) from atelier.sessions'
+    return Number(await on('node-1', `cd / && runuser -u postgres -- psql -At atelier -c '${sql}'`))
+  }
+  const before = await runsOfAda()
   // node-1 is the only entrance, and a tab that is loading when it stops needs a reload. So its updates last until all tabs are back.
   const hook = 'APT::Update::Pre-Invoke { "until [ -e /run/tabs-back ]; do sleep 1; done"; };'
   await on('node-1', 'cat > /etc/apt/apt.conf.d/slow-updates', hook)
   const setPace = async () => {
     for (const node of ['node-2', 'node-1']) {
       await until(async () => (await deadlineOf(node)) !== undefined)
-      if (node === 'node-1') await user.untilBack()
+      if (node === 'node-1')
+        await rstudio.message(/maintenance interrupts all connections/).waitFor()
       await drain(node, '--deadline 0.1m')
     }
     for (const session of Object.values(sessions)) {
@@ -102,10 +108,11 @@ await t.test('the loop of the manual reboots both servers, and nothing is lost',
   await Promise.all([site.patch(), setPace()])
   t.strictSame(site.reboots, ['node-2', 'node-1'])
   const { sessions: after, stopped } = await check(t)
+  t.equal((await runsOfAda()) - before, after.length, 'each session has started again only once')
   t.match(stopped.reason, /^Stopped for maintenance of the server node-\d \(Updates\)/)
   t.ok(
     after.every(({ node }) => node === 'node-2'),
-    'sessions have moved back',
+    'sessions are on the server that was patched first',
   )
   const ticks = (await runsOfBob()).map(({ tick }) => tick)
   t.equal(new Set(ticks).size, ticks.length, 'no tick ran twice')

@@ -73,7 +73,7 @@ export async function workingUser(t: Test, site: Awaited<ReturnType<typeof reboo
   /** Waits until a page has told its user about the current run. */
   const untilTold = async (page: Page, { id, startedAt }: SessionJson) => {
     await page.waitForFunction(`localStorage.getItem('atelier-resumed-${id}') === '${startedAt}'`)
-    await page.getByText(RESUMED).last().waitFor()
+    await page.getByText('This session was restarted').last().waitFor()
   }
   /** Waits until all tabs have connected to the current runs of their sessions. */
   const untilBack = async () => {

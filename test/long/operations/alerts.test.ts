@@ -58,6 +58,18 @@ const CASES: readonly Case[] = [
     fires: 30,
     about: '{member="b"}',
   },
+  ...Object.entries({
+    AtelierNodeOffline: 'atelier_node_offline',
+    AtelierSessionsLost: 'atelier_lost_sessions',
+    AtelierNodeUnhealthy: 'atelier_node_unhealthy',
+    AtelierNodeDemoted: 'atelier_node_demoted',
+  }).map(([alert, metric]) => ({
+    alert,
+    series: { [`${metric}{node="a",member="b"}`]: '0x10 1x50' },
+    quiet: 11,
+    fires: 45,
+    about: '{member="b"}',
+  })),
   {
     alert: 'AtelierNodesApart',
     series: { 'atelier_unreachable_nodes{node="a",member="b"}': '_x10 1x10' },

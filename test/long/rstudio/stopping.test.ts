@@ -7,11 +7,9 @@ import t from 'tap'
 import { RStudioPage } from '../../fixtures/sessions/rstudio-page.ts'
 import { until } from '../../fixtures/until.ts'
 import { rstudioUser } from './rstudio-user.ts'
+import { SLOW_SAVE } from './slow-save.ts'
 
 const STOP_TIMEOUT_SECONDS = 5
-
-/** Makes R's next save keep writing until the file ~/finish exists, as if the workspace were huge. */
-const SLOW_SAVE = `trace(save, print = FALSE, quote(if (grepl("environmentTmp", file)) while (!file.exists("~/finish")) { cat(strrep("x", 1e6), file = file, append = TRUE); Sys.sleep(0.2) }))`
 
 t.test('sessions of RStudio stop and start again', async (t) => {
   const settings = [`sessions.stop_timeout_seconds=${STOP_TIMEOUT_SECONDS}`]

@@ -56,7 +56,9 @@ t.test('jobs and sessions say that their server has ended them', async (t) => {
   ]) {
     const { id } = await ann.start('jupyterlab')
     await checkEndings(t, site, ways, { begin: async () => {}, end: boot })
-    if ('shutdown' in ways) await until(async () => 'resumed' in (await ann.session(id)))
-    else t.match((await ann.untilState(id, 'Failed')).reason, /The server restarted/)
+    await until(async () => 'resumed' in (await ann.session(id)))
+    t.match(await ann.session(id), {
+      resumed: 'shutdown' in ways ? /maintenance/ : /server failed/,
+    })
   }
 })

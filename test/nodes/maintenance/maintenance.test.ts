@@ -1,92 +1,11 @@
-import t, { type Test } from 'tap'
-import { PostgresJobStore } from '../../../src/database/stores/job-store.ts'
-import { PostgresNodeStore } from '../../../src/database/stores/node-store.ts'
-import { PostgresSessionStore } from '../../../src/database/stores/session-store.ts'
-import { RunningJobs } from '../../../src/jobs/running-jobs.ts'
-import { KnownNodes } from '../../../src/nodes/known-nodes.ts'
+import t from 'tap'
 import { RESUMED_AT_ONCE } from '../../../src/nodes/maintenance/deadlines.ts'
-import { Maintenance } from '../../../src/nodes/maintenance/maintenance.ts'
-import { ResumeSessions } from '../../../src/nodes/maintenance/resume-sessions.ts'
-import { StopAtDeadline } from '../../../src/nodes/maintenance/stop-at-deadline.ts'
-import { memberOf } from '../../cluster/cluster-of.ts'
-import { sharedDatabase } from '../../fixtures/database.ts'
-import { sessionsOn } from '../../fixtures/sessions/sessions-on.ts'
+import { entranceNotices } from '../../../src/nodes/maintenance/entrance-notice.ts'
+import { stopAtShutdown } from '../../../src/nodes/maintenance/stop-at-shutdown.ts'
 import { silent } from '../../fixtures/silent-log.ts'
+import { until } from '../../fixtures/until.ts'
 import { newJob } from '../../jobs/schedules/fixtures/schedules.ts'
-
-const HOUR = 3_600_000
-const WANTED = { ide: 'rstudio', name: null, python: null, r: null, profile: null } as const
-const inHours = (hours: number) => new Date(Date.now() + hours * HOUR)
-
-/** Returns a node's view of a cluster with these nodes. Gossip never learns of a drain. */
-async function clusterOf(t: Test, ...names: string[]) {
-  const database = await sharedDatabase(t)
-  const nodeStore = new PostgresNodeStore({ database })
-  const store = new PostgresSessionStore({ database })
-  const jobs = new PostgresJobStore({ database })
-  const register = (name: string, bootedAt?: number) => {
-    const node = { name, installation: name, bootId: 'b', url: '', gossipAddress: null }
-    return nodeStore.register({ ...node, version: '1', lease: HOUR, bootedAt })
-  }
-  for (const name of names) await register(name)
-  const nodes = new KnownNodes({ store: nodeStore })
-  await nodes.readAll()
-  const members = names.map((name) => memberOf(name))
-  const maintenance = new Maintenance({
-    nodes,
-    membership: { members: () => members },
-    externalClusters: { isShared: (cluster) => cluster === 'Slurm' },
-  })
-  const lastResorts = (mayWait: boolean) => maintenance.lastResorts(mayWait)
-  const { sessions, sessionCache } = sessionsOn(store, { members, lastResorts })
-  const unfinished = new RunningJobs()
-  const shared = { nodes, maintenance, sessionCache, log: silent }
-  const stop = new StopAtDeadline({ ...shared, store, jobs, unfinished })
-  const resume = new ResumeSessions({
-    ...shared,
-    sessions,
-    store,
-    gate: { isOpen: async () => true },
-    accounts: { check: async (user) => ({ admitted: user !== 'locked', why: 'It is locked.' }) },
-  })
-  return {
-    database,
-    nodeStore,
-    nodes,
-    store,
-    jobs,
-    sessions,
-    maintenance,
-    register,
-    row: (id: string) => sessionCache.get(id),
-    start: async (more: object = {}, user = 'ann') =>
-      (await sessions.startSession(user, { ...WANTED, ...more })).session,
-    drain: async (name: string, deadline?: Date | null) => {
-      await nodeStore.setDraining(
-        name,
-        true,
-        deadline ? { deadline, reason: 'Kernel' } : { deadline },
-      )
-      await nodes.readAll()
-    },
-    undrain: async (name: string) => {
-      // As a node of release d66704e6 does it.
-      await database.query('update atelier.nodes set draining = false where name = $1', [name])
-      await nodes.readAll()
-    },
-    /** Does the work of the reconciler. */
-    settle: async () => {
-      await database.query(`update atelier.sessions set version = version + 1, reason = stop_reason,
-        state = case state when 'Stopping' then 'Stopped' else 'Active' end where state in ('Stopping', 'Starting')`)
-      sessionCache.apply(await store.all())
-    },
-    run: async () => {
-      unfinished.apply(await jobs.unfinished())
-      await stop.activate()
-      await resume.activate(new AbortController().signal)
-    },
-  }
-}
+import { clusterOf, inHours, WANTED } from '../cluster-in-database.ts'
 
 t.test('new sessions prefer other nodes, then the latest deadline', async (t) => {
   const { start, drain, maintenance } = await clusterOf(t, 'a', 'b')
@@ -215,4 +134,58 @@ t.test('an orderly reboot counts as maintenance, a restart of the node does not'
   t.equal((await register('a', Date.now()))?.maintained, undefined, 'nor does a power failure')
   await leave()
   t.ok(Number((await register('a', Date.now()))?.maintained?.from) < inHours(-0.9).getTime())
+})
+
+t.test('a session can move only to a healthy node that has room for it', async (t) => {
+  const cluster = await clusterOf(t, 'a', 'b')
+  const { start, drain, maintenance, room, gpuRooms, sessions, nodeStore, nodes } = cluster
+  const [first, second] = [await start({ node: 'a' }), await start({ node: 'a' })]
+  await start({ node: 'b' })
+  await drain('a', inHours(1))
+  const withGpu = { ...first, options: { gpus: 1 } }
+  t.notOk(maintenance.canMove(withGpu))
+  gpuRooms.set('b', { total: 1, unused: 1, free: 1 })
+  t.ok(maintenance.canMove(withGpu))
+  room.nodeLimit = 1
+  t.notOk(maintenance.canMove(first))
+  room.nodeLimit = 2
+  t.ok(maintenance.canMove(first))
+  await sessions.moveSession('ann', first.id)
+  t.notOk(maintenance.canMove(second), 'the first session takes the last place')
+  room.nodeLimit = undefined
+  await nodeStore.noteStartProblem('b', 'No homes.')
+  await nodes.readAll()
+  t.notOk(maintenance.canMove(second))
+})
+
+t.test('a node whose server shuts down stays until its sessions have stopped', async (t) => {
+  const { start, settle, row, store, sessions, sessionCache } = await clusterOf(t, 'a', 'b')
+  const own = await start({ node: 'a' })
+  const others = [await start({ node: 'b' }), await start({ node: 'a', cluster: 'Slurm' })]
+  let waits = 0
+  const onWait = () => void waits++
+  const stopping = stopAtShutdown({
+    node: 'a',
+    store,
+    sessionCache,
+    needs: {},
+    onWait,
+    log: silent,
+  })
+  await until(() => waits > 1)
+  t.match(row(own.id), { state: 'Stopping', stopCode: 'maintenance', reason: /shuts down/ })
+  await t.rejects(sessions.restartSession('ann', own.id), { code: 'SESSION_NOT_LOST' })
+  await settle()
+  await stopping
+  for (const { id } of others) t.match(row(id), { desired: 'running' })
+})
+
+t.test('each deadline of the entrance is a new notice for all users', async (t) => {
+  const { drain, nodes } = await clusterOf(t, 'a')
+  t.strictSame(entranceNotices(nodes.get('a')), [])
+  await drain('a', inHours(1))
+  const [first] = entranceNotices(nodes.get('a'))
+  t.match(first?.text, /^From [\d-]+ \d\d:\d\d UTC.*all connections.*Kernel/)
+  await drain('a', inHours(2))
+  t.not(entranceNotices(nodes.get('a'))[0]?.version, first?.version)
 })

@@ -33,6 +33,8 @@ esac
 if [ ! -x "$ATELIER_DIRECTORY/." ]; then
   atelier_refuse "$LOGNAME has no access to $ATELIER_DIRECTORY. An administrator must allow access to each directory above it (chmod o+x)."
 fi
+atelier_require_directory "$1"
+printf 'prepared\n\n' >&3 2>/dev/null
 atelier_start "$1"
 # The account creates the folder itself, because PAM may have given it another /tmp.
 if [ -z "${TMPDIR:-}" ] && mkdir -m 700 -- "$GIVEN_TEMPORARY" 2>/dev/null; then export TMPDIR="$GIVEN_TEMPORARY"; fi

@@ -255,6 +255,13 @@ export class JobDirectory {
     return readEnd(join(this.path, TROUBLE), TROUBLE_BYTES).split('\n').at(-2) ?? ''
   }
 
+  /** Returns false while the job has not passed the checks of become-job.sh. A full disk would hide its mark. */
+  mayBePrepared(): boolean {
+    return (
+      readEnd(join(this.path, TROUBLE), TROUBLE_BYTES).endsWith('prepared\n\n') || this.isDiskFull()
+    )
+  }
+
   /** Removes a job whose start was prevented. The order makes sure that a late leader never finds the lock free. */
   withdraw(): void {
     const name = `.${basename(this.path)}`

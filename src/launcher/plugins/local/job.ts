@@ -7,6 +7,9 @@ import { keptOutput } from '../../service/plugin-requests.ts'
 import type { Log } from '../../../log.ts'
 import {
   INTERRUPTED_CODE,
+  NOT_STARTED_CODE,
+  PREPARING_CODE,
+  SERVER_FAILED_CODE,
   SHUTDOWN_CODE,
   isFinalStatus,
   type JobOperation,
@@ -89,6 +92,9 @@ export class LocalJob {
 
   /** Starts the job in its own session, so that it survives the plugin. Throws the errors of spawn. */
   async start(command: Command): Promise<void> {
+    // A node stores the output of such a job, and must not begin before the job is certain to run here.
+    if (keptOutput(this.#record.tags) > 0)
+      this.#record = { ...this.#record, statusCode: PREPARING_CODE }
     const stdin = this.#parts.directory.takeInput()
     const [stdout, stderr] = this.#parts.directory.openOutput()
     try {
@@ -187,7 +193,11 @@ export class LocalJob {
 
   /** True if the status is known to change soon. */
   get isChanging(): boolean {
-    return this.#leaderGone || this.#record.status === 'Pending'
+    return this.#leaderGone || this.#record.status === 'Pending' || this.#isPreparing
+  }
+
+  get #isPreparing(): boolean {
+    return this.#record.statusCode === PREPARING_CODE
   }
 
   /** The total memory of the job's processes in bytes; undefined if it is not measured. */
@@ -226,12 +236,19 @@ export class LocalJob {
       // Reads again, because the leader may have written the file between the two checks.
       if (!this.#leaderGone || this.#parts.directory.readBeginning() !== undefined) return
       const statusMessage = 'The job could not start. Check whether the disk is full.'
-      return this.#end({ status: 'Failed', statusMessage, exitCode: null })
+      return this.#end({
+        status: 'Failed',
+        statusMessage,
+        exitCode: null,
+        statusCode: NOT_STARTED_CODE,
+      })
     }
     const { pid, startTime } = this.#beginning
     const leader = this.#leader()
     if (leader !== null && readStat(pid)?.startTime === startTime) {
       if (this.#record.status === 'Pending') this.#become({ status: 'Running', pid })
+      if (this.#isPreparing && this.#parts.directory.mayBePrepared())
+        this.#become({ statusCode: '' })
       const statusMessage = this.#atLimit()
       if (statusMessage !== undefined && statusMessage !== this.#record.statusMessage) {
         this.#become({ statusMessage })
@@ -248,9 +265,22 @@ export class LocalJob {
     // A job with our own account can signal its leader itself, as with `kill 0`.
     const isFromOutside = rebooted || this.#record.uid !== this.#parts.ownUid
     const isTerminated = isFromOutside && this.#parts.directory.wasTerminated()
+    const ending = endingOf({
+      exitCode,
+      killRequested,
+      rebooted,
+      isTerminated,
+      trouble,
+      isDiskFull,
+    })
+    const hasFailed = ending.status === 'Failed'
     await this.#end({
       pid,
-      ...endingOf({ exitCode, killRequested, rebooted, isTerminated, trouble, isDiskFull }),
+      ...ending,
+      ...(this.#isPreparing && { statusCode: '' }),
+      // Only a refused start fails although its leader has recorded an exit code.
+      ...(hasFailed && exitCode !== undefined && { statusCode: NOT_STARTED_CODE }),
+      ...(hasFailed && exitCode === undefined && rebooted && { statusCode: SERVER_FAILED_CODE }),
       ...(rebooted && isTerminated && { statusCode: SHUTDOWN_CODE }),
       // Without its leader, a job runs until the plugin ends it.
       ...((rebooted || exitCode !== undefined) && { lastUpdateTime: this.#endTime() }),

@@ -20,6 +20,7 @@ import { JobUsage } from './job-usage.ts'
 import { jobOutput } from './job-output.ts'
 import { servedPorts } from '../kit/served-ports.ts'
 import { cgroupOfScratch, TrackingCgroups, UnitCgroups } from './tracking-cgroups.ts'
+import { diskProblem, HomesCheck } from './start-needs.ts'
 
 export interface LocalPluginOptions extends ServerOptions {
   /** The directory for jobs. As root, all accounts must be able to enter the directories above it. */
@@ -60,6 +61,11 @@ export async function runLocalPlugin(options: LocalPluginOptions): Promise<void>
     (readPluginConfig(configFile).jobExpiryHours ?? jobExpiryHours ?? 24) * HOUR
   const gpus = gpuAssignments(options)
   const jobs = localJobs(options, expiryMs(), gpus)
+  const marker = options.login?.homeMarker
+  const homes = marker === undefined ? undefined : new HomesCheck(marker)
+  const startProblem = () => homes?.problem() ?? diskProblem(options.scratchPath)
+  // Begins the first check, so that a node finds its result.
+  homes?.problem()
   await servePlugin(options, {
     start: () => jobs.start(),
     stop: () => jobs.stop(),
@@ -74,6 +80,7 @@ export async function runLocalPlugin(options: LocalPluginOptions): Promise<void>
     clusterInfo: ({ username }) => ({
       ...CLUSTER_INFO,
       ...gpuInfo(gpus, username),
+      ...(username === '*' && { startProblem: startProblem() }),
       unenforcedLimits: unenforcedLimits(ownCgroupPlaces(options.unitCgroupFile)),
     }),
     reload: () => jobs.keepFor(expiryMs()),

@@ -58,8 +58,12 @@ function describe({ name, leftAt, renewedAt, answers, sessions }: AbsentNode): s
     : `${name} was shut down at ${formatTime(leftAt)}.${held}`
 }
 
-function fixOf({ name }: AbsentNode): string {
-  return `Start ${name} again, and check its network. If it is gone for good, run: ${ownCommand(`node remove ${name}`)}`
+function fixOf({ name, sessions }: AbsentNode): string {
+  const recover =
+    sessions === 0
+      ? ''
+      : ` If it is off, "${ownCommand(`node declare-dead ${name}`)}" starts its sessions elsewhere.`
+  return `Start ${name} again, and check its network.${recover} If it is gone for good, run: ${ownCommand(`node remove ${name}`)}`
 }
 
 function namesOf(all: readonly Pick<NodeRow, 'name'>[]): readonly string[] {

@@ -31,9 +31,16 @@ export const nodeAnswers: Check = {
         'See the checks of the database above, and the log of the node: journalctl -u atelier -n 50',
       )
     }
-    const { status, ...parts } = readyBody.parse(await answer.json())
+    const { status, starts: _, ...parts } = readyBody.parse(await answer.json())
     if (status === 'ok') return ok(`The node answers at ${address} and can start sessions.`)
     const missing = Object.keys(parts).filter((part) => parts[part] !== 'ok')
+    if (missing.length === 0) {
+      const finding = failed(
+        'The node answers, but its server cannot start sessions.',
+        `For the reason, run: ${ownCommand('doctor --only node-health')}`,
+      )
+      return { ...finding, dependsOn: ['node-health', 'home-marker', 'disk'] }
+    }
     return failed(
       `The node is running, but cannot reach its ${missing.join(' and its ')}.`,
       missing.includes('launcher')

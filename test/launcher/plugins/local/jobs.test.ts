@@ -108,7 +108,11 @@ t.test('a job that is older than the first process has ended with its container'
   const { path } = JobDirectory.create(scratch, record({ pid }), null)
   writeFileSync(join(path, 'started'), `${pid} 0 ${bootId()}\n`)
   const jobs = await startJobs(t, scratch)
-  t.match(jobs.get(ID).record, { status: 'Failed', statusMessage: /server restarted/ })
+  t.match(jobs.get(ID).record, {
+    status: 'Failed',
+    statusCode: 'ServerFailed',
+    statusMessage: /server restarted/,
+  })
 })
 
 t.test('after a reboot, a process with the PID of a job is not adopted', async (t) => {
@@ -117,7 +121,11 @@ t.test('after a reboot, a process with the PID of a job is not adopted', async (
   const { path } = JobDirectory.create(scratch, record({ pid }), null)
   writeFileSync(join(path, 'started'), `${pid} ${startTime} another-boot\n`)
   const jobs = await startJobs(t, scratch)
-  t.match(jobs.get(ID).record, { status: 'Failed', statusMessage: /server restarted/ })
+  t.match(jobs.get(ID).record, {
+    status: 'Failed',
+    statusCode: 'ServerFailed',
+    statusMessage: /server restarted/,
+  })
   t.ok(isRunning(pid))
 })
 

@@ -10,6 +10,10 @@ atelier_refuse() {
   exit 126
 }
 
+atelier_require_directory() {
+  (cd -- "$1") 2>/dev/null || atelier_refuse "The directory $1 does not exist, or you have no access to it."
+}
+
 # Prints what read-login.sh saves. The startup files run in another shell, because they may exit, hang or replace their
 # shell. What they print goes to standard error.
 atelier_read_login() {
@@ -55,7 +59,7 @@ atelier_start() {
   if [ -n "$GIVEN_UMASK" ]; then umask "$GIVEN_UMASK"; fi
   export PATH LANG="${LANG:-C.UTF-8}"
   atelier_variables
-  (cd -- "$1") 2>/dev/null || atelier_refuse "The directory $1 does not exist, or you have no access to it."
+  atelier_require_directory "$1"
   # The user's own programs must not write there, because root may read it.
   exec 3>&-
   atelier_log_in

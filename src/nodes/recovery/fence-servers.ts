@@ -1,0 +1,100 @@
+import type { Membership } from '../../../cluster/index.ts'
+import type { Audit } from '../../audit/audit-event.ts'
+import type { Config } from '../../config.ts'
+import { errorMessage } from '../../errors.ts'
+import type { Log } from '../../log.ts'
+import type { SessionCache } from '../../sessions/session-cache.ts'
+import { runSiteProgram } from '../../system/site-program.ts'
+import type { Task } from '../../system/task.ts'
+import type { NodeRow, NodeStore } from '../cluster-node.ts'
+import type { KnownNodes } from '../known-nodes.ts'
+import type { NodeLease } from '../node-lease.ts'
+import { nodeState } from '../nodes.ts'
+import type { DeadServers } from './dead-servers.ts'
+import { type FenceStep, fenceStep } from './fence-step.ts'
+
+const PROGRAM_MS = 90_000
+/** The time between two attempts for one server, in ms. It is longer than an attempt, so two never overlap. */
+const RETRY_MS = 120_000
+
+const STILL_ANSWERS = 'The server still answers on the network, so its sessions may be running.'
+
+interface FenceServersParts {
+  readonly settings: () => Pick<Config['cluster'], 'fence_program' | 'fence_after_seconds'>
+  readonly nodes: Pick<KnownNodes, 'all' | 'readAll'>
+  readonly store: Pick<NodeStore, 'claimFencing' | 'noteFenceProblem'>
+  readonly membership: Pick<Membership, 'get'>
+  readonly lease: Pick<NodeLease, 'heldFor' | 'duration'>
+  readonly sessionCache: Pick<SessionCache, 'all'>
+  readonly serverAnswers: (url: string) => Promise<boolean>
+  readonly deadServers: Pick<DeadServers, 'declare'>
+  readonly audit: Audit
+  readonly log: Log
+}
+
+/** Switches off lost servers with the site's program, so that their sessions can start again. One node makes each attempt. */
+export class FenceServers implements Task {
+  readonly name = 'fence-servers'
+  readonly period = 2000
+  readonly #parts: FenceServersParts
+
+  constructor(parts: FenceServersParts) {
+    this.#parts = parts
+  }
+
+  /** Throws DATABASE_UNAVAILABLE. */
+  async activate(signal: AbortSignal): Promise<void> {
+    const { settings, sessionCache, store, log } = this.#parts
+    const { fence_program: program } = settings()
+    if (program === undefined) return
+    const lost = sessionCache.all().filter(({ state }) => state === 'Lost')
+    for (const name of new Set(lost.map(({ node }) => node))) {
+      const due = await this.#due(name)
+      if (due === undefined || signal.aborted || !(await store.claimFencing(due.node, RETRY_MS)))
+        continue
+      const problem = await this.#attempt(due.node, program, signal)
+      if (problem === undefined) continue
+      log.error({ node: name, problem }, 'did not fence a lost server')
+      await store.noteFenceProblem(name, problem)
+    }
+  }
+
+  /** Decides from the current rows; undefined if there is nothing to do. */
+  async #due(name: string): Promise<{ node: NodeRow; step: FenceStep } | undefined> {
+    const { settings, membership, lease } = this.#parts
+    await this.#parts.nodes.readAll()
+    const nodes = this.#parts.nodes
+      .all()
+      .map((row) => ({ ...row, state: nodeState(row, membership.get(row.name)) }))
+    const node = nodes.find((each) => each.name === name)
+    if (node === undefined) return undefined
+    const after = settings().fence_after_seconds * 1000
+    const step = fenceStep(node, { nodes, after, connectedFor: lease.heldFor() - lease.duration })
+    return step.do === 'nothing' ? undefined : { node, step }
+  }
+
+  /** Returns the problem if the server is still lost and was not switched off. */
+  async #attempt(
+    { name, url }: NodeRow,
+    program: string,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    const { serverAnswers, deadServers, audit, log } = this.#parts
+    // A node that has restarted without its database sends no gossip.
+    if (await serverAnswers(url)) return STILL_ANSWERS
+    // That question takes seconds, in which the node may have returned.
+    const { step } = (await this.#due(name)) ?? {}
+    if (step === undefined) return undefined
+    if (step.do === 'refuse') return step.reason
+    const environment = { ATELIER_NODE_NAME: name, ATELIER_NODE_URL: url }
+    try {
+      await runSiteProgram({ program, environment, timeout: PROGRAM_MS, signal })
+    } catch (error) {
+      return `cluster.fence_program ${errorMessage(error)}`
+    }
+    log.warn({ node: name }, 'fenced a lost server')
+    audit.record({ action: 'node.fenced', details: { node: name } })
+    await deadServers.declare(name)
+    return undefined
+  }
+}

@@ -1,0 +1,144 @@
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
+import { join } from 'node:path'
+import t, { type Test } from 'tap'
+import { FenceServers } from '../../../src/nodes/recovery/fence-servers.ts'
+import { serverAnswers } from '../../../src/nodes/recovery/server-answers.ts'
+import { resumedSentence } from '../../../src/sessions/maintenance-stops.ts'
+import { afterServerFailure } from '../../../src/sessions/server-failures.ts'
+import { memberOf } from '../../cluster/cluster-of.ts'
+import { session } from '../../fixtures/sessions/session.ts'
+import { silent } from '../../fixtures/silent-log.ts'
+import { newJob } from '../../jobs/schedules/fixtures/schedules.ts'
+import { clusterOf, inHours } from '../cluster-in-database.ts'
+
+t.test('lost sessions start again only after their server is declared dead', async (t) => {
+  const { start, lose, run, row, deadServers, jobs, register } = await clusterOf(t, 'a', 'b')
+  const { id } = await start({ node: 'b' })
+  await jobs.insert(newJob({ id: 'j', node: 'b' }))
+  await jobs.handOver('j', 1, null)
+  t.equal(await deadServers.declare('b'), undefined, 'a node with a lease is not dead')
+  await lose('b')
+  await run()
+  t.match(row(id), { state: 'Lost' })
+  t.ok((await deadServers.declare('b'))?.deadAt)
+  await run()
+  t.match(row(id), { node: 'a', state: 'Starting', epoch: 2, isResumed: true })
+  t.match(resumedSentence(row(id) ?? session()), 'because its server failed')
+  t.match(await jobs.get('j'), { state: 'Failed', reason: /does not run again/ })
+  t.equal((await register('b'))?.deadAt, undefined)
+})
+
+t.test('a session whose servers keep failing stays Failed', async (t) => {
+  const { start, lose, run, row, deadServers, register, sessions } = await clusterOf(t, 'a', 'b')
+  const { id } = await start()
+  for (const state of ['Starting', 'Starting', 'Failed']) {
+    const node = row(id)?.node ?? ''
+    await lose(node)
+    await deadServers.declare(node)
+    await register(node)
+    await run()
+    t.match(row(id), { state })
+  }
+  t.match(row(id)?.reason, '3 times in a row')
+  t.equal((await sessions.restartSession('ann', id)).serverFailures, undefined)
+  const stable = session({ serverFailures: 2, startedAt: inHours(-25) })
+  t.match(afterServerFailure(stable, new Date()), { state: 'Stopped', serverFailures: 1 })
+})
+
+t.test('a server that was refused a name does not get it when the holder restarts', async (t) => {
+  const { register, nodeStore, lose, deadServers } = await clusterOf(t, 'a')
+  const clone = () => register('a', undefined, { installation: 'clone' })
+  t.equal(await clone(), undefined)
+  await nodeStore.release({ name: 'a', bootId: 'b' })
+  t.equal(await clone(), undefined)
+  t.ok(await register('a'))
+  await lose('a')
+  t.equal(await clone(), undefined)
+  await deadServers.declare('a')
+  t.ok(await clone())
+})
+
+t.test('a successor gets the name of a killed node, and a pod that of any node', async (t) => {
+  const { register, nodeStore, lose } = await clusterOf(t, 'a', 'pod')
+  const successor = () => register('a', undefined, { installation: 'new' })
+  const pod = () => register('pod', undefined, { installation: 'new', isReplaceable: true })
+  t.strictSame([await successor(), await pod()], [undefined, undefined])
+  await lose('a')
+  await nodeStore.release({ name: 'pod', bootId: 'b' })
+  t.ok(await successor())
+  t.ok(await pod())
+})
+
+/** Returns a cluster whose node c is lost with a session. */
+async function fencing(t: Test, script = '') {
+  const cluster = await clusterOf(t, 'a', 'b', 'c')
+  const { nodes, nodeStore, start, lose, row } = cluster
+  const program = join(t.testdir({ 'fence.calls': '' }), 'fence')
+  writeFileSync(program, `#!/bin/sh\necho "$ATELIER_NODE_NAME" >> "$0.calls"\n${script}`, {
+    mode: 0o755,
+  })
+  const { id } = await start({ node: 'c' })
+  await lose('c')
+  const facts = { gossips: ['a', 'b'], heldFor: Infinity, answers: false, seconds: 120 }
+  const parts = {
+    ...cluster,
+    store: nodeStore,
+    settings: () => ({ fence_program: program, fence_after_seconds: facts.seconds }),
+    membership: {
+      get: (name: string) => (facts.gossips.includes(name) ? memberOf(name) : undefined),
+    },
+    lease: { heldFor: () => facts.heldFor, duration: 40_000 },
+    serverAnswers: async () => facts.answers,
+    audit: { record: () => undefined },
+    log: silent,
+  }
+  /** Runs the task on two nodes at once. */
+  const fence = async () => {
+    await Promise.all(
+      [1, 2].map(() => new FenceServers(parts).activate(new AbortController().signal)),
+    )
+    await nodes.readAll()
+    return { calls: readFileSync(`${program}.calls`, 'utf8'), state: row(id)?.state }
+  }
+  return { ...cluster, facts, fence }
+}
+
+t.test('one node fences a lost server, which ends its sessions', async (t) => {
+  const { fence } = await fencing(t)
+  t.strictSame(await fence(), { calls: 'c\n', state: 'Stopped' })
+})
+
+t.test('sessions stay Lost if the fencing program fails', async (t) => {
+  const { fence, nodes } = await fencing(t, 'echo no route >&2; exit 3')
+  await fence()
+  t.strictSame(await fence(), { calls: 'c\n', state: 'Lost' })
+  t.match(nodes.get('c')?.fenceProblem, 'ended with 3: no route')
+})
+
+const SPARED: Record<string, (site: Awaited<ReturnType<typeof fencing>>) => unknown> = {
+  'most nodes are missing': ({ lose }) => lose('b'),
+  'this node reaches no other': ({ facts }) => (facts.gossips = ['a']),
+  'the database was away': ({ facts }) => (facts.heldFor = 100_000),
+  'it has only lost the database': ({ facts }) => facts.gossips.push('c'),
+  'its server answers': ({ facts }) => (facts.answers = true),
+  'it was lost only recently': ({ facts }) => (facts.seconds = 7200),
+  'it was stopped on purpose': ({ nodeStore }) => nodeStore.release({ name: 'c', bootId: 'b' }),
+}
+for (const [why, arrange] of Object.entries(SPARED)) {
+  t.test(`a node is not fenced if ${why}`, async (t) => {
+    const site = await fencing(t)
+    await arrange(site)
+    t.strictSame(await site.fence(), { calls: '', state: 'Lost' })
+  })
+}
+
+t.test('a server answers whether its port is open or closed', async (t) => {
+  const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  t.ok(await serverAnswers(url))
+  await once(server.close(), 'close')
+  t.ok(await serverAnswers(url))
+})
