@@ -24,6 +24,13 @@ export const DEFECTS: Readonly<Record<RuleName, Defect>> = {
     storm: onAllServers('kill-plugin'),
     finding: /Its IDE .* ended without a cause/,
   },
+  starts: {
+    text: 'a session whose start has failed tries no other node',
+    correct: /if \(!isMovable\d*\)/,
+    wrong: 'if (true)',
+    storm: [{ kind: 'broken-ide', target: 'node-1', after: 0, lasts: 40_000 }],
+    finding: /was healthy, it failed on node-1/,
+  },
   answers: {
     text: 'a node does not check who owns a session',
     correct: /\?\.user !== visitor\d*\.user\)/,

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { rm } from 'node:fs/promises'
+import { rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
@@ -95,6 +95,17 @@ const FAULTS: Readonly<Record<FaultKind, (scene: Scene) => Promise<void>>> = {
   },
   'stalled-home': ({ site, fault, lasting }) =>
     paused([site.homes.get(fault.target)?.pid], lasting),
+  async 'missing-homes'({ server, lasting }) {
+    await rm(server.homeMarker)
+    await lasting()
+    await writeFile(server.homeMarker, '')
+  },
+  // No check of a node notices this fault. site/ide.sh reads the file.
+  async 'broken-ide'({ server, lasting }) {
+    await writeFile(`${server.directory}.broken`, '')
+    await lasting()
+    await rm(`${server.directory}.broken`)
+  },
   async drain({ administrator, server: { name }, lasting }) {
     const ask = (action: 'drain' | 'undrain') =>
       administrator.change({ action, target: name }, 'POST', `/nodes/${name}/${action}`)

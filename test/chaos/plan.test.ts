@@ -7,9 +7,9 @@ t.test('a seed always gives the same plan, and a longer run begins with it', asy
   t.strictNotSame(planOf(8, 5), planOf(7, 5))
 })
 
-t.test('four minutes contain every kind of fault, and upgrade each node once', async (t) => {
+t.test('five minutes contain every kind of fault, and upgrade each node once', async (t) => {
   for (const seed of [1, 2, 3]) {
-    const faults = planOf(seed, 4).flat()
+    const faults = planOf(seed, 5).flat()
     const kinds = new Set(faults.map(({ kind }) => kind))
     t.strictSame([...kinds].sort(), [...FAULT_KINDS, 'upgrade'].sort())
     const upgraded = faults.filter(({ kind }) => kind === 'upgrade').map(({ target }) => target)

@@ -25,6 +25,8 @@ export const FAULT_KINDS = [
   'wrong-clock',
   'full-disk',
   'stalled-home',
+  'missing-homes',
+  'broken-ide',
   'drain',
   'deadline',
 ] as const
@@ -72,7 +74,7 @@ const DURING_UPGRADE: readonly FaultKind[] = [
 ]
 
 /**
- * Returns one storm for each minute. The first one upgrades the nodes. The others draw from a shuffled deck, so four
+ * Returns one storm for each minute. The first one upgrades the nodes. The others draw from a shuffled deck, so five
  * minutes contain every kind of fault. A longer run with the same seed begins with the same storms.
  */
 export function planOf(seed: number, minutes: number): readonly Storm[] {

@@ -99,18 +99,38 @@ export function mayBeLost(faults: readonly (Fault & Span)[], change: Event<'chan
   return wasHit(faults, 'failover', 'database', { began: change.began, ended: change.at })
 }
 
+/** The faults that keep a running node from starting work, each with what Atelier then says. */
+export const SICKNESSES: ReadonlyMap<FaultKind, RegExp> = new Map([
+  ['full-disk', /disk|space/i],
+  ['missing-homes', /not mounted/],
+  ['broken-ide', /exit code 77/],
+])
+
+type FailedWork = { readonly node: string; readonly user: string; readonly reason: string | null }
+
+/** Returns true if something could not start because its server was sick, and Atelier says so. */
+export function metSickness(
+  faults: readonly (Fault & Span)[],
+  { node, reason }: FailedWork,
+  span: Span,
+): boolean {
+  return [...SICKNESSES].some(
+    ([kind, said]) => said.test(reason ?? '') && wasHit(faults, kind, node, span),
+  )
+}
+
 /**
- * Returns true if something could not start for a reason that the manual allows: the disk of its server was full or the
- * home of its user was stalled, and Atelier says so.
+ * Returns true if something could not start because its server was sick or the home of its user was stalled, and Atelier
+ * says so. The rule `starts` judges whether another node should have started it.
  */
 export function couldNotStart(
   faults: readonly (Fault & Span)[],
-  { node, user, reason }: { node: string; user: string; reason: string | null },
+  work: FailedWork,
   span: Span,
 ): boolean {
   return (
-    (/disk|space/i.test(reason ?? '') && wasHit(faults, 'full-disk', node, span)) ||
-    (/home/i.test(reason ?? '') && wasHit(faults, 'stalled-home', user, span))
+    metSickness(faults, work, span) ||
+    (/home/i.test(work.reason ?? '') && wasHit(faults, 'stalled-home', work.user, span))
   )
 }
 

@@ -124,6 +124,20 @@ testRule('agreement', [...STARTED, calm(5000)], [
   ['a file remains', [{ type: 'leftovers', at: 9000, items: ['node-1: file x'] }], /left over/],
 ])
 
+const homeless = fault('missing-homes', 'node-1', 50, 4000)
+const unmounted = { state: 'Failed', reason: 'The home directories are not mounted.' } as const
+const refusal = change(1000, 'start', { status: 503, error: 'NO_NODE' })
+
+// prettier-ignore
+testRule('starts', [change(100, 'start'), ...SUBMITTED, ...homeless], [
+  ['a session fails on the only sick node', [seen(5000, unmounted)], /node-2 was healthy, it failed on node-1/],
+  ['a job fails there', [read('', unmounted)], /it failed on node-1/],
+  ['a start is refused', [refusal], /no node accepted it/],
+  ['a second node is sick', [fault('broken-ide', 'node-2', 60, 4000), seen(5000, unmounted)]],
+  ['the other nodes are closed', [fault('drain', 'node-2', 60, 70), fault('kill-server', 'node-3', 80, 4000), refusal]],
+  ['the sick node is cut off', [fault('loss', 'node-1', 60, 4000), refusal]],
+])
+
 function testRule(rule: RuleName, beginning: readonly Event[], cases: readonly Case[]): void {
   for (const [title, events, finding] of cases) {
     t.test(`the rule of ${rule} ${finding ? 'fails' : 'holds'} if ${title}`, async (t) => {

@@ -5,10 +5,12 @@ import { checkChanges } from './changes.ts'
 import type { Finding } from './facts.ts'
 import { checkJobs } from './jobs.ts'
 import { checkSessions } from './sessions.ts'
+import { checkStarts } from './starts.ts'
 
 /** The promises of docs/how-it-works/failures.md, each as a pure function of a history. */
 export const RULES = {
   sessions: checkSessions,
+  starts: checkStarts,
   answers: checkAnswers,
   jobs: checkJobs,
   changes: checkChanges,

@@ -31,6 +31,8 @@ export class Server {
   readonly name: string
   readonly host: TestHost
   readonly directory: string
+  /** Each server has its own marker of mounted homes, so that one server can lose it. */
+  readonly homeMarker: string
   /** The address at which the node answers, as `host:port`. */
   readonly place: string
   readonly node: Service
@@ -42,6 +44,7 @@ export class Server {
     this.name = name
     this.host = host
     this.directory = directory
+    this.homeMarker = `${directory}.homes`
     this.#port = socket.port
     this.place = `${host.address}:${socket.port}`
     this.node = new Service(name, () => this.#unit('node', socket), recorder)
@@ -60,6 +63,7 @@ export class Server {
       this.directory,
     ])
     this.setClock(0)
+    writeFileSync(this.homeMarker, '')
     this.#install(version)
     this.launcher.start()
     this.node.start()
@@ -110,6 +114,7 @@ export class Server {
       data: { directory: this.directory },
       node: { name: this.name },
       gossip: { host },
+      launcher: { home_marker: this.homeMarker },
     }
     writeFileSync(`${this.directory}.toml`, stringify({ ...settings, ...own }), { mode: 0o600 })
   }
