@@ -74,7 +74,7 @@ export class ResumeSessions implements Task {
     const { admitted, why } = await accounts.check(user)
     if (!admitted) throw new AtelierError('ACCOUNT_REFUSED', why)
     const { node } = await sessions.restartSession(user, id, (now) => now.version === version)
-    log.info({ session: id, node }, 'started a session again after maintenance')
+    log.info({ session: id, node }, 'started a session again')
   }
 
   async #refused(
@@ -84,7 +84,7 @@ export class ResumeSessions implements Task {
     const { nodes, maintenance, store, sessionCache, log } = this.#parts
     // The owner or another node was faster.
     if (error.code === 'PRECONDITION_FAILED' || error.code === 'SESSION_NOT_FOUND') return
-    log.warn({ err: error, session: id }, 'cannot start a session again after maintenance')
+    log.warn({ err: error, session: id }, 'cannot start a session again')
     this.#refusedAt.set(id, performance.now())
     // Its own node may have the room, GPUs or programs that the others lack.
     const { draining = false, maintained, startedAt, startProblem } = nodes.get(node) ?? {}

@@ -23,6 +23,8 @@ const untilAll = async (state: string, node: string) => {
   }
 }
 await page.goto(`${ada.address}/cluster`)
+// A tab that is still loading when its server fails needs a reload.
+await user.code.locator('.statusbar').getByText('Atelier').waitFor()
 
 await t.test('after a power cut, sessions start again and open tabs continue', async (t) => {
   await atelier('node drain node-1')
