@@ -95,6 +95,8 @@ export interface Membership extends EventEmitter<MembershipEvents> {
    * rejects.
    */
   leave(): Promise<void>
+  /** Answers a probe that has arrived over TCP; undefined if it is invalid or meant for another member. */
+  answerProbe(probe: Uint8Array): Uint8Array | undefined
   /** Returns the round-trip time of the last direct probe of a member in ms. */
   roundTrip(name: string): number | undefined
   /** Returns how many ms ago a datagram last arrived directly from a member; undefined if never. */
@@ -193,6 +195,10 @@ export class SingleMembership extends EventEmitter<MembershipEvents> implements 
 
   async leave(): Promise<void> {
     this.startLeaving()
+  }
+
+  answerProbe(): undefined {
+    return undefined
   }
 
   roundTrip(): undefined {

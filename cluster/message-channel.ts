@@ -1,5 +1,5 @@
 import { type DatagramCounts, noDatagrams, type Rejection } from './membership.ts'
-import { type Message, parseDatagram } from './messages.ts'
+import { encodeUpdate, type Message, parseDatagram, type Update } from './messages.ts'
 import { DatagramSeal } from './sealed-datagram.ts'
 import type { Clock } from './timing.ts'
 import type { Transport } from './transport.ts'
@@ -74,6 +74,19 @@ export class MessageChannel {
       )
       .finally(() => this.#sending.delete(sent))
     this.#sending.add(sent)
+  }
+
+  /** Seals an update that travels over TCP. */
+  sealUpdate(update: Update): Uint8Array {
+    return this.#seal.seal(encodeUpdate(update))
+  }
+
+  /** Opens the result of `sealUpdate`; undefined if it is invalid. The counts and `heardAgo` describe only UDP. */
+  openUpdate(sealed: Uint8Array): Update | undefined {
+    const opened = this.#seal.open(sealed)
+    if ('rejected' in opened) return undefined
+    const [message] = parseDatagram(opened.payload, this.#clock.wall()).messages
+    return message?.type === 'update' ? message.data : undefined
   }
 
   /** Stops sending and receiving, and closes the transport after pending datagrams were sent. */

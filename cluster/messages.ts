@@ -151,6 +151,7 @@ function metaBytes(wire: object): number {
 const TYPE_BYTES = 1
 const LENGTH_BYTES = 2
 const COMPOUND = 0
+const UPDATE = 14
 const MAX_INCARNATION_AHEAD_MS = 24 * 3_600_000
 
 /**
@@ -162,7 +163,7 @@ const TYPES: ReadonlyMap<number | undefined, Message['type']> = new Map([
   [11, 'pingreq'],
   [12, 'sync'],
   [13, 'ack'],
-  [14, 'update'],
+  [UPDATE, 'update'],
 ])
 
 const address = z
@@ -175,6 +176,11 @@ const update = z.object({
   state: z.literal([0, 1, 2]),
   incarnation: z.int().positive(),
   meta: wireMetaSchema,
+  // 0.3.0 (d754dba8) ignores the following fields.
+  /** The member whose own probe of a suspect has failed. */
+  accuser: address.optional(),
+  /** How many ms ago the member was marked as gone. */
+  goneFor: z.int().nonnegative().optional(),
 })
 const pingReq = seq.extend({ destination: address })
 const sync = update.extend({ state: z.literal(0) })
@@ -211,6 +217,11 @@ export function parseDatagram(
     .map((part) => parseMessage(part, now))
     .filter((message) => message !== undefined)
   return { messages, malformed: parts.length - messages.length }
+}
+
+/** Returns the content of a datagram with one update. */
+export function encodeUpdate(data: Update): Buffer {
+  return Buffer.concat([Buffer.of(UPDATE), Buffer.from(JSON.stringify(data))])
 }
 
 /** Splits a compound message; undefined if its lengths are inconsistent. */

@@ -1,62 +1,95 @@
-import type { Clock, Timing } from './timing.ts'
+import { confirmationsWanted, suspicionTimeout, type Timing } from './timing.ts'
 
 interface Suspicion {
   readonly incarnation: number
-  readonly timer: NodeJS.Timeout
+  readonly since: number
+  /** The size of the cluster at the start of the suspicion. */
+  readonly members: number
+  /** The members whose own probes have failed. */
+  readonly accusers: Set<string>
   readonly warnings: NodeJS.Timeout
+  readonly portCheck: NodeJS.Timeout
+  expiry?: NodeJS.Timeout
+  /** True if another member has marked the suspect as failed. */
+  hasVerdict: boolean
+  /** The suspicion lasts until this time, however many members confirm it. */
+  heldUntil: number
+}
+
+interface SuspicionsParts {
+  readonly timing: Timing
+  readonly monotonic: () => number
+  /** Returns the size of the cluster. */
+  readonly members: () => number
+  /** While this returns true, no suspicion expires, because the refutation may be unread. */
+  readonly stalled: () => boolean
+  /** Tests within `ms` whether the member's port accepts connections. Never rejects. */
+  readonly listens: (host: string, ms: number) => Promise<boolean>
+  readonly warn: (host: string) => void
+  readonly expire: (host: string, incarnation: number) => void
 }
 
 /**
- * Gives each suspected member time to refute, only once per incarnation even if it is suspected
- * repeatedly. Notifies the member repeatedly, like Lifeguard's buddy system, because a single
- * notification can be lost.
+ * Gives each suspected member time to refute, once per incarnation. As in Lifeguard, that time
+ * shrinks when other members confirm the suspicion, and the suspect is notified repeatedly.
  */
 export class Suspicions {
-  readonly #timeout: () => number
-  readonly #stalled: () => boolean
-  readonly #warn: (host: string) => void
-  readonly #warnEvery: number
-  readonly #expire: (host: string, incarnation: number) => void
+  readonly #parts: SuspicionsParts
   readonly #suspicions = new Map<string, Suspicion>()
 
-  /**
-   * Times are in ms. While `stalled` returns true, no suspicion expires, because the refutation may
-   * be unread.
-   */
-  constructor({
-    timeout,
-    stalled,
-    warn,
-    warnEvery,
-    expire,
-  }: {
-    timeout: () => number
-    stalled: () => boolean
-    warn: (host: string) => void
-    warnEvery: number
-    expire: (host: string, incarnation: number) => void
-  }) {
-    this.#timeout = timeout
-    this.#stalled = stalled
-    this.#warn = warn
-    this.#warnEvery = warnEvery
-    this.#expire = expire
+  constructor(parts: SuspicionsParts) {
+    this.#parts = parts
   }
 
   /** Starts the timeout for a suspected member. */
   start(host: string, incarnation: number): void {
+    const { timing, monotonic, warn } = this.#parts
     const running = this.#suspicions.get(host)
     if (running && running.incarnation >= incarnation) return
     this.end(host)
-    const warnings = setInterval(() => this.#warn(host), this.#warnEvery)
-    this.#arm(host, { incarnation, warnings })
-    this.#warn(host)
+    const members = this.#parts.members()
+    // Most suspicions end earlier, and then need no connection.
+    const half = suspicionTimeout(members, timing) / 2
+    const suspicion: Suspicion = {
+      incarnation,
+      since: monotonic(),
+      members,
+      accusers: new Set(),
+      warnings: setInterval(() => warn(host), timing.probeInterval),
+      portCheck: setTimeout(() => void this.#checkPort(host, suspicion, half), half),
+      hasVerdict: false,
+      heldUntil: -Infinity,
+    }
+    this.#suspicions.set(host, suspicion)
+    this.#arm(host, suspicion)
+    warn(host)
+  }
+
+  /** Notes that a probe of `accuser` has failed. Returns false if that changes nothing. */
+  confirm(host: string, incarnation: number, accuser: string): boolean {
+    const suspicion = this.#suspicions.get(host)
+    if (suspicion?.incarnation !== incarnation) return false
+    const { accusers, members } = suspicion
+    if (accusers.has(accuser)) return false
+    if (accusers.size > confirmationsWanted(members, this.#parts.timing)) return false
+    accusers.add(accuser)
+    this.#arm(host, suspicion)
+    return true
+  }
+
+  /** Notes that another member has marked the suspect as failed, which counts as all confirmations. */
+  noteVerdict(host: string, incarnation: number): void {
+    const suspicion = this.#suspicions.get(host)
+    if (suspicion?.incarnation !== incarnation) return
+    suspicion.hasVerdict = true
+    this.#arm(host, suspicion)
   }
 
   /** Ends the suspicion of a member. */
   end(host: string): void {
     const running = this.#suspicions.get(host)
-    clearTimeout(running?.timer)
+    clearTimeout(running?.expiry)
+    clearTimeout(running?.portCheck)
     clearInterval(running?.warnings)
     this.#suspicions.delete(host)
   }
@@ -66,50 +99,31 @@ export class Suspicions {
     for (const host of this.#suspicions.keys()) this.end(host)
   }
 
-  #arm(host: string, suspicion: Omit<Suspicion, 'timer'>): void {
-    const timer = setTimeout(() => {
-      if (this.#stalled()) {
-        this.#arm(host, suspicion)
+  async #checkPort(host: string, suspicion: Suspicion, ms: number): Promise<void> {
+    const { listens, timing } = this.#parts
+    if (!(await listens(host, ms)) || this.#suspicions.get(host) !== suspicion) return
+    this.#hold(host, suspicion, suspicion.since + timing.stallTimeout)
+  }
+
+  #hold(host: string, suspicion: Suspicion, until: number): void {
+    suspicion.heldUntil = Math.max(suspicion.heldUntil, until)
+    this.#arm(host, suspicion)
+  }
+
+  #arm(host: string, suspicion: Suspicion): void {
+    const { timing, monotonic, stalled, expire } = this.#parts
+    const { since, members, accusers, hasVerdict, heldUntil } = suspicion
+    const confirmations = hasVerdict ? Infinity : Math.max(0, accusers.size - 1)
+    const end = Math.max(since + suspicionTimeout(members, timing, confirmations), heldUntil)
+    const onExpiry = (): void => {
+      if (stalled()) {
+        this.#hold(host, suspicion, monotonic() + suspicionTimeout(members, timing))
         return
       }
       this.end(host)
-      this.#expire(host, suspicion.incarnation)
-    }, this.#timeout())
-    this.#suspicions.set(host, { ...suspicion, timer })
-  }
-}
-
-/**
- * Detects whether this process' own event loop is or was blocked. Acknowledgements may then be
- * unread, so missing ones prove nothing. A simple form of Lifeguard's local health (Dadgar,
- * Phillips, Currey 2018).
- */
-export class StallGuard {
-  readonly #clock: Clock
-  readonly #tolerance: number
-  readonly #recovery: number
-  #tickedAt: number
-  #stalledUntil = -Infinity
-
-  /** A delay of more than one gossip interval and one probe between two ticks counts as a stall. */
-  constructor({ clock, timing }: { clock: Clock; timing: Timing }) {
-    this.#clock = clock
-    this.#tolerance = timing.gossipInterval + timing.probeTimeout
-    this.#recovery = 2 * timing.probeInterval
-    this.#tickedAt = clock.monotonic()
-  }
-
-  /** Call this from a timer, much more often than the tolerance. */
-  tick(): void {
-    const now = this.#clock.monotonic()
-    if (now - this.#tickedAt > this.#tolerance) this.#stalledUntil = now + this.#recovery
-    this.#tickedAt = now
-  }
-
-  /** True while missing responses must be ignored. */
-  stalled(): boolean {
-    // After a stall several timers are due at once, and the tick may not run first.
-    this.tick()
-    return this.#clock.monotonic() < this.#stalledUntil
+      expire(host, suspicion.incarnation)
+    }
+    clearTimeout(suspicion.expiry)
+    suspicion.expiry = setTimeout(onExpiry, Math.max(0, end - monotonic()))
   }
 }

@@ -1,20 +1,18 @@
-import { randomInt } from 'node:crypto'
-import Swim, { type SwimMember } from 'swim'
+import Swim from 'swim'
+import SwimMember from 'swim/lib/member.js'
 import type { Rejection } from './membership.ts'
 import type { Message, Update, WireMeta } from './messages.ts'
+import { NO_SEQ, Probes } from './probes.ts'
 import { MAX_DATAGRAM_BYTES, SEAL_BYTES } from './sealed-datagram.ts'
 import { Suspicions } from './suspicions.ts'
 import { suspicionTimeout, type Timing } from './timing.ts'
+import { hasLeft, removable } from './view.ts'
 
-const PING = 10
 const ACK = 13
 const UPDATE = 14
 const ALIVE = 0
 const SUSPECT = 1
 const GONE = 2
-
-/** The number of an acknowledgement that only carries updates; probes have higher numbers. */
-const NO_SEQ = 0
 
 /** swim ignores some bytes of its framing when it computes sizes. */
 const FRAMING_BYTES = 8
@@ -31,8 +29,12 @@ interface SwimCoreParts {
   readonly monotonic: () => number
   readonly stalled: () => boolean
   readonly send: (payload: Uint8Array, to: string) => void
-  /** Called with each new update about another member. */
-  readonly onUpdate: (update: Update) => void
+  /** Sends a member its record over TCP. Returns its own update, or undefined. Never rejects. */
+  readonly exchange: (record: Update) => Promise<Update | undefined>
+  /** Tests within `ms` whether the port of a URL accepts connections. Never rejects. */
+  readonly listens: (url: string, ms: number) => Promise<boolean>
+  /** Called after each new update about another member. */
+  readonly onUpdate: () => void
 }
 
 /**
@@ -45,12 +47,14 @@ export class SwimCore {
   readonly #timing: Timing
   readonly #suspicions: Suspicions
   readonly #parts: SwimCoreParts
-  readonly #probes = new Map<number, { host: string; sentAt: number }>()
-  readonly #roundTrips = new Map<string, number>()
+  readonly #probes: Probes
+  /** When members were marked as gone, by address and the monotonic clock. */
+  readonly #goneSince = new Map<string, number>()
+  #isStopped = false
   #refutes = true
 
   constructor(parts: SwimCoreParts) {
-    const { host, meta, incarnation, timing, stalled } = parts
+    const { host, meta, incarnation, timing, stalled, monotonic } = parts
     this.#parts = parts
     this.#timing = timing
     this.#swim = new Swim({
@@ -66,15 +70,28 @@ export class SwimCore {
       udp: { maxDgramSize: MAX_DATAGRAM_BYTES - SEAL_BYTES - FRAMING_BYTES },
     })
     this.#suspicions = new Suspicions({
-      timeout: () => suspicionTimeout(this.#swim.membership.size(true), timing),
+      timing,
+      monotonic,
       stalled,
+      members: () => this.#swim.membership.size(true),
+      listens: async (suspect, ms) => {
+        const record = this.#recordOf(suspect)
+        return record !== undefined && parts.listens(record.meta.u, ms)
+      },
       warn: (suspect) => this.#warn(suspect),
-      warnEvery: timing.probeInterval,
       expire: (suspect, since) => this.#fail(suspect, since),
     })
+    this.#probes = new Probes({
+      swim: this.#swim,
+      timing,
+      monotonic,
+      probeByTcp: (silent) => this.#probeByTcp(silent),
+      onSilent: (silent, since) => this.#accuse(silent, since),
+    })
     this.#replaceNet()
-    this.#replaceProbes()
-    this.#replaceSuspicion()
+    this.#probes.install()
+    this.#followUpdates()
+    this.#addAgesToSyncs()
   }
 
   /** Starts probing. */
@@ -84,6 +101,7 @@ export class SwimCore {
 
   /** Stops probing and ends all suspicions. */
   stop(): void {
+    this.#isStopped = true
     this.#swim.leave()
     this.#suspicions.endAll()
   }
@@ -114,14 +132,21 @@ export class SwimCore {
 
   /** Processes a validated message from this address. */
   receive({ type, data }: Message, from: string): void {
-    if (type === 'ack') this.#noteRoundTrip(data.seq)
     const { incarnation } = this.#swim.membership.local
-    this.#swim.net.emit(type, data, from)
+    if (type === 'update') this.#apply(data)
+    else this.#swim.net.emit(type, data, from)
     // Refute false updates about this node directly to their sender, which may consider this node
     // gone and would then not gossip to it.
     const accused = type === 'update' && data.host === this.#parts.host && data.state !== ALIVE
     const refuted = this.#swim.membership.local.incarnation !== incarnation
     if (this.#refutes && (accused || refuted)) this.#send(this.local, from)
+  }
+
+  /** Returns the update about this node, which refutes `record` if necessary. Undefined for a record of another member. */
+  answer(record: Update): Update | undefined {
+    if (this.#isStopped || record.host !== this.#parts.host) return undefined
+    this.#apply(record)
+    return this.local
   }
 
   /** Publishes new properties of this node. */
@@ -154,15 +179,20 @@ export class SwimCore {
     return (to) => this.#send(update, to)
   }
 
-  /** Removes a member that is gone. */
-  forget(host: string): void {
-    delete this.#swim.membership.hostToFaulty[host]
-    this.#roundTrips.delete(host)
+  /** Removes the members that have been gone for long enough. */
+  removeGone(): void {
+    const hosts = removable(this.records(), this.#goneSince, this.#parts.monotonic(), this.#timing)
+    for (const host of hosts) {
+      delete this.#swim.membership.hostToFaulty[host]
+      this.#goneSince.delete(host)
+      this.#probes.forget(host)
+    }
+    if (hosts.length > 0) this.#parts.onUpdate()
   }
 
   /** Returns the round-trip time of the last direct probe of a member in ms. */
   roundTrip(host: string): number | undefined {
-    return this.#roundTrips.get(host)
+    return this.#probes.roundTrip(host)
   }
 
   #replaceNet(): void {
@@ -173,64 +203,94 @@ export class SwimCore {
     net.sendBuffer = (buffer, host) => this.#parts.send(buffer, host)
   }
 
-  #replaceProbes(): void {
-    const { failureDetector } = this.#swim
-    failureDetector.seq = randomInt(NO_SEQ + 1, 2 ** 31)
-    const pingMember = failureDetector.pingMember.bind(failureDetector)
-    failureDetector.pingMember = (member) => {
-      if (member) this.#noteProbe(failureDetector.seq, member.host)
-      pingMember(member)
-    }
-    failureDetector.pingReq = (member) => this.#probeIndirectly(member)
-  }
-
-  /**
-   * Fixes three defects: swim may ask the silent member itself to relay, asks no other member in a
-   * cluster of two, and suspects a member after one lost datagram.
-   */
-  #probeIndirectly(member: SwimMember): void {
-    const { failureDetector, membership, net } = this.#swim
-    const { indirectProbes, indirectProbeTimeout } = this.#timing
-    const suspicion = setTimeout(() => {
-      failureDetector.emit('suspect', member)
-    }, indirectProbeTimeout)
-    const answered = () => clearTimeout(suspicion)
-    membership
-      .random(indirectProbes + 1)
-      .filter(({ host }) => host !== member.host)
-      .slice(0, indirectProbes)
-      .forEach((relay) => failureDetector.pingReqThroughMember(member, relay, answered))
-    const seq = failureDetector.seq++
-    failureDetector.seqToTimeout[seq] = setTimeout(() => {
-      failureDetector.clearSeq(seq)
-    }, indirectProbeTimeout)
-    failureDetector.seqToCallback[seq] = answered
-    net.sendMessage({ type: PING, data: { seq } }, member.host)
-  }
-
-  /**
-   * Fixes two defects: swim restarts the timer with each missed probe, so that it never expires,
-   * and sets no timer for suspicions from other members.
-   */
-  #replaceSuspicion(): void {
-    const { membership } = this.#swim
-    membership.suspectListener = ({ host }) => {
-      const member = membership.get(host)
-      if (!member || member.state !== ALIVE || this.#parts.stalled()) return
-      membership.onUpdate({ ...member.data(), state: SUSPECT })
-    }
-    membership.on('update', (update: Update) => {
-      if (update.host === membership.local.host) return
-      if (update.state === SUSPECT) this.#suspicions.start(update.host, update.incarnation)
-      else this.#suspicions.end(update.host)
-      this.#parts.onUpdate(update)
+  /** Starts the timeout of each suspicion. swim would set none for suspicions from other members. */
+  #followUpdates(): void {
+    this.#swim.membership.on('update', ({ host, state, incarnation }: Update) => {
+      if (host === this.#parts.host) return
+      if (state === SUSPECT) this.#suspicions.start(host, incarnation)
+      else this.#suspicions.end(host)
+      if (state === GONE) this.#goneSince.set(host, this.#parts.monotonic())
+      else this.#goneSince.delete(host)
+      this.#parts.onUpdate()
     })
+  }
+
+  /** Without the ages, members would teach each other the same deaths for ever. */
+  #addAgesToSyncs(): void {
+    const { membership } = this.#swim
+    const all = membership.all.bind(membership)
+    membership.all = (hasLocal, hasFaulty) =>
+      all(hasLocal, hasFaulty).map((record) => {
+        const since = this.#goneSince.get(record.host)
+        if (since === undefined) return record
+        return { ...record, goneFor: Math.ceil(this.#parts.monotonic() - since) }
+      })
+  }
+
+  /** Applies an update that another member has sent. */
+  #apply(update: Update): void {
+    if (this.#isStopped) return
+    const { membership } = this.#swim
+    const { host, state, incarnation, accuser } = update
+    if (host === this.#parts.host) {
+      if (state !== ALIVE && incarnation >= membership.local.incarnation) this.#probes.slowDown()
+      membership.onUpdate(update)
+    } else if (state === GONE && !membership.get(host)) {
+      this.#noteGone(update)
+    } else if (state === GONE && !hasLeft(update)) {
+      // The sender may have been cut off itself, so the member still gets its time to refute.
+      membership.onUpdate({ ...update, state: SUSPECT })
+      this.#suspicions.noteVerdict(host, incarnation)
+    } else {
+      membership.onUpdate(update)
+      if (accuser !== undefined) this.#suspicions.confirm(host, incarnation, accuser)
+    }
+  }
+
+  /** Records the end of a member that this node has not seen running. swim would drop that update. */
+  #noteGone(update: Update): void {
+    const { host, incarnation, goneFor = 0 } = update
+    const { hostToFaulty } = this.#swim.membership
+    if ((hostToFaulty[host]?.incarnation ?? 0) >= incarnation) return
+    const { reapLeftAfter, reapFailedAfter } = this.#timing
+    if (goneFor >= (hasLeft(update) ? reapLeftAfter : reapFailedAfter)) return
+    hostToFaulty[host] = new SwimMember(update)
+    this.#goneSince.set(host, this.#parts.monotonic() - goneFor)
+    this.#parts.onUpdate()
+  }
+
+  async #probeByTcp(host: string): Promise<boolean> {
+    const record = this.#recordOf(host)
+    const answer = record && (await this.#parts.exchange(record))
+    if (answer?.host !== host) return false
+    this.#apply(answer)
+    return true
+  }
+
+  /** Suspects a member that has missed this node's probe, or confirms the suspicion. */
+  #accuse(host: string, incarnation: number): void {
+    const { membership } = this.#swim
+    const record = this.#recordOf(host)
+    if (this.#isStopped || record?.incarnation !== incarnation || this.#parts.stalled()) return
+    const accuser = this.#parts.host
+    const accusation: Update = { ...record, state: SUSPECT, accuser }
+    membership.onUpdate(accusation)
+    if (!this.#suspicions.confirm(host, incarnation, accuser)) return
+    // swim's gossip would drop the accuser. Only the first few accusers send to all members.
+    for (const other of Object.keys(membership.hostToMember)) this.#send(accusation, other)
+    // Lets the suspect refute even if no datagram reaches it.
+    void this.#probeByTcp(host)
+  }
+
+  /** Returns the update about a member that is alive or suspected. */
+  #recordOf(host: string): Update | undefined {
+    return this.#swim.membership.get(host)?.data() as Update | undefined
   }
 
   /** Notifies the suspected member, so that it can refute at once. */
   #warn(host: string): void {
-    const member = this.#swim.membership.get(host)
-    if (member) this.#send(member.data() as Update, host)
+    const record = this.#recordOf(host)
+    if (record) this.#send(record, host)
   }
 
   #fail(host: string, incarnation: number): void {
@@ -241,20 +301,5 @@ export class SwimCore {
 
   #send(update: Update, host: string): void {
     this.#swim.net.sendMessages([{ type: UPDATE, data: update }], host)
-  }
-
-  #noteProbe(seq: number, host: string): void {
-    const now = this.#parts.monotonic()
-    for (const [old, { sentAt }] of this.#probes) {
-      if (now - sentAt > this.#timing.probeInterval) this.#probes.delete(old)
-    }
-    this.#probes.set(seq, { host, sentAt: now })
-  }
-
-  #noteRoundTrip(seq: number): void {
-    const probe = this.#probes.get(seq)
-    if (!probe) return
-    this.#probes.delete(seq)
-    this.#roundTrips.set(probe.host, this.#parts.monotonic() - probe.sentAt)
   }
 }

@@ -18,8 +18,9 @@ import type {
 } from './membership.ts'
 import { MessageChannel } from './message-channel.ts'
 import { type Message, rounded, toWire, type Update } from './messages.ts'
-import { StallGuard } from './suspicions.ts'
+import { StallGuard } from './stall-guard.ts'
 import { SwimCore } from './swim-core.ts'
+import type { TcpFallback } from './tcp-fallback.ts'
 import {
   type Clock,
   jittered,
@@ -29,9 +30,7 @@ import {
   type Timing,
   timingWith,
 } from './timing.ts'
-import { changesBetween, removable, syncTargets, type View, viewOf } from './view.ts'
-
-const GONE = 2
+import { changesBetween, syncTargets, type View, viewOf } from './view.ts'
 
 /** Dependencies of gossip membership. */
 export interface SwimMembershipParts {
@@ -45,6 +44,8 @@ export interface SwimMembershipParts {
   readonly url: string | (() => string)
   readonly meta: MemberMeta
   readonly transport: Transport
+  /** Without it, only datagrams decide whether a member is alive. */
+  readonly tcp?: TcpFallback
   /** Keys of 32 bytes: the first one encrypts, all decrypt. */
   readonly keys: readonly Uint8Array[]
   /** Separates clusters with the same key. */
@@ -67,8 +68,6 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
   readonly #clock: Clock
   readonly #channel: MessageChannel
   readonly #guard: StallGuard
-  /** When members were marked as gone, by address and the monotonic clock. */
-  readonly #goneSince = new Map<string, number>()
   readonly #startedAt: number
   #meta: MemberMeta
   #address = ''
@@ -145,7 +144,9 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
       monotonic: () => this.#clock.monotonic(),
       stalled: () => this.#guard.stalled(),
       send: (payload, to) => this.#channel.send(payload, to),
-      onUpdate: (update) => this.#onUpdate(update),
+      exchange: (record) => this.#exchange(record),
+      listens: async (url, ms) => this.#parts.tcp?.listens(url, ms) ?? false,
+      onUpdate: () => this.#onUpdate(),
     })
     this.#core.start()
     this.#ticks = setInterval(() => {
@@ -183,6 +184,12 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
     for (const { address } of others) notify(address)
     this.#core = undefined
     await this.#channel.close()
+  }
+
+  answerProbe(probe: Uint8Array): Uint8Array | undefined {
+    const record = this.#channel.openUpdate(probe)
+    const answer = record && this.#core?.answer(record)
+    return answer && this.#channel.sealUpdate(answer)
   }
 
   roundTrip(name: string): number | undefined {
@@ -227,7 +234,7 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
       problem: (error) => void this.emit('problem', error),
     })
     if (this.#left) return
-    this.#removeGone()
+    this.#core?.removeGone()
     const records = this.#core?.records() ?? []
     this.#core?.sync(syncTargets({ records, seeds, local: this.#address, random: Math.random }))
   }
@@ -236,22 +243,17 @@ export class SwimMembership extends EventEmitter<MembershipEvents> implements Me
     return [...this.#view.values()].filter(({ state }) => state !== 'failed')
   }
 
-  #removeGone(): void {
-    const records = this.#core?.records() ?? []
-    const hosts = removable(records, this.#goneSince, this.#clock.monotonic(), this.#timing)
-    if (hosts.length === 0) return
-    for (const host of hosts) {
-      this.#core?.forget(host)
-      this.#goneSince.delete(host)
-    }
-    this.#isOutdated = true
-    this.#refresh()
+  async #exchange(record: Update): Promise<Update | undefined> {
+    const { n: name, u: url } = record.meta
+    const { indirectProbeTimeout, maxSlowdown } = this.#timing
+    const answer = await this.#parts.tcp
+      ?.probe({ name, url }, this.#channel.sealUpdate(record), indirectProbeTimeout * maxSlowdown)
+      .catch(() => undefined)
+    return answer && this.#channel.openUpdate(answer)
   }
 
-  #onUpdate(update: Update): void {
+  #onUpdate(): void {
     if (this.#left) return
-    if (update.state === GONE) this.#goneSince.set(update.host, this.#clock.monotonic())
-    else this.#goneSince.delete(update.host)
     this.#isOutdated = true
     // A datagram can contain several updates; check once after all of them.
     if (!this.#receiving) this.#refresh()

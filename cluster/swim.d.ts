@@ -18,10 +18,10 @@ declare module 'swim' {
     local: SwimMember
     hostToMember: Record<string, SwimMember>
     hostToFaulty: Record<string, SwimMember>
-    suspectListener: (member: SwimMember) => void
     onUpdate(data: MemberData): void
     all(hasLocal: boolean, hasFaulty: boolean): MemberData[]
     get(host: string): SwimMember | undefined
+    next(): SwimMember | undefined
     random(n: number): SwimMember[]
     size(hasLocal: boolean): number
     sync(hosts: readonly string[]): void
@@ -33,9 +33,7 @@ declare module 'swim' {
     seqToTimeout: Record<number, NodeJS.Timeout>
     seqToCallback: Record<number, () => void>
     clearSeq(seq: number): void
-    pingMember(member: SwimMember | undefined): void
-    pingReq(member: SwimMember): void
-    pingReqThroughMember(member: SwimMember, relay: SwimMember, callback: () => void): void
+    ping(): void
   }
 
   interface SwimNet extends EventEmitter {
@@ -69,4 +67,11 @@ declare module 'swim' {
     bootstrap(hosts: readonly string[], callback: (error?: Error) => void): void
     leave(): void
   }
+}
+
+declare module 'swim/lib/member.js' {
+  import type { MemberData, SwimMember } from 'swim'
+
+  const Member: new (data: MemberData) => SwimMember
+  export default Member
 }

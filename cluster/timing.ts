@@ -11,8 +11,16 @@ export interface Timing {
   readonly indirectProbeTimeout: number
   /** Number of members that are asked to probe indirectly; the paper's k. */
   readonly indirectProbes: number
-  /** suspicionTimeout = suspicionMultiplier * max(1, log10(N)) * probeInterval. */
+  /** A member that doubts its own health stretches its probes by up to this factor. */
+  readonly maxSlowdown: number
+  /** A confirmed suspicion lasts suspicionMultiplier * max(1, log10(N)) * probeInterval. */
   readonly suspicionMultiplier: number
+  /** A suspicion that no other member confirms lasts this many times as long. */
+  readonly suspicionMaxMultiplier: number
+  /** Number of members besides the first accuser that confirm a suspicion fully. */
+  readonly confirmations: number
+  /** Minimum duration of a suspicion if the member's port still accepts connections. */
+  readonly stallTimeout: number
   /**
    * Each member forwards an update ceil(retransmitMultiplier * log10(N + 1)) times; the paper's
    * lambda.
@@ -34,15 +42,19 @@ export interface Timing {
 
 /**
  * Defaults for servers in one data centre. A dead member is suspected after 0.5 to 2 s and marked
- * as failed 2 s later. A member whose event loop is blocked for less than 2 s is not marked as
- * failed.
+ * as failed 4.5 s later, among up to 10 members. So any silence of less than 5 s is harmless, as with
+ * memberlist's defaults. A stalled process gets 15 s, the time that requests wait for a restart.
  */
 export const DEFAULT_TIMING: Timing = {
   probeInterval: 500,
   probeTimeout: 200,
   indirectProbeTimeout: 300,
   indirectProbes: 3,
-  suspicionMultiplier: 4,
+  maxSlowdown: 8,
+  suspicionMultiplier: 9,
+  suspicionMaxMultiplier: 6,
+  confirmations: 2,
+  stallTimeout: 15_000,
   retransmitMultiplier: 10,
   gossipInterval: 100,
   gossipMembers: 3,
@@ -72,13 +84,26 @@ export function timingWith(changed: Partial<Timing>): Timing {
 
 /**
  * Returns how long a suspected member has to refute before it is marked as failed, in ms, for a
- * cluster of this size.
+ * cluster of this size. Confirmations shorten the time by Lifeguard's formula. The default is the
+ * shortest time.
  */
 export function suspicionTimeout(
   members: number,
-  { suspicionMultiplier, probeInterval }: Pick<Timing, 'suspicionMultiplier' | 'probeInterval'>,
+  timing: Timing,
+  confirmations = Infinity,
 ): number {
-  return Math.round(suspicionMultiplier * Math.max(1, Math.log10(members)) * probeInterval)
+  const { suspicionMultiplier, suspicionMaxMultiplier, probeInterval } = timing
+  const shortest = suspicionMultiplier * Math.max(1, Math.log10(members)) * probeInterval
+  const wanted = confirmationsWanted(members, timing)
+  if (confirmations >= wanted) return Math.round(shortest)
+  const longest = shortest * suspicionMaxMultiplier
+  const confirmed = Math.log(confirmations + 1) / Math.log(wanted + 1)
+  return Math.round(longest - confirmed * (longest - shortest))
+}
+
+/** Returns how many confirmations a suspicion needs: none if too few members remain besides suspect and accuser. */
+export function confirmationsWanted(members: number, { confirmations }: Timing): number {
+  return members - 2 < confirmations ? 0 : confirmations
 }
 
 /**

@@ -56,7 +56,7 @@ function memberOf(record: Update): Member {
 }
 
 /** True if the member announced that it is gone. */
-function hasLeft({ state, meta }: Update): boolean {
+export function hasLeft({ state, meta }: Update): boolean {
   return state === GONE && meta.g !== undefined && meta.g !== LEAVING_SOON
 }
 

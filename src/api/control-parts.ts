@@ -117,7 +117,7 @@ export interface ControlParts {
   readonly cluster: HealthParts &
     MetricsParts &
     Omit<FallbackParts, 'signIns' | 'isFromPeer'> &
-    Pick<PeerParts, 'addressesOf' | 'examination' | 'stopping'> &
+    Pick<PeerParts, 'addressesOf' | 'examination' | 'gossip' | 'stopping'> &
     LauncherParts &
     Omit<NodeParts, 'extras'> &
     NodeEventParts &

@@ -366,6 +366,7 @@ function clusterGroup(
     addressesOf,
     peerAssets: new PeerAssets({ others: () => peers.others(node), client: peerClient }),
     examination: buildExamination(common, runAs),
+    gossip: common.joined.membership,
   }
 }
 

@@ -28,6 +28,7 @@ import {
 } from '../nodes/own-addresses.ts'
 import { KnownNodes, seedsOf } from '../nodes/known-nodes.ts'
 import { NodeLease } from '../nodes/node-lease.ts'
+import { gossipFallback } from '../nodes/peers/gossip-fallback.ts'
 import type { PeerClient } from '../nodes/peers/peer-client.ts'
 import type { SealedHops } from '../nodes/peers/sealed-hops.ts'
 import { checkOwnUrl } from '../gateway/certificate-pair.ts'
@@ -40,6 +41,7 @@ interface JoinParts {
   readonly files: NodeFiles
   readonly version: string
   readonly store: NodeStore
+  readonly peerClient: PeerClient
   /** Creates or updates the schema. */
   readonly migrate: () => Promise<void>
   /** False while this node gets no hints from the database. */
@@ -147,6 +149,7 @@ export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
           url: () => currentUrl,
           meta,
           transport: new UdpTransport({ ip: place.bind, port: config.gossip.port }),
+          tcp: gossipFallback(parts.peerClient),
           advertise: { ip: place.advertise },
           keys: files.gossipKeys ?? [gossipKey(files.clusterKey.derive('gossip'))],
           label: cluster.id,

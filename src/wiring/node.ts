@@ -106,6 +106,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       migrate: () => migrate({ database, log }),
       listening: () => hints.listening,
       toDatabase: () => database.clientAddress(),
+      peerClient,
       resolvedByPeers: (known) => resolvedByPeers(known.all(), node, peerClient),
       log,
     })

@@ -5,6 +5,7 @@ import {
   type MemberState,
   SwimMembership,
   type SwimMembershipParts,
+  type TcpFallback,
 } from '../../cluster/index.ts'
 import { FakeNetwork } from './fake-network.ts'
 import { VirtualTime } from './virtual-time.ts'
@@ -50,6 +51,10 @@ export class FakeCluster {
   readonly network: FakeNetwork
   readonly members = new Map<string, SwimMembership>()
   readonly events: string[] = []
+  /** Whether members that start from now on can use TCP. */
+  hasTcp = false
+  /** The class of the members that start from now on. */
+  implementation = SwimMembership
 
   constructor({ time, network }: { time: VirtualTime; network: FakeNetwork }) {
     this.time = time
@@ -72,11 +77,12 @@ export class FakeCluster {
     }: Partial<SwimMembershipParts> & { problem?: (error: Error) => void } = {},
   ): Promise<SwimMembership> {
     const address = this.addressOf(name)
-    const member = new SwimMembership(
+    const member = new this.implementation(
       partsOf(name, {
         transport: this.network.transport(address),
         seeds: () => [this.addressOf('n0')],
         clock: this.time.clock,
+        ...(this.hasTcp && { tcp: this.#tcpOf(address) }),
         ...changed,
       }),
     )
@@ -109,6 +115,29 @@ export class FakeCluster {
       (member) =>
         alive(member).join() === names && member.members().length === alive(member).length,
     )
+  }
+
+  /** The events of members that were marked as failed. */
+  get deaths(): readonly string[] {
+    return this.events.filter((event) => event.includes('fail'))
+  }
+
+  #tcpOf(from: string): TcpFallback {
+    const { network } = this
+    const serverAt = (url: string) =>
+      this.all.find(({ local }) => local.url === url && network.connects(from, local.address))
+    return {
+      listens: async (url) => serverAt(url) !== undefined,
+      async probe({ url }, probe) {
+        const server = serverAt(url)
+        const isStalled = [from, server?.local.address ?? ''].some((end) =>
+          network.stalled.has(end),
+        )
+        const answer = isStalled ? undefined : server?.answerProbe(probe)
+        if (answer === undefined) throw new Error(`${url} does not answer`)
+        return answer
+      },
+    }
   }
 }
 

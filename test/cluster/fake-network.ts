@@ -15,6 +15,8 @@ export class FakeNetwork {
   loss = 0
   /** Records all sent datagrams if it is set to an array. */
   recorded: Sent[] | undefined
+  /** Addresses whose process stalls: no datagram passes, and the port accepts connections but answers nothing. */
+  readonly stalled = new Set<string>()
   readonly #receivers = new Map<string, Receive>()
   readonly #delay: () => number
   #islands: readonly (readonly string[])[] = []
@@ -62,9 +64,16 @@ export class FakeNetwork {
     this.#receivers.get(to)?.(datagram, from)
   }
 
+  /** Returns whether a TCP connection is possible. `loss` affects only datagrams. */
+  connects(from: string, to: string): boolean {
+    const isDead = this.#dead.has(from) || this.#dead.has(to)
+    return this.#receivers.has(to) && !isDead && !this.#isCut(from, to)
+  }
+
   #carry(sent: Sent): void {
     this.recorded?.push(sent)
     const { from, to } = sent
+    if (this.stalled.has(from) || this.stalled.has(to)) return
     if (this.#dead.has(from) || this.#isCut(from, to) || Math.random() < this.loss) return
     setTimeout(() => {
       if (!this.#dead.has(to)) this.inject(sent)

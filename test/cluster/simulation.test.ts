@@ -175,7 +175,7 @@ t.test('a member with a lagging event loop suspects no others until it recovers'
   })
 })
 
-t.test('a member that pauses for 1.5 s is not marked as failed', (t) =>
+t.test('a member that pauses for 4 s is not marked as failed', (t) =>
   standingStillIsNoDeath(t, [[3, 2]]),
 )
 

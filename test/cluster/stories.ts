@@ -1,8 +1,9 @@
 import type { Test } from 'tap'
+import { DEFAULT_TIMING, suspicionTimeout } from '../../cluster/timing.ts'
 import { alive, failed, inVirtualTime } from './cluster-of.ts'
 
 // Of three members, each probes the two others in turn, so the dead one is probed within three periods.
-const DETECTION_LIMIT_MS = 5000
+const SUSPECTED_WITHIN_MS = 3000
 
 /** The number of members, and the seed for random numbers. */
 type Case = readonly [count: number, seed: number]
@@ -16,7 +17,10 @@ export async function deathIsNoticed(t: Test, counts: readonly number[]): Promis
       const took = await time.until(() =>
         cluster.all.every((member) => member.get(`n${count - 1}`)?.state === 'failed'),
       )
-      t.ok(took < DETECTION_LIMIT_MS, `${count} members: ${took} ms`)
+      t.ok(
+        took < SUSPECTED_WITHIN_MS + suspicionTimeout(count, DEFAULT_TIMING),
+        `${count} members: ${took} ms`,
+      )
       t.equal(cluster.events.filter((event) => event.includes('fail')).length, count - 1)
     })
   }
@@ -38,7 +42,10 @@ export async function suspicionRunsOut(t: Test, seeds: readonly number[]): Promi
         const took = await time.until(() =>
           cluster.all.every((member) => member.get('n5')?.state === 'failed'),
         )
-        t.ok(took <= 2000, `seed ${seed}: ${took} ms, without its ${accusers.length} accusers`)
+        t.ok(
+          took <= suspicionTimeout(6, DEFAULT_TIMING),
+          `seed ${seed}: ${took} ms, without its ${accusers.length} accusers`,
+        )
       },
       { seed },
     )
@@ -83,7 +90,7 @@ export async function lossKillsNobody(t: Test, seeds: readonly number[]): Promis
   }
 }
 
-/** Pauses a member for 1.5 s several times and checks that it is not marked as failed. */
+/** Pauses a member for 4 s several times and checks that it is not marked as failed. */
 export async function standingStillIsNoDeath(t: Test, cases: readonly Case[]): Promise<void> {
   for (const [count, seed] of cases) {
     await inVirtualTime(
@@ -91,7 +98,7 @@ export async function standingStillIsNoDeath(t: Test, cases: readonly Case[]): P
         await cluster.startAll(count)
         for (let i = 0; i < 5; i++) {
           network.kill(cluster.addressOf('n1'))
-          await time.pass(1500)
+          await time.pass(4000)
           network.revive(cluster.addressOf('n1'))
           await time.pass(5000)
         }

@@ -14,12 +14,22 @@ t.test('suspicion timeout = multiplier * max(1, log10 N) * probe interval', asyn
     [100, 6, 1000, 12_000],
   ] as const) {
     t.equal(
-      suspicionTimeout(members, { suspicionMultiplier, probeInterval }),
+      suspicionTimeout(members, timingWith({ suspicionMultiplier, probeInterval })),
       expected,
       `${members} members, ${suspicionMultiplier} * ${probeInterval} ms`,
     )
   }
 })
+
+t.test(
+  'confirmations shorten a suspicion, if there are enough members to confirm it',
+  async (t) => {
+    const times = (members: number) =>
+      [0, 1, 2, 3].map((confirmations) => suspicionTimeout(members, DEFAULT_TIMING, confirmations))
+    t.strictSame(times(3), [4500, 4500, 4500, 4500])
+    t.strictSame(times(4), [27_000, 12_804, 4500, 4500])
+  },
+)
 
 t.test('a single member syncs often, and large clusters sync less often', async (t) => {
   for (const [members, expected] of [

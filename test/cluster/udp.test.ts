@@ -14,6 +14,9 @@ import { until } from '../fixtures/until.ts'
 import { strictly } from '../fixtures/strictly.ts'
 import { alive, failed, KEY, META, partsOf } from './cluster-of.ts'
 
+/** Shortens the waits for deaths. The simulations test the default timing. */
+const timing = { suspicionMultiplier: 4, suspicionMaxMultiplier: 1 }
+
 /** A UDP transport that records its datagrams and lets a test drop them. */
 class TestedUdp implements Transport {
   readonly udp: UdpTransport
@@ -57,7 +60,7 @@ async function start(
   }: Partial<SwimMembershipParts> & { port?: number; ip?: string } = {},
 ): Promise<Started> {
   const transport = new TestedUdp({ ip, port })
-  const member = new SwimMembership(partsOf(name, { transport, ...changed }))
+  const member = new SwimMembership(partsOf(name, { transport, timing, ...changed }))
   const events: string[] = []
   for (const event of ['join', 'restart', 'leave', 'fail'] as const) {
     member.on(event, (other: Member) => events.push(`${event} ${other.name}`))

@@ -33,6 +33,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/cluster/node-without-service': ['network', 'balancers'],
   'long/cluster/one-hop': ['network', 'balancers'],
   'long/cluster/rolling-': ['network', 'nginx'],
+  'long/cluster/stalled-node': ['network', 'nginx'],
   'long/credentials/': ['accounts'],
   'long/credentials/kerberos': ['kerberos'],
   'long/credentials/lake': ['slurm', 'r'],

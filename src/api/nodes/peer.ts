@@ -2,6 +2,7 @@ import { addAbortListener, type EventEmitter } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import { PassThrough } from 'node:stream'
 import Router from '@koa/router'
+import type { Membership } from '../../../cluster/index.ts'
 import { AtelierError } from '../../errors.ts'
 import { type PeerExamination, peerExaminationRoutes } from './peer-examination.ts'
 import type { SessionReport } from '../../sessions/session-reports.ts'
@@ -18,6 +19,7 @@ export interface PeerParts {
   readonly usage: Pick<EventEmitter<{ measured: [] }>, 'on' | 'off'>
   readonly addressesOf: (host: string) => Promise<readonly string[]>
   readonly examination: PeerExamination
+  readonly gossip: Pick<Membership, 'answerProbe'>
   readonly stopping: AbortSignal
 }
 
@@ -34,6 +36,7 @@ export function peerRoutes({
   usage,
   addressesOf,
   examination,
+  gossip,
   stopping,
 }: PeerParts): Router {
   const router = new Router({ prefix: '/peer/v1' })
@@ -44,6 +47,12 @@ export function peerRoutes({
 
   router.get('/addresses/:host', async (ctx) => {
     ctx.body = await addressesOf(String(ctx.params['host']))
+  })
+
+  router.get('/probes/:probe', (ctx) => {
+    const answer = gossip.answerProbe(Buffer.from(String(ctx.params['probe']), 'base64url'))
+    if (answer === undefined) throw new AtelierError('NOT_FOUND')
+    ctx.body = Buffer.from(answer)
   })
 
   peerExaminationRoutes(router, examination)

@@ -33,7 +33,7 @@ t.test('false failures at 20 % packet loss are short, and all views agree afterw
   lossKillsNobody(t, [1, 2, 3]),
 )
 
-t.test('a member that pauses for 1.5 s is not marked as failed', (t) =>
+t.test('a member that pauses for 4 s is not marked as failed', (t) =>
   standingStillIsNoDeath(t, [
     [2, 1],
     [3, 2],

@@ -1,0 +1,32 @@
+import { once } from 'node:events'
+import { connect } from 'node:net'
+import type { Member } from './membership.ts'
+
+/** Reaches members that do not respond over UDP. It uses their HTTP servers, and so needs no port of its own. */
+export interface TcpFallback {
+  /** Delivers a probe to `answerProbe` of a member, and returns the answer. Rejects if there is none within `ms`. */
+  probe(member: Pick<Member, 'name' | 'url'>, probe: Uint8Array, ms: number): Promise<Uint8Array>
+  /** Works like `listens`. */
+  listens(url: string, ms: number): Promise<boolean>
+}
+
+/**
+ * Returns whether the port of a URL accepts a connection within `ms`. The kernel accepts connections
+ * for a stalled process, but not for one that has ended. Never rejects.
+ */
+export async function listens(url: string, ms: number): Promise<boolean> {
+  if (!URL.canParse(url)) return false
+  const { protocol, hostname, port } = new URL(url)
+  const socket = connect({
+    host: hostname.replace(/^\[(.*)\]$/, '$1'),
+    port: Number(port) || (protocol === 'https:' ? 443 : 80),
+  }).unref()
+  try {
+    await once(socket, 'connect', { signal: AbortSignal.timeout(Math.ceil(ms)) })
+    return true
+  } catch {
+    return false
+  } finally {
+    socket.destroy()
+  }
+}
