@@ -17,7 +17,7 @@ const FULL: Effort = {
   samples: 300,
   webSockets: 1000,
   clusterSizes: [3, 10, 30, 50],
-  deaths: 6,
+  deaths: 10,
   quietSeconds: 12,
   load: { sizes: [300, 3000], webSockets: 10_000, classSize: 100, idleSeconds: 30 },
 }

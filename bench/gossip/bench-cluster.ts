@@ -1,6 +1,7 @@
 import { until } from '../../test/fixtures/until.ts'
 import { BenchMember } from './bench-member.ts'
 import type { GossipContender } from './gossip-contenders.ts'
+import type { LossyNetwork } from './lossy-network.ts'
 import type { Sighting } from './reports.ts'
 import { falseDeaths, seesAlive, type Spread, spreadOf } from './sightings.ts'
 
@@ -11,23 +12,30 @@ const AGREE_MS = 180_000
 /** The member processes of one contender. The first member is the seed and runs as long as the cluster. */
 export class BenchCluster {
   readonly #contender: GossipContender
+  readonly #network: LossyNetwork
   readonly #members: BenchMember[] = []
   readonly #past: BenchMember[] = []
+  #falseDeathsOfPast = 0
   #seed = ''
   #started = 0
 
-  private constructor(contender: GossipContender) {
+  private constructor(contender: GossipContender, network: LossyNetwork) {
+    this.#network = network
     this.#contender = contender
   }
 
   /** Starts `size` members and waits until they all see each other. */
-  static async start(contender: GossipContender, size: number): Promise<BenchCluster> {
-    const cluster = new BenchCluster(contender)
-    cluster.#seed = (await (await cluster.add()).joined()).address
+  static async start(
+    contender: GossipContender,
+    network: LossyNetwork,
+    size: number,
+  ): Promise<BenchCluster> {
+    const cluster = new BenchCluster(contender, network)
+    cluster.#seed = (await cluster.add().joined()).address
     while (cluster.#members.length < size) {
       const missing = Math.min(STARTS_AT_A_TIME, size - cluster.#members.length)
       const added = Array.from({ length: missing }, () => cluster.add())
-      for (const member of await Promise.all(added)) await member.joined()
+      for (const member of added) await member.joined()
     }
     await cluster.agreed()
     return cluster
@@ -39,10 +47,7 @@ export class BenchCluster {
 
   /** Number of times that a running member was considered dead. */
   get falseDeaths(): number {
-    return falseDeaths(
-      [...this.#members, ...this.#past].map(({ seen }) => seen),
-      this.#members.map(({ name }) => name),
-    )
+    return this.#falseDeathsOfPast + this.#falseDeathsOf(this.#members)
   }
 
   /** Waits until every member sees all others as alive. Throws after a timeout of minutes. */
@@ -68,6 +73,7 @@ export class BenchCluster {
     const member = this.random()
     this.#members.splice(this.#members.indexOf(member), 1)
     this.#past.push(member)
+    this.#falseDeathsOfPast += this.#falseDeathsOf([member])
     return member
   }
 
@@ -80,9 +86,12 @@ export class BenchCluster {
   }
 
   /** Starts the process of another member, without waiting until it has joined. */
-  async add(): Promise<BenchMember> {
+  add(): BenchMember {
     const name = `n${this.#started++}`
-    const member = new BenchMember(name, await this.#contender.start(name, this.#seed))
+    const member = new BenchMember(
+      name,
+      this.#network.start([...this.#contender.command, name, this.#seed]),
+    )
     this.#members.push(member)
     return member
   }
@@ -117,6 +126,13 @@ export class BenchCluster {
   /** Ends all processes of the cluster. */
   stop(): void {
     for (const member of this.#members) member.kill()
+  }
+
+  #falseDeathsOf(running: readonly BenchMember[]): number {
+    return falseDeaths(
+      [...this.#members, ...this.#past].map(({ seen }) => seen),
+      running.map(({ name }) => name),
+    )
   }
 
   #requireRunning(): void {

@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline'
+import { setTimeout as delay } from 'node:timers/promises'
 import { until } from '../../test/fixtures/until.ts'
 import type { Program } from '../processes.ts'
 import { type Order, parseReport, type Report, type Sighting } from './reports.ts'
@@ -58,6 +59,13 @@ export class BenchMember {
   /** Throws an error with its last output if the process has ended. */
   requireRunning(): void {
     this.#program.requireRunning()
+  }
+
+  /** Stops the process for this time with SIGSTOP. */
+  async pause(ms: number): Promise<void> {
+    this.#program.child.kill('SIGSTOP')
+    await delay(ms)
+    this.#program.child.kill('SIGCONT')
   }
 
   /** Kills the process with SIGKILL, and returns the time in milliseconds since 1970. */

@@ -2,54 +2,25 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
-import type { Timing } from '../../cluster/index.ts'
-import type { Program } from '../processes.ts'
 import type { Workplace } from '../workplace.ts'
+import type { Command } from './lossy-network.ts'
 
 const MEMBER = fileURLToPath(new URL('./member.js', import.meta.url))
 /** The Go source code, which the build does not copy to `dist`. */
 const MEMBERLIST = fileURLToPath(new URL('../../../bench/gossip/memberlist', import.meta.url))
 
-/** memberlist's DefaultLANConfig as Atelier timing. Atelier has no settings for TCP, awareness and confirmations. */
-const MEMBERLIST_TIMING: Partial<Timing> = {
-  probeInterval: 1000,
-  probeTimeout: 500,
-  indirectProbeTimeout: 500,
-  indirectProbes: 3,
-  suspicionMultiplier: 4,
-  retransmitMultiplier: 4,
-  gossipInterval: 200,
-  gossipMembers: 3,
-  syncInterval: 30_000,
-}
-
-/** A gossip implementation that can start members. */
+/** A gossip implementation. */
 export interface GossipContender {
   readonly name: string
-  /** Starts a member. The first member has an empty seed. */
-  start(name: string, seed: string): Promise<Program>
+  /** Runs a member. Further arguments are its name and its seed, which is empty for the first member. */
+  readonly command: Command
 }
 
-/** Returns Atelier with default timing, Atelier with memberlist's timing, and memberlist if Go can build it. */
+/** Returns Atelier, and memberlist if Go can build it. */
 export async function gossipContenders(workplace: Workplace): Promise<readonly GossipContender[]> {
-  const ours = (name: string, timing: Partial<Timing>): GossipContender => ({
-    name,
-    start: async (member, seed) =>
-      workplace.processes.start([process.execPath, MEMBER, member, seed, JSON.stringify(timing)], {
-        input: true,
-        output: true,
-      }),
-  })
-  const contenders = [ours('atelier', {}), ours('atelier, LAN timing', MEMBERLIST_TIMING)]
+  const ours: GossipContender = { name: 'atelier', command: [process.execPath, MEMBER] }
   const binary = join(workplace.folder('memberlist'), 'member')
-  if (await builds(binary)) {
-    contenders.push({
-      name: 'memberlist',
-      start: async (member, seed) =>
-        workplace.processes.start([binary, member, seed], { input: true, output: true }),
-    })
-  }
-  return contenders
+  return (await builds(binary)) ? [ours, { name: 'memberlist', command: [binary] }] : [ours]
 }
 
 /** Builds memberlist. Returns false if Go or memberlist is not available; the table then omits this contender. */

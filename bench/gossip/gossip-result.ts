@@ -11,6 +11,8 @@ const COLUMNS = [
   'leave: all',
   'join: all',
   'false deaths',
+  'in pauses',
+  'in loss',
   'CPU %',
   'sent B/s',
 ]
@@ -31,6 +33,8 @@ export function measuredGrids(measured: readonly ClusterMeasurements[]): readonl
             cell(spreads, ({ last }) => last),
           ),
           each.falseDeaths,
+          each.falseDeathsInPauses,
+          each.falseDeathsInLoss,
           each.cpuPercent,
           each.sentPerSecond,
         ],
@@ -76,16 +80,17 @@ export function judgedFigures(measured: readonly ClusterMeasurements[]): readonl
     .filter(({ contender }) => contender === 'atelier')
     .toSorted((a, b) => a.size - b.size)
   const [smallest, largest] = [ours[0], ours.at(-1)]
-  const deaths = ours.map((one) => {
-    const peer = measured.find(
-      ({ contender, size }) => contender === 'memberlist' && size === one.size,
-    )
-    return seenByAll(one) / seenByAll(peer)
-  })
+  const peerOf = (one: ClusterMeasurements) =>
+    measured.find(({ contender, size }) => contender === 'memberlist' && size === one.size)
   return [
     {
+      name: 'false deaths beyond those of memberlist, at the worst size',
+      value: worst(ours.map((one) => one.falseDeaths - (peerOf(one)?.falseDeaths ?? NaN))),
+      unit: 'deaths',
+    },
+    {
       name: 'death seen by all compared with memberlist, at the worst size',
-      value: deaths.length === 0 ? NaN : Math.max(...deaths),
+      value: worst(ours.map((one) => seenByAll(one) / seenByAll(peerOf(one)))),
       unit: 'x',
     },
     {
@@ -100,6 +105,10 @@ export function judgedFigures(measured: readonly ClusterMeasurements[]): readonl
     },
     { name: 'sent by a member of it', value: largest?.sentPerSecond ?? NaN, unit: 'B/s' },
   ]
+}
+
+function worst(values: readonly number[]): number {
+  return values.length === 0 ? NaN : Math.max(...values)
 }
 
 function seenByAll(cluster: ClusterMeasurements | undefined): number {

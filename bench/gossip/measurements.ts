@@ -1,8 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import type { Processes } from '../processes.ts'
 import { BenchCluster } from './bench-cluster.ts'
 import type { GossipContender } from './gossip-contenders.ts'
+import { LossyNetwork } from './lossy-network.ts'
 import type { Spread } from './sightings.ts'
-import { arrival, death, departure, news } from './trials.ts'
+import { arrival, death, departure, news, packetLoss, pauses } from './trials.ts'
 
 /** Wait before the idle measurement, because members still exchange updates after the start. */
 const SETTLE_MS = 5000
@@ -19,12 +21,15 @@ export interface ClusterMeasurements {
   readonly cpuPercent: number
   /** Average bytes per second that an idle member sends, without IP and UDP headers. */
   readonly sentPerSecond: number
-  /** Number of times that a running member was considered dead. */
+  /** Number of times that a running member was considered dead, in the whole run. */
   readonly falseDeaths: number
+  readonly falseDeathsInPauses: number
+  readonly falseDeathsInLoss: number
 }
 
-/** Starts a cluster, measures it while it is idle, then ends and replaces members one after another. */
+/** Starts a cluster, measures it while it is idle, ends and replaces members, and then disturbs it. */
 export async function measureCluster(options: {
+  readonly processes: Processes
   readonly contender: GossipContender
   readonly size: number
   readonly quietSeconds: number
@@ -34,7 +39,8 @@ export async function measureCluster(options: {
   const { contender, size, quietSeconds, trials, say } = options
   const at = `${contender.name}, ${size} members`
   say(`${at}: starting`)
-  const cluster = await BenchCluster.start(contender, size)
+  const network = await LossyNetwork.create(options.processes)
+  const cluster = await BenchCluster.start(contender, network, size)
   await delay(SETTLE_MS)
   say(`${at}: quiet`)
   const quiet = await usage(cluster, quietSeconds)
@@ -52,8 +58,13 @@ export async function measureCluster(options: {
     arrivals.push(await arrival(cluster))
     await cluster.agreed()
   }
+  say(`${at}: pauses`)
+  const falseDeathsInPauses = await pauses(cluster)
+  say(`${at}: packet loss`)
+  const falseDeathsInLoss = await packetLoss(cluster, network)
   const { falseDeaths } = cluster
   cluster.stop()
+  network.stop()
   return {
     contender: contender.name,
     size,
@@ -63,6 +74,8 @@ export async function measureCluster(options: {
     arrivals,
     ...quiet,
     falseDeaths,
+    falseDeathsInPauses,
+    falseDeathsInLoss,
   }
 }
 

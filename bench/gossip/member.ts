@@ -1,26 +1,34 @@
-// Runs one member with real sockets in a separate process: `member.js NAME SEED TIMING`. See reports.ts.
+// Runs one member with real sockets in a separate process: `member.js NAME SEED`. See reports.ts.
+import { once } from 'node:events'
+import { createServer, get } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { createInterface } from 'node:readline'
+import { buffer } from 'node:stream/consumers'
 import {
   gossipKey,
+  listens,
   type Member,
   SwimMembership,
-  type Timing,
   UdpTransport,
 } from '../../cluster/index.ts'
 import type { Report } from './reports.ts'
 
-const [, , name = '', seed = '', timing = '{}'] = process.argv
+const [, , name = '', seed = ''] = process.argv
+// Stands for the HTTP server of a node.
+const server = createServer(({ url = '' }, response) => {
+  response.end(member.answerProbe(Buffer.from(url.slice(1), 'base64url')))
+})
+await once(server.listen(0, '127.0.0.1'), 'listening')
 const member = new SwimMembership({
   name,
   bootId: `${name}-${process.pid}`,
-  url: `http://${name}.example:8787`,
+  url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
   meta: { version: '0.1.0', sessions: 0, load: 0, draining: false },
   transport: new UdpTransport({ ip: '127.0.0.1', port: 0 }),
-  // Clusters of both timings run at once. With one key, they would merge when a member gets the port of a dead one.
-  keys: [gossipKey(`the secret of the gossip benchmark with ${timing}`)],
+  tcp: { probe, listens },
+  keys: [gossipKey('the secret of the gossip benchmark')],
   label: 'bench',
   seeds: () => (seed === '' ? [] : [seed]),
-  timing: JSON.parse(timing) as Partial<Timing>,
 })
 
 for (const event of ['join', 'update', 'restart'] as const) {
@@ -38,6 +46,16 @@ report({ type: 'joined', address: member.local.address, at })
 createInterface({ input: process.stdin })
   .on('line', (order) => obey(order))
   .on('close', () => process.exit())
+
+function probe({ url }: Pick<Member, 'url'>, sealed: Uint8Array, ms: number): Promise<Uint8Array> {
+  const path = `/${Buffer.from(sealed).toString('base64url')}`
+  return new Promise((resolve, reject) => {
+    get(url, { path, signal: AbortSignal.timeout(ms) }, (answer) => resolve(buffer(answer))).on(
+      'error',
+      reject,
+    )
+  })
+}
 
 function obey(order: string): void {
   const now = Date.now()

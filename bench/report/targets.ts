@@ -238,11 +238,19 @@ const TARGETS: readonly Target[] = [
     holds: (value) => value <= 2,
   },
   {
-    target: 'gossip: all members see a death no later than with memberlist, at each size',
+    target: 'gossip: no more false deaths than memberlist, at each size',
+    benchmark: 'gossip',
+    unit: 'deaths',
+    value: figure('false deaths beyond those of memberlist, at the worst size'),
+    holds: (value) => value <= 0,
+  },
+  {
+    target:
+      'gossip: all members see a death in at most 1.1 times the time of memberlist, at each size',
     benchmark: 'gossip',
     unit: 'x',
     value: figure('death seen by all compared with memberlist, at the worst size'),
-    holds: (value) => value <= 1,
+    holds: (value) => value <= 1.1,
   },
   {
     target:

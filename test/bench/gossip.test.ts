@@ -31,6 +31,8 @@ const measured = (changed: Partial<ClusterMeasurements> = {}): ClusterMeasuremen
   cpuPercent: 1.5,
   sentPerSecond: 400,
   falseDeaths: 0,
+  falseDeathsInPauses: 0,
+  falseDeathsInLoss: 0,
   ...changed,
 })
 const resultOf = (clusters: readonly ClusterMeasurements[]): Result => ({
@@ -117,7 +119,7 @@ t.test('each cluster size has its own grid in the table and the JSON lines', asy
   )
   const table = resultTable(result)
   t.match(table, /death: first +death: all +news: all +leave: all/)
-  t.match(table, /atelier +2500\/3000 +2600\/3500 +20\/20 +- +40\/40 +0 +1\.5 +400\n/)
+  t.match(table, /atelier +2500\/3000 +2600\/3500 +20\/20 +- +40\/40 +0 +0 +0 +1\.5 +400\n/)
   const lines = jsonLines(result).trimEnd().split('\n')
   t.match(JSON.parse(lines.at(-1) ?? ''), {
     benchmark: 'gossip',
@@ -141,15 +143,24 @@ t.test('targets compare deaths with memberlist, and CPU time between sizes', asy
   const small = [measured(), measured({ contender: 'memberlist', deaths: after(5200) })]
   const peer = measured({ contender: 'memberlist', size: 50, deaths: after(8000) })
   t.strictSame(judge(measured({ size: 50, deaths: after(2000), cpuPercent: 3 }), peer, ...small), [
+    [0, true],
     [0.5, true],
     [2, true],
   ])
   t.strictSame(judge(...small, measured({ size: 50, deaths: after(9000), cpuPercent: 6 }), peer), [
+    [0, true],
     [1.125, false],
     [4, false],
   ])
   t.strictSame(judge(measured())[0], [NaN, false], 'without memberlist')
+  const hasty = [
+    measured({ falseDeaths: 3 }),
+    measured({ contender: 'memberlist', falseDeaths: 2 }),
+  ]
+  const large = [measured({ size: 50 }), { ...peer, falseDeaths: 90 }]
+  t.strictSame(judge(...hasty, ...large)[0], [1, false], 'one size does not make up for another')
   t.strictSame(judge(peer), [
+    [NaN, false],
     [NaN, false],
     [NaN, false],
   ])
