@@ -2,22 +2,17 @@ import { once } from 'node:events'
 import { closeSync, constants, fstatSync, lstatSync, openSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { dirname } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { callbackify } from 'node:util'
 import { Agent, type buildConnector, request } from 'undici'
-import { AtelierError, ignoring, systemCode } from '../errors.ts'
+import { AtelierError, ignoring } from '../errors.ts'
 import { connectToAgent } from '../launcher/agent/agent-client.ts'
 import { connectToSshFront, O_PATH } from '../launcher/agent/ssh-socket.ts'
 import type { Probe } from '../ides/ide.ts'
+import { retryFullBacklog } from '../system/full-backlog.ts'
 import type { Location, Session } from './session.ts'
 
 /** The buffer size of undici's own connections. */
 const BUFFER_BYTES = 65_536
-
-/**
- * Shortest pause before the next attempt if the socket's queue is full; the longest is twice this.
- */
-const FULL_PAUSE_MS = 20
 
 /**
  * How to reach an IDE: by its socket on this server, or through the agent beside it on another host,
@@ -47,8 +42,7 @@ export async function connectToIde(
   busy = timeout,
 ): Promise<Socket> {
   if (place.kind === 'address') return connectToAgent(place, place.key, 'ide', timeout, busy)
-  const deadline = performance.now() + timeout
-  for (;;) {
+  return retryFullBacklog(async () => {
     const socket = begin(place.path)
     try {
       await once(socket, 'connect', { signal: AbortSignal.timeout(timeout) })
@@ -56,12 +50,9 @@ export async function connectToIde(
     } catch (error) {
       socket.destroy()
       if (isTimeout(error)) throw new AtelierError('IDE_TIMEOUT', undefined, { cause: error })
-      // Too many connections are waiting to be accepted, for example when all clients reconnect at
-      // once. TCP retries this case automatically; unix sockets do not.
-      if (systemCode(error) !== 'EAGAIN' || performance.now() > deadline) throw error
+      throw error
     }
-    await delay(FULL_PAUSE_MS * (1 + Math.random()))
-  }
+  }, timeout)
 }
 
 /** Connects to the SSH front beside an IDE, like `connectToIde`. Throws SSH_UNAVAILABLE if the session has none. */

@@ -4,6 +4,7 @@ import { type AddressInfo, connect, createServer, type NetConnectOpts, type Sock
 import { readTcpTables } from '../../../launcher/plugins/kit/processes.ts'
 import { portsOf, readListeners } from '../../../launcher/plugins/kit/served-ports.ts'
 import type { JobPort } from '../../../launcher/service/job.ts'
+import { connectToSocket } from '../../../system/full-backlog.ts'
 
 /** The two places where an app may listen, and the account that runs it. */
 export interface AppPlace {
@@ -36,7 +37,7 @@ export class AppAddress {
    */
   async connect(): Promise<Socket> {
     const { socket: path, port } = this.#place
-    if (existsSync(path)) return open({ path })
+    if (existsSync(path)) return connectToSocket(path)
     const before = this.#listener ?? this.#findListener()
     this.#listener = undefined
     if (before === undefined) throw new Error(`No program of this user listens on port ${port}.`)

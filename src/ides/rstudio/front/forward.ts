@@ -5,9 +5,10 @@ import {
   request as send,
   type ServerResponse,
 } from 'node:http'
-import { connect, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
+import { connectToSocket } from '../../../system/full-backlog.ts'
 import { adaptEvents } from './events.ts'
 import { withScript } from './page.ts'
 import type { SessionState } from './session-state.ts'
@@ -17,13 +18,7 @@ const VIGNETTES = /\/session\/Rvig\.\w+\.html$/
 
 /** Connects to a unix socket. Returns undefined if nothing listens there. */
 export async function tryConnect(path: string): Promise<Socket | undefined> {
-  const socket = connect(path)
-  try {
-    await once(socket, 'connect')
-    return socket
-  } catch {
-    return undefined
-  }
+  return connectToSocket(path).catch(() => undefined)
 }
 
 export function sendJson(response: ServerResponse, body: unknown): void {

@@ -2,7 +2,6 @@ import { spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
-import { connect } from 'node:net'
 import { constants, userInfo } from 'node:os'
 import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
@@ -56,7 +55,7 @@ export async function startServer(server: ServerSettings, parts: BackendParts): 
       if (socket === undefined) refuse()
       else await forward(request, response, { socket, state, stop }).catch(refuse)
     },
-    upgrade: (request, socket, head) => tunnel(request, socket, head, connect(socketPath)),
+    upgrade: (request, socket, head) => void tunnel(request, socket, head, socketPath),
     ended: new Promise((resolve) => {
       child.once('close', (code, signal) => {
         resolve(signal === null ? Math.abs(code ?? 1) : 128 + constants.signals[signal])
@@ -67,7 +66,19 @@ export async function startServer(server: ServerSettings, parts: BackendParts): 
 }
 
 /** Connects a WebSocket of the browser, for example that of a Shiny app, with the server. */
-function tunnel(request: IncomingMessage, browser: Duplex, head: Buffer, server: Duplex): void {
+async function tunnel(
+  request: IncomingMessage,
+  browser: Duplex,
+  head: Buffer,
+  path: string,
+): Promise<void> {
+  browser.on('error', () => {})
+  const server = await tryConnect(path)
+  if (server === undefined || browser.destroyed) {
+    server?.destroy()
+    browser.destroy()
+    return
+  }
   const headers = request.rawHeaders.map((word, at) => (at % 2 === 0 ? `${word}: ` : `${word}\r\n`))
   server.write(`${request.method} ${request.url} HTTP/1.1\r\n${headers.join('')}\r\n`, 'latin1')
   server.write(head)
