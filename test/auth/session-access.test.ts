@@ -175,6 +175,28 @@ t.test('use of an IDE or a web app renews the cookie of its address', async (t) 
   t.match(pass, { signIn: { user: 'bob', renewedAt: world.now }, home: 'https://atelier.example' })
 })
 
+t.test('each session has its own cookie with the name of its node', async (t) => {
+  const world = new World()
+  const access = new SessionAccess({
+    signIns: world.signIns,
+    isSecure: () => true,
+    sessions: { get: (id) => session({ id, user: 'ann', node: `node-of-${id}` }) },
+    appCookie,
+    audience: world.sharing,
+    fence: new EpochFence(async () => undefined),
+    hintsNode: true,
+  })
+  const own = pairOf(await cookie.seal(world.signIn('ann'), true))
+  const hintOf = async (id: string, sent = '') =>
+    (await access.admit(request({ cookie: `${own}; ${sent}` }), id, 'request')).renewal()
+  for (const id of ['abc', 'xyz']) {
+    const hint = `atelier-node=node-of-${id}`
+    t.equal(await hintOf(id), `${hint}; Path=/s/${id}/; HttpOnly; Secure; SameSite=Lax`)
+    t.equal(await hintOf(id, hint), undefined)
+    t.equal(pairOf(await hintOf(id, `${hint}-2`)), hint, 'a wrong cookie is replaced')
+  }
+})
+
 t.test('a browser that has seen a restart reaches the restarted session', async (t) => {
   const world = new World()
   t.equal((await world.openIde()).session.epoch, 1)
