@@ -1,10 +1,12 @@
 import { join } from 'node:path'
 import { TEST_CACHE } from '../fixtures/cache.ts'
+import { guestKind } from '../fixtures/guests/guest-kind.ts'
 import { PACKAGES } from '../long/identity/directory/packages.ts'
 import { PACKAGES as OF_LIMITS } from '../long/limits/packages.ts'
 import { RPM_HOST } from '../long/systems/places.ts'
 
 const IMAGES = 'test/long/chart/chart-images.sh'
+const IN_GUESTS = /^(disks\/quotas|limits\/guest|nfs\/(homes|teams))\./
 
 /**
  * The scripts that install or build what long tests need, each after the pattern of these tests' paths below test/long/. They
@@ -19,6 +21,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   ],
   [/^chart\//, IMAGES, 'atelier'],
   [/^(credentials\/|kubernetes-jobs\/credentials\.)/, 'test/long/credentials/install.sh'],
+  ...(guestKind() === 'qemu' ? [[IN_GUESTS, 'test/fixtures/guests/fetch-kernel.sh'] as const] : []),
   [/^grid-engine\//, 'test/long/grid-engine/fixtures/install.sh'],
   [
     /^identity\/directory\./,

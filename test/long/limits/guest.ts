@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { execa } from 'execa'
 import type { Test } from 'tap'
-import { startGuest } from '../../fixtures/hosts/user-mode-linux.ts'
+import { startGuest } from '../../fixtures/guests/start-guest.ts'
 import { commandOn } from '../../fixtures/network/network.ts'
 import { until } from '../../fixtures/until.ts'
 import { type debian13, type Run, strictRun } from './server.ts'
 
 /**
- * Shuts a container down, and boots its files at the same address in user-mode Linux, whose kernel gives cgroup v2 its
+ * Shuts a container down, and boots its files at the same address in a guest, whose kernel gives cgroup v2 its
  * controllers. Programs there are about 20 times slower, so the container does all that it can.
  */
 export async function bootAsGuest(
@@ -23,8 +23,8 @@ export async function bootAsGuest(
     `set -e
     systemctl stop atelier.socket atelier atelier-launcher atelier-sessions 'postgresql*'
     mkdir -p /root/.ssh; cat > /root/.ssh/authorized_keys
-    echo '/dev/ubda / ext4 defaults 0 0' > /etc/fstab
-    printf '[Match]\\nName=vec0\\n[Network]\\nAddress=${host.address}/24\\n' > /etc/systemd/network/guest.network
+    echo '/dev/root / ext4 defaults 0 0' > /etc/fstab
+    printf '[Match]\\nType=ether\\n[Network]\\nAddress=${host.address}/24\\n' > /etc/systemd/network/guest.network
     systemctl enable systemd-networkd
     systemctl mask getty@.service console-getty.service systemd-networkd-wait-online.service apt-daily.timer apt-daily-upgrade.timer
     mount --bind / /mnt`,
@@ -38,8 +38,7 @@ export async function bootAsGuest(
     for link in eth0 tap0; do ip link set $link master bridge0 up; done; ip link set bridge0 up`
   await execa(nsenter, [...inside, 'sh', '-ec', connect])
   place.plug()
-  const kernel = [`ubda=${disk}`, 'root=/dev/ubda', 'rw', 'vec0:transport=tap,ifname=tap0']
-  const guest = await startGuest(t, { kernel, directory: folder, host: place })
+  const guest = await startGuest(t, { disk, root: 'disk', directory: folder, host: place })
   for (const output of [guest.stdout, guest.stderr]) output.resume()
 
   const options = [
