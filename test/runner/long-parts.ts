@@ -114,6 +114,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/ides/environments/yield-memory.sh',
     'src/launcher/plugins/local/',
     'src/launcher/unenforced-limits.ts',
+    'src/system/linux/oom-score.ts',
     'systemd/',
   ],
   maintenance: [
@@ -247,7 +248,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/ides/vscode/workspace-trust.js',
   ],
   tour: ['nginx/', 'packaging/', 'systemd/'],
-  upgrade: ['src/database/', 'src/supervisor/', 'test/fixtures/releases/'],
+  upgrade: ['cluster/', 'src/database/', 'src/supervisor/', 'test/fixtures/releases/'],
 }
 
 /** Files whose change touches every part. The list of releases is one, so that no result outlasts a release. */

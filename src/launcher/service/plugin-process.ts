@@ -3,6 +3,7 @@ import { EventEmitter, once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { z } from 'zod'
 import { errorMessage } from '../../errors.ts'
+import { dropOomProtection } from '../../system/linux/oom-score.ts'
 import { afterRunning } from '../../system/running-time.ts'
 import type { ClusterLog } from './cluster-log.ts'
 import { NO_METRICS, type PluginMetrics, type PluginState, withReport } from './launcher-status.ts'
@@ -248,6 +249,8 @@ function spawnPlugin(options: SpawnOptions): RunningPlugin {
   const { command, args, environment, maxMessageBytes, onReport, log } = options
   const env = environment === undefined ? {} : { env: environment }
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'], ...env })
+  // Plugins run programs as users, and those of other makers would pass the Launcher's protection on.
+  if (child.pid !== undefined) dropOomProtection(child.pid)
   const connection = new PluginConnection({
     input: child.stdin,
     maximum: maxMessageBytes,

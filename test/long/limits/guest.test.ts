@@ -22,7 +22,7 @@ const SHOW_LIMITS =
 const ALL_LIMITS = `50000 100000\n${64 * MIB}\n30\n1\n`
 
 const server = await debian13(t, {
-  users: Object.keys(LIMITS),
+  users: [...Object.keys(LIMITS), 'unlimited'],
   settings: `ides.install = false
 sessions.start_timeout_seconds = 300
 [apps.web]
@@ -35,6 +35,7 @@ const users = {} as Record<keyof typeof LIMITS, ApiUser>
 for (const name of Object.keys(LIMITS) as (keyof typeof LIMITS)[]) {
   users[name] = await server.signIn(name)
 }
+const unlimited = await server.signIn('unlimited')
 const run = await bootAsGuest(t, server)
 
 /** Gives the unit a new cgroup, as after a boot. */
@@ -131,4 +132,28 @@ await t.test('a session keeps its limit and its IDE', async (t) => {
     await run('rm /tmp/big')
     t.equal((await user.fetch(`/s/${id}/`)).status, 200)
   })
+})
+
+await t.test('if small workers fill the server, the kernel kills only workers', async (t) => {
+  const { url } = await unlimited.start('web', 'Active', { name: 'web' })
+  const scores = (pids: string) =>
+    run(`for pid in $(${pids}); do cat /proc/$pid/oom_score_adj || :; done | sort -u`)
+  const mainPids = 'systemctl show -P MainPID atelier atelier-launcher'
+  t.equal(await scores(mainPids), '-500')
+  t.equal(await scores('pgrep -f "[p]lugin local"'), '0')
+  t.equal(await scores('pgrep -u unlimited -f "[h]ttp.server"'), '200')
+
+  const before = await run(`dmesg --clear; ${mainPids}`)
+  // Each dd holds its block until the pipe is read, and is smaller than node, Launcher and front.
+  const workers = `echo 0 2>/dev/null > /proc/self/oom_score_adj && echo "has lowered its score"
+    for each in $(seq 60); do
+      exec {pipe}< <(exec dd if=/dev/zero bs=40M count=1)
+      head -c 1 <&$pipe > /dev/null
+    done
+    pkill -x dd`
+  t.has(await runScript(run, unlimited, workers), { exitCode: 0, output: '' })
+  const killed = await run(`dmesg | grep -oP 'Killed process \\d+ \\(\\K[^)]+' | sort -u`)
+  t.equal(killed, 'dd')
+  t.equal(await run(mainPids), before)
+  t.equal((await unlimited.fetch(url)).status, 200)
 })

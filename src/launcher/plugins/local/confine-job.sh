@@ -14,6 +14,9 @@ fi
 if [ -f cgroups ]; then
   while read -r folder; do echo 0 > "$folder/cgroup.procs" || exit 126; done < cgroups
 fi
+# If root sets the score, the account cannot lower it again. Some sandboxes refuse every change.
+[ -z "${ATELIER_JOB_OOM_SCORE:-}" ] || echo "$ATELIER_JOB_OOM_SCORE" 2> /dev/null > /proc/self/oom_score_adj
+unset ATELIER_JOB_OOM_SCORE
 # Returns whether the limit $2 is lower than the current one, $1. PAM may have set a stricter limit for the account,
 # which then stays.
 lowers() { [ "$1" = unlimited ] || [ "$2" -lt "$1" ]; }

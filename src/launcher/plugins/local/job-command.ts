@@ -64,6 +64,8 @@ export function jobCommand(job: {
   readonly command: Command
   /** The folder that the job creates as its TMPDIR, unless it has one. */
   readonly temporary?: string | undefined
+  /** The oom_score_adj of its processes. Default: that of the plugin. */
+  readonly oomScore?: number
   /** Default `plain`. */
   readonly drain?: DrainKind
 }): Command {
@@ -93,6 +95,7 @@ export function jobCommand(job: {
     environment: {
       PATH: DEFAULT_PATH,
       [HOME_VARIABLE]: account.home,
+      [OOM_VARIABLE]: String(job.oomScore ?? ''),
       [SCRIPT_VARIABLE]: withValues(BECOME_JOB, {
         GIVEN_CHECK_HOME: CHECK_HOME,
         GIVEN_TEMPORARY: job.temporary ?? '',
@@ -138,6 +141,9 @@ const SCRIPT_VARIABLE = 'ATELIER_BECOME_JOB'
 
 /** The variable with the home directory, for start-job.sh. */
 const HOME_VARIABLE = 'ATELIER_HOME'
+
+/** The variable with the oom_score_adj, for confine-job.sh. */
+const OOM_VARIABLE = 'ATELIER_JOB_OOM_SCORE'
 
 const BECOME_JOB = programText(new URL('become-job.sh', import.meta.url))
 const CHECK_HOME = programText(new URL('check-home.sh', import.meta.url))

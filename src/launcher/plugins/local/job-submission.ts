@@ -22,9 +22,10 @@ import type { LocalJob } from './job.ts'
 import { JOB_ID_VARIABLE } from '../kit/processes.ts'
 import type { TrackingCgroups, UnitCgroups } from './tracking-cgroups.ts'
 import type { JobAccounts } from '../kit/job-accounts.ts'
+import { oomScore, oomVariable } from './oom-scores.ts'
 import { drainKind } from './output-drain.ts'
 import type { PamSessions } from './pam-sessions.ts'
-import { oomVariable, unenforcedMessage, withRoomForIde } from './enforcement.ts'
+import { unenforcedMessage, withRoomForIde } from './enforcement.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 /** A short id in lower case, because it is part of a socket's path. */
@@ -71,6 +72,7 @@ export class JobSubmission {
     const id = newId()
     const record = newRecord(id, submitted, account)
     const owner = ownUid === 0 ? account : null
+    const score = oomScore(submitted.tags)
     const command = (enforcement: Enforcement) =>
       jobCommand({
         directory: join(scratchPath, id),
@@ -78,6 +80,7 @@ export class JobSubmission {
         become: owner !== null,
         login: this.#parts.sessions.login,
         workingDirectory: submitted.workingDirectory || account.home,
+        oomScore: score,
         temporary: temporaryFolder(id),
         // The output of sessions is only read if something fails.
         drain: drainKind({ needsOrder: keptOutput(submitted.tags) > 0 }),
@@ -87,7 +90,7 @@ export class JobSubmission {
             [JOB_ID_VARIABLE]: id,
             ATELIER_DIRECTORY: directories.path(id),
             ATELIER_SOCKET: directories.socket(id),
-            ...oomVariable(limits, enforcement.remaining),
+            ...oomVariable(score, limits, enforcement.remaining),
             // Numbers would be ambiguous, because CUDA counts only the GPUs that it can open.
             ...(gpus && { CUDA_VISIBLE_DEVICES: chosen.map(({ uuid }) => uuid).join(',') }),
           }),

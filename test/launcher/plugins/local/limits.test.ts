@@ -2,8 +2,9 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { unenforcedLimits } from '../../../../src/launcher/plugins/local/cgroup-places.ts'
-import { oomVariable, withRoomForIde } from '../../../../src/launcher/plugins/local/enforcement.ts'
+import { withRoomForIde } from '../../../../src/launcher/plugins/local/enforcement.ts'
 import { JobCgroups } from '../../../../src/launcher/plugins/local/job-cgroups.ts'
+import { oomScore, oomVariable } from '../../../../src/launcher/plugins/local/oom-scores.ts'
 import { temporaryFolder } from '../../../../src/launcher/plugins/local/temporary-folder.ts'
 import { JobConfinement } from '../../../../src/launcher/plugins/local/tracking-cgroups.ts'
 import { UserScopes } from '../../../../src/launcher/plugins/local/user-scopes.ts'
@@ -66,12 +67,24 @@ t.test(
   'the programs of a user count as larger than an IDE, if a cgroup has the limit',
   async (t) => {
     const limits = (mib: number) => ({ ...NO_LIMITS, memoryBytes: mib * MIB })
-    const own = Number(readFileSync('/proc/self/oom_score_adj', 'utf8'))
-    t.strictSame(oomVariable(limits(8192), NO_LIMITS), { ATELIER_OOM_SCORE: String(own + 32) })
-    t.strictSame(oomVariable(limits(64), NO_LIMITS), { ATELIER_OOM_SCORE: '1000' })
-    t.strictSame([oomVariable(limits(64), limits(64)), oomVariable(NO_LIMITS, NO_LIMITS)], [{}, {}])
+    t.strictSame(oomVariable(200, limits(8192), NO_LIMITS), { ATELIER_OOM_SCORE: '232' })
+    t.strictSame(oomVariable(200, limits(64), NO_LIMITS), { ATELIER_OOM_SCORE: '1000' })
+    t.strictSame(
+      [oomVariable(200, limits(64), limits(64)), oomVariable(200, NO_LIMITS, NO_LIMITS)],
+      [{}, {}],
+    )
   },
 )
+
+t.test('if memory runs out, jobs go before sessions, and sessions before Atelier', async (t) => {
+  const scores = (own: number) =>
+    ['atelier-files', 'session:a', 'workbench-job:a'].map((tag) =>
+      oomScore([tag], { own, memoryBytes: 8192 * MIB }),
+    )
+  t.strictSame(scores(-500), [200, 200, 232], 'a protection is not inherited')
+  t.strictSame(scores(100), [300, 300, 332])
+  t.strictSame(scores(900), [1000, 1000, 1000])
+})
 
 t.test('without cgroups, each process of a session has room for an IDE', async (t) => {
   const limitOf = (mib: number, tags: string[]) =>
@@ -138,4 +151,11 @@ t.test('a job without a cgroup says so while it runs', needs('accounts'), async 
   await running.control('kill')
   await until(() => running.hasEnded)
   t.equal(running.record.statusMessage, '')
+})
+
+t.test('the programs of a job get its OOM score', needs('accounts'), async (t) => {
+  const [jobs, account] = [await startJobs(t), await makeAccount(t)]
+  const tags = ['workbench-job:a']
+  const script = 'cat /proc/self/oom_score_adj'
+  t.equal(output(await ended(jobs, job(account, script, { tags }))), `${oomScore(tags)}\n`)
 })
