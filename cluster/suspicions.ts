@@ -117,7 +117,7 @@ export class Suspicions {
     const end = Math.max(since + suspicionTimeout(members, timing, confirmations), heldUntil)
     const onExpiry = (): void => {
       if (stalled()) {
-        this.#hold(host, suspicion, monotonic() + suspicionTimeout(members, timing))
+        this.#hold(host, suspicion, monotonic() + timing.probeInterval)
         return
       }
       this.end(host)

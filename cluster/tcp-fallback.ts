@@ -1,4 +1,3 @@
-import { once } from 'node:events'
 import { connect } from 'node:net'
 import type { Member } from './membership.ts'
 
@@ -20,13 +19,14 @@ export async function listens(url: string, ms: number): Promise<boolean> {
   const socket = connect({
     host: hostname.replace(/^\[(.*)\]$/, '$1'),
     port: Number(port) || (protocol === 'https:' ? 443 : 80),
-  }).unref()
-  try {
-    await once(socket, 'connect', { signal: AbortSignal.timeout(Math.ceil(ms)) })
-    return true
-  } catch {
-    return false
-  } finally {
-    socket.destroy()
-  }
+  })
+  let timer: NodeJS.Timeout | undefined
+  const isAccepted = await new Promise<boolean>((resolve) => {
+    // After a stall of this process, first process the connection that was opened meanwhile.
+    timer = setTimeout(() => setImmediate(resolve, false), ms)
+    socket.once('connect', () => resolve(true)).on('error', () => resolve(false))
+  })
+  clearTimeout(timer)
+  socket.destroy()
+  return isAccepted
 }

@@ -112,10 +112,10 @@ t.test('a suspicion that is due after an own stall waits for the unread refutati
     await time.until(() => member.get('n1')?.state === 'suspect')
     await time.pass(SHORTEST_MS - 50)
     stall = 9000
-    await time.pass(100)
+    await time.pass(900)
     t.strictSame(failed(member), [])
-    await time.pass(SHORTEST_MS)
-    t.strictSame(failed(member), ['n1'], 'without a refutation, it expires later')
+    await time.pass(1000)
+    t.strictSame(failed(member), ['n1'], 'without a refutation, it expires soon')
   })
 })
 

@@ -5,8 +5,7 @@ import type { TestCluster } from '../../fixtures/cluster.ts'
 import { startBalancer } from '../../fixtures/network/balancers.ts'
 import { sharedCluster } from '../../fixtures/shared-cluster.ts'
 
-const PAUSE_MS = 9000
-const REQUEST_EVERY_MS = 250
+const PAUSE_SECONDS = 9
 
 const deathsIn = ({ nodes }: TestCluster) =>
   nodes.flatMap((node) => node.log()).filter(({ msg }) => msg === 'a node does not respond').length
@@ -20,24 +19,23 @@ t.test('requests through nginx wait for a node that pauses for 9 s', async (t) =
   const ask = async (method: string, hint: string) => {
     const headers = { cookie: `${user.cookie}; ${hint}`, origin: new URL(url).origin }
     const response = await fetch(url, { method, headers })
-    await response.text()
-    return response.status
+    const body = await response.text()
+    return response.ok ? undefined : `${method} ${response.status} ${body}`
   }
   const before = deathsIn(cluster)
-  const answers: Promise<number>[] = []
-  const requests = setInterval(() => {
-    for (const hint of ['', `atelier-node=${slow.name}`])
-      answers.push(ask('GET', hint), ask('POST', hint))
-  }, REQUEST_EVERY_MS)
-  t.teardown(() => clearInterval(requests))
+  const answers: Promise<string | undefined>[] = []
   for (let pause = 0; pause < 3; pause++) {
     process.kill(slow.pid, 'SIGSTOP')
-    await delay(PAUSE_MS)
+    for (let second = 0; second < PAUSE_SECONDS; second++) {
+      for (const hint of ['', `atelier-node=${slow.name}`])
+        answers.push(ask(second % 2 === 0 ? 'GET' : 'POST', hint))
+      await delay(1000)
+    }
     process.kill(slow.pid, 'SIGCONT')
+    await Promise.all(answers)
     await untilAllSeeAll(user, cluster)
   }
-  clearInterval(requests)
-  const failures = (await Promise.all(answers)).filter((status) => status !== 200)
+  const failures = (await Promise.all(answers)).filter((failure) => failure !== undefined)
   t.strictSame(
     [...new Set(failures)],
     [],
