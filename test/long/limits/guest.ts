@@ -24,7 +24,7 @@ export async function bootAsGuest(
     systemctl stop atelier.socket atelier atelier-launcher atelier-sessions 'postgresql*'
     mkdir -p /root/.ssh; cat > /root/.ssh/authorized_keys
     echo '/dev/root / ext4 defaults 0 0' > /etc/fstab
-    printf '[Match]\\nType=ether\\n[Network]\\nAddress=${host.address}/24\\n' > /etc/systemd/network/guest.network
+    printf '[Match]\\nName=vec0\\n[Network]\\nAddress=${host.address}/24\\n' > /etc/systemd/network/guest.network
     systemctl enable systemd-networkd
     systemctl mask getty@.service console-getty.service systemd-networkd-wait-online.service apt-daily.timer apt-daily-upgrade.timer
     mount --bind / /mnt`,
