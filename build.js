@@ -186,7 +186,12 @@ const parts = [
         target: 'node20',
         logLevel: 'warning',
       }
-      const single = await build({ ...common, ...agent, plugins: [inlinedFiles] })
+      const single = await build({
+        ...common,
+        ...agent,
+        external: unbundled,
+        plugins: [inlinedFiles],
+      })
       const split = await build({
         ...common,
         entryPoints: programs,

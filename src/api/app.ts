@@ -204,8 +204,8 @@ export function apiOf(parts: ControlParts): Api {
   auditRoutes(api, admin)
   userRoutes(api, parts.users)
   sessionLogRoutes(api, parts.users)
-  userChangeRoutes(api, parts.users)
-  personalDataRoutes(api, parts.users)
+  userChangeRoutes(api, parts.users, parts.teams.teams)
+  personalDataRoutes(api, parts.users, parts.teams.teams)
   projectRoutes(api, sessions)
   return api
 }

@@ -52,7 +52,7 @@ export class FileBin {
 
   /** Moves files, folders or links to the bin, or deletes them for good. */
   async remove({ paths, forGood }: Removal): Promise<readonly Moved[]> {
-    return eachOf(paths, (path) => (forGood ? this.#delete(path) : this.#put(path)))
+    return eachOf(paths, (path) => (forGood ? this.#delete(path) : this.put(path)))
   }
 
   /** Lists the bin of a folder's team or else of the home, and that of its file system, the last removed entry first. */
@@ -75,7 +75,7 @@ export class FileBin {
 
   /** Moves what is at a path to the bin, and then calls `put`. If that fails, the old entry comes back. */
   async replacing(path: Bytes, put: () => Promise<void>): Promise<void> {
-    const old = (await exists(path)) ? await this.#put(path) : undefined
+    const old = (await exists(path)) ? await this.put(path) : undefined
     try {
       await put()
     } catch (error) {
@@ -94,7 +94,8 @@ export class FileBin {
     })
   }
 
-  async #put(path: Bytes): Promise<Bytes> {
+  /** Moves one entry to its bin, and returns its path there. */
+  async put(path: Bytes): Promise<Bytes> {
     await about(path, () => lstat(onDisk(path)))
     const folder = posix.dirname(path)
     const bin = (await sharedBinOf(folder)) ?? (await this.#binOf(folder, { create: true }))
@@ -291,14 +292,15 @@ async function entriesOf(bin: Bytes): Promise<readonly BinEntry[]> {
 /** Runs an action for each path, and reports each problem instead of stopping at the first one. */
 export async function eachOf(
   paths: readonly string[],
-  action: (path: Bytes) => Promise<Bytes | null>,
+  action: (path: Bytes, addNote: (note: string | undefined) => void) => Promise<Bytes | null>,
 ): Promise<readonly Moved[]> {
   const all: Moved[] = []
   for (const path of paths) {
     try {
-      const moved = await action(readPath(path))
+      let note: string | undefined
+      const moved = await action(readPath(path), (text) => (note = text))
       const newPath = moved === null ? null : writePath(moved)
-      all.push({ path, newPath, problem: null, code: null })
+      all.push({ path, newPath, problem: null, code: null, ...(note !== undefined && { note }) })
     } catch (error) {
       const { code, message } = problemWith('/', error)
       all.push({ path, newPath: null, problem: message, code })

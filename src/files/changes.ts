@@ -1,5 +1,5 @@
 import { constants } from 'node:fs'
-import { link, lstat, mkdir, readdir, rename, rmdir, unlink } from 'node:fs/promises'
+import { link, lstat, mkdir, open, readdir, rename, rmdir, unlink } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError, systemCode } from '../errors.ts'
 import { PIN, withPinned } from '../system/pinned.ts'
@@ -35,8 +35,27 @@ export async function renameFile(ask: { path: string; name: string }): Promise<P
   const path = readPath(ask.path)
   const name = readName(ask.name)
   const target = posix.join(posix.dirname(path), name)
-  if (target !== path) await moveTo(path, target)
+  if (target !== path) await renameTo(path, target)
   return { path: writePath(target), name: shownText(name) }
+}
+
+/**
+ * Like `moveTo`, for an entry that programs may be using. It is one rename(2), because a program that saves between
+ * link(2) and unlink(2) would lose its file. An empty file holds the new name until then.
+ */
+export async function renameTo(from: Bytes, to: Bytes): Promise<void> {
+  if ((await about(from, () => lstat(onDisk(from)))).isDirectory()) return renameIfFree(from, to)
+  const placeholder = await open(onDisk(to), 'wx', 0o600).catch((error: unknown) => {
+    if (problemWith(to, error).code !== 'DISK_FULL') throw problemWith(to, error)
+  })
+  // A rename also works where a quota allows no further file.
+  if (placeholder === undefined) return renameIfFree(from, to)
+  await placeholder.close()
+  await renameOver(from, to).catch(async (error: unknown) => {
+    // NFS can report an error for a rename that has happened.
+    if ((await lstat(onDisk(to))).size === 0) await unlink(onDisk(to))
+    throw error
+  })
 }
 
 /** Moves a file, folder or link, and never replaces another one. Throws FILE_EXISTS and OtherFileSystem. */
@@ -46,8 +65,16 @@ export async function moveTo(from: Bytes, to: Bytes): Promise<void> {
     return { isFolder: found.isDirectory() }
   })
   if (!isFolder && (await moveByLink(from, to))) return
+  await renameIfFree(from, to)
+}
+
+async function renameIfFree(from: Bytes, to: Bytes): Promise<void> {
   if (await exists(to)) throw new AtelierError('FILE_EXISTS', `${shownText(to)} already exists.`)
   // A folder that appears just now is replaced only if it is empty.
+  await renameOver(from, to)
+}
+
+async function renameOver(from: Bytes, to: Bytes): Promise<void> {
   await rename(onDisk(from), onDisk(to)).catch((error: unknown) => {
     throw systemCode(error) === 'EXDEV' ? new OtherFileSystem(to) : problemWith(from, error)
   })

@@ -3,48 +3,44 @@ import {
   access,
   chmod,
   chown,
-  copyFile,
+  link,
   lstat,
   lutimes,
   mkdir,
   open,
   readdir,
   readlink,
+  rmdir,
   stat,
   symlink,
+  unlink,
 } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
 import { PIN, withPinned } from '../system/pinned.ts'
+import { copyContent } from './copy-content.ts'
 import { type Bytes, onDisk, shownText } from './path-text.ts'
 import { about } from './problems.ts'
-import { SET_GROUP, type Shared, sharedMode } from './shared-folder.ts'
-
-const PERMISSIONS = 0o777
+import { type Crossing, modeAfter, SET_GROUP } from './shared-folder.ts'
 
 /** `target` is the final path of the copy. With `isMove`, the original must be removable, and the copy reaches the disk. */
-export interface CopyParts {
+export interface CopyParts extends Crossing {
   readonly from: Bytes
   readonly target: Bytes
   readonly isMove: boolean
-  /** The shared folders of the original and of the copy. */
-  readonly leaves?: Shared | undefined
-  readonly enters?: Shared | undefined
-}
-
-/** An entry of the original, by its path below the original's top. */
-interface Original {
-  readonly below: Bytes
-  readonly found: Stats
 }
 
 /**
- * Copies a file, link or folder with its permissions and times. Links stay links, also one that replaces an entry during
- * the copy. In a shared folder, colleagues get the owner's permissions.
+ * Copies a file, link or folder with its permissions, times, holes and hard links. Links stay links, also one that
+ * replaces an entry during the copy. In a shared folder, colleagues get the owner's permissions.
  */
 export class TreeCopy {
   readonly #parts: CopyParts
-  readonly #originals: Original[] = []
+  /** The entries of the original, by their paths below its top. */
+  readonly #originals = new Map<Bytes, Stats>()
+  /** The first copies of files with several names, by the device and inode of the original. */
+  readonly #linked = new Map<string, { readonly path: Bytes; readonly ino: number }>()
+  #draft: Bytes = ''
 
   constructor(parts: CopyParts) {
     this.#parts = parts
@@ -53,15 +49,16 @@ export class TreeCopy {
   /** Writes the copy to `draft`. Its folders stay writable until `finish`, so that the caller can remove it. */
   async write(draft: Bytes, from = this.#parts.from, below: Bytes = ''): Promise<void> {
     const [original, target] = [this.#parts.from + below, this.#parts.target + below]
+    if (below === '') this.#draft = draft
     const copy = async (source: Bytes): Promise<void> => {
       const found = await stat(source)
       // A socket has no content, and its program creates it again.
       if (found.isSocket() && below !== '') return
       await this.#requireCopyable(original, found)
-      this.#originals.push({ below, found })
+      this.#originals.set(below, found)
       if (!found.isDirectory()) {
         await about(target, async () => {
-          if (found.isFile()) await this.#copyFile(source, draft, found)
+          if (found.isFile()) await this.#linkOrCopy(source, draft, { below, found })
           else await symlink(await readlink(onDisk(from), 'buffer'), onDisk(draft))
         })
         return keepTimes(onDisk(draft), found)
@@ -79,7 +76,7 @@ export class TreeCopy {
 
   /** Throws FILE_CLOSED if a program has changed the original since it was copied. */
   async requireUnchanged(): Promise<void> {
-    for (const { below, found } of this.#originals) {
+    for (const [below, found] of this.#originals) {
       const path = this.#parts.from + below
       const now = await lstat(onDisk(path)).catch(() => undefined)
       if (now?.ctimeMs === found.ctimeMs && now.size === found.size) continue
@@ -88,9 +85,27 @@ export class TreeCopy {
     }
   }
 
+  /** Deletes the original, which is at `path` now. What programs have added or changed since the copy stays. */
+  async removeOriginal(path: Bytes, below: Bytes = ''): Promise<void> {
+    const [now, copied] = [await lstat(onDisk(path)), this.#originals.get(below)]
+    if (!now.isDirectory()) {
+      // Not by ctime, which changes when another name of the file is deleted.
+      const isCopied = (['ino', 'size', 'mtimeMs'] as const).every(
+        (key) => now[key] === copied?.[key],
+      )
+      if (isCopied || now.isSocket()) await unlink(onDisk(path))
+    } else if (copied !== undefined) {
+      await withPinned(onDisk(path), PIN | constants.O_DIRECTORY, async (folder) => {
+        for (const name of await readdir(folder, 'latin1'))
+          await this.removeOriginal(`${folder}/${name}`, `${below}/${name}`).catch(() => undefined)
+      })
+      await rmdir(onDisk(path))
+    }
+  }
+
   /** Gives the folders at the final path their permissions and times, if the file system has them. */
   async finish(): Promise<void> {
-    for (const { below, found } of this.#originals.toReversed()) {
+    for (const [below, found] of [...this.#originals].toReversed()) {
       if (!found.isDirectory()) continue
       const path = onDisk(this.#parts.target + below)
       if (!this.#parts.enters) await this.#setMode(path, found)
@@ -107,21 +122,45 @@ export class TreeCopy {
     if (!this.#parts.isMove) return
     const parent = posix.dirname(from)
     await about(parent, () => access(onDisk(parent), constants.W_OK | constants.X_OK))
-    if (found.isDirectory() && found.dev !== (this.#originals[0]?.found ?? found).dev) {
+    if (found.isDirectory() && found.dev !== (this.#originals.get('') ?? found).dev) {
       const message = `Another file system is mounted at ${shownText(from)}, so it cannot be moved.`
       throw new AtelierError('FILE_CLOSED', message)
     }
   }
 
+  async #linkOrCopy(source: Bytes, to: Bytes, { below, found }: { below: Bytes; found: Stats }) {
+    const key = `${found.dev} ${found.ino}`
+    const first = this.#linked.get(key)
+    // A file system without hard links gets a copy for each name.
+    if (
+      first &&
+      (await link(onDisk(first.path), onDisk(to)).then(
+        () => true,
+        () => false,
+      ))
+    ) {
+      // A colleague may have redirected the path of the first copy.
+      if ((await lstat(onDisk(to))).ino === first.ino) return
+      await unlink(onDisk(to))
+    }
+    await this.#copyFile(source, to, found)
+    if (found.nlink > 1)
+      this.#linked.set(key, { path: this.#draft + below, ino: (await lstat(onDisk(to))).ino })
+  }
+
   async #copyFile(source: Bytes, to: Bytes, found: Stats): Promise<void> {
-    const { O_CREAT, O_EXCL, COPYFILE_FICLONE } = constants
+    const { O_CREAT, O_EXCL } = constants
     await withPinned(onDisk(to), O_CREAT | O_EXCL, async (copy) => {
-      const inherited = this.#parts.enters && (await stat(copy)).gid
-      await copyFile(source, copy, COPYFILE_FICLONE)
+      const inherited = (this.#parts.enters ?? this.#parts.leaves) && (await stat(copy)).gid
+      await copyContent(source, copy, found)
       // Node also copies the group.
       if (inherited !== undefined) await chown(copy, -1, inherited).catch(() => undefined)
       // The copy has another owner, whose rights a setuid program would get.
-      if ((found.mode & 0o7777) !== this.#modeOf(found)) await chmod(copy, this.#modeOf(found))
+      if (((await stat(copy)).mode & 0o7777) !== this.#modeOf(found))
+        await chmod(copy, this.#modeOf(found)).catch((error: unknown) => {
+          // A file system without permissions is good enough for a plain copy.
+          if ((found.mode & 0o7777) !== this.#modeOf(found)) throw error
+        })
       if (!this.#parts.isMove) return
       const file = await open(copy)
       await file.sync().finally(() => file.close())
@@ -129,8 +168,7 @@ export class TreeCopy {
   }
 
   #modeOf(found: Stats): number {
-    const { leaves, enters } = this.#parts
-    return (enters ? sharedMode(enters, found) : found.mode & (leaves ? ~0o022 : ~0)) & PERMISSIONS
+    return modeAfter(this.#parts, found)
   }
 
   async #setMode(folder: Buffer | string, found: Stats): Promise<void> {
@@ -140,6 +178,7 @@ export class TreeCopy {
   }
 }
 
-async function keepTimes(path: Buffer, { atime, mtime }: Stats): Promise<void> {
-  await lutimes(path, atime, mtime).catch(() => undefined)
+async function keepTimes(path: Buffer, { atimeMs, mtimeMs }: Stats): Promise<void> {
+  // Node rounds a date to milliseconds, and takes a negative number for the present, but not a negative text.
+  await lutimes(path, String(atimeMs / 1000), String(mtimeMs / 1000)).catch(() => undefined)
 }

@@ -1,22 +1,16 @@
 // The file server: the Launcher runs it as a user, and a node asks it for the user's files.
 import { chmodSync } from 'node:fs'
-import { env, exit, getuid } from 'node:process'
+import { env, exit } from 'node:process'
 import { fileServer } from './file-server.ts'
+import { ownPlaces } from './own-places.ts'
 
 /** The server ends if no node has come by then, in ms. */
 const ALONE_MS = 60_000
 
 const { ATELIER_SOCKET: socket, ...environment } = env
-const { HOME = '/', XDG_DATA_HOME } = environment
-const home = Buffer.from(HOME).toString('latin1')
-const dataHome = XDG_DATA_HOME?.startsWith('/')
-  ? Buffer.from(XDG_DATA_HOME).toString('latin1')
-  : `${home}/.local/share`
 const alone = setTimeout(() => exit(0), ALONE_MS)
 const server = fileServer({
-  home,
-  dataHome,
-  uid: getuid?.() ?? 0,
+  ...ownPlaces(environment),
   environment,
   onUsed: () => clearTimeout(alone),
   onUnused() {

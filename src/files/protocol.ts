@@ -64,6 +64,8 @@ export interface Moved {
   readonly problem: string | null
   /** The error code of the problem. */
   readonly code: string | null
+  /** What the user should know about a move that has succeeded. */
+  readonly note?: string | undefined
 }
 
 /** An entry of the bin. */

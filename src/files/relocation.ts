@@ -1,85 +1,127 @@
-import { constants } from 'node:fs'
-import { access, lstat, rename, stat } from 'node:fs/promises'
+import { rename, stat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
+import { writtenFiles } from '../system/linux/written-files.ts'
 import { eachOf, type FileBin } from './bin.ts'
-import { exists, moveTo, OtherFileSystem } from './changes.ts'
-import { type CopyParts, TreeCopy } from './copy-tree.ts'
-import { discard, draftIn, removeAbandoned } from './drafts.ts'
+import { exists, moveTo, OtherFileSystem, renameTo } from './changes.ts'
+import { TreeCopy } from './copy-tree.ts'
+import { crossingOf, destination, freePath, locate, targetOf } from './destination.ts'
+import { discard, draftIn } from './drafts.ts'
+import { MovedAccess } from './moved-access.ts'
 import { type Bytes, contains, onDisk, readPath, realPath, shownText } from './path-text.ts'
 import { about } from './problems.ts'
 import type { Moved, Relocation } from './protocol.ts'
-import { type Shared, sharedFolderOf } from './shared-folder.ts'
+import type { Crossing } from './shared-folder.ts'
 
-const NAME_BYTES = 255
-const EXTENSION = /(?<=.)(?:\.tar)?\.\w{1,10}$/
+const NAMED_PATHS = 3
+
+interface RelocationParts {
+  readonly bin: Pick<FileBin, 'put' | 'replacing'>
+  readonly home: Bytes
+}
+
+/** The move or copy of one entry. `own` is `from` without the links above it. */
+interface Route extends Crossing, Pick<Relocation, 'ifExists'> {
+  readonly from: Bytes
+  readonly own: Bytes
+  readonly target: Bytes
+}
 
 /** Moves and copies files and folders. Each of them arrives completely, or nothing changes. */
 export class Relocations {
-  readonly #parts: { readonly bin: Pick<FileBin, 'replacing'>; readonly home: Bytes }
+  readonly #parts: RelocationParts
 
-  constructor(parts: { readonly bin: Pick<FileBin, 'replacing'>; readonly home: Bytes }) {
+  constructor(parts: RelocationParts) {
     this.#parts = parts
   }
 
   /** Moves files, folders or links into a folder, also on another file system. */
-  async move(ask: Relocation): Promise<readonly Moved[]> {
-    const folder = await destination(ask)
-    return eachOf(ask.paths, async (from) => {
+  async move({ paths, ifExists, ...ask }: Relocation): Promise<readonly Moved[]> {
+    const folder = await destination(readPath(ask.folder))
+    return eachOf(paths, async (from, addNote) => {
       const { own, isThere } = await locate(from, folder)
       if (isThere) return from
-      if (contains(own, await about(this.#parts.home, () => realPath(this.#parts.home)))) {
-        const message = `${shownText(from)} contains your home directory, so it cannot be moved.`
-        throw new AtelierError('FILE_CLOSED', message)
-      }
-      const target = await targetOf(own, folder, ask.ifExists)
-      const sharing = await sharingOf(own, folder)
-      // A renamed file would keep its group and its ACL.
-      const isAlike = sharing.leaves?.top === sharing.enters?.top
-      if (!isAlike || !(await this.#rename(from, target, ask))) {
-        await this.#copy({ from, target, isMove: true, ...sharing }, ask)
-      }
+      const target = await targetOf(own, folder, ifExists)
+      addNote(await this.#move({ from, own, target, ifExists, ...(await crossingOf(own, folder)) }))
       return target
     })
+  }
+
+  /** Moves one entry to a free path, and returns what the user should know about it. */
+  async moveToPath(from: Bytes, target: Bytes): Promise<string | undefined> {
+    const folder = await destination(posix.dirname(target))
+    const { own } = await locate(from, folder)
+    if (await exists(target))
+      throw new AtelierError('FILE_EXISTS', `${shownText(target)} already exists.`)
+    return this.#move({ from, own, target, ifExists: 'refuse', ...(await crossingOf(own, folder)) })
   }
 
   /** Copies files, folders or links into a folder. A copy beside its original gets a number. */
-  async copy(ask: Relocation): Promise<readonly Moved[]> {
-    const folder = await destination(ask)
-    return eachOf(ask.paths, async (from) => {
+  async copy({ paths, ifExists, ...ask }: Relocation): Promise<readonly Moved[]> {
+    const folder = await destination(readPath(ask.folder))
+    return eachOf(paths, async (from) => {
       const { own, isThere } = await locate(from, folder)
-      const target = await targetOf(own, folder, isThere ? 'keepBoth' : ask.ifExists)
-      await this.#copy({ from, target, isMove: false, ...(await sharingOf(own, folder)) }, ask)
+      const target = await targetOf(own, folder, isThere ? 'keepBoth' : ifExists)
+      await this.#copy({ from, own, target, ifExists, ...(await crossingOf(own, folder)) })
       return target
     })
   }
 
-  /** Returns false if the target is on another file system. */
-  async #rename(from: Bytes, target: Bytes, ask: Relocation): Promise<boolean> {
-    if ((await deviceOf(from)) !== (await deviceOf(target))) return false
+  async #move(route: Route): Promise<string | undefined> {
+    const { from, own, target, leaves, enters } = route
+    if (contains(own, await about(this.#parts.home, () => realPath(this.#parts.home)))) {
+      const message = `${shownText(from)} contains your home directory, so it cannot be moved.`
+      throw new AtelierError('FILE_CLOSED', message)
+    }
+    if ((await deviceOf(from)) !== (await deviceOf(target))) return this.#moveByCopy(route)
+    const moved = leaves?.top === enters?.top ? undefined : await MovedAccess.of(route)
+    if (moved && !(await moved.canWithdraw(own))) return this.#moveByCopy(route)
     try {
-      await this.#arrive(target, ask, () => moveTo(from, target))
-      return true
+      await this.#arrive(route, () => renameTo(from, target))
     } catch (error) {
       // Two mounts of one device count as two file systems.
-      if (error instanceof OtherFileSystem) return false
+      if (error instanceof OtherFileSystem) return this.#moveByCopy(route)
       throw error
     }
+    // The entry has moved, so a failure now must not look like that of the move.
+    return moved && unchangedNote(target, await moved.follow(target).catch(() => ['']))
   }
 
-  async #copy(parts: CopyParts, ask: Relocation): Promise<void> {
-    const { from, target, isMove } = parts
-    const copy = new TreeCopy(parts)
-    const draft = draftIn(posix.dirname(target))
+  async #moveByCopy(route: Route): Promise<string | undefined> {
+    const { from, own, leaves, enters } = route
+    requireNoWriter(own)
+    if (leaves !== undefined && leaves.top !== enters?.top) {
+      // The programs of colleagues cannot be seen, and may still write to the original.
+      await this.#copy(route, () => this.#parts.bin.put(from))
+      return `${shownText(posix.basename(from))} had to be copied. The original is in the bin of ${shownText(leaves.top)}.`
+    }
     const leaving = draftIn(posix.dirname(from))
+    const copy = await this.#copy(route, () =>
+      about(from, () => rename(onDisk(from), onDisk(leaving))),
+    )
+    await copy.removeOriginal(leaving).catch(() => undefined)
+    if (!(await exists(leaving))) return undefined
+    const rest = (await exists(from))
+      ? await freePath(posix.dirname(from), posix.basename(from), true)
+      : from
+    await renameTo(leaving, rest)
+    return `Some files changed during the move, or could not be deleted. They are still in ${shownText(rest)}.`
+  }
+
+  /** For a move, `leave` takes the original away in one step. If it cannot, the copy is taken back. */
+  async #copy(route: Route, leave?: () => Promise<unknown>): Promise<TreeCopy> {
+    const { own, target } = route
+    const copy = new TreeCopy({ ...route, isMove: leave !== undefined })
+    const draft = draftIn(posix.dirname(target))
     try {
       await copy.write(draft)
-      if (isMove) await copy.requireUnchanged()
-      await this.#arrive(target, ask, async () => {
+      if (leave !== undefined) {
+        requireNoWriter(own)
+        await copy.requireUnchanged()
+      }
+      await this.#arrive(route, async () => {
         await moveTo(draft, target)
-        if (!isMove) return
-        // The original disappears in one step. If it cannot, the copy is taken back.
-        await about(from, () => rename(onDisk(from), onDisk(leaving))).catch(async (error) => {
+        await leave?.().catch(async (error: unknown) => {
           await moveTo(target, draft)
           throw error
         })
@@ -89,80 +131,29 @@ export class Relocations {
       throw error
     }
     await copy.finish()
-    if (isMove) await discard(leaving)
+    return copy
   }
 
-  #arrive(target: Bytes, { ifExists }: Relocation, put: () => Promise<void>): Promise<void> {
+  #arrive({ target, ifExists }: Route, put: () => Promise<void>): Promise<void> {
     return ifExists === 'replace' ? this.#parts.bin.replacing(target, put) : put()
   }
 }
 
-/** A folder as the user has named it, and without links. */
-interface Folder {
-  readonly path: Bytes
-  readonly real: Bytes
-  readonly shared: Shared | undefined
+/** Throws FILE_CLOSED if a program has a file open, whose further output a copy would miss. */
+function requireNoWriter(own: Bytes): void {
+  const written = [...writtenFiles()].find(
+    (path) => contains(own, path) && !path.endsWith(' (deleted)'),
+  )
+  if (written === undefined) return
+  const message = `A program is writing to ${shownText(written)}, and this move needs a copy. Try again when the program has ended.`
+  throw new AtelierError('FILE_CLOSED', message)
 }
 
-async function destination(ask: Relocation): Promise<Folder> {
-  const path = readPath(ask.folder)
-  if (!(await about(path, () => stat(onDisk(path)))).isDirectory()) {
-    throw new AtelierError('FOLDER_NOT_FOUND', `${shownText(path)} is not a folder.`)
-  }
-  await about(path, () => access(onDisk(path), constants.W_OK | constants.X_OK))
-  await removeAbandoned(path)
-  return { path, real: await about(path, () => realPath(path)), shared: await sharedFolderOf(path) }
-}
-
-async function sharingOf(
-  own: Bytes,
-  folder: Folder,
-): Promise<Pick<CopyParts, 'leaves' | 'enters'>> {
-  return { leaves: await sharedFolderOf(posix.dirname(own)), enters: folder.shared }
-}
-
-/** Resolves the links above an entry. Throws BAD_REQUEST if the entry contains the folder. */
-async function locate(from: Bytes, folder: Folder): Promise<{ own: Bytes; isThere: boolean }> {
-  await about(from, () => lstat(onDisk(from)))
-  const parent = await about(from, () => realPath(posix.dirname(from)))
-  const own = posix.join(parent, posix.basename(from))
-  if (!contains(own, folder.real)) return { own, isThere: parent === folder.real }
-  const message = `${shownText(from)} cannot go into itself. Choose a folder outside of it.`
-  throw new AtelierError('BAD_REQUEST', message)
-}
-
-/** Returns the new path of an entry. Throws FILE_EXISTS before anything is copied. */
-async function targetOf(
-  own: Bytes,
-  folder: Folder,
-  ifExists: Relocation['ifExists'],
-): Promise<Bytes> {
-  const name = posix.basename(own)
-  const target = posix.join(folder.path, name)
-  if (!(await exists(target))) return target
-  if (ifExists === 'refuse') {
-    throw new AtelierError('FILE_EXISTS', `${shownText(target)} already exists.`)
-  }
-  if (ifExists === 'replace') {
-    if (!contains(posix.join(folder.real, name), own)) return target
-    const message = `${shownText(target)} cannot be replaced by something that it contains.`
-    throw new AtelierError('BAD_REQUEST', message)
-  }
-  const isFolder = (await about(own, () => lstat(onDisk(own)))).isDirectory()
-  for (let n = 2; ; n++) {
-    const free = posix.join(folder.path, numbered(name, n, isFolder))
-    if (!(await exists(free))) return free
-  }
-}
-
-/** Returns a name such as `data (2).csv`. A name that would be too long is cut between two characters. */
-function numbered(name: Bytes, n: number, isFolder: boolean): Bytes {
-  const extension = isFolder ? '' : (EXTENSION.exec(name)?.[0] ?? '')
-  const stem = name.slice(0, name.length - extension.length)
-  const end = ` (${n})${extension}`
-  let length = Math.min(stem.length, NAME_BYTES - end.length)
-  while (/[\x80-\xbf]/.test(stem.charAt(length)) && length > 0) length -= 1
-  return stem.slice(0, length) + end
+function unchangedNote(target: Bytes, left: readonly Bytes[]): string | undefined {
+  if (left.length === 0) return undefined
+  const paths = left.slice(0, NAMED_PATHS).map((below) => shownText(posix.basename(target) + below))
+  const more = left.length > NAMED_PATHS ? ` and ${left.length - NAMED_PATHS} more` : ''
+  return `These keep their old permissions: ${paths.join(', ')}${more}. They have hard links elsewhere, belong to another user, or the disk is full.`
 }
 
 async function deviceOf(entry: Bytes): Promise<number> {

@@ -17,6 +17,14 @@ export interface Shared {
   readonly top: Bytes
   /** The permissions that the folder gives to all other users. */
   readonly others: number
+  /** True if ACLs give the access, and not the group. */
+  readonly isTeam?: true
+}
+
+/** The shared folders of an entry before and after a move or copy. */
+export interface Crossing {
+  readonly leaves?: Shared | undefined
+  readonly enters?: Shared | undefined
 }
 
 /** Returns the shared folder that a folder is in, or will be in once it exists. */
@@ -32,7 +40,7 @@ export async function sharedFolderOf(folder: Bytes): Promise<Shared | undefined>
     const isLikely = found !== undefined && (found.mode & 0o777) === 0o770
     if (!isLikely || found.uid !== chain[n + 1]?.found?.uid) continue
     const marker = await lstat(onDisk(`${posix.dirname(path)}/${TEAMS_MARKER}`)).catch(() => null)
-    if (marker?.uid === found.uid) return { top: path, others: 0 }
+    if (marker?.uid === found.uid) return { top: path, others: 0, isTeam: true }
   }
   const own = chain[0]?.found
   const isOfGroup = (found: Stats | undefined) =>
@@ -46,9 +54,19 @@ export async function sharedFolderOf(folder: Bytes): Promise<Shared | undefined>
 }
 
 /** Returns the mode that gives colleagues the owner's permissions. With an ACL, the group's bits limit all its entries. */
-export function sharedMode({ others }: Shared, found: Pick<Stats, 'mode' | 'isDirectory'>): number {
+function sharedMode({ others }: Shared, found: Pick<Stats, 'mode' | 'isDirectory'>): number {
   if (found.isDirectory()) return 0o770 | (found.mode & (SET_GROUP | others))
   return (found.mode & (0o700 | others)) | ((found.mode & 0o700) >> 3)
+}
+
+/** Returns the permissions of an entry at its new place. In a team, the group's bits were those of the members. */
+export function modeAfter(
+  { leaves, enters }: Crossing,
+  found: Pick<Stats, 'mode' | 'isDirectory'>,
+): number {
+  if (enters) return sharedMode(enters, found) & 0o777
+  if (leaves) return found.mode & (leaves.isTeam ? 0o700 : 0o755)
+  return found.mode & 0o777
 }
 
 /** Opens a new file or folder of the user to the colleagues, whatever the umask. Does nothing outside shared folders. */

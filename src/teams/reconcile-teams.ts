@@ -1,12 +1,12 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { Audit } from '../audit/audit-event.ts'
 import { asAtelierError } from '../errors.ts'
-import type { TeamReport } from '../launcher/service/team-folders.ts'
+import { emptyReport } from '../launcher/service/team-folders.ts'
 import type { Log } from '../log.ts'
 import type { Task } from '../system/task.ts'
 import { orderOf, stateOf, type Team, type TeamRole, wishOf } from './team.ts'
-import type { TeamParts } from './teams.ts'
-
-const UNFINISHED: TeamReport = { isDone: false, checked: 0, left: 0, examples: [], problem: null }
+import type { TeamParts } from './team-parts.ts'
+import { orderNow } from './teams.ts'
 
 type ReconcileParts = TeamParts & { readonly audit: Audit; readonly log: Log }
 
@@ -21,17 +21,46 @@ export class ReconcileTeams implements Task {
   }
 
   async activate(signal: AbortSignal, names?: ReadonlySet<string>): Promise<void> {
-    const { store, live, log } = this.#parts
+    const { store, live } = this.#parts
     if (live.config.teams.directory === undefined) return
     if (names === undefined) await this.#checkMembers(await store.list())
     for (const team of await store.list()) {
       const isDue = stateOf(team) !== 'ready' && (names?.has(team.name) ?? true)
-      if (!isDue || !(await store.claim(team.name))) continue
-      // In the background, because a large folder takes minutes.
-      this.#apply(team.name, signal).catch((error: unknown) => {
-        if (!signal.aborted)
-          log.warn({ err: error, team: team.name }, 'cannot change a team folder')
-      })
+      if (isDue) await this.#start(team.name, signal)
+    }
+    if (names === undefined) await this.#checkFolders(signal)
+  }
+
+  /** Applies a team in the background, because a large folder takes minutes. Returns false if a node is already at it. */
+  async #start(name: string, signal: AbortSignal): Promise<boolean> {
+    const { store, log } = this.#parts
+    if (!(await store.claim(name))) return false
+    this.#apply(name, signal).catch((error: unknown) => {
+      if (!signal.aborted) log.warn({ err: error, team: name }, 'cannot change a team folder')
+    })
+    return true
+  }
+
+  /** Repairs the teams whose top folder has changed without Atelier, for example by a restore of old ACLs. */
+  async #checkFolders(signal: AbortSignal): Promise<void> {
+    const { store, audit, log } = this.#parts
+    const ready = (await store.list()).filter((team) => stateOf(team) === 'ready')
+    if (ready.length === 0) return
+    const found = await orderNow(this.#parts, { operation: 'inspect', name: 'all' }).catch(
+      (error: unknown) => void log.warn({ err: error }, 'cannot check the team folders'),
+    )
+    if (found === undefined) return
+    for (const team of ready) {
+      const { name } = team
+      // Release d754dba8 has stored no fingerprint, so its folders are repaired once.
+      const applied = team.report?.fingerprints?.[name]
+      if (applied !== undefined && applied === found.fingerprints[name]) continue
+      // An order that has begun meanwhile explains the difference.
+      if (!isDeepStrictEqual(await store.list(name), [team])) continue
+      if (!(await this.#start(name, signal)) || applied === undefined) continue
+      log.warn({ team: name }, 'the permissions of a team folder were changed outside Atelier')
+      const details = { team: name, reason: 'changed outside Atelier' }
+      audit.record({ action: 'team.repaired', user: null, details })
     }
   }
 
@@ -63,7 +92,7 @@ export class ReconcileTeams implements Task {
     const [team] = await store.list(name)
     if (team === undefined) return
     const hasChanged = async () => (await store.list(name)).some((t) => wishOf(t) !== wishOf(team))
-    let last = UNFINISHED
+    let last = emptyReport()
     try {
       await store.note(team, last)
       for await (last of order(orderOf(team), signal)) {

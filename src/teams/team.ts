@@ -29,9 +29,14 @@ export interface Team {
   /** How often a repair was requested, and by which uid if the last one has not finished. */
   readonly repairs: number
   readonly asker: number | null
+  /** Whether an owner has allowed copies for the unfinished repair. */
+  readonly mayCopy: boolean
+  /** True until the files of an adopted folder have the team's permissions. */
+  readonly isAdopting: boolean
   /** The `wishOf` that the last finished order had. */
   readonly tried: string | null
-  readonly report: TeamReport | null
+  /** Reports that release d754dba8 has stored lack some fields. */
+  readonly report: Partial<TeamReport> | null
 }
 
 /** Stores teams. Every method throws DATABASE_UNAVAILABLE. */
@@ -39,13 +44,15 @@ export interface TeamStore {
   /** Returns the team with this name, or all teams. */
   list(name?: string): Promise<readonly Team[]>
   /** Returns false if the team exists. */
-  insert(name: string, owner: Member): Promise<boolean>
+  insert(name: string, members: readonly Member[], isAdopting: boolean): Promise<boolean>
   remove(name: string): Promise<void>
-  setMember(name: string, member: Member): Promise<void>
-  removeMember(name: string, member: string): Promise<void>
+  /** Returns false, and changes nothing, if the team would lose its last owner. */
+  setMember(name: string, member: Member): Promise<boolean>
+  /** Returns false, and changes nothing, if the member is the last owner. */
+  removeMember(name: string, member: string): Promise<boolean>
   /** Returns false if another node was faster, or the member has changed. */
   setAbsent(name: string, member: Member): Promise<boolean>
-  requestRepair(name: string, asker: number | null): Promise<void>
+  requestRepair(name: string, asker: number | null, mayCopy: boolean): Promise<void>
   /** Reserves the team's folder for some seconds. Returns false if another node works on it. */
   claim(name: string): Promise<boolean>
   /** Stores the progress of an order, and extends the claim. The last report ends it. */
@@ -53,14 +60,20 @@ export interface TeamStore {
 }
 
 /** Returns the order that makes the folder match the team. */
-export function orderOf({ name, members, asker }: Team): TeamOrder {
-  const present = members.filter(({ isAbsent }) => !isAbsent)
-  const grants = present.map(({ name: member, id, role }) => ({
-    isGroup: member.startsWith('@'),
-    id,
-    canWrite: role !== 'reader',
-  }))
-  return { operation: 'apply', name, grants, asker }
+export function orderOf({ name, members, asker, mayCopy, isAdopting }: Team): TeamOrder {
+  const grants = members.filter(({ isAbsent }) => !isAbsent).map(grantOf)
+  const absent = members.filter(({ isAbsent }) => isAbsent).map(grantOf)
+  return { operation: 'apply', name, grants, absent, asker, mayCopy, isAdopting }
+}
+
+/** Returns a member as an entry of an order. */
+export function grantOf({ name, id, role }: Member) {
+  return { isGroup: name.startsWith('@'), id, canWrite: role !== 'reader' }
+}
+
+/** Returns the owners whose accounts exist. */
+export function ownersOf({ members }: Team): readonly Member[] {
+  return members.filter(({ role, isAbsent }) => role === 'owner' && !isAbsent)
 }
 
 /** Returns a text that changes whenever the folder needs a new order. */

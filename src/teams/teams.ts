@@ -1,14 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Config } from '../config.ts'
 import { AtelierError } from '../errors.ts'
 import type { TeamOrder, TeamReport } from '../launcher/service/team-folders.ts'
-import { type Member, roleIn, stateOf, type Team, type TeamRole, type TeamStore } from './team.ts'
+import { type AdoptionPlan, planAdoption } from './adoption.ts'
+import type { TeamParts } from './team-parts.ts'
+import { type Member, ownersOf, roleIn, stateOf, type Team, type TeamRole } from './team.ts'
 
 /** The ACLs of a folder must fit into one block of ext4. */
 const MOST_MEMBERS = 100
 const MOST_OWNED = 100
-/** How often and how long a change waits for the folder. Large folders continue in the background. */
-const [LOOKS, LOOK_MS] = [100, 100]
+/** How long a change waits for the folder. Large folders continue in the background. */
+const SETTLE_MS = 10_000
+const POLL_INTERVAL_MS = 100
+const NO_TEAMS = 'This server has no team folders (teams.directory).'
 
 /** The user who asks. `isAdministrator` is true only if the request may use that power. */
 export interface TeamUser {
@@ -16,18 +19,6 @@ export interface TeamUser {
   readonly isAdministrator: boolean
   /** Called if only that power allows the request. */
   readonly usesPower: () => void
-}
-
-/** Dependencies of `Teams` and its task. */
-export interface TeamParts {
-  readonly store: TeamStore
-  readonly live: { readonly config: Pick<Config, 'teams' | 'launcher'> }
-  readonly order: (order: TeamOrder, signal: AbortSignal) => AsyncIterable<TeamReport>
-  /** Returns a user or `@group` as the name service spells it. Throws NAME_SERVICE_UNAVAILABLE. */
-  readonly identify: (member: string) => Promise<Pick<Member, 'name' | 'id'> | undefined>
-  readonly groupsOf: (user: string) => Promise<readonly string[]>
-  /** Runs the task that changes the folders. */
-  readonly reconcile: (team: string) => void
 }
 
 /** Creates teams and changes their members. Users who are no members get TEAM_NOT_FOUND. */
@@ -58,14 +49,43 @@ export class Teams {
   async create(user: TeamUser, name: string): Promise<void> {
     const { store } = this.#parts
     const { directory, mayCreate, teams } = await this.list(user, false)
-    if (directory === null) refuse('This server has no team folders (teams.directory).')
+    if (directory === null) refuse(NO_TEAMS)
     if (!mayCreate) refuse('You may not create team folders. Ask your administrator.')
     if (teams.filter(({ role }) => role === 'owner').length >= MOST_OWNED)
       refuse(`You own ${MOST_OWNED} team folders, which is the maximum.`)
     const owner = await this.#member(user.name, 'owner')
     if ((await store.list(name)).length > 0) throw new AtelierError('TEAM_EXISTS')
-    await orderNow(this.#parts, { operation: user.isAdministrator ? 'adopt' : 'create', name })
-    if (!(await store.insert(name, owner))) throw new AtelierError('TEAM_EXISTS')
+    const operation = user.isAdministrator ? 'adopt' : 'create'
+    await orderNow(this.#parts, { operation, name, requester: requesterOf(owner) })
+    if (!(await store.insert(name, [owner], user.isAdministrator)))
+      throw new AtelierError('TEAM_EXISTS')
+  }
+
+  /** Returns what `adopt` would do. The caller must be an administrator. */
+  previewAdoption(name: string, owner: string): Promise<AdoptionPlan> {
+    return this.#planAdoption(name, owner, true)
+  }
+
+  /** Creates a team for the existing folder of a group, and returns its members. The caller must be an administrator. */
+  async adopt(name: string, owner: string): Promise<readonly Member[]> {
+    const { members } = await this.#planAdoption(name, owner, false)
+    await orderNow(this.#parts, { operation: 'adopt', name, isAdopting: true })
+    if (!(await this.#parts.store.insert(name, members, true)))
+      throw new AtelierError('TEAM_EXISTS')
+    return members
+  }
+
+  /** Returns a warning for each team that has no owner without this user. */
+  async warningsWithout(user: string): Promise<readonly string[]> {
+    const orphans = (await this.#parts.store.list()).filter(
+      (team) =>
+        team.members.some(({ name, role }) => name === user && role === 'owner') &&
+        ownersOf(team).every(({ name }) => name === user),
+    )
+    return orphans.map(
+      ({ name }) =>
+        `The team ${name} has lost its last owner. Name a new one: atelier team add ${name} USER --role owner`,
+    )
   }
 
   /** Adds a member or changes a role, and returns the member's name. Without a role, it removes the member. */
@@ -80,23 +100,29 @@ export class Teams {
       throw new AtelierError('BAD_REQUEST', `${who} is not in the list of members.`)
     if (role !== null && others.length >= MOST_MEMBERS)
       refuse(`A team has at most ${MOST_MEMBERS} members. Add a group instead.`)
-    const hasOwner = role === 'owner' || others.some((m) => m.role === 'owner' && !m.isAbsent)
-    if (changed === user.name && !hasOwner && roleIn(team, user.name, []) === 'owner')
-      refuse('You are the only owner. Make another member an owner first.')
-    await (member === undefined ? store.removeMember(name, who) : store.setMember(name, member))
+    if (!(await (member ? store.setMember(name, member) : store.removeMember(name, who)))) {
+      const subject = changed === user.name ? 'You are' : `${changed} is`
+      refuse(`${subject} the only owner. Make another member an owner first.`)
+    }
     return changed
   }
 
-  /** Gives the team's permissions to files that have others, also to the user's own private ones. */
-  async repair(user: TeamUser, name: string): Promise<void> {
-    await this.#allowed(user, name, 'editor')
-    await this.#parts.store.requestRepair(name, (await this.#parts.identify(user.name))?.id ?? null)
+  /**
+   * Gives the team's permissions to files that have others, also to the user's own private ones. With `mayCopy`, copies
+   * replace the entries that cannot be changed.
+   */
+  async repair(user: TeamUser, name: string, mayCopy: boolean): Promise<void> {
+    await this.#allowed(user, name, mayCopy ? 'owner' : 'editor')
+    // The uid also marks the repair as unfinished. Root stands for an administrator without an account.
+    const asker = (await this.#parts.identify(user.name))?.id ?? 0
+    await this.#parts.store.requestRepair(name, asker, mayCopy)
   }
 
-  /** Removes a team whose folder is empty. */
+  /** Removes a team whose folder is empty. Its name stays reserved for this user. */
   async remove(user: TeamUser, name: string): Promise<void> {
     await this.#allowed(user, name, 'owner')
-    await orderNow(this.#parts, { operation: 'remove', name })
+    const requester = requesterOf(await this.#parts.identify(user.name))
+    await orderNow(this.#parts, { operation: 'remove', name, requester })
     await this.#parts.store.remove(name)
   }
 
@@ -104,11 +130,19 @@ export class Teams {
   async settled(user: TeamUser, name: string) {
     this.#parts.reconcile(name)
     let found = await this.#find(user, name)
-    for (let look = 0; look < LOOKS && stateOf(found.team) === 'changing'; look++) {
-      await delay(LOOK_MS)
+    const deadline = performance.now() + SETTLE_MS
+    while (stateOf(found.team) === 'changing' && performance.now() < deadline) {
+      await delay(POLL_INTERVAL_MS)
       found = { ...found, team: (await this.#parts.store.list(name))[0] ?? found.team }
     }
     return found
+  }
+
+  async #planAdoption(name: string, owner: string, withFiles: boolean): Promise<AdoptionPlan> {
+    const { store, live } = this.#parts
+    if (live.config.teams.directory === undefined) refuse(NO_TEAMS)
+    if ((await store.list(name)).length > 0) throw new AtelierError('TEAM_EXISTS')
+    return planAdoption(this.#parts, { name, owner: await this.#member(owner, 'owner'), withFiles })
   }
 
   async #find(user: TeamUser, name: string) {
@@ -142,12 +176,21 @@ export class Teams {
 }
 
 /** Waits for an order that takes no time. Throws TEAM_FOLDER with its problem. */
-export async function orderNow(parts: Pick<TeamParts, 'order'>, order: TeamOrder): Promise<void> {
-  let problem: string | null = 'The directory of team folders does not respond.'
-  for await (const report of parts.order(order, AbortSignal.timeout(30_000))) {
-    if (report.isDone) problem = report.problem
-  }
-  if (problem !== null) throw new AtelierError('TEAM_FOLDER', problem)
+export async function orderNow(
+  parts: Pick<TeamParts, 'order'>,
+  order: TeamOrder,
+): Promise<TeamReport> {
+  let last: TeamReport | undefined
+  for await (const report of parts.order(order, AbortSignal.timeout(30_000))) last = report
+  if (last?.isDone === true && last.problem === null) return last
+  throw new AtelierError(
+    'TEAM_FOLDER',
+    last?.problem ?? 'The directory of team folders does not respond.',
+  )
+}
+
+function requesterOf(account: Pick<Member, 'name' | 'id'> | undefined): string | null {
+  return account === undefined ? null : `${account.name}:${account.id}`
 }
 
 function refuse(message: string): never {

@@ -3,7 +3,8 @@ import { teamStore } from '../database/stores/team-store.ts'
 import type { LauncherClient } from '../launcher/service/client.ts'
 import { findGroups, nameService } from '../system/accounts.ts'
 import { ReconcileTeams } from '../teams/reconcile-teams.ts'
-import { type TeamParts, Teams } from '../teams/teams.ts'
+import type { TeamParts } from '../teams/team-parts.ts'
+import { Teams } from '../teams/teams.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 
 /** The services of team folders. Nothing is started. */

@@ -302,6 +302,8 @@ t.test('the API matches its OpenAPI document', async (t) => {
       removeTeamMember: { name: 'none', id: 'ann' },
       repairTeam: { name: 'none' },
       deleteTeam: { name: 'none' },
+      previewTeamAdoption: { name: 'none', query: '?owner=ann' },
+      adoptTeamFolder: { name: 'none', body: { owner: 'ann' } },
     }
     for (const [other, request] of Object.entries(elsewhere)) {
       const status =
@@ -314,6 +316,8 @@ t.test('the API matches its OpenAPI document', async (t) => {
           removeTeamMember: 404,
           repairTeam: 404,
           deleteTeam: 404,
+          previewTeamAdoption: 403,
+          adoptTeamFolder: 403,
           sharePort: 403,
           stopJobTask: 404,
           getSiteLogo: 404,

@@ -1,4 +1,4 @@
-import { chmodSync, lstatSync, lutimesSync } from 'node:fs'
+import { chmodSync, closeSync, lstatSync, lutimesSync, openSync } from 'node:fs'
 import { geteuid } from 'node:process'
 import t, { type Test } from 'tap'
 import { FileBin } from '../../src/files/bin.ts'
@@ -57,6 +57,43 @@ t.test('a program that writes to the original stops a move, but not a copy', asy
   t.strictSame(home.tree(), { log: '1++', 'disk/log': '1+' })
 })
 
+t.test('a file that is open for writing moves only within its file system', async (t) => {
+  const { home, move } = homeWith(t, { 'run/log': '1', read: '2', 'to/': '' })
+  home.mount('disk')
+  const descriptors = [openSync(home.at('run/log'), 'a'), openSync(home.at('read'), 'r')]
+  t.teardown(() => descriptors.forEach((each) => closeSync(each)))
+  t.match((await move(['run'], 'disk'))[0], /^FILE_CLOSED: A program is writing to run\/log,/)
+  t.strictSame(
+    [await move(['run'], 'to'), await move(['read'], 'disk')],
+    [['to/run'], ['disk/read']],
+  )
+})
+
+t.test('what a program saves at the last moment of a move stays at the old place', async (t) => {
+  const { home, move } = homeWith(t, { 'run/old': '1', 'run/log': '1' })
+  home.mount('disk')
+  home.around('rename', /^run$/, (call) => {
+    home.write({ 'run/new': '2', 'run/log': '12' })
+    return call()
+  })
+  t.strictSame(await move(['run'], 'disk'), ['disk/run'])
+  t.strictSame(
+    [home.tree('disk/run'), home.tree('run')],
+    [
+      { old: '1', log: '1' },
+      { new: '2', log: '12' },
+    ],
+  )
+})
+
+t.test('a rename needs no room, and replaces no file that the check has missed', async (t) => {
+  const { home, move } = homeWith(t, { a: '1', b: '2', 'to/b': 'faster' })
+  home.fail('open', /^to\/a$/, 'ENOSPC')
+  home.fail('lstat', /^to\/b$/, 'ENOENT')
+  t.strictSame(await move(['a', 'b'], 'to'), ['to/a', 'FILE_EXISTS: to/b already exists.'])
+  t.strictSame(home.tree(), { 'to/a': '1', b: '2', 'to/b': 'faster' })
+})
+
 t.test('if the copy does not fit, the file that it would replace stays untouched', async (t) => {
   const tree = { 'a/1': '1', 'a/2': '2', 'disk/a': 'old' }
   const { home, move, copy } = homeWith(t, tree)
@@ -79,8 +116,8 @@ t.test('if the original cannot leave, the copy goes and the replaced file return
 
 t.test('a move that the file system refuses does not become a copy', async (t) => {
   const { home, move } = homeWith(t, { a: '1', 'to/': '' })
-  home.fail('link', /^a$/, 'EROFS')
-  t.match((await move(['a'], 'to'))[0], /^FILE_CLOSED: to\/a is on a file system that is read-only/)
+  home.fail('rename', /^a$/, 'EROFS')
+  t.match((await move(['a'], 'to'))[0], /^FILE_CLOSED: a is on a file system that is read-only/)
   t.strictSame(home.tree(), { a: '1', 'to/': '' })
 })
 

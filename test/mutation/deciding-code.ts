@@ -40,7 +40,10 @@ export const DECIDING_CODE: Readonly<Record<string, readonly string[]>> = {
     ...inside('src/cli/ssh/proxy/', 'proxy.ts server.ts'),
     'src/auth/ssh-access.ts',
   ],
-  'file-moves': inside('src/files/', 'bin.ts changes.ts copy-tree.ts drafts.ts relocation.ts'),
+  'file-moves': inside(
+    'src/files/',
+    'bin.ts changes.ts copy-tree.ts destination.ts drafts.ts relocation.ts',
+  ),
   schedules: [
     'src/jobs/schedules/',
     ...inside('src/database/stores/', 'tick-statement.ts end-credentials.ts'),

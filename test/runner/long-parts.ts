@@ -127,6 +127,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/launcher/plugins/kit/batch/silent-homes.ts',
     'src/launcher/plugins/kit/process-files.ts',
     'src/monitoring/doctor/users/home',
+    'src/files/moved-access.ts',
     'src/teams/folder/',
     'test/fixtures/nfs/',
   ],
@@ -233,6 +234,9 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
   teams: [
     'src/api/teams/',
     'src/cli/commands/team-command.ts',
+    'src/cli/team-texts.ts',
+    'src/files/move',
+    'src/files/relocation.ts',
     'src/files/shared-folder.ts',
     'src/teams/',
     'src/web/teams/',

@@ -4,11 +4,18 @@ import { Readable } from 'node:stream'
 import type { Test } from 'tap'
 import { createFolder } from '../../src/files/changes.ts'
 import { strictly } from '../fixtures/strictly.ts'
-import { as, can, filesOf, grant, type Person, type TeamDisk } from './team-disk.ts'
-
-const writes = (person: Person, path: string) => can(person, () => fs.appendFileSync(path, '+'))
-const reads = (person: Person, path: string) => can(person, () => fs.readFileSync(path))
-const textOf = (person: Person, path: string) => as(person, () => fs.readFileSync(path, 'utf8'))
+import {
+  as,
+  can,
+  filesOf,
+  grant,
+  leftBy,
+  reads,
+  type TeamDisk,
+  textOf,
+  writes,
+} from './team-disk.ts'
+import { whileWriting } from './writer.ts'
 
 /** Tests the rules for team folders and for the folders of groups, which hold on every file system with ACLs. */
 export async function checkFolders(t: Test, disk: TeamDisk): Promise<void> {
@@ -23,7 +30,15 @@ export async function checkFolders(t: Test, disk: TeamDisk): Promise<void> {
       fs.utimesSync(team.at('a/b/run'), 1000, 1000)
       fs.symlinkSync('b/run', team.at('a/link'))
     })
-    t.match(team.apply([grant(ann, 'editor'), grant(bob, 'reader')]), { left: 0, problem: null })
+    const later = [grant(ann, 'editor'), grant(bob, 'reader')]
+    const statOf = () => as(ann, () => fs.statSync(team.at('a/b/run')))
+    const { ino } = await statOf()
+    const left = leftBy(team.apply(later))
+    t.match(await statOf(), { ino })
+    // NFS changes no owners.
+    const isStillBobs = (await statOf()).uid === bob.uid
+    t.strictSame(left, isStillBobs ? ['reader: a', 'reader: a/b', 'reader: a/b/run'] : [])
+    t.strictSame(leftBy(team.copy(later)), [])
     const found = await as(ann, () => fs.statSync(team.at('a/link')))
     t.match(found, { uid: keeper.uid, mode: 0o100_770, mtimeMs: 1_000_000 })
     t.equal(await textOf(bob, team.at('a/link')), 'code')
@@ -31,14 +46,45 @@ export async function checkFolders(t: Test, disk: TeamDisk): Promise<void> {
     t.notOk(await can(bob, () => fs.chmodSync(team.at('a/b'), 0o777)))
   })
 
-  await t.test("a former member's hard link shows no later change", async (t) => {
+  await t.test('a new reader changes no data, and a program keeps writing', async (t) => {
+    const team = disk.team(editors)
+    await writes(ann, team.at('writer-log'))
+    await as(ann, () => fs.linkSync(team.at('writer-log'), team.at('snapshot')))
+    const { result, lostIn } = await whileWriting(
+      { person: ann, folder: team.at(), kind: 'log' },
+      () => team.apply([...editors, grant(cat, 'reader')]),
+    )
+    t.strictSame([leftBy(result), await lostIn(cat, team.at())], [[], []])
+    t.equal(await as(cat, () => fs.statSync(team.at('snapshot')).nlink), 2)
+  })
+
+  await t.test('a reader in a group of editors cannot write', async (t) => {
+    const team = disk.team([grant(cat, 'reader'), { isGroup: true, id: disk.lab, canWrite: true }])
+    t.ok(await writes(dan, team.at('data')))
+    t.ok(await reads(cat, team.at('data')))
+    for (const name of ['data', 'new']) t.notOk(await writes(cat, team.at(name)))
+  })
+
+  await t.test('the fingerprint of a folder changes with its access, not its files', async (t) => {
+    const { name, at, apply } = disk.team(editors)
+    const inspect = () => disk.order({ operation: 'inspect', name: 'all' }).fingerprints[name]
+    const applied = apply(editors).fingerprints[name]
+    await writes(ann, at('file'))
+    t.equal(inspect(), applied)
+    apply([grant(ann, 'editor'), grant(bob, 'reader')])
+    t.not(inspect(), applied)
+  })
+
+  await t.test("a former member's hard link is listed, and a copy ends its access", async (t) => {
     const team = disk.team(editors)
     const kept = join(bob.home, 'kept')
     await as(bob, () => {
       fs.writeFileSync(team.at('plan'), 'old')
       fs.linkSync(team.at('plan'), kept)
     })
-    team.apply([grant(ann, 'editor')])
+    t.strictSame(leftBy(team.apply([grant(ann, 'editor')])), ['linked: plan'])
+    t.match(await as(bob, () => fs.statSync(kept)), { uid: bob.uid, nlink: 2 })
+    t.strictSame(leftBy(team.copy([grant(ann, 'editor')])), [])
     await writes(ann, team.at('plan'))
     t.strictSame([await textOf(ann, team.at('plan')), await textOf(bob, kept)], ['old+', 'old'])
   })
@@ -73,9 +119,9 @@ export async function checkFolders(t: Test, disk: TeamDisk): Promise<void> {
       fs.writeFileSync(team.at('program'), 'x')
       fs.chmodSync(team.at('program'), 0o4755)
     })
-    team.apply(editors, bob)
+    t.strictSame(leftBy(team.apply(editors, bob)), ['linked: linked'])
     t.equal(await as(ann, () => fs.statSync(team.at('program')).mode & 0o7777), 0o770)
-    t.ok(await writes(bob, team.at('linked')))
+    t.notOk(await writes(bob, team.at('linked')))
     t.equal(await textOf(ann, cached), 'x')
   })
 
@@ -135,13 +181,14 @@ export async function checkFolders(t: Test, disk: TeamDisk): Promise<void> {
     t.strictSame(await as(ann, () => fs.readdirSync(ann.home)), [...before, 'direct'].toSorted())
   })
 
-  await t.test('a file that moves to a home leaves the team', async (t) => {
-    const team = disk.team(editors)
-    await as(bob, () => fs.writeFileSync(team.at('taken'), ''))
-    const ask = { paths: [team.at('taken')], folder: ann.home, ifExists: 'refuse' } as const
-    await as(ann, () => filesOf(ann).relocations.move(ask))
-    const found = await as(ann, () => fs.statSync(join(ann.home, 'taken')))
-    t.match(found, { uid: ann.uid, mode: 0o100_640 })
+  await t.test('only the user who has deleted a team gets its name again', async (t) => {
+    const { name } = disk.team(editors)
+    disk.order({ operation: 'remove', name, requester: 'ann:1' })
+    for (const operation of ['create', 'adopt'] as const) {
+      for (const requester of ['bob:1', 'ann:2', null])
+        t.match(disk.order({ operation, name, requester }).problem, /A deleted team had the name/)
+    }
+    t.equal(disk.order({ operation: 'create', name, requester: 'ann:1' }).problem, null)
   })
 
   const group = join(disk.base, 'group')

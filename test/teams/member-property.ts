@@ -44,7 +44,13 @@ export async function checkMemberProperty(disk: TeamDisk, examples: number): Pro
       const editors = people.filter((person) => roleOf(person) === 'editor')
       if ('member' in step) {
         roles[step.member] = step.role
-        const { examples, problem } = team.apply(grants())
+        const first = team.apply(grants())
+        // NFS changes no owners.
+        assert.deepEqual(
+          first.unchanged.filter(({ reason }) => reason !== 'reader'),
+          [],
+        )
+        const { examples, problem } = first.left > 0 ? team.copy(grants()) : first
         assert.deepEqual([examples, problem], [[], null])
       } else if (editors.length > 0) {
         const actor = editors[step.actor % editors.length] as Person
@@ -54,7 +60,7 @@ export async function checkMemberProperty(disk: TeamDisk, examples: number): Pro
         if (place === undefined) continue
         await as(actor, () => act(actor, step.way, place, `n${++count}`), step.umask)
         if (step.way === 'mv' || step.way === 'ln')
-          assert.equal(team.apply(grants(), actor).left, 0)
+          assert.equal(team[step.way === 'ln' ? 'copy' : 'apply'](grants(), actor).left, 0)
       }
       for (const entry of await entries()) {
         for (const person of people) {

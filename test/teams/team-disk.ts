@@ -1,11 +1,15 @@
-import { chmodSync, mkdirSync } from 'node:fs'
+import { appendFileSync, chmodSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import koffi from 'koffi'
 import type { Test } from 'tap'
 import { FileBin } from '../../src/files/bin.ts'
 import { Relocations } from '../../src/files/relocation.ts'
 import { Uploads } from '../../src/files/uploads.ts'
-import type { TeamReport, TeamWork } from '../../src/launcher/service/team-folders.ts'
+import {
+  teamOrder,
+  type TeamReport,
+  type TeamWork,
+} from '../../src/launcher/service/team-folders.ts'
 import { type Account, nameService } from '../../src/system/accounts.ts'
 import { workOnTeamFolder } from '../../src/teams/folder/team-folder.ts'
 import { makeAccount } from '../fixtures/identity/accounts.ts'
@@ -39,6 +43,18 @@ export function can(person: Person, act: () => unknown): Promise<boolean> {
       throw error
     },
   )
+}
+
+export const writes = (person: Person, path: string) => can(person, () => appendFileSync(path, '+'))
+export const reads = (person: Person, path: string) => can(person, () => readFileSync(path))
+export const textOf = (person: Person, path: string) => as(person, () => readFileSync(path, 'utf8'))
+
+/** Returns the entries that an order has left, each as `reason: path`. */
+export function leftBy({ unchanged, problem }: TeamReport): readonly string[] {
+  if (problem !== null) throw new Error(problem)
+  return unchanged
+    .flatMap(({ reason, paths }) => paths.map((path) => `${reason}: ${path}`))
+    .toSorted()
 }
 
 function becomeRoot(umask: number): void {
@@ -84,7 +100,7 @@ export async function teamDisk(t: Test, base: string) {
     const reports: TeamReport[] = []
     const before = process.umask(0o022)
     try {
-      const usual = { directory, keeper, minimumUid: 1000, grants: [], asker: null }
+      const usual = { ...teamOrder.parse(work), directory, keeper, minimumUid: 1000 }
       workOnTeamFolder({ ...usual, ...work }, (report) => reports.push(report))
     } finally {
       becomeRoot(before)
@@ -92,14 +108,16 @@ export async function teamDisk(t: Test, base: string) {
     return reports.at(-1) as TeamReport
   }
   let count = 0
-  /** Creates a team's folder. Its `apply` gives it other members. */
+  /** Creates a team's folder. Its `apply` gives it other members, and `copy` also allows copies. */
   const team = (grants: TeamWork['grants']) => {
     const name = `team-${++count}`
     const apply = (later: TeamWork['grants'], asker?: Person) =>
       order({ operation: 'apply', name, grants: later, asker: asker?.uid ?? null })
+    const copy = (later: TeamWork['grants'], asker?: Person) =>
+      order({ operation: 'apply', name, grants: later, asker: asker?.uid ?? null, mayCopy: true })
     const problem = order({ operation: 'create', name }).problem ?? apply(grants).problem
     if (problem !== null) throw new Error(problem)
-    return { name, apply, at: (path = '') => join(directory, name, path) }
+    return { name, apply, copy, at: (path = '') => join(directory, name, path) }
   }
   return { keeper, ann, bob, cat, dan, lab: cat.groups[0] ?? NaN, base, directory, order, team }
 }

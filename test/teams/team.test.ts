@@ -1,5 +1,7 @@
 import t from 'tap'
+import { teamJson } from '../../src/api/teams/team-json.ts'
 import { type Entry, entryStep } from '../../src/teams/folder/entry-step.ts'
+import { HardLinks } from '../../src/teams/folder/hard-links.ts'
 import { type Member, orderOf, roleIn, stateOf, type Team, wishOf } from '../../src/teams/team.ts'
 
 const member = (name: string, role: Member['role'], isAbsent = false) => ({
@@ -13,6 +15,8 @@ const teamOf = (...members: Member[]): Team => ({
   members,
   repairs: 0,
   asker: null,
+  mayCopy: false,
+  isAdopting: false,
   tried: null,
   report: null,
 })
@@ -28,6 +32,8 @@ t.test('a member whose account is gone has no role and no entry', async (t) => {
   const team = teamOf(member('ann', 'owner', true), member('@lab', 'reader'))
   t.equal(roleIn(team, 'ann', []), null)
   t.strictSame(orderOf(team).grants, [{ isGroup: true, id: 7, canWrite: false }])
+  t.strictSame(orderOf(team).absent, [{ isGroup: false, id: 7, canWrite: true }])
+  t.match(teamJson('/', { team, role: null }).note, 'This team has no owner.')
 })
 
 t.test('a folder is ready until its access changes or a repair is requested', async (t) => {
@@ -43,10 +49,24 @@ t.test('a folder is ready until its access changes or a repair is requested', as
 })
 
 t.test('the files of system accounts and of missing accounts keep their owner', async (t) => {
-  const usual = { isFolder: false, mode: 0o660, links: 1, isAskers: false, isCurrent: false }
+  const usual = { isFolder: false, mode: 0o660, isAskers: false, isCurrent: false }
   const stepOf = (owner: Entry['owner']) => entryStep({ ...usual, isBornInTeam: true, owner })
   t.strictSame(
     [stepOf('system'), stepOf('unknown'), stepOf('stranger')],
-    ['leave', 'share', 'take'],
+    ['system', 'share', 'take'],
   )
+})
+
+t.test('a name that is renamed ahead of the walk does not count as a second link', async (t) => {
+  const found = { ino: 1, nlink: 2, ctimeMs: 1, mtimeMs: 1, isFile: () => true }
+  const isComplete = (later: object) => {
+    const links = new HardLinks()
+    links.isLastName({ found, below: '/a' })
+    return links.isLastName({ found: { ...found, ...later }, below: '/b' })
+  }
+  t.strictSame([{}, { ctimeMs: 2, mtimeMs: 2 }, { ctimeMs: 2 }].map(isComplete), [
+    true,
+    true,
+    false,
+  ])
 })

@@ -62,6 +62,12 @@ export const movedAnswer = z
         code: textOrNull.describe(
           'The error code of the problem. After BIN_MISSING and DISK_FULL, `forGood` can delete the file.',
         ),
+        note: z
+          .string()
+          .optional()
+          .describe(
+            'After a move: which entries keep their permissions, or where the original is.',
+          ),
       }),
     ),
   })

@@ -4,12 +4,13 @@ import type { AuditEvent } from '../../audit/audit-event.ts'
 import { LIMITS_NAME } from '../../config/tables/limits-table.ts'
 import { TEAM_NAME } from '../../launcher/service/team-folders.ts'
 import { aboutMember } from '../../teams/reconcile-teams.ts'
-import { stateOf, type Team, TEAM_ROLES, type TeamRole } from '../../teams/team.ts'
+import type { Team, TeamRole } from '../../teams/team.ts'
 import type { Teams, TeamUser } from '../../teams/teams.ts'
 import type { Api } from '../api.ts'
 import { type Asking, reachOf, requireAdministrator } from '../others.ts'
 import { queryFlag } from '../request-fields.ts'
 import type { SignedIn } from '../sign-in/signed-in.ts'
+import { adoptionAnswer, adoptionJson, role, teamAnswer, teamJson } from './team-json.ts'
 
 /** Dependencies of the routes for teams. */
 export interface TeamRouteParts {
@@ -20,25 +21,6 @@ export interface TeamRouteParts {
 const teamName = z
   .string()
   .regex(TEAM_NAME, 'use up to 40 small letters, digits, - and _, and begin with no - or _')
-const role = z.enum(TEAM_ROLES)
-
-const teamAnswer = z.object({
-  name: z.string(),
-  path: z.string(),
-  role: role.nullable().describe('Your role.'),
-  members: z.array(
-    z.object({
-      name: z.string().describe('A user, or @ and a group.'),
-      role,
-      isAbsent: z.boolean().describe('The account or group is gone, and has no access.'),
-    }),
-  ),
-  state: z.enum(['ready', 'changing', 'failed']).describe('Whether the files follow the members.'),
-  note: z.string().nullable().describe('The progress, the problem, or which files were left out.'),
-})
-
-/** A team as the API returns it. */
-export type TeamJson = z.infer<typeof teamAnswer>
 
 const listTeams = {
   id: 'listTeams',
@@ -97,6 +79,42 @@ const repairTeam = {
   method: 'post',
   path: '/teams/{team}/repair',
   summary: "Give all files in a team folder the team's permissions",
+  body: z
+    .object({
+      copy: z
+        .boolean()
+        .default(false)
+        .describe(
+          'For owners: replace the entries that have `needsCopy` with copies. Stop the programs that use them first.',
+        ),
+    })
+    .optional(),
+} as const
+
+const adoption = {
+  administrators: true,
+  path: '/teams/{team}/adoption',
+  params: { team: teamName },
+  errors: createTeam.errors,
+} as const
+const owner = z.string().regex(LIMITS_NAME).describe('The user who manages the new team.')
+
+const previewAdoption = {
+  ...adoption,
+  id: 'previewTeamAdoption',
+  method: 'get',
+  summary: "Show what the adoption of a group's folder would change",
+  query: { owner },
+  answers: { 200: { description: 'The preview.', body: adoptionAnswer } },
+} as const
+
+const adoptFolder = {
+  ...adoption,
+  id: 'adoptTeamFolder',
+  method: 'post',
+  summary: "Make a group's folder in the directory of teams a team folder",
+  body: z.object({ owner }),
+  answers: createTeam.answers,
 } as const
 
 const deleteTeam = {
@@ -105,21 +123,14 @@ const deleteTeam = {
   method: 'delete',
   path: '/teams/{team}',
   summary: 'Delete an empty team folder',
-  description: 'Its bin must be empty too.',
+  description: 'Its bin must be empty too. Only you can use the name again.',
   errors: [...change.errors, 'TEAM_FOLDER', 'LAUNCHER_UNAVAILABLE'],
   answers: { 204: { description: 'The folder is gone.' } },
 } as const
 
 /** Routes to create team folders and manage their members. */
 export function teamRoutes(api: Api, { teams, directory = '' }: TeamRouteParts): void {
-  const json = ({ team, role }: { team: Team; role: TeamRole | null }): TeamJson => ({
-    name: team.name,
-    path: join(directory, team.name),
-    role,
-    members: team.members.map(({ id: _id, ...member }) => member),
-    state: stateOf(team),
-    note: noteOf(team),
-  })
+  const json = (found: { team: Team; role: TeamRole | null }) => teamJson(directory, found)
   const changed = async (request: SignedIn, team: string, event: AuditEvent) => {
     request.record?.({ user: request.user, details: { team }, ...event })
     return { status: 200, body: json(await teams.settled(userOf(request), team)) } as const
@@ -147,8 +158,21 @@ export function teamRoutes(api: Api, { teams, directory = '' }: TeamRouteParts):
   api.add('files', setMember, (request) => set(request, request.body.role))
   api.add('files', removeMember, (request) => set(request, null))
   api.add('files', repairTeam, async (request) => {
-    await teams.repair(userOf(request), request.params.team)
-    return changed(request, request.params.team, { action: 'team.repaired' })
+    const { team } = request.params
+    const copy = request.body?.copy ?? false
+    await teams.repair(userOf(request), team, copy)
+    return changed(request, team, { action: 'team.repaired', details: { team, copy } })
+  })
+  api.add('admin', previewAdoption, async ({ params: { team }, query }) => {
+    const plan = await teams.previewAdoption(team, query.owner)
+    return { status: 200, body: adoptionJson(join(directory, team), plan) }
+  })
+  api.add('admin', adoptFolder, async (request) => {
+    const { team } = request.params
+    const members = (await teams.adopt(team, request.body.owner)).map(({ name }) => name)
+    const details = { team, group: members[1]?.slice(1) }
+    const event = { action: 'team.created', user: members[0] ?? null, details } as const
+    return { status: 201, body: (await changed(request, team, event)).body }
   })
   api.add('files', deleteTeam, async (request) => {
     const { team } = request.params
@@ -161,14 +185,4 @@ export function teamRoutes(api: Api, { teams, directory = '' }: TeamRouteParts):
 function userOf(asking: Asking): TeamUser {
   const isAdministrator = reachOf(asking) !== undefined
   return { name: asking.user, isAdministrator, usesPower: () => asking.usesPower?.(undefined) }
-}
-
-function noteOf(team: Team): string | null {
-  const { checked = 0, left = 0, examples = [], problem = null } = team.report ?? {}
-  if (stateOf(team) === 'changing') return `Updating the permissions: ${checked} files so far.`
-  if (problem !== null) return `${problem} Atelier tries again every 30 seconds.`
-  if (left === 0) return null
-  const paths =
-    examples.join(', ') + (left > examples.length ? ` and ${left - examples.length} more` : '')
-  return `These keep other permissions: ${paths}. They may be private or in use. Their owners can repair them.`
 }

@@ -2,6 +2,7 @@ import { Readable } from 'node:stream'
 import { z } from 'zod'
 import type { PersonalData } from '../../auth/users/personal-data.ts'
 import { AtelierError } from '../../errors.ts'
+import type { Teams } from '../../teams/teams.ts'
 import type { Api } from '../api.ts'
 import { leftHomes } from './left-homes.ts'
 import type { UserChangeParts } from './user-changes.ts'
@@ -50,7 +51,11 @@ const eraseUser = {
   },
 } as const
 
-export function personalDataRoutes(api: Api, parts: PersonalDataParts): void {
+export function personalDataRoutes(
+  api: Api,
+  parts: PersonalDataParts,
+  teams: Pick<Teams, 'warningsWithout'>,
+): void {
   const { userAdministration, personalData, accounts } = parts
 
   api.add('admin', exportUser, async ({ params }) => {
@@ -68,7 +73,10 @@ export function personalDataRoutes(api: Api, parts: PersonalDataParts): void {
     }
     const work = workOf(name, parts)
     if (work.sessions.length + work.jobs.length > 0) throw new AtelierError('USER_HAS_WORK')
-    const warnings = [...(await leftHomes(name, parts.homes))]
+    const warnings = [
+      ...(await leftHomes(name, parts.homes)),
+      ...(await teams.warningsWithout(name)),
+    ]
     const by = { actor: user, address: parts.clientOf(ctx.req).address }
     const pseudonym = await personalData.eraseUser(name, by)
     // The audit log records this request with its parameters.

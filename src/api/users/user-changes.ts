@@ -4,6 +4,7 @@ import { z } from 'zod'
 import type { Administrator } from '../../auth/users/user-administration.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Jobs } from '../../jobs/jobs.ts'
+import type { Teams } from '../../teams/teams.ts'
 import { textList } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 import { requireReach } from '../others.ts'
@@ -116,7 +117,7 @@ const releaseUser = {
       body: z.object({
         dataTo: z.string().describe('The user who has the data now.'),
         warnings: textList.describe(
-          'One for each home directory or volume that stays for the next person with this name.',
+          'One for each home directory or volume that stays for the next person with this name, and for each team that loses its last owner.',
         ),
       }),
     },
@@ -136,7 +137,11 @@ const revokeUserToken = {
 } as const
 
 /** Routes with which administrators end the access of users, and hand names over. */
-export function userChangeRoutes(api: Api, parts: UserChangeParts): void {
+export function userChangeRoutes(
+  api: Api,
+  parts: UserChangeParts,
+  teams: Pick<Teams, 'warningsWithout'>,
+): void {
   const { userAdministration: administration, apiTokens, sessions, workbenchJobs } = parts
   const by = ({ user, ctx }: { readonly user: string; readonly ctx: Context }): Administrator => ({
     actor: user,
@@ -185,7 +190,10 @@ export function userChangeRoutes(api: Api, parts: UserChangeParts): void {
     const work = workOf(params.user, parts)
     if (work.sessions.length + work.jobs.length > 0) throw new AtelierError('USER_HAS_WORK')
     // First, because a release forgets the home and the groups that a provider has named.
-    const warnings = await leftHomes(params.user, parts.homes)
+    const warnings = [
+      ...(await leftHomes(params.user, parts.homes)),
+      ...(await teams.warningsWithout(params.user)),
+    ]
     const dataTo = await administration.releaseUser(params.user, body?.dataTo ?? null, by(request))
     return { status: 200, body: { dataTo, warnings } }
   })

@@ -48,6 +48,13 @@ export class ApiClient {
     return this.#addresses[0]
   }
 
+  /** Returns a client that waits this long for a response, for routes that wait for their work. */
+  waitingUpTo(answerMs: number): ApiClient {
+    const [address, ...others] = this.#addresses
+    const same = { headers: this.#headers, silenceMs: this.#silenceMs, fetch: this.#send }
+    return new ApiClient({ ...same, address, others, answerMs })
+  }
+
   /**
    * Returns the JSON of the response, or null if it is empty. Throws a CommandFailure with the API's own error, or if the
    * response does not arrive in time.

@@ -1,19 +1,22 @@
 import { Command, Option } from 'commander'
-import type { TeamJson } from '../../api/teams/teams.ts'
+import type { AdoptionJson, TeamJson } from '../../api/teams/team-json.ts'
 import { TEAM_ROLES } from '../../teams/team.ts'
 import { apiCommand } from '../api-command.ts'
-import { connect } from '../client/connect.ts'
-import type { ConfigOptions } from '../config-options.ts'
+import { connect, connectAsAdministrator } from '../client/connect.ts'
+import { type ConfigOptions, withConfig } from '../config-options.ts'
 import type { CliContext } from '../context.ts'
-import { describe, type JsonOption } from '../describe.ts'
+import { describe, type JsonOption, withJson } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
-import { print, textTable } from '../print.ts'
+import { print } from '../print.ts'
+import { adoptionText, teamsText } from '../team-texts.ts'
 import type { UserOption } from '../user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 
 const TEAM = ['<team>', 'the name of the team folder'] as const
 const MEMBER = ['<member>', 'a user, or @ and a group'] as const
+/** The routes that change a team wait for its folder, which takes longer than other responses. */
+const ANSWER_MS = 60_000
 
 /** `atelier team` */
 export function teamCommand(context: CliContext): Command {
@@ -27,13 +30,13 @@ export function teamCommand(context: CliContext): Command {
     command.addCommand(added)
     return added
   }
-  const ask = async (options: Options, method: string, path: string, body?: object) =>
-    (await connect(context, options)).request(method, `/api/v1/teams${path}`, body)
-  const change = async (...request: Parameters<typeof ask>) => {
-    const team = (await ask(...request)) as TeamJson
-    if (team.state === 'failed') throw new CommandFailure('FAILED', team.note ?? '')
-    print(context, request[0], { text: tableOf([team]), json: team })
+  const ask = async (options: Options, method: string, path: string, body?: object) => {
+    const usual = await connect(context, options)
+    const client = method === 'GET' ? usual : usual.waitingUpTo(ANSWER_MS)
+    return client.request(method, `/api/v1/teams${path}`, body)
   }
+  const change = async (...request: Parameters<typeof ask>) =>
+    printChange(context, request[0], (await ask(...request)) as TeamJson)
 
   leaf('list', 'show your team folders', 'Shows your team folders with their members.', [
     'atelier team list',
@@ -44,7 +47,7 @@ export function teamCommand(context: CliContext): Command {
       const json = (await ask(options, 'GET', options.all ? '?all=true' : '')) as {
         items: TeamJson[]
       }
-      print(context, options, { text: tableOf(json.items), json })
+      print(context, options, { text: teamsText(json.items), json })
     })
   leaf('create', 'create a team folder', 'Creates a team folder, with you as its owner.', [
     'atelier team create survey',
@@ -76,27 +79,79 @@ export function teamCommand(context: CliContext): Command {
     'after you have used mv or unzip',
   ])
     .argument(...TEAM)
-    .action((team: string, options: Options) => change(options, 'POST', pathOf(team, 'repair')))
+    .option(
+      '--copy',
+      'for owners: replace what cannot be changed with copies; stop the programs that use it first',
+    )
+    .action((team: string, options: Options & { copy?: true }) =>
+      change(options, 'POST', pathOf(team, 'repair'), options.copy && { copy: true }),
+    )
   leaf('delete', 'delete a team folder', 'Deletes a team folder. It must be empty, like its bin.', [
     'atelier team delete survey',
-    'frees the name',
+    'only you can use the name again',
   ])
     .argument(...TEAM)
     .action(async (name: string, options: Options) => {
       await ask(options, 'DELETE', pathOf(name))
       print(context, options, { text: `${name}  deleted`, json: { name, deleted: true } })
     })
-  return command
+  return command.addCommand(moveCommand(context)).addCommand(adoptCommand(context))
+}
+
+/** Jupyter moves files with this command, so that it gives the same result as the page Files. */
+function moveCommand(context: CliContext): Command {
+  return describe(withJson(new Command('move')), {
+    summary: 'move files into or out of a team folder',
+    description:
+      'Moves a file or folder as the page Files does: it gets the permissions of its new place. It replaces nothing.',
+    examples: [['atelier team move results teams/survey/results', 'shares this folder']],
+  })
+    .argument('<path>', 'a file or folder on this machine')
+    .argument('<new-path>', 'its new path, with its name')
+    .action(async (path: string, newPath: string, options: JsonOption) => {
+      const { moveAsUser } = await import('../../files/move-as-user.ts')
+      const json = await moveAsUser(context.environment, path, newPath)
+      print(context, options, {
+        text: `Moved to ${json.newPath}. ${json.note ?? ''}`.trim().replaceAll(/\p{Cc}/gu, '?'),
+        json,
+      })
+    })
+}
+
+function adoptCommand(context: CliContext): Command {
+  const teaching = {
+    summary: "make a group's folder a team folder",
+    description:
+      "For administrators: makes a group's folder in teams.directory a team folder, with the group as a member. Without --apply, it only shows what would change.",
+    examples: [['atelier team adopt lab --owner ada', 'shows what would change']],
+  } as const
+  return apiCommand('adopt', teaching, withConfig)
+    .argument(...TEAM)
+    .requiredOption('--owner <user>', 'the user who manages the team')
+    .option('--apply', 'make the changes')
+    .action(async (team: string, options: Options & { owner: string; apply?: true }) => {
+      const client = (await connectAsAdministrator(context, options)).waitingUpTo(ANSWER_MS)
+      const path = `/api/v1/teams${pathOf(team, 'adoption')}`
+      const { owner, apply } = options
+      if (apply)
+        return printChange(
+          context,
+          options,
+          (await client.request('POST', path, { owner })) as TeamJson,
+        )
+      const json = (await client.request(
+        'GET',
+        `${path}?owner=${encodeURIComponent(owner)}`,
+      )) as AdoptionJson
+      print(context, options, { text: adoptionText(json), json })
+    })
+}
+
+function printChange(context: CliContext, options: JsonOption, team: TeamJson): void {
+  if (team.state === 'failed') throw new CommandFailure('FAILED', team.note ?? '')
+  print(context, options, { text: teamsText([team]), json: team })
 }
 
 function pathOf(...steps: readonly string[]): string {
   return steps.map((step) => `/${encodeURIComponent(step)}`).join('')
-}
-
-function tableOf(teams: readonly TeamJson[]): string {
-  const rows = teams.map(({ name, path, members, note }) => {
-    const all = members.map((each) => `${each.name} (${each.isAbsent ? 'gone' : each.role})`)
-    return [name, path, all.join(', '), note ?? '-']
-  })
-  return textTable(['NAME', 'FOLDER', 'MEMBERS', 'NOTE'], rows)
 }

@@ -17,7 +17,9 @@ must_find_environment() { [ -z "$GIVEN_PYTHON" ] && [ -n "$GIVEN_JUPYTER_BUILD" 
 report_untrusted() {
   [ -n "$untrusted" ] || return 0
   ask_for_trust "$untrusted"
-  tell "The environment of $untrusted is not used, because other accounts can change it. To trust that folder, add its path as a line to ~/$trusted_folders."
+  real=$untrusted
+  find_trust_mark
+  tell "The environment of $untrusted is not used, because other accounts can change it. To trust that folder, add its path${trust_mark:+, followed by \"$trust_mark\",} as a line to ~/$trusted_folders."
 }
 
 # Makes the programs of `environment` the first in PATH. Environments of conda also need activate_conda. $1 is `incomplete`

@@ -24,10 +24,29 @@ is_shared() {
   ) 2>/dev/null
 }
 
+# If `real` is in a team whose name a deleted team had, sets `reused_team` to its folder, and `trust_mark` to the time of
+# that deletion. Only lines that end with this mark count for the new team.
+find_trust_mark() {
+  trust_mark='' reused_team='' above=$real
+  # Up to the root, because the members of the new team could plant such files further down.
+  while [ "${above%/*}" != "$above" ]; do
+    if [ -e "${above%/*}/.atelier-teams" ] && [ -f "${above%/*}/.deleted-${above##*/}" ]; then
+      read -r trust_mark <"${above%/*}/.deleted-${above##*/}" || :
+      trust_mark=" //$trust_mark" reused_team=$above
+    fi
+    above=${above%/*}
+  done
+}
+
 # Returns whether the user trusts the folder `real`.
 is_trusted() {
   [ -f "$home/$trusted_folders" ] || return 1
+  find_trust_mark
   while IFS= read -r above || [ -n "$above" ]; do
+    case "$above" in
+      *"$trust_mark") above=${above%"$trust_mark"} ;;
+      "$reused_team" | "$reused_team"/*) continue ;;
+    esac
     case "$real/" in "${above%/}"/*) [ -z "$above" ] || return 0 ;; esac
   done <"$home/$trusted_folders"
   return 1

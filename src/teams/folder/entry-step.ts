@@ -1,6 +1,6 @@
 /**
- * What the owner of a file is to the team. The account of an `unknown` owner is missing, perhaps only during an outage
- * of the name service. A `system` account is not one of a person.
+ * What the owner of a file is to the team. The account or a group of an `unknown` owner is missing, perhaps only during
+ * a rename or an outage of the name service. A `system` account is not one of a person.
  */
 export type Standing = 'editor' | 'reader' | 'stranger' | 'unknown' | 'system'
 
@@ -8,7 +8,6 @@ export type Standing = 'editor' | 'reader' | 'stranger' | 'unknown' | 'system'
 export interface Entry {
   readonly isFolder: boolean
   readonly mode: number
-  readonly links: number
   readonly owner: Standing
   /** Whether its owner has asked for this repair. */
   readonly isAskers: boolean
@@ -16,28 +15,33 @@ export interface Entry {
   readonly isBornInTeam: boolean
   /** Whether it has the team's current ACL. */
   readonly isCurrent: boolean
+  /** Set while an administrator adopts the folder of a group. */
+  readonly adoption?: { readonly hasFoldersGroup: boolean } | undefined
 }
 
 /**
  * - `keep`: the entry is right.
- * - `leave`: the entry is wrong, and must not be changed.
+ * - `private`, `system`: the entry is wrong, and must not be changed for this reason.
  * - `share`: the entry gets the team's ACL.
  * - `take`: it also passes to the keeper, if the file system allows that.
- * - `seize`: like `take`, and otherwise a copy replaces it. A reader could give himself write access to his own file.
- * - `replace`: a copy replaces it. Its other names may be outside, and a setuid program would run a teammate's code.
+ * - `seize`: like `take`, and a refusal is reported. Readers could give themselves write access to their own files.
  */
-export type EntryStep = 'keep' | 'leave' | 'share' | 'take' | 'seize' | 'replace'
+export type EntryStep = 'keep' | 'private' | 'system' | 'share' | 'take' | 'seize'
+
+/** The setuid and setgid bits. A program that colleagues can change must not have them. */
+export const SET_IDS = 0o6000
 
 /** Decides what an entry needs so that exactly the members have their access. */
 export function entryStep(entry: Entry): EntryStep {
-  const { isFolder, mode, owner } = entry
-  const open = isFolder ? 0o005 : 0o004
+  const { isFolder, mode, owner, adoption } = entry
+  const read = isFolder ? 0o5 : 0o4
+  const isOpen =
+    (mode & read) === read || (adoption?.hasFoldersGroup === true && ((mode >> 3) & read) === read)
   // An editor may have moved another user's private file here, from a folder that both can write to.
-  const mayOpen = entry.isBornInTeam || entry.isAskers || (mode & open) === open
-  if (!mayOpen || owner === 'system') return 'leave'
-  const isSpecial = !isFolder && (entry.links > 1 || (mode & 0o6000) !== 0)
-  if (isSpecial) return entry.isCurrent && owner === 'editor' ? 'keep' : 'replace'
+  const mayOpen = entry.isBornInTeam || entry.isAskers || isOpen
+  if (owner === 'system') return adoption !== undefined && mayOpen ? 'take' : 'system'
+  if (!mayOpen) return 'private'
   if (owner === 'reader') return 'seize'
   if (owner === 'stranger') return 'take'
-  return entry.isCurrent ? 'keep' : 'share'
+  return entry.isCurrent && (isFolder || (mode & SET_IDS) === 0) ? 'keep' : 'share'
 }

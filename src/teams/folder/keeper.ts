@@ -1,13 +1,11 @@
 import { chownSync, lstatSync } from 'node:fs'
 import { arch, setegid, seteuid, setgroups } from 'node:process'
-import { getSystemErrorName } from 'node:util'
 import koffi from 'koffi'
 import type { TeamWork } from '../../launcher/service/team-folders.ts'
 import { loadLibrary } from '../../system/linux/libc.ts'
+import { bindAttributes, errorOf } from './attributes.ts'
 
 const libc = loadLibrary('libc.so.6')
-const getxattr = libc.func('getxattr', 'long', ['str', 'str', 'void *', 'size_t'])
-const setxattr = libc.func('setxattr', 'int', ['str', 'str', 'void *', 'size_t', 'int'])
 const capget = libc.func('capget', 'int', ['void *', 'void *'])
 const capset = libc.func('capset', 'int', ['void *', 'void *'])
 const lseek = libc.func('lseek', 'long', ['int', 'long', 'int'])
@@ -18,7 +16,8 @@ const syscall = libc.func('syscall', 'long', ['long', 'long', 'long', 'long'])
 const SET_UIDS = ({ x64: 117, arm64: 147 } as Partial<Record<string, number>>)[arch]
 /** The values of capget(2) and lockf(3). */
 const [CAPABILITIES_V3, ONLY_CHOWN, F_LOCK] = [0x20_08_05_22, 1, 1]
-const attribute = Buffer.alloc(65_536)
+
+export const attributes = bindAttributes(koffi)
 
 /**
  * Lets a process of root act as the keeper of the team folders, and for single calls as the owner of an open file. So no
@@ -75,17 +74,6 @@ export function exists(path: string | Buffer): boolean {
   return lstatSync(path, { throwIfNoEntry: false }) !== undefined
 }
 
-/** Returns an extended attribute. It is empty if the file or its file system has none. */
-export function readAttribute(path: string, name: string): Buffer {
-  const length = Number(getxattr(path, name, attribute, attribute.length))
-  return Buffer.from(attribute.subarray(0, Math.max(length, 0)))
-}
-
-/** Sets extended attributes. Throws errors with a code, as node:fs does. */
-export function writeAttributes(path: string, all: Iterable<readonly [string, Buffer]>): void {
-  for (const [name, value] of all) check(setxattr(path, name, value, value.length, 0))
-}
-
 /** Waits for the lock of one byte of an open file, and keeps it until the process ends. */
 export function lockByte(descriptor: number, offset: number): void {
   lseek(descriptor, offset, 0)
@@ -93,7 +81,5 @@ export function lockByte(descriptor: number, offset: number): void {
 }
 
 function check(result: number): void {
-  if (result === 0) return
-  const code = getSystemErrorName(-koffi.errno())
-  throw Object.assign(new Error(code), { code })
+  if (result !== 0) throw errorOf(koffi.errno())
 }

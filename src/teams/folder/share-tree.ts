@@ -1,131 +1,126 @@
-import { spawnSync } from 'node:child_process'
 import * as fs from 'node:fs'
-import { systemCode } from '../../errors.ts'
-import type { TeamWork } from '../../launcher/service/team-folders.ts'
-import { PIN, pinnedPath } from '../../system/pinned.ts'
-import { ACL_NAMES, type AclKind, aclOf, namesUser } from './acl.ts'
-import { type EntryStep, entryStep, type Standing } from './entry-step.ts'
-import { exists, type Keeper, readAttribute, writeAttributes } from './keeper.ts'
+import type { TeamWork, UnchangedReason } from '../../launcher/service/team-folders.ts'
+import { succeeds } from '../../system/fallbacks.ts'
+import { ACL_NAMES, type AclKind, aclOf, grantsIn } from './acl.ts'
+import { type EntryStep, entryStep, SET_IDS, type Standing } from './entry-step.ts'
+import { HardLinks } from './hard-links.ts'
+import { attributes, type Keeper } from './keeper.ts'
+import type { Progress } from './progress.ts'
+import { Replacements, undoReplacement } from './replacements.ts'
+import { standingOf } from './standing.ts'
+import { type TreeEntry, walkTree } from './walk-tree.ts'
 
-/** Each level keeps a descriptor open. */
-const DEEPEST = 200
-
-/** An open entry. Unlike `path`, `pinned` stays this entry if a user renames it or puts a link in its place. */
-interface Open {
-  readonly path: Buffer
-  /** The name of its replacement, while that is incomplete. */
-  readonly draft: Buffer
-  readonly pinned: string
-  readonly found: fs.Stats
-}
-
-interface ShareParts extends Pick<TeamWork, 'grants' | 'asker' | 'minimumUid'> {
+interface ShareParts extends Omit<TeamWork, 'keeper'> {
   readonly keeper: Keeper
   readonly kind: AclKind
-  /** Called after each entry, with its path in the team's folder if it keeps other permissions. */
-  readonly onEntry: (left: string | undefined) => void
+  readonly progress: Progress
 }
 
-/** Gives a team's folder and all that it contains the team's ACL. It follows no link, and every step can be repeated. */
+/**
+ * Gives a team's folder and all that it contains the team's ACL. Every step can be repeated. Only ACLs and owners
+ * change, unless the order allows copies. A preview changes nothing.
+ */
 export class SharedTree {
   readonly #parts: ShareParts
   readonly #grants: TeamWork['grants']
   readonly #standings = new Map<number, Standing>()
+  readonly #links = new HardLinks()
+  /** The entries that only a copy can fix, by their paths. */
+  readonly #stuck = new Map<string, { readonly ino: number; readonly reason: UnchangedReason }>()
 
   constructor(parts: ShareParts) {
     this.#parts = parts
     this.#grants = [...parts.grants, { isGroup: false, id: parts.keeper.uid, canWrite: true }]
   }
 
-  /** Begins with the folder itself, which at once shuts out former members, also from their own files. */
-  share(folder: string): void {
-    const found = fs.statSync(folder)
-    writeAttributes(folder, this.#aclOf(found))
-    this.#shareInside(folder, found.dev, [])
+  /** Changes the folder itself, which at once shuts out former members, also from their own files. */
+  shareTop(pinned: string): void {
+    this.#setAcl(pinned, fs.statSync(pinned))
   }
 
-  #shareInside(folder: string, device: number, above: readonly string[]): void {
-    for (const name of fs.readdirSync(folder, 'latin1')) {
-      const names = [...above, name]
-      let isLeft = false
-      try {
-        isLeft = !withOpen(folder, name, (entry) => this.#shareOne(entry, device, names))
-      } catch (error) {
-        if (systemCode(error) === undefined) throw error
-        isLeft = systemCode(error) !== 'ENOENT'
-      }
-      this.#parts.onEntry(isLeft ? Buffer.from(names.join('/'), 'latin1').toString() : undefined)
+  shareContents(pinned: string): void {
+    const { progress, mayCopy } = this.#parts
+    const { gid } = fs.statSync(pinned)
+    // A folder that cannot be changed often cannot be listed either.
+    const failed = new Set<string>()
+    const onProblem = (below: string) => failed.add(below)
+    for (const entry of walkTree(`${pinned}/.`, { onProblem })) {
+      if (entry.below === '') continue
+      if (!succeeds(() => this.#share(entry, gid))) onProblem(entry.below)
+      progress.count()
+    }
+    for (const below of failed) progress.leave(below, 'failed')
+    for (const { below, ino } of this.#links.linkedOutside())
+      this.#stuck.set(below, { ino, reason: 'linked' })
+    if (mayCopy && this.#stuck.size > 0) this.#replaceStuck(pinned)
+    for (const [below, { reason }] of this.#stuck) progress.leave(below, reason)
+  }
+
+  #share(entry: TreeEntry, foldersGid: number): void {
+    const { keeper, progress, operation } = this.#parts
+    const { below, pinned, found } = entry
+    const step = this.#stepOf(entry, foldersGid)
+    if (step === 'private' || step === 'system') {
+      entry.skip()
+      return progress.leave(below, step)
+    }
+    if (step !== 'keep' && !this.#links.isLastName(entry)) return
+    const needsKeeper = step === 'take' || step === 'seize'
+    if (needsKeeper) progress.report.taken += 1
+    if (operation === 'preview') return
+    if (needsKeeper && keeper.take(pinned)) this.#setAcl(pinned, fs.statSync(pinned))
+    else if (step !== 'keep') {
+      this.#setAcl(pinned, found)
+      if (step === 'seize') this.#stuck.set(below, { ino: found.ino, reason: 'reader' })
+    }
+    if (found.isDirectory()) undoReplacement(entry)
+  }
+
+  #replaceStuck(pinned: string): void {
+    const { keeper, progress } = this.#parts
+    const inodes = new Set([...this.#stuck.values()].map(({ ino }) => ino))
+    const copies = new Replacements({ keeper, top: pinned, aclOf: (found) => this.#aclOf(found) })
+    const walk = (foldersLast: boolean) =>
+      walkTree(`${pinned}/.`, { onProblem: () => undefined, foldersLast })
+    for (const entry of walk(false)) {
+      if (inodes.has(entry.found.ino)) copies.noteName(entry)
+      progress.sendIfDue()
+    }
+    for (const entry of walk(true)) {
+      const { below, found } = entry
+      progress.sendIfDue()
+      // The number of a deleted file may have passed to a private one.
+      if (!inodes.has(found.ino) || ['private', 'system'].includes(this.#stepOf(entry))) continue
+      if (succeeds(() => copies.replace(entry))) this.#stuck.delete(below)
+      else this.#stuck.set(below, { ino: found.ino, reason: 'not-copied' })
     }
   }
 
-  /** Returns false if the entry keeps other permissions. */
-  #shareOne(entry: Open, device: number, names: readonly string[]): boolean {
-    const { keeper } = this.#parts
-    const { pinned, found } = entry
-    if (!found.isFile() && !found.isDirectory()) return true
-    if (found.dev !== device || names.length > DEEPEST) return false
-    const step = this.#stepOf(entry)
-    if (step === 'leave') return false
-    if (step === 'replace') return this.#replaceFile(entry)
-    if (step !== 'keep') keeper.as(found.uid, () => writeAttributes(pinned, this.#aclOf(found)))
-    const isTaken = (step === 'take' || step === 'seize') && keeper.take(pinned)
-    const needsCopy = step === 'seize' && !isTaken
-    if (found.isFile()) return !needsCopy || this.#replaceFile(entry)
-    this.#shareInside(pinned, device, names)
-    // A server may have died while it replaced this folder.
-    if (needsCopy || exists(entry.draft)) this.#replaceFolder(entry)
-    return true
-  }
-
-  #stepOf({ pinned, found }: Open): EntryStep {
-    const { kind, keeper, asker } = this.#parts
-    return entryStep({
-      isFolder: found.isDirectory(),
-      mode: found.mode,
-      links: found.nlink,
-      owner: this.#standingOf(found.uid),
-      isAskers: found.uid === asker,
-      isBornInTeam: namesUser(kind, readAttribute(pinned, ACL_NAMES[kind]), keeper.uid),
-      isCurrent: this.#aclOf(found).every(([name, acl]) => acl.equals(readAttribute(pinned, name))),
+  #setAcl(pinned: string, found: fs.Stats): void {
+    this.#parts.keeper.as(found.uid, () => {
+      if (found.isFile() && found.mode & SET_IDS) fs.chmodSync(pinned, found.mode & 0o777)
+      attributes.write(pinned, this.#aclOf(found))
     })
   }
 
-  /** Returns false if a program has written to the file meanwhile. The original then stays. */
-  #replaceFile({ path, draft, pinned, found }: Open): boolean {
-    const { O_CREAT, O_EXCL, O_WRONLY } = fs.constants
-    // Only an open descriptor can carry the owner's permission to the keeper.
-    const source = this.#parts.keeper.as(found.uid, () => fs.openSync(pinned, 'r'))
-    fs.rmSync(draft, { force: true })
-    const copy = fs.openSync(draft, O_CREAT | O_EXCL | O_WRONLY, 0o600)
-    try {
-      const { status } = spawnSync('cat', { stdio: [source, copy, 'ignore'] })
-      writeAttributes(pinnedPath(copy), this.#aclOf(found))
-      fs.futimesSync(copy, found.atime, found.mtime)
-      fs.fsyncSync(copy)
-      const now = fs.lstatSync(path)
-      const isSame = (['ino', 'size', 'mtimeMs'] as const).every((key) => now[key] === found[key])
-      if (status === 0 && isSame) fs.renameSync(draft, path)
-      return status === 0 && isSame
-    } finally {
-      for (const descriptor of [source, copy]) fs.closeSync(descriptor)
-      fs.rmSync(draft, { force: true })
-    }
-  }
-
-  /** Moves the entries to a new folder, which then takes the name. After a failure, they move back. */
-  #replaceFolder({ path, draft, pinned }: Open): void {
-    if (!exists(draft)) fs.mkdirSync(draft)
-    const descriptor = fs.openSync(draft, PIN | fs.constants.O_DIRECTORY)
-    try {
-      moveEntries(pinned, pinnedPath(descriptor))
-      fs.renameSync(draft, path)
-    } catch (error) {
-      moveEntries(pinnedPath(descriptor), pinned)
-      fs.rmdirSync(draft)
-      throw error
-    } finally {
-      fs.closeSync(descriptor)
-    }
+  #stepOf({ pinned, found }: TreeEntry, foldersGid?: number): EntryStep {
+    const { kind, keeper, asker, isAdopting } = this.#parts
+    const grants = grantsIn(kind, attributes.read(pinned, ACL_NAMES[kind]))
+    const owner =
+      this.#standings.get(found.uid) ??
+      standingOf(found.uid, { ...this.#parts, grants: this.#grants })
+    this.#standings.set(found.uid, owner)
+    return entryStep({
+      isFolder: found.isDirectory(),
+      mode: found.mode,
+      owner,
+      isAskers: found.uid === asker,
+      isBornInTeam: grants.some(({ isGroup, id }) => !isGroup && id === keeper.uid),
+      isCurrent: this.#aclOf(found).every(([name, acl]) =>
+        acl.equals(attributes.read(pinned, name)),
+      ),
+      adoption: isAdopting ? { hasFoldersGroup: found.gid === foldersGid } : undefined,
+    })
   }
 
   #aclOf(found: fs.Stats) {
@@ -133,45 +128,5 @@ export class SharedTree {
       mode: found.mode,
       isFolder: found.isDirectory(),
     })
-  }
-
-  #standingOf(uid: number): Standing {
-    const standing = this.#standings.get(uid) ?? this.#lookUp(uid)
-    this.#standings.set(uid, standing)
-    return standing
-  }
-
-  /** As in the kernel, a user's own entry wins over those of groups. */
-  #lookUp(uid: number): Standing {
-    let grants = this.#grants.filter(({ isGroup, id }) => !isGroup && id === uid)
-    if (grants.length === 0) {
-      if (uid === 0 || uid < this.#parts.minimumUid) return 'system'
-      const { status, stdout } = spawnSync('id', ['-G', String(uid)], { encoding: 'utf8' })
-      if (status !== 0) return 'unknown'
-      const groups = stdout.split(' ').map(Number)
-      grants = this.#grants.filter(({ isGroup, id }) => isGroup && groups.includes(id))
-    }
-    if (grants.length === 0) return 'stranger'
-    return grants.some(({ canWrite }) => canWrite) ? 'editor' : 'reader'
-  }
-}
-
-const pathIn = (folder: string, name: string) => Buffer.from(`${folder}/${name}`, 'latin1')
-
-function withOpen<T>(folder: string, name: string, use: (entry: Open) => T): T {
-  const path = pathIn(folder, name)
-  const descriptor = fs.openSync(path, PIN)
-  try {
-    const found = fs.fstatSync(descriptor)
-    const draft = pathIn(folder, `.atelier-new-${found.ino}`)
-    return use({ path, draft, pinned: pinnedPath(descriptor), found })
-  } finally {
-    fs.closeSync(descriptor)
-  }
-}
-
-function moveEntries(from: string, to: string): void {
-  for (const name of fs.readdirSync(from, 'latin1')) {
-    fs.renameSync(pathIn(from, name), pathIn(to, name))
   }
 }

@@ -1,127 +1,166 @@
+import { createHash } from 'node:crypto'
 import * as fs from 'node:fs'
 import { join } from 'node:path'
-import { pid, umask } from 'node:process'
 import { errorMessage, systemCode } from '../../errors.ts'
-import type { TeamReport, TeamWork } from '../../launcher/service/team-folders.ts'
+import { TEAM_NAME, type TeamReport, type TeamWork } from '../../launcher/service/team-folders.ts'
+import { tryOr } from '../../system/fallbacks.ts'
 import { PIN, pinnedPath } from '../../system/pinned.ts'
-import { TEAM_BIN, TEAMS_MARKER } from '../team.ts'
-import { ACL_NAMES, type AclKind, aclOf } from './acl.ts'
-import { exists, Keeper, lockByte, readAttribute, writeAttributes } from './keeper.ts'
+import { TEAM_BIN } from '../team.ts'
+import { ACL_NAMES, DEFAULT_ACL } from './acl.ts'
+import { recordDeletion, requireUnreserved } from './deleted-teams.ts'
+import { attributes, exists, Keeper, lockByte } from './keeper.ts'
+import { Progress } from './progress.ts'
 import { SharedTree } from './share-tree.ts'
-
-const REPORT_MS = 1000
-const EXAMPLES = 5
+import { openDirectory, prepareDirectory, tryAcls } from './teams-directory.ts'
 
 /**
  * Does one order for a team's folder, in a process of root that does nothing else. It ends early if `send` throws.
  * Problems are part of the last report.
  */
 export function workOnTeamFolder(work: TeamWork, send: (report: TeamReport) => void): void {
-  const report: TeamReport = { isDone: false, checked: 0, left: 0, examples: [], problem: null }
-  let sentAt = performance.now()
-  const onEntry = (left: string | undefined): void => {
-    report.checked += 1
-    if (left !== undefined && (report.left += 1) <= EXAMPLES) report.examples.push(left)
-    if (performance.now() - sentAt < REPORT_MS) return
-    sentAt = performance.now()
-    send(report)
-  }
+  const progress = new Progress(send)
   const folder = join(work.directory, work.name)
   try {
-    prepareDirectory(work)
-    const keeper = new Keeper(work.keeper)
-    const { kind, marker } = openDirectory(work)
-    if (work.operation === 'apply') {
-      lockByte(marker, ownFolder(folder, keeper).ino % 2 ** 31)
-      // The node may have given up this order while it waited for the lock.
-      send(report)
-      new SharedTree({ ...work, keeper, kind, onEntry }).share(folder)
-    } else if (work.operation === 'remove') remove(folder)
-    else {
-      tryAcls(work.directory, kind, keeper)
-      if (work.operation !== 'try') create(folder, keeper, work.operation === 'adopt')
-    }
+    // An empty directory may be a mount point whose file system is away, so a regular check must not prepare it.
+    if (work.operation !== 'inspect') prepareDirectory(work)
+    OPERATIONS[work.operation](work, folder, progress)
   } catch (error) {
     const code = systemCode(error)
-    report.problem =
+    progress.report.problem =
       code === undefined ? errorMessage(error) : `The file system reports ${code} for ${folder}.`
   }
-  send({ ...report, isDone: true })
+  send({ ...progress.report, isDone: true })
 }
 
-/** Gives the keeper a directory that is missing, or empty and root's. Where that fails, `openDirectory` has the advice. */
-function prepareDirectory({ directory, keeper }: TeamWork): void {
-  try {
-    umask(0o022)
-    if (!exists(directory)) fs.mkdirSync(directory)
-    const { uid, mode } = fs.statSync(directory)
-    const isUnused = uid === 0 && (mode & 0o022) === 0 && fs.readdirSync(directory).length === 0
-    if (isUnused) fs.chownSync(directory, keeper.uid, keeper.gid)
-  } catch {
-    // NFS refuses root.
-  }
-}
+type Operation = (work: TeamWork, folder: string, progress: Progress) => void
 
-function openDirectory({ directory, keeper }: TeamWork): { kind: AclKind; marker: number } {
-  const found = fs.statSync(directory, { throwIfNoEntry: false })
-  if (found?.uid !== keeper.uid || (found.mode & 0o027) !== 0o005) {
-    throw new Error(
-      `${directory} must belong to ${keeper.name} and have the mode 755. An administrator runs, on the file server if there is one: install -d -m 755 -o ${keeper.uid} ${directory}`,
-    )
-  }
-  if (fs.readFileSync('/proc/sys/fs/protected_hardlinks', 'utf8').trim() !== '1') {
-    throw new Error(
-      "Users could link other users' files into a team folder. An administrator sets fs.protected_hardlinks = 1 with sysctl.",
-    )
-  }
-  const kind = readAttribute(directory, ACL_NAMES.nfs4).length > 0 ? 'nfs4' : 'posix'
-  return { kind, marker: fs.openSync(join(directory, TEAMS_MARKER), 'a', 0o600) }
-}
+const OPERATIONS: Readonly<Record<TeamWork['operation'], Operation>> = {
+  try: (work) => void becomeKeeper(work, { triesAcls: true }),
 
-/** Throws unless a new file gets the ACL of its folder, also with the strictest umask. */
-function tryAcls(directory: string, kind: AclKind, keeper: Keeper): void {
-  const folder = fs.mkdtempSync(join(directory, `.try-${pid}-`))
-  let finding = 'the umask overrides them, as on NFS before 4.2'
-  try {
-    const grants = [{ isGroup: false, id: keeper.uid, canWrite: true }]
-    writeAttributes(folder, aclOf(kind, grants, { mode: 0, isFolder: true }))
-    umask(0o077)
-    fs.writeFileSync(join(folder, 'file'), '')
-    if ((fs.statSync(join(folder, 'file')).mode & 0o060) === 0o060) return
-  } catch (error) {
-    finding = systemCode(error) ?? String(error)
-  } finally {
-    fs.rmSync(folder, { recursive: true })
-  }
-  throw new Error(`ACLs do not work on the file system of ${directory} (${finding}).`)
-}
+  create(work, folder) {
+    becomeKeeper(work, { triesAcls: true })
+    requireUnreserved(work)
+    if (!exists(folder)) fs.mkdirSync(folder, 0o700)
+    const found = fs.lstatSync(folder)
+    if (found.isDirectory() && found.uid === work.keeper.uid && isEmpty(folder)) return
+    throw new Error(`${folder} exists and has files. Choose another name.`)
+  },
 
-/** The files of an existing folder may be those of a team that the database has lost. */
-function create(folder: string, keeper: Keeper, mayHaveFiles: boolean): void {
-  if (!exists(folder)) fs.mkdirSync(folder, 0o700)
-  ownFolder(folder, keeper)
-  if (mayHaveFiles || fs.readdirSync(folder).length === 0) return
-  throw new Error(`${folder} exists and has files. Choose another name.`)
-}
-
-function ownFolder(folder: string, keeper: Keeper): fs.Stats {
-  const found = fs.lstatSync(folder, { throwIfNoEntry: false })
-  if (found?.isDirectory() === true && found.uid === keeper.uid) return found
-  throw new Error(`${folder} is missing, or does not belong to the uid ${keeper.uid}.`)
-}
-
-/** Removes a folder that has at most an empty bin. */
-function remove(folder: string): void {
-  const bin = join(folder, TEAM_BIN)
-  try {
-    if (exists(bin)) {
-      const pinned = pinnedPath(fs.openSync(bin, PIN | fs.constants.O_DIRECTORY))
-      for (const name of fs.readdirSync(pinned).toSorted()) fs.rmdirSync(join(pinned, name))
-      fs.rmdirSync(bin)
+  // An existing folder is that of a group, or of a team that the database has lost.
+  adopt(work, folder) {
+    const { keeper } = becomeKeeper(work, { triesAcls: true })
+    if (!exists(folder)) {
+      requireUnreserved(work)
+      fs.mkdirSync(folder, 0o700)
     }
+    withFolder(folder, (pinned) => {
+      const isKeepers = fs.statSync(pinned).uid === keeper.uid
+      if (!isKeepers && !(work.isAdopting && keeper.take(pinned))) throw notKeepers(work, folder)
+    })
+  },
+
+  preview(work, folder, progress) {
+    const { gid, mode } = fs.lstatSync(requireFolder(folder))
+    const isOfGroup = gid !== 0 && (mode & 0o2050) === 0o2050
+    if (!isOfGroup) throw new Error(`${folder} must belong to a group, with a mode such as 2770.`)
+    const group = { isGroup: true, id: gid, canWrite: (mode & 0o020) !== 0 }
+    progress.report.group = group
+    // With this group, the keeper sees what its members see.
+    const opened = becomeKeeper({ ...work, keeper: { ...work.keeper, gid } }, { triesAcls: true })
+    const grants = [...work.grants, group]
+    const tree = new SharedTree({ ...work, ...opened, grants, mayCopy: false, progress })
+    progress.send()
+    withFolder(folder, (pinned) => tree.shareContents(pinned))
+  },
+
+  apply(work, folder, progress) {
+    const { keeper, kind, marker } = becomeKeeper(work)
+    withFolder(folder, (pinned) => {
+      lockByte(marker, fs.statSync(pinned).ino % 2 ** 31)
+      // The node may have given up this order while it waited for the lock.
+      progress.send()
+      const tree = new SharedTree({ ...work, keeper, kind, progress })
+      // Root's `rsync -a` gives the folder the owner of its source.
+      const isKeepers = fs.statSync(pinned).uid === keeper.uid || keeper.take(pinned)
+      if (!isKeepers) {
+        tryOr(() => tree.shareTop(pinned), undefined)
+        throw notKeepers(work, folder)
+      }
+      tree.shareTop(pinned)
+      progress.report.fingerprints = { [work.name]: fingerprintOf(pinned) }
+      tree.shareContents(pinned)
+    })
+  },
+
+  inspect(work, _folder, { report }) {
+    becomeKeeper(work)
+    for (const name of fs.readdirSync(work.directory).filter((each) => TEAM_NAME.test(each))) {
+      const folder = join(work.directory, name)
+      report.fingerprints[name] = tryOr(() => withFolder(folder, fingerprintOf), '')
+    }
+  },
+
+  remove(work, folder) {
+    becomeKeeper(work)
+    if (exists(folder) && !(removeEmptyBin(join(folder, TEAM_BIN)) && isEmpty(folder))) {
+      throw new Error(
+        `${folder} is not empty. Remove its files, also the hidden ones, and empty its bin.`,
+      )
+    }
+    recordDeletion(work)
     if (exists(folder)) fs.rmdirSync(folder)
+  },
+}
+
+function becomeKeeper(work: TeamWork, { triesAcls = false } = {}) {
+  const keeper = new Keeper(work.keeper)
+  const { kind, marker } = openDirectory(work)
+  if (triesAcls) tryAcls(work.directory, kind, keeper)
+  return { keeper, kind, marker }
+}
+
+/** Returns a text that changes with the access to a folder. NFS servers rewrite ACLs, so it covers what they return. */
+function fingerprintOf(pinned: string): string {
+  const { uid, mode } = fs.statSync(pinned)
+  const hash = createHash('sha256').update(`${uid} ${mode}`)
+  for (const name of [...Object.values(ACL_NAMES), DEFAULT_ACL])
+    hash.update(attributes.read(pinned, name))
+  return hash.digest('base64url')
+}
+
+function notKeepers({ keeper }: TeamWork, folder: string): Error {
+  return new Error(
+    `${folder} must belong to ${keeper.name}. An administrator runs, on the file server if there is one: chown ${keeper.uid} ${folder}`,
+  )
+}
+
+/** Returns false if the bin has entries. */
+function removeEmptyBin(bin: string): boolean {
+  if (!exists(bin)) return true
+  try {
+    withFolder(bin, (pinned) => {
+      for (const name of fs.readdirSync(pinned).toSorted()) fs.rmdirSync(join(pinned, name))
+    })
+    fs.rmdirSync(bin)
+    return true
   } catch (error) {
-    const message = `${folder} is not empty. Remove its files, also the hidden ones, and empty its bin.`
-    throw systemCode(error) === 'ENOTEMPTY' ? new Error(message) : error
+    if (systemCode(error) === 'ENOTEMPTY') return false
+    throw error
+  }
+}
+
+const isEmpty = (folder: string) => fs.readdirSync(folder).length === 0
+
+function requireFolder(path: string): string {
+  if (fs.lstatSync(path, { throwIfNoEntry: false })?.isDirectory() === true) return path
+  throw new Error(`${path} is missing, or is not a folder.`)
+}
+
+function withFolder<T>(path: string, use: (pinned: string) => T): T {
+  const descriptor = fs.openSync(requireFolder(path), PIN | fs.constants.O_DIRECTORY)
+  try {
+    return use(pinnedPath(descriptor))
+  } finally {
+    fs.closeSync(descriptor)
   }
 }

@@ -10,9 +10,10 @@ import {
 } from '@mantine/core'
 import type { UseMutationResult } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
-import type { TeamJson } from '../../api/teams/teams.ts'
+import type { TeamJson } from '../../api/teams/team-json.ts'
 import { TEAM_ROLES } from '../../teams/team.ts'
 import { SmallButton } from '../shell/buttons.tsx'
+import { UnchangedEntries } from './unchanged-entries.tsx'
 
 /** A request below /teams. */
 export interface TeamChange {
@@ -38,6 +39,7 @@ export function TeamMembers(props: {
   const action = (label: string, request: TeamChange) => (
     <SmallButton onClick={() => change.mutate(request)}>{label}</SmallButton>
   )
+  const copy = () => change.mutate({ method: 'POST', path: `${path}/repair`, body: { copy: true } })
   return (
     <Paper component="section" aria-label={team.name} withBorder p="sm">
       <Stack gap="xs" style={{ overflowWrap: 'anywhere' }}>
@@ -89,6 +91,7 @@ export function TeamMembers(props: {
         <Text size="sm" role="status" c={team.state === 'failed' ? 'var(--atelier-bad)' : 'dimmed'}>
           {isBusy ? 'Updating the permissions…' : (team.note ?? 'The permissions are applied.')}
         </Text>
+        <UnchangedEntries unchanged={team.unchanged} onCopy={mayManage ? copy : undefined} />
         <Group gap="xs">
           {(mayManage || team.role === 'editor') &&
             action('Repair permissions', { method: 'POST', path: `${path}/repair` })}

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import {
   chownSync,
   chmodSync,
@@ -120,7 +121,7 @@ export async function startScene(t: Test) {
     ...apps.values,
     ...(await fileValues(owner)),
     ...(await workValues(folder, owner, admin)),
-    ...(await teamValues(owner, locked)),
+    ...(await teamValues(folder, owner, locked)),
     secret: SECRET,
     failedSession,
     owner: owner.account.name,
@@ -296,7 +297,11 @@ async function fileValues(owner: Person): Promise<Values> {
 }
 
 /** Creates the owner's team, to which `member` can be added. */
-async function teamValues(owner: Person, { account: { name: member } }: Person): Promise<Values> {
+async function teamValues(
+  folder: string,
+  owner: Person,
+  { account: { name: member } }: Person,
+): Promise<Values> {
   let count = 0
   const create = async (name: string) =>
     (await call<{ name: string }>(owner, 'POST', '/teams', { name })).name
@@ -306,6 +311,11 @@ async function teamValues(owner: Person, { account: { name: member } }: Person):
     member,
     ownTeamName: () => `team-${++count}`,
     newTeam: () => create(`team-${++count}`),
+    newGroupFolder() {
+      const name = `team-${++count}`
+      execFileSync('install', ['-d', '-m', '2770', '-g', member, join(folder, 'teams', name)])
+      return name
+    },
     async newMember() {
       await call(owner, 'PUT', `/teams/${team}/members/${member}`, { role: 'reader' })
       return member

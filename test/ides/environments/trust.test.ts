@@ -63,6 +63,30 @@ t.test('the environment of a folder that others can change needs trust', async (
   trust('')
 })
 
+t.test('the trust in a deleted team does not pass to the next one with its name', async (t) => {
+  const command = programText(
+    new URL('../../../src/ides/environments/trust-command.sh', import.meta.url),
+  )
+  put(`${outside}/teams/.atelier-teams`)
+  const project = makeProject(`${outside}/teams/again/study`)
+  const env = {
+    ...process.env,
+    HOME: home,
+    ATELIER_DIRECTORY: dirname(put(`${outside}/session/untrusted`, project)),
+  }
+  trust(`${outside}/teams/again\n${project}\n`)
+  for (const time of ['2030-01-01', '2030-01-02']) {
+    put(`${outside}/teams/.deleted-again`, `${time}\nann:1\n`)
+    t.notOk(await usesOwn(project))
+    execFileSync('sh', ['-c', command, 'sh', 'add', project], { ...asUser, env })
+    t.ok(await usesOwn(project))
+  }
+  for (const name of ['.atelier-teams', '.deleted-study']) put(`${outside}/teams/again/${name}`)
+  trust(`${outside}/teams/again\n`)
+  t.notOk(await usesOwn(project), 'whatever the new members plant')
+  trust('')
+})
+
 t.test("a colleague's environment is used with trust only", needs('accounts'), async (t) => {
   const folder = makeProject(`${outside}/foreign`)
   chownSync(`${folder}/.venv`, 1, 1)

@@ -2,14 +2,14 @@ import { chmodSync, existsSync, readFileSync, statSync, writeFileSync } from 'no
 import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
-import type { TeamJson } from '../../../src/api/teams/teams.ts'
+import type { TeamJson } from '../../../src/api/teams/team-json.ts'
 import { SignInLinks } from '../../../src/database/stores/sign-in-links.ts'
 import { checkPage } from '../../browser/scene-check.ts'
 import { type ApiUser, signIn } from '../../fixtures/api.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { auditEntries } from '../../fixtures/audit.ts'
 import { openBrowser } from '../../fixtures/browser.ts'
-import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
+import { BUILT_PROGRAM, startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { makeAccount, runAs, type TestAccount } from '../../fixtures/identity/accounts.ts'
 import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { placePlainIde, runInSession } from '../../fixtures/sessions/plain-ide.ts'
@@ -42,11 +42,19 @@ t.test('users share team folders on two nodes', async (t) => {
   const admin = await signInAs(stranger)
   const folder = join(directory, 'survey')
   const members = '/api/v1/teams/survey/members'
-  const settled = () =>
+  const settled = (team = 'survey') =>
     until(async () => {
       const { body } = await admin.ask<{ items: TeamJson[] }>('GET', '/api/v1/teams?all=true')
-      return body.items.find(({ name, state }) => name === 'survey' && state === 'ready')
+      return body.items.find(({ name, state }) => name === team && state === 'ready')
     })
+  const scopes = ['read', 'files', 'admin']
+  const created = await admin.ask<{ token: string }>('POST', '/api/v1/tokens', {
+    name: 'a',
+    scopes,
+  })
+  const env = { ATELIER_ADDRESS: first.address, ATELIER_TOKEN: created.body.token }
+  const teamCommand = (...words: string[]) =>
+    execa(process.execPath, [BUILT_PROGRAM, 'team', ...words], { env, reject: false })
   const TRY = `cat ${folder}/data >/dev/null 2>&1 && echo reads; { true >>${folder}/data; } 2>/dev/null && echo writes`
   const inShell = async (account: TestAccount) => (await runAs(account, ['sh', '-c', TRY])).output
 
@@ -96,6 +104,8 @@ t.test('users share team folders on two nodes', async (t) => {
     t.equal(await statusOf(bob, 'PUT', `${members}/${editor.name}`, { role: 'owner' }), 403)
     t.equal(await statusOf(cat, 'POST', '/api/v1/teams/survey/repair'), 403)
     t.equal(await statusOf(ann, 'DELETE', `${members}/${owner.name}`), 403)
+    t.equal(await statusOf(admin, 'DELETE', `${members}/${owner.name}`), 403)
+    t.equal(await statusOf(bob, 'POST', '/api/v1/teams/survey/repair', { copy: true }), 403)
     t.equal(await statusOf(ann, 'PUT', `${members}/root`, { role: 'reader' }), 400)
     t.equal(await statusOf(bob, 'POST', '/api/v1/teams', { name: 'survey' }), 409)
     t.equal(await statusOf(bob, 'POST', '/api/v1/teams', { name: '../x' }), 400)
@@ -128,13 +138,88 @@ t.test('users share team folders on two nodes', async (t) => {
       t.notOk(await writes())
       await team.getByRole('button', { name: 'Repair permissions' }).click()
       await until(writes)
-      await checkPage(t, { screenshot, page, name: 'team-folders', complete })
+      await runAs(owner, ['sh', '-c', `cd ${owner.home}; : >linked; ln linked ${directory}/paper`])
+      await team.getByRole('button', { name: 'Repair permissions' }).click()
+      await team.getByText('These have hard links outside').click()
+      await team.getByRole('button', { name: 'Replace with copies…' }).click()
+      const listed = () => team.getByText('linked', { exact: true }).waitFor()
+      await checkPage(t, { screenshot, page, name: 'team-folders', complete: listed })
+      await team.getByRole('button', { name: 'Replace', exact: true }).click()
+      await complete()
+      t.equal(statSync(join(directory, 'paper/linked')).nlink, 1)
       await page.keyboard.press('Escape')
       await page.getByRole('link', { name: 'paper', exact: true }).click()
       await page.getByRole('link', { name: 'moved', exact: true }).waitFor()
       await screenshot(page, 'team-folder')
     },
   )
+
+  await t.test('a removal succeeds while the folder is still busy', async (t) => {
+    await ann.ask('PUT', `${members}/${stranger.name}`, { role: 'editor' })
+    await settled()
+    await execa('tar', ['--acls', '-C', directory, '-cf', join(base, 'backup.tar'), 'survey'])
+    const hold = (time: string) =>
+      cluster.db.query(`update atelier.teams set held_until = ${time} where name = 'survey'`)
+    await hold(`'infinity'`)
+    const removed = await teamCommand('remove', 'survey', stranger.name)
+    await hold('null')
+    t.match(removed, { exitCode: 0, stdout: /Updating the permissions/ })
+    await settled()
+  })
+
+  await t.test('a restore of old ACLs brings no removed member back', async (t) => {
+    await execa('tar', ['--acls', '-C', directory, '-xpf', join(base, 'backup.tar')])
+    await until(async () => (await inShell(stranger)) === '')
+    await settled()
+    t.notMatch((await execa('getfacl', ['-Rp', folder])).stdout, stranger.name)
+  })
+
+  await t.test("an administrator adopts a group's folder after a preview", async (t) => {
+    const lab = join(directory, 'lab')
+    await execa('install', ['-d', '-m', '2770', '-g', group, lab, `${lab}/data`])
+    await runAs(reader, ['sh', '-c', `cd ${lab}; umask 007; : >data/a; umask 077; : >diary`])
+    const writes = async (account: TestAccount) =>
+      (await runAs(account, ['test', '-w', `${lab}/data/a`])).exitCode === 0
+    const { stdout } = await teamCommand('adopt', 'lab', '--owner', editor.name)
+    for (const text of [`@${group} (editor)`, 'Files and folders: 3', `${lab}/diary`])
+      t.match(stdout, text)
+    t.notOk(await writes(editor))
+    t.match(await teamCommand('adopt', 'lab', '--owner', editor.name, '--apply'), { exitCode: 0 })
+    await settled('lab')
+    t.strictSame(await Promise.all([editor, reader, stranger].map(writes)), [true, true, false])
+  })
+
+  await t.test("a deleted team's name is not free for other users", async (t) => {
+    const create = async (user: ApiUser) =>
+      (await user.ask('POST', '/api/v1/teams', { name: 'old' })).status
+    await create(ann)
+    await ann.ask('DELETE', '/api/v1/teams/old')
+    t.strictSame([await create(bob), await create(admin), await create(ann)], [409, 409, 201])
+    await ann.ask('DELETE', '/api/v1/teams/old')
+    await execa('install', [
+      '-d',
+      '-m',
+      '700',
+      '-o',
+      String(statSync(folder).uid),
+      `${directory}/old`,
+    ])
+    t.strictSame([await create(bob), await create(admin)], [409, 201])
+  })
+
+  await t.test('a renamed account keeps its files', async (t) => {
+    const account = await makeAccount(t)
+    await ann.ask('PUT', `${members}/${account.name}`, { role: 'editor' })
+    await settled()
+    await runAs(account, ['touch', `${folder}/thesis`])
+    await execa('usermod', ['--login', `${account.name}-new`, account.name])
+    await until(async () => (await settled()).members.some(({ isAbsent }) => isAbsent))
+    await execa('usermod', ['--login', account.name, `${account.name}-new`])
+    await until(async () => (await inShell(account)) === 'reads\nwrites')
+    t.equal(statSync(`${folder}/thesis`).uid, account.uid)
+    await ann.ask('DELETE', `${members}/${account.name}`)
+    await settled()
+  })
 
   await t.test('another node finishes a change whose node was killed', async (t) => {
     const many = `mkdir ${folder}/many; cd ${folder}/many; seq 20000 | xargs touch`
@@ -158,6 +243,8 @@ t.test('users share team folders on two nodes', async (t) => {
     await execa('userdel', ['--remove', withUid.name])
     const released = await admin.ask('POST', `/api/v1/users/${editor.name}/release`, {})
     t.equal(released.status, 200)
+    t.match(JSON.stringify(released.body), 'The team lab has lost its last owner.')
+    t.match((await settled('lab')).note, 'This team has no owner.')
     t.notOk((await settled()).members.some(({ name }) => name === editor.name))
   })
 

@@ -1,10 +1,16 @@
 """Makes Jupyter's file operations fit folders in which several accounts work."""
 
+import errno
+import json
 import os
 import shutil
 import stat
+import subprocess
 from contextlib import suppress
 from pathlib import Path
+from types import SimpleNamespace
+
+from . import problems
 
 HOME = Path.home().resolve()
 
@@ -33,13 +39,35 @@ def open_to_group(path):
             os.chmod(path, mode | stat.S_IWGRP)
 
 
-def enters_shared_folder(source, target):
-    if os.path.islink(source) or not is_shared(target):
-        return False
-    if team_of(target):
-        return team_of(source) != team_of(target)
-    folder = os.stat(os.path.dirname(target))
-    return folder.st_mode & stat.S_ISGID and folder.st_gid != os.stat(os.path.dirname(source)).st_gid
+def keeps_access(source: str, target: str) -> bool:
+    """Returns whether a move certainly needs no change of permissions."""
+    if team_of(source) or team_of(target):
+        return team_of(source) == team_of(target)
+    return os.path.dirname(source) == os.path.dirname(target) or not (is_shared(source) or is_shared(target))
+
+
+def move(source: str, target: str) -> None:
+    """Renames, or else runs the code of the page Files. shutil.move would delete what programs write while it copies."""
+    from tornado.web import HTTPError
+
+    if keeps_access(source, target):
+        try:
+            return os.rename(source, target)
+        except OSError as error:
+            if error.errno != errno.EXDEV:
+                raise
+    command = [os.environ["ATELIER_DIRECTORY"] + "/bin/atelier", "team", "move", "--json", "--", source, target]
+    done = subprocess.run(command, capture_output=True, encoding="utf-8", errors="replace", check=False)
+    try:
+        answer = json.loads(done.stdout or done.stderr)
+    except ValueError:
+        raise HTTPError(500, f"Cannot move {source}: {problems.sentence(done.stderr)}") from None
+    if done.returncode != 0:
+        # Not 409, for which JupyterLab offers to delete the target.
+        raise HTTPError(400, answer["error"]["message"])
+    if answer["note"]:
+        problems.log(answer["note"])
+    return None
 
 
 def share_files(change, _server):
@@ -59,22 +87,19 @@ def share_files(change, _server):
 
     def copy_rights(proceed, source, target, **_options):
         """Leaves a copy the rights of its new folder. Only the backup during a save needs those of its source."""
+        if team_of(source) and not is_shared(target) and not os.path.islink(target):
+            # copystat would also copy the team's ACL.
+            found = os.stat(source)
+            with suppress(OSError):
+                os.chmod(target, found.st_mode & 0o700)
+                os.utime(target, ns=(found.st_atime_ns, found.st_mtime_ns))
+            return None
         if not is_shared(target) or os.path.basename(target).startswith(".~"):
             return proceed()
         with suppress(OSError):
             if not os.path.islink(target) and os.stat(source).st_mode & ~os.stat(target).st_mode & stat.S_IXUSR:
                 os.chmod(target, os.stat(target).st_mode | 0o110)
         return open_to_group(target)
-
-    def move(source, target, *more, **options):
-        """Copies what enters a shared folder, because a renamed file would keep its group and ACL."""
-        if not enters_shared_folder(source, target):
-            return plain_move(source, target, *more, **options)
-        if os.path.isdir(source):
-            shutil.copytree(source, target, symlinks=True)
-            return shutil.rmtree(source)
-        shutil.copy2(source, target)
-        return os.unlink(source)
 
     def delete(path):
         """Uses the team's bin, where colleagues find the file again."""
@@ -92,7 +117,7 @@ def share_files(change, _server):
     # The copy of a folder must be open before its files arrive.
     change.replace(os, "makedirs", lambda proceed, name, *_more, **_options: proceed() or open_to_group(name))
     # Without `replace`, which would answer a full disk by leaving the change out.
-    plain_move, shutil.move = shutil.move, move
+    filemanager.shutil = SimpleNamespace(**{**vars(filemanager.shutil), "move": move})
     plain_delete, filemanager.send2trash = filemanager.send2trash, delete
     # Extensions that load later, such as jupytext, replace the manager of contents.
     change.after_start(lambda server: server.contents_manager.register_post_save_hook(lambda os_path, **_: open_to_group(os_path)))

@@ -1,7 +1,8 @@
 import { Button, Group, Loader, Modal, Stack, Text } from '@mantine/core'
+import { notifications } from '@mantine/notifications'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState, type ReactNode } from 'react'
-import type { Place, Relocation } from '../../../files/protocol.ts'
+import type { Moved, Place, Relocation } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
 import { Problem } from '../../shell/load-problem.tsx'
 import { Hint } from '../../shell/texts.ts'
@@ -63,6 +64,7 @@ export function RelocateDialog({
       setArrived(all)
       if (all.length > 0) onProgress(`${done} ${counted(all)} to ${folder}.`)
       report(`Not everything could be ${done.toLowerCase()}`, failed)
+      showNotes(items)
       if (existing.length === 0) onClose()
       else setConflict({ entries: existing, folder })
     },
@@ -149,6 +151,15 @@ function Conflict({
       </Group>
     </>
   )
+}
+
+function showNotes(items: readonly Moved[]): void {
+  const notes = items.flatMap(({ note }) => note ?? [])
+  if (notes.length === 0) return
+  const more =
+    notes.length > NAMES_MOST ? ` There are ${notes.length - NAMES_MOST} more notes.` : ''
+  const message = notes.slice(0, NAMES_MOST).join(' ') + more
+  notifications.show({ title: 'About this move', message, autoClose: false })
 }
 
 function counted(entries: readonly Place[]): string {
