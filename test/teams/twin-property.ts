@@ -8,7 +8,7 @@ import { fc, runs } from '../fixtures/properties.ts'
 import { as, filesOf, grant, type TeamDisk } from './team-disk.ts'
 import { whileWriting } from './writer.ts'
 
-/** More than the disks have, so a copy that fills the holes fails. */
+/** Larger than the disks, so a copy that fills the holes fails. */
 const SPARSE_BYTES = 5 * 1024 * 1024
 
 const files = fc.array(

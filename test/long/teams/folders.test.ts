@@ -50,6 +50,7 @@ t.test('users share team folders on two nodes', async (t) => {
   const scopes = ['read', 'files', 'admin']
   const created = await admin.ask<{ token: string }>('POST', '/api/v1/tokens', {
     name: 'a',
+    expiresInDays: 1,
     scopes,
   })
   const env = { ATELIER_ADDRESS: first.address, ATELIER_TOKEN: created.body.token }

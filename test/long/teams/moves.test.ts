@@ -97,6 +97,6 @@ t.test('JupyterLab and the page Files move alike', async (t) => {
     for (const from of ['lab/draft', 'lab/single'])
       t.equal((await user.ask('POST', `${contents}/copies`, { copy_from: from })).status, 201)
     t.notOk(await hasAcls('copies'))
-    t.notOk(await sh(bob, 'cat copies/single'))
+    t.notOk(await sh(bob, 'test -w copies/single || cat copies/draft*/inner/file'))
   })
 })
