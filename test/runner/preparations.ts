@@ -47,6 +47,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^notebooks\//, 'test/long/notebooks/download-wheels.js'],
   [/^notebooks\/server-extensions\./, 'test/long/notebooks/install-extensions.js'],
   [/^notebooks\/(kernels|which-python)\./, 'test/long/notebooks/install-conda.sh'],
+  [/^notebooks\/oldest-python\./, 'test/long/notebooks/install-oldest-python.sh'],
   [/^notebooks\/pixi\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'pixi'), 'pixi=0.69'],
   [/^notebooks\/project-tools\./, 'test/long/notebooks/install-project-tools.sh'],
   [/^rstudio\/everyday\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'r-4.4'), 'r-base=4.4'],
@@ -58,6 +59,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^systems\//, 'test/long/systems/install.sh'],
   [/^systems\/rpm\./, 'test/long/systems/build-rpms.sh'],
   [/^systems\/rpm\./, 'test/fixtures/hosts/debian-root.sh', TEST_CACHE, RPM_HOST.join(' ')],
+  [/^teams\/rstudio\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'renv'), 'r-base=4.4', 'r-renv'],
 ]
 
 /** Returns the commands that must run before these long tests. Each is a script with its arguments. */

@@ -1,13 +1,15 @@
-import { Button, Text, Title } from '@mantine/core'
+import { Button, Modal, Text, Title } from '@mantine/core'
 import { IconFileAlert } from '@tabler/icons-react'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
-import type { ReactNode } from 'react'
+import { type ReactNode, useState } from 'react'
 import { Link } from 'wouter'
 import type { UnsavedNotebookJson } from '../../api/files/project-json.ts'
 import { useCreateSession } from '../api/actions.ts'
+import { ApiError } from '../api/api.ts'
 import { useIdes, useLimits, useSessions } from '../api/queries.ts'
 import { useServices } from '../api/services.tsx'
 import { KEYS } from '../api/session-cache.ts'
+import { FileBrowser } from '../files/file-browser.tsx'
 import { shortPath } from '../files/home-paths.ts'
 import { viewAddress } from '../files/page/addresses.ts'
 import { moveFiles, report } from '../files/page/use-file-changes.ts'
@@ -22,6 +24,10 @@ import styles from './projects.module.css'
 import { useProjects } from './use-projects.ts'
 
 const SMALL = { size: 'compact-md', fz: 'sm', variant: 'default' } as const
+
+const FOLDER_IS_GONE = ['FILE_NOT_FOUND', 'FOLDER_NOT_FOUND']
+
+type Target = 'bin' | { readonly folder: string }
 
 interface RowProps {
   readonly notebook: UnsavedNotebookJson
@@ -60,21 +66,23 @@ function Row({ notebook, shown }: RowProps): ReactNode {
   const queries = useQueryClient()
   const { path, versionPath, keptAt, missing } = notebook
   const failure = `The unsaved version of ${shown} could not be moved`
+  const [isChoosing, setChoosing] = useState(false)
   const move = useMutation({
-    mutationFn: (to: 'bin' | 'folder') =>
+    mutationFn: (to: Target) =>
       to === 'bin'
         ? moveFiles(api, 'remove', [versionPath])
-        : moveFiles(api, 'move', [versionPath], {
-            folder: folderOf(notebook),
-            ifExists: 'keepBoth',
-          }),
+        : moveFiles(api, 'move', [versionPath], { ...to, ifExists: 'keepBoth' }),
     onSuccess: async (items) => {
       report(failure, items)
       await queries.invalidateQueries({ queryKey: KEYS.projects })
     },
-    onError: (error) => showProblem(failure, error),
+    onError: (error) => {
+      const isGone = error instanceof ApiError && FOLDER_IS_GONE.includes(error.code)
+      if (isGone && !isChoosing) setChoosing(true)
+      else showProblem(failure, error)
+    },
   })
-  const action = (label: string, to: 'bin' | 'folder') => (
+  const action = (label: string, to: Target) => (
     <Button
       {...SMALL}
       aria-label={`${label}: ${shown}`}
@@ -97,7 +105,7 @@ function Row({ notebook, shown }: RowProps): ReactNode {
       </div>
       <div className={styles['open']}>
         {!missing && <OpenButton notebook={notebook} shown={shown} />}
-        {missing && path.endsWith('.ipynb') && action('Restore', 'folder')}
+        {missing && path.endsWith('.ipynb') && action('Restore', { folder: folderOf(notebook) })}
         <Button
           {...SMALL}
           component={Link}
@@ -108,6 +116,23 @@ function Row({ notebook, shown }: RowProps): ReactNode {
         </Button>
         {action('Move to bin', 'bin')}
       </div>
+      <Modal
+        opened={isChoosing}
+        onClose={() => setChoosing(false)}
+        title="Restore into another folder"
+        size="lg"
+        centered
+      >
+        <Text mb="sm" style={{ overflowWrap: 'anywhere' }}>
+          The folder of {shown} was moved or deleted.
+        </Text>
+        <FileBrowser
+          wanted="folder"
+          start={null}
+          pickLabel="Restore here"
+          onPick={(folder) => move.isPending || move.mutate({ folder })}
+        />
+      </Modal>
     </li>
   )
 }

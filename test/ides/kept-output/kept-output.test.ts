@@ -1,27 +1,14 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { runInNewContext } from 'node:vm'
 import { execa } from 'execa'
 import t from 'tap'
 import { KEPT_OUTPUT_ENVIRONMENT } from '../../../src/ides/jupyter/kept-output/kept-output.ts'
 import { TEST_CACHE } from '../../fixtures/cache.ts'
+import { passesPythonTests } from './python-tests.ts'
 
 const PYTHON = join(TEST_CACHE, 'ides/jupyter/venv/bin/python3')
 
-t.test('the extension of the server passes its unit tests', async (t) => {
-  const home = mkdtempSync(join(tmpdir(), 'kept-output-'))
-  t.teardown(() => rmSync(home, { recursive: true }))
-  const { exitCode, stderr } = await execa(PYTHON, ['-B', '-m', 'unittest'], {
-    cwd: fileURLToPath(new URL('.', import.meta.url)),
-    env: { HOME: home },
-    extendEnv: false,
-    reject: false,
-  })
-  t.equal(exitCode, 0, 'all tests pass', { diagnostic: exitCode !== 0, stderr })
-  t.match(stderr, /^Ran [1-9]\d+ tests/m)
-})
+t.test('the extension of the server passes its unit tests', (t) => passesPythonTests(t, PYTHON))
 
 t.test("the extensions leave room below Linux's limit of 128 KiB for a variable", async (t) => {
   const size = Buffer.byteLength(KEPT_OUTPUT_ENVIRONMENT.ATELIER_OUTPUT_FILES)

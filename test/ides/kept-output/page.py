@@ -22,7 +22,7 @@ def notebook_of(sources, texts=None):
 
 
 def text_of(outputs):
-    return "".join(each.get("text") or each["data"]["text/plain"] for each in outputs)
+    return "".join(each.get("text") or each.get("ename") or each["data"]["text/plain"] for each in outputs)
 
 
 def signed(kind, content, request):
@@ -232,7 +232,7 @@ class Page:
         return answer
 
     def reload(self):
-        self.tell("discard")
+        self.tell("reload")
         self._load()
         return self.ask("return")
 

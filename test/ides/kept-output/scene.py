@@ -48,6 +48,11 @@ class Server:
         self.publish(request, "status", execution_state="idle")
         self.results[request] = text
 
+    def fail(self, request: str, name: str = "NameError") -> None:
+        self.publish(request, "error", ename=name, evalue="", traceback=[])
+        self.publish(request, "status", execution_state="idle")
+        self.results[request] = name
+
     def skip(self, request):
         self.publish(request, "status", execution_state="idle")
         self.results[request] = None

@@ -231,6 +231,28 @@ class SavedResults(Scene):
         self.page.close()
         self.assertEqual(self.shown(), list(self.SAVED))
 
+    def test_a_failed_run_goes_into_the_unsaved_version(self) -> None:
+        self.server.fail(self.page.run("b"))
+        self.page.close()
+        self.assertEqual((self.shown(), self.versions()), (list(self.SAVED), [[self.SAVED[0], ("second()", "NameError")]]))
+
+    def test_the_next_page_does_not_save_a_failed_run_unasked(self) -> None:
+        request = self.page.run("b")
+        self.page.close()
+        self.server.fail(request)
+        self.wait()
+        later = Page(self.server)
+        later.save()
+        self.assertEqual((self.shown(), len(later.offers())), (list(self.SAVED), 1))
+
+    def test_a_run_has_failed_if_only_its_reply_says_so(self) -> None:
+        for cell, status in [("a", "ok"), ("b", "error")]:
+            request = self.page.run(cell)
+            self.page.receive(request, "execute_reply", status=status)
+            self.finish(request, status)
+        self.page.close()
+        self.assertEqual(self.shown(), [("first()", "ok"), self.SAVED[1]])
+
     def test_a_running_cell_replaces_the_result_at_its_end_and_needs_no_decision(self):
         request = self.page.run("b")
         self.page.close()
@@ -238,6 +260,54 @@ class SavedResults(Scene):
         self.finish(request, "new")
         self.wait()
         self.assertEqual((self.shown()[1], self.versions()), (("second()", "new"), []))
+
+
+class FailedRuns(Scene):
+    def fail_without_a_tab(self, text: str, error: str) -> str:
+        """Returns the output that the file has afterwards."""
+        page = Page(self.server)
+        request = page.run("a")
+        if text:
+            self.print(request, text)
+        page.close()
+        self.server.fail(request, error)
+        self.wait()
+        return self.shown()[0][1]
+
+    def test_an_error_replaces_a_bare_error(self) -> None:
+        self.assertEqual([self.fail_without_a_tab("", name) for name in ("NameError", "KeyError")], ["NameError", "KeyError"])
+
+    def test_the_output_of_an_interrupted_night_is_a_result(self) -> None:
+        self.fail_without_a_tab("epoch 90 ", "KeyboardInterrupt")
+        self.assertEqual(self.fail_without_a_tab("", "NameError"), "epoch 90 KeyboardInterrupt")
+
+
+class ReloadFromDisk(Scene):
+    def reload_and_finish(self, request: str) -> dict:
+        news = self.page.reload()
+        self.finish(request, "result")
+        self.wait()
+        self.page.ask()
+        return news
+
+    def test_a_running_cell_ends_in_the_file_and_in_the_page_and_other_work_is_dropped(self) -> None:
+        self.finish(self.page.run("a"), "dropped")
+        request = self.page.run("b")
+        self.page.edit("a", "dropped()")
+        self.assertIsNone(self.reload_and_finish(request)["notice"])
+        self.assertEqual((self.shown(), self.versions()), ([UNCHANGED[0], ("second()", "result")], []))
+        self.assertEqual(self.page.cell("b").text, "result")
+
+    def test_the_result_goes_into_a_version_if_git_has_changed_the_file(self) -> None:
+        request = self.page.run("b")
+        self.replace(a="from_git()")
+        self.assertIn("unsaved version", self.reload_and_finish(request)["notice"])
+        self.assertEqual((self.shown(), self.versions()), ([("from_git()", "")], [[UNCHANGED[0], ("second()", "result")]]))
+
+    def test_a_result_stays_with_the_edits_that_it_came_from(self) -> None:
+        self.page.edit("a", "edited()")
+        self.reload_and_finish(self.page.run("b"))
+        self.assertEqual((self.shown(), self.versions()), (UNCHANGED, [[("edited()", ""), ("second()", "result")]]))
 
 
 class Prompts(Scene):

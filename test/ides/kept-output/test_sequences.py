@@ -3,6 +3,7 @@ at the end that every result is in a file or in an unsaved version."""
 import json
 import os
 import random
+from copy import copy
 from dataclasses import dataclass, replace
 from unittest import mock
 
@@ -28,6 +29,7 @@ class Ran:
     # The page had no unsaved change at the start, or the user has saved the run since.
     may_be_in_file: bool
     is_running: bool = True
+    has_failed: bool = False
     # The user has knowingly thrown the result away, or replaced it.
     may_vanish: bool = False
 
@@ -80,7 +82,7 @@ class Model:
         for old, new in [pair for path in before for pair in zip(before[path], self.files[path]) if pair[0].text != pair[1].text]:
             [run] = [run for run in self.runs if new.text.startswith(run.result[:-1] + ":")]
             self.scene.assertEqual((run.code, run.may_be_in_file), (new.source, True), "output is below the saved code that ran")
-            self.scene.assertTrue(not run.is_running or not old.text.endswith(">"), "a part does not replace a result")
+            self.scene.assertTrue(not (run.is_running or run.has_failed) or not old.text.endswith(">"), "only a success replaces a result")
 
     def give_up(self, texts):
         for run in self.runs:
@@ -179,8 +181,8 @@ class Model:
 
     def finish(self, _tab=None, skips=False):
         for run in [run for run in self.runs if run.is_running][:1]:
-            run.is_running = False
-            run.server.finish(run.request, run.result)
+            run.is_running, run.has_failed = False, skips
+            (run.server.fail if skips else run.server.finish)(run.request, run.result)
             run.server.results[run.request] = f"{run.result[:-1]}:{run.result}"
             for skipped in self.queue(run.server) if skips else []:
                 skipped.is_running, skipped.may_vanish = False, True
@@ -225,7 +227,12 @@ class Model:
         self.leave(tab, "discard")
 
     def reload(self, tab):
-        self.reject(tab)
+        for run in self.runs:
+            run.may_vanish |= run.tab is tab and not run.is_running
+        # The page gets a new name, and its running cells stay with the old one.
+        former = copy(tab)
+        for run in [run for run in self.runs if run.tab is tab]:
+            run.tab = former
         tab.reload()
 
     def leave(self, tab, reason="leave"):

@@ -233,6 +233,16 @@ class WhileEditedCodeRuns(UnsavedScene):
         self.page.save()
         self.assertEqual((self.shown(), self.versions()), (RESULT, []))
 
+    def test_a_recovered_version_is_on_the_disk_until_it_is_saved(self) -> None:
+        self.end()
+        self.leave().choose("unsaved")
+        # The page stays awake, so the server writes nothing more. A killed session would leave just this.
+        for reason in ("routine", "routine", "save"):
+            self.assert_untouched(RESULT)
+            self.page.ask(reason)
+            self.wait(5)
+        self.assert_untouched(RESULT)
+
     def test_choosing_both_lets_the_cell_end_in_a_second_notebook(self):
         (self.folder / "a-unsaved.ipynb").write_text("taken")
         self.assertEqual(self.leave().choose("both"), {"path": "a-unsaved2.ipynb"})
@@ -247,6 +257,47 @@ class WhileEditedCodeRuns(UnsavedScene):
             self.assertRaises(OSError, page.choose, "both")
         self.assert_untouched(RESULT)
         self.assertEqual(self.files(), [NOTEBOOK])
+
+
+class NewerFiles(Scene):
+    def setUp(self) -> None:
+        super().setUp()
+        self.request = self.page.run("a")
+        self.page.edit("b", "edited()")
+        self.page.close()
+
+    def is_file_newer(self) -> bool:
+        self.restart()
+        [version] = Page(self.server).offers()
+        return version["isFileNewer"]
+
+    def test_kept_output_does_not_make_the_file_newer(self) -> None:
+        self.finish(self.request, "result")
+        self.assertFalse(self.is_file_newer())
+
+    def test_a_pull_does_although_the_version_is_written_later(self) -> None:
+        self.replace(a="from_git()")
+        self.finish(self.request, "result")
+        self.assertTrue(self.is_file_newer())
+
+    def test_the_file_stays_newer_than_an_opened_version_until_that_is_saved(self) -> None:
+        self.replace(a="from_git()")
+        for saves in (False, True):
+            page = Page(self.server)
+            self.assertEqual(page.choose("unsaved")["notebook"]["metadata"], {})
+            if saves:
+                page.save()
+            page.edit("b", f"edited({saves})")
+            page.close()
+            self.assertEqual(self.is_file_newer(), not saves)
+
+    def test_times_decide_for_a_version_of_release_0_3(self) -> None:
+        self.restart()
+        store, place = self.keeper.files.unsaved, str(self.folder / NOTEBOOK)
+        store.write(place, self.page.id, {**store.read(place, self.page.id), "metadata": {}})
+        self.assertFalse(self.is_file_newer())
+        os.utime(store.find(place)[self.page.id], (1, 1))
+        self.assertTrue(self.is_file_newer())
 
 
 class Differences(Scene):

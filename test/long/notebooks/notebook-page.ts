@@ -67,7 +67,24 @@ export class NotebookPage {
   async run(at: number): Promise<string> {
     await this.start(at)
     await this.#prompt(at).getByText(/\d/).waitFor()
-    return this.output(at).innerText()
+    return this.#paintedText(this.output(at))
+  }
+
+  /** JupyterLab paints text in later frames than the cell's number, and only while it is in view. */
+  async #paintedText(output: Locator): Promise<string> {
+    const blank = output.locator('.jp-RenderedText').filter({ hasNotText: /[^]/ })
+    const { text } = await until(async () => {
+      if ((await blank.count()) > 0) {
+        await blank.evaluateAll((all) => all[0]?.scrollIntoView({ block: 'nearest' }))
+        return undefined
+      }
+      const before = await output.innerText()
+      await this.page.evaluate(
+        'new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))',
+      )
+      return before === (await output.innerText()) && { text: before }
+    })
+    return text
   }
 
   #prompt(at: number): Locator {

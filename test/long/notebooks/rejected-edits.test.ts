@@ -84,11 +84,26 @@ t.test('a user edits a cell, runs all cells, and then', async (t) => {
     t.ok(isUntouched())
   })
 
-  await t.test('reloads it from disk', async (t) => {
+  await t.test('reloads it from disk while a cell runs', async (t) => {
     const isUntouched = await editAndRun('reload')
     await reload()
-    t.ok(await leavesNothing('reload'))
+    await page.getByText('Its output goes into an unsaved version').first().waitFor()
+    await write('reload/go', '')
+    t.strictSame(await untilUnsaved(home, 'reload/reload.ipynb', 'result'), RESULT)
     t.ok(isUntouched())
+    t.equal(await dialogAtSave(notebook), undefined)
+    await choose('File', 'Close Tab')
+  })
+
+  await t.test('saves it, and reloads it while a cell runs', async (t) => {
+    await editAndRun('saved')
+    await dialogAtSave(notebook)
+    await page.keyboard.insertText(' # rejected')
+    await choose('File', 'Reload Notebook from Disk')
+    await answer('Reload')
+    await notebook.cell(0).getByText('rejected').waitFor({ state: 'detached' })
+    t.strictSame(await resultIn('saved', 'saved'), RESULT)
+    await notebook.output(1).getByText('result').waitFor()
     t.equal(await dialogAtSave(notebook), undefined)
     await choose('File', 'Close Tab')
   })

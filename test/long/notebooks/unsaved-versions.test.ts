@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import t from 'tap'
@@ -71,6 +71,22 @@ await t.test(
   },
 )
 
+await t.test('a saved cell that fails in a new kernel keeps its result', async (t) => {
+  const saved = await writeWithResult('slip.ipynb', ['print(score)'])
+  const notebook = await open(classic, 'slip.ipynb')
+  t.match(await notebook.run(0), 'NameError')
+  await leave(notebook.page)
+  await untilUnsaved(home, 'slip.ipynb', 'NameError')
+  t.equal(bytesOf('slip.ipynb'), saved)
+  const later = await open(classic, 'slip.ipynb')
+  t.notMatch(await recoveryDialog(later.page).innerText(), 'The file is newer')
+  await recoveryDialog(later.page).getByText('Discard unsaved version').click()
+  await until(() => unsavedVersions(home, 'slip.ipynb').length === 0)
+  t.equal(await dialogAtSave(later), undefined)
+  t.equal(storedCells(home, 'slip.ipynb')[0]?.text, TRAINING)
+  await later.page.close()
+})
+
 await t.test('a password that was typed, run and undone is in no file', async (t) => {
   const saved = await writeWithResult('secret.ipynb', ['print(6 * 7)', 'train()'])
   const notebook = await open(classic, 'secret.ipynb')
@@ -85,6 +101,35 @@ await t.test('a password that was typed, run and undone is in no file', async (t
   t.equal(bytesOf('secret.ipynb'), saved)
   t.equal(await shell('grep -rl s3cret *.ipynb .ipynb_checkpoints .local/share/atelier || :'), '')
 })
+
+await t.test(
+  'the dialog says that git has changed the file, and "Restore" asks for a renamed folder',
+  async (t) => {
+    await writeNotebook('before/pull.ipynb', ['rate = 1'])
+    const notebook = await open(classic, 'before/pull.ipynb')
+    await notebook.cell(0).locator('.cm-content').fill('rate = 2')
+    await leave(notebook.page)
+    await until(() => unsavedVersions(home, 'before/pull.ipynb').length > 0)
+    await writeNotebook('before/pull.ipynb', ['rate = 1', 'newer_work()'])
+    const { page } = await open(classic, 'before/pull.ipynb')
+    t.match(await recoveryDialog(page).innerText(), /The file is newer.*- newer_work/s)
+    await screenshot(page, 'notebook-recovery-newer')
+    await leave(page)
+
+    await shell('mv before after')
+    await browser.page.goto(user.address)
+    await browser.page.getByRole('button', { name: 'Restore: ~/before/pull.ipynb' }).click()
+    const dialog = browser.page.getByRole('dialog', { name: 'Restore into another folder' })
+    await dialog.getByRole('option', { name: 'after' }).click()
+    await dialog.getByRole('option', { name: 'after' }).waitFor({ state: 'detached' })
+    await screenshot(browser.page, 'notebook-restore-folder')
+    await dialog.getByRole('button', { name: 'Restore here' }).click()
+    await dialog.waitFor({ state: 'detached' })
+    const sources = readdirSync(join(home, 'after')).flatMap((name) => sourcesOf(`after/${name}`))
+    t.strictSame(sources.toSorted(), ['newer_work()', 'rate = 1', 'rate = 2'])
+    await browser.page.goto('about:blank')
+  },
+)
 
 await t.test(
   'two merged cells that ran leave the file as it is, and the user keeps both',

@@ -82,11 +82,14 @@ class Keeper:
     def answer(self, path: str, page: str, file_hash: str, since: int, reason: str) -> dict:
         notebook = self.notebook(path)
         tab = notebook.tab(page, since)
-        if reason not in ("discard", "leave"):
+        if reason not in ("discard", "reload", "leave"):
             return notebook.news(tab, file_hash, since, reason)
-        if reason == "discard":
-            self._discarded.add(page)
+        if reason == "reload":
+            notebook.before_reload(tab)
+        elif reason == "discard":
             tab.keep_only([run for run in tab.runs if run.is_in_file])
+        if reason != "leave":
+            self._discarded.add(page)
             self.files.unsaved.remove(notebook.place, page)
         tab.leave()
         # The page may load the file next.

@@ -106,9 +106,12 @@ class KernelWatch:
                 self._prompts.add(header["msg_id"])
                 run.prompt = {"header": header, "content": json.loads(text)}
                 run.change()
-        # Other runs end with their status, which follows their output. R sends no status for cells after an error.
-        elif run and json.loads(text).get("status") in ("abort", "aborted"):
-            run.end()
+        elif run:
+            status = json.loads(text).get("status")
+            run.has_error_reply = status != "ok"
+            # Other runs end with their status, which follows their output. R sends no status for cells after an error.
+            if status in ("abort", "aborted"):
+                run.end()
 
     def on_input(self, value: str) -> None:
         for run in self._runs.values():

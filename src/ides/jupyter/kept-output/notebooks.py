@@ -6,7 +6,7 @@ from contextlib import suppress
 from .files import Files
 from .outputs import stamp
 from .runs import Run, place_runs
-from .tabs import SECOND, Tab
+from .tabs import ORIGIN, SECOND, Tab
 from .unsaved import differences
 
 # The pause between writes while cells run, and after a write has failed.
@@ -69,6 +69,12 @@ class Notebook:
                     each.is_for_file, each.settled, other.changed = False, 0, stamp()
         tab.start(run)
 
+    # A page loads the file again. That stops no cell, so the results of running cells need a place.
+    def before_reload(self, tab: Tab) -> None:
+        tab.keep_running()
+        if any(run.is_running for run in tab.runs) and not self.will_take_all(tab):
+            self._notice = "A cell is still running. Its output goes into an unsaved version, which you get when you open the notebook again."
+
     def before_save(self) -> None:
         self._blocked_until = stamp() + SAVING
 
@@ -76,6 +82,7 @@ class Notebook:
     def after_save(self, tab: Tab, mark: dict) -> None:
         shown, runs = mark["shown"], self.runs()
         tab.base, tab.hash = self._files.read(self.path)
+        tab.origin = None
         tab.saved_over = {mark.get("hash"): tab.hash}
         self._start_from(tab.hash, tab.runs)
         self._blocked_until = 0
@@ -130,7 +137,8 @@ class Notebook:
         runs = []
         for owner in self.tabs.values():
             for run in {run.cell: run for run in owner.runs if run.is_running or run.has_begun or owner is tab}.values():
-                is_coming = run.is_away and run.is_for_file and (run.is_running or run.version > run.settled)
+                # A page that showed a failed run instead of the saved result would save it.
+                is_coming = run.is_away and run.is_for_file and (run.is_running or (run.version > run.settled and run.has_succeeded))
                 is_missed = has is not None and (is_coming or run.written > has)
                 if not run.is_withdrawn and (is_missed or run.noted > since):
                     runs.append({**describe(run), "page": owner.page, "isMissed": is_missed})
@@ -216,6 +224,8 @@ class Notebook:
     def write_version(self, tab: Tab) -> None:
         version = tab.has_unsaved() and tab.version(self._files.parse_or_empty(self.path, tab.base))
         if version and differences(self.saved_cells(), version["cells"]):
+            origin = tab.origin or tab.hash
+            version["metadata"][ORIGIN] = self._head if origin in self._versions else origin
             self._files.unsaved.write(self.place, tab.page, version)
         else:
             self._files.unsaved.remove(self.place, tab.page)

@@ -38,7 +38,7 @@ class NotebookRuns {
     const createSaveOptions = context._createSaveOptions.bind(context)
     context._createSaveOptions = () => ({ ...createSaveOptions(), atelier: this.#markSave() })
     context.revert = async () => {
-      await Promise.race([this.#leave('discard'), pause(TIMEOUT_MS.runs)])
+      await Promise.race([this.#leave('reload'), pause(TIMEOUT_MS.runs)])
       await revert()
       this.#onLoad()
     }

@@ -1,5 +1,7 @@
 /** The server takes a page for gone after 10 s of silence. */
 const SILENCE_MS = 12_000
+const NEWER_FILE =
+  'The file is newer: it has changed since this version was begun. If you open the unsaved version, the next save or autosave removes those changes. "Keep both" loses nothing.'
 const DIALOG_STYLE = `
   .atelier-recovery .jp-Dialog-content { width: min(46rem, 96vw); max-width: 96vw; max-height: 90vh }
   .atelier-recovery .jp-Dialog-footerButtons { display: flex; flex-wrap: wrap; justify-content: flex-end; gap: 8px }
@@ -40,7 +42,7 @@ async function offerVersions(parts, tab, mayWait = true) {
  * Shows how an unsaved version differs from its file. Returns "saved", "unsaved" or "both", or undefined if the user
  * decides later. Without `mayReplace`, the page has work of its own, and cannot show the version instead.
  */
-async function askAboutVersion(modules, path, { time, changes }, mayReplace) {
+async function askAboutVersion(modules, path, { time, changes, isFileNewer }, mayReplace) {
   const [{ Dialog }, { Widget }] = await Promise.all(
     ['@jupyterlab/apputils', '@lumino/widgets'].map(async (name) => {
       const versions = Object.values(modules[name])
@@ -53,6 +55,7 @@ async function askAboutVersion(modules, path, { time, changes }, mayReplace) {
   const when = new Date(time).toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' })
   add(body.node, 'style', DIALOG_STYLE)
   add(body.node, 'p', `Atelier has kept a version of ${path} from ${when} that was not saved.`)
+  if (isFileNewer) add(add(body.node, 'p'), 'strong', NEWER_FILE)
   add(
     body.node,
     'p',
@@ -68,11 +71,12 @@ async function askAboutVersion(modules, path, { time, changes }, mayReplace) {
       add(list, 'pre', text.trim()).dataset.sign = '-+'[at]
     }
   }
+  const openButton = isFileNewer ? Dialog.warnButton : Dialog.okButton
   const choices = new Map([
     [Dialog.cancelButton({ label: 'Decide later' }), undefined],
     [Dialog.warnButton({ label: 'Discard unsaved version' }), 'saved'],
     [Dialog.okButton({ label: 'Keep both', caption: 'Saves it as a second notebook' }), 'both'],
-    ...(mayReplace ? [[Dialog.okButton({ label: 'Open unsaved version' }), 'unsaved']] : []),
+    ...(mayReplace ? [[openButton({ label: 'Open unsaved version' }), 'unsaved']] : []),
   ])
   const buttons = [...choices.keys()]
   // A user who is typing must not decide by accident.

@@ -1,11 +1,13 @@
 # Offers the unsaved versions of a notebook to a page that has opened it, and does what the user chooses.
 from __future__ import annotations
 
+import os
+
 from .files import Files
 from .notebooks import Notebook
 from .outputs import stamp
 from .runs import Run, find_cell
-from .tabs import RUNS, Tab
+from .tabs import ORIGIN, RUNS, Tab
 from .unsaved import described, differences
 
 
@@ -18,11 +20,22 @@ def offers(notebook: Notebook, files: Files, page: str) -> dict:
             continue
         if version := files.unsaved.read(notebook.place, other):
             if changes := [described(**each) for each in differences(notebook.saved_cells(), version["cells"])]:
-                versions.append({"id": other, "time": file.stat().st_mtime * 1000, "changes": changes})
+                kept_at = file.stat().st_mtime
+                is_newer = is_file_newer(files, notebook.path, version, kept_at)
+                versions.append({"id": other, "time": kept_at * 1000, "changes": changes, "isFileNewer": is_newer})
             else:
                 files.unsaved.remove(notebook.place, other)
     others = [tab for tab in notebook.tabs.values() if tab.page != page and tab.has_unsaved()]
     return {"versions": versions, "isPending": any(not tab.is_unattended() or tab.is_due(False) for tab in others)}
+
+
+# Whether the file has changed since the version was made from it. A version is often written after that change, so times
+# count only without a comparable hash: versions of release 0.3.0 (d754dba8) have none, and jupytext joins two.
+def is_file_newer(files: Files, path: str, version: dict, kept_at: float) -> bool:
+    origin, current = version["metadata"].get(ORIGIN) or "", files.read(path)[1]
+    if current is None:
+        return False
+    return origin != current if len(origin) == len(current) else os.path.getmtime(files.os_path(path)) > kept_at
 
 
 # Applies the choice "saved", "unsaved" or "both" to the version of the page `other`. Cells that still run follow their
@@ -45,6 +58,7 @@ def choose(keeper, notebook: Notebook, tab: Tab, other: str, choice: str) -> dic
             run.is_orphan = True
         answer = {"notebook": version}
     elif choice == "both":
+        version["metadata"].pop(ORIGIN, None)
         path = files.write_beside(notebook.path, version)
         places = {**{run.id: find_cell(run, version["cells"], []) or 0 for run in running.values()}, **places}
         hand_over(notebook.release(running), keeper.notebook(path), {"shown": dict.fromkeys(running, False), "places": places, "since": 0})

@@ -29,6 +29,8 @@ class Run:
     outputs: Outputs = field(default_factory=Outputs)
     count: int | None = None
     is_running: bool = True
+    # The kernel has replied with an error. Packages such as rich show errors as ordinary output.
+    has_error_reply: bool = False
     # The input_request for which the kernel waits.
     prompt: dict | None = None
     # The WebSocket that started the run is gone, so its page may lack output.
@@ -84,6 +86,10 @@ class Run:
     def is_complete(self) -> bool:
         return not self.is_running and not is_cut_off([piece.output for piece in self.outputs.pieces[-1:]])
 
+    @property
+    def has_succeeded(self) -> bool:
+        return self.is_complete and not self.has_error_reply and not any(is_error(piece.output) for piece in self.outputs.pieces)
+
     # Whether the run has output that only the server has.
     @property
     def is_away(self) -> bool:
@@ -92,6 +98,10 @@ class Run:
     def put_into(self, cell: dict) -> None:
         outputs = self.outputs.joined() + ([stream("stderr", UNFINISHED)] if self.is_running else [])
         cell.update(outputs=outputs, execution_count=self.count, metadata={**cell["metadata"], "trusted": True})
+
+
+def is_error(output: dict) -> bool:
+    return output["output_type"] == "error"
 
 
 def is_cut_off(outputs: list[dict]) -> bool:
@@ -108,17 +118,21 @@ def find_cell(run: Run, cells: list[dict], taken) -> int | None:
     return min(fitting, key=lambda at: abs(at - run.index), default=None)
 
 
+# Only a run that has succeeded replaces a saved result. What a cell printed before it failed or was stopped is a result too.
+def may_replace(run: Run, cell: dict) -> bool:
+    saved = cell["outputs"]
+    is_unfinished = any(last.get("text", "").endswith(UNFINISHED) for last in saved[-1:])
+    # A page saves a running cell without its number.
+    is_own_part = run.is_in_file and (run.written > 0 or is_unfinished or cell.get("execution_count") is None)
+    return run.has_succeeded or is_own_part or all(map(is_error, saved))
+
+
 # Puts the output of runs into the cells of a file, and changes nothing else. Returns the runs that it took, by position.
 def place_runs(cells: list[dict], runs: list[Run]) -> dict[int, Run]:
     placed: dict[int, Run] = {}
     for run in runs:
         at = find_cell(run, cells, placed)
-        if at is None:
-            continue
-        saved = cells[at]["outputs"]
-        # A page saves a running cell without its number.
-        is_own_part = run.is_in_file and cells[at].get("execution_count") is None
-        if run.is_complete or is_own_part or not saved or is_cut_off(saved):
+        if at is not None and may_replace(run, cells[at]):
             run.put_into(cells[at])
             placed[at] = run
     return placed

@@ -9,6 +9,8 @@ SECOND = 1_000_000
 SILENCE = 10 * SECOND
 # The key in the metadata of an unsaved version under which it lists its runs.
 RUNS = "atelier_runs"
+# The key there for the hash of the file from which the version was made.
+ORIGIN = "atelier_origin"
 BULKY = ("outputs", "execution_count", "attachments")
 
 
@@ -22,6 +24,8 @@ class Tab:
         # The hash that the page's last save has replaced, with the new one. Runs that began during that save have the old one.
         self.saved_over: dict[str, str] = {}
         self.draft: dict | None = None
+        # The origin of the unsaved version with which the page continues, until it saves.
+        self.origin: str | None = None
         # Counts the drafts and saves of the page, whose requests can overtake each other.
         self.number = 0
         self.is_left = False
@@ -31,6 +35,7 @@ class Tab:
     # Continues with an unsaved version from the disk. The page already has the output up to `since`.
     def restore(self, version: dict, since: int) -> None:
         records = version["metadata"].pop(RUNS, [])
+        self.origin = version["metadata"].pop(ORIGIN, None)
         self.runs += [Run.restored(record, version["cells"]) for record in records if record["version"] > since]
         self.draft = {**version, "cells": [{"cell": cell} for cell in version["cells"]], "isEdited": True}
         self.kept = stamp()
@@ -92,6 +97,12 @@ class Tab:
     # Forgets the draft and all runs but these.
     def keep_only(self, runs: list[Run]) -> None:
         self.runs, self.draft, self.changed = runs, None, stamp()
+
+    # Forgets unsaved work, except for cells that still run. If these began with unsaved edits, their output needs the draft.
+    def keep_running(self) -> None:
+        needed = self.draft if any(run.is_running and not run.is_for_file for run in self.runs) else None
+        self.keep_only([run for run in self.runs if run.is_in_file or run.is_running])
+        self.draft = needed
 
     # Returns the notebook as the page last had it, with all output. `base` is the parsed `self.base`.
     def version(self, base: dict) -> dict:

@@ -49,7 +49,7 @@ class UnsavedVersions:
         if file := self.find(notebook).get(page):
             file.unlink(missing_ok=True)
             with suppress(OSError):
-                for folder in file.relative_to(self._folder).parents[:-1]:
+                for folder in list(file.relative_to(self._folder).parents)[:-1]:
                     (self._folder / folder).rmdir()
 
     # Follows a notebook or a folder to its new path.
