@@ -1,6 +1,6 @@
 // Runs in the pages of JupyterLab 4 and Jupyter Notebook 7 as a prebuilt extension. It leads back to Atelier, shows notices,
 // warns before the session is stopped, and starts an ended session again, so that the open page can save its changes.
-// It uses page-api.js, settings-check.js, user-extensions.js and shared-folders.js.
+// It uses page-api.js, settings-check.js, user-extensions.js, shared-folders.js and file-changed.js.
 
 /** The modules that JupyterLab shares with its extensions. */
 let shared = {}
@@ -20,6 +20,7 @@ window._JUPYTERLAB.atelier = {
       ].map(sharedModule),
     )
     checkSettingsFaster(settings.DefaultSchemaValidator?.prototype)
+    guardFileChanged(apputils)
     const plugins = [
       routePlugin,
       menuPlugin(mainmenu, widgets),

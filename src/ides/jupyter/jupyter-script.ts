@@ -22,6 +22,7 @@ const EXTENSION = [
   'settings-check.js',
   'user-extensions.js',
   'shared-folders.js',
+  'file-changed.js',
   'jupyter-extension.js',
 ]
   .map((name) => readFileSync(new URL(name, import.meta.url), 'utf8'))
