@@ -4,6 +4,7 @@ import { posix } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { AtelierError, systemCode } from '../errors.ts'
 import { nameFilter } from './name-filter.ts'
+import { otherDisk } from './other-disk.ts'
 import { type Bytes, onDisk, readPath, shownText, writePath } from './path-text.ts'
 import type { FileEntry, FolderPage, FolderQuery, Place } from './protocol.ts'
 
@@ -57,6 +58,7 @@ export class FolderListing {
       parent: folder === '/' ? null : writePath(posix.dirname(folder)),
       trail: trailOf(folder),
       writable: await canWrite(folder),
+      disk: await otherDisk(folder, this.#home),
       total: names.length,
       more: query.offset + query.limit < names.length,
       entries,

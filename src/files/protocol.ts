@@ -34,6 +34,8 @@ export interface FolderPage {
   readonly parent: string | null
   readonly trail: readonly Place[]
   readonly writable: boolean
+  /** In bytes, if the folder is on another disk than the home. */
+  readonly disk?: { readonly used: number; readonly free: number } | undefined
   readonly total: number
   readonly more: boolean
   readonly entries: readonly FileEntry[]

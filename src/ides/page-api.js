@@ -167,15 +167,20 @@ async function signInNotices() {
   return [...ending, warning('sign-in', accessEndsAt, text)]
 }
 
-/** Returns a notice if saving in the home directory may soon fail. A dismissed one returns on the next day. */
+/** Returns notices if saving in the home directory or a team folder may soon fail. A dismissed one returns on the next day. */
 async function diskNotices() {
   // Readings cost a job. VS Code's extension has no document.
   if (globalThis.document?.hidden) return []
-  const { warning } = await ask('GET', '/files/disk?background=true').catch(() => ({}))
-  if (!warning) return []
-  const text = `${warning.text} See "What takes the space" at ${location.origin}/files.`
-  const version = `${warning.step}.${new Date().toDateString()}`
-  return [{ id: 'disk', version, text, severity: 'warning', dismissible: true }]
+  const { warning, teamWarnings = [] } = await ask('GET', '/files/disk?background=true').catch(
+    () => ({}),
+  )
+  const notice = (id, { step, text }, advice = '') => {
+    const version = `${step}.${new Date().toDateString()}`
+    return { id, version, text: text + advice, severity: 'warning', dismissible: true }
+  }
+  const ofTeams = teamWarnings.map((each) => notice(`disk-${each.teams[0]}`, each))
+  const advice = ` See "What takes the space" at ${location.origin}/files.`
+  return warning ? [notice('disk', warning, advice), ...ofTeams] : ofTeams
 }
 
 /** Returns the notices of administrators, and those about the user's own account. */

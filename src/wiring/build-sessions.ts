@@ -143,6 +143,7 @@ export function buildSessions(
       store: diskStore(opened.database),
       runAs: runner({ name: 'disk-use', limit: DISK_MS, partial: true, need: 'glance' }),
       program: () => live.config.disks.quota_program,
+      teamsDirectory: config.teams.directory,
       helpers: homes.usesHelpers ? homes.fileServers : undefined,
       log,
     }),

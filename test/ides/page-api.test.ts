@@ -42,3 +42,8 @@ t.test('an IDE warns before the disk is full', async (t) => {
     /^You use 91 %\. .*\/files/,
   )
 })
+
+t.test('an IDE warns for a team folder although the home has room', async (t) => {
+  const disk = { warning: null, teamWarnings: [{ step: 1, text: 'Full.', teams: ['lab'] }] }
+  t.equal(await noticesWith({ '/files/disk?background=true': disk }), 'Full.')
+})

@@ -1,11 +1,11 @@
-import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { RunAs } from '../../ides/environments/versions.ts'
-import { FreeSpace } from '../../system/free-space.ts'
 import type { Api } from '../api.ts'
 import type { diskReadings } from './disk-readings.ts'
-import { type DiskUse, diskUse, diskWarning, fullest } from './disk-use.ts'
+import { type DiskUse, diskUse, fullest } from './disk-use.ts'
+import { diskWarning, teamWarnings } from './disk-warnings.ts'
 import { largestAnswer, largestScript, parseLargest } from './largest.ts'
+import { teamsDisk, teamsRow } from './teams-disk.ts'
 
 /** Dependencies of the routes about disk space. */
 export interface DiskParts {
@@ -14,10 +14,12 @@ export interface DiskParts {
 }
 
 const reading = diskUse.extend({ user: z.string(), readAt: z.iso.datetime() })
+const warning = z.object({ step: z.number(), text: z.string() })
 /** A user's disk use, with a warning if saving fails or may soon. */
 export const diskAnswer = z.object({
   use: reading.nullable().describe('Null until it could be read.'),
-  warning: z.object({ step: z.number(), text: z.string() }).nullable(),
+  warning: warning.nullable().describe('For the home directory.'),
+  teamWarnings: z.array(warning.extend({ teams: z.array(z.string()) })).optional(),
 })
 /** The last reading of each of the ten fullest file systems, and of the ten largest users. */
 export const disksAnswer = z.object({ fileSystems: z.array(reading), users: z.array(reading) })
@@ -26,7 +28,7 @@ const getDiskUse = {
   id: 'getDiskUse',
   method: 'get',
   path: '/files/disk',
-  summary: 'The quota and the free space of your home directory',
+  summary: 'The quota and the free space of your home directory and team folders',
   query: { background: z.literal('true').optional().describe('For polling: never waits.') },
   answers: { 200: { description: 'The last reading.', body: diskAnswer } },
 } as const
@@ -51,12 +53,16 @@ const listDisks = {
 
 /** Routes about disk space. `teams` is the directory of team folders. */
 export function diskRoutes(api: Api, { disks, measureAs }: DiskParts, teams?: string): void {
-  const space = new FreeSpace(teams === undefined ? {} : { [`${teams} (team folders)`]: teams })
+  const measureTeams = teams === undefined ? undefined : teamsDisk(teams)
   const searches = new Map<string, Promise<string>>()
   api.add('read', getDiskUse, async ({ user, query }) => {
     const last = await disks.of(user, query.background !== undefined)
     const use = last === undefined ? null : readingJson(last)
-    return { status: 200, body: { use, warning: use && diskWarning(use) } }
+    const warnings = {
+      warning: use && diskWarning(use),
+      teamWarnings: use ? teamWarnings(use) : [],
+    }
+    return { status: 200, body: { use, ...warnings } }
   })
   api.add('read', listLargest, async ({ user }) => {
     const begin = () => measureAs(user, largestScript()).finally(() => searches.delete(user))
@@ -65,14 +71,14 @@ export function diskRoutes(api: Api, { disks, measureAs }: DiskParts, teams?: st
     return { status: 200, body: parseLargest(await search) }
   })
   api.add('admin', listDisks, async () => {
-    // The first look starts a measurement, which may hang.
-    space.look()
-    const [homes] = await Promise.all([disks.all(), delay(200)])
-    const shared = [...space.look()].map(([name, { size, free }]) => {
-      const use = { fileSystem: { name, used: size - free, free }, bytes: null, files: null }
-      return { user: '', use, at: new Date() }
-    })
-    return { status: 200, body: fullest([...shared, ...homes].map(readingJson)) }
+    const [stored, measured] = await Promise.all([disks.all(), measureTeams?.()])
+    const homes = stored.map(readingJson)
+    if (teams === undefined || measured === undefined) return { status: 200, body: fullest(homes) }
+    const { fileSystem, replaces } = teamsRow(teams, measured)
+    const use = { fileSystem, bytes: null, files: null }
+    const others = homes.filter((each) => each.fileSystem.name !== replaces)
+    const { fileSystems } = fullest([readingJson({ user: '', use, at: new Date() }), ...others])
+    return { status: 200, body: { ...fullest(homes), fileSystems } }
   })
 }
 

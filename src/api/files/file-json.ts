@@ -26,6 +26,10 @@ export const folderAnswer = z
       .array(z.object({ name, path }))
       .describe('The folders from the top folder to this one.'),
     writable: z.boolean().describe('True if you can create files in the folder.'),
+    disk: z
+      .object({ used: size, free: size })
+      .optional()
+      .describe('Only if the folder is on another disk than your home directory.'),
     total: z.int().describe('The number of matching entries.'),
     more: z.boolean().describe('True if entries follow after this page.'),
     entries: z.array(

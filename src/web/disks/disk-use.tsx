@@ -9,16 +9,18 @@ import { UsageBar } from '../shell/usage-bar.tsx'
 import { Largest } from './largest.tsx'
 
 const TITLE = 'What takes the space'
+const WARNING = { mb: 'md', color: 'var(--atelier-warn)', role: 'status' } as const
 
-/** The use of the home directory against its quota or the free space. With `isAlert`, it shows only beside a warning. */
+/** The use of the home directory against its quota or the free space. With `isAlert`, it shows only warnings, also for teams. */
 export function DiskUse({ isAlert = false }: { isAlert?: boolean }): ReactNode {
   const [isOpen, setOpen] = useState(false)
   const { data } = useRead<z.output<typeof diskAnswer>>(['disk'], '/files/disk', {
     refetchOnWindowFocus: true,
     // Only during a warning, because regular requests keep a helper running.
-    refetchInterval: ({ state }) => (state.data?.warning ? 20_000 : false),
+    refetchInterval: ({ state }) =>
+      (state.data?.warning ?? state.data?.teamWarnings?.[0]) ? 20_000 : false,
   })
-  if (!data?.use || (isAlert && !data.warning)) return null
+  if (!data?.use) return null
   const { bytes, fileSystem } = data.use
   const used = bytes ? `${formatBytesOf(bytes.used, bytes.limit)} used` : ''
   const isFreeLess = !bytes?.limit || fileSystem.free < bytes.limit - bytes.used
@@ -36,8 +38,15 @@ export function DiskUse({ isAlert = false }: { isAlert?: boolean }): ReactNode {
   )
   if (!isAlert) return row
   return (
-    <Alert mb="md" color="var(--atelier-warn)" role="status" title={data.warning?.text}>
-      {row}
-    </Alert>
+    <>
+      {data.warning && (
+        <Alert {...WARNING} title={data.warning.text}>
+          {row}
+        </Alert>
+      )}
+      {data.teamWarnings?.map(({ text }) => (
+        <Alert {...WARNING} key={text} title={text} />
+      ))}
+    </>
   )
 }

@@ -5,10 +5,13 @@ import t from 'tap'
 import {
   diskScript,
   type DiskUse,
-  diskWarning,
   fullest,
+  isStuckInTeams,
   parseDiskUse,
 } from '../../../src/api/disks/disk-use.ts'
+import { diskWarning, teamWarnings } from '../../../src/api/disks/disk-warnings.ts'
+import { teamsDisk, teamsRow } from '../../../src/api/disks/teams-disk.ts'
+import { until } from '../../fixtures/until.ts'
 
 const GIB = 2 ** 30
 
@@ -68,4 +71,76 @@ t.test('the dashboard lists each file system once, and only users with a quota',
     fileSystems: [other, newest],
     users: [older, newest],
   })
+})
+
+/** Runs the script with programs and Perl modules of the home before those of the system. */
+function runScript(home: string, more: Record<string, string> = {}, teams = ''): string {
+  const env = { HOME: home, PATH: `${home}:/usr/bin:/bin`, PERL5LIB: home, ...more }
+  return execFileSync('sh', ['-c', diskScript('', teams)], { env, encoding: 'utf8', stdio: 'pipe' })
+}
+
+// test/long/disks/quotas.test.ts has real quotas.
+for (const source of ['the kernel', 'the command quota']) {
+  t.test(`${source} gives the soft limit, or else the hard one`, async (t) => {
+    const home = t.testdir({
+      'Kernel.pm': `*CORE::GLOBAL::syscall = sub { $_[4] = pack 'Q6', 100, $ENV{SOFT}, 95 * 1024, 200, $ENV{SOFT}, 7; 0 }; 1`,
+    })
+    const program = (name: string, line: string) =>
+      writeFileSync(join(home, name), `#!/bin/sh\n${line}\n`, { mode: 0o755 })
+    if (source === 'the command quota') {
+      program('perl', 'exit 1')
+      program('quota', 'echo title; echo head; echo "nfs:/home 95* $SOFT 100 0 7 $SOFT 200 0"')
+    }
+    const read = (soft: string) => {
+      const use = parseDiskUse(runScript(home, { PERL5OPT: '-MKernel', SOFT: soft }))
+      return [use?.bytes?.limit, use?.files?.limit, use && diskWarning(use)?.step]
+    }
+    t.strictSame(read('0'), [100 * 1024, 200, 90])
+    t.strictSame(read('50'), [50 * 1024, 50, 100])
+  })
+}
+
+t.test('the script reads each team folder, and the home counts if they hang', async (t) => {
+  const home = t.testdir({ teams: { lab: {}, survey: {}, file: '' } })
+  const printed = runScript(home, {}, join(home, 'teams'))
+  t.strictSame(
+    parseDiskUse(printed)?.teams?.map(({ name }) => name),
+    ['lab', 'survey'],
+  )
+  const stuck = printed.slice(0, printed.indexOf('ATELIER-TEAM lab'))
+  t.strictSame([printed, stuck].map(isStuckInTeams), [false, true])
+  t.ok(parseDiskUse(stuck))
+})
+
+t.test('each full disk or quota of teams has one warning', async (t) => {
+  const folder = (name: string, disk: string, free: number, bytes: DiskUse['bytes'] = null) => ({
+    name,
+    fileSystem: { name: disk, used: GIB, free },
+    bytes,
+    files: null,
+  })
+  const teams = [
+    folder('a', 'full', 0),
+    folder('b', 'full', 0),
+    folder('c', 'large', GIB),
+    folder('d', 'large', GIB, { used: 91, limit: 100 }),
+  ]
+  t.strictSame(
+    teamWarnings({ ...folder('', 'home', GIB), teams }).map(({ text }) => text.split('.')[0]),
+    [
+      'The disk of the team folder a and 1 more is nearly full',
+      'In the team folder d, 91 % of the disk quota is used',
+    ],
+  )
+})
+
+t.test('team folders on the disk of the homes share their row of the dashboard', async (t) => {
+  const home = t.testdir({ teams: {} })
+  const measured = await until(teamsDisk(join(home, 'teams')))
+  t.equal(teamsRow('/teams', measured).replaces, parseDiskUse(runScript(home))?.fileSystem.name)
+  t.strictSame(
+    teamsRow('/teams', { ...measured, bytes: { used: 1, limit: 3 } }),
+    { fileSystem: { name: '/teams (team folders)', used: 1, free: 2 } },
+    'unless they have a project quota',
+  )
 })

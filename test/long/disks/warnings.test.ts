@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs'
 import { chmod, mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t from 'tap'
@@ -17,7 +18,12 @@ t.test("the quota of the site's program shows on the pages and in the IDEs", asy
   const use = (gib: number) =>
     writeFile(program, `#!/bin/sh\necho ${gib * GIB} ${100 * GIB}\n`, { mode: 0o755 })
   await use(93)
-  const atelier = await startTestAtelier(t, [`disks.quota_program="${program}"`])
+  const teams = join(programs, 'teams')
+  await mkdir(teams)
+  const atelier = await startTestAtelier(t, [
+    `disks.quota_program="${program}"`,
+    `teams.directory="${teams}"`,
+  ])
   const user = await signIn(atelier.signInLink)
   const browser = await openBrowser(t)
   const { page, screenshot } = browser
@@ -39,6 +45,10 @@ t.test("the quota of the site's program shows on the pages and in the IDEs", asy
   await page.goto(`${atelier.address}/admin`)
   await page.getByRole('region', { name: 'Most disk space' }).getByText('93 of 100 GiB').waitFor()
   await check('disk-dashboard', 'Fullest file systems')
+  const rows = page.getByRole('region', { name: 'Fullest file systems' }).getByRole('listitem')
+  await rows.getByText('(team folders)').waitFor()
+  const disks = new Set([teams, folder].map((each) => statSync(each).dev))
+  t.equal(await rows.count(), disks.size, 'each disk has one row')
 
   for (const ide of ['jupyterlab', 'vscode']) {
     await page.goto(atelier.address + (await user.start(ide)).url)

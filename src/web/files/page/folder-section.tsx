@@ -6,6 +6,7 @@ import type { FileEntry } from '../../../files/protocol.ts'
 import type { BuiltInIde } from '../../../config/ide-names.ts'
 import { useCreateSession } from '../../api/actions.ts'
 import { useIdes, useLimits, useSessionChoices, useVersions } from '../../api/queries.ts'
+import { FolderDisk } from '../../disks/folder-disk.tsx'
 import { HomeHead } from '../../home/home-head.tsx'
 import { useShortcuts } from '../../keyboard/use-shortcuts.ts'
 import { SearchField } from '../../list/search-field.tsx'
@@ -153,6 +154,7 @@ export function FolderSection({
           Bin
         </SmallButton>
       </div>
+      <FolderDisk folder={folder} />
       <div className={styles['tools']}>
         <SearchField
           label="Filter this folder"
