@@ -12,6 +12,7 @@ set -eu
 . ./environments/used-programs.sh
 . ./environments/r-library.sh
 . ./environments/repositories.sh
+. ./environments/shared-renv.sh
 . ./environments/lent-quarto.sh
 . ./ssh/offer-ssh.sh
 . ./team-links.sh
@@ -68,6 +69,7 @@ enter_session_environment() {
   choose_session_r "$1"
   add_quarto
   offer_repositories
+  share_renv_library "$folder"
   choose_session_environment
   prepare_beside
   export ATELIER_CHOSEN_IN ATELIER_SHELL_VENV="${VIRTUAL_ENV:-}"

@@ -100,6 +100,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/systems/rpm': ['systemd', 'network', 'rpm'],
   'long/teams/folders': ['accounts', 'acl', 'mounts'],
   'long/teams/ides': ['accounts', 'acl', 'r'],
+  'long/teams/rstudio': ['accounts', 'acl', 'mounts', 'unzip'],
   'long/tour/': ['systemd', 'network'],
   'long/upgrade/slurm': ['slurm'],
   'long/slurm/ended': ['accounts', 'cgroups', 'r'],

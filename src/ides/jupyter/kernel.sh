@@ -5,6 +5,7 @@
 set -eu
 . ../environments/python-environment.sh
 . ../environments/known-environments.sh
+. ../environments/shared-renv.sh
 . ../environments/yield-memory.sh
 . ./server-variables.sh
 tell() { printf '%s\n' "$1" >&2; }
@@ -79,7 +80,7 @@ if [ "$language" = r ] && [ -z "$GIVEN_R" ] && find_project_r "$PWD"; then
   enter_project_r "$(mktemp -d "$ATELIER_DIRECTORY/r-XXXXXX")" module
 fi
 activate_conda
-if [ "$language" = r ]; then become R "$@"; fi
+if [ "$language" = r ]; then share_renv_library . && become R "$@"; fi
 
 if [ -z "$environment" ]; then become python3 -c "$GIVEN_START_KERNEL" "$@"; fi
 offer=

@@ -18,7 +18,9 @@ async function trust(folder, { headers, body }) {
   const text = 'You trust this folder. New sessions in it load its startup files and environment.'
   show(`trust ${folder}`, text, { actions: { Close: dismiss } })
   const projects = `list.files(${JSON.stringify(folder)}, "[.]Rproj$", full.names = TRUE)`
-  const params = [`lapply(utils::head(${projects}, 1), .rs.api.openProject)`]
+  // RStudio cannot open the project for a reader.
+  const canWrite = `file.access(${JSON.stringify(folder)}, 2) == 0`
+  const params = [`if (${canWrite}) lapply(utils::head(${projects}, 1), .rs.api.openProject)`]
   const call = JSON.stringify({ ...JSON.parse(body), method: 'execute_r_code', params })
   await fetch('rpc/execute_r_code', { method: 'POST', headers, body: call })
 }

@@ -20,6 +20,7 @@ tell() { printf 'atelier: %s\n' "$1" >&2; }
 . ../../ides/environments/used-programs.sh
 . ../../ides/environments/lent-quarto.sh
 . ../../ides/environments/repositories.sh
+. ../../ides/environments/shared-renv.sh
 . ./released-environment.sh
 
 # Creates the folder of the file in which jobs note their programs, once a day, and removes the files of past years.
@@ -101,6 +102,7 @@ enter_job_environment() {
     export PATH="$GIVEN_FOLDERS${PATH:-/usr/local/bin:/usr/bin:/bin}"
   fi
   home=${HOME:-/nonexistent}
+  share_renv_library .
   export PATH="${PATH:-/usr/local/bin:/usr/bin:/bin}"
   if [ -z "$GIVEN_R" ]; then
     if [ -n "$GIVEN_FINDS_R" ]; then find_project_r "$PWD" || :; fi

@@ -6,11 +6,21 @@ import {
   type ServerResponse,
 } from 'node:http'
 import { connect, type Socket } from 'node:net'
+import { homedir } from 'node:os'
 import { text } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
+import type { Call, Reply, Watcher } from './calls.ts'
+import { askForWholeText, checkSave } from './checked-save.ts'
 import { adaptEvents } from './events.ts'
 import { withScript } from './page.ts'
 import type { SessionState } from './session-state.ts'
+import { shareUpload } from './shared-upload.ts'
+
+const WATCHERS = new Map<string, Watcher>([
+  ['/rpc/save_document_diff', askForWholeText],
+  ['/rpc/save_document', checkSave],
+  ['/rpc/complete_upload', shareUpload],
+])
 
 /** The page of `browseVignettes()`, whose links begin at the root of R's own help server. */
 const VIGNETTES = /\/session\/Rvig\.\w+\.html$/
@@ -41,6 +51,17 @@ export function pathOf({ url = '' }: IncomingMessage): string {
   return url.split('?', 1)[0] ?? ''
 }
 
+interface Target {
+  readonly socket: Socket
+  readonly headers?: OutgoingHttpHeaders
+  /** The body of the request, if the caller has read it. */
+  readonly body?: string | undefined
+  /** The path of the session, if links in R's help need it. */
+  readonly prefix?: string
+  readonly state: Pick<SessionState, 'protectProject'>
+  readonly stop: AbortSignal
+}
+
 /**
  * Forwards a request to rsession or RStudio Server on a connection of its own. Changes the few responses that Atelier
  * adapts, and streams all others. Rejects if the connection fails.
@@ -48,32 +69,12 @@ export function pathOf({ url = '' }: IncomingMessage): string {
 export async function forward(
   request: IncomingMessage,
   response: ServerResponse,
-  to: {
-    readonly socket: Socket
-    readonly headers?: OutgoingHttpHeaders
-    /** The body of the request, if the caller has read it. */
-    readonly body?: string | undefined
-    /** The path of the session, if links in R's help need it. */
-    readonly prefix?: string
-    readonly state: Pick<SessionState, 'protectProject'>
-    readonly stop: AbortSignal
-  },
+  to: Target,
 ): Promise<void> {
+  const watcher = WATCHERS.get(pathOf(request))
+  if (watcher !== undefined) return forwardWatched(request, response, to, watcher)
   const adapt = adapterOf(request, to)
-  const headers = {
-    ...request.headers,
-    ...to.headers,
-    ...(adapt && { 'accept-encoding': 'identity' }),
-    connection: 'close',
-  }
-  const { method, url: path } = request
-  const sent = send({ createConnection: () => to.socket, method, path, headers })
-  // Errors after the response has begun also end the response.
-  sent.on('error', () => {})
-  response.once('close', () => sent.destroy())
-  if (to.body === undefined) request.pipe(sent)
-  else sent.end(to.body)
-  const [answer] = (await once(sent, 'response')) as [IncomingMessage]
+  const answer = await exchange(request, response, to, adapt !== undefined)
   const { connection: _, ...received } = answer.headers
   const status = answer.statusCode ?? 502
   if (adapt === undefined || status !== 200 || received['content-encoding'] !== undefined) {
@@ -84,6 +85,61 @@ export async function forward(
   if (to.stop.aborted) return askAgain(response)
   const { 'transfer-encoding': __, ...rest } = received
   response.writeHead(status, { ...rest, 'content-length': Buffer.byteLength(body) }).end(body)
+}
+
+/** Sends a request, and returns the response. `isRead` asks for one without compression. */
+async function exchange(
+  request: IncomingMessage,
+  response: ServerResponse,
+  to: Target,
+  isRead: boolean,
+): Promise<IncomingMessage> {
+  const headers = {
+    ...request.headers,
+    ...to.headers,
+    ...(isRead && { 'accept-encoding': 'identity' }),
+    connection: 'close',
+  }
+  const { method, url: path } = request
+  const sent = send({ createConnection: () => to.socket, method, path, headers })
+  // Errors after the response has begun also end the response.
+  sent.on('error', () => {})
+  response.once('close', () => sent.destroy())
+  if (to.body === undefined) request.pipe(sent)
+  else sent.end(to.body)
+  const [answer] = (await once(sent, 'response')) as [IncomingMessage]
+  return answer
+}
+
+/** Lets a watcher act before and after a call. R gets the call unless the watcher replies without sending it. */
+async function forwardWatched(
+  request: IncomingMessage,
+  response: ServerResponse,
+  to: Target,
+  watcher: Watcher,
+): Promise<void> {
+  // R may end while the watcher works, and a closed socket gives a request no error.
+  to.socket.on('error', () => {})
+  response.once('close', () => to.socket.destroy())
+  const body = await text(request)
+  let sent: Promise<{ answer: IncomingMessage; json: string }> | undefined
+  const ask = async () => {
+    if (!to.socket.writable) throw new Error('R has closed the connection.')
+    const answer = await exchange(request, response, { ...to, body }, true)
+    return { answer, json: await text(answer) }
+  }
+  const reply = await watcher({
+    params: (JSON.parse(body) as Partial<Call>).params ?? [],
+    home: homedir(),
+    async send() {
+      const { answer, json } = await (sent ??= ask())
+      return answer.statusCode === 200 && 'result' in (JSON.parse(json) as Reply)
+    },
+  })
+  if (reply !== undefined) return sendJson(response, reply)
+  const { answer, json } = await (sent ?? ask())
+  const { connection: _, ...headers } = answer.headers
+  response.writeHead(answer.statusCode ?? 502, headers).end(json)
 }
 
 function adapterOf(
