@@ -75,7 +75,7 @@ export class NotebookPage {
     const blank = output.locator('.jp-RenderedText').filter({ hasNotText: /[^]/ })
     const { text } = await until(async () => {
       if ((await blank.count()) > 0) {
-        await blank.evaluateAll((all) => all[0]?.scrollIntoView({ block: 'nearest' }))
+        await output.scrollIntoViewIfNeeded()
         return undefined
       }
       const before = await output.innerText()
