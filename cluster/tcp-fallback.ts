@@ -14,7 +14,12 @@ export interface TcpFallback {
  * for a stalled process, but not for one that has ended. Never rejects.
  */
 export async function listens(url: string, ms: number): Promise<boolean> {
-  if (!URL.canParse(url)) return false
+  return (await tryPort(url, ms)) === 'accepted'
+}
+
+/** Returns how the port of a URL responds to a connection within `ms`. Never rejects. */
+export async function tryPort(url: string, ms: number): Promise<'accepted' | 'refused' | 'silent'> {
+  if (!URL.canParse(url)) return 'silent'
   const { protocol, hostname, port } = new URL(url)
   const socket = connect({
     host: hostname.replace(/^\[(.*)\]$/, '$1'),
