@@ -17,8 +17,10 @@ export async function listens(url: string, ms: number): Promise<boolean> {
   return (await tryPort(url, ms)) === 'accepted'
 }
 
+type PortAnswer = 'accepted' | 'refused' | 'silent'
+
 /** Returns how the port of a URL responds to a connection within `ms`. Never rejects. */
-export async function tryPort(url: string, ms: number): Promise<'accepted' | 'refused' | 'silent'> {
+export async function tryPort(url: string, ms: number): Promise<PortAnswer> {
   if (!URL.canParse(url)) return 'silent'
   const { protocol, hostname, port } = new URL(url)
   const socket = connect({
@@ -26,12 +28,20 @@ export async function tryPort(url: string, ms: number): Promise<'accepted' | 're
     port: Number(port) || (protocol === 'https:' ? 443 : 80),
   })
   let timer: NodeJS.Timeout | undefined
-  const isAccepted = await new Promise<boolean>((resolve) => {
+  const answer = await new Promise<PortAnswer>((resolve) => {
     // After a stall of this process, first process the connection that was opened meanwhile.
-    timer = setTimeout(() => setImmediate(resolve, false), ms)
-    socket.once('connect', () => resolve(true)).on('error', () => resolve(false))
+    timer = setTimeout(() => setImmediate(() => resolve('silent')), ms)
+    socket.once('connect', () => resolve('accepted'))
+    socket.on('error', (error) => resolve(isRefusal(error) ? 'refused' : 'silent'))
   })
   clearTimeout(timer)
   socket.destroy()
-  return isAccepted
+  return answer
+}
+
+function isRefusal(error: NodeJS.ErrnoException): boolean {
+  // A name with several addresses gives one error for each.
+  return error instanceof AggregateError
+    ? error.errors.some(isRefusal)
+    : error.code === 'ECONNREFUSED'
 }
