@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import {
   chmodSync,
+  linkSync,
   lstatSync,
   lutimesSync,
   readFileSync,
@@ -8,6 +9,7 @@ import {
   rmSync,
   type Stats,
   symlinkSync,
+  truncateSync,
   writeFileSync,
 } from 'node:fs'
 import type { FileHandle } from 'node:fs/promises'
@@ -42,6 +44,16 @@ t.test('a copy gets the contents, permissions and times of its original', async 
     t.equal(lstatSync(home.at(`copy/${name}`)).mtimeMs, 1_000_000, name)
   t.strictSame(home.tree('copy'), tree)
   for (const name of ['a/b', 'copy/b']) chmodSync(home.at(name), 0o700)
+})
+
+t.test('a copy keeps holes, and hard links within the folder', async (t) => {
+  const home = new TestHome(t, { 'a/sparse': 'x' })
+  truncateSync(home.at('a/sparse'), 3_000_000)
+  linkSync(home.at('a/sparse'), home.at('a/linked'))
+  await copyOf(home, 'a')
+  const { blocks } = lstatSync(home.at('a/sparse'))
+  t.match(lstatSync(home.at('draft/linked')), { blocks, nlink: 2 })
+  t.ok(readFileSync(home.at('draft/linked')).equals(readFileSync(home.at('a/sparse'))))
 })
 
 t.test('names and links keep bytes that are not UTF-8', async (t) => {

@@ -101,6 +101,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/teams/folders': ['accounts', 'acl', 'mounts'],
   'long/teams/ides': ['accounts', 'acl', 'r'],
   'long/teams/moves': ['accounts', 'acl', 'mounts'],
+  'long/teams/twin': ['accounts', 'acl', 'mounts'],
   'long/tour/': ['systemd', 'network'],
   'long/upgrade/slurm': ['slurm'],
   'long/slurm/ended': ['accounts', 'cgroups', 'r'],
@@ -109,7 +110,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'monitoring/doctor/identity-provider': ['accounts'],
   'monitoring/doctor/user-faults': ['accounts'],
   'system/leave-root': ['accounts'],
-  'teams/folder': ['accounts', 'acl', 'mounts'],
+  'teams/folder': ['accounts', 'mounts'],
 }
 
 /** Returns the needs of a test file together with those of its single tests, whose calls of `needs()` are in its text. */

@@ -7,7 +7,6 @@ import { checkFolders } from './folder-cases.ts'
 import { checkMemberProperty } from './member-property.ts'
 import { checkMoves } from './move-cases.ts'
 import { as, can, grant, leftBy, reads, teamDisk, textOf, writes } from './team-disk.ts'
-import { checkTwinProperty } from './twin-property.ts'
 
 t.test('team folders on a local disk', async (t) => {
   const base = await dataDirectory(t)
@@ -103,10 +102,10 @@ t.test('team folders on a local disk', async (t) => {
   )
 })
 
-t.test('team folders on small disks', async (t) => {
+t.test('team folders on a small disk', async (t) => {
   const base = await dataDirectory(t)
   fs.chmodSync(base, 0o755)
-  for (const name of ['teams', 'other']) mountSmallDisk(t, join(base, name))
+  mountSmallDisk(t, join(base, 'teams'))
   const disk = await teamDisk(t, join(base, 'teams'))
   const { ann, bob } = disk
   const editors = [grant(ann, 'editor'), grant(bob, 'editor')]
@@ -120,10 +119,6 @@ t.test('team folders on small disks', async (t) => {
     })
     return team
   }
-
-  await t.test('moves and changes of members give what mv and setfacl give', async (t) => {
-    await t.resolves(checkTwinProperty(disk, join(base, 'other'), 10))
-  })
 
   await t.test('a copy keeps holes, times and the hard links within the team', async (t) => {
     const team = await teamWithLinks('x', 'a', 'b')
