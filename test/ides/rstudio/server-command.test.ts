@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
 import { dataDirectory } from '../../fixtures/atelier.ts'
@@ -56,6 +56,8 @@ t.test(
     const home = makeHome(t)
     const folder = join(home, 'my project')
     mkdirSync(folder)
+    // RStudio opens only projects that its user can change.
+    chmodSync(folder, 0o777)
     writeFileSync(join(folder, 'a.Rproj'), '')
     const environment = { MINE: "it's\nmine", R_HOME: '/mine', NODE_OPTIONS: '--no-such-option' }
     const { startR, directory } = await startServer(t, { home, folder, environment })
