@@ -12,6 +12,9 @@ export const PROTOCOL = 1
  */
 export const NOTABLE_CLOCK_DIFFERENCE_MS = 5000
 
+/** For how many ms a node must have stopped renewing its lease before another boot of its installation gets its name. */
+export const EARLIER_BOOT_SILENCE_MS = 10_000
+
 /** When a drain stops the sessions and jobs that are left, and what their owners are told. */
 export interface Deadline {
   readonly at: Date
@@ -132,6 +135,8 @@ export type NewNode = Pick<
   readonly lease: number
   /** When its server booted, in ms since 1970; missing if that is unknown. */
   readonly bootedAt?: number | undefined
+  /** Identifies the current boot of its server or container; missing if that is unknown or does not matter. */
+  readonly serverBoot?: string | undefined
   /** What its server has. */
   readonly capacity?: { readonly processors: number; readonly memoryBytes: number }
   /** True if its server runs no sessions or jobs itself, as in a pod. A successor with its name can then destroy nothing. */
@@ -173,7 +178,7 @@ export interface NodeStore {
   renew(renewal: Renewal): Promise<NodeRow | undefined>
   /** Writes the GPUs of a node. With `isNews`, all nodes read them at once. */
   noteGpus(name: string, gpus: GpuReport | undefined, isNews: boolean): Promise<void>
-  /** Writes why the server of a node cannot start work, or null. */
+  /** Writes why the server of a node cannot start work, or null. That explains its failed runs, so they do not count. */
   noteStartProblem(name: string, problem: string | null): Promise<void>
   /** Notes a run that failed on this node and then started elsewhere. Returns true if the node is demoted now. */
   noteFailedRun(name: string, run: FailedRun): Promise<boolean>

@@ -93,7 +93,7 @@ export function checkOthers(own: OwnFacts, nodes: readonly NodeRow[]): void {
 export function nameTaken(name: string, holder: NodeRow | undefined): JoinError {
   const where = holder === undefined ? '' : ` (${holder.url})`
   return new JoinError(
-    `Another server${where} already uses the node name ${name}. Set a different name in node.name. If this server replaces the other one, switch that one off, and run on a third node: ${ownCommand(`node declare-dead ${name}`)}`,
+    `Another server${where} already uses the node name ${name}. Set a different name in node.name. If this server replaces the other one, switch that one off, and run on a node that is online: ${ownCommand(`node declare-dead ${name}`)}`,
   )
 }
 

@@ -1,4 +1,5 @@
 import { freemem, loadavg } from 'node:os'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Membership } from '../../cluster/index.ts'
 import { systemCode } from '../errors.ts'
 import type { Log } from '../log.ts'
@@ -8,6 +9,7 @@ import type { SessionStore } from '../sessions/session-store.ts'
 import { isFinal } from '../sessions/session.ts'
 import { type AskedClock, clockAhead, clockSentence, JoinError, nameTaken } from './node-checks.ts'
 import {
+  EARLIER_BOOT_SILENCE_MS,
   type NewNode,
   type NodeRow,
   type NodeStore,
@@ -17,6 +19,7 @@ import type { KnownNodes } from './known-nodes.ts'
 
 /** The SQLSTATEs for a missing schema, table and column. */
 const MISSING_SCHEMA = ['3F000', '42P01', '42703']
+const REGISTER_AGAIN_MS = 500
 
 /**
  * Maintains this node's row and its lease, which shows other nodes that its sessions are still
@@ -89,15 +92,25 @@ export class NodeLease {
   }
 
   /**
-   * Registers the node's name. Throws JoinError if another installation uses the name, and
+   * Registers the node's name. Throws JoinError if another server uses the name, and
    * DATABASE_UNAVAILABLE.
    */
   async take(): Promise<NodeRow> {
     const wanted = { ...this.#node, url: this.#url, gossipAddress: this.#gossipAddress }
-    const row = await this.#parts.store.register(wanted)
-    if (row !== undefined) return this.#renewed(row)
-    const holder = (await this.#parts.store.all()).find(({ name }) => name === this.#node.name)
-    throw nameTaken(this.#node.name, holder)
+    let firstRenewal: Date | undefined
+    for (;;) {
+      const row = await this.#parts.store.register(wanted)
+      if (row !== undefined) return this.#renewed(row)
+      const holder = (await this.#parts.store.all()).find(({ name }) => name === wanted.name)
+      firstRenewal ??= holder?.renewedAt
+      // The holder is either this server before a crash, or the original of which this server is a copy.
+      const mayBeEarlierBoot =
+        holder?.installation === wanted.installation &&
+        holder.renewedAt.getTime() === firstRenewal?.getTime() &&
+        holder.now.getTime() - holder.renewedAt.getTime() < 2 * EARLIER_BOOT_SILENCE_MS
+      if (!mayBeEarlierBoot) throw nameTaken(wanted.name, holder)
+      await delay(REGISTER_AGAIN_MS)
+    }
   }
 
   /** Sets new addresses of this node, which the next renewal publishes. */

@@ -9,6 +9,7 @@ import type { SessionCache } from '../sessions/session-cache.ts'
 import { isFinal, type Session } from '../sessions/session.ts'
 import type { DeadlineChange, NodeRow, NodeState, NodeStore, NodeView } from './cluster-node.ts'
 import type { DeadServers } from './recovery/dead-servers.ts'
+import { ownCommand } from '../system/own-command.ts'
 
 interface NodesParts {
   readonly store: NodeStore
@@ -17,6 +18,7 @@ interface NodesParts {
   readonly jobs: Pick<RunningJobs, 'all'>
   readonly externalClusters: Pick<ExternalClusters, 'isShared'>
   readonly deadServers: Pick<DeadServers, 'declare'>
+  readonly serverAnswers: (url: string) => Promise<boolean>
 }
 
 export class Nodes {
@@ -63,7 +65,11 @@ export class Nodes {
   }
 
   /** Ends the work of a server that is off, so that its sessions start again. Throws NODE_NOT_FOUND and NODE_ONLINE. */
-  async declareNodeDead(name: string): Promise<NodeView> {
+  async declareNodeDead(name: string, { force = false } = {}): Promise<NodeView> {
+    if (!force && !this.#responds(name) && (await this.#mayStillWork(name))) {
+      const message = `The server of ${name} still answers on the network, so its sessions and jobs may be running. Start its node, or switch the server off. To give them up anyway, run: ${ownCommand(`node declare-dead ${name} --force`)}`
+      throw new AtelierError('NODE_ONLINE', message)
+    }
     const dead = this.#responds(name) ? undefined : await this.#parts.deadServers.declare(name)
     if (dead !== undefined) return this.#view(dead)
     const { leaseUntil, now } = await this.#find(name)
@@ -75,14 +81,21 @@ export class Nodes {
   }
 
   /**
-   * Removes a node that is permanently offline, which declares its server dead. Throws NODE_NOT_FOUND, and NODE_ONLINE
-   * while its lease is valid.
+   * Removes a node that is permanently offline, and declares its server dead unless that still answers. Throws
+   * NODE_NOT_FOUND, and NODE_ONLINE while its lease is valid.
    */
   async removeNode(name: string): Promise<void> {
-    if (!this.#responds(name)) await this.#parts.deadServers.declare(name)
+    const isOff = !this.#responds(name) && !(await this.#mayStillWork(name))
+    if (isOff) await this.#parts.deadServers.declare(name)
     if (await this.#parts.store.remove(name)) return
     await this.#find(name)
     throw new AtelierError('NODE_ONLINE')
+  }
+
+  /** True if a node has sessions or jobs, and its server is evidently on. */
+  async #mayStillWork(name: string): Promise<boolean> {
+    const { sessions, jobs, url } = this.#view(await this.#find(name))
+    return sessions + jobs > 0 && this.#parts.serverAnswers(url)
   }
 
   #responds(name: string): boolean {

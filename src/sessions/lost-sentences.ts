@@ -1,6 +1,6 @@
 /** Explains to its owner and to administrators why a session is Lost. */
 export function lostSentence(node: string): string {
-  return `The server ${node} is lost. The session continues if the server returns, and starts again if the server has failed. It can also be restarted on another server now, without unsaved work.`
+  return `The server ${node} is lost. The session continues if the server returns, and starts again if the server has failed. You can also start it on another server now, which gives up its running code.`
 }
 
 /** Explains why a session or job waits if its Launcher or Launcher cluster does not respond. */

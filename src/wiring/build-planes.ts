@@ -52,6 +52,7 @@ import type { OpenedNode } from './joined-cluster.ts'
 import { FailureLimit, RateLimit } from '../api/rate-limit.ts'
 import { SshAccess } from '../auth/ssh-access.ts'
 import type { RecoveryServices } from './build-recovery.ts'
+import { serverAnswers } from '../nodes/recovery/server-answers.ts'
 
 interface PlaneParts {
   readonly auditServices: AuditServices
@@ -363,6 +364,7 @@ function clusterGroup(
     jobs: jobServices.unfinished,
     externalClusters,
     deadServers: recoveryServices.deadServers,
+    serverAnswers,
   })
   return {
     ...common,

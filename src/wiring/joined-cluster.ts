@@ -36,6 +36,7 @@ import { closeToOthers } from '../system/secret-access.ts'
 import { logGossip } from '../nodes/gossip-events.ts'
 import type { NodeFiles } from './files.ts'
 import { clustersOfType } from '../config/launcher-clusters.ts'
+import { serverBoot } from '../system/linux/server-boot.ts'
 
 interface JoinParts {
   readonly config: Config
@@ -113,6 +114,7 @@ export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
   const url = enabled ? await findOwnUrl(parts, nodes) : plainUrl(config)
   const bootId = nanoid()
   const place = enabled ? await gossipPlaceOf(config, url) : undefined
+  const isReplaceable = clustersOfType(config, 'local').length === 0
   let currentUrl = url
   const lease = new NodeLease({
     store,
@@ -128,7 +130,8 @@ export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
       gossipAddress: place === undefined ? null : '',
       lease: config.cluster.lease_seconds * 1000,
       capacity: { processors: availableParallelism(), memoryBytes: totalmem() },
-      isReplaceable: clustersOfType(config, 'local').length === 0,
+      isReplaceable,
+      serverBoot: enabled && !isReplaceable ? serverBoot() : undefined,
       // systemd creates this folder at its start. In a container, the uptime is that of the host.
       bootedAt: statSync('/run/systemd/system', { throwIfNoEntry: false })?.ctimeMs,
     },

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { Nodes } from '../../nodes/nodes.ts'
 import type { Api } from '../api.ts'
-import { lineOfText } from '../request-fields.ts'
+import { lineOfText, queryFlag } from '../request-fields.ts'
 import { nodeAnswer, nodeJson, nodesAnswer, nodeSessionJson, nodeWorkAnswer } from './node-json.ts'
 import type { SessionExtras } from '../sessions/session-json.ts'
 
@@ -104,6 +104,7 @@ const declareNodeDead = {
   description:
     'Its sessions start again on other nodes, and its running jobs fail. If the server still runs, their programs end when it returns.',
   params,
+  query: { force: queryFlag('Also if the server still answers on the network.') },
   errors: ['NODE_NOT_FOUND', 'NODE_ONLINE'],
   answers: isNow,
 } as const
@@ -114,7 +115,7 @@ const removeNode = {
   method: 'delete',
   path: '/nodes/{name}',
   summary: 'Remove a node that is permanently offline',
-  description: 'This also declares its server dead.',
+  description: 'This also declares its server dead, unless that still answers on the network.',
   params,
   errors: ['NODE_NOT_FOUND', 'NODE_ONLINE'],
   answers: { 204: { description: 'The node is removed. It is added again if it starts.' } },
@@ -148,9 +149,9 @@ export function nodeRoutes(api: Api, { nodes, extras }: NodeParts): void {
     body: nodeJson(await nodes.undrainNode(params.name)),
   }))
 
-  api.add('admin', declareNodeDead, async ({ params }) => ({
+  api.add('admin', declareNodeDead, async ({ params, query }) => ({
     status: 200,
-    body: nodeJson(await nodes.declareNodeDead(params.name)),
+    body: nodeJson(await nodes.declareNodeDead(params.name, query)),
   }))
 
   api.add('admin', removeNode, async ({ params }) => {

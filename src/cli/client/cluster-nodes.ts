@@ -76,8 +76,10 @@ export class ClusterNodes extends ApiCalls {
   }
 
   /** Declares that the server of a node is off. */
-  async declareDead(name: string): Promise<ClusterNode> {
-    return nodeBody.parse(await this.client.request('POST', `${pathOf(name)}/declare-dead`))
+  async declareDead(name: string, force = false): Promise<ClusterNode> {
+    return nodeBody.parse(
+      await this.client.request('POST', `${pathOf(name)}/declare-dead?force=${force}`),
+    )
   }
 
   /** Removes a node that is offline. */

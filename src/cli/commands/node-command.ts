@@ -74,6 +74,7 @@ export function nodeCommand(context: CliContext): Command {
     examples: [['atelier node declare-dead node-2', 'after a hardware failure']],
   })
     .argument('<name>', 'the name of the node')
+    .option('--force', 'also if the server still answers on the network')
     .action((name: string, options: Options, command: Command) =>
       declareNodeDead(context, name, merged(options, command)),
     )
@@ -81,7 +82,7 @@ export function nodeCommand(context: CliContext): Command {
   const remove = leaf('remove', {
     summary: 'remove a node permanently',
     description:
-      "Removes a node from the cluster's list. Drain and stop the node first: an online node cannot be removed. This also declares its server dead, so sessions that are left start again on other nodes. If the node starts again, it rejoins the cluster.",
+      "Removes a node from the cluster's list. Drain and stop the node first: an online node cannot be removed. If its server is off, the sessions that are left start again on other nodes. If the node starts again, it rejoins the cluster.",
     examples: [['atelier node remove node-2', 'after its server was decommissioned']],
   })
     .argument('<name>', 'the name of the node')
@@ -168,8 +169,12 @@ async function undrainNode(context: CliContext, name: string, options: Options):
   print(context, options, { text: [lineOf(node), ...problemsOf(node)].join('\n'), json: node })
 }
 
-async function declareNodeDead(context: CliContext, name: string, options: Options): Promise<void> {
-  const node = await (await clusterNodes(context, options)).declareDead(name)
+async function declareNodeDead(
+  context: CliContext,
+  name: string,
+  options: Options & { readonly force?: boolean },
+): Promise<void> {
+  const node = await (await clusterNodes(context, options)).declareDead(name, options.force)
   print(context, options, {
     text: `${name}  declared dead. Its sessions start again on other nodes.`,
     json: node,

@@ -11,7 +11,9 @@ alter table atelier.nodes
   add column dead_at timestamptz,
   add column fence_tried_at timestamptz,
   add column fence_problem text,
-  -- The installations that were refused this name, each with the time of its first refusal.
+  -- The current boot of its server. An exact copy of the server has the same installation, but another boot.
+  add column server_boot text,
+  -- The installations, or boots of this installation, that were refused this name, each with the time of its first refusal.
   add column refused_installations jsonb not null default '{}';
 
 alter table atelier.sessions

@@ -1,12 +1,13 @@
 import { type GpuReport, gpuReport } from '../../launcher/gpu-report.ts'
-import type {
-  ClusterRow,
-  DeadlineChange,
-  FailedRun,
-  NewNode,
-  NodeRow,
-  NodeStore,
-  Renewal,
+import {
+  type ClusterRow,
+  type DeadlineChange,
+  EARLIER_BOOT_SILENCE_MS,
+  type FailedRun,
+  type NewNode,
+  type NodeRow,
+  type NodeStore,
+  type Renewal,
 } from '../../nodes/cluster-node.ts'
 import { sendHint } from '../hints.ts'
 import { storableText } from '../storable-text.ts'
@@ -34,9 +35,23 @@ const NODE_COLUMNS = `nodes.*, ${LEASED} as leased, now() as now`
 /** SQL condition for a server that was declared dead or fenced since it was last lost. */
 const DEAD = 'coalesce(nodes.dead_at >= nodes.lost_at, false)'
 
-/** SQL condition for an installation that has run at the same time as the holder of the name, and so is another server. */
-const RIVAL = `coalesce((nodes.refused_installations ->> excluded.installation)::timestamptz
+/** SQL for the key of a starting server in `refused_installations`. */
+const refusalKey = (installation: string, boot: string): string =>
+  `(case when nodes.installation = ${installation} then ${boot} else ${installation} end)`
+const NEWCOMER = refusalKey('excluded.installation', 'excluded.server_boot')
+
+/** SQL condition for a server that has run at the same time as the holder of the name, and so is another one. */
+const RIVAL = `coalesce((nodes.refused_installations ->> ${NEWCOMER})::timestamptz
   < greatest(nodes.renewed_at, nodes.left_at), false)`
+
+/** SQL condition under which a starting node gets a name that has a row. */
+const GETS_NAME = `case
+  when nodes.installation = excluded.installation and coalesce(nodes.server_boot = excluded.server_boot, true) then true
+  when ${DEAD} then true
+  when ${RIVAL} then false
+  when not (${LEASED}) then true
+  else nodes.installation = excluded.installation
+    and nodes.renewed_at < now() - ${EARLIER_BOOT_SILENCE_MS} * interval '1 millisecond' end`
 
 function toNode(row: NodeTableRow): NodeRow {
   const { data: gpus } = gpuReport.safeParse(row.gpus)
@@ -123,25 +138,26 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
     lease,
     capacity,
     bootedAt,
+    serverBoot,
     isReplaceable = false,
   }: NewNode) {
     const rebooted = "nodes.left_at < now() - $10 * interval '1 millisecond'"
     const values = [name, installation, bootId, url, gossipAddress, version]
     const row = await this.#change(
       `insert into atelier.nodes
-         (name, installation, boot_id, url, gossip_address, version, lease_until, processors, memory_bytes)
-       values ($1, $2, $3, $4, $5, $6, ${LEASE('$7')}, $8, $9)
+         (name, installation, boot_id, url, gossip_address, version, lease_until, processors, memory_bytes, server_boot)
+       values ($1, $2, $3, $4, $5, $6, ${LEASE('$7')}, $8, $9, $11)
        on conflict (name) do update set
          installation = excluded.installation, boot_id = excluded.boot_id, url = excluded.url,
          gossip_address = excluded.gossip_address, version = excluded.version,
-         processors = excluded.processors, memory_bytes = excluded.memory_bytes,
+         processors = excluded.processors, memory_bytes = excluded.memory_bytes, server_boot = excluded.server_boot,
          epoch = nodes.epoch + 1, started_at = now(), renewed_at = now(),
          lease_until = excluded.lease_until, left_at = null, lost_at = null,
          maintained_from = case when ${rebooted} then nodes.left_at else nodes.maintained_from end,
          maintained_until = case when ${rebooted} then now() else nodes.maintained_until end,
          database_ms = null, listening = null, clock_ahead_ms = null,
-         refused_installations = nodes.refused_installations - excluded.installation
-       where nodes.installation = excluded.installation or ${DEAD} or not ((${LEASED}) or ${RIVAL})
+         refused_installations = nodes.refused_installations - coalesce(${NEWCOMER}, '')
+       where ${GETS_NAME}
        returning ${NODE_COLUMNS}`,
       [
         ...values.map((value) => (value === null ? null : storableText(value))),
@@ -149,13 +165,15 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
         capacity?.processors ?? null,
         capacity?.memoryBytes ?? null,
         bootedAt === undefined ? null : Date.now() - bootedAt,
+        serverBoot ?? null,
       ],
     )
     if (row !== undefined || isReplaceable) return row
+    const key = refusalKey('$2::text', '$3::text')
     await this.database.query(
-      `update atelier.nodes set refused_installations = refused_installations || jsonb_build_object($2::text, now())
-       where name = $1 and not refused_installations ? $2`,
-      [name, installation].map(storableText),
+      `update atelier.nodes set refused_installations = refused_installations || jsonb_build_object(${key}, now())
+       where name = $1 and not refused_installations ? ${key}`,
+      [name, installation, serverBoot ?? ''].map(storableText),
     )
     return undefined
   }
@@ -193,7 +211,8 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
 
   async noteStartProblem(name: string, problem: string | null): Promise<void> {
     await this.#change(
-      `update atelier.nodes set start_problem = $2 where name = $1 returning ${NODE_COLUMNS}`,
+      `update atelier.nodes set start_problem = $2, failed_run = null, demoted_at = null
+       where name = $1 returning ${NODE_COLUMNS}`,
       [storableText(name), problem && storableText(problem)],
     )
   }
@@ -202,7 +221,7 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
     const row = await this.#change(
       `update atelier.nodes set failed_run = $2, demoted_at = case when not $4 or demoted_at is not null
          or exists (select from atelier.session_history where id = failed_run and user_name <> $3) then now() end
-       where name = $1 returning ${NODE_COLUMNS}`,
+       where name = $1 and start_problem is null returning ${NODE_COLUMNS}`,
       [...[name, id, user].map(storableText), ranUserCode],
     )
     return row?.demotedAt !== undefined

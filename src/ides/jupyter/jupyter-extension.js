@@ -134,7 +134,6 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
   const awaitResume = async () => {
     if (isAsking) return
     isAsking = true
-    Dialog.flush()
     // If the start fails, the next look offers another one.
     await untilReady().catch(() => undefined)
     isAsking = false
@@ -159,7 +158,7 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
     const dialog = new Dialog({
       title:
         session.state === 'Lost' ? 'The server of this session is lost' : 'This session has ended',
-      body: `${session.reason ?? ''} Your changes are still on this page. Start the session again to save them. Variables of running notebooks are lost.`.trim(),
+      body: `${session.reason ?? ''} Your changes are still on this page. Start the session again to save them. The new run has none of your variables.`.trim(),
       buttons: [
         Dialog.cancelButton({ label: 'Not now' }),
         Dialog.okButton({ label: 'Start again' }),
@@ -187,6 +186,7 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
   }
 
   const untilReady = async () => {
+    Dialog.flush()
     const body = new Widget()
     const say = (wait) =>
       (body.node.textContent = `${wait} You can save your changes when it is ready.`)
@@ -198,7 +198,8 @@ function watchPlugin({ ConnectionLost, IConnectionLost }, { Dialog, Notification
       buttons: [Dialog.cancelButton({ label: 'Hide' })],
     })
     void dialog.launch().catch(() => undefined)
-    const session = await untilRunning(say).finally(() => dialog.dispose())
+    // Failed autosaves have queued their errors behind this dialog.
+    const session = await untilRunning(say).finally(() => dialog.isDisposed || Dialog.flush())
     await startKernels()
     // If the connection has failed meanwhile, this throws, and the next look starts the kernels.
     await ask('GET', `/sessions/${SESSION}`)

@@ -147,7 +147,7 @@ function RemoveDialog({
       {sessions > 0 && (
         <Text>
           Remove the node only if it is gone for good. It still has {sessionCount(sessions)}, which
-          will start again on other nodes.
+          will start again on other nodes if its server is off.
         </Text>
       )}
     </QuestionDialog>

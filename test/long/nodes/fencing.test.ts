@@ -41,6 +41,9 @@ await t.test('a server that has only lost its node keeps its sessions', async (t
   t.match(await user.ask('POST', `/api/v1/nodes/${two.name}/declare-dead`), { status: 409 })
   await two.kill()
   t.match(await until(async () => (await nodeNamed(two.name))?.fenceProblem), 'still answers')
+  t.match(await user.ask('POST', `/api/v1/nodes/${two.name}/declare-dead`), {
+    body: { error: { message: /--force/ } },
+  })
   await two.start()
   t.strictSame(await untilTold(user, session), before)
   t.equal(await calls(), '')
@@ -70,6 +73,7 @@ await t.test('a refused namesake stays refused while the real node is stopped', 
 await t.test('the sessions of a removed node start again', async (t) => {
   await until(async () => (await nodeNamed(two.name))?.state === 'alive')
   const session = await user.start('jupyterlab', 'Active', { node: two.name })
+  two.host?.unplug()
   await two.die()
   await user.untilState(session.id, 'Lost')
   t.match(await user.ask('DELETE', `/api/v1/nodes/${two.name}`), { status: 204 })

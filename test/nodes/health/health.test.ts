@@ -104,3 +104,11 @@ t.test('a demoted node comes last, until a trial succeeds', async (t) => {
   await outcomes.succeeded(trial)
   t.equal(await healthOfA(), 'healthy')
 })
+
+t.test('failures that a check explains demote no node', async (t) => {
+  const { failOnA, outcomes, healthOfA, report } = await twoNodes(t)
+  await outcomes.succeeded(await failOnA('ann', false))
+  await report('a', 'No homes.')
+  await report('a', null)
+  t.equal(await healthOfA(), 'healthy')
+})

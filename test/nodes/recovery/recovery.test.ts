@@ -12,6 +12,10 @@ import { session } from '../../fixtures/sessions/session.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { newJob } from '../../jobs/schedules/fixtures/schedules.ts'
 import { clusterOf, inHours } from '../cluster-in-database.ts'
+import { SingleMembership } from '../../../cluster/index.ts'
+import { NodeLease } from '../../../src/nodes/node-lease.ts'
+import { Nodes } from '../../../src/nodes/nodes.ts'
+import { until } from '../../fixtures/until.ts'
 
 t.test('lost sessions start again only after their server is declared dead', async (t) => {
   const { start, lose, run, row, deadServers, jobs, register } = await clusterOf(t, 'a', 'b')
@@ -69,6 +73,73 @@ t.test('a successor gets the name of a killed node, and a pod that of any node',
   await nodeStore.release({ name: 'pod', bootId: 'b' })
   t.ok(await successor())
   t.ok(await pod())
+})
+
+t.test(
+  'another boot of an installation gets the name only if the holder stays silent',
+  async (t) => {
+    const { nodeStore: store, database } = await clusterOf(t)
+    const leaseOf = (serverBoot: string) => {
+      const same = {
+        name: 'a',
+        installation: 'a',
+        url: '',
+        gossipAddress: null,
+        version: '1',
+        lease: 3_600_000,
+      }
+      return new NodeLease({
+        store,
+        node: { ...same, bootId: serverBoot, serverBoot },
+        listening: () => true,
+        log: silent,
+      })
+    }
+    const untilRefused = (boot: string) =>
+      until(
+        async () =>
+          (
+            await database.query('select from atelier.nodes where refused_installations ? $1', [
+              boot,
+            ])
+          ).length > 0,
+      )
+    const real = leaseOf('first')
+    await real.take()
+    let refusal: unknown
+    leaseOf('copy')
+      .take()
+      .catch((error: unknown) => (refusal = error))
+    await until(async () => (await real.renew()) && refusal)
+    t.match(refusal, { message: /already uses the node name/ })
+    await real.take()
+    const afterCrash = leaseOf('second').take()
+    await untilRefused('second')
+    await database.query('update atelier.nodes set lease_until = now()')
+    t.match(await afterCrash, { bootId: 'second' })
+  },
+)
+
+t.test('a server that still answers is declared dead only by force', async (t) => {
+  const cluster = await clusterOf(t, 'a', 'b', 'c')
+  const { start, lose, row } = cluster
+  const nodes = new Nodes({
+    ...cluster,
+    store: cluster.nodeStore,
+    membership: new SingleMembership(memberOf('a')),
+    jobs: { all: () => [] },
+    externalClusters: { isShared: () => false },
+    serverAnswers: async () => true,
+  })
+  const sessions = [await start({ node: 'b' }), await start({ node: 'c' })]
+  for (const name of ['b', 'c']) await lose(name)
+  await t.rejects(nodes.declareNodeDead('b'), { code: 'NODE_ONLINE', message: /--force/ })
+  await nodes.declareNodeDead('b', { force: true })
+  await nodes.removeNode('c')
+  t.strictSame(
+    sessions.map(({ id }) => row(id)?.state),
+    ['Stopped', 'Lost'],
+  )
 })
 
 /** Returns a cluster whose node c is lost with a session. */
