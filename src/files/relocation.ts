@@ -1,7 +1,7 @@
 import { rename, stat } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
-import { writtenFiles } from '../system/linux/written-files.ts'
+import { programWorkingIn, writtenFiles } from '../system/linux/written-files.ts'
 import { eachOf, type FileBin } from './bin.ts'
 import { exists, moveTo, OtherFileSystem, renameTo } from './changes.ts'
 import { TreeCopy } from './copy-tree.ts'
@@ -93,7 +93,7 @@ export class Relocations {
     if (leaves !== undefined && leaves.top !== enters?.top) {
       // The programs of colleagues cannot be seen, and may still write to the original.
       await this.#copy(route, () => this.#parts.bin.put(from))
-      return `${shownText(posix.basename(from))} had to be copied. The original is in the bin of ${shownText(leaves.top)}.`
+      return `${shownText(posix.basename(from))} had to be copied. The original is in the bin of ${shownText(leaves.top)}. If a colleague's program still works on it, its results arrive there.`
     }
     const leaving = draftIn(posix.dirname(from))
     const copy = await this.#copy(route, () =>
@@ -139,13 +139,17 @@ export class Relocations {
   }
 }
 
-/** Throws FILE_CLOSED if a program has a file open, whose further output a copy would miss. */
+/** Throws FILE_CLOSED if a program has a file open or works in a folder, because a copy would miss its further output. */
 function requireNoWriter(own: Bytes): void {
-  const written = [...writtenFiles()].find(
-    (path) => contains(own, path) && !path.endsWith(' (deleted)'),
-  )
-  if (written === undefined) return
-  const message = `A program is writing to ${shownText(written)}, and this move needs a copy. Try again when the program has ended.`
+  const isInside = (path: Bytes) => contains(own, path) && !path.endsWith(' (deleted)')
+  const written = [...writtenFiles()].find(isInside)
+  if (written !== undefined) {
+    const message = `A program is writing to ${shownText(written)}, and this move needs a copy. Try again when the program has ended.`
+    throw new AtelierError('FILE_CLOSED', message)
+  }
+  const program = programWorkingIn(isInside)
+  if (program === undefined) return
+  const message = `The program ${shownText(program)} works in ${shownText(own)}, and this move needs a copy. Try again when your jobs, kernels and terminals have ended or left that folder.`
   throw new AtelierError('FILE_CLOSED', message)
 }
 

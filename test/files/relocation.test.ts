@@ -57,6 +57,19 @@ t.test('a program that writes to the original stops a move, but not a copy', asy
   t.strictSame(home.tree(), { log: '1++', 'disk/log': '1+' })
 })
 
+t.test('a folder in which a program works moves only within its file system', async (t) => {
+  const { home, move } = homeWith(t, { 'run/input': '1', 'to/': '' })
+  home.mount('disk')
+  const before = process.cwd()
+  process.chdir(String(home.at('run')))
+  try {
+    t.match((await move(['run'], 'disk'))[0], /^FILE_CLOSED: The program .* works in run,/)
+    t.strictSame(await move(['run'], 'to'), ['to/run'])
+  } finally {
+    process.chdir(before)
+  }
+})
+
 t.test('a file that is open for writing moves only within its file system', async (t) => {
   const { home, move } = homeWith(t, { 'run/log': '1', read: '2', 'to/': '' })
   home.mount('disk')

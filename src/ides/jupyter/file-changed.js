@@ -12,5 +12,7 @@ function guardFileChanged({ Dialog }) {
     text.tabIndex = -1
     dialog._defaultButton = buttons.findIndex(({ accept }) => !accept)
     dialog._primary = text
+    // Users who complete code with Tab would wander to "Overwrite".
+    dialog.node.addEventListener('keydown', ({ key }) => /^\S$/u.test(key) && text.focus(), true)
   })
 }

@@ -1,4 +1,4 @@
-import { constants, lstatSync, readdirSync, readlinkSync } from 'node:fs'
+import { constants, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { tryOr } from '../fallbacks.ts'
 
 /**
@@ -7,7 +7,7 @@ import { tryOr } from '../fallbacks.ts'
  */
 export function writtenFiles(): ReadonlySet<string> {
   const paths = new Set<string>()
-  for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
+  for (const pid of pids()) {
     for (const descriptor of tryOr(() => readdirSync(`/proc/${pid}/fd`), [])) {
       const link = `/proc/${pid}/fd/${descriptor}`
       // The mode of the link shows how the file was opened.
@@ -16,4 +16,18 @@ export function writtenFiles(): ReadonlySet<string> {
     }
   }
   return paths
+}
+
+/** Returns the name and id of a program whose working directory, in latin1, is wanted. It sees what `writtenFiles` sees. */
+export function programWorkingIn(isWanted: (folder: string) => boolean): string | undefined {
+  const pid = pids().find((each) =>
+    tryOr(() => isWanted(readlinkSync(`/proc/${each}/cwd`, 'latin1')), false),
+  )
+  return (
+    pid && `${tryOr(() => readFileSync(`/proc/${pid}/comm`, 'latin1').trim(), '')} (process ${pid})`
+  )
+}
+
+function pids(): readonly string[] {
+  return readdirSync('/proc').filter((name) => /^\d+$/.test(name))
 }

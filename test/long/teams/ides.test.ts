@@ -194,6 +194,10 @@ t.test('a team works in the real IDEs', async (t) => {
       const question = adasNotebook.page.getByRole('dialog').getByText('File Changed')
       await question.waitFor()
       await adasNotebook.page.keyboard.type('typing on, with spaces ')
+      for (const word of ['df', '.group', '.mean() ']) {
+        await adasNotebook.page.keyboard.press('Tab')
+        await adasNotebook.page.keyboard.type(word)
+      }
       t.ok(await question.isVisible(), 'typing does not answer the question')
       await adasBrowser.screenshot(adasNotebook.page, 'jupyter-file-changed')
       await adasNotebook.page.keyboard.press('Enter')
