@@ -43,7 +43,7 @@ export function buildRecovery(
     tasks: [
       new CheckHealth({ node, cluster, launcher, store: nodeStore, nodes, log }),
       new FenceServers({
-        settings: () => live.config.cluster,
+        config: live.config,
         nodes,
         store: nodeStore,
         membership,

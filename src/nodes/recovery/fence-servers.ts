@@ -20,7 +20,9 @@ const RETRY_MS = 120_000
 const STILL_ANSWERS = 'The server still answers on the network, so its sessions may be running.'
 
 interface FenceServersParts {
-  readonly settings: () => Pick<Config['cluster'], 'fence_program' | 'fence_after_seconds'>
+  readonly config: {
+    readonly cluster: Pick<Config['cluster'], 'fence_program' | 'fence_after_seconds'>
+  }
   readonly nodes: Pick<KnownNodes, 'all' | 'readAll'>
   readonly store: Pick<NodeStore, 'claimFencing' | 'noteFenceProblem'>
   readonly membership: Pick<Membership, 'get'>
@@ -44,8 +46,8 @@ export class FenceServers implements Task {
 
   /** Throws DATABASE_UNAVAILABLE. */
   async activate(signal: AbortSignal): Promise<void> {
-    const { settings, sessionCache, store, log } = this.#parts
-    const { fence_program: program } = settings()
+    const { config, sessionCache, store, log } = this.#parts
+    const { fence_program: program } = config.cluster
     if (program === undefined) return
     const lost = sessionCache.all().filter(({ state }) => state === 'Lost')
     for (const name of new Set(lost.map(({ node }) => node))) {
@@ -61,14 +63,14 @@ export class FenceServers implements Task {
 
   /** Decides from the current rows; undefined if there is nothing to do. */
   async #due(name: string): Promise<{ node: NodeRow; step: FenceStep } | undefined> {
-    const { settings, membership, lease } = this.#parts
+    const { config, membership, lease } = this.#parts
     await this.#parts.nodes.readAll()
     const nodes = this.#parts.nodes
       .all()
       .map((row) => ({ ...row, state: nodeState(row, membership.get(row.name)) }))
     const node = nodes.find((each) => each.name === name)
     if (node === undefined) return undefined
-    const after = settings().fence_after_seconds * 1000
+    const after = config.cluster.fence_after_seconds * 1000
     const step = fenceStep(node, { nodes, after, connectedFor: lease.heldFor() - lease.duration })
     return step.do === 'nothing' ? undefined : { node, step }
   }

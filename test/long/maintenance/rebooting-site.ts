@@ -40,6 +40,7 @@ export async function rebootingSite(t: Test) {
   const on = (name: string, command: string, input?: string) =>
     strictRun(site.server(name))(command, input)
   await site.follow('install-without-load-balancer.md', { folder: FOLDER })
+  const certificate = readFileSync(site.server('node-1').root + CERTIFICATE, 'utf8')
   await on(
     'workstation',
     `set -e
@@ -50,8 +51,10 @@ export async function rebootingSite(t: Test) {
     echo '${site.server('node-1').address} node-1 ${SITE}' >> /etc/hosts
     echo '${site.server('node-2').address} node-2' >> /etc/hosts
     cat > site.pem`,
-    readFileSync(site.server('node-1').root + CERTIFICATE, 'utf8'),
+    certificate,
   )
+  // The doctor opens sessions at the address of the site.
+  await on('node-2', 'cat >> /etc/ssl/certs/ca-certificates.crt', certificate)
   const key = await on('workstation', 'cat .ssh/id_ed25519.pub')
   for (const name of NODES) {
     await on(

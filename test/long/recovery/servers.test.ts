@@ -5,6 +5,7 @@ import { until } from '../../fixtures/until.ts'
 import { rebootingSite } from '../maintenance/rebooting-site.ts'
 import { workingUser } from '../maintenance/working-user.ts'
 import { SLOW_SAVE } from '../rstudio/slow-save.ts'
+import type { SessionAnswer } from '../../fixtures/api.ts'
 
 const site = await rebootingSite(t)
 const { ada, on } = site
@@ -75,16 +76,18 @@ await t.test('a job whose folder is missing on one server runs on the other', as
   )
 })
 
+/** The session that ends the demotion of node-2, and then keeps running there. */
+let trial: SessionAnswer
+
 await t.test('a server without an IDE is demoted, until a start succeeds there', async (t) => {
   await on('node-2', 'mv /var/lib/atelier/ides/jupyter /root/')
   t.equal((await ada.start('jupyterlab')).node, 'node-1')
   await untilHealth('demoted')
   t.equal((await ada.start('ssh')).node, 'node-1')
   await on('node-2', 'mv /root/jupyter /var/lib/atelier/ides/')
+  trial = await ada.start('jupyterlab', 'Active', { node: 'node-2' })
+  await untilHealth('healthy')
 })
-
-const trial = await ada.start('jupyterlab', 'Active', { node: 'node-2' })
-await untilHealth('healthy')
 
 await t.test('a server without its homes gets no work, and says why', async (t) => {
   const why = /not mounted: \/home\/\.atelier-homes is missing/

@@ -152,11 +152,17 @@ async function fencing(t: Test, script = '') {
   })
   const { id } = await start({ node: 'c' })
   await lose('c')
-  const facts = { gossips: ['a', 'b'], heldFor: Infinity, answers: false, seconds: 120 }
+  const facts = {
+    gossips: ['a', 'b'],
+    heldFor: Infinity,
+    answers: false,
+    fence_program: program,
+    fence_after_seconds: 120,
+  }
   const parts = {
     ...cluster,
     store: nodeStore,
-    settings: () => ({ fence_program: program, fence_after_seconds: facts.seconds }),
+    config: { cluster: facts },
     membership: {
       get: (name: string) => (facts.gossips.includes(name) ? memberOf(name) : undefined),
     },
@@ -194,7 +200,7 @@ const SPARED: Record<string, (site: Awaited<ReturnType<typeof fencing>>) => unkn
   'the database was away': ({ facts }) => (facts.heldFor = 100_000),
   'it has only lost the database': ({ facts }) => facts.gossips.push('c'),
   'its server answers': ({ facts }) => (facts.answers = true),
-  'it was lost only recently': ({ facts }) => (facts.seconds = 7200),
+  'it was lost only recently': ({ facts }) => (facts.fence_after_seconds = 7200),
   'it was stopped on purpose': ({ nodeStore }) => nodeStore.release({ name: 'c', bootId: 'b' }),
 }
 for (const [why, arrange] of Object.entries(SPARED)) {
