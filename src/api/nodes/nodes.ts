@@ -151,7 +151,7 @@ export function nodeRoutes(api: Api, { nodes, extras }: NodeParts): void {
 
   api.add('admin', declareNodeDead, async ({ params, query }) => ({
     status: 200,
-    body: nodeJson(await nodes.declareNodeDead(params.name, query)),
+    body: nodeJson(await nodes.declareNodeDead(params.name, { force: query.force === 'true' })),
   }))
 
   api.add('admin', removeNode, async ({ params }) => {
