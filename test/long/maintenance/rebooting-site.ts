@@ -53,8 +53,6 @@ export async function rebootingSite(t: Test) {
     cat > site.pem`,
     certificate,
   )
-  // The doctor opens sessions at the address of the site.
-  await on('node-2', 'cat >> /etc/ssl/certs/ca-certificates.crt', certificate)
   const key = await on('workstation', 'cat .ssh/id_ed25519.pub')
   for (const name of NODES) {
     await on(
@@ -68,6 +66,8 @@ export async function rebootingSite(t: Test) {
       systemctl restart atelier-launcher atelier`,
       SETTINGS,
     )
+    // The doctor opens sessions at the address of the site.
+    await on(name, 'cat >> /etc/ssl/certs/ca-certificates.crt', certificate)
   }
   const ada = await site.ada()
   const token = await on(
