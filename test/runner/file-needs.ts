@@ -58,7 +58,6 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/nfs/homes': ['nfs'],
   'long/nfs/ide-files': ['accounts', 'r'],
   'long/nfs/teams': ['nfs', 'r'],
-  'long/nodes/fencing': ['network'],
   'long/notebooks/': ['accounts'],
   'long/operations/cluster-doctor': ['network'],
   'long/operations/doctor-own-server': ['accounts'],
