@@ -473,8 +473,9 @@ t.test(
     )
     await until(() => job.record.statusMessage !== '')
     t.match(job.record, { status: 'Running', statusMessage: /limit of 50 processes and threads/ })
-    const errors = await until(() => readFileSync(job.stderr.path, 'utf8') || undefined)
-    t.match(errors, /^sh: .*fork/, 'the script has reached the limit, not the login')
+    // dash writes its message in several pieces.
+    const error = await until(() => /^.*\n/.exec(readFileSync(job.stderr.path, 'utf8'))?.[0])
+    t.match(error, /^sh: .*fork/, 'the script has reached the limit, not the login')
     t.ok(job.processes().length <= 50)
     await job.control('kill')
     t.notOk(
