@@ -4,7 +4,7 @@ import {
   ensureAccount,
   findAccount,
   SESSION_ACCOUNT,
-} from '../../src/system/accounts.ts'
+} from '../../src/system/accounts/accounts.ts'
 
 /** Returns the account for the jobs: the session account of `atelier start` for root, otherwise the current account. */
 export async function jobAccount(): Promise<Account & { readonly become: boolean }> {

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { PostgresSessionStore } from '../../src/database/stores/session-store.ts'
+import { PostgresSessionStore } from '../../src/database/stores/sessions/session-store.ts'
 import { until } from '../../test/fixtures/until.ts'
 import type { Workplace } from '../workplace.ts'
 import type { Hinting } from './hinting-database.ts'

@@ -2,7 +2,7 @@
 import { createLog } from '../../src/log.ts'
 import { connectDatabase } from '../../src/database/connect.ts'
 import { HintListener } from '../../src/database/hints.ts'
-import { PostgresSessionStore } from '../../src/database/stores/session-store.ts'
+import { PostgresSessionStore } from '../../src/database/stores/sessions/session-store.ts'
 import { SessionCache, SessionCacheSync } from '../../src/sessions/session-cache.ts'
 import { now } from './arrivals.ts'
 import type { Observed, RoutableArguments } from './routable-messages.ts'

@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Account } from '../../src/system/accounts.ts'
+import type { Account } from '../../src/system/accounts/accounts.ts'
 import type { SlurmCluster } from '../../test/launcher/plugins/slurm/fixtures/slurm-cluster.ts'
 
 /** Only bash knows the time without starting another program. */

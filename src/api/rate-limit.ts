@@ -3,7 +3,7 @@ import { isIPv6 } from 'node:net'
 import type { Context, Middleware } from 'koa'
 import { RateLimiterMemory, RateLimiterRes } from 'rate-limiter-flexible'
 import { AtelierError } from '../errors.ts'
-import { formatCount } from '../system/format-count.ts'
+import { formatCount } from '../system/formats/format-count.ts'
 
 /** A request, and where the headers about its quota go. */
 type Limited = Pick<Context, 'req'> & { set(name: string, value: string): void }

@@ -4,7 +4,7 @@ import { requiredGroups } from '../config/tables/auth-table.ts'
 import { groupsOfRoles } from '../config/tables/roles-table.ts'
 import { AtelierError } from '../errors.ts'
 import type { Log } from '../log.ts'
-import { findAccount, groupsOf } from '../system/accounts.ts'
+import { findAccount, groupsOf } from '../system/accounts/accounts.ts'
 import { LookupOutage } from './lookup-outage.ts'
 
 /** How long a result is used without another lookup. */

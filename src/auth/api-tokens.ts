@@ -1,7 +1,7 @@
 import { customAlphabet } from 'nanoid'
 import type { Origin } from '../audit/audit-event.ts'
 import { AtelierError } from '../errors.ts'
-import { formatTime } from '../system/format-time.ts'
+import { formatTime } from '../system/formats/format-time.ts'
 import type { ApiToken, ApiTokenStore, IsRevoked, Scope } from './api-token.ts'
 import { bearerTokenHash, newBearerToken, readBearer } from './bearer.ts'
 import { TokenConnections } from './token-connections.ts'

@@ -1,7 +1,7 @@
 import { nanoid } from 'nanoid'
 import type { Audit } from '../audit/audit-event.ts'
 import { asAtelierError, AtelierError } from '../errors.ts'
-import { canonicalName } from '../system/accounts.ts'
+import { canonicalName } from '../system/accounts/accounts.ts'
 import type { FirstAccounts } from './first-accounts.ts'
 import { withCanonicalName } from './openid/account-sources.ts'
 import type { Identity } from './openid/identity.ts'

@@ -1,8 +1,8 @@
 import { hkdfSync } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { makeKeyFile, readKeyFile, refuseOpenKeyFile } from '../system/key-file.ts'
-import { makeFolderSync } from '../system/make-folder.ts'
+import { makeKeyFile, readKeyFile, refuseOpenKeyFile } from '../system/files/key-file.ts'
+import { makeFolderSync } from '../system/files/make-folder.ts'
 
 const KEY_BYTES = 32
 

@@ -2,8 +2,8 @@ import type { IncomingMessage } from 'node:http'
 import { nanoid } from 'nanoid'
 import { AtelierError } from '../errors.ts'
 import type { Task } from '../system/task.ts'
-import { canonicalName, refreshAccounts } from '../system/accounts.ts'
-import { isSameIgnoringCase } from '../system/name-service.ts'
+import { canonicalName, refreshAccounts } from '../system/accounts/accounts.ts'
+import { isSameIgnoringCase } from '../system/accounts/name-service.ts'
 import type { AccountCache, Role } from './account-access.ts'
 import {
   endOf,

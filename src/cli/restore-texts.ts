@@ -1,5 +1,5 @@
 import type { CarriedOver } from '../database/carry-over.ts'
-import { formatCount } from '../system/format-count.ts'
+import { formatCount } from '../system/formats/format-count.ts'
 
 /** Says what a restore has kept of the replaced database, and what the administrator must do again. */
 export function carriedOverLines(carried: CarriedOver): readonly string[] {

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import { systemCode } from '../errors.ts'
-import { closedToNode, closeToOthers, letNodeRead } from '../system/secret-access.ts'
+import { closedToNode, closeToOthers, letNodeRead } from '../system/files/secret-access.ts'
 import { decodeText } from './decode-text.ts'
 import type { TomlPath } from './diagnostics/key-lines.ts'
 import { configKeys } from './keys.ts'

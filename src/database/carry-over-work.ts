@@ -1,5 +1,5 @@
 import type pg from 'pg'
-import { paused } from './stores/end-credentials.ts'
+import { paused } from './stores/auth/end-credentials.ts'
 
 /** What each part of carrying over gets. */
 export interface Step {

@@ -1,7 +1,7 @@
 import pg from 'pg'
 import { closeApps, pauseSchedules, type Step, stopWork } from './carry-over-work.ts'
 import { RESTORE_RULES } from './restore-rules.ts'
-import { endCredentials } from './stores/end-credentials.ts'
+import { endCredentials } from './stores/auth/end-credentials.ts'
 
 /** The name of the replaced schema during a restore. The statements below contain it too. */
 export const REPLACED = 'atelier_replaced'

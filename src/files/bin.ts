@@ -2,7 +2,7 @@ import { constants } from 'node:fs'
 import { lstat, open, readdir, readFile, rename, stat, unlink } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError, systemCode } from '../errors.ts'
-import { makeFolder } from '../system/make-folder.ts'
+import { makeFolder } from '../system/files/make-folder.ts'
 import { TEAM_BIN } from '../teams/team.ts'
 import {
   type Bytes,

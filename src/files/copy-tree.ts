@@ -17,7 +17,7 @@ import {
 } from 'node:fs/promises'
 import { posix } from 'node:path'
 import { AtelierError } from '../errors.ts'
-import { PIN, withPinned } from '../system/pinned.ts'
+import { PIN, withPinned } from '../system/files/pinned.ts'
 import { copyContent } from './copy-content.ts'
 import { type Bytes, onDisk, shownText } from './path-text.ts'
 import { about } from './problems.ts'

@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { AtelierError } from '../errors.ts'
 import { succeeds } from '../system/fallbacks.ts'
-import { PIN, withPinned } from '../system/pinned.ts'
+import { PIN, withPinned } from '../system/files/pinned.ts'
 import {
   ACL_NAMES,
   type AclKind,

@@ -6,7 +6,7 @@ import { createSecureContext } from 'node:tls'
 import { whyUnread } from '../config/secret-files.ts'
 import { errorMessage } from '../errors.ts'
 import { tryOr } from '../system/fallbacks.ts'
-import { closedToNode, closeToOthers } from '../system/secret-access.ts'
+import { closedToNode, closeToOthers } from '../system/files/secret-access.ts'
 
 export interface CertificateFiles {
   readonly certificate_file: string

@@ -8,8 +8,8 @@ import { environmentValues, repositoryValues } from './environments/environment-
 import type { IdeContext, OwnProgram } from './ide.ts'
 
 const ATELIER_COMMAND = programText(new URL('atelier-command.sh', import.meta.url))
-const ENTER = programText(new URL('environments/enter.sh', import.meta.url))
-const BASH_RC = programText(new URL('environments/bashrc.sh', import.meta.url))
+const ENTER = programText(new URL('environments/terminal/enter.sh', import.meta.url))
+const BASH_RC = programText(new URL('environments/terminal/bashrc.sh', import.meta.url))
 const TRUST = programText(new URL('environments/trust-command.sh', import.meta.url))
 
 /** Returns the values for session.sh. All users can read them in the process list, so the secret is not among them. */

@@ -1,4 +1,4 @@
-import { formatCount } from '../system/format-count.ts'
+import { formatCount } from '../system/formats/format-count.ts'
 import type { Job } from '../launcher/service/job.ts'
 
 export function lostJobSentence(node: string): string {

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { Config } from '../config.ts'
-import { readText } from '../system/file-access.ts'
+import { readText } from '../system/files/file-access.ts'
 
 /**
  * Returns the name of this node: the configured one, or the host name at the first start, which is

@@ -1,5 +1,5 @@
 import { AtelierError } from '../errors.ts'
-import { formatCount } from '../system/format-count.ts'
+import { formatCount } from '../system/formats/format-count.ts'
 
 /** How many sessions of all users may exist at a time; null for unlimited. */
 export interface Capacity {

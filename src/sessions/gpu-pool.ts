@@ -1,6 +1,6 @@
 import { AtelierError } from '../errors.ts'
 import type { GpuReport } from '../launcher/gpu-report.ts'
-import { formatCount } from '../system/format-count.ts'
+import { formatCount } from '../system/formats/format-count.ts'
 import type { ResourceOptions } from './resource-options.ts'
 
 /** A session or job, as far as its GPUs are concerned. */

@@ -1,6 +1,6 @@
 import { dataPaths, type Config } from '../config.ts'
 import type { Log } from '../log.ts'
-import { ensureNodeAccount } from '../system/node-account.ts'
+import { ensureNodeAccount } from '../system/accounts/node-account.ts'
 import { EmbeddedPostgres } from '../database/embedded/embedded.ts'
 
 /**

@@ -1,6 +1,6 @@
 import { chmod, chown, copyFile, mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { findAccount } from '../system/accounts.ts'
+import { findAccount } from '../system/accounts/accounts.ts'
 import { dataPaths, type Config } from '../config.ts'
 import { ignoring } from '../errors.ts'
 

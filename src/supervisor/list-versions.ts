@@ -1,5 +1,5 @@
 import { execa } from 'execa'
-import { findAccount, SESSION_ACCOUNT } from '../system/accounts.ts'
+import { findAccount, SESSION_ACCOUNT } from '../system/accounts/accounts.ts'
 import type { Config } from '../config.ts'
 import { versionJson, versionLines } from '../ides/environments/language-version.ts'
 import { createLog } from '../log.ts'

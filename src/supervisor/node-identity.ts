@@ -1,6 +1,6 @@
 import { execa } from 'execa'
 import type { Config } from '../config.ts'
-import { ensureNodeAccount } from '../system/node-account.ts'
+import { ensureNodeAccount } from '../system/accounts/node-account.ts'
 import { programFiles } from '../system/program-files.ts'
 import { copyProgram } from './program-copy.ts'
 import type { StartContext } from './start-context.ts'

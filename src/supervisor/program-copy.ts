@@ -4,7 +4,7 @@ import { chmod, cp, mkdir, readdir, rename, rm, stat, symlink } from 'node:fs/pr
 import { dirname, join, relative } from 'node:path'
 import { nanoid } from 'nanoid'
 import type { Config } from '../config.ts'
-import { openToAll } from '../system/open-to-all.ts'
+import { openToAll } from '../system/files/open-to-all.ts'
 
 /** The files whose times and sizes identify a build. */
 const STAMPS = ['package.json', 'dist/.server-built', 'dist/.pages-built', 'dist/src/version.txt']

@@ -1,4 +1,4 @@
-import { makeDataDirectory } from '../system/data-directory.ts'
+import { makeDataDirectory } from '../system/files/data-directory.ts'
 import { dataLock } from './data-lock.ts'
 import type { StartContext, Stops } from './start-context.ts'
 

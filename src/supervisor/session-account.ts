@@ -1,4 +1,4 @@
-import { chooseSessionAccount } from '../system/accounts.ts'
+import { chooseSessionAccount } from '../system/accounts/accounts.ts'
 import { isMultiUser } from '../config/session-users.ts'
 import type { StartContext } from './start-context.ts'
 

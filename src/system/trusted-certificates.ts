@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { env } from 'node:process'
 import { rootCertificates } from 'node:tls'
-import { readText } from './file-access.ts'
+import { readText } from './files/file-access.ts'
 
 /** The files with trusted authorities on Debian, Red Hat, SUSE and Alpine. */
 export const SYSTEM_AUTHORITIES = [

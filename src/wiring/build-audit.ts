@@ -3,7 +3,7 @@ import { chainKey } from '../audit/chain.ts'
 import { PruneAudit } from '../audit/prune-audit.ts'
 import { Spool } from '../audit/spool.ts'
 import { dataPaths } from '../config.ts'
-import { PostgresAuditStore } from '../database/stores/audit-store.ts'
+import { PostgresAuditStore } from '../database/stores/audit/audit-store.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 
 /** The audit log of a node, its store and its tasks. */

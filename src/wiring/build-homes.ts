@@ -11,7 +11,7 @@ import { Helpers } from '../sessions/helper/helpers.ts'
 import { homeCluster } from '../sessions/helper/home-cluster.ts'
 import type { RunAs } from '../ides/environments/versions.ts'
 import { runAsBy, type ScriptKind } from '../sessions/run-as.ts'
-import { type Account, findAccount } from '../system/accounts.ts'
+import { type Account, findAccount } from '../system/accounts/accounts.ts'
 import type { Task } from '../system/task.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 

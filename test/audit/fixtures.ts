@@ -7,7 +7,7 @@ import { Spool } from '../../src/audit/spool.ts'
 import { verifyChain } from '../../src/audit/verify.ts'
 import { ClusterKey } from '../../src/auth/cluster-key.ts'
 import type { Database } from '../../src/database/connect.ts'
-import { PostgresAuditStore } from '../../src/database/stores/audit-store.ts'
+import { PostgresAuditStore } from '../../src/database/stores/audit/audit-store.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { silent } from '../fixtures/silent-log.ts'
 

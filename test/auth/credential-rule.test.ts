@@ -1,6 +1,6 @@
 import { ok } from 'node:assert/strict'
 import t from 'tap'
-import { PostgresProviderStore } from '../../src/database/stores/provider-store.ts'
+import { PostgresProviderStore } from '../../src/database/stores/auth/provider-store.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
 import { fc, runs } from '../fixtures/properties.ts'
 import {

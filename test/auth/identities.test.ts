@@ -1,5 +1,5 @@
 import t from 'tap'
-import { PostgresJobStore } from '../../src/database/stores/job-store.ts'
+import { PostgresJobStore } from '../../src/database/stores/jobs/job-store.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
 import { newJob } from '../fixtures/jobs/job.ts'
 import { BOSS, type Credential, Site } from './fixtures/site.ts'

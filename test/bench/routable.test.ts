@@ -9,7 +9,7 @@ import {
   routableTimes,
 } from '../../bench/routable/routable-result.ts'
 import type { Database } from '../../src/database/connect.ts'
-import { PostgresSessionStore } from '../../src/database/stores/session-store.ts'
+import { PostgresSessionStore } from '../../src/database/stores/sessions/session-store.ts'
 import { strictly } from '../fixtures/strictly.ts'
 
 const measured = (changes: Partial<RoutableMeasurement> = {}): RoutableMeasurement => ({

@@ -2,7 +2,7 @@
 import { mkdir } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
 import { copyProgram } from '../../src/supervisor/program-copy.ts'
-import { ensureAccount } from '../../src/system/accounts.ts'
+import { ensureAccount } from '../../src/system/accounts/accounts.ts'
 import { BUILT_PROGRAM } from '../fixtures/cluster.ts'
 import { RELEASES } from '../fixtures/releases/releases.ts'
 import { type CalmParts, observeCalm, untilOrLate, untilUp } from './calm.ts'

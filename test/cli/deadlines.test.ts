@@ -1,5 +1,5 @@
 import t from 'tap'
-import { parseDeadline, parsePast } from '../../src/cli/times.ts'
+import { parseDeadline, parsePast } from '../../src/cli/options/times.ts'
 
 const NOW = new Date('2027-01-05T12:00Z')
 

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { programNotes } from '../../src/cli/program-notes.ts'
+import { programNotes } from '../../src/cli/jobs/program-notes.ts'
 
 const r = { language: 'r', version: '4.5.3', path: '/a/R' } as const
 const python = { language: 'python', version: '3.12.1', path: '/a/python3' } as const

@@ -6,7 +6,7 @@ import {
   type ResourceFlags,
   resourcesOf,
   withResources,
-} from '../../src/cli/resource-flags.ts'
+} from '../../src/cli/options/resource-flags.ts'
 
 const read = (line: string) =>
   resourcesOf(

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { isJobOf } from '../../src/cli/stop-rstudio.ts'
+import { isJobOf } from '../../src/cli/services/stop-rstudio.ts'
 
 t.test('only the jobs of the stopping unit are stopped, in both versions of cgroups', async (t) => {
   const unit = '/a.slice/atelier-sessions.service'

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { formatLeft, parseDuration, parseMoment } from '../../src/cli/times.ts'
+import { formatLeft, parseDuration, parseMoment } from '../../src/cli/options/times.ts'
 
 const NOW = new Date(2026, 10, 23, 15, 30)
 

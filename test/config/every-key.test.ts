@@ -3,8 +3,13 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { Command } from 'commander'
 import t, { type Test } from 'tap'
-import { chooseSessionAccount } from '../../src/system/accounts.ts'
-import { loginFlags, type LoginFlags, loginOf, withLoginFlags } from '../../src/cli/login-flags.ts'
+import { chooseSessionAccount } from '../../src/system/accounts/accounts.ts'
+import {
+  loginFlags,
+  type LoginFlags,
+  loginOf,
+  withLoginFlags,
+} from '../../src/cli/plugins/login-flags.ts'
 import { ClusterKey } from '../../src/auth/cluster-key.ts'
 import { endpointsOf } from '../../src/auth/oauth/oauth-client.ts'
 import { runSetup } from '../../src/credentials/run-setup.ts'
@@ -23,7 +28,7 @@ import { routingOf } from '../../src/gateway/request-guard.ts'
 import { ExternalClusters } from '../../src/launcher/external-clusters.ts'
 import { launcherClusters, type PluginHost } from '../../src/config/launcher-clusters.ts'
 import { memberOf } from '../cluster/cluster-of.ts'
-import { nodeAccount } from '../../src/system/node-account.ts'
+import { nodeAccount } from '../../src/system/accounts/node-account.ts'
 import { keptDays } from '../../src/jobs/job-retention.ts'
 import { nodeName } from '../../src/nodes/node-name.ts'
 import { buildSignIn } from '../../src/wiring/build-sign-in.ts'

@@ -6,9 +6,12 @@ import { loadConfig } from '../../src/config/load.ts'
 import { claimsOf, trustPolicy } from '../../src/credentials/issuer/issuer.ts'
 import { SigningKeys } from '../../src/credentials/issuer/signing-keys.ts'
 import { ticketTimes } from '../../src/credentials/kerberos/ticket-times.ts'
-import { keptStore, signingKeyStore } from '../../src/database/stores/credential-stores.ts'
-import { PostgresUserChanges } from '../../src/database/stores/user-changes.ts'
-import { PostgresUserStore } from '../../src/database/stores/user-store.ts'
+import {
+  keptStore,
+  signingKeyStore,
+} from '../../src/database/stores/credentials/credential-stores.ts'
+import { PostgresUserChanges } from '../../src/database/stores/users/user-changes.ts'
+import { PostgresUserStore } from '../../src/database/stores/users/user-store.ts'
 import { sharedAudience } from '../../src/monitoring/doctor/users/credentials.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
 import { fc } from '../fixtures/properties.ts'

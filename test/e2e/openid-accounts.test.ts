@@ -10,7 +10,12 @@ import { OpenIdProvider } from '../../src/auth/openid/provider.ts'
 import { ProviderUsers } from '../../src/auth/openid/users.ts'
 import { LiveConfig } from '../../src/config/live-config.ts'
 import { loadConfig } from '../../src/config/load.ts'
-import { findAccount, groupsOf, nameService, setAccountSources } from '../../src/system/accounts.ts'
+import {
+  findAccount,
+  groupsOf,
+  nameService,
+  setAccountSources,
+} from '../../src/system/accounts/accounts.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import {
   CLIENT,

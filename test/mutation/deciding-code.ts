@@ -46,6 +46,6 @@ export const DECIDING_CODE: Readonly<Record<string, readonly string[]>> = {
   ),
   schedules: [
     'src/jobs/schedules/',
-    ...inside('src/database/stores/', 'tick-statement.ts end-credentials.ts'),
+    ...inside('src/database/stores/', 'jobs/tick-statement.ts auth/end-credentials.ts'),
   ],
 }

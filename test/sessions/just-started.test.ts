@@ -1,5 +1,5 @@
 import t from 'tap'
-import { PostgresSessionStore } from '../../src/database/stores/session-store.ts'
+import { PostgresSessionStore } from '../../src/database/stores/sessions/session-store.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
 import { sessionsOn } from '../fixtures/sessions/sessions-on.ts'
 

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { PostgresSessionStore } from '../../src/database/stores/session-store.ts'
+import { PostgresSessionStore } from '../../src/database/stores/sessions/session-store.ts'
 import { nextStep } from '../../src/sessions/next-step.ts'
 import type { Session } from '../../src/sessions/session.ts'
 import type { SessionChanges } from '../../src/sessions/session-store.ts'

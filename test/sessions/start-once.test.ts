@@ -1,7 +1,7 @@
 import t from 'tap'
 import type { SessionStore } from '../../src/sessions/session-store.ts'
 import { Database } from '../../src/database/connect.ts'
-import { PostgresSessionStore } from '../../src/database/stores/session-store.ts'
+import { PostgresSessionStore } from '../../src/database/stores/sessions/session-store.ts'
 import { sharedDatabase } from '../fixtures/database.ts'
 import { memberOf } from '../cluster/cluster-of.ts'
 import { sessionsOn } from '../fixtures/sessions/sessions-on.ts'

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
-import { ensureAccount } from '../../src/system/accounts.ts'
+import { ensureAccount } from '../../src/system/accounts/accounts.ts'
 import { loadConfig } from '../../src/config/load.ts'
 import { LiveConfig } from '../../src/config/live-config.ts'
 import { nodeIdentity } from '../../src/supervisor/node-identity.ts'

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { execa } from 'execa'
 import t from 'tap'
-import { chooseSessionAccount, ensureAccount } from '../../src/system/accounts.ts'
+import { chooseSessionAccount, ensureAccount } from '../../src/system/accounts/accounts.ts'
 import { needs } from '../fixtures/needs.ts'
 
 t.test('sessions do not run as root', async (t) => {

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import t from 'tap'
-import { GatheredLookups } from '../../src/system/gathered-lookups.ts'
-import { NameService } from '../../src/system/name-service.ts'
+import { GatheredLookups } from '../../src/system/accounts/gathered-lookups.ts'
+import { NameService } from '../../src/system/accounts/name-service.ts'
 
 t.test('simultaneous lookups share one call, and what it misses is looked up alone', async (t) => {
   const calls: string[] = []

@@ -3,7 +3,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { dirname } from 'node:path'
 import { getegid } from 'node:process'
 import t from 'tap'
-import { makeKeyFile, readKeyFile } from '../../src/system/key-file.ts'
+import { makeKeyFile, readKeyFile } from '../../src/system/files/key-file.ts'
 
 t.test('a key file is readable by its account, and by a group if one is given', async (t) => {
   const directory = t.testdir()

@@ -3,10 +3,10 @@ import { chmod, mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import t from 'tap'
-import { ensureAccount } from '../../src/system/accounts.ts'
+import { ensureAccount } from '../../src/system/accounts/accounts.ts'
 import { compiled } from '../fixtures/compiled.ts'
 
-const module = compiled(new URL('../../src/system/leave-root.ts', import.meta.url))
+const module = compiled(new URL('../../src/system/accounts/leave-root.ts', import.meta.url))
 
 t.test('a node that root started below a closed directory can still start programs', async (t) => {
   const { account } = await ensureAccount('atelier', 'service')

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { lookupShells, runDirectly } from '../../src/system/lookup-shells.ts'
+import { lookupShells, runDirectly } from '../../src/system/accounts/lookup-shells.ts'
 import { until } from '../fixtures/until.ts'
 
 const PATIENT_MS = 120_000

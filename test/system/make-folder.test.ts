@@ -1,8 +1,8 @@
 import { mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { makeDataDirectory } from '../../src/system/data-directory.ts'
-import { makeFolder, makeFolderSync } from '../../src/system/make-folder.ts'
+import { makeDataDirectory } from '../../src/system/files/data-directory.ts'
+import { makeFolder, makeFolderSync } from '../../src/system/files/make-folder.ts'
 
 t.test('creates a folder with the missing folders above it', async (t) => {
   const root = t.testdir()

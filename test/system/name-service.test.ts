@@ -9,9 +9,9 @@ import {
   configuredGroups,
   nameService,
   setAccountSources,
-} from '../../src/system/accounts.ts'
-import { NameService } from '../../src/system/name-service.ts'
-import { sssdOutage } from '../../src/system/sssd.ts'
+} from '../../src/system/accounts/accounts.ts'
+import { NameService } from '../../src/system/accounts/name-service.ts'
+import { sssdOutage } from '../../src/system/accounts/sssd.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { makeAccount } from '../fixtures/identity/accounts.ts'
 import { needs } from '../fixtures/needs.ts'

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { loadConfig } from '../../src/config/load.ts'
-import { nodeAccount } from '../../src/system/node-account.ts'
+import { nodeAccount } from '../../src/system/accounts/node-account.ts'
 import { isMultiUser, jobUser, singleUser } from '../../src/config/session-users.ts'
 
 const configOf = (...settings: string[]) => loadConfig({ settings, dataDirectory: '/nowhere' })

@@ -2,7 +2,7 @@ import { chownSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import t from 'tap'
-import { closedToNode, closeToOthers, letNodeRead } from '../../src/system/secret-access.ts'
+import { closedToNode, closeToOthers, letNodeRead } from '../../src/system/files/secret-access.ts'
 import { needs } from '../fixtures/needs.ts'
 import { actAsOrdinaryUser } from '../fixtures/ordinary-user.ts'
 

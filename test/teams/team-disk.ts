@@ -10,7 +10,7 @@ import {
   type TeamReport,
   type TeamWork,
 } from '../../src/launcher/service/team-folders.ts'
-import { type Account, nameService } from '../../src/system/accounts.ts'
+import { type Account, nameService } from '../../src/system/accounts/accounts.ts'
 import { workOnTeamFolder } from '../../src/teams/folder/team-folder.ts'
 import { makeAccount } from '../fixtures/identity/accounts.ts'
 

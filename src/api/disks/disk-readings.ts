@@ -1,4 +1,4 @@
-import type { diskStore } from '../../database/stores/disk-store.ts'
+import type { diskStore } from '../../database/stores/files/disk-store.ts'
 import type { RunAs } from '../../ides/environments/versions.ts'
 import type { Log } from '../../log.ts'
 import type { FileServers } from '../files/file-servers.ts'

@@ -10,7 +10,7 @@ import {
   nameService,
   parsePasswd,
   setAccountSources,
-} from '../../system/accounts.ts'
+} from '../../system/accounts/accounts.ts'
 import type { Identity } from './identity.ts'
 import { PublishedAccounts } from './published-accounts.ts'
 import {

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs'
 import type { Config } from '../../config.ts'
-import { closeToOthers, letNodeRead } from '../../system/secret-access.ts'
+import { closeToOthers, letNodeRead } from '../../system/files/secret-access.ts'
 import { Misconfigured } from './failures.ts'
 
 /** Reads the client secret, if the client has one. Throws `Misconfigured`. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Account, AccountSource } from '../../system/accounts.ts'
+import type { Account, AccountSource } from '../../system/accounts/accounts.ts'
 
 /** The ids of groups that have none: a range that no directory service uses. */
 const FIRST_GROUP_ID = 2 ** 30

@@ -1,4 +1,4 @@
-import type { Account, AccountSource } from '../../system/accounts.ts'
+import type { Account, AccountSource } from '../../system/accounts/accounts.ts'
 import type { Identity } from './identity.ts'
 
 /** How long to use the users in memory before reading the database again. */

@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import type { SamlConfig } from '@node-saml/node-saml'
 import type { Config } from '../../config.ts'
-import { closeToOthers, letNodeRead } from '../../system/secret-access.ts'
+import { closeToOthers, letNodeRead } from '../../system/files/secret-access.ts'
 import { Misconfigured } from '../openid/failures.ts'
 import { PERSISTENT } from './assertion.ts'
 

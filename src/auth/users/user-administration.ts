@@ -1,6 +1,6 @@
 import type { Audit } from '../../audit/audit-event.ts'
 import { AtelierError } from '../../errors.ts'
-import type { Account } from '../../system/accounts.ts'
+import type { Account } from '../../system/accounts/accounts.ts'
 import type { SignIns } from '../sign-ins.ts'
 import type { KnownUsers } from './known-users.ts'
 import { formerName, isFormerName, type User } from './user.ts'

@@ -1,7 +1,7 @@
 import { readSessionBearer } from '../../auth/bearer.ts'
 import { OPERATOR } from '../../auth/users/user.ts'
 import { ApiClient } from './api-client.ts'
-import type { ConfigOptions } from '../config-options.ts'
+import type { ConfigOptions } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { CommandFailure } from '../failure.ts'
 import { connectLocally, type LocalOptions } from './local-server.ts'

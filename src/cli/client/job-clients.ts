@@ -1,10 +1,10 @@
 import type { ApiClient } from './api-client.ts'
-import type { ConfigOptions } from '../config-options.ts'
+import type { ConfigOptions } from '../options/config-options.ts'
 import { connect } from './connect.ts'
 import type { CliContext } from '../context.ts'
 import type { JsonOption } from '../describe.ts'
 import { OwnJobs } from './own-jobs.ts'
-import type { UserOption } from '../user-option.ts'
+import type { UserOption } from '../options/user-option.ts'
 
 export type Options = ConfigOptions & JsonOption & UserOption
 

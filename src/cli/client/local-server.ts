@@ -1,10 +1,10 @@
 // How commands reach the server on their own machine. The client for laptops has laptop/no-local-server.ts instead.
 import type { Command } from 'commander'
 import { createLog } from '../../log.ts'
-import { type ConfigOptions, readConfig, withConfig } from '../config-options.ts'
+import { type ConfigOptions, readConfig, withConfig } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { databaseInTime } from '../database-in-time.ts'
-import { type UserOption, withUser } from '../user-option.ts'
+import { type UserOption, withUser } from '../options/user-option.ts'
 import type { ApiClient } from './api-client.ts'
 import { type ServerOption, serverOption } from './logins.ts'
 import type { OwnSession } from './own-sessions.ts'

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ClusterNode, ClusterNodes, NodeWork } from './cluster-nodes.ts'
-import { formatCount } from '../../system/format-count.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 import { CommandFailure } from '../failure.ts'
 import type { Outage } from './outage.ts'
 import { ownCommand } from '../../system/own-command.ts'

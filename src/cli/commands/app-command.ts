@@ -1,13 +1,13 @@
 import { Command } from 'commander'
 import { checkApp } from '../app-check/check-app.ts'
 import { CONNECT_HELP } from '../client/connect.ts'
-import { withConfig } from '../config-options.ts'
+import { withConfig } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson } from '../describe.ts'
-import { withFields } from '../field-option.ts'
-import { withResources } from '../resource-flags.ts'
+import { withFields } from '../options/field-option.ts'
+import { withResources } from '../options/resource-flags.ts'
 import type { Options, StartOptions } from '../session-actions.ts'
-import { withUser } from '../user-option.ts'
+import { withUser } from '../options/user-option.ts'
 
 export function appCommand(context: CliContext): Command {
   const check = describe(withUser(withJson(withConfig(new Command('check')))), {

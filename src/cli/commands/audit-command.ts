@@ -1,10 +1,10 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
 import type { Anchor } from '../../audit/audit-entry.ts'
 import { ACTION_FILTERS } from '../../audit/audit-event.ts'
-import { withConfig } from '../config-options.ts'
+import { withConfig } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type Teaching } from '../describe.ts'
-import { parsePast } from '../times.ts'
+import { parsePast } from '../options/times.ts'
 
 const ACCESS = 'It reads the database directly, so it also works while no node runs.'
 

@@ -2,14 +2,14 @@ import { join } from 'node:path'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { dataPaths, type Config } from '../../config.ts'
 import { createLog } from '../../log.ts'
-import { formatCount } from '../../system/format-count.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 import { ownCommand } from '../../system/own-command.ts'
-import { readConfig, withConfig, type ConfigOptions } from '../config-options.ts'
+import { readConfig, withConfig, type ConfigOptions } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 import { print } from '../print.ts'
-import { startContext } from '../start-context.ts'
+import { startContext } from '../services/start-context.ts'
 
 const MOST_NODES = 9
 

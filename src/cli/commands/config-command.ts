@@ -2,7 +2,12 @@ import { Command } from 'commander'
 import { exampleConfig } from '../../config/example.ts'
 import { type ConfigKey, configKeys, valueOf } from '../../config/keys.ts'
 import type { Config } from '../../config.ts'
-import { configFile, readConfig, withConfig, type ConfigOptions } from '../config-options.ts'
+import {
+  configFile,
+  readConfig,
+  withConfig,
+  type ConfigOptions,
+} from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { print } from '../print.ts'

@@ -4,11 +4,16 @@ import type { Check } from '../../monitoring/doctor/check.ts'
 import type { Examined } from '../../monitoring/doctor/examine.ts'
 import { createLog } from '../../log.ts'
 import { ownCommand } from '../../system/own-command.ts'
-import { configFile, readConfig, withConfig, type ConfigOptions } from '../config-options.ts'
+import {
+  configFile,
+  readConfig,
+  withConfig,
+  type ConfigOptions,
+} from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { CommandFailure, EXIT, ExitWith } from '../failure.ts'
-import { pamProgram } from '../login-flags.ts'
+import { pamProgram } from '../plugins/login-flags.ts'
 import { readPassword } from '../read-password.ts'
 
 interface DoctorOptions extends ConfigOptions, JsonOption {

@@ -15,10 +15,10 @@ import {
   type RunAgainOptions,
   type StopOptions,
   type SubmitOptions,
-} from '../job-actions.ts'
-import { followLogs, type LogOptions } from '../job-logs.ts'
+} from '../jobs/job-actions.ts'
+import { followLogs, type LogOptions } from '../jobs/job-logs.ts'
 import type { Options } from '../client/job-clients.ts'
-import { withResources } from '../resource-flags.ts'
+import { withResources } from '../options/resource-flags.ts'
 import { webhookSecretCommand } from './webhook-command.ts'
 
 export function jobCommand(context: CliContext): Command {

@@ -4,12 +4,12 @@ import { json } from 'node:stream/consumers'
 import { Command } from 'commander'
 import type { TeamWork } from '../../launcher/service/team-folders.ts'
 import { createLog } from '../../log.ts'
-import { formatCount } from '../../system/format-count.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 import { systemdLink } from '../../system/systemd-link.ts'
-import { followConfig, withConfig, type ConfigOptions } from '../config-options.ts'
+import { followConfig, withConfig, type ConfigOptions } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe } from '../describe.ts'
-import { UNIT_CGROUP_FILE } from '../plugin-flags.ts'
+import { UNIT_CGROUP_FILE } from '../plugins/plugin-flags.ts'
 
 export function launcherCommand(context: CliContext): Command {
   const command = describe(withConfig(new Command('launcher')), {
@@ -66,7 +66,7 @@ async function changeTeamFolder({ stdin }: CliContext): Promise<void> {
 const MORE_MS = 60_000
 
 async function save({ environment }: CliContext, options: LauncherOptions): Promise<void> {
-  const { stopRstudio } = await import('../stop-rstudio.ts')
+  const { stopRstudio } = await import('../services/stop-rstudio.ts')
   const { systemdNotifier } = await import('../../system/linux/notify-systemd.ts')
   const systemd = systemdLink(environment, pid, systemdNotifier)
   await stopRstudio(readFileSync(options.unitCgroupFile ?? '/proc/self/cgroup', 'utf8'), (saves) =>
@@ -80,6 +80,6 @@ async function run(context: CliContext, options: LauncherOptions): Promise<void>
   )
   const signal = context.stopSignal(onHangUp)
   // After the signals are handled, because they may arrive while this module loads.
-  const { runLauncher } = await import('../run-launcher.ts')
+  const { runLauncher } = await import('../services/run-launcher.ts')
   await runLauncher(context, { ...options, live, log, signal })
 }

@@ -4,7 +4,7 @@ import type { CliContext } from '../context.ts'
 import { describe, withJson } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 import { print } from '../print.ts'
-import type { UpstreamOptions } from '../watch-upstreams.ts'
+import type { UpstreamOptions } from '../services/watch-upstreams.ts'
 
 const HELP = `
 Environment variables:
@@ -70,7 +70,7 @@ function portOf(text: string): number {
 async function updateNginx(context: CliContext, options: UpstreamOptions): Promise<void> {
   const asked = nodesToAsk(context.environment, options.node)
   if (options.watch) {
-    const { watchUpstreams } = await import('../watch-upstreams.ts')
+    const { watchUpstreams } = await import('../services/watch-upstreams.ts')
     return watchUpstreams(context, options, asked)
   }
   const { askNodes } = await import('../client/follow-nodes.ts')
@@ -84,7 +84,7 @@ async function updateNginx(context: CliContext, options: UpstreamOptions): Promi
     )
   }
   if (options.print) return print(context, options, { text: nodes.join('\n'), json: { nodes } })
-  const { upstreamsOf } = await import('../watch-upstreams.ts')
+  const { upstreamsOf } = await import('../services/watch-upstreams.ts')
   const isNew = await upstreamsOf(options).update(nodes, namedNodes(all, options.port))
   print(context, options, {
     text: `nginx uses ${nodes.length === 1 ? 'one node' : `${nodes.length} nodes`}: ${nodes.join(' ')}`,

@@ -1,16 +1,16 @@
 import { Command } from 'commander'
 import { NOTABLE_CLOCK_DIFFERENCE_MS } from '../../nodes/cluster-node.ts'
-import { formatTime } from '../../system/format-time.ts'
+import { formatTime } from '../../system/formats/format-time.ts'
 import { apiCommand } from '../api-command.ts'
-import { formatAgo, parseDeadline } from '../times.ts'
+import { formatAgo, parseDeadline } from '../options/times.ts'
 import { ClusterNodes, type ClusterNode } from '../client/cluster-nodes.ts'
-import { withConfig, type ConfigOptions } from '../config-options.ts'
+import { withConfig, type ConfigOptions } from '../options/config-options.ts'
 import { connect } from '../client/connect.ts'
 import type { CliContext } from '../context.ts'
 import { describe, type JsonOption, type Teaching } from '../describe.ts'
 import { Outage } from '../client/outage.ts'
 import { print, textTable } from '../print.ts'
-import { withUser, type UserOption } from '../user-option.ts'
+import { withUser, type UserOption } from '../options/user-option.ts'
 import { heldBy, untilDrained, workLine } from '../client/until-drained.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
@@ -104,7 +104,7 @@ export function nodeCommand(context: CliContext): Command {
     // Options after the name of a subcommand belong to the subcommand.
     .enablePositionalOptions()
     .action(async (options: ConfigOptions) => {
-      const { runNode } = await import('../run-node.ts')
+      const { runNode } = await import('../services/run-node.ts')
       await runNode(context, options)
     })
   for (const each of [list, drain, undrain, declareDead, remove]) command.addCommand(each)

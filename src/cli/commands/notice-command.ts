@@ -1,15 +1,15 @@
 import { Command, Option } from 'commander'
-import { formatTime } from '../../system/format-time.ts'
+import { formatTime } from '../../system/formats/format-time.ts'
 import { SEVERITIES } from '../../notices/notice.ts'
 import { apiCommand } from '../api-command.ts'
 import { ClusterNotices, type ClusterNotice } from '../client/cluster-notices.ts'
-import { withConfig, type ConfigOptions } from '../config-options.ts'
+import { withConfig, type ConfigOptions } from '../options/config-options.ts'
 import { connect } from '../client/connect.ts'
 import type { CliContext } from '../context.ts'
 import { describe, type JsonOption, type Teaching } from '../describe.ts'
-import { parseMoment } from '../times.ts'
+import { parseMoment } from '../options/times.ts'
 import { print, textTable } from '../print.ts'
-import { withUser, type UserOption } from '../user-option.ts'
+import { withUser, type UserOption } from '../options/user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 

@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { readConfig, withConfig, type ConfigOptions } from '../config-options.ts'
+import { readConfig, withConfig, type ConfigOptions } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 

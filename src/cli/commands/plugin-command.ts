@@ -2,12 +2,12 @@ import { join } from 'node:path'
 import { Command, Option } from 'commander'
 import type { CliContext } from '../context.ts'
 import { describe } from '../describe.ts'
-import { gridEnginePlugin } from '../grid-engine-plugin.ts'
-import { kubernetesPlugin } from '../kubernetes-plugin.ts'
+import { gridEnginePlugin } from '../plugins/grid-engine-plugin.ts'
+import { kubernetesPlugin } from '../plugins/kubernetes-plugin.ts'
 import { pluginCheckCommand } from './plugin-check-command.ts'
-import { UNIT_CGROUP_FILE, withPluginFlags, type PluginFlags } from '../plugin-flags.ts'
-import { loginOf, withLoginFlags, type LoginFlags } from '../login-flags.ts'
-import { pluginParts } from '../plugin-parts.ts'
+import { UNIT_CGROUP_FILE, withPluginFlags, type PluginFlags } from '../plugins/plugin-flags.ts'
+import { loginOf, withLoginFlags, type LoginFlags } from '../plugins/login-flags.ts'
+import { pluginParts } from '../plugins/plugin-parts.ts'
 
 export function pluginCommand(context: CliContext): Command {
   const local = describe(withLoginFlags(withPluginFlags(new Command('local'))), {

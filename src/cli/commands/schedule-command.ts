@@ -1,7 +1,7 @@
 import { Argument, Command, Option } from 'commander'
 import { MISSED_RULES, OVERLAP_RULES } from '../../jobs/schedules/schedule.ts'
 import { apiCommand } from '../api-command.ts'
-import type { ConfigOptions } from '../config-options.ts'
+import type { ConfigOptions } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import type { JsonOption, Teaching } from '../describe.ts'
 import {
@@ -14,9 +14,9 @@ import {
   showSchedule,
   type CreateOptions,
   type TimingOptions,
-} from '../schedule-actions.ts'
-import { withResources } from '../resource-flags.ts'
-import type { UserOption } from '../user-option.ts'
+} from '../jobs/schedule-actions.ts'
+import { withResources } from '../options/resource-flags.ts'
+import type { UserOption } from '../options/user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 

@@ -2,7 +2,7 @@ import { Argument, Command, Option } from 'commander'
 import { IDE_NAMES } from '../../config/ide-names.ts'
 import { apiCommand } from '../api-command.ts'
 import type { CliContext } from '../context.ts'
-import { parseDuration, parseMoment } from '../times.ts'
+import { parseDuration, parseMoment } from '../options/times.ts'
 import {
   keepSession,
   listSessions,
@@ -17,8 +17,8 @@ import {
   type StopOptions,
   type WaitOptions,
 } from '../session-actions.ts'
-import { withResources } from '../resource-flags.ts'
-import { withFields } from '../field-option.ts'
+import { withResources } from '../options/resource-flags.ts'
+import { withFields } from '../options/field-option.ts'
 
 export function sessionCommand(context: CliContext): Command {
   const session = new Argument('<session>', 'the id or name of the session')

@@ -1,8 +1,8 @@
 import { Command } from 'commander'
-import { readConfig, withConfig, type ConfigOptions } from '../config-options.ts'
+import { readConfig, withConfig, type ConfigOptions } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
-import { startContext } from '../start-context.ts'
+import { startContext } from '../services/start-context.ts'
 
 export function startCommand(context: CliContext): Command {
   const command = describe(withJson(withConfig(new Command('start'))), {

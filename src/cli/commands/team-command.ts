@@ -3,13 +3,13 @@ import type { AdoptionJson, TeamJson } from '../../api/teams/team-json.ts'
 import { TEAM_ROLES } from '../../teams/team.ts'
 import { apiCommand } from '../api-command.ts'
 import { connect, connectAsAdministrator } from '../client/connect.ts'
-import { type ConfigOptions, withConfig } from '../config-options.ts'
+import { type ConfigOptions, withConfig } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, type JsonOption, withJson } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 import { print } from '../print.ts'
 import { adoptionText, teamsText } from '../team-texts.ts'
-import type { UserOption } from '../user-option.ts'
+import type { UserOption } from '../options/user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 

@@ -1,18 +1,18 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { SCOPE_HELP, SCOPES } from '../../auth/api-token.ts'
-import { formatTime } from '../../system/format-time.ts'
+import { formatTime } from '../../system/formats/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import { apiCommand } from '../api-command.ts'
-import type { ConfigOptions } from '../config-options.ts'
+import type { ConfigOptions } from '../options/config-options.ts'
 import { ClusterUsers } from '../client/cluster-users.ts'
 import { connect, connectAsAdministrator } from '../client/connect.ts'
 import type { CliContext } from '../context.ts'
 import type { JsonOption } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
-import { readLifetime } from '../times.ts'
+import { readLifetime } from '../options/times.ts'
 import { OwnTokens } from '../client/own-tokens.ts'
 import { print, textTable } from '../print.ts'
-import type { UserOption } from '../user-option.ts'
+import type { UserOption } from '../options/user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 

@@ -2,11 +2,11 @@ import { Command, InvalidArgumentError, Option } from 'commander'
 import { usageAnswer, usageCsv, type UsageJson } from '../../api/admin/usage-json.ts'
 import { MONTH, shownFigures, USAGE_KEYS } from '../../database/history/usage-report.ts'
 import { connect, CONNECT_HELP } from '../client/connect.ts'
-import { withConfig, type ConfigOptions } from '../config-options.ts'
+import { withConfig, type ConfigOptions } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { print, textTable } from '../print.ts'
-import { withUser, type UserOption } from '../user-option.ts'
+import { withUser, type UserOption } from '../options/user-option.ts'
 
 interface Options extends ConfigOptions, JsonOption, UserOption {
   readonly by: string

@@ -1,12 +1,12 @@
 import { stripVTControlCharacters } from 'node:util'
 import { Command } from 'commander'
 import { visibleText } from '../../log/visible-text.ts'
-import { formatTime } from '../../system/format-time.ts'
+import { formatTime } from '../../system/formats/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import { apiCommand } from '../api-command.ts'
 import { type ClusterUser, ClusterUsers, type UserDetails } from '../client/cluster-users.ts'
 import { connectAsAdministrator } from '../client/connect.ts'
-import { withConfig, type ConfigOptions } from '../config-options.ts'
+import { withConfig, type ConfigOptions } from '../options/config-options.ts'
 import type { CliContext } from '../context.ts'
 import { describe, type JsonOption, type Teaching } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
@@ -17,7 +17,7 @@ import {
   type Selection,
   selectUsers,
   withSelection,
-} from '../user-selection.ts'
+} from '../options/user-selection.ts'
 
 type Options = ConfigOptions & JsonOption
 type Selecting = Options & Selection & { readonly yes?: true }

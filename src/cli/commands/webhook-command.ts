@@ -1,12 +1,12 @@
 import type { Command } from 'commander'
 import { apiCommand } from '../api-command.ts'
-import type { ConfigOptions } from '../config-options.ts'
+import type { ConfigOptions } from '../options/config-options.ts'
 import { connect } from '../client/connect.ts'
 import type { CliContext } from '../context.ts'
 import type { JsonOption } from '../describe.ts'
 import { OwnSchedules } from '../client/own-schedules.ts'
 import { print } from '../print.ts'
-import type { UserOption } from '../user-option.ts'
+import type { UserOption } from '../options/user-option.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption & { readonly replace?: boolean }
 

@@ -3,7 +3,7 @@ import { dirname, extname, join, relative } from 'node:path'
 import { nanoid } from 'nanoid'
 import { z } from 'zod'
 import { ignoring } from '../../errors.ts'
-import { openToAll } from '../../system/open-to-all.ts'
+import { openToAll } from '../../system/files/open-to-all.ts'
 import { exists } from './server-directory.ts'
 
 const packageSchema = z.object({ version: z.string().regex(/^[\w.-]+$/) })

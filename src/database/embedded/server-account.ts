@@ -1,5 +1,5 @@
 import { getuid } from 'node:process'
-import type { Account } from '../../system/accounts.ts'
+import type { Account } from '../../system/accounts/accounts.ts'
 
 /** The account of the built-in server when Atelier runs as root. */
 export type ServerAccount = Pick<Account, 'name' | 'uid' | 'gid'>

@@ -5,12 +5,15 @@ import type { IdeContext } from '../ide.ts'
 import { isEnvironment, type LanguageVersion } from './language-version.ts'
 
 const LOAD_MODULE = programText(new URL('load-module.sh', import.meta.url))
-const JUPYTER_COMMAND = programText(new URL('jupyter-command.sh', import.meta.url))
-const LENT_PIP = programText(new URL('lent-pip.py', import.meta.url))
-const ACTIVATE_CONDA = withValues(programText(new URL('activate-conda.sh', import.meta.url)), {
-  GIVEN_CONDA_VARIABLES: programText(new URL('conda-variables.py', import.meta.url)),
-})
-const R_REPOSITORY = programText(new URL('repository.R', import.meta.url))
+const JUPYTER_COMMAND = programText(new URL('python/jupyter-command.sh', import.meta.url))
+const LENT_PIP = programText(new URL('python/lent-pip.py', import.meta.url))
+const ACTIVATE_CONDA = withValues(
+  programText(new URL('conda/activate-conda.sh', import.meta.url)),
+  {
+    GIVEN_CONDA_VARIABLES: programText(new URL('conda/conda-variables.py', import.meta.url)),
+  },
+)
+const R_REPOSITORY = programText(new URL('r/repository.R', import.meta.url))
 const SYSTEM_FOLDERS = new Set(['/usr/local/bin', '/usr/bin', '/bin'])
 
 /** What the environment of a session or job depends on. */

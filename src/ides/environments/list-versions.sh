@@ -1,10 +1,10 @@
 # shellcheck shell=sh
 # Prints a line for each Python and R that the current account can run, which language-version.ts reads.
 . ./load-module.sh
-. ./find-environment.sh
-. ./known-environments.sh
+. ./python/find-environment.sh
+. ./python/known-environments.sh
 . ./remembered-environments.sh
-. ./project-r.sh
+. ./r/project-r.sh
 home=$HOME
 # Atelier's image has its IDEs in another folder than the nodes.
 if [ -z "${ATELIER_KIT:-}" ]; then rstudio_build=$GIVEN_RSTUDIO_BUILD; fi

@@ -15,8 +15,8 @@ export interface VersionPlaces {
 }
 
 const SCRIPT = programText(new URL('list-versions.sh', import.meta.url))
-const ADD_KERNEL = programText(new URL('add-kernel.sh', import.meta.url))
-const DESCRIBE_PYTHON = programText(new URL('describe-python.py', import.meta.url))
+const ADD_KERNEL = programText(new URL('python/add-kernel.sh', import.meta.url))
+const DESCRIBE_PYTHON = programText(new URL('python/describe-python.py', import.meta.url))
 
 /**
  * Returns a script that prints a line for each Python and R that the current account can run. `opt` is the folder with

@@ -2,7 +2,7 @@ import { chmod, mkdtemp, readdir, readFile, realpath, rename, rm, symlink } from
 import { basename, dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { nanoid } from 'nanoid'
-import { makeFolder } from '../../system/make-folder.ts'
+import { makeFolder } from '../../system/files/make-folder.ts'
 import { type FamilyPaths, readBuild } from './installed.ts'
 import { InstallError } from './error.ts'
 import { foldersOfR, inheritLibraries, isLinkToCurrent } from './r-libraries.ts'

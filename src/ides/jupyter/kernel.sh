@@ -3,9 +3,9 @@
 # of the notebook. The kernel's own arguments follow. kernels.ts gives the values.
 . ../environments/user-variables.sh
 set -eu
-. ../environments/python-environment.sh
-. ../environments/known-environments.sh
-. ../environments/shared-renv.sh
+. ../environments/python/python-environment.sh
+. ../environments/python/known-environments.sh
+. ../environments/r/shared-renv.sh
 . ../environments/yield-memory.sh
 . ./server-variables.sh
 tell() { printf '%s\n' "$1" >&2; }

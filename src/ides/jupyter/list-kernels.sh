@@ -1,7 +1,7 @@
 # shellcheck shell=sh source-path=SCRIPTDIR/../environments
 # Writes a kernel for each known environment into the session's folder, and removes the others. In its description,
 # `metadata.atelier.prefix` is the path of the environment. kernels.ts gives the values.
-. ../environments/known-environments.sh
+. ../environments/python/known-environments.sh
 home=$GIVEN_HOME
 jupyter_build=${ATELIER_MIRRORED_BUILD:-${ATELIER_KIT:-${GIVEN_JUPYTER_BUILD:-/nonexistent}}}
 kernels=$ATELIER_DIRECTORY/share/jupyter/kernels

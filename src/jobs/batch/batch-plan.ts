@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path'
 import { parseArray } from '../../launcher/job-array.ts'
 import type { SessionLimits } from '../../sessions/session.ts'
-import { formatCount } from '../../system/format-count.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 import { nameOf } from '../job-request.ts'
 import type { JobRequest } from '../workbench-job.ts'
 import { type Allowance, batchResources } from './batch-resources.ts'

@@ -1,5 +1,5 @@
 import { succeeds } from '../../system/fallbacks.ts'
-import { formatCount } from '../../system/format-count.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 import { hasCronFields, invalidField, parseCron, type Timing } from './cron.ts'
 
 /** Number of ticks to check for the minimum interval. */

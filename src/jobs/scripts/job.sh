@@ -12,15 +12,15 @@ tell() { printf 'atelier: %s\n' "$1" >&2; }
 . ./submitted-text.sh
 . ./check-directives.sh
 
-. ../../ides/environments/login-shell.sh
+. ../../ides/environments/terminal/login-shell.sh
 . ../../ides/environments/chosen-programs.sh
-. ../../ides/environments/python-environment.sh
-. ../../ides/environments/container-python.sh
-. ../../ides/environments/known-environments.sh
+. ../../ides/environments/python/python-environment.sh
+. ../../ides/environments/python/container-python.sh
+. ../../ides/environments/python/known-environments.sh
 . ../../ides/environments/used-programs.sh
 . ../../ides/environments/lent-quarto.sh
 . ../../ides/environments/repositories.sh
-. ../../ides/environments/shared-renv.sh
+. ../../ides/environments/r/shared-renv.sh
 . ./released-environment.sh
 
 # Creates the folder of the file in which jobs note their programs, once a day, and removes the files of past years.

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Prints the Python environment and the R that a job would get now. expected-programs.ts gives the values.
-. ../../ides/environments/find-environment.sh
-. ../../ides/environments/known-environments.sh
-. ../../ides/environments/project-r.sh
+. ../../ides/environments/python/find-environment.sh
+. ../../ides/environments/python/known-environments.sh
+. ../../ides/environments/r/project-r.sh
 . ../../ides/environments/used-programs.sh
 home=$HOME
 tell() { :; }

@@ -1,4 +1,4 @@
-import { formatCount } from '../../system/format-count.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 import { SESSION_CHECK } from './checks/session-checks.ts'
 import type { Verdict } from './verdict.ts'
 

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
 import { AtelierError, systemCode } from '../../errors.ts'
 import type { Log } from '../../log.ts'
-import { findAccount } from '../../system/accounts.ts'
+import { findAccount } from '../../system/accounts/accounts.ts'
 import type { NewUser } from './launcher.ts'
 import { Semaphore } from './semaphore.ts'
 

@@ -5,8 +5,8 @@ import type { Socket } from 'node:net'
 import { dirname } from 'node:path'
 import { geteuid } from 'node:process'
 import type { Log } from '../../log.ts'
-import type { Account } from '../../system/accounts.ts'
-import { makeKeyFile, readKeyFile, shareKeyFile } from '../../system/key-file.ts'
+import type { Account } from '../../system/accounts/accounts.ts'
+import { makeKeyFile, readKeyFile, shareKeyFile } from '../../system/files/key-file.ts'
 import {
   peerCredentialsReader,
   type ReadPeerCredentials,

@@ -1,4 +1,4 @@
-import { formatCount } from '../../system/format-count.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 import { AREAS, RESULTS, type Area, type Finding } from './check.ts'
 import type { Examined } from './examine.ts'
 

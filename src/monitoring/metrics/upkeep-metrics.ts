@@ -1,4 +1,4 @@
-import type { Space } from '../../system/free-space.ts'
+import type { Space } from '../../system/files/free-space.ts'
 import type { TaskRecord } from '../../system/task.ts'
 import { by, type Metric } from './metric.ts'
 

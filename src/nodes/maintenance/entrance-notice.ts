@@ -1,5 +1,5 @@
 import type { Notice } from '../../notices/notice.ts'
-import { formatTime } from '../../system/format-time.ts'
+import { formatTime } from '../../system/formats/format-time.ts'
 import type { NodeRow } from '../cluster-node.ts'
 
 /** Returns the notice for all users if the node through which they connect has a deadline, and otherwise none. */

@@ -1,6 +1,6 @@
 import * as fs from 'node:fs'
 import { systemCode } from '../../errors.ts'
-import { PIN, pinnedPath } from '../../system/pinned.ts'
+import { PIN, pinnedPath } from '../../system/files/pinned.ts'
 
 /** Each level keeps a descriptor open. */
 const MAX_DEPTH = 200

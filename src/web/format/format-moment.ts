@@ -1,4 +1,4 @@
-import { formatCount } from '../../system/format-count.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 
 const MINUTE = 60_000
 const HOUR = 60 * MINUTE

@@ -1,6 +1,6 @@
 import type { GpuJson } from '../../api/nodes/gpus.ts'
 import type { GpuSupply } from '../../sessions/gpu-pool.ts'
-import { formatCount } from '../../system/format-count.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 import { formatBytesOf, formatPercent } from '../format/format-usage.ts'
 
 /** Says how many GPUs are free, and what happens if they are fewer than `wanted`. */

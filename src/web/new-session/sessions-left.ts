@@ -1,6 +1,6 @@
 import { limitSentence } from '../../sessions/limit-sentence.ts'
 import { isFinal, type SessionState } from '../../sessions/session.ts'
-import { formatCount } from '../../system/format-count.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 
 /** The state of the user's session limit, shown before a session is started. */
 export interface SessionsLeft {

@@ -1,7 +1,7 @@
 import { Text, TextInput } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
 import type { NodeJson } from '../../api/nodes/node-json.ts'
-import { formatTime } from '../../system/format-time.ts'
+import { formatTime } from '../../system/formats/format-time.ts'
 import { sessionCount } from '../home/bulk-words.ts'
 import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
 import { useDrainNode } from './use-nodes.ts'

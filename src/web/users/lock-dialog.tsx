@@ -1,7 +1,7 @@
 import { Checkbox, Text, TextInput } from '@mantine/core'
 import { useState, type ReactNode } from 'react'
 import type { UserJson } from '../../api/users/user-json.ts'
-import { formatCount } from '../../system/format-count.ts'
+import { formatCount } from '../../system/formats/format-count.ts'
 import { useMay } from '../admin/use-may.ts'
 import { type DialogProps, QuestionDialog } from '../shell/question-dialog.tsx'
 import { useChangeUser } from './use-users.ts'

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { accountLines, PublishedAccounts } from '../../../src/auth/openid/published-accounts.ts'
-import type { Account } from '../../../src/system/accounts.ts'
+import type { Account } from '../../../src/system/accounts/accounts.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 
 const accountOf = (name: string, uid = 1000): Account => ({

@@ -13,7 +13,7 @@ import {
   groupsOf,
   nameService,
   setAccountSources,
-} from '../../../src/system/accounts.ts'
+} from '../../../src/system/accounts/accounts.ts'
 
 const ALICE = { user: 'alice', groups: ['staff'], uid: 5001, gid: null, home: null }
 

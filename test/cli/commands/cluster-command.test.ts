@@ -1,7 +1,7 @@
 import t from 'tap'
 import { readClusterKey } from '../../../src/auth/cluster-key.ts'
 import { SealedText } from '../../../src/auth/sealed-text.ts'
-import { PostgresNodeStore } from '../../../src/database/stores/node-store.ts'
+import { PostgresNodeStore } from '../../../src/database/stores/nodes/node-store.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { database, migrated } from '../../fixtures/database.ts'
 import { run } from '../fixtures/run.ts'

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { formatAgo, parseDeadline } from '../../../src/cli/times.ts'
+import { formatAgo, parseDeadline } from '../../../src/cli/options/times.ts'
 import { fakeApi, type Answer } from '../fixtures/fake-api.ts'
 import { run, runWith } from '../fixtures/run.ts'
 

@@ -6,7 +6,7 @@ import { fc } from '../../fixtures/properties.ts'
 import t, { type Test } from 'tap'
 import { namedAtelier } from '../../../src/cli/client/connect.ts'
 import { CommandFailure } from '../../../src/cli/failure.ts'
-import { readLifetime } from '../../../src/cli/times.ts'
+import { readLifetime } from '../../../src/cli/options/times.ts'
 import { runWith } from '../fixtures/run.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 

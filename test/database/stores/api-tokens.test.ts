@@ -1,7 +1,7 @@
 import t from 'tap'
 import type { NewApiToken } from '../../../src/auth/api-token.ts'
 import { bearerTokenHash, newBearerToken } from '../../../src/auth/bearer.ts'
-import { PostgresApiTokens } from '../../../src/database/stores/api-tokens.ts'
+import { PostgresApiTokens } from '../../../src/database/stores/auth/api-tokens.ts'
 import { dumpTables } from '../../../src/database/dump.ts'
 import { HintListener } from '../../../src/database/hints.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'

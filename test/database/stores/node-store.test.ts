@@ -1,6 +1,6 @@
 import t from 'tap'
-import { PostgresNodeStore } from '../../../src/database/stores/node-store.ts'
-import { PostgresSessionStore } from '../../../src/database/stores/session-store.ts'
+import { PostgresNodeStore } from '../../../src/database/stores/nodes/node-store.ts'
+import { PostgresSessionStore } from '../../../src/database/stores/sessions/session-store.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { NodeLease } from '../../../src/nodes/node-lease.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'

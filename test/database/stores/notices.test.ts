@@ -1,7 +1,7 @@
 import t from 'tap'
 import { Notices } from '../../../src/notices/notices.ts'
 import { HintListener } from '../../../src/database/hints.ts'
-import { PostgresNotices } from '../../../src/database/stores/notices.ts'
+import { PostgresNotices } from '../../../src/database/stores/notices/notices.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'

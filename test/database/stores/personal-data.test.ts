@@ -4,14 +4,14 @@ import type { AuditEvent } from '../../../src/audit/audit-event.ts'
 import { PersonalData } from '../../../src/auth/users/personal-data.ts'
 import { BillRuns } from '../../../src/database/bill-runs.ts'
 import { usageRows, type UsageKey } from '../../../src/database/history/usage-report.ts'
-import { PostgresHistoryStore } from '../../../src/database/stores/history-store.ts'
-import { PostgresJobRetention } from '../../../src/database/stores/job-retention.ts'
+import { PostgresHistoryStore } from '../../../src/database/stores/sessions/history-store.ts'
+import { PostgresJobRetention } from '../../../src/database/stores/jobs/job-retention.ts'
 import {
   PERSONAL_TABLES,
   PostgresPersonalRows,
-} from '../../../src/database/stores/personal-rows.ts'
-import { PostgresUsageStore } from '../../../src/database/stores/usage-store.ts'
-import { PostgresUserChanges } from '../../../src/database/stores/user-changes.ts'
+} from '../../../src/database/stores/users/personal-rows.ts'
+import { PostgresUsageStore } from '../../../src/database/stores/monitoring/usage-store.ts'
+import { PostgresUserChanges } from '../../../src/database/stores/users/user-changes.ts'
 import { auditNode, entriesOf, KEY, problemsOf, tamper } from '../../audit/fixtures.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
 

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import t from 'tap'
 import { ClusterKey } from '../../../src/auth/cluster-key.ts'
 import { SamlSignIn } from '../../../src/auth/saml/saml-sign-in.ts'
-import { PostgresSamlRequests } from '../../../src/database/stores/saml-requests.ts'
+import { PostgresSamlRequests } from '../../../src/database/stores/auth/saml-requests.ts'
 import { database, migrated } from '../../fixtures/database.ts'
 import {
   privateFile,

@@ -1,7 +1,7 @@
 import pg from 'pg'
 import t from 'tap'
 import { Database } from '../../../src/database/connect.ts'
-import { PostgresSessionStore } from '../../../src/database/stores/session-store.ts'
+import { PostgresSessionStore } from '../../../src/database/stores/sessions/session-store.ts'
 import type { Capacity } from '../../../src/sessions/capacity.ts'
 import type { NewSession } from '../../../src/sessions/session-store.ts'
 import { SESSION_STATES } from '../../../src/sessions/session.ts'

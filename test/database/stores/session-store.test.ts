@@ -1,6 +1,6 @@
 import t from 'tap'
 import { KeepHistory } from '../../../src/database/keep-history.ts'
-import { PostgresSessionStore } from '../../../src/database/stores/session-store.ts'
+import { PostgresSessionStore } from '../../../src/database/stores/sessions/session-store.ts'
 import type { NewSession, SessionChanges } from '../../../src/sessions/session-store.ts'
 import { IDE_NAMES } from '../../../src/config/ide-names.ts'
 import { database, migrated } from '../../fixtures/database.ts'

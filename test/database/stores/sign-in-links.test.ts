@@ -1,5 +1,5 @@
 import t from 'tap'
-import { SignInLinks } from '../../../src/database/stores/sign-in-links.ts'
+import { SignInLinks } from '../../../src/database/stores/auth/sign-in-links.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
 
 const db = await sharedDatabase(t)

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { HintListener } from '../../../src/database/hints.ts'
-import { PostgresSignOuts } from '../../../src/database/stores/sign-outs.ts'
+import { PostgresSignOuts } from '../../../src/database/stores/auth/sign-outs.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
 import { silent } from '../../fixtures/silent-log.ts'
 import { until } from '../../fixtures/until.ts'

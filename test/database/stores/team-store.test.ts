@@ -1,5 +1,5 @@
 import t from 'tap'
-import { teamStore } from '../../../src/database/stores/team-store.ts'
+import { teamStore } from '../../../src/database/stores/teams/team-store.ts'
 import { emptyReport, type TeamOrder } from '../../../src/launcher/service/team-folders.ts'
 import { ReconcileTeams } from '../../../src/teams/reconcile-teams.ts'
 import type { TeamParts } from '../../../src/teams/team-parts.ts'

@@ -5,9 +5,9 @@ import {
   usageRows,
   usageTotal,
 } from '../../../src/database/history/usage-report.ts'
-import { PostgresHistoryStore } from '../../../src/database/stores/history-store.ts'
-import { PostgresRunningWorkStore } from '../../../src/database/stores/running-work-store.ts'
-import { PostgresUsageStore } from '../../../src/database/stores/usage-store.ts'
+import { PostgresHistoryStore } from '../../../src/database/stores/sessions/history-store.ts'
+import { PostgresRunningWorkStore } from '../../../src/database/stores/sessions/running-work-store.ts'
+import { PostgresUsageStore } from '../../../src/database/stores/monitoring/usage-store.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
 
 const GIB = 2 ** 30

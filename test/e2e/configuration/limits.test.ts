@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { getPriority } from 'node:os'
 import t from 'tap'
-import { groupsOf } from '../../../src/system/accounts.ts'
+import { groupsOf } from '../../../src/system/accounts/accounts.ts'
 import type { SessionAnswer } from '../../fixtures/api.ts'
 import { configurableAtelier } from '../../fixtures/configurable-atelier.ts'
 import { runInSession, told } from '../../fixtures/sessions/plain-ide.ts'

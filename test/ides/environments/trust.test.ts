@@ -10,7 +10,7 @@ import { asUser, makeHome } from '../fixtures/running-ide.ts'
 const home = makeHome(t)
 const outside = makeHome(t, 'outside')
 const LOST_PYTHON = programText(
-  new URL('../../../src/ides/environments/lost-python.sh', import.meta.url),
+  new URL('../../../src/ides/environments/python/lost-python.sh', import.meta.url),
 )
 
 function put(path: string, text = ''): string {
@@ -29,7 +29,7 @@ function makeProject(folder: string, mode = 0o755): string {
 
 const jobIn = (folder: string) => runJob(t, 'shell', home, `${folder}/a.sh`)
 const FIND = programText(
-  new URL('../../../src/ides/environments/find-environment.sh', import.meta.url),
+  new URL('../../../src/ides/environments/python/find-environment.sh', import.meta.url),
 )
 /** Returns whether a session in the folder gets its environment. */
 const usesOwn = async (folder: string) => {

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { PostgresJobStore } from '../../../src/database/stores/job-store.ts'
+import { PostgresJobStore } from '../../../src/database/stores/jobs/job-store.ts'
 import type { ScheduleJson } from '../../../src/api/jobs/schedule-json.ts'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
 import { tickAfter } from '../../../src/jobs/schedules/ticks.ts'

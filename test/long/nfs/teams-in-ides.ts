@@ -3,7 +3,7 @@ import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, writeFileSyn
 import { join } from 'node:path'
 import { execa } from 'execa'
 import t from 'tap'
-import { ensureAccount } from '../../../src/system/accounts.ts'
+import { ensureAccount } from '../../../src/system/accounts/accounts.ts'
 import type { ApiUser } from '../../fixtures/api.ts'
 import { startTestAtelier } from '../../fixtures/atelier.ts'
 import { makeAccount, runAs } from '../../fixtures/identity/accounts.ts'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { SESSION_ACCOUNT } from '../../../src/system/accounts.ts'
+import { SESSION_ACCOUNT } from '../../../src/system/accounts/accounts.ts'
 import { doctor } from '../../monitoring/doctor/doctor.ts'
 import type { TestNode } from '../../fixtures/cluster.ts'
 import { sharedCluster } from '../../fixtures/shared-cluster.ts'

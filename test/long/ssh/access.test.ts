@@ -1,7 +1,7 @@
 import t from 'tap'
 import { WebSocket } from 'ws'
 import { SSH_PATH } from '../../../src/ides/ssh/protocol.ts'
-import { SignInLinks } from '../../../src/database/stores/sign-in-links.ts'
+import { SignInLinks } from '../../../src/database/stores/auth/sign-in-links.ts'
 import { type ApiUser, signIn } from '../../fixtures/api.ts'
 import { auditEntries } from '../../fixtures/audit.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import t from 'tap'
-import { PostgresSessionStore } from '../../../src/database/stores/session-store.ts'
+import { PostgresSessionStore } from '../../../src/database/stores/sessions/session-store.ts'
 import type { ApiUser } from '../../fixtures/api.ts'
 import { replicatedDatabase } from '../../fixtures/postgres/replicated-database.ts'
 import { untilTold } from '../../fixtures/sessions/plain-ide.ts'

@@ -3,7 +3,7 @@ import * as fs from 'node:fs'
 import { userInfo } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { tryOr } from '../../../system/fallbacks.ts'
-import { readText } from '../../../system/file-access.ts'
+import { readText } from '../../../system/files/file-access.ts'
 import { type Environment, STATES } from './protocol.ts'
 
 /** The folder of RStudio's state that all sessions of a user share: recent projects and files, and the user's dictionary. */

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process'
 import { chmod, readlink, realpath, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
-import { PIN, withPinned } from '../../../system/pinned.ts'
+import { PIN, withPinned } from '../../../system/files/pinned.ts'
 import { type Call, inHome } from './calls.ts'
 
 const GROUP_WRITES = 0o020

@@ -18,4 +18,4 @@ fi
 if [ ! -t 0 ]; then exec "$SHELL"; fi
 cd -- "$ATELIER_FOLDER" 2>/dev/null ||
   echo "atelier: The folder $ATELIER_FOLDER does not exist, or you cannot access it. This shell starts in $PWD." >&2
-. ../../environments/terminal-shell.sh
+. ../../environments/terminal/terminal-shell.sh

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { json } from 'node:stream/consumers'
-import { formatCount } from '../../../system/format-count.ts'
+import { formatCount } from '../../../system/formats/format-count.ts'
 import type { Connections } from './connections.ts'
 import { findShells, showIn } from './shells.ts'
 

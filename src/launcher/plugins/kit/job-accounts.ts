@@ -1,4 +1,4 @@
-import { type Account, findAccount } from '../../../system/accounts.ts'
+import { type Account, findAccount } from '../../../system/accounts/accounts.ts'
 import { invalidRequest } from '../../service/plugin-error.ts'
 
 /** Finds the accounts that jobs may run as. */

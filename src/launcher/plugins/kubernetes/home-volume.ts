@@ -1,4 +1,4 @@
-import type { Account } from '../../../system/accounts.ts'
+import type { Account } from '../../../system/accounts/accounts.ts'
 import { invalidRequest, type PluginError } from '../../service/plugin-error.ts'
 import { ApiRefusal, type KubernetesApi } from './api.ts'
 import { isHelper, MARKS, simplifiedName, userLabels } from './labels.ts'

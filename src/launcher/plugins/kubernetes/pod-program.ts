@@ -1,4 +1,4 @@
-import type { Account } from '../../../system/accounts.ts'
+import type { Account } from '../../../system/accounts/accounts.ts'
 import { programText, withValues } from '../../../system/program-text.ts'
 import { AGENT_TAG, INSTALLATION, NODE_PROGRAM } from '../../service/job.ts'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'

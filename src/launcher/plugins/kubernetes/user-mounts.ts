@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import type { Account } from '../../../system/accounts.ts'
+import type { Account } from '../../../system/accounts/accounts.ts'
 import { claimName } from './home-volume.ts'
 import type { Mount, PodSettings } from './plugin-config.ts'
 import { patchedPaths } from './pod-patch.ts'

@@ -2,7 +2,7 @@
 import { readdirSync, rmdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { succeeds, tryOr } from '../../../system/fallbacks.ts'
-import { readText } from '../../../system/file-access.ts'
+import { readText } from '../../../system/files/file-access.ts'
 
 /** Returns the text of a file, or `otherwise` if it cannot be read. */
 export function readOr(file: string, otherwise: string): string {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { tryOr } from '../../../system/fallbacks.ts'
-import { isWritable } from '../../../system/file-access.ts'
+import { isWritable } from '../../../system/files/file-access.ts'
 
 /** The folders of cgroups(7) in which this system allows a cgroup for each job. */
 export interface CgroupPlaces {

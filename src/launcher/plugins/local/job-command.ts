@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import type { SubmittedJob } from '../../service/plugin-requests.ts'
-import type { Account } from '../../../system/accounts.ts'
+import type { Account } from '../../../system/accounts/accounts.ts'
 import { LOGIN_VARIABLE } from '../../../system/pam/job-login.ts'
 import { programText, withValues } from '../../../system/program-text.ts'
 import { invalidVariable, startValues, variableEntry } from '../kit/start/start-script.ts'

@@ -18,8 +18,8 @@ import {
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { systemCode } from '../../../errors.ts'
-import type { Account } from '../../../system/accounts.ts'
-import { discardDraft, replaceFile } from '../../../system/replace-file.ts'
+import type { Account } from '../../../system/accounts/accounts.ts'
+import { discardDraft, replaceFile } from '../../../system/files/replace-file.ts'
 import type { Leader } from '../kit/processes.ts'
 import { jobRecord, type JobRecord, type Limits, processLimits } from '../kit/job-record.ts'
 

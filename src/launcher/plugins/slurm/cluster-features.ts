@@ -1,4 +1,4 @@
-import type { Account } from '../../../system/accounts.ts'
+import type { Account } from '../../../system/accounts/accounts.ts'
 import type { ClusterOffers } from '../../cluster-offers.ts'
 import { RESPONSE } from '../../service/protocol.ts'
 import type { Answer } from '../kit/answers.ts'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { execa } from 'execa'
-import type { Account } from '../../../system/accounts.ts'
+import type { Account } from '../../../system/accounts/accounts.ts'
 import { Semaphore } from '../../service/semaphore.ts'
 import { obstacleOf } from './wait-reasons.ts'
 

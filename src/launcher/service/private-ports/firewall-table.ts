@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
 import { geteuid } from 'node:process'
 import type { Log } from '../../../log.ts'
-import { replaceFile } from '../../../system/replace-file.ts'
+import { replaceFile } from '../../../system/files/replace-file.ts'
 
 const NFT_OPTIONS = { env: { PATH: '/usr/local/sbin:/usr/sbin:/sbin:/usr/bin' }, timeout: 20_000 }
 

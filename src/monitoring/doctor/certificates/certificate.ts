@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
-import { formatCount } from '../../../system/format-count.ts'
-import { formatTime } from '../../../system/format-time.ts'
+import { formatCount } from '../../../system/formats/format-count.ts'
+import { formatTime } from '../../../system/formats/format-time.ts'
 import { failed, ok, warning, type Finding } from '../check.ts'
 
 const DAY_MS = 86_400_000

@@ -1,6 +1,6 @@
-import { PostgresNodeStore } from '../../../database/stores/node-store.ts'
+import { PostgresNodeStore } from '../../../database/stores/nodes/node-store.ts'
 import { NODE_CONNECTIONS } from '../../../database/connect.ts'
-import { formatCount } from '../../../system/format-count.ts'
+import { formatCount } from '../../../system/formats/format-count.ts'
 import { failed, ok, warning, type Check } from '../check.ts'
 
 type Settings = {

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { findAccount } from '../../../system/accounts.ts'
+import { findAccount } from '../../../system/accounts/accounts.ts'
 import { failed, ok, skipped, type Check } from '../check.ts'
 import type { AskedPeers } from './asked-peers.ts'
 

@@ -7,7 +7,7 @@ import type { NodeRow } from '../../../nodes/cluster-node.ts'
 import { PeerClient, reach, type Reach } from '../../../nodes/peers/peer-client.ts'
 import { readPeerTrust } from '../../../nodes/peers/peer-tls.ts'
 import { SealedHops } from '../../../nodes/peers/sealed-hops.ts'
-import { PostgresNodeStore } from '../../../database/stores/node-store.ts'
+import { PostgresNodeStore } from '../../../database/stores/nodes/node-store.ts'
 import { CheckSkipped } from '../check-skipped.ts'
 
 const LIMIT_MS = 30_000

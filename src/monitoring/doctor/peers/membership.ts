@@ -1,6 +1,6 @@
 import { PROTOCOL } from '../../../nodes/cluster-node.ts'
 import { dataPaths } from '../../../config.ts'
-import { closeToOthers } from '../../../system/secret-access.ts'
+import { closeToOthers } from '../../../system/files/secret-access.ts'
 import { failed, ok, skipped, type Check } from '../check.ts'
 
 /** Checks that this node has the cluster key and the protocol of its database's cluster. */

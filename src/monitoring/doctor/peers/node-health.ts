@@ -1,4 +1,4 @@
-import { PostgresNodeStore } from '../../../database/stores/node-store.ts'
+import { PostgresNodeStore } from '../../../database/stores/nodes/node-store.ts'
 import type { NodeRow } from '../../../nodes/cluster-node.ts'
 import { healthOf } from '../../../nodes/health/node-health.ts'
 import { ownCommand } from '../../../system/own-command.ts'

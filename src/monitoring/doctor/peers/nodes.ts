@@ -1,6 +1,6 @@
 import type { NodeRow } from '../../../nodes/cluster-node.ts'
-import { formatCount } from '../../../system/format-count.ts'
-import { formatTime } from '../../../system/format-time.ts'
+import { formatCount } from '../../../system/formats/format-count.ts'
+import { formatTime } from '../../../system/formats/format-time.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { failed, ok, warning, type Check, type Finding } from '../check.ts'
 import { listed } from './asked-peers.ts'

@@ -1,4 +1,4 @@
-import { nodeAccount } from '../../../system/node-account.ts'
+import { nodeAccount } from '../../../system/accounts/node-account.ts'
 import { failed, ok, skipped, type Check } from '../check.ts'
 
 /** Checks the account that a node switches to if root starts Atelier. */

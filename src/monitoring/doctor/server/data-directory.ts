@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { isWritable } from '../../../system/file-access.ts'
+import { isWritable } from '../../../system/files/file-access.ts'
 import { failed, ok, type Check } from '../check.ts'
 
 /** Checks that the node can write there, and that other accounts can reach the folders of their sessions. */

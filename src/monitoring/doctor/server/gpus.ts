@@ -1,6 +1,6 @@
 import { gpuCluster } from '../../../config/launcher-clusters.ts'
 import { type GpuReport, gpuReport } from '../../../launcher/gpu-report.ts'
-import { formatCount } from '../../../system/format-count.ts'
+import { formatCount } from '../../../system/formats/format-count.ts'
 import { type Check, failed, type Finding, ok, skipped, warning } from '../check.ts'
 
 /** Checks that the Launcher can do what `launcher.assign_gpus` asks for. */

@@ -1,5 +1,5 @@
 import { availableParallelism, freemem, totalmem } from 'node:os'
-import { formatCount } from '../../../system/format-count.ts'
+import { formatCount } from '../../../system/formats/format-count.ts'
 import { failed, ok, warning, type Check } from '../check.ts'
 
 const GIB = 2 ** 30

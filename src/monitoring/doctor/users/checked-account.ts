@@ -1,4 +1,4 @@
-import { findAccount, type Account } from '../../../system/accounts.ts'
+import { findAccount, type Account } from '../../../system/accounts/accounts.ts'
 import type { DoctorContext } from '../doctor-context.ts'
 import { CheckSkipped } from '../check-skipped.ts'
 

@@ -1,8 +1,8 @@
 import { whyUnconfirmed } from '../../../auth/users/confirmations.ts'
 import { obstacleOf } from '../../../auth/users/user.ts'
 import { usesProvider } from '../../../config/tables/auth-table.ts'
-import { PostgresUserStore } from '../../../database/stores/user-store.ts'
-import { formatCount } from '../../../system/format-count.ts'
+import { PostgresUserStore } from '../../../database/stores/users/user-store.ts'
+import { formatCount } from '../../../system/formats/format-count.ts'
 import { ownCommand } from '../../../system/own-command.ts'
 import { ok, warning, type Check } from '../check.ts'
 

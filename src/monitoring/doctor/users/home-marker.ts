@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import { findAccount } from '../../../system/accounts.ts'
+import { findAccount } from '../../../system/accounts/accounts.ts'
 import { failed, ok, skipped, warning, type Check } from '../check.ts'
 import type { DoctorContext } from '../doctor-context.ts'
 import { remoteMountOf } from './home-mount.ts'

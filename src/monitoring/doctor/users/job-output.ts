@@ -1,4 +1,4 @@
-import { findAccount } from '../../../system/accounts.ts'
+import { findAccount } from '../../../system/accounts/accounts.ts'
 import { dataPaths } from '../../../config.ts'
 import { failed, ok, type Check } from '../check.ts'
 import { runOwnScript } from './run-script.ts'

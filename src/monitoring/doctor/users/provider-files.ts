@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs'
 import type { Config } from '../../../config.ts'
-import { nodeAccount } from '../../../system/node-account.ts'
-import { letNodeRead } from '../../../system/secret-access.ts'
+import { nodeAccount } from '../../../system/accounts/node-account.ts'
+import { letNodeRead } from '../../../system/files/secret-access.ts'
 import { failed } from '../check.ts'
 
 /** Returns a failure if the node's account cannot read one of these files for sign-in, although root can. */

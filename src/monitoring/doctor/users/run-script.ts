@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
-import type { Account } from '../../../system/accounts.ts'
+import type { Account } from '../../../system/accounts/accounts.ts'
 
 const LIMIT_MS = 20_000
 

@@ -1,7 +1,7 @@
-import { findAccount, groupsOf } from '../../../system/accounts.ts'
+import { findAccount, groupsOf } from '../../../system/accounts/accounts.ts'
 import { isMultiUser } from '../../../config/session-users.ts'
 import { requiredGroups, usesProvider } from '../../../config/tables/auth-table.ts'
-import { SSSD_CURE, sssdOutage } from '../../../system/sssd.ts'
+import { SSSD_CURE, sssdOutage } from '../../../system/accounts/sssd.ts'
 import { failed, ok, skipped, type Check } from '../check.ts'
 import { accountLookedAt } from './checked-account.ts'
 

@@ -1,4 +1,4 @@
-import { formatCount } from '../../../system/format-count.ts'
+import { formatCount } from '../../../system/formats/format-count.ts'
 import type { JobChoices } from './job-choices.ts'
 
 /** The state of the user's job limits, shown before a job is submitted. */

@@ -1,7 +1,7 @@
 import { chown, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { ensureAccount } from '../../../../src/system/accounts.ts'
+import { ensureAccount } from '../../../../src/system/accounts/accounts.ts'
 import { dataDirectory } from '../../../fixtures/atelier.ts'
 import { openBrowser } from '../../../fixtures/browser.ts'
 import { startTestCluster, type TestNode } from '../../../fixtures/cluster.ts'

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import { parsePasswd } from '../../../../system/accounts.ts'
+import { parsePasswd } from '../../../../system/accounts/accounts.ts'
 import { tryJson } from '../../../../system/fallbacks.ts'
 import { PluginError } from '../../../service/plugin-error.ts'
 import type { Account } from '../batch-system.ts'

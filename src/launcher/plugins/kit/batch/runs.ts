@@ -1,4 +1,4 @@
-import { formatCount } from '../../../../system/format-count.ts'
+import { formatCount } from '../../../../system/formats/format-count.ts'
 import { INTERRUPTED_CODE, isFinalStatus, type JobTask } from '../../../service/job.ts'
 import type { ListedJob, Runs } from '../batch-system.ts'
 import type { FolderState } from './folder-state.ts'

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Log } from '../../../../log.ts'
-import { discardDraft, replaceFile } from '../../../../system/replace-file.ts'
+import { discardDraft, replaceFile } from '../../../../system/files/replace-file.ts'
 import { type BatchRecord, batchRecord } from './record.ts'
 
 const ENDING = '.json'

@@ -1,5 +1,5 @@
 import type { Log } from '../../../../log.ts'
-import { formatCount } from '../../../../system/format-count.ts'
+import { formatCount } from '../../../../system/formats/format-count.ts'
 import type { GpuReport } from '../../../gpu-report.ts'
 import { GPU_LIMIT, type ResourceLimit } from '../../../service/job.ts'
 import { invalidRequest, PLUGIN_ERROR, PluginError } from '../../../service/plugin-error.ts'

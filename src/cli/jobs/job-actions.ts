@@ -1,0 +1,147 @@
+import { cwd } from 'node:process'
+import { formatTime } from '../../system/formats/format-time.ts'
+import { ownCommand } from '../../system/own-command.ts'
+import type { CliContext } from '../context.ts'
+import { CommandFailure } from '../failure.ts'
+import { printSubmitted } from './job-logs.ts'
+import { connectJobs, type Options } from '../client/job-clients.ts'
+import { absolutePath, clusterText, jobText, maintenanceText, variablesOf } from './job-texts.ts'
+import type { OwnJob } from '../client/own-jobs.ts'
+import { print, textTable } from '../print.ts'
+import { askProgramNotes } from './program-notes.ts'
+import { type ResourceFlags, resourcesOf, withoutMissing } from '../options/resource-flags.ts'
+import { loginInUse } from '../client/connect.ts'
+
+export interface SubmitOptions extends ResourceFlags {
+  readonly command?: string
+  readonly name?: string
+  readonly kind?: string
+  readonly python?: string
+  readonly r?: string
+  readonly env?: readonly string[]
+  readonly workdir?: string
+  readonly webhook?: string
+  readonly follow?: boolean
+}
+
+export interface ListOptions {
+  readonly state?: readonly string[]
+  readonly failed?: boolean
+  readonly allUsers?: boolean
+  readonly limit: number
+}
+
+export interface StopOptions {
+  readonly force?: boolean
+  readonly task?: string
+}
+
+export interface RunAgainOptions {
+  readonly follow?: boolean
+}
+
+/** Submits a job and prints its id or, with --follow, its output. */
+export async function submitJob(
+  context: CliContext,
+  wanted: {
+    readonly file: string | undefined
+    readonly args: readonly string[]
+    readonly options: Options & SubmitOptions
+  },
+): Promise<void> {
+  const { options } = wanted
+  const { command, name, kind, python, r, webhook } = options
+  const words = wanted.file === undefined ? [] : [wanted.file, ...wanted.args]
+  const [file, ...rest] = command === undefined ? words : [undefined, ...words]
+  if (command === undefined && file === undefined) {
+    throw new CommandFailure('USAGE', 'Name a file to run, or use --command NAME.')
+  }
+  const here = loginInUse(context, options) === undefined ? cwd() : undefined
+  const body = {
+    ...withoutMissing({ command, name, kind, python, r, webhook }),
+    ...resourcesOf(options),
+    ...(file !== undefined && { script: absolutePath(file, here) }),
+    ...(options.workdir !== undefined && { workingDirectory: absolutePath(options.workdir, here) }),
+    args: rest,
+    environment: variablesOf(options.env ?? [], context.environment),
+  }
+  const clients = await connectJobs(context, options)
+  const job = await clients.jobs.submit(body)
+  if (job.maintenance) context.stderr.write(`${maintenanceText(job)}\n`)
+  const ofSession = context.environment['ATELIER_PROGRAMS']
+  const notes = ofSession === undefined ? [] : await askProgramNotes(clients.api, body, ofSession)
+  for (const note of notes) context.stderr.write(`atelier: ${note}\n`)
+  await printSubmitted(context, options, job, clients)
+}
+
+/** Submits a job again and prints the id of the new job or, with --follow, its output. */
+export async function runAgain(
+  context: CliContext,
+  id: string,
+  options: Options & RunAgainOptions,
+): Promise<void> {
+  const clients = await connectJobs(context, options)
+  await printSubmitted(context, options, await clients.jobs.runAgain(id), clients)
+}
+
+export async function listJobs(context: CliContext, options: Options & ListOptions): Promise<void> {
+  const { state, failed, allUsers, limit } = options
+  const { jobs } = await connectJobs(context, options)
+  const items = await jobs.list({
+    limit,
+    ...(state && { state: state.join(',') }),
+    ...(failed && { failed: 'true' as const }),
+    ...(allUsers && { user: '*' }),
+  })
+  const hasIds = items.some(({ clusterJobId }) => clusterJobId !== undefined)
+  const rows = items.map((job) => [
+    job.id,
+    ...(allUsers ? [job.user] : []),
+    job.name,
+    job.state,
+    job.exitCode === null ? '' : String(job.exitCode),
+    formatTime(job.createdAt),
+    runTime(job),
+    ...(hasIds ? [clusterText(job)] : []),
+    job.waitsFor ?? job.reason ?? '',
+  ])
+  const headings = ['ID', ...(allUsers ? ['USER'] : []), 'NAME', 'STATE', 'EXIT', 'SUBMITTED']
+  const text =
+    rows.length === 0
+      ? `No jobs found. Submit one with: ${ownCommand('job submit FILE')}`
+      : textTable([...headings, 'RAN', ...(hasIds ? ['CLUSTER'] : []), 'REASON'], rows)
+  print(context, options, { text, json: { items } })
+}
+
+export async function showJob(context: CliContext, id: string, options: Options): Promise<void> {
+  const { jobs } = await connectJobs(context, options)
+  const job = await jobs.get(id)
+  if (job.taskCount === undefined) return print(context, options, { text: jobText(job), json: job })
+  const tasks = await jobs.tasks(id)
+  const rows = tasks.map(({ index, state, exitCode, reason }) => [
+    String(index),
+    state,
+    String(exitCode ?? ''),
+    reason ?? '',
+  ])
+  const text = `${jobText(job)}\n\n${textTable(['TASK', 'STATE', 'EXIT', 'REASON'], rows)}`
+  print(context, options, { text, json: { ...job, tasks } })
+}
+
+export async function stopJob(
+  context: CliContext,
+  id: string,
+  options: Options & StopOptions,
+): Promise<void> {
+  const { jobs } = await connectJobs(context, options)
+  const { task, force = false } = options
+  if (task !== undefined) await jobs.stopTask(id, task)
+  const job = task === undefined ? await jobs.stop({ id }, force) : await jobs.get(id)
+  print(context, options, { text: `${job.id}  ${job.state}`, json: job })
+}
+
+function runTime({ startedAt, endedAt }: OwnJob): string {
+  if (startedAt === null) return ''
+  const until = endedAt === null ? Date.now() : Date.parse(endedAt)
+  return `${Math.max(0, Math.round((until - Date.parse(startedAt)) / 1000))} s`
+}

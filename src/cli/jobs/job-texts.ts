@@ -1,0 +1,115 @@
+import { posix } from 'node:path'
+import { formatTime } from '../../system/formats/format-time.ts'
+import { CommandFailure } from '../failure.ts'
+import type { OwnJob } from '../client/own-jobs.ts'
+
+/** Resolves a path of the server relative to `directory`, which is undefined on another computer. */
+export function absolutePath(path: string, directory: string | undefined): string {
+  if (posix.isAbsolute(path)) return posix.normalize(path)
+  if (directory !== undefined) return posix.join(directory, path)
+  throw new CommandFailure(
+    'USAGE',
+    `Jobs and sessions use the files of the server. Give the whole path that ${path} has there.`,
+  )
+}
+
+/**
+ * Returns the variables for a job. `NAME=VALUE` sets a value; `NAME` copies it from our environment, which keeps
+ * secrets off the command line. Throws a CommandFailure if `NAME` is not set.
+ */
+export function variablesOf(
+  wanted: readonly string[],
+  environment: NodeJS.ProcessEnv,
+): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    wanted.map((text): [string, string] => {
+      const equals = text.indexOf('=')
+      if (equals >= 0) return [text.slice(0, equals), text.slice(equals + 1)]
+      const value = environment[text]
+      if (value !== undefined) return [text, value]
+      throw new CommandFailure('USAGE', `--env ${text}: this variable is not set in this terminal.`)
+    }),
+  )
+}
+
+/** The exit code for a lost job: EX_TEMPFAIL of sysexits(3). */
+const EXIT_LOST = 75
+
+/** Returns the exit code for a job that has ended and, unless it finished normally, a sentence. */
+export function endOf(job: OwnJob): { readonly code: number; readonly sentence?: string } {
+  if (job.state === 'Finished') return { code: job.exitCode ?? 1 }
+  const why = job.reason === null ? '' : ` ${job.reason}`
+  const code = job.state === 'Lost' ? EXIT_LOST : job.exitCode || 1
+  return { code, sentence: `Job ${job.id} is ${job.state}.${why}` }
+}
+
+/** Names the cluster of a session or job, with its id there. */
+export function clusterText({
+  cluster,
+  clusterJobId,
+}: {
+  readonly cluster?: string | null | undefined
+  readonly clusterJobId?: string | undefined
+}): string {
+  return clusterJobId === undefined ? (cluster ?? '') : `${cluster} job ${clusterJobId}`
+}
+
+/** Describes a job, one fact per line. */
+export function jobText(job: OwnJob): string {
+  const lines: [string, string | number | null | undefined][] = [
+    ['Id', job.id],
+    ['Name', job.name],
+    ['State', job.state + (job.exitCode === null ? '' : `, exit code ${job.exitCode}`)],
+    ['Reason', job.waitsFor ?? job.reason],
+    ['Starts', job.expectedStart && `about ${formatTime(job.expectedStart)}`],
+    ['Limit', job.endsAt && `ends at ${formatTime(job.endsAt)}`],
+    ['Runs', job.script ?? job.command],
+    ['Arguments', job.args.length === 0 ? null : JSON.stringify(job.args)],
+    ['Variables', job.environmentNames.join(' ')],
+    ['Folder', job.workingDirectory],
+    ['Python', job.python],
+    ['R', job.r],
+    ['Cluster', clusterText(job)],
+    ['Profile', job.profile],
+    ['#SBATCH', appliedDirectives(job)],
+    ...directiveNotes(job).map((note): [string, string] => ['Note', note]),
+    ['Node', job.node],
+    ['Host', job.host],
+    ['Session', job.session],
+    ['Schedule', job.schedule],
+    ['Submitted', formatTime(job.createdAt)],
+    ['Started', job.startedAt && formatTime(job.startedAt)],
+    ['Ended', job.endedAt && formatTime(job.endedAt)],
+    ['CPU', job.cpuSeconds === null ? null : `${job.cpuSeconds.toFixed(1)} s`],
+    ['Memory', job.peakMemoryBytes === null ? null : `${mib(job.peakMemoryBytes)} MiB peak`],
+    ['Output', job.outputBytes === null ? null : `${job.outputBytes} bytes`],
+  ]
+  return lines
+    .filter(([, value]) => value !== null && value !== undefined && value !== '')
+    .map(([name, value]) => `${name.padEnd(10)} ${value}`)
+    .join('\n')
+}
+
+function appliedDirectives({ directives = [] }: OwnJob): string {
+  return directives.flatMap(({ effect, text }) => (effect === 'applied' ? text : [])).join(' ')
+}
+
+/** Says which `#SBATCH` lines of a job do not apply as they are written, with one text for each reason. */
+export function directiveNotes({ directives = [] }: Pick<OwnJob, 'directives'>): string[] {
+  const reasons = new Set(directives.flatMap(({ reason }) => reason ?? []))
+  return [...reasons].map((reason) => {
+    const texts = directives.filter((each) => each.reason === reason).map(({ text }) => text)
+    return `${texts.join(' ')}: ${reason}`
+  })
+}
+
+function mib(bytes: number): number {
+  return Math.ceil(bytes / 1024 / 1024)
+}
+
+/** Says when a maintenance stops a session or job; empty if none is announced. */
+export function maintenanceText({ maintenance }: Pick<OwnJob, 'maintenance'>): string {
+  if (maintenance === undefined) return ''
+  const why = maintenance.reason === null ? '' : ` (${maintenance.reason})`
+  return `Stops for maintenance at ${formatTime(maintenance.at)}${why}. ${maintenance.keeps ?? ''}`.trim()
+}

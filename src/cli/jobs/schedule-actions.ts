@@ -1,0 +1,175 @@
+import { resolve } from 'node:path'
+import { formatTime } from '../../system/formats/format-time.ts'
+import { ownCommand } from '../../system/own-command.ts'
+import type { ConfigOptions } from '../options/config-options.ts'
+import { connect } from '../client/connect.ts'
+import type { CliContext } from '../context.ts'
+import type { JsonOption } from '../describe.ts'
+import { CommandFailure } from '../failure.ts'
+import { OwnSchedules, type OwnSchedule } from '../client/own-schedules.ts'
+import { print, textTable } from '../print.ts'
+import { type ResourceFlags, resourcesOf, withoutMissing } from '../options/resource-flags.ts'
+import type { UserOption } from '../options/user-option.ts'
+
+type Options = ConfigOptions & JsonOption & UserOption
+
+export interface TimingOptions {
+  readonly cron?: string
+  readonly timeZone?: string
+  readonly name?: string
+  readonly missed?: string
+  readonly overlap?: string
+}
+
+export interface CreateOptions extends TimingOptions, ResourceFlags {
+  readonly command?: string
+  readonly workdir?: string
+  readonly webhook?: string
+  readonly paused?: boolean
+}
+
+export async function createSchedule(
+  context: CliContext,
+  wanted: {
+    readonly file: string | undefined
+    readonly args: readonly string[]
+    readonly options: Options & CreateOptions
+  },
+): Promise<void> {
+  const { file, args, options } = wanted
+  const { command, workdir, webhook } = options
+  // With --command, all words are arguments of the command.
+  const words = command === undefined || file === undefined ? args : [file, ...args]
+  if (command === undefined && file === undefined) {
+    throw new CommandFailure('USAGE', 'Name a file to run, or use --command NAME.')
+  }
+  const request = {
+    ...(command === undefined ? { script: resolve(file ?? '') } : { command }),
+    args: words,
+    ...withoutMissing({ webhook }),
+    ...resourcesOf(options),
+    ...(workdir !== undefined && { workingDirectory: resolve(workdir) }),
+  }
+  const body = {
+    timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+    ...timing(options),
+    enabled: options.paused !== true,
+    request,
+  }
+  const schedules = await own(context, options)
+  const schedule = await schedules.create(body)
+  print(context, options, { text: line(schedule), json: schedule })
+  await warnOfEnd(context, schedules)
+}
+
+export async function listSchedules(context: CliContext, options: Options): Promise<void> {
+  const schedules = await own(context, options)
+  const items = await schedules.list()
+  const rows = items.map(({ id, name, cron, timeZone, nextAt, enabled, lastProblem }) => [
+    id,
+    name,
+    cron,
+    timeZone,
+    enabled ? timeOrNever(nextAt) : 'paused',
+    lastProblem ?? '',
+  ])
+  const text =
+    rows.length === 0
+      ? `You have no schedules. Create one with: ${ownCommand('schedule create')}`
+      : textTable(['ID', 'NAME', 'CRON', 'TIME ZONE', 'NEXT', 'PROBLEM'], rows)
+  print(context, options, { text, json: { items } })
+  if (items.some(({ enabled }) => enabled)) await warnOfEnd(context, schedules)
+}
+
+export async function showSchedule(
+  context: CliContext,
+  wanted: string,
+  options: Options,
+): Promise<void> {
+  const schedule = await (await own(context, options)).find(wanted)
+  const { id, name, cron, timeZone, missed, overlap, request, lastJob, lastProblem } = schedule
+  const python = request.python ?? schedule.pythonEnvironment
+  const facts = {
+    id,
+    name,
+    runs: request.script ?? request.command ?? '',
+    ...(python && { python }),
+    cron: `${cron} (${timeZone})`,
+    next: schedule.enabled ? timeOrNever(schedule.nextAt) : 'paused',
+    last: timeOrNever(schedule.lastAt),
+    job: lastJob ?? 'none',
+    missed,
+    overlap,
+    problem: lastProblem ?? 'none',
+  }
+  const text = Object.entries(facts).map(([fact, value]) => `${fact.padEnd(8)} ${value}`)
+  print(context, options, { text: text.join('\n'), json: schedule })
+}
+
+export async function editSchedule(
+  context: CliContext,
+  wanted: string,
+  options: Options & TimingOptions,
+): Promise<void> {
+  const schedules = await own(context, options)
+  const changed = await schedules.change(await schedules.find(wanted), timing(options))
+  print(context, options, { text: line(changed), json: changed })
+}
+
+/** `atelier schedule pause` and `atelier schedule resume` */
+export async function setEnabled(
+  context: CliContext,
+  wanted: string,
+  enabled: boolean,
+  options: Options,
+): Promise<void> {
+  const schedules = await own(context, options)
+  const changed = await schedules.change(await schedules.find(wanted), { enabled })
+  print(context, options, { text: line(changed), json: changed })
+}
+
+export async function runSchedule(
+  context: CliContext,
+  wanted: string,
+  options: Options,
+): Promise<void> {
+  const schedules = await own(context, options)
+  const job = await schedules.run(await schedules.find(wanted))
+  print(context, options, { text: `${job.id}  ${job.state}`, json: job })
+}
+
+export async function deleteSchedule(
+  context: CliContext,
+  wanted: string,
+  options: Options,
+): Promise<void> {
+  const schedules = await own(context, options)
+  const schedule = await schedules.find(wanted)
+  await schedules.remove(schedule)
+  const { id } = schedule
+  print(context, options, { text: `${id}  deleted`, json: { id, deleted: true } })
+}
+
+async function own(context: CliContext, options: Options): Promise<OwnSchedules> {
+  return new OwnSchedules({ client: await connect(context, options) })
+}
+
+async function warnOfEnd({ stderr }: CliContext, schedules: OwnSchedules): Promise<void> {
+  const end = await schedules.accessEnd()
+  if (end === null) return
+  stderr.write(
+    `Your schedules and API tokens stop at ${formatTime(end)} unless you sign in with a browser before.\n`,
+  )
+}
+
+function line({ id, enabled, nextAt }: OwnSchedule): string {
+  return `${id}  ${enabled ? `next ${timeOrNever(nextAt)}` : 'paused'}`
+}
+
+function timing({ cron, timeZone, name, missed, overlap }: TimingOptions): object {
+  return withoutMissing({ cron, timeZone, name, missed, overlap })
+}
+
+function timeOrNever(time: string | null): string {
+  return time === null ? 'never' : formatTime(time)
+}

@@ -1,0 +1,49 @@
+import type { ScheduleChanges } from '../../../jobs/schedules/schedule-store.ts'
+import type { Schedule } from '../../../jobs/schedules/schedule.ts'
+import { storable } from '../../storable-text.ts'
+import type { Columns } from '../columns.ts'
+
+export type ScheduleRow = Columns<Schedule>
+
+export function toSchedule(row: ScheduleRow): Schedule {
+  return {
+    id: row.id,
+    user: row.user_name,
+    name: row.name,
+    cron: row.cron,
+    timeZone: row.time_zone,
+    missed: row.missed,
+    overlap: row.overlap,
+    enabled: row.enabled,
+    // Release e6071a9 stores requests without options.
+    request: { ...row.request, options: row.request.options ?? null },
+    nextAt: row.next_at,
+    lastAt: row.last_at,
+    lastJob: row.last_job,
+    lastProblem: row.last_problem,
+    lastProblemAt: row.last_problem_at,
+    attempts: row.attempts,
+    createdAt: row.created_at,
+    version: row.version,
+  }
+}
+
+const COLUMNS = {
+  name: 'name',
+  cron: 'cron',
+  timeZone: 'time_zone',
+  missed: 'missed',
+  overlap: 'overlap',
+  enabled: 'enabled',
+  request: 'request',
+  nextAt: 'next_at',
+} as const satisfies Record<keyof ScheduleChanges, keyof ScheduleRow>
+
+/** Returns the changed columns with their values. */
+export function scheduleColumns(
+  changes: ScheduleChanges,
+): readonly (readonly [column: string, value: unknown])[] {
+  return (Object.keys(COLUMNS) as (keyof typeof COLUMNS)[])
+    .filter((key) => changes[key] !== undefined)
+    .map((key) => [COLUMNS[key], storable(changes[key])])
+}
