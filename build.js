@@ -72,6 +72,13 @@ const noVnc = {
   minify: true,
 }
 
+/** Travels as text with each session, so it must be short. */
+const runtimeReceiver = {
+  entryPoints: { 'src/runtime-receiver': 'src/ides/runtime/receiver.ts' },
+  format: 'cjs',
+  minify: true,
+}
+
 /** The files with the public types of `atelier/plugin-kit`. Their declarations must not need other files or packages. */
 const kitTypes = ['src/launcher/plugins/kit/index.ts', 'src/launcher/plugins/kit/batch-system.ts']
 const onlyTypes = '--ignoreConfig --declaration --emitDeclarationOnly --noCheck --noResolve'.split(
@@ -167,12 +174,13 @@ const parts = [
     sources: () => [
       ...filesBelow('cluster'),
       ...filesBelow('src').filter((file) => !file.startsWith('src/web/')),
+      'packaging/runtime.js',
       ...shared,
     ],
     stamp: 'dist/.server-built',
     // Bundles sources and packages into a few files: a node then needs a third less processor time to start than with 1,500 files.
     async build() {
-      for (const stale of ['dist/src', 'dist/docs']) {
+      for (const stale of ['dist/src', 'dist/docs', 'dist/runtime']) {
         rmSync(join(root, stale), { recursive: true, force: true })
       }
       const { build } = await import('esbuild')
@@ -206,6 +214,9 @@ const parts = [
           js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
         },
       })
+      await build({ ...common, ...runtimeReceiver })
+      const { buildRuntime } = await import('./packaging/runtime.js')
+      buildRuntime(root)
       const desktop = await build({ ...common, ...noVnc, plugins: [adaptedPackages] })
       const forLaptops = (entryPoints) =>
         build({ ...common, ...laptop, entryPoints, plugins: [inlinedFiles, withoutLocalServer] })

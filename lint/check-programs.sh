@@ -23,7 +23,7 @@ done < <(find . '(' -name node_modules -o -name .git -o -path ./dist -o -name .t
 status=0
 # SC3067: POSIX lacks `test -O`, but dash, bash and BusyBox have it.
 # SC2153: takes similar names of given values for typing mistakes. `withValues` refuses a program with a missing value.
-"$linters/bin/shellcheck" --exclude=SC3067,SC2153 --external-sources --source-path=SCRIPTDIR --format=gcc "${shell[@]}" || status=1
+"$linters/bin/shellcheck" --exclude=SC3067,SC2153 --external-sources --source-path=SCRIPTDIR:src --format=gcc "${shell[@]}" || status=1
 "$linters/bin/ruff" check --config "$lint/ruff.toml" --no-cache --quiet --output-format=concise "${python[@]}" || status=1
 for file in "${perl[@]}"; do
   perl -wc "$file" 2>&1 | { ! grep -v ' syntax OK$'; } || status=1

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ApiUser, SessionAnswer } from '../../test/fixtures/api.ts'
 import { median, percentile } from '../report/statistics.ts'
@@ -11,6 +12,7 @@ import {
   standInMoments,
 } from '../session-start/stand-in-moments.ts'
 import { startWholeAtelier } from '../session-start/started-atelier.ts'
+import type { Workplace } from '../workplace.ts'
 import type { BenchCase } from './bench-case.ts'
 
 /** Measures the time from the click until the session is ready, in turns with the same IDE in a bare login shell. */
@@ -20,16 +22,21 @@ export const sessionStartCase: BenchCase = {
     say('starting a whole Atelier')
     const atelier = await startWholeAtelier(workplace)
     const events = await SessionEvents.open(atelier.user)
+    const earlier = await earlierAtelier(workplace)
     // Warm up caches and the compiler.
     await startOne(atelier.user, events, atelier.moments)
+    await earlier?.startOne()
+    const earlierTotals: number[] = []
     const starts: (Start & { readonly bare: number })[] = []
     for (let index = 1; index <= effort.starts; index++) {
       say(`start ${index} of ${effort.starts}`)
       const start = await startOne(atelier.user, events, atelier.moments)
       starts.push({ ...start, bare: await timeBareIde(atelier.moments) })
+      if (earlier) earlierTotals.push(overhead(await earlier.startOne()).total)
     }
     events.close()
     await atelier.stop()
+    await earlier?.stop()
     const parts = starts.map(overhead)
     const figure = (name: string, values: readonly number[], percent: number) => ({
       name: `${name}, p${percent}`,
@@ -65,6 +72,7 @@ export const sessionStartCase: BenchCase = {
           parts.map(({ after }) => after),
           50,
         ),
+        ...(earlier ? [figure('overhead of the earlier commit', earlierTotals, 50)] : []),
         figure(
           "the IDE's own time",
           starts.map((start) => start.answering - start.executed),
@@ -95,4 +103,20 @@ export async function startOne(
   // Wait like a user, who does not start the next session immediately.
   await delay(100)
   return { clicked, active, ...moments }
+}
+
+/** Starts the Atelier of the built worktree that BENCH_EARLIER names, if there is one. */
+export async function earlierAtelier(workplace: Workplace, settings: readonly string[] = []) {
+  const worktree = process.env['BENCH_EARLIER']
+  if (worktree === undefined) return undefined
+  const main = join(worktree, 'dist/src/main.js')
+  const atelier = await startWholeAtelier(workplace, undefined, settings, main)
+  const events = await SessionEvents.open(atelier.user)
+  return {
+    startOne: (wanted?: object) => startOne(atelier.user, events, atelier.moments, wanted),
+    async stop() {
+      events.close()
+      await atelier.stop()
+    },
+  }
 }

@@ -11,8 +11,7 @@ import { startWholeAtelier } from '../session-start/started-atelier.ts'
 import { BareStarts } from '../slurm-start/bare-start.ts'
 import { type Submission, TimedSbatch } from '../slurm-start/timed-sbatch.ts'
 import type { BenchCase } from './bench-case.ts'
-import { startOne } from './session-start-case.ts'
-import type { Workplace } from '../workplace.ts'
+import { earlierAtelier, startOne } from './session-start-case.ts'
 
 /** The start of a session with its submission. */
 interface SlurmStart {
@@ -47,7 +46,7 @@ export const slurmStartCase: BenchCase = {
     const clusters = `launcher.clusters.Slurm={ type = "slurm", config_file = "${file}" }`
     const atelier = await startWholeAtelier(workplace, undefined, [clusters])
     const events = await SessionEvents.open(atelier.user)
-    const earlier = await earlierAtelier(workplace, clusters)
+    const earlier = await earlierAtelier(workplace, [clusters])
     const bareStarts = new BareStarts(slurm, await jobAccount(), atelier.moments)
     const round = async (): Promise<Round> => {
       // Slurm starts jobs at regular moments, which must not meet the same step of each round.
@@ -57,7 +56,11 @@ export const slurmStartCase: BenchCase = {
       const { user, moments } = atelier
       const start = await startOne(user, events, moments, { cluster: 'Slurm' })
       const own = { start, submission: sbatch.last() }
-      const before = earlier && { start: await earlier.startOne(), submission: sbatch.last() }
+      if (earlier) await delay(Math.random() * 1000)
+      const before = earlier && {
+        start: await earlier.startOne({ cluster: 'Slurm' }),
+        submission: sbatch.last(),
+      }
       return { ...own, before, bare, bareIde: await timeBareIde(moments) }
     }
     // Warm up caches and the compiler.
@@ -119,23 +122,4 @@ export const slurmStartCase: BenchCase = {
       ],
     }
   },
-}
-
-/** Starts the Atelier of the built worktree that BENCH_EARLIER names, if there is one. */
-async function earlierAtelier(workplace: Workplace, clusters: string) {
-  const worktree = process.env['BENCH_EARLIER']
-  if (worktree === undefined) return undefined
-  const main = join(worktree, 'dist/src/main.js')
-  const atelier = await startWholeAtelier(workplace, undefined, [clusters], main)
-  const events = await SessionEvents.open(atelier.user)
-  return {
-    async startOne() {
-      await delay(Math.random() * 1000)
-      return startOne(atelier.user, events, atelier.moments, { cluster: 'Slurm' })
-    },
-    async stop() {
-      events.close()
-      await atelier.stop()
-    },
-  }
 }

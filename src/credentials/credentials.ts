@@ -66,6 +66,7 @@ export class Credentials {
       key: runKeys.keyOf(run),
       addresses: addresses(run.cluster),
       renewSeconds: Math.floor(live.config.issuer.token_seconds / 6),
+      hasRuntime: run.kind === 'session',
     })
   }
 

@@ -8,17 +8,18 @@ request() {
     printf 'header = "Authorization: Bearer %s"\n' "$key" |
       curl -q -K - -s --noproxy '*' --connect-timeout 3 -m 45 -o "$2" -w '%{http_code}' "$1" || echo ' incomplete'
   else
-    printf %s "$key" | python3 -I -c "$GIVEN_REQUEST" "$1" "$2"
+    printf %s "$key" | python3 -I "$folder/.request.py" "$1" "$2"
   fi 2>/dev/null
 }
 
 umask 077
 folder=${0%/*}
 read -r key <"$folder/.key"
+read -r addresses <"$folder/.addresses"
 body=$folder/.body.$$
 trap 'rm -f "$body"' EXIT
 problem="No node of Atelier answers, or curl and python3 are missing here."
-for address in $GIVEN_ADDRESSES; do
+for address in $addresses; do
   rm -f "$body"
   status=$(request "$address/credentials/files/$1" "$body")
   [ "$status" != 200 ] || { cat "$body"; exit 0; }

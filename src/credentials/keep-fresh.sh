@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Runs in the first shell of a session or job, after the user's login. It fetches the credentials into a private folder, sets
 # their variables, and leaves a process behind that renews them. run-setup.ts gives the values.
-. ../launcher/plugins/kit/start/signals.sh
+. "$ATELIER_RUNTIME/launcher/plugins/kit/start/signals.sh"
 
 # Replaces the files of all credentials that have changed. Others stay, because a user's kinit may have replaced a ticket.
 atelier_fetch() (
@@ -65,6 +65,9 @@ find "$ATELIER_VALUE/" -maxdepth 1 -name 'atelier-credentials.*' -user "$(id -u)
 if ATELIER_CREDENTIAL_DIR=$(mktemp -d "$ATELIER_VALUE/atelier-credentials.XXXXXX"); then
   export ATELIER_CREDENTIAL_DIR
   atelier_write .key "$GIVEN_KEY"
+  atelier_write .get "$(cat "$ATELIER_RUNTIME/credentials/get.sh")"
+  atelier_write .request.py "$(cat "$ATELIER_RUNTIME/credentials/request.py")"
+  atelier_write .git-helper "$(cat "$ATELIER_RUNTIME/credentials/git-helper.sh")"
   eval "$GIVEN_WRITES"
   atelier_choose
   if atelier_fetch </dev/null; then ATELIER_VALUE=$GIVEN_PAUSES; else ATELIER_VALUE=1; fi

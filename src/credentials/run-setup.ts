@@ -1,12 +1,9 @@
 import { endpointsOf } from '../auth/oauth/oauth-client.ts'
 import { type CredentialTable, sourceOf } from '../config/tables/credentials-table.ts'
-import { programText, withValues } from '../system/program-text.ts'
+import { fromRuntime, programText, withValues } from '../system/program-text.ts'
 import { shellQuote } from '../system/shell-quote.ts'
 
 const KEEP_FRESH = programText(new URL('keep-fresh.sh', import.meta.url))
-const GET = programText(new URL('get.sh', import.meta.url))
-const GIT_HELPER = programText(new URL('git-helper.sh', import.meta.url))
-const REQUEST = programText(new URL('request.py', import.meta.url))
 
 /** Stands for the private folder in a text. The configuration allows no spaces in its values. */
 const FOLDER = ' FOLDER '
@@ -99,16 +96,17 @@ export interface SetupFacts {
   /** Where the run reaches nodes, in the order in which it tries them. */
   readonly addresses: readonly string[]
   readonly renewSeconds: number
+  /** True for sessions, which have the program as a file. */
+  readonly hasRuntime?: boolean
 }
 
 /** Returns the shell program that gives a session or job these credentials. It contains the key, so it must be no argument. */
 export function runSetup(
   credentials: readonly (readonly [string, CredentialTable])[],
-  { user, key, addresses, renewSeconds }: SetupFacts,
+  { user, key, addresses, renewSeconds, hasRuntime }: SetupFacts,
 ): string {
   const write = (file: string, text: string) => `atelier_write ${file} ${word(text)}`
-  const get = withValues(GET, { GIVEN_ADDRESSES: addresses.join(' '), GIVEN_REQUEST: REQUEST })
-  const writes = [write('.get', get), write('.git-helper', GIT_HELPER)]
+  const writes = [write('.addresses', addresses.join(' '))]
   const defaults = []
   for (const [name, table] of credentials) {
     const server = sourceOf(table) === 'oauth' ? endpointsOf(table).url : undefined
@@ -124,7 +122,7 @@ export function runSetup(
   }
   const files = credentials.filter(([, table]) => sourceOf(table) !== 'oauth')
   const pause = Math.min(10, renewSeconds)
-  return withValues(KEEP_FRESH, {
+  return withValues(hasRuntime ? fromRuntime('credentials/keep-fresh.sh') : KEEP_FRESH, {
     GIVEN_KEY: key,
     GIVEN_FILES: files.map(([name]) => name).join(' '),
     GIVEN_WRITES: writes.join('\n'),

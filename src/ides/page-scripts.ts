@@ -6,8 +6,3 @@ const API = readFileSync(new URL('page-api.js', import.meta.url), 'utf8')
 export function withPageApi(sessionId: string, script: string): string {
   return `const SESSION = ${JSON.stringify(sessionId)}\n${API}\n${script}`
 }
-
-/** Returns a script without its comment lines and indentation. Linux allows 128 KiB for the text that carries it. */
-export function compact(script: string): string {
-  return script.replaceAll(/^ *(?:(?:\/[/*]|\*[ /]).*\n)?/gm, '')
-}

@@ -1,21 +1,20 @@
 # shellcheck shell=sh
-# The beginning of the script of each IDE, and functions for the rest. session-values.ts describes the given values.
-. ./environments/user-variables.sh
-. ./repair-home.sh
+# The beginning of the script of each IDE, and functions for the rest. session-script.ts describes the given values.
+. "$ATELIER_RUNTIME/ides/environments/user-variables.sh"
+. "$ATELIER_RUNTIME/ides/repair-home.sh"
 set -eu
-. ./environments/terminal/login-shell.sh
-. ./environments/chosen-programs.sh
-. ./environments/python/python-environment.sh
-. ./environments/python/container-python.sh
-. ./environments/python/known-environments.sh
-. ./environments/remembered-environments.sh
-. ./environments/used-programs.sh
-. ./environments/r/r-library.sh
-. ./environments/repositories.sh
-. ./environments/r/shared-renv.sh
-. ./environments/lent-quarto.sh
-. ./ssh/offer-ssh.sh
-. ./team-links.sh
+. "$ATELIER_RUNTIME/ides/environments/terminal/login-shell.sh"
+. "$ATELIER_RUNTIME/ides/environments/chosen-programs.sh"
+. "$ATELIER_RUNTIME/ides/environments/python/python-environment.sh"
+. "$ATELIER_RUNTIME/ides/environments/python/container-python.sh"
+. "$ATELIER_RUNTIME/ides/environments/remembered-environments.sh"
+. "$ATELIER_RUNTIME/ides/environments/used-programs.sh"
+. "$ATELIER_RUNTIME/ides/environments/r/r-library.sh"
+. "$ATELIER_RUNTIME/ides/environments/repositories.sh"
+. "$ATELIER_RUNTIME/ides/environments/r/shared-renv.sh"
+. "$ATELIER_RUNTIME/ides/environments/lent-quarto.sh"
+. "$ATELIER_RUNTIME/ides/ssh/offer-ssh.sh"
+. "$ATELIER_RUNTIME/ides/team-links.sh"
 
 # Shows a message in the session's log, and at the start of each new terminal.
 tell() { printf '%s\n' "$1" | tee -a "$ATELIER_DIRECTORY/notice" >&2; }
@@ -78,8 +77,9 @@ enter_session_environment() {
   case "$environment" in '' | "$home"/.virtualenvs/* | "$ATELIER_DIRECTORY"/*) ;; *) note_environment "$environment" ;; esac
   ATELIER_PATH=${PATH%"$login"}
   export PATH ATELIER_PATH
-  write_terminal_files
-  printf %s "$GIVEN_TRUST" >"$ATELIER_DIRECTORY/trust"
+  offer_program enter ides/environments/terminal/enter.sh
+  offer_program bashrc ides/environments/terminal/bashrc.sh
+  offer_program trust ides/environments/trust-command.sh
   separate_multiplexers
   if [ "$1" != kernel ]; then activate_conda terminal; fi
   # The node reads these lines from the log, and expects them in one piece.
@@ -94,9 +94,10 @@ enter_session_environment() {
 
 # Makes `atelier` a command in the session.
 add_atelier_command() {
-  if [ -z "$GIVEN_ATELIER_COMMAND" ]; then return 0; fi
+  if [ -z "$GIVEN_MAIN" ]; then return 0; fi
   if [ ! -d "$ATELIER_DIRECTORY/bin" ]; then mkdir -p -- "$ATELIER_DIRECTORY/bin"; fi
-  printf %s "$GIVEN_ATELIER_COMMAND" >"$ATELIER_DIRECTORY/bin/atelier"
+  # shellcheck disable=SC2016 # For the command.
+  printf '#!/bin/sh\n. "${0%%/*}/../runtime/ides/atelier-command.sh"\n' >"$ATELIER_DIRECTORY/bin/atelier"
   chmod 700 "$ATELIER_DIRECTORY/bin/atelier"
   case ":${PATH:-}:" in
     *":$ATELIER_DIRECTORY/bin:"*) ;;
@@ -106,14 +107,15 @@ add_atelier_command() {
   export PATH
 }
 
-# Writes the files with which a terminal restores the session's PATH.
-write_terminal_files() {
-  printf %s "$GIVEN_ENTER" >"$ATELIER_DIRECTORY/enter"
-  printf %s "$GIVEN_BASHRC" >"$ATELIER_DIRECTORY/bashrc"
-  if [ -d "$environment/conda-meta" ] || [ -n "$r_environment" ]; then
-    printf %s "$GIVEN_ACTIVATE_CONDA" >"$ATELIER_DIRECTORY/activate"
-  fi
+# Gives the program $2 of the runtime the name $1 in the session's folder. These names must not change, because users'
+# profiles and the fronts of other releases use them.
+offer_program() {
+  # shellcheck disable=SC2016 # For the shell that reads the file.
+  printf '. "$ATELIER_RUNTIME/%s"\n' "$2" >"$ATELIER_DIRECTORY/$1"
 }
+
+# Prints the script $1 for a page, in a scope of its own that has the id of the session (page-api.js).
+print_page_script() { printf '((SESSION) => {' && cat -- "$1" && printf '})("%s")\n' "$GIVEN_SESSION"; }
 
 # Gives the session its own servers of tmux, screen and zellij, unless the user has chosen their folders. The server of
 # another session has that session's environment and limits, and ends with it.
@@ -129,7 +131,7 @@ separate_multiplexers() {
 # Becomes the command in the arguments. It exports `atelier` as a bash function, which bash passes to all child processes.
 # Login shells reset PATH and would not find the command otherwise. The terminals of Jupyter and tmux are login shells.
 become_ide() {
-  if [ -z "$GIVEN_ATELIER_COMMAND" ]; then become "$@"; fi
+  if [ -z "$GIVEN_MAIN" ]; then become "$@"; fi
   # shellcheck disable=SC2016 # For bash.
   become env 'BASH_FUNC_atelier%%=() { "$ATELIER_DIRECTORY/bin/atelier" "$@"; }' "$@"
 }

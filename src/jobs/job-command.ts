@@ -3,7 +3,7 @@ import { AtelierError } from '../errors.ts'
 import type { EnvironmentContext } from '../ides/environments/environment-values.ts'
 import type { ChosenVersions } from '../ides/environments/language-version.ts'
 import type { Program } from '../ides/ide.ts'
-import { RUN_SETUP, SETUP_VARIABLE } from '../sessions/ide-start.ts'
+import { SETUP_VARIABLE } from '../sessions/ide-start.ts'
 import { type AllowedCommands, allowedWords } from './allowed-commands.ts'
 import { programsFile, programsMark } from './job-programs.ts'
 import { batchFilesScript, fileScript, notebookScript } from './job-scripts.ts'
@@ -107,7 +107,8 @@ export function jobCommand(
 /** Returns a command that first runs `setup`, the shell program that gives a job its credentials. */
 export function withSetup(command: JobCommand, setup: string | undefined): JobCommand {
   if (setup === undefined) return command
-  const args = ['-c', `${RUN_SETUP}; exec "$@"`, 'job', command.exe, ...command.args]
+  const script = `eval "unset ${SETUP_VARIABLE}; $${SETUP_VARIABLE}"; exec "$@"`
+  const args = ['-c', script, 'job', command.exe, ...command.args]
   const environment = { ...command.environment, [SETUP_VARIABLE]: setup }
   return { ...command, exe: '/bin/sh', args, environment }
 }

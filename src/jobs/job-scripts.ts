@@ -6,7 +6,6 @@ import {
   rscriptOf,
 } from '../ides/environments/environment-values.ts'
 import type { Program } from '../ides/ide.ts'
-import { R_KERNEL, START_KERNEL } from '../ides/jupyter/kernels.ts'
 import { programText, type ShellValues, withValues } from '../system/program-text.ts'
 import { HEAD_BYTES } from './batch/directives.ts'
 import type { BatchFiles, JobBatch } from './batch/job-batch.ts'
@@ -26,6 +25,16 @@ const PROGRAMS = {
 } as const
 const BATCH_FILES = programText(new URL('scripts/batch-files.sh', import.meta.url))
 const NOTEBOOK = programText(new URL('scripts/notebook-job.sh', import.meta.url))
+const START_KERNEL = programText(new URL('../ides/jupyter/start-ipykernel.py', import.meta.url))
+const START_R_KERNEL = programText(new URL('../ides/jupyter/start-r-kernel.R', import.meta.url))
+const R_KERNEL = [
+  '--slave',
+  '--no-init-file',
+  '-e',
+  START_R_KERNEL.trim(),
+  '--args',
+  '{connection_file}',
+]
 
 export interface JobEnvironment extends EnvironmentContext {
   /** The path of the environment that the job's schedule keeps. */

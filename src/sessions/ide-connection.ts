@@ -165,6 +165,13 @@ export class IdeProbe {
     return { status: answer.statusCode, body: body.slice(0, BODY_LIMIT) }
   }
 
+  /** Sends one PUT request to the root, and ignores the response. Throws like `probe`. */
+  async put(body: Buffer, signal: AbortSignal): Promise<void> {
+    const options = { dispatcher: this.#agent, method: 'PUT', body, signal }
+    const answer = await request('http://localhost/', options)
+    await answer.body.dump()
+  }
+
   async close(): Promise<void> {
     await this.#agent.destroy()
   }

@@ -6,14 +6,12 @@ const SCRIPT_VARIABLE = 'ATELIER_SESSION_SCRIPT'
 
 /** The variable with the shell program that gives a session or job its credentials. It is no argument, because it has a key. */
 export const SETUP_VARIABLE = 'ATELIER_CREDENTIAL_SETUP'
-/** The line that runs this program, and keeps it from the user's programs. */
-export const RUN_SETUP = `eval "unset ${SETUP_VARIABLE}; $${SETUP_VARIABLE}"`
 
 /** The time between two looks for a socket, in ms, and the number of looks before the caller decides anew. */
 const [STEP_MS, LOOKS] = [10, 50]
 
 /**
- * Moves the script of `sh -c SCRIPT` into the job's environment. As an argument, its 70 KB would be in the job's record, in
+ * Moves the script of `sh -c SCRIPT` into the job's environment. As an argument, it would be in the job's record, in
  * each report about the job, and in process lists.
  */
 export function withScriptInEnvironment(spec: JobSpec): JobSpec {

@@ -14,8 +14,9 @@ import type { RowCopies } from '../launcher/row-copies.ts'
 import { copyOfSession, runKey, type SessionCopy } from './take-back/session-copy.ts'
 import { jobLimits } from './grants.ts'
 import { idePlace, IdeProbe } from './ide-connection.ts'
-import { RUN_SETUP, SETUP_VARIABLE, socketAppears, withScriptInEnvironment } from './ide-start.ts'
+import { SETUP_VARIABLE, socketAppears, withScriptInEnvironment } from './ide-start.ts'
 import type { IdeName } from '../config/ide-names.ts'
+import type { Runtimes } from './runtimes.ts'
 import type { Location, Session } from './session.ts'
 import { withinTime } from '../system/within-time.ts'
 import { stripVTControlCharacters } from 'node:util'
@@ -95,6 +96,7 @@ interface SessionJobsParts {
   readonly homeOf: (user: string) => Promise<string>
   /** Returns the shell program that gives a session its credentials, if it has any. */
   readonly setupOf?: (session: Session) => Promise<string | undefined>
+  readonly runtimes: Pick<Runtimes, 'noteUse' | 'delivering'>
   readonly versions: Pick<Versions, 'choose'>
   /** Distinguishes these jobs from those of other clusters that use the same Launcher. */
   readonly cluster: string
@@ -148,13 +150,14 @@ export class SessionJobs {
       publicUrl,
       versions: await this.#parts.versions.choose(session.user, session.ide, session),
     })
+    await this.#parts.runtimes.noteUse()
     const setup = await this.#parts.setupOf?.(session)
     const spec = {
       user: session.user,
       ...(session.cluster !== null && { cluster: session.cluster }),
       name: session.name ?? session.ide,
       exe: '/bin/sh',
-      args: ['-c', setup === undefined ? script : `${RUN_SETUP}\n${script}`],
+      args: ['-c', script],
       environment: {
         ...environment,
         ...(setup !== undefined && { [SETUP_VARIABLE]: setup }),
@@ -298,9 +301,10 @@ export class SessionJobs {
       headersOf: (path) =>
         ide.requestHeaders?.({ prefix, url: `http://localhost${prefix}${path}` }),
     })
+    const ask = session.state === 'Starting' ? this.#parts.runtimes.delivering(probe) : probe.probe
     try {
       return await withinTime(PROBE_TIMEOUT_MS, signal, (limit) =>
-        question(ide, probe.probe, prefix, limit),
+        question(ide, ask, prefix, limit),
       )
     } catch {
       return undefined

@@ -1,26 +1,43 @@
 import { readFileSync } from 'node:fs'
 import { shellQuote } from './shell-quote.ts'
+import { withoutComments } from './without-comments.ts'
 
-// Most programs in other languages travel as text, because their account, compute node or pod cannot read our files.
+// Jobs get their programs as text, because their compute node or pod needs no files of ours. They share many programs with
+// sessions, which run them as files below $ATELIER_RUNTIME (ides/runtime/). That folder has the layout of src/.
+const SOURCES = new URL('../', import.meta.url)
 
-/** A line with which a shell program reads another file of ours. */
-const INCLUDE = /^\. (\.\.?\/[\w./-]+\.sh)\n/gm
+/** A line with which a shell program reads another file of ours: beside itself, or from the runtime. */
+const INCLUDE = /^\. (?:(\.\.?\/[\w./-]+\.sh)|"\$ATELIER_RUNTIME\/([\w./-]+)")\n/gm
+
+/** The commands with which a shared program may use a file of the runtime, and their counterparts for a quoted text. */
+const WITH_TEXT = {
+  cat: (text: string) => `printf %s ${text}`,
+  bash: (text: string) => `bash -c ${text} bash`,
+  'python3 -I': (text: string) => `python3 -I -c ${text}`,
+}
+const USE = /\b(cat|bash|python3 -I) "\$ATELIER_RUNTIME\/([\w./-]+)"/g
 
 /**
- * Returns a program in shell, Python or R as one text, with the files that it includes, each once. Call it when a module
- * loads, because an upgrade replaces the files while this process runs.
+ * Returns a program in shell, Python or R as one text, with the files that it uses. It includes each file once. Call it
+ * when a module loads, because an upgrade replaces the files while this process runs.
  */
 export function programText(file: URL, included = new Set<string>()): string {
   if (included.has(file.href)) return ''
   included.add(file.href)
-  return withoutComments(readFileSync(file, 'utf8')).replaceAll(INCLUDE, (_line, path: string) =>
-    programText(new URL(path, file), included),
-  )
+  const text = withoutComments(readFileSync(file, 'utf8'))
+    .replaceAll(INCLUDE, (_line, beside: string | undefined, path: string) =>
+      programText(beside === undefined ? new URL(path, SOURCES) : new URL(beside, file), included),
+    )
+    .replaceAll(USE, (_words, command: keyof typeof WITH_TEXT, path: string) =>
+      WITH_TEXT[command](shellQuote(programText(new URL(path, SOURCES)))),
+    )
+  if (!text.includes('$ATELIER_RUNTIME/')) return text
+  throw new Error(`${file.pathname} needs the runtime, so it cannot travel as text.`)
 }
 
-/** Removes the lines that begin with `#`, except for `#!`, because programs appear in process lists and job records. */
-export function withoutComments(program: string): string {
-  return program.replaceAll(/^[ \t]*#(?!!).*\n/gm, '').trimStart()
+/** Returns the line with which a shell in a session reads a program of the runtime. `path` is below src/. */
+export function fromRuntime(path: string): string {
+  return `. "$ATELIER_RUNTIME/${path}"\n`
 }
 
 /** A text, the value of another variable when the program runs, or an array, which only bash has. */

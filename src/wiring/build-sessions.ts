@@ -28,6 +28,8 @@ import { configuredPlacement } from '../sessions/placement-program.ts'
 import { Placement, takesSessions } from '../sessions/placement.ts'
 import { stateRemover } from '../sessions/remove-state.ts'
 import { SessionCache, SessionCacheSync } from '../sessions/session-cache.ts'
+import { runtimeStore } from '../database/stores/sessions/runtime-store.ts'
+import { Runtimes } from '../sessions/runtimes.ts'
 import { SessionJobs } from '../sessions/session-jobs.ts'
 import { SessionPorts } from '../sessions/web-apps/session-ports.ts'
 import { SessionReports } from '../sessions/session-reports.ts'
@@ -117,6 +119,7 @@ export function buildSessions(
     },
     copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of sessions' }) }),
     homeOf,
+    runtimes: new Runtimes({ store: runtimeStore(opened.database) }),
     setupOf: parts.setupOf,
     cluster: clusterKey.fingerprint,
   })

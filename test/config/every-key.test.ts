@@ -459,13 +459,13 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     t.equal(items.find(({ name }) => name === 'rstudio')?.state, 'installed')
   },
   'ides.keep_notebook_output': async (t) => {
-    const variablesOf = async (...settings: string[]) => {
+    const scriptOf = async (...settings: string[]) => {
       const ides = configuredIdes(configOf('ides.in_images=["jupyterlab"]', ...settings), silent)
       const context = { sessionId: 'i', prefix: '/s/i', home: '/home/ada', secret: '' }
-      return Object.keys((await ides.get('jupyterlab').command(context)).environment)
+      return (await ides.get('jupyterlab').command(context)).script
     }
-    t.ok((await variablesOf()).includes('ATELIER_OUTPUT_FILES'))
-    t.notOk((await variablesOf('ides.keep_notebook_output=false')).includes('ATELIER_OUTPUT_FILES'))
+    t.match(await scriptOf(), 'GIVEN_KEEPS_OUTPUT="yes"')
+    t.match(await scriptOf('ides.keep_notebook_output=false'), 'GIVEN_KEEPS_OUTPUT=""')
   },
   'ides.rserver': async (t) => {
     const { stdout } = await run('ide', 'list', '--json', '--set', 'ides.rserver=/nowhere/rserver')

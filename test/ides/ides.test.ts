@@ -129,7 +129,7 @@ t.test('pods run the IDE of their image, even if the node has its own', async (t
   const context = { sessionId: 'i', prefix: '/s/i', home: '/home/ada', secret: 'x' }
   const programOf = async (ides: Ides, cluster: string | null) => {
     const { script } = await ides.get('jupyterlab', cluster).command(context)
-    return /^GIVEN_PROGRAM='?([^'\n]*)/m.exec(script)?.[1]
+    return /^GIVEN_PROGRAM="([^"]*)/m.exec(script)?.[1]
   }
   const declared = new Ides({ ...options, inImages: ['jupyterlab'] })
   t.equal(await programOf(declared, 'pods'), 'jupyter-lab')

@@ -107,7 +107,8 @@ t.test(
     const script = vscodeScript([await printer(directory)], context)
     const given = run(script, scratch).filter((line) => line.startsWith('--'))
     t.strictSame(given, CODE_SERVER_OPTIONS)
-    t.match(script, /^export CODE_SERVER_RECONNECTION_GRACE_TIME=1209600$/m)
+    const variables = run(vscodeScript(['sh', '-c', 'env'], context), shortPlace(t))
+    t.ok(variables.includes('CODE_SERVER_RECONNECTION_GRACE_TIME=1209600'))
   },
 )
 

@@ -24,6 +24,7 @@ const PLACES = [
   'dist/.pages-built',
   'dist/.server-built',
   'dist/docs',
+  'dist/runtime',
   'dist/src',
   'dist/web',
 ]

@@ -106,6 +106,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/teams/rstudio': ['accounts', 'acl', 'mounts', 'unzip'],
   'long/teams/twin': ['accounts', 'acl', 'mounts'],
   'long/tour/': ['systemd', 'network'],
+  'long/upgrade/compute-nodes': ['slurm', 'r'],
   'long/upgrade/slurm': ['slurm'],
   'long/slurm/ended': ['accounts', 'cgroups', 'r'],
   'long/slurm/same-job': ['accounts', 'r'],

@@ -264,7 +264,15 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/ides/vscode/workspace-trust.js',
   ],
   tour: ['nginx/', 'packaging/', 'systemd/'],
-  upgrade: ['cluster/', 'src/database/', 'src/supervisor/', 'test/fixtures/releases/'],
+  upgrade: [
+    'cluster/',
+    'packaging/runtime.js',
+    'src/ides/runtime/',
+    'src/sessions/runtimes.ts',
+    'src/database/',
+    'src/supervisor/',
+    'test/fixtures/releases/',
+  ],
 }
 
 /** Files whose change touches every part. The list of releases is one, so that no result outlasts a release. */

@@ -31,7 +31,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   ],
   [/^identity\/keycloak\//, 'test/fixtures/identity/install-keycloak.sh'],
   [/^kubernetes-helper\/manual\./, IMAGES, 'atelier', 'sessions'],
-  [/^kubernetes\/site\./, IMAGES, 'atelier', 'sessions', 'b05062c4'],
+  [/^kubernetes\/site\./, IMAGES, 'atelier', 'sessions', 'd754dba8'],
   [
     /^limits\//,
     'test/fixtures/hosts/debian-root.sh',

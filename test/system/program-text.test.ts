@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { pathToFileURL } from 'node:url'
 import t from 'tap'
+import { OWN_RUNTIME } from '../../src/ides/runtime/own-runtime.ts'
 import { programText, shellWords, withValues } from '../../src/system/program-text.ts'
 import { fc } from '../fixtures/properties.ts'
 
@@ -14,6 +15,30 @@ t.test('a program contains each included file once, and no comments', async (t) 
     programText(pathToFileURL(`${folder}/main.sh`)),
     '#!/bin/sh\necho b\necho a\n. "$HOME/c.sh"\necho $#\n',
   )
+})
+
+t.test('a program as text does what it does as a file with the runtime', async (t) => {
+  const lines = [
+    '. "$ATELIER_RUNTIME/ides/environments/module-lines.sh"',
+    `print_module_lines "it's" | grep -v '^#'`,
+    'bash "$ATELIER_RUNTIME/ides/environments/conda/activate-conda.sh" "$PWD"',
+  ]
+  const state = '{"env_vars":{"CHOSEN":"yes"}}'
+  const cwd = t.testdir({ 'main.sh': lines.join('\n'), 'conda-meta': { state } })
+  const run = (args: string[], more = {}) =>
+    execFileSync('/bin/sh', args, {
+      cwd,
+      encoding: 'utf8',
+      env: { PATH: '/usr/bin:/bin', ...more },
+    })
+  const asFile = run(['main.sh'], { ATELIER_RUNTIME: `${OWN_RUNTIME.parent}/${OWN_RUNTIME.id}` })
+  t.match(asFile, /^load_module 'it.*^export CHOSEN='yes'/ms)
+  t.equal(run(['-c', programText(pathToFileURL(`${cwd}/main.sh`))]), asFile)
+})
+
+t.test('refuses a program that would still need the runtime', async (t) => {
+  const folder = t.testdir({ 'main.sh': 'cp "$ATELIER_RUNTIME/ides/session.sh" .' })
+  t.throws(() => programText(pathToFileURL(`${folder}/main.sh`)), /cannot travel as text/)
 })
 
 t.test('sh gets every value and list unchanged', async () => {

@@ -50,7 +50,7 @@ vscode_folder() {
   case "$2" in *%*) return 0 ;; /*) ;; *) return 0 ;; esac
   if [ -d "$2" ]; then with_git vscode "$2" "$(newest "$1")"; fi
 }
-# src/ides/jupyter/kept-output/unsaved.py writes <folder>/<page>/<path of the notebook>.
+# src/ides/jupyter/atelier_output/unsaved.py writes <folder>/<page>/<path of the notebook>.
 unsaved=.local/share/atelier/jupyter/unsaved
 find "$unsaved" -mindepth 2 -type f 2>/dev/null | head -n 200 | while IFS= read -r version; do
   if [ ! -f "$version" ]; then continue; fi

@@ -1,6 +1,6 @@
-# shellcheck shell=sh source-path=SCRIPTDIR/..
+# shellcheck shell=sh
 # Enters the environment of an app's session and becomes its front, which starts run-command.sh. app.ts gives the values.
-. ../session.sh
+. "$ATELIER_RUNTIME/ides/session.sh"
 
 forget_secret() { unset ATELIER_APP_SECRET; }
 
@@ -16,4 +16,5 @@ export ATELIER_FOLDER="$folder"
 # The user's options for Node are for the programs in the session, and not for the front.
 export ATELIER_NODE_OPTIONS="${NODE_OPTIONS:-}"
 unset NODE_OPTIONS
-become_ide "$GIVEN_NODE" "${GIVEN_MAIN%/*}/app-front.js" "$GIVEN_SETTINGS" "$GIVEN_RUN"
+# shellcheck disable=SC2016 # For the bash that the front starts.
+become_ide "$GIVEN_NODE" "${GIVEN_MAIN%/*}/app-front.js" "$GIVEN_SETTINGS" '. "$ATELIER_RUNTIME/ides/apps/run-command.sh"'

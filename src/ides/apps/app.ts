@@ -1,8 +1,8 @@
 import { PRIVATE_PORT_VARIABLE } from '../../launcher/service/job.ts'
-import { programText, shellWords, withValues } from '../../system/program-text.ts'
+import { shellWords } from '../../system/program-text.ts'
 import { isDesktopUse } from '../desktop/desktop-use.ts'
 import type { BrowserFrame, Ide, IdeCommand, IdeContext, IdeParts, Probe } from '../ide.ts'
-import { programValues, sessionValues } from '../session-values.ts'
+import { sessionScript } from '../session-script.ts'
 import { isSshOnly, sshOnlyCommand } from '../ssh/ssh-only.ts'
 import { WEB_APP_USE } from '../web-app-use.ts'
 import { titleOfApp } from './chosen-app.ts'
@@ -13,10 +13,6 @@ import {
   SCREEN_PATH,
   SECRET_VARIABLE,
 } from './front/protocol.ts'
-
-const SCRIPT = programText(new URL('app.sh', import.meta.url))
-const RUN = programText(new URL('run-command.sh', import.meta.url))
-const DESKTOP = programText(new URL('../desktop/desktop.sh', import.meta.url))
 
 type AppParts = Pick<IdeParts, 'installation'> & Pick<FrontSettings, 'hasOwnNetwork'>
 
@@ -50,25 +46,23 @@ export class App implements Ide {
       secretHeader: table.secret_header,
       readyPath: table.ready_path,
     }
-    const run = withValues(RUN, {
-      GIVEN_MODULES: shellWords(table.modules),
-      // A script of several lines has the line ends of its file.
-      GIVEN_COMMAND: table.command.replaceAll('\r\n', '\n'),
-      GIVEN_DESKTOP: settings.isDesktop
-        ? withValues(DESKTOP, { GIVEN_FILLS_WINDOW: table.fill_window ? 'yes' : '' })
-        : '',
-    })
     const fields = Object.entries(values).map(([name, value]) => [
       `ATELIER_FIELD_${name.toUpperCase()}`,
       value,
     ])
     return {
-      script: withValues(SCRIPT, {
-        ...sessionValues({ ...installation, ...context }),
-        ...programValues(program),
-        GIVEN_SETTINGS: JSON.stringify(settings),
-        GIVEN_RUN: run,
-      }),
+      script: sessionScript(
+        'ides/apps/app.sh',
+        { ...installation, ...context },
+        {
+          GIVEN_SETTINGS: JSON.stringify(settings),
+          GIVEN_MODULES: shellWords(table.modules),
+          // A script of several lines has the line ends of its file.
+          GIVEN_COMMAND: table.command.replaceAll('\r\n', '\n'),
+          GIVEN_IS_DESKTOP: settings.isDesktop ? 'yes' : '',
+          GIVEN_FILLS_WINDOW: table.fill_window ? 'yes' : '',
+        },
+      ),
       environment: {
         ...Object.fromEntries(table.variables.map((text) => text.split(/=(.*)/s, 2))),
         ...Object.fromEntries(fields),

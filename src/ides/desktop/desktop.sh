@@ -1,6 +1,8 @@
-# shellcheck shell=bash source-path=SCRIPTDIR
+# shellcheck shell=bash
 # Runs the command in the arguments on a screen of its own, which VNC shows at $ATELIER_SOCKET. No TCP port is opened.
-. ./vnc-server.sh
+. "$ATELIER_RUNTIME/ides/desktop/vnc-server.sh"
+# shellcheck source=/dev/null
+. "$ATELIER_DIRECTORY/values"
 
 atelier_require() {
   command -v "$1" >/dev/null && return

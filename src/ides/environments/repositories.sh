@@ -2,19 +2,20 @@
 # Makes the site's package repositories the defaults of pip, uv and R. It uses the files that these programs read first,
 # because a variable such as PIP_INDEX_URL would override the user's own configuration.
 offer_repositories() {
-  if [ -z "$GIVEN_PYTHON_INDEX$GIVEN_R_PROFILE" ]; then return 0; fi
+  if [ -z "$GIVEN_PYTHON_INDEX$GIVEN_R_REPOSITORY" ]; then return 0; fi
   if ! write_repositories 2>/dev/null; then
     tell "The package repositories of this site are not set, because the disk is full or read-only."
     return 0
   fi
   if [ -n "$GIVEN_PYTHON_INDEX" ]; then export XDG_CONFIG_DIRS="$defaults:${XDG_CONFIG_DIRS:-/etc/xdg}"; fi
-  if [ -n "$GIVEN_R_PROFILE" ]; then export R_PROFILE="${R_PROFILE:-$defaults/Rprofile.site}"; fi
+  if [ -n "$GIVEN_R_REPOSITORY" ]; then export R_PROFILE="${R_PROFILE:-$defaults/Rprofile.site}"; fi
 }
 
 write_repositories() {
   defaults=$(mktemp -d "${ATELIER_DIRECTORY:-${TMPDIR:-/tmp}}/repositories.XXXXXX") &&
     mkdir -- "$defaults/pip" "$defaults/uv" &&
-    printf %s "$GIVEN_R_PROFILE" >"$defaults/Rprofile.site" &&
+    { cat "$ATELIER_RUNTIME/ides/environments/r/repository.R" && printf 'options(repos = replace(getOption("repos"), "CRAN", %s))\n' "$GIVEN_R_REPOSITORY"; } \
+      >"$defaults/Rprofile.site" &&
     printf '[global]\nindex-url = %s\n' "$GIVEN_PYTHON_INDEX" >"$defaults/pip/pip.conf" || return 1
   # pip ignores an index without TLS unless it trusts the host.
   case "$GIVEN_PYTHON_INDEX" in

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # The rule of trust.sh for the servers of the IDEs. `list` prints the folders about which pages must ask. `add` trusts one of
 # them. `check` fails if the code of a folder must not run.
-. ./trust.sh
+. "$ATELIER_RUNTIME/ides/environments/trust.sh"
 home=$HOME
 case "$1" in
   check) may_run "$2" ;;

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Prints which Python and R the commands `python3` and `R` run, as lines that used-programs.ts reads. $1 begins each line.
-. ./r/project-r.sh
+# The caller includes r/project-r.sh first.
 
 print_python() {
   program=${GIVEN_PYTHON:-$(command -v python3)} || return 0

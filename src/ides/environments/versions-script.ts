@@ -36,7 +36,6 @@ export function versionsScript(
     GIVEN_R_PLACES: placeWords(r.paths),
     GIVEN_R_MODULES: shellWords(r.modules),
     GIVEN_R_ENVIRONMENT: '',
-    GIVEN_LOAD_MODULE: '',
   })
 }
 

@@ -1,33 +1,9 @@
-import { readdirSync, readFileSync } from 'node:fs'
-import { programText, type ShellValues, shellWords, withValues } from '../../system/program-text.ts'
-import type { IdeContext } from '../ide.ts'
-import { compact, withPageApi } from '../page-scripts.ts'
-import { sessionValues } from '../session-values.ts'
+import { fromRuntime, type ShellValues, shellWords } from '../../system/program-text.ts'
+import type { IdeContext, IdeParts } from '../ide.ts'
+import { sessionScript } from '../session-script.ts'
 import { kernelValues } from './kernels.ts'
 
-const SCRIPT = programText(new URL('jupyter.sh', import.meta.url))
-const START_JUPYTER = programText(new URL('start-jupyter.py', import.meta.url))
-const PACKAGE = new URL('atelier_jupyter/', import.meta.url)
-/**
- * The files of the package atelier_jupyter: each name is followed by its text. The script reads them from its environment,
- * because Linux limits an argument to 128 KiB.
- */
-export const SERVER_MODULES = shellWords(
-  readdirSync(PACKAGE)
-    .filter((name) => name.endsWith('.py'))
-    .flatMap((name) => [name, programText(new URL(name, PACKAGE))]),
-)
-const TERMINAL = programText(new URL('terminal.sh', import.meta.url))
-const EXTENSION = [
-  'settings-check.js',
-  'user-extensions.js',
-  'shared-folders.js',
-  'file-changed.js',
-  'jupyter-extension.js',
-]
-  .map((name) => readFileSync(new URL(name, import.meta.url), 'utf8'))
-  .join('')
-const CLASSIC_EXTENSION = readFileSync(new URL('classic-extension.js', import.meta.url), 'utf8')
+const TERMINAL = fromRuntime('ides/jupyter/terminal.sh')
 
 /** The naming of a Jupyter program's settings: Lab 4, Notebook 7 on Jupyter Server, or Debian's Notebook 6. */
 type JupyterDialect = 'lab' | 'notebook' | 'classic'
@@ -46,24 +22,11 @@ const QUIET_LAB = [
   '--LabApp.extension_manager=readonly',
 ]
 
-/** Describes the extension to JupyterLab. */
-const MANIFEST = {
-  name: 'atelier',
-  version: '1.0.0',
-  description: 'The way back to Atelier',
-  jupyterlab: {
-    extension: true,
-    // The extension provides this service itself.
-    disabledExtensions: ['@jupyterlab/hub-extension:connectionlost'],
-    _build: { load: 'static/extension.js', extension: './extension' },
-  },
-}
-
 /** Returns the script that starts a Jupyter server for one session. */
 export function jupyterScript(
   program: string,
   dialect: JupyterDialect,
-  context: IdeContext,
+  context: IdeContext & Pick<IdeParts, 'keepsOutput'>,
 ): string {
   const { sessionId, prefix, home, versions = {}, jupyterBuild } = context
   const isClassic = dialect === 'classic'
@@ -87,23 +50,18 @@ export function jupyterScript(
     ...(dialect === 'lab' ? [`--LabApp.workspaces_dir=${workspaces}/${sessionId}`] : []),
     ...(ownTerminals ? [`--${app}.terminado_settings=${terminado}`] : []),
   ]
-  return withValues(SCRIPT, {
-    ...sessionValues(context),
+  return sessionScript('ides/jupyter/jupyter.sh', context, {
     ...kernelValues(context),
     ...firstPages(dialect, context),
     GIVEN_DIALECT: dialect,
     GIVEN_PROGRAM: program,
-    GIVEN_START_JUPYTER: isClassic ? '' : START_JUPYTER,
     GIVEN_SOCKET_OPTION: `--${app}.sock`,
     GIVEN_ROOT_OPTION: `--${app}.${isClassic ? 'notebook_dir' : 'root_dir'}`,
     GIVEN_PAGE_OPTION: `--${FIRST_PAGE[dialect]}.default_url`,
     GIVEN_OPTIONS: shellWords(options),
     GIVEN_OWN_TERMINALS: ownTerminals ? 'yes' : '',
     GIVEN_WORKSPACES: workspaces,
-    GIVEN_MANIFEST: JSON.stringify(MANIFEST),
-    GIVEN_EXTENSION: isClassic
-      ? CLASSIC_EXTENSION
-      : `(() => {${compact(withPageApi(sessionId, EXTENSION))}})()`,
+    GIVEN_KEEPS_OUTPUT: context.keepsOutput ? 'yes' : '',
   })
 }
 

@@ -9,8 +9,8 @@ import type {
   IdeParts,
   Probe,
 } from '../ide.ts'
-import { jupyterScript, SERVER_MODULES } from './jupyter-script.ts'
-import { hasUnsavedOutput, KEPT_OUTPUT_ENVIRONMENT } from './kept-output/kept-output.ts'
+import { jupyterScript } from './jupyter-script.ts'
+import { hasUnsavedOutput } from './kept-output/kept-output.ts'
 
 type JupyterName = 'jupyterlab' | 'jupyter-notebook'
 
@@ -40,12 +40,8 @@ export class Jupyter implements Ide {
     const isClassic = /^[1-6]\./.test(version ?? '')
     const dialect = this.#name === 'jupyterlab' ? 'lab' : isClassic ? 'classic' : 'notebook'
     return {
-      script: jupyterScript(words[0], dialect, { ...installation, ...context }),
-      environment: {
-        JUPYTER_TOKEN: context.secret,
-        ATELIER_SERVER_MODULES: SERVER_MODULES,
-        ...(keepsOutput && dialect !== 'classic' && KEPT_OUTPUT_ENVIRONMENT),
-      },
+      script: jupyterScript(words[0], dialect, { ...installation, ...context, keepsOutput }),
+      environment: { JUPYTER_TOKEN: context.secret },
     }
   }
 

@@ -1,13 +1,14 @@
-# shellcheck shell=sh source-path=SCRIPTDIR/../environments
+# shellcheck shell=sh
 # Starts a kernel of a session in the folder of its notebook. $1 is `python` or `r`. $2 is the environment, or empty for that
-# of the notebook. The kernel's own arguments follow. kernels.ts gives the values.
-. ../environments/user-variables.sh
+# of the notebook. The kernel's own arguments follow.
+. "$ATELIER_RUNTIME/ides/environments/user-variables.sh"
+# shellcheck source=/dev/null
+. "$ATELIER_DIRECTORY/values"
 set -eu
-. ../environments/python/python-environment.sh
-. ../environments/python/known-environments.sh
-. ../environments/r/shared-renv.sh
-. ../environments/yield-memory.sh
-. ./server-variables.sh
+. "$ATELIER_RUNTIME/ides/environments/python/python-environment.sh"
+. "$ATELIER_RUNTIME/ides/environments/r/shared-renv.sh"
+. "$ATELIER_RUNTIME/ides/environments/yield-memory.sh"
+. "$ATELIER_RUNTIME/ides/jupyter/server-variables.sh"
 tell() { printf '%s\n' "$1" >&2; }
 home=$GIVEN_HOME
 r_environment=$ATELIER_R_ENVIRONMENT
@@ -56,12 +57,14 @@ become_early_kernel() {
     [ $((waited += 1)) -le 100 ] || exit 1
     sleep 0.2
   done
-  become "$environment/bin/python3" -c "$GIVEN_START_KERNEL" "$@"
+  become "$environment/bin/python3" "$ATELIER_RUNTIME/ides/jupyter/start-ipykernel.py" "$@"
 }
 
 language=$1
 environment=$2
 shift 2
+# With --file, packages would take our file for the user's script.
+if [ "$language" = r ]; then set -- --slave --no-init-file -e "$(sed '/^#/d' "$ATELIER_RUNTIME/ides/jupyter/start-r-kernel.R")" --args "$@"; fi
 if [ -z "$environment" ]; then find_notebook_environment; fi
 # shellcheck disable=SC3013
 if ! [ "$untrusted" -ef "$ATELIER_CHOSEN_IN" ]; then report_untrusted; fi
@@ -82,9 +85,9 @@ fi
 activate_conda
 if [ "$language" = r ]; then share_renv_library . && become R "$@"; fi
 
-if [ -z "$environment" ]; then become python3 -c "$GIVEN_START_KERNEL" "$@"; fi
+if [ -z "$environment" ]; then become python3 "$ATELIER_RUNTIME/ides/jupyter/start-ipykernel.py" "$@"; fi
 offer=
 if { needs_rebuild "$environment" || ! can_run_kernel "$environment"; } && [ -x "$jupyter_build/venv/bin/python" ]; then
-  become "$jupyter_build/venv/bin/python" -I -c "$GIVEN_OFFER_KERNEL" "$environment" "$offer" "$@"
+  become "$jupyter_build/venv/bin/python" -I "$ATELIER_RUNTIME/ides/jupyter/offer-kernel.py" "$environment" "$offer" "$@"
 fi
-become "$environment/bin/python3" -c "$GIVEN_START_KERNEL" "$@"
+become "$environment/bin/python3" "$ATELIER_RUNTIME/ides/jupyter/start-ipykernel.py" "$@"

@@ -1,7 +1,9 @@
-# shellcheck shell=sh source-path=SCRIPTDIR/../environments
+# shellcheck shell=sh
 # Writes a kernel for each known environment into the session's folder, and removes the others. In its description,
 # `metadata.atelier.prefix` is the path of the environment. kernels.ts gives the values.
-. ../environments/python/known-environments.sh
+. "$ATELIER_RUNTIME/ides/environments/python/known-environments.sh"
+# shellcheck source=/dev/null
+. "$ATELIER_DIRECTORY/values"
 home=$GIVEN_HOME
 jupyter_build=${ATELIER_MIRRORED_BUILD:-${ATELIER_KIT:-${GIVEN_JUPYTER_BUILD:-/nonexistent}}}
 kernels=$ATELIER_DIRECTORY/share/jupyter/kernels

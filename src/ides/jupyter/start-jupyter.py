@@ -1,13 +1,12 @@
-# Runs the Jupyter server in its first argument, with `python -c`. The package atelier_jupyter, which jupyter.sh writes into
-# the session's folder, speeds up the start, adds the user's extensions and ignores unusable settings.
-# ruff: noqa: E402
-import sys
-# A file of the user, such as re.py, must not replace a module.
-if "" in sys.path:
-    sys.path.remove("")
-import os
-del sys.argv[0]
+"""Runs the Jupyter server in the first argument with Atelier's changes."""
 
-sys.path.append(os.environ["ATELIER_DIRECTORY"] + "/python")
-from atelier_jupyter import server
+import os
+import sys
+
+# Python leaves this folder out if the user has set PYTHONSAFEPATH.
+sys.path.append(os.path.dirname(__file__))
+
+from atelier_jupyter import server  # noqa: E402
+
+del sys.argv[0]
 server.run(sys.argv[0])

@@ -14,8 +14,8 @@ find_used_version() {
 # Writes the default kernels, which use the environment of each notebook, and starts to list those of all environments.
 # Without any environment, the default for Python is Jupyter's own.
 write_kernels() {
-  printf %s "$GIVEN_KERNEL" >"$ATELIER_DIRECTORY/kernel"
-  printf %s "$GIVEN_LIST_KERNELS" >"$ATELIER_DIRECTORY/list-kernels"
+  offer_program kernel ides/jupyter/kernel.sh
+  offer_program list-kernels ides/jupyter/list-kernels.sh
   export ATELIER_KERNELS="$jupyter_build/environments"
   if [ -n "$environment$GIVEN_PYTHON" ]; then
     find_used_version Python

@@ -1,13 +1,10 @@
-import { programText, withValues } from '../../system/program-text.ts'
 import { shellQuote } from '../../system/shell-quote.ts'
 import type { IdeContext, OwnProgram } from '../ide.ts'
-import { programValues, sessionValues } from '../session-values.ts'
+import { sessionScript } from '../session-script.ts'
 import type { RSession } from './find-rstudio.ts'
 import { type FrontSettings, STATES } from './front/protocol.ts'
 import { SERVER_OPTIONS } from './front/server-options.ts'
 import type { RServer } from './rstudio-server.ts'
-
-const SCRIPT = programText(new URL('rstudio.sh', import.meta.url))
 
 /** Where the packages of RStudio Server install it. An image for sessions may have it instead of Atelier's RStudio. */
 const STANDARD_SERVER = {
@@ -21,11 +18,9 @@ export function rstudioScript(
   rstudio: RServer | RSession,
   context: IdeContext & { readonly program: OwnProgram },
 ): string {
-  const { sessionId, prefix, home, program } = context
+  const { sessionId, prefix, home } = context
   const settings: FrontSettings = { sessionId, prefix, home, ...backendOf(rstudio) }
-  return withValues(SCRIPT, {
-    ...sessionValues(context),
-    ...programValues(program),
+  return sessionScript('ides/rstudio/rstudio.sh', context, {
     GIVEN_SETTINGS: JSON.stringify(settings),
   })
 }

@@ -1,6 +1,6 @@
-# shellcheck shell=sh source-path=SCRIPTDIR/..
+# shellcheck shell=sh
 # Enters the environment of an RStudio session and becomes its front. rstudio-script.ts gives the values.
-. ../session.sh
+. "$ATELIER_RUNTIME/ides/session.sh"
 
 # RStudio needs UTF-8, and jobs on Slurm may start without a locale.
 export LANG="${LANG:-C.UTF-8}"

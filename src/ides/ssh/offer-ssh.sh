@@ -10,12 +10,12 @@ become_ssh_front() {
   # The user's options for Node are for the programs in the session, and not for the front.
   export ATELIER_NODE_OPTIONS="${NODE_OPTIONS:-}"
   unset NODE_OPTIONS
-  become "$GIVEN_SSH_NODE" "${GIVEN_SSH_MAIN%/*}/ssh-front.js" "$@"
+  become "$GIVEN_NODE" "${GIVEN_MAIN%/*}/ssh-front.js" "$@"
 }
 
 # Offers SSH with the present environment. $1 is a command that completes this environment.
 offer_ssh() {
-  [ -n "$GIVEN_SSH_NODE" ] || return 0
+  [ -n "$GIVEN_OFFERS_SSH" ] || return 0
   # The group of the folder is that of the node.
   mkfifo -m 620 "$ATELIER_DIRECTORY/ssh.wake" 2>/dev/null || return 0
   (wait_for_ssh "${1:-:}" </dev/null >/dev/null 2>&1 &)

@@ -1,6 +1,6 @@
-# shellcheck shell=sh source-path=SCRIPTDIR/..
-# Enters the environment of a session without an IDE, and becomes its SSH front. ssh-only.ts gives the values.
-. ../session.sh
+# shellcheck shell=sh
+# Enters the environment of a session without an IDE, and becomes its SSH front.
+. "$ATELIER_RUNTIME/ides/session.sh"
 
 load_chosen_modules
 find_folder

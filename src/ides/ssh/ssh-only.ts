@@ -1,10 +1,7 @@
 import { SSH_ONLY } from '../../config/ide-names.ts'
 import { type AppTable, appsTable } from '../../config/tables/apps-table.ts'
-import { programText, withValues } from '../../system/program-text.ts'
 import type { IdeCommand, IdeContext } from '../ide.ts'
-import { sessionValues } from '../session-values.ts'
-
-const SCRIPT = programText(new URL('ssh-only.sh', import.meta.url))
+import { sessionScript } from '../session-script.ts'
 
 /** Only a node that does not know such sessions runs this command. */
 const COMMAND = 'echo "This server needs an upgrade for sessions without an IDE." >&2; exit 1'
@@ -25,9 +22,5 @@ export function isSshOnly({ command }: AppTable): boolean {
 }
 
 export function sshOnlyCommand(context: IdeContext): IdeCommand {
-  const values = sessionValues({ ...context, offersSsh: true })
-  return {
-    script: withValues(SCRIPT, { ...values, GIVEN_SESSION: context.sessionId }),
-    environment: {},
-  }
+  return { script: sessionScript('ides/ssh/ssh-only.sh', context, {}), environment: {} }
 }

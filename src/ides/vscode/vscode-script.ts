@@ -1,19 +1,6 @@
-import { readFileSync } from 'node:fs'
-import { programText, shellWords, withValues } from '../../system/program-text.ts'
+import { shellWords } from '../../system/program-text.ts'
 import type { IdeContext } from '../ide.ts'
-import { withPageApi } from '../page-scripts.ts'
-import { sessionValues } from '../session-values.ts'
-
-const SCRIPT = programText(new URL('vscode.sh', import.meta.url))
-const EXTENSION = [
-  readFileSync(new URL('vscode-extension.js', import.meta.url), 'utf8'),
-  readFileSync(new URL('vscode-drafts.js', import.meta.url), 'utf8'),
-].join('\n')
-const COPY_EXTENSIONS = readFileSync(new URL('copy-extensions.js', import.meta.url), 'utf8')
-const STATIC_FILES = ['static-files.js', 'workspace-trust.js']
-  .map((name) => readFileSync(new URL(name, import.meta.url), 'utf8'))
-  .join('')
-const LEAN_PARENT = readFileSync(new URL('lean-parent.js', import.meta.url), 'utf8')
+import { sessionScript } from '../session-script.ts'
 
 const MANIFEST = {
   name: 'atelier',
@@ -33,16 +20,11 @@ const MANIFEST = {
 
 /** Returns the script that starts code-server for one session. `program` is the command line of code-server. */
 export function vscodeScript(program: readonly string[], context: IdeContext): string {
-  return withValues(SCRIPT, {
-    ...sessionValues(context),
+  return sessionScript('ides/vscode/vscode.sh', context, {
     GIVEN_COMMAND: shellWords(program),
-    GIVEN_LEAN_PARENT: LEAN_PARENT,
     GIVEN_ENTRY: program.at(-1) ?? '',
     GIVEN_MACHINE_SETTINGS: machineSettings(context),
     GIVEN_MANIFEST: JSON.stringify(MANIFEST),
-    GIVEN_EXTENSION: withPageApi(context.sessionId, EXTENSION),
-    GIVEN_COPY_EXTENSIONS: COPY_EXTENSIONS,
-    GIVEN_STATIC_FILES: STATIC_FILES,
   })
 }
 

@@ -1,7 +1,7 @@
-# shellcheck shell=sh source-path=SCRIPTDIR/..
+# shellcheck shell=sh
 # Starts code-server for one session. The session's own files are in its private folder. All VS Code sessions of a user
 # share settings and extensions. vscode-script.ts gives the values.
-. ../session.sh
+. "$ATELIER_RUNTIME/ides/session.sh"
 
 # If this variable comes from another VS Code terminal, code-server opens the folder there and does not start.
 unset VSCODE_IPC_HOOK_CLI
@@ -34,8 +34,8 @@ ides=${ides:-$GIVEN_IDES}
 # Gives the user the administrator's extensions if their list has changed. On a slow disk, the next start continues.
 if [ -s "$ides/vscode-extensions/extensions.json" ] &&
   ! cmp -s -- "$ides/vscode-extensions/extensions.json" "$shared/extensions/.from-atelier.json"; then
-  printf %s "$GIVEN_COPY_EXTENSIONS" |
-    NODE_OPTIONS='' timeout 60 "$ides/vscode/node/bin/node" - "$ides/vscode-extensions" "$shared/extensions" || :
+  NODE_OPTIONS='' timeout 60 "$ides/vscode/node/bin/node" "$ATELIER_RUNTIME/ides/vscode/copy-extensions.js" \
+    "$ides/vscode-extensions" "$shared/extensions" || :
 fi
 
 load_chosen_modules
@@ -68,7 +68,7 @@ for own in "${entry%/*}/../lib/vscode/extensions" "${entry%/*}/../../lib/vscode/
   if [ -d "$own" ]; then
     ln -s -- "$own"/* "$data/extensions/"
     printf %s "$GIVEN_MANIFEST" >"$data/extensions/atelier/package.json"
-    printf %s "$GIVEN_EXTENSION" >"$data/extensions/atelier/extension.js"
+    print_page_script "$ATELIER_RUNTIME/ides/vscode/extension.js" >"$data/extensions/atelier/extension.js"
     set -- --builtin-extensions-dir "$data/extensions"
     break
   fi
@@ -82,11 +82,9 @@ set -- --socket "$ATELIER_SOCKET" --socket-mode 660 --auth none --disable-proxy 
   --app-name 'VS Code' --config "$data/config.yaml" --user-data-dir "$data" --extensions-dir "$shared/extensions" \
   "$@" "$folder"
 eval "set -- $GIVEN_COMMAND \"\$@\""
-printf %s "$GIVEN_STATIC_FILES" >"$data/static-files.cjs"
-printf %s "$GIVEN_LEAN_PARENT" >"$data/lean-parent.cjs"
 # In NODE_OPTIONS, quotes and backslashes have a meaning.
-case "$data" in
+case "$ATELIER_RUNTIME" in
   *[\"\\]*) ;;
-  *) export NODE_OPTIONS="--require \"$data/lean-parent.cjs\" --require \"$data/static-files.cjs\"${NODE_OPTIONS:+ $NODE_OPTIONS}" ;;
+  *) export NODE_OPTIONS="--require \"$ATELIER_RUNTIME/ides/vscode/lean-parent.js\" --require \"$ATELIER_RUNTIME/ides/vscode/server.js\"${NODE_OPTIONS:+ $NODE_OPTIONS}" ;;
 esac
 become_ide "$@"

@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { withoutComments } from '../../system/program-text.ts'
+import { withoutComments } from '../../system/without-comments.ts'
 
 /** guard.sh finds old folders by this prefix. */
 const PREFIX = 'atelier-'

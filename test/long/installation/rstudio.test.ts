@@ -34,7 +34,7 @@ const ownR = join(build, 'r-4.5/bin/R')
 const ada = await makeAccount(t)
 
 // The account may have no access to this checkout and its Node.
-for (const part of ['dist/src', 'package.json']) {
+for (const part of ['dist/runtime', 'dist/src', 'package.json']) {
   await cp(join(project, part), join(place, part), { recursive: true })
 }
 await cp(process.execPath, join(place, 'node'))

@@ -17,7 +17,7 @@ import { freePort, startTraefik } from '../chart/traefik.ts'
 import { objectsOfWork, offerGpu, restrict } from './site-namespace.ts'
 
 /** test/runner/preparations.ts builds the image of this commit. */
-const RELEASED = 'b05062c4'
+const RELEASED = 'd754dba8'
 const SECRETS = '/etc/atelier/secrets'
 /** By default, Traefik ends a request whose body takes longer than 60 s. */
 const SLOW_UPLOAD_SECONDS = 70
@@ -28,7 +28,7 @@ const release = await Release.create(t)
 await restrict(release)
 const gpu = await offerGpu(t, release)
 const homes = await release.offerStorage()
-// The released chart creates homes as root, which this namespace forbids. So its user has a home already, and her own mount.
+// The user from before the upgrade has a home already, and her own mount.
 mkdirSync(join(homes, 'ann'))
 chownSync(join(homes, 'ann'), 1000, 1000)
 

@@ -28,10 +28,11 @@ export async function startSlurmNodes(
   t: Test,
   settings: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {},
   program?: string,
+  pluginSettings: Readonly<Record<string, string>> = {},
 ): Promise<SlurmNodes> {
   const slurm = await startSlurm(t)
   const file = join(await dataDirectory(t), 'slurm-plugin.conf')
-  const lines = { 'slurm-conf': slurm.conf, 'poll-interval-seconds': 0.5 }
+  const lines = { 'slurm-conf': slurm.conf, 'poll-interval-seconds': 0.5, ...pluginSettings }
   const text = Object.entries(lines).map(([name, value]) => `${name}=${value}\n`)
   await writeFile(file, text.join(''))
   const cluster = await startTestCluster(t, {

@@ -36,7 +36,7 @@ set_variables() {
   shopt -s nullglob
   set -- "$CONDA_PREFIX"/etc/conda/env_vars.d/* "$CONDA_PREFIX"/conda-meta/stat[e]
   shopt -u nullglob
-  if [ $# -gt 0 ]; then eval "$(python3 -I -c "$GIVEN_CONDA_VARIABLES" "$@")"; fi
+  if [ $# -gt 0 ]; then eval "$(python3 -I "$ATELIER_RUNTIME/ides/environments/conda/conda-variables.py" "$@")"; fi
 }
 
 # Activates CONDA_PREFIX as `pixi run` does, because only pixi can interpret its manifest. Fails if that is no environment

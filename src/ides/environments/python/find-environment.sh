@@ -2,8 +2,8 @@
 # The rule by which a folder gets its Python environment. Sessions, kernels, jobs and schedules share it. The caller sets
 # `home`.
 # shellcheck disable=SC2154
-. ./managed-environments.sh
-. ../trust.sh
+. "$ATELIER_RUNTIME/ides/environments/python/managed-environments.sh"
+. "$ATELIER_RUNTIME/ides/environments/trust.sh"
 
 # Jupyter's build has a template of personal environments, and uv. Atelier's image names its own build, and
 # container-python.sh mirrors that of the host.

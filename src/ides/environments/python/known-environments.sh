@@ -2,7 +2,7 @@
 # Lists and describes the Python environments of an account without a search through its home directory, which may be on a
 # slow file server. The caller sets `home` and `jupyter_build`.
 # shellcheck disable=SC2154,SC2034
-. ../trust.sh
+. "$ATELIER_RUNTIME/ides/environments/trust.sh"
 
 # Prints the environments in the standard places, and those that conda or Atelier have noted.
 known_environments() {

@@ -2,7 +2,7 @@
 # Notices virtual environments whose Python is gone or has another minor version, as after an upgrade of the system. The caller
 # sets `home` and defines `tell`.
 # shellcheck disable=SC2154
-. ./known-environments.sh
+. "$ATELIER_RUNTIME/ides/environments/python/known-environments.sh"
 
 # Returns whether the environment $1 has lost its Python, and sets `loss` to a sentence about that.
 # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef.

@@ -4,11 +4,11 @@
 #
 # The caller sets `home` and defines `tell`, which shows a message. environment-values.ts describes the given values.
 # shellcheck disable=SC2154
-. ./find-environment.sh
-. ../conda/leave-conda.sh
-. ./lost-python.sh
-. ./personal-environment.sh
-. ../r/project-r.sh
+. "$ATELIER_RUNTIME/ides/environments/python/find-environment.sh"
+. "$ATELIER_RUNTIME/ides/environments/conda/leave-conda.sh"
+. "$ATELIER_RUNTIME/ides/environments/python/lost-python.sh"
+. "$ATELIER_RUNTIME/ides/environments/python/personal-environment.sh"
+. "$ATELIER_RUNTIME/ides/environments/r/project-r.sh"
 
 # Returns whether to search for an environment, because the user has chosen no Python.
 must_find_environment() { [ -z "$GIVEN_PYTHON" ] && [ -n "$GIVEN_JUPYTER_BUILD" ]; }
@@ -62,7 +62,7 @@ add_jupyter_commands() {
   bin=$ATELIER_DIRECTORY/bin
   if [ -x "$jupyter_build/venv/bin/jupyter-nbconvert" ] && [ ! -e "$bin/jupyter" ]; then
     printf '%s\n' "$jupyter_build/venv/bin" >"$bin/.jupyter"
-    for name in jupyter jupyter-nbconvert; do printf %s "$GIVEN_JUPYTER_COMMAND" >"$bin/$name"; done
+    for name in jupyter jupyter-nbconvert; do cat "$ATELIER_RUNTIME/ides/environments/python/jupyter-command.sh" >"$bin/$name"; done
     chmod 700 "$bin/jupyter" "$bin/jupyter-nbconvert"
   fi
 }
@@ -73,7 +73,7 @@ lend_pip() {
   if [ ! -x "$bin/pip3" ]; then
     mkdir -p -- "$bin"
     ln -sfn -- "$jupyter_build/environments" "$bin/.templates"
-    printf %s "$GIVEN_LENT_PIP" >"$bin/pip.py"
+    cat "$ATELIER_RUNTIME/ides/environments/python/lent-pip.py" >"$bin/pip.py"
     # shellcheck disable=SC2016 # For the commands.
     for name in pip pip3; do printf '#!/bin/sh\nexec python3 "${0%%/*}/pip.py" "$@"\n' >"$bin/$name"; done
     chmod 700 "$bin/pip" "$bin/pip3"
@@ -92,7 +92,7 @@ lend_pip_module() {
 activate_conda() {
   if [ -d "$r_environment/conda-meta" ] || [ -d "$environment/conda-meta" ]; then
     if command -v bash >/dev/null; then
-      eval "$(bash -c "$GIVEN_ACTIVATE_CONDA" activate "$r_environment" "$environment" </dev/null)"
+      eval "$(bash "$ATELIER_RUNTIME/ides/environments/conda/activate-conda.sh" "$r_environment" "$environment" </dev/null)"
     else
       tell "The conda environment is not activated, because this server has no bash."
     fi

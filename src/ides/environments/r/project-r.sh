@@ -2,7 +2,7 @@
 # The rule by which a folder gets its R if the user has chosen none. Sessions, kernels, jobs and schedules share it. An R is
 # the path of its program, or `module:` and a name. The caller sets `home` and `jupyter_build`, and defines `tell`.
 # shellcheck disable=SC2034,SC2154
-. ../load-module.sh
+. "$ATELIER_RUNTIME/ides/environments/module-lines.sh"
 
 rstudio_build=${jupyter_build%/*}/rstudio
 project_r='' r_program='' r_environment=$GIVEN_R_ENVIRONMENT
@@ -91,8 +91,6 @@ find_r_program() {
   case "$r_program" in '' | /*) ;; *) r_program=$rstudio_build/$r_program ;; esac
 }
 
-quoted() { printf "'%s'" "$(printf %s "$1" | sed "s/'/'\\\\''/g")"; }
-
 # Makes `R` and `Rscript` those of `project_r`, by commands in the folder $1. With $2, this process also loads the module.
 enter_project_r() {
   find_r_program
@@ -100,7 +98,7 @@ enter_project_r() {
   load=
   case "$project_r" in
     module:*)
-      load="${GIVEN_LOAD_MODULE}load_module $(quoted "${project_r#module:}")"
+      load=$(print_module_lines "${project_r#module:}")
       if [ -n "$2" ]; then set +u && eval "$load"; set -u; fi
       ;;
     "$rstudio_build"/* | '') ;;

@@ -1,5 +1,5 @@
-# Lets the server find the extension beside this file. PYTHONPATH would also reach kernels and terminals.
+# Lets the server find the package atelier_output. PYTHONPATH would also reach kernels and terminals.
 import os
 import sys
 
-sys.path.append(os.path.join(os.path.dirname(__file__), "python"))
+sys.path.append(os.path.join(os.environ["ATELIER_RUNTIME"], "ides", "jupyter"))

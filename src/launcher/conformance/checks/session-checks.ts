@@ -13,8 +13,12 @@ import { CheckFailure, expect, NotSupported } from '../verdict.ts'
 /** The time for one search for the agent, and the pause before the next one, in ms. */
 const FIND_MS = 2000
 const PAUSE_MS = 200
-/** A script with the size and the special characters of an IDE's. It fails if a shell has parsed it before. */
-const SCRIPT = `${`# it's "quoted" $(exit 1)\n`.repeat(2500)}${LONG}`
+/** A text with the special characters of an IDE's script, and larger than all arguments and variables of a session. */
+const TEXT = `# it's "quoted" $(exit 1)\n`.repeat(1000)
+/** Fails unless a variable and the argument have this text. It also fails if a shell has parsed it before. */
+const SCRIPT = `[ "$ATELIER_TEXT" = "$0" ] && [ \${#0} = ${TEXT.length} ] ||
+{ echo 'The plugin has changed a long argument or variable.' >&2; exit 1; }
+${LONG}`
 
 /** The name of the check that runs a session. */
 export const SESSION_CHECK = 'session'
@@ -42,8 +46,11 @@ async function runSession(parts: CheckParts): Promise<void> {
   const tag = `session:${bench.mark}`
   const { id } = await jobs.submit('', {
     exe: bench.places.node,
-    args: [`${bench.places.installation}/dist/src/agent.js`, '--', '/bin/sh', '-c', SCRIPT],
-    environment: [{ name: 'ATELIER_AGENT_KEY', value: key.toString('hex') }],
+    args: [`${bench.places.installation}/dist/src/agent.js`, '--', '/bin/sh', '-c', SCRIPT, TEXT],
+    environment: [
+      { name: 'ATELIER_AGENT_KEY', value: key.toString('hex') },
+      { name: 'ATELIER_TEXT', value: TEXT },
+    ],
     tags: [bench.mark, tag, AGENT_TAG],
   })
   const answer = await jobs.ask(REQUEST.get, '*', { tags: [tag] })

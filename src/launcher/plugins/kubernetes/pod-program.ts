@@ -136,8 +136,11 @@ function placesOf(parts: ProgramParts): (word: string) => string {
 
 /** Returns the init container that copies Node and Atelier, without its pages, into the pod. */
 function programsContainer({ config: { programs } }: ProgramParts) {
-  const script =
-    'cp "$1" "$3/node" && mkdir -p "$3/dist" && cp -r "$2/dist/src" "$3/dist/" && cp "$2/package.json" "$3/"'
+  const script = [
+    'cp "$1" "$3/node" && mkdir -p "$3/dist" && cp -r "$2/dist/src" "$3/dist/" && cp "$2/package.json" "$3/"',
+    // The image of 0.3.0 (d754dba8) has no runtime.
+    'if [ -d "$2/dist/runtime" ]; then cp -r "$2/dist/runtime" "$3/dist/"; fi',
+  ].join(' && ')
   return {
     name: 'programs',
     image: programs.image,

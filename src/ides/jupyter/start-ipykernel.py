@@ -1,4 +1,6 @@
-# Starts a kernel, with `python -c`. An environment may lack the packages of notebooks, or may be incomplete because
+# Starts a kernel, as a file in sessions and with `python -c` in jobs.
+#
+# An environment may lack the packages of notebooks, or may be incomplete because
 # Atelier still copies them. Then they come from the template for the same version of Python. The kernel waits only for
 # pip, which is copied first, so that `%pip install` works in the first cell.
 #
@@ -6,8 +8,9 @@
 # ATELIER_UNTRUSTED in a folder whose code must not run unasked.
 # ruff: noqa: E402
 import sys
-if "" in sys.path:
-    sys.path.remove("")
+# Python puts the folder of this file or the working folder first, and neither must replace a module.
+if not getattr(sys.flags, "safe_path", sys.flags.isolated):
+    del sys.path[0]
 import gc, glob, importlib.util, os, time
 name = "python%d.%d" % sys.version_info[:2]
 lent = os.path.realpath(os.path.join(os.environ.pop("ATELIER_KERNELS", ""), name, "lib", name, "site-packages"))
@@ -31,8 +34,8 @@ def import_kernel():
 step = os.environ.pop("ATELIER_KERNEL_STEP", None)
 if step:
     early = {}
-    with open(os.environ["ATELIER_DIRECTORY"] + "/python/atelier_jupyter/await_launch.py", "rb") as file:
-        exec(file.read(), early)
+    with open(os.path.dirname(__file__) + "/atelier_jupyter/await_launch.py", "rb") as file:
+        exec(compile(file.read(), file.name, "exec"), early)
     early["await_launch"](int(step), import_kernel)
 if not os.environ.pop("ATELIER_UNTRUSTED", None):
     sys.exit(import_kernel().launch_new_instance())

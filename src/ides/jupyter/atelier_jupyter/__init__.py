@@ -1,0 +1,1 @@
+"""Atelier's changes to the Jupyter server. server.py lists them."""

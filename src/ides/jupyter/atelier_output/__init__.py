@@ -1,0 +1,1 @@
+"""Keeps the output of cells while no page is open. keeper.py is the extension."""
