@@ -21,7 +21,6 @@ const addArgument = (modules: string, name: string): Edit[] => [
 ]
 
 const CLIENT = 'jupyter_client\\.'
-const SETTINGS = 'jupyterlab_server.settings_utils'
 
 /** For each change, an edit that fails it when it is made. */
 const RENAMED: Readonly<Record<string, readonly Edit[]>> = {
@@ -31,7 +30,6 @@ const RENAMED: Readonly<Record<string, readonly Edit[]>> = {
   ],
   'shortcuts.skip_yarn': [rename('jupyterlab.commands', '_yarn_config')],
   'shortcuts.skip_r': [rename('jupyter_lsp.specs(.r_languageserver)?', 'RLanguageServer')],
-  'shortcuts.trust_own_schemas': [rename(SETTINGS, '_get_schema')],
   'shortcuts.skip_migration': [rename('jupyter_core.application', 'migrate_config')],
   'setting_files.ignore_broken_files': [
     rename('traitlets.config.application', 'python_config_loader_class'),
@@ -45,8 +43,6 @@ const RENAMED: Readonly<Record<string, readonly Edit[]>> = {
   'settings.ignore_refused_values': [
     rename('traitlets.config.configurable|jupyter_events.logger|jupyterlab.labapp', '_load_config'),
   ],
-  'shortcuts.skip_ipython_for_extensions': [rename('notebook_shim.traits', 'nbextensions_path')],
-  'shortcuts.skip_ipython_for_kernels': [rename(`${CLIENT}kernelspec`, 'kernel_dirs')],
   'shortcuts.connect_sooner': [['zmq', '\\Z', '\ndel RECONNECT_IVL\n']],
   'export_formats.serve_stored_formats': [
     [
@@ -55,7 +51,6 @@ const RENAMED: Readonly<Record<string, readonly Edit[]>> = {
       '\\g<0>.replace("nbconvert", "other")',
     ],
   ],
-  'warm_up.prepare_requests': [rename('jupyterlab_server.translation.*', 'get_language_packs')],
   'kernel_list.refresh_kernels': [
     rename(`${CLIENT}kernelspec|jupyter_server.services.kernelspecs.handlers`, 'get_all_specs'),
   ],
@@ -72,10 +67,6 @@ const CALLED_DIFFERENTLY: Readonly<Record<string, readonly Edit[]>> = {
   ],
   'shortcuts.skip_yarn': addArgument('jupyterlab.commands', '_yarn_config'),
   'shortcuts.skip_r': addArgument('jupyter_lsp.*', 'is_installed'),
-  'shortcuts.trust_own_schemas': addArgument(SETTINGS, '_get_schema'),
-  'shortcuts.skip_ipython_for_extensions': [
-    rename('notebook_shim.traits', 'extra_nbextensions_path'),
-  ],
   'shortcuts.skip_migration': addArgument('jupyter_core.application', 'migrate_config'),
   'setting_files.ignore_broken_files': [rename('traitlets.config.loader', '_find_file')],
   'setting_files.ignore_broken_sections': [rename('jupyter_server.config_manager', 'file_name')],
@@ -158,14 +149,6 @@ t.test('Jupyter runs without the changes whose methods are renamed', (t) =>
 t.test('Jupyter runs without the changes that fail when it calls them', (t) =>
   expectLeftOut(t, Object.values(CALLED_DIFFERENTLY).flat(), Object.keys(CALLED_DIFFERENTLY)),
 )
-
-t.test('Jupyter runs without a change whose result has another form', (t) => {
-  const edits: Edit[] = [
-    [SETTINGS, 'return schema, version', 'return version, schema'],
-    [SETTINGS, 'schema, (version|_) = _get_schema', '\\1, schema = _get_schema'],
-  ]
-  return expectLeftOut(t, edits, ['shortcuts.trust_own_schemas'])
-})
 
 // This also fails if a change is missing in the lists above.
 t.test('a Jupyter that fails to start runs without all changes', (t) =>

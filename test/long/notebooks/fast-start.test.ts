@@ -1,13 +1,10 @@
 // The server takes shortcuts at its start. These tests compare its answers with those of Jupyter's own code.
-import { execFileSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import t, { type Test } from 'tap'
 import { makeFolder, write } from '../../ides/fixtures/home-jobs.ts'
 import { CACHE, makeHome, PREFIX, startIde } from '../../ides/fixtures/running-ide.ts'
 
-const PYTHON = join(CACHE, 'jupyter/venv/bin/python')
 const home = makeHome(t)
 
 function writeBelow(path: string, text: string): void {
@@ -45,9 +42,9 @@ async function start(t: Test, config = '') {
 }
 
 await t.test('the server loads rarely used modules when it needs them', async (t) => {
-  const { running, json, evaluate } = await start(t)
+  const { running, evaluate } = await start(t)
   await running.ask('GET', `${PREFIX}/lab`)
-  const slow = '{"rfc3987_syntax", "requests", "send2trash", "IPython", "nbconvert"}'
+  const slow = '{"rfc3987_syntax", "requests", "send2trash", "nbconvert"}'
   t.equal(await evaluate(`sorted(${slow} & set(sys.modules))`), '[]')
   t.equal(await evaluate('gc.isenabled() and gc.get_threshold()[0] < 10_000'), 'True')
 
@@ -64,37 +61,6 @@ await t.test('the server loads rarely used modules when it needs them', async (t
   write(home, 'old.txt', '')
   await running.ask('DELETE', `${PREFIX}/api/contents/old.txt`)
   t.ok(existsSync(join(home, '.local/share/Trash/files/old.txt')), 'a deleted file is in the trash')
-
-  await t.test("its settings are those of Jupyter's own code", async (t) => {
-    const folder = '.jupyter/lab/user-settings/@jupyterlab'
-    const files = {
-      'apputils-extension/themes': '{\n // "a"\n "theme": "a \\" // b /* c */" /* d */\n}',
-      'docmanager-extension/plugin': "{ autosave: false, defaultViewers: { a: 'b//\"' }, }",
-      'terminal-extension/plugin': '{ "fontSize": "too large" }',
-    }
-    for (const [name, text] of Object.entries(files)) {
-      writeBelow(`${folder}/${name}.jupyterlab-settings`, text)
-    }
-    const program = fileURLToPath(new URL('plain-settings.py', import.meta.url))
-    const env = { HOME: home }
-    const plain: { id: string }[] = JSON.parse(execFileSync(PYTHON, [program], { env }).toString())
-    const { settings } = await json('lab/api/settings')
-    t.ok(plain.length > 30)
-    t.strictSame(
-      plain.map(({ id }) => settings.find((each: { id: string }) => each.id === id)),
-      plain,
-    )
-  })
-
-  await t.test('it finds a language pack that is installed while it runs', async (t) => {
-    t.strictSame(Object.keys((await json('lab/api/translations')).data), ['en'])
-    const name = 'jupyterlab_language_pack_de_DE'
-    writeBelow(`${packages}/${name}/__init__.py`, '')
-    writeBelow(`${packages}/${name}-1.dist-info/METADATA`, `Name: ${name}\nVersion: 1\n`)
-    const entry = `[jupyterlab.languagepack]\nde_DE = ${name}\n`
-    writeBelow(`${packages}/${name}-1.dist-info/entry_points.txt`, entry)
-    t.strictSame(Object.keys((await json('lab/api/translations')).data), ['en', 'de_DE'])
-  })
 })
 
 await t.test('the server knows the export formats without nbconvert', async (t) => {

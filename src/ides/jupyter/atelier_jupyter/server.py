@@ -7,16 +7,14 @@ import traceback
 
 from . import attempts, changes
 
-# A change is a function of this package. A change that only saves time must save about 50 ms. The figures are processor time
-# with JupyterLab 4.7, from the start to the first result of a cell.
+# A change is a function of this package. A change that only saves time must save 150 ms if it uses private code, and about
+# 50 ms otherwise. The figures are processor time with JupyterLab 4.7, from the start to the first result of a cell.
 BEFORE_START = [
     "early_kernel.start_first_kernel",  # 500 ms, which move to another processor
     "fast_start.postpone_imports",  # 1,800 ms
     "fast_start.postpone_collections",  # 80 ms
     "shortcuts.skip_yarn",  # 600 ms if Node is installed
     "shortcuts.skip_r",  # 300 ms if R is installed
-    "shortcuts.trust_own_schemas",  # 65 ms for each page
-    "shortcuts.skip_ipython_for_extensions",  # 55 ms, together with skip_ipython_for_kernels
     "shortcuts.skip_migration",
     "setting_files.ignore_broken_files",
     "setting_files.ignore_broken_sections",
@@ -26,10 +24,8 @@ BEFORE_START = [
 # Jupyter loads extensions in the order of their names, so these come before its front ends.
 IN_EXTENSION = [
     "shortcuts.skip_npm",  # 300 ms if npm is installed
-    "shortcuts.skip_ipython_for_kernels",
     "shortcuts.connect_sooner",  # 60 ms of waiting, on average
     "export_formats.serve_stored_formats",  # 450 ms
-    "warm_up.prepare_requests",  # 120 ms, which move to a time when the server is idle
     "kernel_list.refresh_kernels",
     "language_server.use_session_environment",
     "static_files.add_lasting_addresses",

@@ -1,7 +1,6 @@
 """Answers questions for which Jupyter would start other programs or do slow work, at its start and while a page loads."""
 
 import glob
-import json
 import os
 import re
 import shutil
@@ -57,52 +56,6 @@ def may_have_r_server():
     places += ["~/R/*-library/*", "/usr/lib/R/*library", "/usr/local/lib/R/*library"]
     places += [os.path.dirname(os.path.dirname(program)) + end for end in ("/library", "/lib/R/library")]
     return any(glob.glob(os.path.expanduser(place) + "/languageserver") for place in places)
-
-
-def skip_ipython_for_kernels(_change, server):
-    """Avoids the import of IPython, which Jupyter asks only for its old folders of kernels and extensions."""
-    from jupyter_client.kernelspec import KernelSpecManager
-
-    if type(server.kernel_spec_manager) is KernelSpecManager:
-        server.kernel_spec_manager.set_trait("kernel_dirs", folders_of("kernels"))
-
-
-def skip_ipython_for_extensions(change):
-    from notebook_shim.traits import NotebookAppTraits
-
-    def get_path(_proceed, app):
-        return app.extra_nbextensions_path + folders_of("nbextensions")
-
-    NotebookAppTraits.nbextensions_path = property(change.guard(NotebookAppTraits.nbextensions_path.fget, get_path))
-
-
-def folders_of(kind):
-    from jupyter_core.paths import jupyter_path
-
-    return [*jupyter_path(kind), os.path.join(os.path.expanduser(os.environ.get("IPYTHONDIR", "~/.ipython")), kind)]
-
-
-def trust_own_schemas(change):
-    """Does not check JupyterLab's own schemas of settings for each page, unless overrides change them."""
-    from jupyterlab_server import settings_utils as utils
-
-    is_compared = False
-
-    def get_own_schema(proceed, schemas_dir, schema_name, overrides, labextensions_path):
-        nonlocal is_compared
-        if labextensions_path is not None or schema_name in overrides or not schemas_dir.startswith(sys.prefix + os.sep):
-            return proceed()
-        try:
-            with open(utils._path(schemas_dir, schema_name), encoding="utf-8") as file:
-                found = json.load(file), utils._get_version(schemas_dir, schema_name)
-        except (OSError, ValueError):
-            return proceed()
-        if not is_compared and found != proceed():
-            raise ValueError("Jupyter returns its schemas in another form")
-        is_compared = True
-        return found
-
-    change.replace(utils, "_get_schema", get_own_schema)
 
 
 def connect_sooner(_change, server):
