@@ -111,7 +111,7 @@ t.test('the node process runs without privileges', async (t) => {
     const environment = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')
     const socket = environment.find((each) => each.startsWith('ATELIER_SOCKET='))?.slice(15) ?? ''
     const folder = statSync(join(socket, '..'))
-    t.equal((folder.mode & 0o7777).toString(8), '2710')
+    t.equal((folder.mode & 0o7777).toString(8), '3710')
     t.equal(folder.gid, account.gid)
     t.not(folder.uid, account.uid)
     t.match(await askLauncher(account, socket), /^200 /, 'the account of the node')

@@ -9,6 +9,7 @@ import { createToken, signedInLaptop } from '../../fixtures/clients/laptop.ts'
 import { startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { makeAccount, runAs } from '../../fixtures/identity/accounts.ts'
 import { BY_PASSWORD, makePamService } from '../../fixtures/identity/pam-service.ts'
+import { startKernel } from '../../fixtures/sessions/kernel.ts'
 import { WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 
 t.test("only a session's owner can connect", async (t) => {
@@ -50,6 +51,17 @@ t.test("only a session's owner can connect", async (t) => {
   const bearerOf = async (user: ApiUser, scopes?: string[]) => ({
     authorization: `Bearer ${(await createToken(user, scopes)).token}`,
   })
+
+  await t.test(
+    'the first connection to a Jupyter session works after a kernel has run',
+    async (t) => {
+      const jupyter = await owner.start('jupyterlab')
+      const kernel = await startKernel(owner, jupyter.url)
+      t.equal(await kernel.run('print(6 * 7)'), '42\n')
+      t.equal(await laptop.output(`ssh ${jupyter.id}.atelier id -un`), accounts[0].name)
+      await owner.ask('DELETE', `/api/v1/sessions/${jupyter.id}`)
+    },
+  )
 
   await t.test('another user and an administrator are refused', async (t) => {
     for (const user of [other, admin]) {

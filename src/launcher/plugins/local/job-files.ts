@@ -132,9 +132,10 @@ type Owner = Pick<Account, 'uid' | 'gid'> & { readonly serverGid: number | undef
 
 /**
  * New files inherit the group (setgid). The group can enter the directory but not list it, and the session decides
- * about access to each file.
+ * about access to each file. Without the sticky bit, Jupyter would set it for its first kernel. That chmod would clear
+ * setgid, because the user is not in the group.
  */
-const FOR_A_GROUP = 0o2710
+const FOR_A_GROUP = 0o3710
 
 /** A timeout, because a process that keeps creating files could block the removal forever. */
 const LIMIT = { timeout: 5_000, killSignal: 'SIGKILL' } as const
