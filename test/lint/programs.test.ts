@@ -23,10 +23,37 @@ t.test('the check finds mistakes in shell and Python files, also without a suffi
   ])
 })
 
+t.test('new programs in src/ need annotations, format and types', async (t) => {
+  const check = (src: Record<string, string>) => {
+    const folder = t.testdir({
+      'good.sh': '#!/bin/sh\n',
+      'outside.py': 'a=1\n',
+      src: { ides: src },
+    })
+    return spawnSync('bash', [CHECK, folder], { encoding: 'utf8' })
+  }
+  const accepted = check({
+    'good.py':
+      'from tornado import web\n\n\ndef fail(status: int) -> None:\n    raise web.HTTPError(status)\n',
+    'shortcuts.py': 'def exempt(a):\n  return a+len(1)\n',
+    'page.js': '',
+    'new.ts': '',
+  })
+  t.equal(accepted.status, 0, accepted.stdout + accepted.stderr)
+  for (const [name, text] of Object.entries({
+    'unannotated.py': 'def same(a):\n    return a\n',
+    'unformatted.py': 'a=1\n',
+    'mistyped.py': 'a: int = "1"\n',
+    'new.js': '',
+  })) {
+    t.match(check({ [name]: text }), { status: 1, stdout: name }, name)
+  }
+})
+
 t.test('the check says what to do if the linters cannot be installed', async (t) => {
   const folder = t.testdir({ file: '' })
   const env = { ...process.env, ATELIER_TEST_CACHE: `${folder}/file` }
   const { status, stderr } = spawnSync('bash', [CHECK, folder], { encoding: 'utf8', env })
   t.equal(status, 1)
-  t.match(stderr, /shellcheck and ruff are missing in .*run: bash lint\/install-linters.sh\n$/)
+  t.match(stderr, /shellcheck, ruff or ty is missing in .*run: bash lint\/install-linters.sh\n$/)
 })
