@@ -58,6 +58,7 @@ const RENAMED: Readonly<Record<string, readonly Edit[]>> = {
   'static_files.add_lasting_addresses': [rename('tornado.web', 'add_transform')],
   'pages.add_user_extensions': [rename('jupyter_server.*', 'extension_apps')],
   'shared_folders.share_files': [rename('jupyter_server.*', 'checkpoint_path')],
+  'shared_folders.move_and_delete': [['jupyter_server.*filemanager', 'shutil.move', 'os.rename']],
 }
 
 /** For each change that Jupyter calls, an edit that fails it only then. */

@@ -80,6 +80,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/ides/jupyter/jupyter-packages.ts',
     'src/ides/jupyter/tested-versions.txt',
     'src/ides/jupyter/try-',
+    'src/ides/protections.ts',
     'src/ides/rstudio/install-',
     'src/ides/rstudio/try-',
     'src/ides/vscode/install-',

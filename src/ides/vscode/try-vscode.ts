@@ -1,9 +1,11 @@
 import type { InstallBuild } from '../install/build.ts'
 import { programIn } from '../install/installed.ts'
 import { trySession } from '../install/trial.ts'
+import { makeSharedFolder, readerOf, requireProtections } from '../protections.ts'
+import { vscodeProtections } from './vscode-protections.ts'
 import { VsCode } from './vscode.ts'
 
-/** Starts the VS Code of a build, and loads its page and the script of its workbench. Throws if that does not work. */
+/** Starts the VS Code of a build, loads its page and workbench, and checks its protections. Throws if that does not work. */
 export async function tryVsCode(build: InstallBuild): Promise<void> {
   const find = async () => ({ ...programIn(build.directory, 'vscode'), version: null })
   await trySession(build, { name: 'vscode', ide: new VsCode({ find }) }, async (session) => {
@@ -11,5 +13,6 @@ export async function tryVsCode(build: InstallBuild): Promise<void> {
     const script = /<script [^>]*src="(?:\.\/)?([^"]*\/workbench\.js)"/.exec(page)?.[1]
     if (script === undefined) throw new Error('The page of VS Code has no workbench.')
     await session.ask(`/${script}`)
+    requireProtections(await vscodeProtections(readerOf(session), await makeSharedFolder(session)))
   })
 }

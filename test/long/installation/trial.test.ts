@@ -1,35 +1,12 @@
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t, { type Test } from 'tap'
 import { listProcesses } from '../../../src/launcher/plugins/kit/processes.ts'
-import { buildIn } from '../../../src/ides/install/family.ts'
-import { familyPaths, type IdeFamily } from '../../../src/ides/install/installed.ts'
 import { tryJupyter } from '../../../src/ides/jupyter/try-jupyter.ts'
-import { tryRStudio } from '../../../src/ides/rstudio/try-rstudio.ts'
 import { tryVsCode } from '../../../src/ides/vscode/try-vscode.ts'
-import { dataDirectory } from '../../fixtures/atelier.ts'
-import { BUILT_PROGRAM } from '../../fixtures/cluster.ts'
 import { until } from '../../fixtures/until.ts'
-import { options } from '../../ides/fixtures/build.ts'
 import { CACHE } from '../../ides/fixtures/running-ide.ts'
-
-/** Makes a build from links to the files of the real one. `replaced` has the text of scripts that take a file's place. */
-async function likeRealBuild(t: Test, family: IdeFamily, replaced: Record<string, string> = {}) {
-  const ides = await dataDirectory(t)
-  const directory = join(ides, 'build')
-  const mirror = (folder: string) => {
-    mkdirSync(join(directory, folder))
-    for (const name of readdirSync(join(CACHE, family, folder))) {
-      const path = join(folder, name)
-      const text = replaced[path]
-      if (text !== undefined) writeFileSync(join(directory, path), text, { mode: 0o755 })
-      else if (Object.keys(replaced).some((each) => each.startsWith(`${path}/`))) mirror(path)
-      else symlinkSync(join(CACHE, family, path), join(directory, path))
-    }
-  }
-  mirror('')
-  return buildIn(directory, options(ides), familyPaths(ides, family))
-}
+import { lacks, likeRealBuild, tryRStudioOfCheckout } from '../../ides/fixtures/trial-build.ts'
 
 /** Checks that a trial has left neither files nor processes. */
 async function leftNothing(t: Test, { directory }: { directory: string }) {
@@ -46,9 +23,6 @@ async function leftNothing(t: Test, { directory }: { directory: string }) {
   }
   await until(() => !listProcesses().some(({ pid }) => variables(pid).includes(`${directory}-`)))
 }
-
-const tryRStudioOfCheckout = (build: Parameters<typeof tryRStudio>[0]) =>
-  tryRStudio(build, { node: process.execPath, script: BUILT_PROGRAM })
 
 for (const [family, tryOut] of [
   ['jupyter', tryJupyter],
@@ -90,4 +64,48 @@ t.test('an RStudio that serves its page but cannot start R fails', async (t) => 
     message: /^R did not start.*R has ended unexpectedly/,
   })
   await leftNothing(t, build)
+})
+
+/** Tries a build whose JupyterLab runs this code before it starts. */
+async function tryJupyterWith(t: Test, code: string): Promise<void> {
+  const program = `#!${CACHE}/jupyter/venv/bin/python\n${code}\nfrom jupyterlab.labapp import main\nmain()\n`
+  await tryJupyter(await likeRealBuild(t, 'jupyter', { 'venv/bin/jupyter-lab': program }))
+}
+
+for (const [protection, code] of Object.entries({
+  'shared folders': `from jupyter_server.services.contents.filecheckpoints import *
+AsyncFileCheckpoints.checkpoint_path = FileCheckpoints.checkpoint_path`,
+  'kept output': `from jupyter_server.services.kernels.websocket import KernelWebsocketHandler
+from jupyter_server.services.kernels.connection.channels import ZMQChannelsWebsocketConnection
+KernelWebsocketHandler.kernel_websocket_connection_class = ZMQChannelsWebsocketConnection`,
+})) {
+  t.test(`the trial refuses a Jupyter that bypasses the code for ${protection}`, async (t) => {
+    await t.rejects(tryJupyterWith(t, code), { message: lacks(protection) })
+  })
+}
+
+t.test(
+  'the trial accepts a Jupyter in which real-time collaboration saves notebooks',
+  async (t) => {
+    const code =
+      'import sys\nsys.argv.append("--ServerApp.jpserver_extensions=jupyter_server_ydoc=True")'
+    await t.resolves(tryJupyterWith(t, code))
+  },
+)
+
+t.test(
+  'the trial refuses an RStudio that has its settings and notes in other places',
+  async (t) => {
+    const path = 'env/lib/rstudio/bin/rsession'
+    const rsession = `#!/bin/sh
+XDG_CONFIG_DIRS=/nonexistent RSTUDIO_DATA_HOME=$HOME/other LD_PRELOAD=$ATELIER_PRELOAD exec ${CACHE}/rstudio/${path} "$@"`
+    await t.rejects(tryRStudioOfCheckout(await likeRealBuild(t, 'rstudio', { [path]: rsession })), {
+      message: lacks('terminals without open ports, trust in shared projects'),
+    })
+  },
+)
+
+t.test('the trial refuses an RStudio whose page has no place for the script', async (t) => {
+  const build = await likeRealBuild(t, 'rstudio', { 'env/lib/rstudio/www/index.htm': '<html>' })
+  await t.rejects(tryRStudioOfCheckout(build), { message: lacks('warnings in the page') })
 })

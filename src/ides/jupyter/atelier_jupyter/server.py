@@ -32,6 +32,7 @@ IN_EXTENSION = [
     "pages.add_user_extensions",
     "pages.explain_missing_puller",
     "shared_folders.share_files",
+    "shared_folders.move_and_delete",
     "colleagues.answer_pages",
 ]
 

@@ -71,7 +71,7 @@ def move(source: str, target: str) -> None:
 
 
 def share_files(change, _server):
-    from jupyter_server.services.contents import filecheckpoints, filemanager
+    from jupyter_server.services.contents import filecheckpoints
 
     def checkpoint_path(proceed, checkpoints, checkpoint_id, path):
         """Keeps checkpoints in the home. Beside the file, they would belong to the first colleague who saves."""
@@ -101,6 +101,17 @@ def share_files(change, _server):
                 os.chmod(target, os.stat(target).st_mode | 0o110)
         return open_to_group(target)
 
+    change.replace(filecheckpoints.FileCheckpoints, "checkpoint_path", checkpoint_path)
+    change.replace(shutil, "copystat", copy_rights)
+    # The copy of a folder must be open before its files arrive.
+    change.replace(os, "makedirs", lambda proceed, name, *_more, **_options: proceed() or open_to_group(name))
+    # Extensions that load later, such as jupytext, replace the manager of contents.
+    change.after_start(lambda server: server.contents_manager.register_post_save_hook(lambda os_path, **_: open_to_group(os_path)))
+
+
+def move_and_delete(change, _server):
+    from jupyter_server.services.contents import filemanager
+
     def delete(path):
         """Uses the team's bin, where colleagues find the file again."""
         if not (team := team_of(path)):
@@ -112,12 +123,10 @@ def share_files(change, _server):
         file = Path(path).parent.resolve() / os.path.basename(path)
         return trash_move(bytes(file), bytes(team / ".Trash-team"), bytes(team))
 
-    change.replace(filecheckpoints.FileCheckpoints, "checkpoint_path", checkpoint_path)
-    change.replace(shutil, "copystat", copy_rights)
-    # The copy of a folder must be open before its files arrive.
-    change.replace(os, "makedirs", lambda proceed, name, *_more, **_options: proceed() or open_to_group(name))
     # Without `replace`, which would answer a full disk by leaving the change out.
     filemanager.shutil = SimpleNamespace(**{**vars(filemanager.shutil), "move": move})
     plain_delete, filemanager.send2trash = filemanager.send2trash, delete
-    # Extensions that load later, such as jupytext, replace the manager of contents.
-    change.after_start(lambda server: server.contents_manager.register_post_save_hook(lambda os_path, **_: open_to_group(os_path)))
+    # Nothing would fail if Jupyter kept these imports and called other functions.
+    for method, names in {"rename_file": {"shutil", "move"}, "delete_file": {"send2trash"}}.items():
+        if not names <= set(getattr(filemanager.AsyncFileContentsManager, method).__code__.co_names):
+            change.leave_out(f"Jupyter's {method} does not call the function that Atelier replaces.")

@@ -17,7 +17,7 @@ import { withScript } from './page.ts'
 import type { SessionState } from './session-state.ts'
 import { shareUpload } from './shared-upload.ts'
 
-const WATCHERS = new Map<string, Watcher>([
+export const WATCHERS = new Map<string, Watcher>([
   ['/rpc/save_document_diff', askForWholeText],
   ['/rpc/save_document', checkSave],
   ['/rpc/complete_upload', shareUpload],

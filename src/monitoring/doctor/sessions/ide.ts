@@ -5,6 +5,7 @@ import { hasOtherHosts } from '../../../ides/ides.ts'
 import {
   familyOf,
   familyPaths,
+  type IdeFamily,
   installCommand,
   whyBroken,
 } from '../../../ides/install/installed.ts'
@@ -21,9 +22,18 @@ import {
   withSession,
   type ProbeSession,
 } from './probe-session.ts'
+import { missingProtections } from './protections.ts'
 
 const UPGRADE =
   'Configure the load balancer to forward WebSockets: HTTP/1.1 and the headers Upgrade and Connection. There are examples in nginx/.'
+
+/** What to do if changes of Atelier do not fit an IDE. The command to install it follows. */
+const ADVICE: Readonly<Record<IdeFamily, string>> = {
+  jupyter:
+    'Sessions may start slowly or lack features, and their logs have the reasons. Set ides.jupyter_versions to "tested", and install that version',
+  vscode: 'Code in shared folders can run without asking. Install the tested version',
+  rstudio: 'Use another version of RStudio Server, or remove it and install the tested RStudio',
+}
 
 /** Starts an IDE as a session on this server, opens its page and a WebSocket through the public address, and stops it. */
 export function startsIde(ide: BuiltInIde, title: string): Check {
@@ -77,22 +87,24 @@ async function open(context: DoctorContext, ide: BuiltInIde, title: string, sess
         )
       : ok(`${says} and ${opens} at ${browser.address}.`)
   const path = await socketPath(ide, browser, url)
-  if (path === undefined) return well('opens')
-  const socket = await browser.upgrade(path)
-  if (isOpen(socket)) {
+  if (path !== undefined) {
+    const socket = await browser.upgrade(path)
+    if (!isOpen(socket)) {
+      return failed(
+        `${says}, but ${browser.address} does not forward WebSockets (status ${socket.status}).`,
+        UPGRADE,
+      )
+    }
     socket.destroy()
-    const keepsOutput = context.config.ides.keep_notebook_output
-    const leftOut = await leftOutChanges(ide, browser, { url, keepsOutput })
-    return leftOut === undefined
-      ? well('opens with a WebSocket')
-      : warning(
-          `${says}. ${leftOut}`,
-          `Sessions may start slowly or lack features, and their logs have the reasons. Set ides.jupyter_versions to "tested", and install that version: ${ownCommand(`ide install ${ide}`)}`,
-        )
   }
-  return failed(
-    `${says}, but ${browser.address} does not forward WebSockets (status ${socket.status}).`,
-    UPGRADE,
+  const keepsOutput = context.config.ides.keep_notebook_output
+  const leftOut = await leftOutChanges(ide, browser, { url, keepsOutput })
+  const unprotected = await missingProtections(ide, browser, url)
+  const problems = [unprotected, leftOut].filter((each) => each !== undefined)
+  if (problems.length === 0) return well(path === undefined ? 'opens' : 'opens with a WebSocket')
+  return warning(
+    `${says}. ${problems.join(' ')}`,
+    `${ADVICE[familyOf(ide)]}: ${installCommand(ide)}`,
   )
 }
 
