@@ -1,4 +1,4 @@
-import { diskReadings } from '../api/disks/disk-readings.ts'
+import { diskReadings } from '../files/disks/disk-readings.ts'
 import { diskStore } from '../database/stores/files/disk-store.ts'
 import type { Member } from '../../cluster/index.ts'
 import { Projects } from '../api/projects/projects.ts'

@@ -46,7 +46,12 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/database/stores/credentials/credential-stores.ts',
     'src/web/credentials/',
   ],
-  disks: ['src/api/disks/', 'src/database/stores/files/disk-store.ts', 'src/web/disks/'],
+  disks: [
+    'src/api/disks/',
+    'src/database/stores/files/disk-store.ts',
+    'src/files/disks/',
+    'src/web/disks/',
+  ],
   failover: [
     'src/config/database-url.ts',
     'src/database/primary-watch.ts',

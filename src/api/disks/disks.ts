@@ -1,11 +1,11 @@
 import { z } from 'zod'
 import type { RunAs } from '../../ides/environments/versions.ts'
 import type { Api } from '../api.ts'
-import type { diskReadings } from './disk-readings.ts'
-import { type DiskUse, diskUse, fullest } from './disk-use.ts'
-import { diskWarning, teamWarnings } from './disk-warnings.ts'
-import { largestAnswer, largestScript, parseLargest } from './largest.ts'
-import { teamsDisk, teamsRow } from './teams-disk.ts'
+import type { diskReadings } from '../../files/disks/disk-readings.ts'
+import { type DiskUse, diskUse, fullest } from '../../files/disks/disk-use.ts'
+import { diskWarning, teamWarnings } from '../../files/disks/disk-warnings.ts'
+import { largestAnswer, largestScript, parseLargest } from '../../files/disks/largest.ts'
+import { teamsDisk, teamsRow } from '../../files/disks/teams-disk.ts'
 
 /** Dependencies of the routes about disk space. */
 export interface DiskParts {

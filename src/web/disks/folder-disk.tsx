@@ -1,6 +1,6 @@
 import { Text } from '@mantine/core'
 import type { ReactNode } from 'react'
-import { spaceWarning } from '../../api/disks/disk-warnings.ts'
+import { spaceWarning } from '../../files/disks/disk-warnings.ts'
 import type { FolderPage } from '../../files/protocol.ts'
 import { formatBytes } from '../format/format-usage.ts'
 

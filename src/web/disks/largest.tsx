@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
 import type { z } from 'zod'
-import type { largestAnswer } from '../../api/disks/largest.ts'
+import type { largestAnswer } from '../../files/disks/largest.ts'
 import styles from '../admin/admin.module.css'
 import { useRead } from '../api/use-read.ts'
 import { formatBytes } from '../format/format-usage.ts'

@@ -1,8 +1,8 @@
 // Runs in the guest that quotas.test.ts starts. It runs the script without a node, which would take minutes here.
 import { spawnSync } from 'node:child_process'
 import t from 'tap'
-import { diskScript, parseDiskUse } from '../../../src/api/disks/disk-use.ts'
-import { diskWarning } from '../../../src/api/disks/disk-warnings.ts'
+import { diskScript, parseDiskUse } from '../../../src/files/disks/disk-use.ts'
+import { diskWarning } from '../../../src/files/disks/disk-warnings.ts'
 import { until } from '../../fixtures/until.ts'
 
 const KIB = 1024

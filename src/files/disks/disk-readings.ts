@@ -1,7 +1,6 @@
 import type { diskStore } from '../../database/stores/files/disk-store.ts'
 import type { RunAs } from '../../ides/environments/versions.ts'
 import type { Log } from '../../log.ts'
-import type { FileServers } from '../files/file-servers.ts'
 import { diskScript, type DiskUse, isStuckInTeams, parseDiskUse } from './disk-use.ts'
 import { diskWarning, teamWarnings } from './disk-warnings.ts'
 
@@ -17,7 +16,7 @@ export function diskReadings(parts: {
   readonly program: () => string | undefined
   readonly teamsDirectory?: string | undefined
   /** The file servers, if they run in helpers. */
-  readonly helpers: Pick<FileServers, 'leaveIfUnused'> | undefined
+  readonly helpers: { leaveIfUnused(user: string, unusedMs: number): Promise<void> } | undefined
   readonly log: Pick<Log, 'warn'>
   readonly now?: () => number
 }) {

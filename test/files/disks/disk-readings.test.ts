@@ -1,7 +1,7 @@
 import { setImmediate as settled } from 'node:timers/promises'
 import t from 'tap'
-import { diskReadings } from '../../../src/api/disks/disk-readings.ts'
-import type { DiskUse } from '../../../src/api/disks/disk-use.ts'
+import { diskReadings } from '../../../src/files/disks/disk-readings.ts'
+import type { DiskUse } from '../../../src/files/disks/disk-use.ts'
 
 const MINUTE = 60_000
 const printed = (used: number) => `ATELIER-SPACE 1 100 50 50\nATELIER-QUOTA ${used} 100\n`

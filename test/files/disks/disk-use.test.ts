@@ -8,9 +8,9 @@ import {
   fullest,
   isStuckInTeams,
   parseDiskUse,
-} from '../../../src/api/disks/disk-use.ts'
-import { diskWarning, teamWarnings } from '../../../src/api/disks/disk-warnings.ts'
-import { teamsDisk, teamsRow } from '../../../src/api/disks/teams-disk.ts'
+} from '../../../src/files/disks/disk-use.ts'
+import { diskWarning, teamWarnings } from '../../../src/files/disks/disk-warnings.ts'
+import { teamsDisk, teamsRow } from '../../../src/files/disks/teams-disk.ts'
 import { until } from '../../fixtures/until.ts'
 
 const GIB = 2 ** 30

@@ -1,6 +1,5 @@
 import { z } from 'zod'
 import { programText, withValues } from '../../system/program-text.ts'
-import { numberOrNull } from '../answer-fields.ts'
 
 const SCRIPT = programText(new URL('disk-use.sh', import.meta.url))
 const KERNEL_QUOTA = programText(new URL('kernel-quota.pl', import.meta.url))
@@ -11,7 +10,10 @@ const MAX_TEAMS = 200
 
 const share = z.object({
   used: z.number(),
-  limit: numberOrNull.describe('Of a quota: the soft limit, else the hard one, else null.'),
+  limit: z
+    .number()
+    .nullable()
+    .describe('Of a quota: the soft limit, else the hard one, else null.'),
 })
 
 const folderUse = z.object({

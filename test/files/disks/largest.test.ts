@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { linkSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t from 'tap'
-import { largestScript, parseLargest } from '../../../src/api/disks/largest.ts'
+import { largestScript, parseLargest } from '../../../src/files/disks/largest.ts'
 
 const run = (script: string, home: string) =>
   execFileSync('sh', ['-c', script], {

@@ -1,7 +1,6 @@
 import { posix } from 'node:path'
 import { z } from 'zod'
 import { programText, withValues } from '../../system/program-text.ts'
-import { numberOrNull } from '../answer-fields.ts'
 
 const SCRIPT = programText(new URL('largest.sh', import.meta.url))
 const SIZE = /ATELIER-SIZE (entry|pip|uv|conda|renv|bin) (\d{1,15})\t([^\n]+)\n/g
@@ -9,7 +8,10 @@ const kinds = z.enum(['entry', 'pip', 'uv', 'conda', 'renv', 'bin'])
 
 /** What takes the space of a home directory. */
 export const largestAnswer = z.object({
-  bytes: numberOrNull.describe('Null if the search was cut short, and entries are missing.'),
+  bytes: z
+    .number()
+    .nullable()
+    .describe('Null if the search was cut short, and entries are missing.'),
   items: z
     .array(z.object({ kind: kinds, path: z.string(), bytes: z.number() }))
     .describe('Largest first, with paths from the home. All kinds but `entry` are safe to clear.'),
