@@ -1,6 +1,4 @@
 import { Command } from 'commander'
-import { configKeys } from '../config/keys.ts'
-import { ownCommand } from '../system/own-command.ts'
 import { appCommand } from './commands/app-command.ts'
 import { auditCommand } from './commands/audit-command.ts'
 import { backupCommand, restoreCommand } from './commands/backup-command.ts'
@@ -31,6 +29,7 @@ import { versionsCommand } from './commands/versions-command.ts'
 import { loginCommands } from './commands/login-command.ts'
 import { sshCommands } from './commands/ssh-command.ts'
 import { withCommands } from './run-program.ts'
+import { withHint } from './usage-hints.ts'
 
 const WORDS = `
 Terms:
@@ -97,37 +96,4 @@ export function atelierProgram(context: CliContext): Command {
     completionCommand(context, () => program),
   ]
   return withCommands(program, commands, context, withHint)
-}
-
-/** Commands that other programs have, and how to do the same here. */
-const OTHER_WAYS: Readonly<Record<string, () => string>> = {
-  stop: () => 'Stop Atelier with Ctrl-C, or a service with: systemctl stop atelier.',
-  restart: () => 'Restart the service with: systemctl restart atelier.',
-  reload: () => 'Reload the configuration of the service with: systemctl reload atelier.',
-  status: () => `See the state of all nodes with: ${ownCommand('node list')}.`,
-  logs: () =>
-    'Read the log of the service with: journalctl -u atelier. "atelier start" logs to the folder log in data.directory.',
-  install: () => `Install IDEs with: ${ownCommand('ide install')}.`,
-}
-
-/** Improves commander's message about an invalid command line: it says how to do what the user probably wanted. */
-function withHint(command: Command, said: string): string {
-  const [, unknown = ''] = /^unknown command '([^']+)'/.exec(said) ?? []
-  const isTop = command.parent === null
-  if (isTop && Object.hasOwn(OTHER_WAYS, unknown)) {
-    return `unknown command '${unknown}'. ${OTHER_WAYS[unknown]?.()}`.replace(/\.$/, '')
-  }
-  const [, flag] = /^unknown option '--([\w-]+)/.exec(said) ?? []
-  const key = flag === undefined ? undefined : keyNamed(flag.replaceAll('-', '_'))
-  if (key !== undefined && command.options.some(({ long }) => long === '--set')) {
-    return `unknown option '--${flag}'. To set it in the configuration, add: --set ${key}=VALUE`
-  }
-  return said.replace(
-    /^command-argument value ('.*') is invalid for argument '(.*?)'/,
-    '$1 is not a valid $2',
-  )
-}
-
-function keyNamed(name: string): string | undefined {
-  return configKeys().find((each) => !each.named && each.key === name)?.name
 }

@@ -1,9 +1,9 @@
-import type { Config } from '../../config.ts'
 import type { LiveConfig } from '../../config/live-config.ts'
 import type { Right } from '../../config/tables/roles-table.ts'
 import type { AccountCache } from '../account-access.ts'
 import type { KnownUsers } from '../users/known-users.ts'
 import { isFormerName, OPERATOR } from '../users/user.ts'
+import { covers, overFor, rolesFor } from './role-rules.ts'
 
 /** How many users are looked up at the same time. The name service gathers them into few calls. */
 const AT_ONCE = 100
@@ -73,35 +73,4 @@ export class Roles {
     }
     return covered
   }
-}
-
-export type RoleTables = Config['roles']
-
-/** The rights that include `view`, because their holder must find the user first. */
-const WITH_VIEW: readonly Right[] = ['logs', 'stop', 'lock']
-
-/** A user whom a role may cover. */
-export interface Subject {
-  readonly name: string
-  readonly groups: readonly string[]
-  readonly isAdministrator: boolean
-}
-
-export function rolesFor(groups: readonly string[], roles: RoleTables): RoleTables {
-  return Object.fromEntries(Object.entries(roles).filter(([, { group }]) => groups.includes(group)))
-}
-
-/** Returns the values of `over` of those roles that have this right. A right never extends to the users of another role. */
-export function overFor(right: Right, roles: RoleTables): readonly string[] {
-  const gives = (given: Right) => given === right || (right === 'view' && WITH_VIEW.includes(given))
-  return Object.values(roles).flatMap(({ may, over }) => (may.some(gives) ? over : []))
-}
-
-/** True if one of the values of `over` covers the user. */
-export function covers(over: readonly string[], subject: Subject): boolean {
-  const { name, groups, isAdministrator } = subject
-  if (isAdministrator) return false
-  return over.some((each) =>
-    each.startsWith('@') ? groups.includes(each.slice(1)) : each === '*' || each === name,
-  )
 }

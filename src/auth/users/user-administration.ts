@@ -3,6 +3,7 @@ import { AtelierError } from '../../errors.ts'
 import type { Account } from '../../system/accounts/accounts.ts'
 import type { SignIns } from '../sign-ins.ts'
 import type { KnownUsers } from './known-users.ts'
+import { renameProblem } from './rename.ts'
 import { formerName, isFormerName, type User } from './user.ts'
 
 /** Changes users with all that belongs to them. Every method throws DATABASE_UNAVAILABLE, and notifies all nodes. */
@@ -169,35 +170,4 @@ export class UserAdministration {
 function refuseSelf(name: string, { actor }: Administrator, verb: string): void {
   if (name !== actor) return
   throw new AtelierError('BAD_REQUEST', `You cannot ${verb} yourself. Ask another administrator.`)
-}
-
-/** The accounts with the old and the new name of a user, and the user who has the new name now. */
-interface RenameFacts {
-  readonly before: Pick<Account, 'uid' | 'home'> | undefined
-  readonly after: Pick<Account, 'uid' | 'home'> | undefined
-  readonly owner: User | undefined
-}
-
-/** Returns why a user cannot move to the name `to`. Atelier moves no files, so that account must already have them. */
-export function renameProblem(
-  { name, uid }: User,
-  to: string,
-  { before, after, owner }: RenameFacts,
-): string | undefined {
-  if (to === name) return 'The user has this name already.'
-  if (isFormerName(name)) return `${name} only holds data. Release it to ${to} instead.`
-  if (
-    owner !== undefined &&
-    (owner.isInherited || (owner.uid ?? owner.person ?? owner.lock) !== null)
-  ) {
-    return `The name ${to} belongs to another user. Release it first.`
-  }
-  const choice = `Rename the account first, or keep the account ${name} (--keep-account).`
-  if (after === undefined) return `There is no account ${to}. ${choice}`
-  if (uid !== null && after.uid !== uid)
-    return `The account ${to} has another uid than the user ${name}. ${choice}`
-  if (before !== undefined && before.uid === uid && before.home !== after.home) {
-    return `The account ${to} has another home than the account ${name}. ${choice}`
-  }
-  return undefined
 }

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { renameProblem } from '../../../src/auth/users/user-administration.ts'
+import { renameProblem } from '../../../src/auth/users/rename.ts'
 import { LOCK, PERSON, user } from '../fixtures/user-rows.ts'
 
 const ACCOUNT = { uid: 1000, home: '/home/ann' }

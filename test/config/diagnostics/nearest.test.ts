@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import { editDistance, nearest } from '../../../src/config/diagnostics/describe-issues.ts'
 import { fc } from '../../fixtures/properties.ts'
 import t from 'tap'
+import { editDistance, nearest } from '../../../src/config/diagnostics/nearest.ts'
 
 const KEYS = ['server.port', 'server.host', 'sessions.idle_after_seconds', 'log.level']
 

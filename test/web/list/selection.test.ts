@@ -8,7 +8,7 @@ import {
   NO_SELECTION,
   onlyShown,
   type Selection,
-} from '../../../src/web/list/use-selection.ts'
+} from '../../../src/web/list/selection.ts'
 import { SESSION_STATES } from '../../../src/sessions/session.ts'
 import { inParallel } from '../../../src/web/list/use-bulk.ts'
 import { sessionView } from '../../browser/scenes.ts'
