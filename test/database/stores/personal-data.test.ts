@@ -6,10 +6,8 @@ import { BillRuns } from '../../../src/database/bill-runs.ts'
 import { usageRows, type UsageKey } from '../../../src/database/history/usage-report.ts'
 import { PostgresHistoryStore } from '../../../src/database/stores/sessions/history-store.ts'
 import { PostgresJobRetention } from '../../../src/database/stores/jobs/job-retention.ts'
-import {
-  PERSONAL_TABLES,
-  PostgresPersonalRows,
-} from '../../../src/database/stores/users/personal-rows.ts'
+import { PERSONAL_TABLES } from '../../../src/database/stores/users/personal-tables.ts'
+import { PostgresPersonalRows } from '../../../src/database/stores/users/personal-rows.ts'
 import { PostgresUsageStore } from '../../../src/database/stores/monitoring/usage-store.ts'
 import { PostgresUserChanges } from '../../../src/database/stores/users/user-changes.ts'
 import { auditNode, entriesOf, KEY, problemsOf, tamper } from '../../audit/fixtures.ts'
@@ -124,13 +122,33 @@ t.test('a renamed user keeps usage and variables', async (t) => {
   t.strictSame(await tablesWith('"KEY"'), ['jobs', 'schedules'])
 })
 
+t.test('every column with the name of a user is declared with its table', async (t) => {
+  const db = await sharedDatabase(t)
+  // `signed_in_by` is a method of sign-in.
+  const found = await db.query<{ name: string }>(
+    `select table_name || '.' || column_name as name from information_schema.columns
+     join information_schema.tables using (table_schema, table_name)
+     where table_schema = 'atelier' and table_type = 'BASE TABLE' and data_type in ('text', 'ARRAY')
+       and column_name ~ '(^|_)(users?|user_names?|owner|actor|by|to)$' and column_name <> 'signed_in_by'`,
+  )
+  const declared = Object.entries(PERSONAL_TABLES).flatMap(([table, { columns }]) =>
+    columns.map((column) => `${table}.${column}`),
+  )
+  t.strictSame(
+    declared.toSorted(),
+    found.map(({ name }) => name).toSorted(),
+    'declare the table in src/database/stores/users/personal-tables.ts',
+  )
+})
+
 t.test('an export has every table with users, and no secret or other person', async (t) => {
   const { exported, columns } = await stage(t)
+  const all = await exported('lena')
+  const tables = Object.keys(all).filter((key) => key !== 'name' && key !== 'audit')
   t.strictSame(
     columns.flatMap(({ name, column }) => (column === 'user_name' ? [name] : [])).toSorted(),
-    [...Object.keys(PERSONAL_TABLES), ...NOT_EXPORTED].toSorted(),
+    [...tables, ...NOT_EXPORTED].toSorted(),
   )
-  const all = await exported('lena')
   t.strictSame(all.jobs[0].environment, ['KEY'])
   t.equal(all.session_history[0].name, 'lena thesis')
   t.match(JSON.stringify(all.audit), /192\.0\.2\.77.*user\.locked/)

@@ -3,17 +3,20 @@ import type { Database } from '../../connect.ts'
 import { type Hint, sendHint } from '../../hints.ts'
 import { changedUser, type UserRow } from '../users/user-row.ts'
 
-/** Revokes the tokens and links of the user in `owner`. The statement must also set `revoked_at`. */
-export const REVOKE = `
-  tokens as (delete from atelier.api_tokens where user_name in (table owner) returning id),
-  links as (delete from atelier.sign_in_links where user_name in (table owner))`
+/** Revokes the tokens of the user in `owner`. The statement must also set `revoked_at`. */
+export const REVOKE_TOKENS =
+  'tokens as (delete from atelier.api_tokens where user_name in (table owner) returning id)'
+
+/** Revokes the sign-in links of the user in `owner`. */
+export const REVOKE_LINKS =
+  'links as (delete from atelier.sign_in_links where user_name in (table owner))'
 
 /** Returns the assignments that pause a schedule. */
 export const paused = (why: string) => `enabled = false, next_at = null, held_until = null,
   version = version + 1, last_problem = '${why}', last_problem_at = now()`
 
-/** Like `REVOKE`, and also pauses the schedules, cancels the waiting jobs and closes the shared apps. */
-export const endCredentials = (because: string) => `${REVOKE},
+/** Revokes tokens and links, pauses the schedules, cancels the waiting jobs and closes the shared apps. */
+export const endCredentials = (because: string) => `${REVOKE_TOKENS}, ${REVOKE_LINKS},
   schedules as (
     update atelier.schedules set ${paused(`This schedule was paused because ${because}.`)}
     where user_name in (table owner) and enabled),
