@@ -48,16 +48,24 @@ export function buildHomes(
       tasks: [],
     }
   }
-  const common = { cluster, launcher, tag: helpersTag(clusterKey.fingerprint) }
+  const tag = helpersTag(clusterKey.fingerprint)
   const uidOf = async (user: string) => (await accountOf(user)).uid
   const agentPorts = live.config.launcher.clusters[cluster]?.agent_ports
-  const places = new Helpers({ ...common, agentPorts, keyOf: agentKey(clusterKey), uidOf, log })
+  const places = new Helpers({
+    cluster,
+    launcher,
+    tag,
+    agentPorts,
+    keyOf: agentKey(clusterKey),
+    uidOf,
+    log,
+  })
   const fileServers = new FileServers({ places, requireSameAccount })
   return {
     fileServers,
     runner: (kind) => runInHelper(fileServers, kind),
     usesHelpers,
-    tasks: [new EndHelpers({ ...common, fileServers })],
+    tasks: [new EndHelpers({ cluster, launcher, tag, fileServers })],
   }
 }
 

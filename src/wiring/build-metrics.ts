@@ -1,12 +1,15 @@
 import { X509Certificate } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
+import type Router from '@koa/router'
+import { metricsApp, metricsRoutes } from '../api/nodes/metrics.ts'
 import { dataPaths } from '../config.ts'
-import { metricsApp, type MetricsParts } from '../api/nodes/metrics.ts'
-import { FreeSpace } from '../system/files/free-space.ts'
-import { closeServer, listen, listenOnHandle } from '../gateway/listen.ts'
 import { createHttpServer } from '../gateway/http-server.ts'
 import type { InheritedSocket } from '../gateway/inherited-socket.ts'
+import { closeServer, listen, listenOnHandle } from '../gateway/listen.ts'
 import { JobCounts } from '../jobs/job-counts.ts'
+import type { RunningJobs } from '../jobs/running-jobs.ts'
+import type { RunSchedules } from '../jobs/schedules/run-schedules.ts'
+import type { DeliverWebhooks } from '../jobs/webhooks/deliver-webhooks.ts'
 import type { LauncherClusters } from '../launcher/service/launcher.ts'
 import { BUILD_METRICS } from '../monitoring/metrics/build-metrics.ts'
 import { CLUSTER_METRICS } from '../monitoring/metrics/cluster-metrics.ts'
@@ -19,27 +22,28 @@ import { SESSION_METRICS } from '../monitoring/metrics/session-metrics.ts'
 import { scrapeTargets } from '../monitoring/metrics/targets.ts'
 import { TRAFFIC_METRICS, type TrafficSource } from '../monitoring/metrics/traffic-metrics.ts'
 import { UPKEEP_METRICS, type UpkeepSource } from '../monitoring/metrics/upkeep-metrics.ts'
-import type { SessionServices } from './build-sessions.ts'
-import type { SignInServices } from './build-sign-in.ts'
-import type { OpenedNode } from './joined-cluster.ts'
-import type { JobServices, ScheduleServices } from './build-jobs.ts'
 import { countAlarms } from '../nodes/gossip-events.ts'
+import { healthOf } from '../nodes/health/node-health.ts'
 import { nodeState } from '../nodes/nodes.ts'
 import type { PeerLinks } from '../nodes/peers/peer-links.ts'
+import type { SessionCache } from '../sessions/session-cache.ts'
 import { SessionStarts } from '../sessions/session-reports.ts'
 import { isFinal } from '../sessions/session.ts'
+import { FreeSpace } from '../system/files/free-space.ts'
 import type { TaskDriver } from '../system/task.ts'
-import { healthOf } from '../nodes/health/node-health.ts'
+import type { SignInServices } from './build-sign-in.ts'
+import type { OpenedNode } from './joined-cluster.ts'
 
 /** How long a scrape waits for the Launcher, in ms. Prometheus waits 10 s in total. */
 const LAUNCHER_LIMIT_MS = 2000
 const CLOSE_GRACE_MS = 1000
 
 interface MetricsSources {
-  readonly sessionServices: Pick<SessionServices, 'sessionCache'>
-  readonly jobServices: Pick<JobServices, 'unfinished'>
-  readonly scheduleServices: Pick<ScheduleServices, 'ticks' | 'webhookAttempts'>
-  readonly signInServices: Pick<SignInServices, 'wrongSecrets'>
+  readonly sessionCache: SessionCache
+  readonly runningJobs: RunningJobs
+  readonly ticks: RunSchedules['ticks']
+  readonly webhookAttempts: DeliverWebhooks['attempts']
+  readonly wrongSecrets: SignInServices['wrongSecrets']
   readonly launcher: Pick<LauncherClusters, 'status' | 'metrics'>
   readonly links: Pick<PeerLinks, 'unreachable'>
   readonly tasks: Pick<TaskDriver, 'records'>
@@ -48,21 +52,17 @@ interface MetricsSources {
   readonly certificates: () => Readonly<Record<string, string | undefined>>
 }
 
-export type MetricsServices = ReturnType<typeof buildMetrics>
-
 /** Creates the metrics of a node; nothing is started. */
 export function buildMetrics(opened: OpenedNode, sources: MetricsSources) {
   const { live, log } = opened
   const { membership } = opened.joined
-  const parts: MetricsParts = {
-    scrape: scrapeOf(opened, sources),
-    scrapeTargets: () => scrapeTargets(membership.members()),
-    metricsToken: () => live.config.metrics.token,
-  }
+  const scrape = scrapeOf(opened, sources)
+  const targets = () => scrapeTargets(membership.members())
+  const metricsToken = () => live.config.metrics.token
   const { host, port: ownPort } = live.config.metrics
   /** Serves only the metrics, for Prometheus. */
   const server = ownPort === undefined ? undefined : createHttpServer()
-  const answer = metricsApp({ ...parts, log }).callback()
+  const answer = metricsApp({ scrape, scrapeTargets: targets, metricsToken, log }).callback()
   server?.on('request', (request, response) => void answer(request, response))
 
   async function listenAt(inherited: InheritedSocket | undefined): Promise<number | undefined> {
@@ -72,7 +72,8 @@ export function buildMetrics(opened: OpenedNode, sources: MetricsSources) {
   }
 
   return {
-    parts,
+    openRoutes: (router: Router) =>
+      metricsRoutes(router, { scrape, scrapeTargets: targets, metricsToken }, { isOpen: false }),
     /**
      * Starts the separate metrics server, if configured, on an inherited socket if there is one.
      * Publishes the metrics URL to other nodes. `port` is the node's own port. Throws
@@ -106,17 +107,13 @@ export function buildMetrics(opened: OpenedNode, sources: MetricsSources) {
 
 function scrapeOf(opened: OpenedNode, sources: MetricsSources): Scrape {
   const { node, live, joined, database, hints } = opened
-  const { sessionCache } = sources.sessionServices
-  const { unfinished } = sources.jobServices
-  const { scheduleServices, launcher } = sources
+  const { sessionCache, runningJobs: unfinished, launcher } = sources
   const { membership, nodes, lease } = joined
   const alarms = countAlarms(membership)
   const starts = new SessionStarts({ node, sessionCache })
   const jobs = new JobCounts({ node, unfinished })
-  const { data, jobOutput } = {
-    data: live.config.data.directory,
-    ...dataPaths(live.config),
-  }
+  const data = live.config.data.directory
+  const { jobOutput } = dataPaths(live.config)
   const space = new FreeSpace({ data, 'job-output': jobOutput })
   const isOwn = (each: { readonly node: string }) => each.node === node
   return new Scrape()
@@ -152,14 +149,14 @@ function scrapeOf(opened: OpenedNode, sources: MetricsSources): Scrape {
     .add(JOB_METRICS, () => ({
       unfinished: unfinished.all().filter(isOwn),
       ended: jobs.ended.counts,
-      ticks: scheduleServices.ticks.counts,
-      webhookAttempts: scheduleServices.webhookAttempts.counts,
+      ticks: sources.ticks.counts,
+      webhookAttempts: sources.webhookAttempts.counts,
     }))
     .add(UPKEEP_METRICS, () => ({
       tasks: sources.tasks.records(),
       spaces: space.look(),
       certificates: endsOf(sources.certificates()),
-      wrongSecrets: sources.signInServices.wrongSecrets.counts,
+      wrongSecrets: sources.wrongSecrets.counts,
     }))
     .add(BUILD_METRICS, () => opened)
 }

@@ -55,7 +55,7 @@ type SignInNode = Pick<OpenedNode, 'live' | 'clusterKey' | 'hops' | 'log'> & {
 
 /** Creates the services that identify users and clients. */
 export function buildSignIn(opened: SignInNode) {
-  const { live, clusterKey, hops, database, audit, log } = opened
+  const { live, clusterKey, hops, database, audit, createAccount, log } = opened
   const { config } = live
   const clients = identifyClients(config, hops)
   const lifetimes = configuredLifetimes(live)
@@ -116,13 +116,25 @@ export function buildSignIn(opened: SignInNode) {
     onlySecure: (request) => config.routing.app_domain !== undefined && clients.isSecure(request),
   })
   const renewals = new PostgresProviderStore({ database })
-  const { renewClaims, ...openId } = buildOpenId(opened, { claims, users, signIns, renewals })
+  const { renewClaims, openId, openIdSignOut } = buildOpenId(opened, {
+    claims,
+    users,
+    signIns,
+    renewals,
+  })
   return {
-    ...clients,
-    ...openId,
+    clientOf: clients.clientOf,
+    isFromPeer: clients.isFromPeer,
+    isSecure: clients.isSecure,
+    isTrusted: clients.isTrusted,
+    proxiedUser: clients.proxiedUser,
+    openId,
+    openIdSignOut,
     saml: new SamlSignIn({
-      ...opened,
-      answered: new PostgresSamlRequests(opened),
+      live,
+      clusterKey,
+      log,
+      answered: new PostgresSamlRequests({ database }),
       verify: verifyInThread(),
     }),
     cookie,
@@ -167,7 +179,7 @@ export function buildSignIn(opened: SignInNode) {
       provider: renewals,
       claims,
       audit,
-      firstAccounts: new FirstAccounts({ ...opened, users }),
+      firstAccounts: new FirstAccounts({ live, users, createAccount, audit }),
       requireAccount: (user) => requireAccount(user, live.config.auth.openid_accounts),
     }),
     tasks: [
@@ -187,7 +199,7 @@ export function buildSignIn(opened: SignInNode) {
 }
 
 function buildOpenId(
-  opened: SignInNode,
+  { live, clusterKey, database, audit, log }: SignInNode,
   parts: {
     readonly claims: ProviderUsers
     readonly users: KnownUsers
@@ -195,15 +207,31 @@ function buildOpenId(
     readonly renewals: PostgresProviderStore
   },
 ) {
-  const common = { ...opened, ...parts, provider: configuredProvider(opened) }
-  const openId = new OpenIdSignIn(common)
+  const { claims, users, signIns, renewals } = parts
+  const provider = configuredProvider({ live })
+  const openId = new OpenIdSignIn({ live, clusterKey, provider, claims, users, log })
   return {
     openId,
-    openIdSignOut: new OpenIdSignOut({ ...common, store: new PostgresOpenIdSignIns(opened) }),
+    openIdSignOut: new OpenIdSignOut({
+      live,
+      clusterKey,
+      provider,
+      renewals,
+      users,
+      signIns,
+      log,
+      store: new PostgresOpenIdSignIns({ database }),
+    }),
     renewClaims: new RenewClaims({
-      ...common,
-      store: parts.renewals,
-      sealed: new SealedText(opened),
+      live,
+      provider,
+      users,
+      claims,
+      signIns,
+      audit,
+      log,
+      store: renewals,
+      sealed: new SealedText({ clusterKey }),
       identityIn: (answer) => openId.identityIn(answer),
     }),
   }

@@ -92,8 +92,13 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     void options.unavailable.open()
     options.onWait?.('Waiting for the database, which does not respond.')
   }
-  const named = { source, applicationName: 'atelier node' }
-  const database = await awaitDatabase({ ...named, log, signal, onWait })
+  const database = await awaitDatabase({
+    source,
+    applicationName: 'atelier node',
+    log,
+    signal,
+    onWait,
+  })
   const hops = new SealedHops({ key: clusterKey.derive('peer hops'), node })
   const peerClient = new PeerClient({ hops, trust: files.peerTrust })
   const hints = new HintListener({ config: database.config, log, isOut: () => database.isOut })
@@ -116,7 +121,12 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       log,
     })
     const opened: OpenedNode = {
-      ...options,
+      live,
+      files,
+      log,
+      version,
+      webDirectory: options.webDirectory,
+      program: options.program,
       node,
       clusterKey,
       database,
@@ -155,12 +165,12 @@ async function startServices(
   options: ServeOptions,
 ): Promise<RunningNode> {
   const { log, node, version, hints, joined } = opened
-  const { launcher, servers, tasks, sessionServices, jobServices, signInServices } = services
-  const { stopping, superseded, signInLinks } = services
+  const { shared, servers, tasks, stopping, superseded } = services
+  const { launcher, sessionServices, jobServices, signInServices, signInLinks } = shared
   const { externalClusters } = sessionServices
-  services.auditServices.spool.load()
+  shared.auditSubject.spool.load()
   await services.sessionProxy.start()
-  await services.apiForwarder.start()
+  await shared.apiForwarder.start()
   await signInServices.signOuts.readAll()
   await signInServices.readUsers()
   await sessionServices.reader.readAll()
@@ -174,7 +184,7 @@ async function startServices(
     session: sessionServices.reader,
     job: jobServices.reader,
     schedule: { changed: runSchedules, resync: runSchedules },
-    token: services.apiTokens,
+    token: shared.apiTokens,
     'sign-out': signInServices.signOuts,
     user: signInServices.users,
     node: joined.nodes,
@@ -209,7 +219,7 @@ async function startServices(
       : undefined
   if (signInToken !== undefined) {
     const details = { validSeconds: SIGN_IN_LINK_MS / 1000 }
-    services.auditServices.audit.record({ action: 'sign-in.link-created', user, details })
+    shared.audit.record({ action: 'sign-in.link-created', user, details })
   }
   log.info({ port, node, version }, 'the node serves')
   options.signal.throwIfAborted()
@@ -227,7 +237,7 @@ async function startServices(
 /** Stops the sessions if the whole server shuts down. Returns how many ms that took. */
 async function stopSessions(
   { node, log }: OpenedNode,
-  { sessionServices: { store, sessionCache }, placementServices }: NodeServices,
+  { sessionServices: { store, sessionCache }, placementServices }: NodeServices['shared'],
   options: Pick<NodeOptions, 'onWait'>,
 ): Promise<number> {
   if (!existsSync(SHUTDOWN_FILE)) return 0
@@ -255,9 +265,10 @@ async function stop(
   options: Pick<NodeOptions, 'onWait'>,
 ): Promise<void> {
   const { live, log, joined, hints, database, peerClient } = opened
-  const { sessionServices, jobServices } = services
+  const { shared } = services
+  const { sessionServices, jobServices } = shared
   joined.startLeaving()
-  const waitedMs = await stopSessions(opened, services, options)
+  const waitedMs = await stopSessions(opened, shared, options)
   const { config } = live
   const { stop_delay_seconds: seconds } = config.server
   if (seconds > 0) {
@@ -268,11 +279,11 @@ async function stop(
   const closed = services.servers.close(STOP_GRACE_MS)
   await services.sessionProxy.stop(STOP_GRACE_MS)
   await closed
-  await services.apiForwarder.stop()
+  await shared.apiForwarder.stop()
   await sessionServices.fileServers.stop()
-  await services.peerTargets.destroy()
+  await shared.peerTargets.destroy()
   await services.tasks.stop()
-  if (!database.isOut) await services.auditServices.audit.stop()
+  if (!database.isOut) await shared.audit.stop()
   await services.metrics.close()
   await jobServices.outputs.stop()
   await Promise.all(following)
@@ -281,11 +292,12 @@ async function stop(
   await sessionServices.reader.stop()
   await jobServices.reader.stop()
   await hints.close()
-  await services.signInServices.signOuts.stop()
-  await services.signInServices.users.stop()
+  await shared.signInServices.signOuts.stop()
+  await shared.signInServices.users.stop()
   await joined.leave(waitedMs)
-  await new WriteActivity(sessionServices).activate().catch(() => undefined)
-  await services.launcher.close()
+  const { store, activity, watch } = sessionServices
+  await new WriteActivity({ store, activity, watch }).activate().catch(() => undefined)
+  await shared.launcher.close()
   await database.close()
   await peerClient.close()
 }

@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import t from 'tap'
 import { apiDocument } from '../../src/api/api-document.ts'
-import { apiOf } from '../../src/api/app.ts'
 import { SCOPES } from '../../src/auth/api-token.ts'
 import {
   ApiContract,
@@ -9,9 +8,9 @@ import {
   operationsOf,
   type Schema,
 } from '../fixtures/clients/api-document.ts'
-import { INERT_PARTS } from './inert-parts.ts'
+import { unstartedNode } from '../fixtures/unstarted-node.ts'
 
-const { operations } = apiOf(INERT_PARTS)
+const { operations } = unstartedNode().control.api
 const text = JSON.stringify(apiDocument(operations, { version: '1', cookieName: 'c' }))
 const document = JSON.parse(text) as ApiDocument & { readonly tags: readonly { name: string }[] }
 

@@ -41,7 +41,7 @@ async function startNodes(t: Test, assets: Readonly<Record<string, string>>) {
         clientOf: () => ({ address: '192.0.2.7' }),
       }),
     )
-    app.use(pages({ webDirectory }, INERT_PARTS.signIn))
+    app.use(pages({ webDirectory }, INERT_PARTS))
     const server = app.listen(0, '127.0.0.1')
     await once(server, 'listening')
     t.teardown(() => void server.close())

@@ -10,7 +10,7 @@ import { INERT_PARTS } from './inert-parts.ts'
 
 t.test('the built pages', async (t) => {
   const webDirectory = fileURLToPath(new URL('../../dist/web', import.meta.url))
-  const server = new Koa().use(pages({ webDirectory }, INERT_PARTS.signIn)).listen(0, '127.0.0.1')
+  const server = new Koa().use(pages({ webDirectory }, INERT_PARTS)).listen(0, '127.0.0.1')
   await once(server, 'listening')
   t.teardown(() => void server.close())
   const get = async (path: string, encodings: string) => {

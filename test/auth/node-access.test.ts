@@ -1,13 +1,5 @@
-import { randomBytes } from 'node:crypto'
-import { EventEmitter } from 'node:events'
-import t, { type Test } from 'tap'
-import { type MemberMeta, SingleMembership } from '../../cluster/index.ts'
-import { ClusterKey } from '../../src/auth/cluster-key.ts'
-import { LiveConfig } from '../../src/config/live-config.ts'
-import { loadConfig } from '../../src/config/load.ts'
-import { buildServices } from '../../src/wiring/build-services.ts'
-import type { OpenedNode } from '../../src/wiring/joined-cluster.ts'
-import { silent } from '../fixtures/silent-log.ts'
+import t from 'tap'
+import { unstartedNode } from '../fixtures/unstarted-node.ts'
 import { useDirectory } from './fixtures/directory.ts'
 import { settled } from './fixtures/settled.ts'
 import { LOCK, user } from './fixtures/user-rows.ts'
@@ -19,40 +11,10 @@ const SAML = [
   'routing.public_url=https://workbench.example.com',
 ]
 
-/** Returns the services of a node, which has an empty database and no Launcher. Nothing is started. */
-function services(t: Test, ...settings: string[]) {
-  const dataDirectory = t.testdir()
-  const meta: MemberMeta = {
-    version: '0',
-    sessions: 0,
-    load: 0,
-    draining: false,
-    servesIdeFiles: true,
-  }
-  const member = { name: 'node-1', bootId: 'boot', startedAt: 0, url: 'http://node-1', meta }
-  const built = buildServices({
-    live: new LiveConfig(loadConfig({ settings, dataDirectory })),
-    files: {},
-    log: silent,
-    version: '0',
-    webDirectory: dataDirectory,
-    program: { node: 'node', script: '/nowhere/main.js' },
-    node: 'node-1',
-    clusterKey: new ClusterKey(randomBytes(32)),
-    database: { query: async () => [] },
-    hints: new EventEmitter(),
-    joined: {
-      membership: new SingleMembership(member),
-      nodes: new EventEmitter(),
-      news: new EventEmitter(),
-    },
-  } as unknown as OpenedNode)
-  t.teardown(() => built.metrics.close())
-  return built
-}
+const services = (...settings: string[]) => unstartedNode(...settings).shared
 
 t.test('a node starts no job for a name whose account has another uid', async (t) => {
-  const { signInServices, launcher } = services(t, 'auth.method=pam')
+  const { signInServices, launcher } = services('auth.method=pam')
   const directory = { ann: { uid: 1000 } }
   useDirectory(t, directory)
   signInServices.users.apply([user({ uid: 1000 })])
@@ -64,7 +26,7 @@ t.test('a node starts no job for a name whose account has another uid', async (t
 })
 
 t.test('a node opens no file for a name whose account has another uid', async (t) => {
-  const { signInServices, launcher, sessionServices } = services(t, 'auth.method=pam')
+  const { signInServices, launcher, sessionServices } = services('auth.method=pam')
   useDirectory(t, { ann: { uid: 1001 } })
   signInServices.users.apply([user({ uid: 1000 })])
   // The check before a job is not enough, because the file server may already run.
@@ -74,7 +36,7 @@ t.test('a node opens no file for a name whose account has another uid', async (t
 })
 
 t.test('a lock closes the connections of a user, and ends the access', async (t) => {
-  const { users, signIns } = services(t, 'auth.method=pam').signInServices
+  const { users, signIns } = services('auth.method=pam').signInServices
   useDirectory(t, { ann: { uid: 1000 } })
   users.apply([user()])
   t.equal(await signIns.roleOf('ann'), 'user')
@@ -88,7 +50,7 @@ t.test('a lock closes the connections of a user, and ends the access', async (t)
 })
 
 t.test('the claims of an identity provider last for auth.lifetime_seconds', async (t) => {
-  const { users, signIns } = services(t, ...SAML, 'auth.lifetime_seconds=28800').signInServices
+  const { users, signIns } = services(...SAML, 'auth.lifetime_seconds=28800').signInServices
   useDirectory(t, { ann: { uid: 1000 }, bob: { uid: 1001 } })
   users.apply([
     user({ confirmedAt: new Date(Date.now() - 7 * HOUR) }),

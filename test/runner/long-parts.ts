@@ -45,12 +45,14 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/credentials/',
     'src/database/stores/credentials/credential-stores.ts',
     'src/web/credentials/',
+    'src/wiring/subjects/credentials.ts',
   ],
   disks: [
     'src/api/disks/',
     'src/database/stores/files/disk-store.ts',
     'src/files/disks/',
     'src/web/disks/',
+    'src/wiring/subjects/disks.ts',
   ],
   failover: [
     'src/config/database-url.ts',
@@ -255,6 +257,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/files/shared-folder.ts',
     'src/teams/',
     'src/web/teams/',
+    'src/wiring/subjects/teams.ts',
     'src/api/projects/',
     'src/ides/environments/r/shared-renv.sh',
     'src/ides/environments/trust',

@@ -2,8 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type Router from '@koa/router'
-import { controlApp } from '../../../src/api/app.ts'
-import { INERT_PARTS } from '../../api/inert-parts.ts'
+import { unstartedNode } from '../../fixtures/unstarted-node.ts'
 
 const GATEWAY = fileURLToPath(new URL('../../../src/gateway', import.meta.url))
 /** The body of a regular expression that matches the beginning of a path. */
@@ -18,7 +17,7 @@ export function routeOf(method: string, path: string): string {
 
 /** Returns the routes of all routers of the control plane, and the number of its middleware that is no router. */
 export function controlPlane(): { readonly routes: readonly string[]; readonly others: number } {
-  const routers = controlApp(INERT_PARTS).middleware.map(
+  const routers = unstartedNode().control.app.middleware.map(
     (each) => (each as { router?: Router }).router,
   )
   const routes = routers

@@ -1,0 +1,110 @@
+import type { Member } from '../../cluster/index.ts'
+import { clustersOfType, defaultCluster } from '../config/launcher-clusters.ts'
+import { AtelierError } from '../errors.ts'
+import { gpuWork, heldJob } from '../jobs/held-job.ts'
+import type { RunningJobs } from '../jobs/running-jobs.ts'
+import type { ExternalClusters } from '../launcher/external-clusters.ts'
+import type { Launcher } from '../launcher/service/launcher.ts'
+import { standingOf } from '../nodes/health/node-health.ts'
+import { Maintenance } from '../nodes/maintenance/maintenance.ts'
+import { hasRoomToMove } from '../nodes/maintenance/room-to-move.ts'
+import type { Needs } from '../nodes/node-checks.ts'
+import { FallbackNode, isPeerReady } from '../nodes/peers/peer-client.ts'
+import { GpuPool } from '../sessions/gpu-pool.ts'
+import { configuredPlacement } from '../sessions/placement-program.ts'
+import { Placement, takesSessions } from '../sessions/placement.ts'
+import type { SessionCache } from '../sessions/session-cache.ts'
+import type { OpenedNode } from './joined-cluster.ts'
+
+/**
+ * Services that choose nodes: readiness checks, the fallback node, and placement of sessions and
+ * jobs.
+ */
+export interface PlacementServices {
+  /** The database and the Launcher. */
+  readonly connected: Needs
+  /** These, and what the server needs to start work. */
+  readonly ready: Needs
+  readonly fallbackNode: FallbackNode
+  readonly placement: Placement
+  /** For jobs, which count in addition to the sessions. */
+  readonly jobPlacement: Placement
+  readonly gpuPool: GpuPool
+  readonly maintenance: Maintenance
+}
+
+/** Creates the services that choose nodes. */
+export function buildPlacement(
+  { node, live, database, joined, peerClient, log }: OpenedNode,
+  parts: {
+    readonly launcher: Pick<Launcher, 'list'>
+    readonly sessionCache: Pick<SessionCache, 'all'>
+    readonly unfinished: Pick<RunningJobs, 'all'>
+    readonly externalClusters: Pick<ExternalClusters, 'isShared'>
+    /** The readers of what the API answers from memory. */
+    readonly readers: readonly { readAll(): Promise<void> }[]
+  },
+): PlacementServices {
+  const { launcher, sessionCache, unfinished, externalClusters, readers } = parts
+  const { membership } = joined
+  const connected = {
+    database: async () => void (await database.query('select 1')),
+    launcher: async () => void (await launcher.list(['none'])),
+  }
+  const ready = {
+    database: connected.database,
+    launcher: connected.launcher,
+    starts: async () => {
+      if (!maintenance.canStart()) throw new AtelierError('NO_NODE')
+    },
+  }
+  // Work on external clusters uses none of a node's resources.
+  const sessions = () => sessionCache.all().filter(({ cluster }) => cluster === null)
+  const jobs = () => unfinished.all().filter(({ cluster }) => !externalClusters.isShared(cluster))
+  const isReady = (member: Member) => isPeerReady(member, node, peerClient)
+  const catchUp = () => Promise.all(readers.map((reader) => reader.readAll()))
+  const local = clustersOfType(live.config, 'local').slice(0, 1)
+  const gpuPool: GpuPool = new GpuPool({
+    nodes: () => joined.nodes.all(),
+    open: () =>
+      membership
+        .members()
+        .filter((member) => takesSessions(member) && maintenance.canStart(member))
+        .map(({ name }) => name),
+    work: () => gpuWork(sessions(), jobs()),
+    clusters: local[0] === defaultCluster(live.config) ? [...local, null] : local,
+  })
+  const maintenance: Maintenance = new Maintenance({
+    nodes: joined.nodes,
+    membership,
+    externalClusters,
+    hasRoom: (session, members) =>
+      hasRoomToMove(session, members, {
+        sessions,
+        nodeLimit: live.config.sessions.node_limit,
+        gpus: gpuPool,
+      }),
+  })
+  const { strategy, program } = configuredPlacement(live.config)
+  const placementOf = (work: ConstructorParameters<typeof Placement>[0]['sessions']) =>
+    new Placement({
+      strategy,
+      program,
+      sessions: work,
+      members: () => membership.members(),
+      lastResorts: (mayWait: boolean) => maintenance.lastResorts(mayWait),
+      standing: (name: string) => standingOf(joined.nodes.get(name), joined.nodes.now()),
+      gpus: gpuPool,
+      answers: isReady,
+      log,
+    })
+  return {
+    connected,
+    ready,
+    gpuPool,
+    maintenance,
+    fallbackNode: new FallbackNode({ needs: ready, membership, isReady, catchUp, log }),
+    placement: placementOf(sessions),
+    jobPlacement: placementOf(() => [...sessions(), ...jobs().map(heldJob)]),
+  }
+}

@@ -1,0 +1,9 @@
+import { clientRoutes } from '../../api/sign-in/client.ts'
+import type { OpenedNode } from '../joined-cluster.ts'
+import type { Shared } from '../shared-services.ts'
+import type { Subject } from '../subject.ts'
+
+/** The command-line client for the computers of users. */
+export function wireClient({ version }: OpenedNode, { apiTokens }: Shared<'apiTokens'>): Subject {
+  return { routes: (api) => clientRoutes(api, { apiTokens, version }) }
+}

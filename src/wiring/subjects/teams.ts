@@ -1,0 +1,35 @@
+import type { Api } from '../../api/api.ts'
+import { teamRoutes } from '../../api/teams/teams.ts'
+import { teamStore } from '../../database/stores/teams/team-store.ts'
+import { findGroups, nameService } from '../../system/accounts/accounts.ts'
+import { ReconcileTeams } from '../../teams/reconcile-teams.ts'
+import type { TeamParts } from '../../teams/team-parts.ts'
+import { Teams } from '../../teams/teams.ts'
+import type { OpenedNode } from '../joined-cluster.ts'
+import type { Shared } from '../shared-services.ts'
+
+/** Team folders. Members need accounts and groups of the system, because the kernel checks them. */
+export function wireTeams(
+  { live, database, log }: OpenedNode,
+  { launcher, audit, hint }: Shared<'launcher' | 'audit' | 'hint'>,
+) {
+  const store = teamStore(database)
+  const order: TeamParts['order'] = (wanted, signal) => launcher.orderForTeam(wanted, signal)
+  const reconcile: TeamParts['reconcile'] = (team) => hint('reconcile-teams', team)
+  const groupsOf = async (user: string) => (await findGroups(user)) ?? []
+  const teams = new Teams({ store, live, order, identify, groupsOf, reconcile })
+  return {
+    teams,
+    routes: (api: Api) => teamRoutes(api, { teams, directory: live.config.teams.directory }),
+    tasks: [new ReconcileTeams({ store, live, order, identify, groupsOf, reconcile, audit, log })],
+  }
+}
+
+async function identify(member: string): ReturnType<TeamParts['identify']> {
+  if (member.startsWith('@')) {
+    const group = await nameService.findGroup(member.slice(1))
+    return group && { name: `@${group.name}`, id: group.gid }
+  }
+  const account = await nameService.resolve(member)
+  return account && { name: account.name, id: account.uid }
+}

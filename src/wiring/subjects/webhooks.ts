@@ -1,0 +1,44 @@
+import type { Api } from '../../api/api.ts'
+import { jobJson } from '../../api/jobs/job-json.ts'
+import { webhookRoutes } from '../../api/jobs/webhooks.ts'
+import { PostgresDeliveryStore } from '../../database/stores/jobs/delivery-store.ts'
+import { PostgresWebhookSecrets } from '../../database/stores/jobs/webhook-secrets.ts'
+import { DeliverWebhooks } from '../../jobs/webhooks/deliver-webhooks.ts'
+import { sendWebhook } from '../../jobs/webhooks/send-webhook.ts'
+import { WebhookSecrets } from '../../jobs/webhooks/webhook-secrets.ts'
+import type { OpenedNode } from '../joined-cluster.ts'
+import type { Shared } from '../shared-services.ts'
+
+/** Values of an ended job that are not in its row. */
+const ENDED = {
+  usage: () => ({ cpuPercent: null, memoryBytes: null }),
+  isReachable: () => true,
+} as const
+
+/** Webhooks, which report the end of jobs. */
+export function wireWebhooks(
+  { live, database, clusterKey, version, log }: OpenedNode,
+  { workbenchJobs, jobServices }: Shared<'workbenchJobs' | 'jobServices'>,
+) {
+  const deliveries = new PostgresDeliveryStore({ database })
+  const webhookSecrets = new WebhookSecrets({
+    store: new PostgresWebhookSecrets({ database }),
+    clusterKey,
+  })
+  const deliverWebhooks = new DeliverWebhooks({
+    store: deliveries,
+    jobs: jobServices.store,
+    secrets: webhookSecrets,
+    send: sendWebhook,
+    body: (job) => jobJson(job, ENDED),
+    hosts: () => live.config.jobs.webhook_hosts,
+    userAgent: `Atelier/${version}`,
+    log,
+  })
+  return {
+    /** Results of deliveries. */
+    attempts: deliverWebhooks.attempts,
+    routes: (api: Api) => webhookRoutes(api, { workbenchJobs, deliveries, webhookSecrets }),
+    tasks: [deliverWebhooks],
+  }
+}
