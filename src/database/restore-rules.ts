@@ -7,6 +7,7 @@ export const RESTORE_RULES: Readonly<Record<string, RestoreRule>> = {
   job_texts: { harmless: 'A text runs only with its job.' },
   migrations: { harmless: 'It describes the schema.' },
   nodes: { step: 'drainNodes' },
+  runtimes: { harmless: 'A session accepts only the runtime that its job names.' },
   removed_sessions: { addLater: 'id' },
   saml_requests: { addLater: 'id' },
   samples: { harmless: 'It only records the past.' },

@@ -11,7 +11,6 @@ import { buildMetrics } from './build-metrics.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import { NodeServers } from './servers.ts'
 import { buildSharedServices } from './shared-services.ts'
-import { inStartOrder } from './task-order.ts'
 import { wireSubjects } from './wire-subjects.ts'
 
 /** The services of a node. Nothing is started. */
@@ -35,7 +34,7 @@ export function buildServices(opened: OpenedNode) {
   const subjects = wireSubjects(opened, shared)
   const tasks = new TaskDriver({
     log,
-    tasks: inStartOrder(subjects.all.flatMap((subject) => subject.tasks ?? [])),
+    tasks: subjects.all.flatMap((subject) => subject.tasks ?? []),
   })
 
   const servers = new NodeServers({ live, log, files, clients: signInServices })
