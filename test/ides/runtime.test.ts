@@ -159,7 +159,7 @@ function host(t: Test) {
     start: (command: string, id = OWN_RUNTIME.id) =>
       run(vscodeScript(['/bin/sh', '-c', command], context).replace(OWN_RUNTIME.id, id)),
     /** Probes the session as a node does whose database has `stored`. */
-    async probe(stored?: Buffer) {
+    probe: async (stored?: Buffer) => {
       const runtimes = new Runtimes({ store: { get: async () => stored, noteUse: async () => {} } })
       const probe = new IdeProbe({
         place: { kind: 'socket', path: env.ATELIER_SOCKET },
