@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # The only part of a session's start that travels as text. It puts the runtime into the session's folder, where no upgrade
 # changes it and where it is removed with the session. session-script.ts gives the values.
-export ATELIER_RUNTIME="$ATELIER_DIRECTORY/runtime"
+export ATELIER_RUNTIME="${ATELIER_DIRECTORY:?}/runtime"
 
 # Copies the runtime of this host's installation. The list shows if an upgrade is just adding or removing its files.
 atelier_copy_runtime() (

@@ -161,11 +161,11 @@ t.test('a session repairs files that refer to a removed build, and logs each rep
   const start = async () => {
     const ide = new Ides({ directory: ides, path: '', log: silent }).get('jupyterlab')
     const { script } = await ide.command({ sessionId: 'i', prefix: '/s/i', home, secret: 's' })
-    // Run only the part of the script before the start of the IDE.
-    const before = script.slice(0, script.lastIndexOf('\nset -eu'))
-    return spawnSync('/bin/sh', ['-c', before], {
+    // Runs the repair with the session's values, and no IDE.
+    const repair = script.replace('ides/jupyter/jupyter.sh', 'ides/repair-home.sh')
+    return spawnSync('/bin/sh', ['-c', repair], {
       encoding: 'utf8',
-      env: { PATH: '/usr/bin:/bin', HOME: home },
+      env: { PATH: '/usr/bin:/bin', HOME: home, ATELIER_DIRECTORY: home },
     })
   }
   const write = (program: string) => {
