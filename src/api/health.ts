@@ -4,7 +4,7 @@ import type { FallbackNode } from '../nodes/peers/peer-client.ts'
 
 export interface HealthParts {
   readonly ready: Needs
-  readonly fallbackNode: Pick<FallbackNode, 'name' | 'find'>
+  readonly fallbackNode: Pick<FallbackNode, 'release'>
 }
 
 /**
@@ -21,7 +21,7 @@ export function healthRoutes(router: Router, { ready, fallbackNode }: HealthPart
     const all = usable.every(([, isUsable]) => isUsable)
     // A rolling restart waits for this response before it stops the next node, so stop relying on a
     // fallback node first.
-    if (all && fallbackNode.name !== undefined) await fallbackNode.find()
+    if (all) await fallbackNode.release()
     const checks = usable.map(([name, isUsable]) => [name, isUsable ? 'ok' : 'unavailable'])
     ctx.status = all ? 200 : 503
     ctx.body = { status: all ? 'ok' : 'unavailable', ...Object.fromEntries(checks) }

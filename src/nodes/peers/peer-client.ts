@@ -170,6 +170,8 @@ export class FallbackNode {
   readonly #parts: FallbackNodeParts
   #name: string | undefined
   #finding: Promise<void> | undefined
+  /** Counts the calls of `release`. A check that began before the last one is out of date. */
+  #releases = 0
 
   constructor(parts: FallbackNodeParts) {
     this.#parts = parts
@@ -189,11 +191,22 @@ export class FallbackNode {
     await this.#finding
   }
 
+  /** Stops using a fallback node. Call it when this node has just been found ready. */
+  async release(): Promise<void> {
+    this.#releases++
+    if (this.#name !== undefined && (await this.#catchUp())) this.#use(undefined, [])
+  }
+
   async #find(): Promise<void> {
+    const releases = this.#releases
     const usable = Object.entries(await readiness(this.#parts.needs))
     const missing = usable.filter(([, isUsable]) => !isUsable).map(([name]) => name)
     const isReady = missing.length === 0 && (this.#name === undefined || (await this.#catchUp()))
     const node = isReady ? undefined : await this.#findReady()
+    if (releases === this.#releases) this.#use(node, missing)
+  }
+
+  #use(node: string | undefined, missing: readonly string[]): void {
     if (node === this.#name) return
     this.#name = node
     if (node === undefined) this.#parts.log.info('this node handles API requests again')

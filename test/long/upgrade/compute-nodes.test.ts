@@ -11,13 +11,18 @@ const program = programOf('d754dba8')
 
 t.test('the nodes are upgraded, and the compute nodes keep release d754dba8', async (t) => {
   const plugin = { 'atelier-path': join(program, '../../..') }
-  const { cluster, one, two, user } = await startSlurmNodes(t, {}, program, plugin)
-  const earlier = await user.start('jupyterlab', 'Active', { cluster: HPC })
+  const nodes = await startSlurmNodes(t, {}, program, plugin)
+  const { cluster, one, two } = nodes
+  const earlier = await nodes.user.start('jupyterlab', 'Active', { cluster: HPC })
+  // A restart changes the address of a node.
+  await two.change(BUILT_PROGRAM)
+  const user = nodes.user.at(two.address)
+  await untilOwnAnswers(user)
   const kernel = await startKernel(user, earlier.url)
   await kernel.run('kept = 42')
-  for (const node of [one, two]) await node.change(BUILT_PROGRAM)
+  await one.change(BUILT_PROGRAM)
+  await untilOwnAnswers(user.at(one.address))
   await untilAllSeeAll(user, cluster)
-  await untilOwnAnswers(user)
 
   await t.test('a session of the release keeps its kernel, and starts another one', async (t) => {
     t.match(await kernel.run('print(kept)'), /^42$/m)

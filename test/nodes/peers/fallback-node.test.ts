@@ -85,6 +85,15 @@ t.test('a node that reports ready uses no fallback node', async (t) => {
   needs['launcher'] = ok
   t.equal((await ask(port, '/ready')).status, 200)
   t.equal(fallbackNode.name, undefined)
+
+  let fail = () => {}
+  needs['launcher'] = () => new Promise((_resolve, reject) => (fail = reject))
+  const earlier = fallbackNode.find()
+  needs['launcher'] = ok
+  t.equal((await ask(port, '/ready')).status, 200)
+  fail()
+  await earlier
+  t.equal(fallbackNode.name, undefined, 'the late result of an earlier check changes nothing')
 })
 
 const visitor: Visitor = {
