@@ -10,6 +10,8 @@ import { databaseError } from './database-errors.ts'
 const SCHEMA = 'atelier'
 const TABLE = 'migrations'
 const DIRECTORY = fileURLToPath(new URL('./migrations', import.meta.url))
+const DEADLOCK = '40P01'
+const MAX_ATTEMPTS = 5
 
 /**
  * Updates the schema. If several nodes start at once, one does it and the others wait up to a
@@ -26,7 +28,7 @@ export async function migrate({ database, log, onWork }: MigrateOptions): Promis
     await client.connect()
     // Uses a statement, because connection poolers refuse this startup parameter.
     await client.query(`set lock_timeout = '60s'`)
-    await run(client, log)
+    await runBesideNodes(client, log)
   } catch (error) {
     throw databaseError(error)
   } finally {
@@ -102,6 +104,18 @@ export async function appliedMigrations(
     // The first migration creates the table and the schema.
     if (['42P01', '3F000'].includes(systemCode(error) ?? '')) return []
     throw error
+  }
+}
+
+/** Runs all missing migrations. Running nodes lock tables in other orders, so Postgres may roll them back for a deadlock. */
+async function runBesideNodes(client: pg.Client, log: Log): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await run(client, log)
+    } catch (error) {
+      if (systemCode(error) !== DEADLOCK || attempt === MAX_ATTEMPTS) throw error
+      log.warn({ attempt }, 'retrying the update of the database schema after a deadlock')
+    }
   }
 }
 

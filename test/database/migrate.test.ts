@@ -33,6 +33,18 @@ t.test('five nodes that start at the same time create the schema once', async (t
   )
 })
 
+t.test('a migration that Postgres ends for a deadlock runs again', async (t) => {
+  const { connection: source } = await database(t, 'empty')
+  const db = await connectDatabase({ source, applicationName: 'atelier test', log: silent })
+  t.teardown(() => db.close())
+  await db.query('create sequence public.changes')
+  await db.query(`create function public.deadlock() returns event_trigger language plpgsql as $$
+    begin if nextval('public.changes') = 10 then raise deadlock_detected; end if; end $$`)
+  await db.query('create event trigger deadlock on ddl_command_start execute function deadlock()')
+  await migrate({ database: db, log: silent })
+  t.strictSame(await db.query('select * from atelier.sessions'), [])
+})
+
 t.test('a later start changes nothing and needs no write access', async (t) => {
   const db = await node()
   await db.query(`alter database atelier set default_transaction_read_only = on`)
