@@ -30,7 +30,7 @@ const UPGRADE =
 /** What to do if changes of Atelier do not fit an IDE. The command to install it follows. */
 const ADVICE: Readonly<Record<IdeFamily, string>> = {
   jupyter:
-    'Sessions may start slowly or lack features, and their logs have the reasons. Set ides.jupyter_versions to "tested", and install that version',
+    'Sessions may start slowly, lose output or lack other protections, and their logs have the reasons. If the version is the cause, set ides.jupyter_versions to "tested", and install that version',
   vscode: 'Code in shared folders can run without asking. Install the tested version',
   rstudio: 'Use another version of RStudio Server, or remove it and install the tested RStudio',
 }
