@@ -40,7 +40,9 @@ t.test('a migration that Postgres ends for a deadlock runs again', async (t) => 
   await db.query('create sequence public.changes')
   await db.query(`create function public.deadlock() returns event_trigger language plpgsql as $$
     begin if nextval('public.changes') = 10 then raise deadlock_detected; end if; end $$`)
-  await db.query('create event trigger deadlock on ddl_command_start execute function deadlock()')
+  await db.query(
+    'create event trigger deadlock on ddl_command_start execute function public.deadlock()',
+  )
   await migrate({ database: db, log: silent })
   t.strictSame(await db.query('select * from atelier.sessions'), [])
 })
