@@ -93,6 +93,11 @@ t.test('a user edits a cell, runs all cells, and then', async (t) => {
     t.ok(isUntouched())
     t.equal(await dialogAtSave(notebook), undefined)
     await choose('File', 'Close Tab')
+    // JupyterLab stores its layout later. Until then, a new page would open this notebook and offer its unsaved version.
+    await until(async () => {
+      const layout = await user.fetch(`${session.url}lab/api/workspaces/${session.id}`)
+      return !(await layout.text()).includes('"notebook:reload/')
+    })
   })
 
   await t.test('saves it, and reloads it while a cell runs', async (t) => {
