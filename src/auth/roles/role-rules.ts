@@ -6,7 +6,7 @@ export type RoleTables = Config['roles']
 /** The rights that include `view`, because their holder must find the user first. */
 const WITH_VIEW: readonly Right[] = ['logs', 'stop', 'lock']
 
-/** A user whom a role may cover. */
+/** The facts that decide whether a role covers a user. */
 export interface Subject {
   readonly name: string
   readonly groups: readonly string[]
