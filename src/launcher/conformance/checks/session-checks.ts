@@ -13,8 +13,8 @@ import { CheckFailure, expect, NotSupported } from '../verdict.ts'
 /** The time for one search for the agent, and the pause before the next one, in ms. */
 const FIND_MS = 2000
 const PAUSE_MS = 200
-/** A text with the special characters of an IDE's script, and larger than all arguments and variables of a session. */
-const TEXT = `# it's "quoted" $(exit 1)\n`.repeat(1000)
+/** A text with the special characters of our scripts. It is larger than a session needs, because jobs travel as text. */
+const TEXT = `# it's "quoted" $(exit 1)\n`.repeat(2500)
 /** Fails unless a variable and the argument have this text. It also fails if a shell has parsed it before. */
 const SCRIPT = `[ "$ATELIER_TEXT" = "$0" ] && [ \${#0} = ${TEXT.length} ] ||
 { echo 'The plugin has changed a long argument or variable.' >&2; exit 1; }
