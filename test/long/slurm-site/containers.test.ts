@@ -87,6 +87,16 @@ t.test('sessions and jobs run in the images of a site, with real Apptainer', asy
     t.match(output, /^debian-13\.sif\n13$/m)
   })
 
+  await t.test("a job's variables override those of its image, and stay text", async (t) => {
+    await write('zone.sh', 'printf "<%s>" "$TZ" "$ODD"')
+    t.match(await outputOf('zone.sh', inImage('own-python')), '<Etc/UTC><>')
+    const environment = { TZ: 'Europe/Berlin', ODD: 'a$b $(id) `id` "it\'s",\n\\ü' }
+    t.match(
+      await outputOf('zone.sh', { ...inImage('own-python'), environment }),
+      `<Europe/Berlin><${environment.ODD}>`,
+    )
+  })
+
   await t.test('a job says if its node has no Apptainer', async (t) => {
     const output = await outputOf('sif.sh', { ...inImage('no-python'), cluster: 'Bare' }, 127)
     t.match(output, /Cannot start the container, because \S+ has no program apptainer\./)

@@ -45,6 +45,9 @@ make_images() {
   cp -al "$root" "$1/no-python"
   cp -al "$root" "$1/own-python"
   cp -al "$site/python/bin" "$site/python/lib" "$1/own-python/usr/local/"
+  # As the images of the Rocker Project do.
+  mkdir -p "$1/own-python/.singularity.d/env"
+  echo 'export TZ=Etc/UTC' >"$1/own-python/.singularity.d/env/90-environment.sh"
   echo 'Ask the help desk for more images.' >"$1/README.txt"
 }
 

@@ -35,7 +35,7 @@ export interface Site {
  * or no such image.
  */
 export function programOf(
-  job: Pick<SubmittedJob, 'exe' | 'command' | 'args' | 'container' | 'tags'>,
+  job: Pick<SubmittedJob, 'exe' | 'command' | 'args' | 'container' | 'tags' | 'environment'>,
   site: Site,
   { home, needsGpus }: { readonly home: string; readonly needsGpus: boolean },
 ): string[] {
@@ -59,11 +59,19 @@ export function programOf(
     site.containerProgram,
     hasProgram ? 'exec' : 'run',
     site.idesDirectory ?? '',
+    ownVariables(job).join(' '),
     ...(needsGpus ? ['--nv'] : []),
     ...[home, ...ours, ...site.containerBinds].flatMap((path) => ['--bind', path]),
     imagePath(image, site),
     ...(hasProgram ? words : args),
   ]
+}
+
+/** Returns the names of a job's variables that an image could also set. Apptainer sets HOME itself. */
+function ownVariables({ environment }: Pick<SubmittedJob, 'environment'>): readonly string[] {
+  return environment
+    .map(({ name }) => name)
+    .filter((name) => /^(?!ATELIER_|HOME$)[A-Za-z_]\w*$/.test(name))
 }
 
 function placed(word: string, { nodeProgram, installation }: Site): string {
