@@ -128,7 +128,8 @@ export class Api {
   ): void {
     this.#operations.push({ ...operation, scope })
     const path = operation.path.replaceAll(/\{(\w+)\}/g, ':$1')
-    const { signedIn, limited, atHolder, atJobsNode, atFallbackNode, readBody } = this.#parts
+    const { signedIn, limited, atHolder, atJobsNode, atFallbackNode } = this.#parts
+    const readBody = operation.readBody ?? this.#parts.readBody
     // Signing in and out needs neither database nor Launcher, and must take effect on the node that
     // gets the request.
     const mayFallBack = scope !== null && operation.atHolder === undefined

@@ -38,6 +38,8 @@ export interface RequestShape {
   readonly query?: Fields
   readonly headers?: Fields
   readonly body?: z.ZodType
+  /** Replaces the usual parser, for JSON that may be larger. */
+  readonly readBody?: Middleware
   /** What the body is, if it has any size and is not JSON. The handler reads it. */
   readonly upload?: string
   /** The errors of this operation. The document adds the errors that every operation can return. */

@@ -40,6 +40,7 @@ choose_session_environment() {
   elif must_find_environment; then
     if [ -n "$GIVEN_FORGET" ]; then remember "$folder" '' 2>/dev/null || :; fi
     if [ -n "$GIVEN_FORGET" ] || ! find_remembered "$folder"; then
+      if [ -n "$environment" ]; then tell "The environment that you chose for $folder is not used, because it has no Python: $environment"; fi
       ATELIER_CHOSEN_IN=
       find_environment "$folder"
       report_untrusted

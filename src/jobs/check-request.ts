@@ -12,7 +12,7 @@ const REQUEST_MOST = 32_768
 export function checkRequest(
   request: Pick<
     JobRequest,
-    'kind' | 'script' | 'command' | 'args' | 'environment' | 'workingDirectory'
+    'kind' | 'script' | 'command' | 'args' | 'environment' | 'workingDirectory' | 'kernel'
   >,
   commands: AllowedCommands,
 ): void {
@@ -27,6 +27,8 @@ export function checkRequest(
     if (path !== null && !path.startsWith('/')) throw wrong(`${path} is not an absolute path.`)
   }
   if (kind === 'notebook' && args.length > 0) throw wrong('A notebook accepts no arguments.')
+  if (kind !== 'notebook' && request.kernel !== undefined)
+    throw wrong('kernel: only a notebook has a kernel.')
   if (kind === 'report' && !/\.[qr]md$/i.test(script ?? ''))
     throw wrong('The name of a report must end in .qmd or .Rmd.')
   const other =

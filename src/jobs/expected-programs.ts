@@ -1,4 +1,5 @@
 import { dirname, normalize } from 'node:path'
+import { z } from 'zod'
 import {
   type EnvironmentContext,
   environmentValues,
@@ -6,11 +7,30 @@ import {
 import type { ChosenVersions } from '../ides/environments/language-version.ts'
 import { parseUsedPrograms, type UsedProgram } from '../ides/environments/used-programs.ts'
 import type { RunAs, Versions } from '../ides/environments/versions.ts'
+import { tryJson } from '../system/fallbacks.ts'
 import { programText, withValues } from '../system/program-text.ts'
+import { warningsIn } from './job-warnings.ts'
 import type { JobRequest } from './workbench-job.ts'
 
 const SCRIPT = programText(new URL('scripts/print-environment.sh', import.meta.url))
+const PRINT_MISSING_KERNEL = programText(
+  new URL('scripts/print-missing-kernel.py', import.meta.url),
+)
 export const PROGRAM_MARK = 'atelier-program '
+
+/** A kernel that a notebook names and the server lacks. */
+export const missingKernelSchema = z.object({
+  name: z.string().max(200),
+  language: z.string().max(200),
+  available: z.array(z.string().max(200)).max(1000).describe('The kernels that can run instead.'),
+})
+
+/** What a job would run now. */
+export interface ExpectedPrograms {
+  readonly items: readonly UsedProgram[]
+  readonly warnings: readonly string[]
+  readonly missingKernel?: z.infer<typeof missingKernelSchema>
+}
 
 export interface EnvironmentParts {
   readonly runAs: RunAs
@@ -26,12 +46,25 @@ export async function expectedPrograms(
   parts: EnvironmentParts,
   user: string,
   request: JobRequest,
-): Promise<readonly UsedProgram[]> {
+): Promise<ExpectedPrograms> {
   const { script, cluster, options, kind } = request
-  if (script === null || cluster !== null || options?.image != null) return []
+  if (script === null || cluster !== null || options?.image != null)
+    return { items: [], warnings: [] }
   const versions = await parts.versions.choose(user, 'vscode', request)
-  const programs = parseUsedPrograms(await askAccount(parts, user, request, versions), PROGRAM_MARK)
-  return programs.filter(({ language }) => (kind !== 'r' && kind !== 'python') || kind === language)
+  const output = await askAccount(parts, user, request, versions)
+  const items = parseUsedPrograms(output, PROGRAM_MARK).filter(
+    ({ language }) => (kind !== 'r' && kind !== 'python') || kind === language,
+  )
+  const json = /^atelier-missing-kernel (.+)$/m.exec(output)?.[1] ?? 'null'
+  const missingKernel = missingKernelSchema.safeParse(tryJson(json)).data
+  // A chosen version replaces the kernel of its language.
+  const isMissing = missingKernel !== undefined && !Object.hasOwn(versions, missingKernel.language)
+  // A chosen kernel has its own program.
+  return {
+    items: request.kernel ? [] : items,
+    warnings: warningsIn(output),
+    ...(isMissing && { missingKernel }),
+  }
 }
 
 /** Returns what print-environment.sh prints for a request. */
@@ -45,7 +78,10 @@ export function askAccount(
   const script = withValues(SCRIPT, {
     ...environmentValues({ jupyterBuild, rPlaces, versions }),
     GIVEN_FOLDER: folderOf(request),
-    GIVEN_NOTEBOOK: (request.kind === 'notebook' && request.script) || '/dev/null',
+    GIVEN_KIND: request.kind,
+    GIVEN_FILE: request.script ?? '',
+    GIVEN_KERNEL: request.kernel ?? '',
+    GIVEN_PRINT_MISSING_KERNEL: PRINT_MISSING_KERNEL,
   })
   return runAs(user, script, activatingVariables(request))
 }

@@ -76,8 +76,9 @@ export function jobCommand(
     repositories,
     textBytes: text?.length,
     submittedAt: job.createdAt,
-    isExternal: job.cluster !== null,
-    findsR: job.schedule == null && kind !== 'python',
+    schedule: job.schedule ?? undefined,
+    ignoresFirstLine: job.schedule != null && job.followsFirstLine !== true,
+    kernel: job.kernel,
     batch,
     kept: job.keptEnvironment ?? '',
     isReleasedSchedule:

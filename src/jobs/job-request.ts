@@ -3,7 +3,13 @@ import { kindOfFile } from './file-kinds.ts'
 import type { JobKind, JobRequest, WorkbenchJob } from './workbench-job.ts'
 
 /** A request for a job. Omitted fields get their defaults. */
-export type JobWish = { readonly [K in keyof JobRequest]?: JobRequest[K] | undefined }
+export type JobWish = {
+  readonly [K in Exclude<keyof JobRequest, 'kernel'>]?: JobRequest[K] | undefined
+} & {
+  readonly kernel?: string | null | undefined
+  /** The content of the script, if the caller has read it. */
+  readonly text?: Buffer | undefined
+}
 
 /**
  * Adds the defaults to a request. Throws BAD_REQUEST if it names neither a script nor a command, or
@@ -24,6 +30,8 @@ export function jobRequest(wish: JobWish): JobRequest {
     workingDirectory: wish.workingDirectory ?? null,
     python: wish.python ?? null,
     ...(wish.keptEnvironment !== undefined && { keptEnvironment: wish.keptEnvironment }),
+    ...(wish.followsFirstLine && { followsFirstLine: true }),
+    ...(wish.kernel && { kernel: wish.kernel }),
     r: wish.r ?? null,
     cluster: wish.cluster ?? null,
     options: wish.options ?? null,

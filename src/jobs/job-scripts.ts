@@ -19,8 +19,11 @@ const SCRIPTS = {
 /** The programs in other languages that these scripts run. */
 const PROGRAMS = {
   r: { GIVEN_R_PRELUDE: programText(new URL('scripts/r-prelude.R', import.meta.url)) },
-  python: { GIVEN_RUN_PYTHON: programText(new URL('scripts/run-python.py', import.meta.url)) },
-  report: { GIVEN_RENDER: programText(new URL('scripts/render-report.R', import.meta.url)) },
+  python: {},
+  report: {
+    GIVEN_RENDER: programText(new URL('scripts/render-report.R', import.meta.url)),
+    GIVEN_PYTHON_PARAMETERS: programText(new URL('scripts/python-parameters.py', import.meta.url)),
+  },
   shell: { GIVEN_BASH_PRELUDE: programText(new URL('scripts/bash-prelude.sh', import.meta.url)) },
 } as const
 const BATCH_FILES = programText(new URL('scripts/batch-files.sh', import.meta.url))
@@ -41,13 +44,15 @@ export interface JobEnvironment extends EnvironmentContext {
   readonly kept?: string
   /** True if the job's schedule is older than kept environments; see released-environment.sh. */
   readonly isReleasedSchedule?: boolean
-  /** True if the folder decides about R. A schedule keeps its R instead, and Python scripts need none. */
-  readonly findsR?: boolean
+  /** The id of the job's schedule. */
+  readonly schedule?: string | undefined
+  /** True if the job's schedule keeps its Python, whatever the first line of the script names. */
+  readonly ignoresFirstLine?: boolean
+  /** The kernel that the user has chosen for a notebook. */
+  readonly kernel?: string | undefined
   /** The size of the submitted text, if the job has one. */
   readonly textBytes?: number | undefined
   readonly submittedAt?: Date | undefined
-  /** True on a Launcher cluster, which may have other files than the node has read. */
-  readonly isExternal?: boolean
   readonly batch?: JobBatch | undefined
   /** Where the job notes its Python and R, and how its lines there begin. */
   readonly record?: { readonly file: string; readonly mark: string } | undefined
@@ -87,17 +92,21 @@ export function batchFilesScript({ input, output, error, append }: BatchFiles): 
 
 function jobValues(context: JobEnvironment): ShellValues {
   const { python, r } = context.versions ?? {}
-  const { submittedAt } = context
+  const { submittedAt, schedule } = context
   return {
     ...environmentValues(context),
     ...repositoryValues(context),
     GIVEN_KEPT_ENVIRONMENT: context.kept ?? '',
     GIVEN_RELEASED_RULE: context.isReleasedSchedule ? 'yes' : '',
-    GIVEN_FINDS_R: context.findsR ? 'yes' : '',
+    GIVEN_IS_SCHEDULED: schedule ? 'yes' : '',
+    GIVEN_RENEW_COMMAND: schedule
+      ? `atelier schedule edit ${schedule} --python default`
+      : 'atelier job submit FILE',
+    GIVEN_IGNORES_FIRST_LINE: context.ignoresFirstLine ? 'yes' : '',
+    GIVEN_KERNEL: context.kernel ?? '',
     GIVEN_DIRECTIVES: context.batch?.isUnread ? 'unread' : (context.batch?.applied?.digest ?? ''),
     GIVEN_TEXT_BYTES: String(context.textBytes ?? ''),
-    GIVEN_SUBMITTED_AT: submittedAt ? String(Math.floor(submittedAt.getTime() / 1000)) : '',
-    GIVEN_IS_EXTERNAL: context.isExternal ? 'yes' : '',
+    GIVEN_SUBMITTED_MS: String(submittedAt?.getTime() ?? ''),
     GIVEN_HEAD_BYTES: String(HEAD_BYTES),
     GIVEN_RECORD: context.record?.file ?? '',
     GIVEN_RECORD_MARK: context.record?.mark ?? '',

@@ -10,6 +10,7 @@ import type { JobRuns } from './job-runs.ts'
 import { noAnswerSentence } from '../sessions/lost-sentences.ts'
 import { DOES_NOT_FIT, endSentence, gpuSentence, NO_SERVER } from './job-sentences.ts'
 import type { JobChanges, JobStore } from './job-store.ts'
+import { newWarnings } from './job-warnings.ts'
 import type { JobWatch } from './job-watch.ts'
 import type { RunningJobs } from './running-jobs.ts'
 import {
@@ -78,6 +79,7 @@ export class JobSteps {
   /** Carries out a step. Throws if that fails. */
   async act(job: WorkbenchJob, step: JobStep): Promise<void> {
     if (step.do === 'submit') await this.#submit(job)
+    else if (step.do === 'nothing') await this.#storeWarnings(job)
     else if (step.do === 'set') await this.write(job, step.changes)
     else if (step.do === 'end') await this.#end(job, step)
     else if (step.do === 'move') await this.#move(job, step.waitsFor)
@@ -113,6 +115,11 @@ export class JobSteps {
     await this.say(job, gpuSentence(wanted), true)
   }
 
+  async #storeWarnings(job: WorkbenchJob): Promise<void> {
+    const changes = newWarnings(job, this.#parts.outputs.warningsOf(job.id))
+    if (changes !== undefined) await this.write(job, changes)
+  }
+
   async #submit(job: WorkbenchJob): Promise<void> {
     let found: Job
     try {
@@ -146,10 +153,12 @@ export class JobSteps {
     )
       return
     const isKept = job.jobId !== null || changes.jobId != null
-    const { lastError, ...totals } = isKept ? await this.#totals({ ...job, ...changes }) : {}
+    const { lastError, warnings, ...totals } = isKept
+      ? await this.#totals({ ...job, ...changes })
+      : {}
     const told = ended && { reason: endSentence(ended, lastError) }
     // The plugin's own total replaces the last measurement, which is some seconds old.
-    await this.write(job, { ...totals, ...changes, ...told })
+    await this.write(job, { ...totals, ...changes, ...told, ...newWarnings(job, warnings) })
   }
 
   async #totals(job: WorkbenchJob): Promise<Partial<JobTotals>> {
@@ -223,10 +232,13 @@ interface JobTotals {
   readonly peakMemoryBytes: number | null
   /** The last line on stderr of a job that ended with an error. */
   readonly lastError?: string | undefined
+  readonly warnings?: readonly string[]
 }
 
 /** Stores the output and resource use of jobs. */
 export interface JobOutputs {
   /** Resolves when the complete output of an ended job is stored. */
   finish(job: WorkbenchJob): Promise<JobTotals>
+  /** Returns the warnings that a running job has printed so far. */
+  warningsOf(id: string): readonly string[]
 }

@@ -9,6 +9,7 @@ export type JobChanges = Partial<
     | 'desired'
     | 'state'
     | 'reason'
+    | 'warnings'
     | 'submittedAt'
     | 'jobId'
     | 'clusterJobId'

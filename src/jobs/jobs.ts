@@ -106,7 +106,7 @@ export class Jobs {
     by: Submitter = 'schedule',
   ): Promise<{ readonly job: Omit<NewJob, 'node'>; readonly maxUnfinished: number | null }> {
     const { request, granted, maxUnfinished } = await this.#grant(user, wish)
-    const ofScript = await this.#parts.scripts.take(request, by)
+    const ofScript = await this.#parts.scripts.take(request, by, wish.text)
     const job = { ...request, ...granted, ...ofScript, id: newId(), session, schedule, tick }
     return { job: { ...job, origin }, maxUnfinished }
   }

@@ -1,6 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { asAtelierError } from '../errors.ts'
+import { HelperUnavailable } from '../sessions/helper/helper-error.ts'
 import type { Need } from '../sessions/helper/next-helper-step.ts'
+
+const RETRY_INTERVAL_MS = 250
 
 /** Access to files with the permissions of a user. */
 export interface UserFiles {
@@ -15,7 +18,8 @@ export interface UserFiles {
 export type Head =
   | { readonly kind: 'read'; readonly head: Buffer }
   | { readonly kind: 'missing' | 'closed'; readonly message: string }
-  | { readonly kind: 'unknown' }
+  /** `isDown` if the Launcher has failed, unlike a helper that waits in its cluster. */
+  | { readonly kind: 'unknown'; readonly isDown?: boolean }
 
 interface WantedHead {
   readonly user: string
@@ -24,10 +28,26 @@ interface WantedHead {
   /** How long to wait, in ms. */
   readonly patience: number
   readonly need: Need
+  /** True to retry while the Launcher restarts. */
+  readonly retries: boolean
 }
 
 /** Reads the first bytes of a script through its user's file server. Never throws. */
 export async function readHead(files: UserFiles, wanted: WantedHead): Promise<Head> {
+  const deadline = performance.now() + wanted.patience
+  for (;;) {
+    const head = await readOnce(files, {
+      ...wanted,
+      patience: Math.max(0, deadline - performance.now()),
+    })
+    const isDown = head.kind === 'unknown' && head.isDown
+    if (!isDown || !wanted.retries || deadline - performance.now() < 2 * RETRY_INTERVAL_MS)
+      return head
+    await delay(RETRY_INTERVAL_MS)
+  }
+}
+
+async function readOnce(files: UserFiles, wanted: WantedHead): Promise<Head> {
   const waiting = new AbortController()
   const late = delay(wanted.patience, undefined, { signal: waiting.signal }).catch(() => undefined)
   try {
@@ -37,7 +57,11 @@ export async function readHead(files: UserFiles, wanted: WantedHead): Promise<He
     const { code, message } = asAtelierError(error)
     if (code === 'FILE_NOT_FOUND' || code === 'FOLDER_NOT_FOUND')
       return { kind: 'missing', message }
-    return code === 'FILE_CLOSED' ? { kind: 'closed', message } : { kind: 'unknown' }
+    if (code === 'FILE_CLOSED') return { kind: 'closed', message }
+    return {
+      kind: 'unknown',
+      isDown: code === 'LAUNCHER_UNAVAILABLE' && !(error instanceof HelperUnavailable),
+    }
   } finally {
     waiting.abort()
   }

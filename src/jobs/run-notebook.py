@@ -1,7 +1,7 @@
 """Executes a notebook from its first to its last cell: sys.argv[1] is its path, and sys.argv[2] that of its submitted text.
 
 Prints the output of cells as it arrives. Writes the executed notebook beside the original as <name>.<job id>.ipynb, even
-if a cell fails. Exits with 0, or with 1 and a message on stderr.
+if a cell fails. That name gets the prefix sys.argv[3]. Exits with 0, or with 1 and a message on stderr.
 """
 
 import asyncio
@@ -39,6 +39,8 @@ KERNELS = {"python": "python3", "r": "ir"}
 # Remove these variables from the environment of the kernel.
 START = os.environ.pop("ATELIER_START_KERNEL", "")
 R_KERNEL = json.loads(os.environ.pop("ATELIER_R_KERNEL", "[]"))
+# The kernel that the user has chosen for the job.
+KERNEL = os.environ.pop("ATELIER_KERNEL", None)
 # The chosen versions, for all notebooks in their language.
 PYTHON = os.environ.pop("ATELIER_KERNEL_PYTHON", None)
 R = os.environ.pop("ATELIER_KERNEL_R", None)
@@ -77,24 +79,32 @@ class Kernels(KernelSpecManager):
         return KernelSpec(argv=argv, display_name=kernel_name, language=language)
 
     def choose(self, notebook):
-        """Returns the kernel for a notebook: the chosen version of its language, or the kernel that it names."""
+        """Returns the kernel for a notebook: the chosen one, the chosen version of its language, or the one that it names."""
         spec = notebook.metadata.get("kernelspec", {})
         told = notebook.metadata.get("language_info", {})
         language = str(spec.get("language") or told.get("name") or "python").lower()
         usual = KERNELS.get(language)
-        if usual in self.own():
+        if usual in self.own() and not KERNEL:
             return usual
-        there = self.find_kernel_specs()
-        name = spec.get("name") or usual
+        there = sorted({*self.find_kernel_specs(), *self.own()})
+        # Jupyter ignores the case of these names.
+        name = (KERNEL or spec.get("name") or usual or language).lower()
         # For the kernel of an environment, the job's script has entered that environment.
-        if re.fullmatch(r"atelier-\d+", name or "") and NAMED:
+        if re.fullmatch(r"atelier-\d+", name) and NAMED:
             return usual
         if name in there:
             return name
-        if usual in there:
-            sys.stderr.write(f"atelier: The kernel {name} is not available; using {usual} instead.\n")
-            return usual
-        fail(f"The notebook requires the kernel {name}. Available kernels: {', '.join(there)}")
+        available = f"Available kernels: {', '.join(there)}"
+        if KERNEL:
+            fail(f"The kernel {KERNEL} is not on this server. {available}", 127)
+        if usual not in there:
+            fail(f"The notebook requires the kernel {name}. {available}")
+        show(
+            sys.stderr,
+            f"atelier: Warning: The notebook's kernel {name} is not available, so this job uses {usual}. "
+            f"Choose a kernel in the dialog, or with --kernel. {available}\n",
+        )
+        return usual
 
 
 class Client(NotebookClient):
@@ -162,9 +172,10 @@ def show(stream, text):
     stream.flush()
 
 
-def target_of(path):
-    stem = path[: -len(".ipynb")] if path.endswith(".ipynb") else path
-    target = f"{stem}.{os.environ.get('ATELIER_WORKBENCH_JOB_ID', 'executed')}.ipynb"
+def target_of(path, prefix):
+    folder, name = os.path.split(path)
+    stem = name[: -len(".ipynb")] if name.endswith(".ipynb") else name
+    target = os.path.join(folder, f"{prefix}{stem}.{os.environ.get('ATELIER_WORKBENCH_JOB_ID', 'executed')}.ipynb")
     if os.access(os.path.dirname(target) or ".", os.W_OK):
         return target
     here = os.path.join(os.path.expanduser("~"), os.path.basename(target))
@@ -196,7 +207,8 @@ def config_of():
         directory = f"/proc/{os.getpid()}/fd/{os.open(directory, os.O_RDONLY)}"
     # Only this account can access sockets in this folder, while every account can connect to TCP ports.
     os.environ["JUPYTER_RUNTIME_DIR"] = directory
-    return Config({"KernelManager": {"transport": "ipc"}})
+    # Without `ip`, the sockets would be in the working directory, which other jobs share.
+    return Config({"KernelManager": {"transport": "ipc", "ip": f"{directory}/kernel"}})
 
 
 def read(path, text):
@@ -208,14 +220,14 @@ def read(path, text):
         fail(f"{path} is not a valid notebook: {error}")
 
 
-def execute(path, text):
+def execute(path, text, prefix):
     notebook = read(path, text)
     config = config_of()
     kernels = Kernels(config=config)
     kernel_name = kernels.choose(notebook)
     if kernel_name == "python3" and MISSING:
         fail(f"The environment {MISSING} has no ipykernel. The dialog for a new job offers to add it.")
-    save = saver(notebook, target_of(path))
+    save = saver(notebook, target_of(path, prefix))
     client = Client(
         notebook,
         kernels,

@@ -20,6 +20,7 @@ interface SubmittedScriptsParts {
   readonly profiles: Pick<Profiles, 'list'>
   /** The configured Launcher clusters, by name. */
   readonly clusters: Readonly<Record<string, { readonly type: string }>>
+  readonly patience?: Readonly<Record<keyof typeof PATIENCE_MS, number>>
 }
 
 /** A request with the cluster that it will run in. */
@@ -46,14 +47,23 @@ export class SubmittedScripts {
   }
 
   /**
-   * Stores the text of a request's script, and returns the changes of the job. Throws BAD_REQUEST with each directive that is
-   * refused, and if a user submits a missing file.
+   * Stores the text of a request's script, and returns the changes of the job. `sent` is that text if the caller has read it.
+   * Throws BAD_REQUEST with each directive that is refused, and if a user submits a missing file. Throws LAUNCHER_UNAVAILABLE
+   * if a user's batch script would wait in Slurm without its directives.
    */
   async take(
     request: PlacedRequest,
     by: Submitter,
+    sent?: Buffer,
   ): Promise<Partial<BatchPlan['changes']> & Pick<WorkbenchJob, 'textDigest'>> {
-    const read = await this.#read(request, by)
+    const read: Head = sent ? { kind: 'read', head: sent } : await this.#read(request, by)
+    const isBatchScript = request.kind === 'shell' && this.#isSlurm(request.cluster)
+    if (read.kind === 'unknown' && read.isDown && isBatchScript && by === 'user') {
+      throw new AtelierError(
+        'LAUNCHER_UNAVAILABLE',
+        `Atelier cannot read the #SBATCH lines of ${request.script}, because the Launcher does not respond. Submit the job again in a moment.`,
+      )
+    }
     // Other clusters may have other files.
     if (read.kind === 'missing' && by === 'user' && request.cluster === null) {
       throw new AtelierError('BAD_REQUEST', `script: ${read.message}`)
@@ -78,8 +88,9 @@ export class SubmittedScripts {
       user,
       path: script,
       bytes: bytesToRead(kind),
-      patience: PATIENCE_MS[isNeeded ? 'directives' : by],
+      patience: (this.#parts.patience ?? PATIENCE_MS)[isNeeded ? 'directives' : by],
       need: isNeeded ? 'work' : 'glance',
+      retries: isNeeded,
     })
   }
 

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { JobKind } from './workbench-job.ts'
 
 /** The largest text that a job carries. In base64, it must fit into a Secret of Kubernetes, which holds 1 MiB. */
-const TEXT_BYTES = 512 * 1024
+export const TEXT_BYTES = 512 * 1024
 /** The largest notebook that is read. Most of a notebook is output, which its job does not need. */
 const NOTEBOOK_BYTES = 16 * 1024 * 1024
 

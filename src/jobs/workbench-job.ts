@@ -44,6 +44,10 @@ export interface JobRequest {
    * for the schedules of release 23448b9d.
    */
   readonly keptEnvironment?: string
+  /** Set for a schedule that follows the first line of its Python script. Those up to release d754dba8 keep their Python. */
+  readonly followsFirstLine?: boolean
+  /** The kernel that runs a notebook; missing for the one that the notebook names. */
+  readonly kernel?: string
   /** The id of the chosen R; null for the account's default. */
   readonly r: string | null
   /** The Launcher cluster; null for the default one. */
@@ -93,6 +97,8 @@ export interface WorkbenchJob extends JobRequest {
    * is no message.
    */
   readonly reason: string | null
+  /** How the job differs from what was asked, in sentences for its owner; missing if it does not. */
+  readonly warnings?: readonly string[]
   /**
    * When its node began to submit it to the Launcher; null before. From then on, only that Launcher
    * knows whether the job runs, so it never moves to another node.

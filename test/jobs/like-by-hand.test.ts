@@ -1,11 +1,15 @@
-import { rmSync } from 'node:fs'
+import { rmSync, symlinkSync } from 'node:fs'
 import t, { type Test } from 'tap'
 import { type Files, twinProject } from '../fixtures/jobs/twin-project.ts'
 import { needs } from '../fixtures/needs.ts'
 
 const ARGS = ['a b', '--flag']
 const CHANGED =
-  /^atelier: .* has changed since the submission\. This job runs the submitted text\.\n?/
+  /^atelier: .* has changed since the submission\. This job runs the submitted text as .*\n?/
+
+/** Gives a job's hidden copy the name of its file. */
+const renamed = (text: string) =>
+  text.replace(CHANGED, '').replaceAll(/\/\.(\w+)\.job\d-\w+/g, '/$1')
 
 /** Compares the plain tool with jobs of the first file: unchanged, edited while the job waits, and removed. */
 async function compare(t: Test, tool: readonly string[], files: Files, environment = {}) {
@@ -28,7 +32,8 @@ async function compare(t: Test, tool: readonly string[], files: Files, environme
     change()
     const job = await start()
     t.equal(CHANGED.test(job.stderr), what !== 'unchanged', `${what}: the notice`)
-    t.strictSame({ ...job, stderr: job.stderr.replace(CHANGED, '') }, plain, what)
+    t.strictSame({ ...job, stdout: renamed(job.stdout), stderr: renamed(job.stderr) }, plain, what)
+    t.strictSame(project.copies(), [])
     if (what !== 'removed') t.strictSame(project.list(), created, `${what}: the files`)
   }
   return plain
@@ -85,7 +90,7 @@ fail()
 
 t.test('an R job does what Rscript does', needs('r'), async (t) => {
   const script =
-    'commandArgs(); commandArgs(TRUE); ls(all.names = TRUE); sys.nframe(); getOption("mine")\nwriteLines(getwd(), "out")\nf <- function() stop("no data")\nf()\n'
+    'writeLines(commandArgs()); commandArgs(TRUE); ls(all.names = TRUE); sys.nframe(); getOption("mine")\nwriteLines(getwd(), "out")\nf <- function() stop("no data")\nf()\n'
   const plain = await compare(t, ['Rscript'], {
     'R/a.R': script,
     '.Rprofile': 'options(mine = 7)\n',
@@ -105,21 +110,85 @@ t.test('a running job ignores edits of its file', needs('r'), async (t) => {
   for (const name of Object.keys(files)) t.equal((await project.asJob(name)).stdout, 'whole', name)
 })
 
-t.test('a job without a copy says that its file has changed', async (t) => {
-  const project = twinProject(t, { 'a.sh': '#'.repeat(600_000) })
-  const start = await project.submit('a.sh', { createdAt: new Date(Date.now() - 5000) })
-  project.write({ 'a.sh': 'echo new' })
-  t.match(await start(), { stdout: /^new$/, stderr: /This job runs the changed file/ })
+const withPool = (method: string) => `import multiprocessing
+RATE = 2
+def cost(x): return x * RATE
+if __name__ == "__main__":
+    with multiprocessing.get_context("${method}").Pool(1) as pool: print(pool.apply(cost, [10]))
+`
+/** Scripts whose workers read the file again, with their plain tools. Each prints ten times its rate. */
+const WITH_WORKERS = {
+  'spawn.py': ['python3', withPool('spawn')],
+  'forkserver.py': ['python3', withPool('forkserver')],
+  'bash.sh': ['bash', 'if [ $# = 0 ]; then bash "$0" 10; else echo $(($1 * (RATE = 2))); fi\n'],
+  'dash.sh': ['sh', '#!/bin/sh\nif [ $# = 0 ]; then "$0" 10; else echo $(($1 * (RATE = 2))); fi\n'],
+  'a.R': [
+    'Rscript',
+    `RATE = 2
+own <- gsub("~+~", " ", sub("--file=", "", grep("^--file=", commandArgs(), value = TRUE)), fixed = TRUE)
+if (sys.nframe() == 0) source(own) else cat(10 * RATE)
+`,
+  ],
+} as const
+
+for (const [name, [tool, script]] of Object.entries(WITH_WORKERS)) {
+  t.test(`the workers of three jobs at once read the submitted ${name}`, needs('r'), async (t) => {
+    const project = twinProject(t, { [name]: script })
+    const plain = await project.byHand([tool, project.path(name)])
+    t.equal(plain.stdout, '20')
+    const start = await project.submitThree(name)
+    t.strictSame(await project.readOnly(start), [plain, plain, plain], 'in a read-only folder')
+    project.write({ [name]: script.replace('RATE = 2', 'RATE = 30') })
+    for (const job of await start()) t.strictSame({ ...job, stderr: renamed(job.stderr) }, plain)
+    t.strictSame(project.copies(), [])
+    for (const job of await project.readOnly(start)) {
+      t.match(job, {
+        exitCode: 126,
+        stdout: /^$/,
+        stderr: /cannot write a copy .*: Permission denied/,
+      })
+    }
+  })
+}
+
+t.test('the copy of a linked script imports the neighbours of its target', async (t) => {
+  const script = 'import os, neighbour\nprint(os.path.dirname(__file__), neighbour.value)'
+  const project = twinProject(t, { 'src/a.py': script, 'src/neighbour.py': 'value = 1' })
+  symlinkSync('src/a.py', project.path('a.py'))
+  const { stdout } = await project.byHand(['python3', project.path('a.py')])
+  const start = await project.submit('a.py')
+  project.write({ 'src/a.py': '' })
+  t.equal((await start()).stdout, stdout)
+  t.strictSame(project.copies(), [])
 })
 
-t.test('a cluster with an older file of its own runs that file', async (t) => {
-  const project = twinProject(t, { 'a.sh': 'echo of the node' })
+t.test('a job without a stored text fails if its file or a link to it has changed', async (t) => {
+  const large = `${'#'.repeat(600_000)}\necho`
+  const project = twinProject(t, { 'v1/a.sh': `${large} v1`, 'v2/a.sh': `${large} v2` })
+  symlinkSync('v1', project.path('current'))
+  const createdAt = new Date()
+  const linked = await project.submit('current/a.sh', { createdAt })
+  const direct = await project.submit('v1/a.sh', { createdAt })
+  const scheduled = await project.submit('v1/a.sh', { createdAt, schedule: 's' })
+  t.strictSame(await linked(), { stdout: 'v1', stderr: '', exitCode: 0 })
+  await project.byHand(['ln', '-sfn', 'v2', 'current'])
+  project.write({ 'v1/a.sh': 'echo new' })
+  for (const start of [linked, direct])
+    t.match(await start(), { exitCode: 126, stdout: /^$/, stderr: /has no copy/ })
+  t.match(await scheduled(), {
+    stdout: /^new$/,
+    stderr: /^atelier: Warning: .* runs the changed file/,
+  })
+})
+
+t.test('a cluster with an older file at that path runs the submitted text', async (t) => {
+  const project = twinProject(t, { 'a.sh': 'echo submitted' })
   const start = await project.submit('a.sh', {
     cluster: 'pods',
     createdAt: new Date(Date.now() + 3_600_000),
   })
-  project.write({ 'a.sh': 'echo of the cluster' })
-  t.match(await start(), { stdout: /^of the cluster$/, stderr: /runs the file of the cluster/ })
+  project.write({ 'a.sh': 'echo older' })
+  t.equal((await start()).stdout, 'submitted')
 })
 
 t.test('an R job below its project says which startup files it reads', needs('r'), async (t) => {

@@ -136,7 +136,7 @@ function nodeWith(
   const steps = new JobSteps({
     ...shared,
     watch,
-    outputs: { finish },
+    outputs: { finish, warningsOf: () => [] },
     placement: {
       place: async ({ except }, put) => {
         const other = state.nodes.find((name) => !except?.includes(name))

@@ -22,6 +22,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/apps/slurm': ['desktop', 'slurm'],
   'long/balancers/': ['balancers'],
   'long/browser/first-steps': ['accounts'],
+  'long/browser/job-warnings': ['accounts'],
   'long/browser/shiny': ['r', 'webApps'],
   'long/browser/web-apps': ['webApps'],
   'long/chaos': ['network', 'balancers', 'faketime', 'bindfs'],

@@ -53,6 +53,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^notebooks\/oldest-python\./, 'test/long/notebooks/install-oldest-python.sh'],
   [/^notebooks\/pixi\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'pixi'), 'pixi=0.69'],
   [/^notebooks\/project-tools\./, 'test/long/notebooks/install-project-tools.sh'],
+  [/^reports\//, 'test/long/reports/install-python.sh'],
   [/^rstudio\/everyday\./, 'test/fixtures/conda.sh', join(TEST_CACHE, 'r-4.4'), 'r-base=4.4'],
   [
     /^(limits\/container\.|reports\/|rstudio\/(newest-r|reports)\.)/,

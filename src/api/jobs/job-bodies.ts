@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { TEXT_BYTES } from '../../jobs/submitted-text.ts'
 import { JOB_KINDS } from '../../jobs/workbench-job.ts'
 import { describedAs } from '../json-schemas.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
@@ -21,6 +22,20 @@ const KIND =
 
 const script = path.describe('Path of the script to run.')
 const command = text(200).min(1).describe('Name of an allowed command to run.')
+const ofScript = {
+  kernel: z
+    .string()
+    .regex(/^[\w.-]{1,200}$/, 'must be the name of a kernel, such as python3')
+    .nullish()
+    .describe('The kernel that runs a notebook. Default: the one that the notebook names.'),
+  textBase64: z
+    .base64()
+    .max(Math.ceil(TEXT_BYTES / 3) * 4)
+    .optional()
+    .describe(
+      'The content of the script, up to 512 KiB. Default: Atelier reads the file. A schedule takes no text.',
+    ),
+}
 const common = {
   name: lineOfText(100)
     .default('')
@@ -60,6 +75,7 @@ export const jobBody = describedAs(
     script: script.nullable().default(null),
     command: command.nullable().default(null),
     kind: z.enum(JOB_KINDS).optional().describe(KIND),
+    ...ofScript,
     ...common,
   }),
   z
@@ -68,6 +84,7 @@ export const jobBody = describedAs(
         .strictObject({
           script,
           kind: z.enum(JOB_KINDS).exclude(['command']).optional().describe(KIND),
+          ...ofScript,
           ...common,
         })
         .meta({ id: 'SubmitScript', description: 'A script to run.' }),

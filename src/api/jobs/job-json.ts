@@ -28,6 +28,7 @@ export const jobAnswer = z
     ),
     workingDirectory: textOrNull.describe('Null for the folder of the script.'),
     python: textOrNull.describe('The id of the chosen Python; null for the default.'),
+    kernel: z.string().optional().describe('The kernel that was chosen for a notebook.'),
     r: textOrNull.describe('The id of the chosen R; null for the default.'),
     cluster: textOrNull.describe('The Launcher cluster; null for the default one.'),
     options: resourceOptions.nullable(),
@@ -64,6 +65,9 @@ export const jobAnswer = z
       ),
     desired: z.enum(JOB_DESIRES).describe('The requested state.'),
     reason: textOrNull.describe('Why it is in this state, as a sentence.'),
+    warnings: textList
+      .optional()
+      .describe('How the job differs from what was asked, in sentences; missing if it does not.'),
     maintenance: deadlineAnswer
       .optional()
       .describe('Set if a maintenance of its server will end it.'),
@@ -108,6 +112,7 @@ export function jobJson(job: WorkbenchJob, extras: JobExtras): JobJson {
     once: _once,
     tasks: _tasks,
     textDigest: _digest,
+    followsFirstLine: _follows,
     batch,
     ...reported
   } = job

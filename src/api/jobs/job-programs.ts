@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { type JobProgramsParts, readJobPrograms } from '../../jobs/job-programs.ts'
 import { jobRequest } from '../../jobs/job-request.ts'
 import type { JobRequest } from '../../jobs/workbench-job.ts'
-import type { UsedProgram } from '../../ides/environments/used-programs.ts'
+import { type ExpectedPrograms, missingKernelSchema } from '../../jobs/expected-programs.ts'
 import type { Api } from '../api.ts'
 import type { JobHolderParts } from '../middleware.ts'
 import { usedProgramAnswer } from '../sessions/versions.ts'
@@ -34,13 +34,22 @@ const previewPrograms = {
   answers: {
     200: {
       description: 'Empty for commands, and for jobs that name a Launcher cluster or an image.',
-      body: z.object({ items: z.array(usedProgramAnswer) }),
+      body: z.object({
+        items: z.array(usedProgramAnswer),
+        warnings: z
+          .array(z.string())
+          .optional()
+          .describe('Which programs of its folder the job would not use.'),
+        missingKernel: missingKernelSchema
+          .optional()
+          .describe('Set if the server lacks the kernel that the notebook names.'),
+      }),
     },
   },
 } as const
 
 export interface JobProgramRouteParts extends JobProgramsParts {
-  readonly expectedPrograms: (user: string, request: JobRequest) => Promise<readonly UsedProgram[]>
+  readonly expectedPrograms: (user: string, request: JobRequest) => Promise<ExpectedPrograms>
 }
 
 /** `GET /jobs/{id}/programs` and `POST /job-choices/programs`: the Python and R that a job runs, or would run. */
@@ -50,7 +59,7 @@ export function jobProgramRoutes(
 ): void {
   api.add('jobs', previewPrograms, async ({ user, body }) => ({
     status: 200,
-    body: { items: await parts.expectedPrograms(user, jobRequest(body)) },
+    body: await parts.expectedPrograms(user, jobRequest(body)),
   }))
   api.add('read', listJobPrograms, async (request) => {
     const job = await parts.jobFor(request, request.params.id)

@@ -1,8 +1,10 @@
+import { bodyParser } from '@koa/bodyparser'
 import { z } from 'zod'
 import type { Jobs, SubmittedJob } from '../../jobs/jobs.ts'
 import { isFinalJob, JOB_STATES, type WorkbenchJob } from '../../jobs/workbench-job.ts'
 import { pageOf } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
+import { unreadableBody } from '../middleware.ts'
 import {
   fingerprintOf,
   idempotencyKey,
@@ -78,6 +80,7 @@ const refusals = [
   'LIMIT_REACHED',
   'IDEMPOTENCY_KEY_REUSED',
   'NO_NODE',
+  'LAUNCHER_UNAVAILABLE',
 ] as const
 
 const submitJob = {
@@ -88,6 +91,7 @@ const submitJob = {
   needsTerms: true,
   headers: { 'idempotency-key': idempotencyKey.optional() },
   body: jobBody,
+  readBody: bodyParser({ enableTypes: ['json'], jsonLimit: '1mb', onError: unreadableBody }),
   errors: refusals,
   answers: submitted,
 } as const
@@ -148,7 +152,7 @@ export function jobRoutes(api: Api, parts: JobParts): void {
   const shownTo = (reader: Asking, job: WorkbenchJob) => ({
     ...jobJson(job, extras),
     webhook: job.user === reader.user ? job.webhook : null,
-    ...(isByRole(reader, job) && { args: [], directives: undefined }),
+    ...(isByRole(reader, job) && { args: [], directives: undefined, warnings: undefined }),
   })
 
   api.add('read', listJobs, async (request) => {
@@ -193,7 +197,10 @@ export function jobRoutes(api: Api, parts: JobParts): void {
     if (body.cluster !== null || body.options !== null) {
       await checkChoice(user, 'jobs', body, parts)
     }
-    return reported(await jobs.submitJob(user, body, once, { session, origin }))
+    const { script, textBase64 } = body
+    const text =
+      script === null || textBase64 === undefined ? undefined : Buffer.from(textBase64, 'base64')
+    return reported(await jobs.submitJob(user, { ...body, text }, once, { session, origin }))
   })
 
   api.add('read', getJob, async (request) => {

@@ -39,6 +39,10 @@ export const createScheduleBody = z
     enabled: enabled.default(true),
     request: jobBody,
   })
+  .refine(({ request }) => request.textBase64 === undefined, {
+    path: ['request', 'textBase64'],
+    error: 'a schedule reads its file for each run',
+  })
   .meta({ id: 'CreateSchedule', description: 'A new schedule.' })
 
 export const changeScheduleBody = z
@@ -64,7 +68,8 @@ function jobChanges(): z.ZodType<RequestEdit, RequestEdit> {
   const environment = z
     .record(keyType, valueType.nullable())
     .describe('Environment variables to set; null removes one.')
-  const fields = Object.entries({ ...jobBody.shape, environment }).map(([key, schema]) => {
+  const { textBase64: _, ...shape } = jobBody.shape
+  const fields = Object.entries({ ...shape, environment }).map(([key, schema]) => {
     const plain: z.ZodType =
       schema instanceof z.ZodDefault ? (schema.unwrap() as z.ZodType) : schema
     return [key, plain.optional()] as const

@@ -24,6 +24,7 @@ export const scheduleAnswer = z
         environmentNames: true,
         workingDirectory: true,
         python: true,
+        kernel: true,
         r: true,
         cluster: true,
         options: true,
@@ -53,7 +54,7 @@ export type ScheduleJson = DeepReadonly<z.input<typeof scheduleAnswer>>
 /** Converts a schedule to `scheduleAnswer`. Only the owner sees the URL of its webhook. */
 export function scheduleJson(schedule: Schedule, reader: string): ScheduleJson {
   const { attempts: _, request, nextAt, lastAt, lastProblemAt, createdAt, ...plain } = schedule
-  const { environment, keptEnvironment, webhook, ...reported } = request
+  const { environment, keptEnvironment, followsFirstLine: _follows, webhook, ...reported } = request
   return {
     ...plain,
     request: {

@@ -103,7 +103,13 @@ const runSchedule = {
   needsTerms: true,
   params,
   headers: { 'idempotency-key': idempotencyKey.optional() },
-  errors: ['SCHEDULE_NOT_FOUND', 'IDEMPOTENCY_KEY_REUSED', 'NO_NODE', ...refusals],
+  errors: [
+    'SCHEDULE_NOT_FOUND',
+    'IDEMPOTENCY_KEY_REUSED',
+    'NO_NODE',
+    'LAUNCHER_UNAVAILABLE',
+    ...refusals,
+  ],
   answers: {
     201: {
       description: 'The new job, in state Pending.',

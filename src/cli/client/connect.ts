@@ -58,6 +58,14 @@ export function loginInUse(
   return isOverruled && server === undefined ? undefined : chosenLogin(account.home, server)?.login
 }
 
+/** Returns whether the command uses the token of a session. Only then are its files certainly those of the user on that server. */
+export function isInSession(context: CliContext, options: LocalOptions): boolean {
+  const token = namedAtelier(context.environment)?.token
+  return (
+    loginInUse(context, options) === undefined && readSessionBearer(`Bearer ${token}`) !== undefined
+  )
+}
+
 /** Like `connect`, but on the local server it acts as an administrator who needs no account. */
 export async function connectAsAdministrator(
   context: CliContext,

@@ -41,6 +41,8 @@ const jobBody = z.looseObject({
   endsAt: text.optional(),
   maintenance: maintenanceBody,
   clusterJobId: z.string().optional(),
+  kernel: z.string().optional(),
+  warnings: z.array(z.string()).optional(),
   taskCount: z.int().optional(),
   directives: z
     .array(z.looseObject({ line: z.int(), text: z.string(), effect: z.string(), reason: text }))
@@ -73,8 +75,13 @@ interface WantedJobs {
 
 export class OwnJobs extends ApiCalls {
   /** Submits a job exactly once, even if the connection breaks. */
-  async submit(body: object): Promise<OwnJob> {
-    return this.#post('/api/v1/jobs', body)
+  async submit(body: object, textBase64?: string): Promise<OwnJob> {
+    try {
+      return await this.#post('/api/v1/jobs', { ...body, textBase64 })
+    } catch (error) {
+      if (textBase64 === undefined || !refusesText(error)) throw error
+      return this.submit(body)
+    }
   }
 
   /** Submits a new job with the same request. */
@@ -138,6 +145,15 @@ export class OwnJobs extends ApiCalls {
     const headers = { 'idempotency-key': randomUUID() }
     return jobBody.parse(await this.client.request('POST', path, body, headers))
   }
+}
+
+/** Nodes up to release d754dba8 take no text, and read the file themselves. */
+function refusesText(error: unknown): boolean {
+  if (!(error instanceof CommandFailure)) return false
+  return (
+    error.code === 'REQUEST_TOO_LARGE' ||
+    (error.code === 'BAD_REQUEST' && error.message.includes('textBase64'))
+  )
 }
 
 /** Returns whether this failure is temporary, such as during the restart of a node. */

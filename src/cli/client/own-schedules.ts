@@ -24,7 +24,11 @@ const scheduleBody = z.looseObject({
   }),
   pythonEnvironment: z.string().optional(),
 })
-const jobBody = z.looseObject({ id: z.string(), state: z.string() })
+const jobBody = z.looseObject({
+  id: z.string(),
+  state: z.string(),
+  warnings: z.array(z.string()).optional(),
+})
 const secretBody = z.object({ secret: z.string() })
 
 export type OwnSchedule = z.infer<typeof scheduleBody>
@@ -63,6 +67,19 @@ export class OwnSchedules extends ApiCalls {
       'SCHEDULE_AMBIGUOUS',
       `Several schedules are named ${idOrName}. Use one of these ids: ${ids}`,
     )
+  }
+
+  /** Returns the warnings of a schedule's last run; none if that job was removed. */
+  async lastWarnings({ lastJob }: OwnSchedule): Promise<readonly string[]> {
+    if (lastJob === null) return []
+    try {
+      return (
+        jobBody.parse(await this.client.request('GET', `/api/v1/jobs/${lastJob}`)).warnings ?? []
+      )
+    } catch (error) {
+      if (error instanceof CommandFailure && error.code === 'JOB_NOT_FOUND') return []
+      throw error
+    }
   }
 
   async create(body: object): Promise<OwnSchedule> {

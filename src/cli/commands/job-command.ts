@@ -18,6 +18,7 @@ import {
 } from '../jobs/job-actions.ts'
 import { followLogs, type LogOptions } from '../jobs/job-logs.ts'
 import type { Options } from '../client/job-clients.ts'
+import { idOnlyOption, kernelOption } from '../options/job-options.ts'
 import { withResources } from '../options/resource-flags.ts'
 import { webhookSecretCommand } from './webhook-command.ts'
 
@@ -58,6 +59,7 @@ export function jobCommand(context: CliContext): Command {
     )
     .option('--python <id>', 'the Python version, an id from "atelier versions"')
     .option('--r <id>', 'the R version, an id from "atelier versions"')
+    .addOption(kernelOption())
     .option(
       '--env <name[=value]>',
       'an environment variable for the job; without =value, it has the value in this terminal, which keeps secrets off the command line; repeatable',
@@ -65,6 +67,7 @@ export function jobCommand(context: CliContext): Command {
     )
     .option('--workdir <directory>', 'the working directory (default: the directory of the file)')
     .option('--webhook <url>', 'the URL that Atelier notifies when the job ends')
+    .addOption(idOnlyOption())
     .option(
       '-f, --follow',
       'show the output until the job ends, and exit with its exit code (with --json, the output goes to standard error)',
@@ -144,6 +147,7 @@ export function jobCommand(context: CliContext): Command {
     examples: [['atelier job run-again 4f0q2m8x1c7z', 'prints the id of the new job']],
   })
     .addArgument(job)
+    .addOption(idOnlyOption())
     .option(
       '-f, --follow',
       'show the output until the job ends, and exit with its exit code (with --json, the output goes to standard error)',

@@ -13,8 +13,9 @@ import {
   setEnabled,
   showSchedule,
   type CreateOptions,
-  type TimingOptions,
+  type EditOptions,
 } from '../jobs/schedule-actions.ts'
+import { idOnlyOption, kernelOption } from '../options/job-options.ts'
 import { withResources } from '../options/resource-flags.ts'
 import type { UserOption } from '../options/user-option.ts'
 
@@ -26,7 +27,7 @@ export function scheduleCommand(context: CliContext): Command {
       new Argument('<schedule>', 'the id or name of the schedule'),
     )
 
-  const createLeaf = withTiming(
+  const createLeaf = withChoices(
     apiCommand('create', {
       summary: 'run a job repeatedly',
       description:
@@ -70,14 +71,14 @@ export function scheduleCommand(context: CliContext): Command {
     examples: [['atelier schedule show report', 'the schedule named report']],
   }).action((wanted: string, options: Options) => showSchedule(context, wanted, options))
 
-  const edit = withTiming(
+  const edit = withChoices(
     one('edit', {
-      summary: 'change when a schedule runs',
+      summary: 'change a schedule',
       description:
-        'Changes the name, times or rules of a schedule. Options that you omit stay unchanged.',
+        'Changes the name, times, rules, Python or kernel of a schedule. Options that you omit stay unchanged.',
       examples: [['atelier schedule edit report --cron "0 7 * * *"', 'runs at 7:00 from now on']],
     }),
-  ).action((wanted: string, options: Options & TimingOptions) =>
+  ).action((wanted: string, options: Options & EditOptions) =>
     editSchedule(context, wanted, options),
   )
 
@@ -98,7 +99,9 @@ export function scheduleCommand(context: CliContext): Command {
     description:
       'Submits the job of a schedule now and prints its id. The times of the schedule stay unchanged.',
     examples: [['atelier schedule run report', 'to test it']],
-  }).action((wanted: string, options: Options) => runSchedule(context, wanted, options))
+  })
+    .addOption(idOnlyOption())
+    .action((wanted: string, options: Options) => runSchedule(context, wanted, options))
 
   const remove = one('delete', {
     summary: 'delete a schedule',
@@ -115,7 +118,8 @@ export function scheduleCommand(context: CliContext): Command {
   return command
 }
 
-function withTiming(command: Command): Command {
+/** Adds the options that both `create` and `edit` have. */
+function withChoices(command: Command): Command {
   const isNew = command.name() === 'create'
   const unless = (otherwise: string) => (isNew ? ` (default: ${otherwise})` : '')
   return command
@@ -127,6 +131,11 @@ function withTiming(command: Command): Command {
     )
     .option('--time-zone <zone>', `the time zone, such as Europe/Berlin${unless("this machine's")}`)
     .option('--name <name>', 'a name for the schedule')
+    .option(
+      '--python <id>',
+      'an id from "atelier versions", or "default" for what a new job of the file would get now',
+    )
+    .addOption(kernelOption())
     .addOption(
       new Option(
         '--missed <rule>',

@@ -1,27 +1,42 @@
 import { cwd } from 'node:process'
+import { parseUsedPrograms, SESSION_MARK } from '../../ides/environments/used-programs.ts'
+import type { JobKind } from '../../jobs/workbench-job.ts'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { CliContext } from '../context.ts'
 import { CommandFailure } from '../failure.ts'
 import { printSubmitted } from './job-logs.ts'
 import { connectJobs, type Options } from '../client/job-clients.ts'
-import { absolutePath, clusterText, jobText, maintenanceText, variablesOf } from './job-texts.ts'
-import type { OwnJob } from '../client/own-jobs.ts'
+import {
+  absolutePath,
+  clusterText,
+  jobText,
+  maintenanceText,
+  variablesOf,
+  withWarnings,
+} from './job-texts.ts'
+import { type OwnJob, OwnJobs } from '../client/own-jobs.ts'
 import { print, textTable } from '../print.ts'
-import { askProgramNotes } from './program-notes.ts'
+import { askPreview, programNotes, warningNotes } from './program-notes.ts'
 import { type ResourceFlags, resourcesOf, withoutMissing } from '../options/resource-flags.ts'
-import { loginInUse } from '../client/connect.ts'
+import { isInSession, loginInUse } from '../client/connect.ts'
+import { readSentText } from './sent-text.ts'
+
+/** How long a submission may take, in ms. The server waits up to 20 s for the script. */
+const SUBMIT_MS = 30_000
 
 export interface SubmitOptions extends ResourceFlags {
   readonly command?: string
   readonly name?: string
-  readonly kind?: string
+  readonly kind?: JobKind
+  readonly kernel?: string
   readonly python?: string
   readonly r?: string
   readonly env?: readonly string[]
   readonly workdir?: string
   readonly webhook?: string
   readonly follow?: boolean
+  readonly idOnly?: boolean
 }
 
 export interface ListOptions {
@@ -38,6 +53,7 @@ export interface StopOptions {
 
 export interface RunAgainOptions {
   readonly follow?: boolean
+  readonly idOnly?: boolean
 }
 
 /** Submits a job and prints its id or, with --follow, its output. */
@@ -50,7 +66,7 @@ export async function submitJob(
   },
 ): Promise<void> {
   const { options } = wanted
-  const { command, name, kind, python, r, webhook } = options
+  const { command, name, kind, kernel, python, r, webhook } = options
   const words = wanted.file === undefined ? [] : [wanted.file, ...wanted.args]
   const [file, ...rest] = command === undefined ? words : [undefined, ...words]
   if (command === undefined && file === undefined) {
@@ -58,7 +74,7 @@ export async function submitJob(
   }
   const here = loginInUse(context, options) === undefined ? cwd() : undefined
   const body = {
-    ...withoutMissing({ command, name, kind, python, r, webhook }),
+    ...withoutMissing({ command, name, kind, kernel, python, r, webhook }),
     ...resourcesOf(options),
     ...(file !== undefined && { script: absolutePath(file, here) }),
     ...(options.workdir !== undefined && { workingDirectory: absolutePath(options.workdir, here) }),
@@ -66,11 +82,20 @@ export async function submitJob(
     environment: variablesOf(options.env ?? [], context.environment),
   }
   const clients = await connectJobs(context, options)
-  const job = await clients.jobs.submit(body)
+  const text =
+    body.script && isInSession(context, options) ? await readSentText(body.script, kind) : undefined
+  const job = await new OwnJobs({ client: clients.api.waitingUpTo(SUBMIT_MS) }).submit(body, text)
   if (job.maintenance) context.stderr.write(`${maintenanceText(job)}\n`)
   const ofSession = context.environment['ATELIER_PROGRAMS']
-  const notes = ofSession === undefined ? [] : await askProgramNotes(clients.api, body, ofSession)
-  for (const note of notes) context.stderr.write(`atelier: ${note}\n`)
+  if (ofSession !== undefined) {
+    const preview = await askPreview(clients.api, body)
+    const notes = [
+      ...programNotes(preview.items, parseUsedPrograms(ofSession, SESSION_MARK)),
+      // A followed job prints its warnings itself.
+      ...(options.follow ? [] : warningNotes(preview, kernel)),
+    ]
+    for (const note of notes) context.stderr.write(`atelier: ${note}\n`)
+  }
   await printSubmitted(context, options, job, clients)
 }
 
@@ -81,7 +106,8 @@ export async function runAgain(
   options: Options & RunAgainOptions,
 ): Promise<void> {
   const clients = await connectJobs(context, options)
-  await printSubmitted(context, options, await clients.jobs.runAgain(id), clients)
+  const job = await new OwnJobs({ client: clients.api.waitingUpTo(SUBMIT_MS) }).runAgain(id)
+  await printSubmitted(context, options, job, clients)
 }
 
 export async function listJobs(context: CliContext, options: Options & ListOptions): Promise<void> {
@@ -103,7 +129,7 @@ export async function listJobs(context: CliContext, options: Options & ListOptio
     formatTime(job.createdAt),
     runTime(job),
     ...(hasIds ? [clusterText(job)] : []),
-    job.waitsFor ?? job.reason ?? '',
+    withWarnings(job.waitsFor ?? job.reason, job.warnings),
   ])
   const headings = ['ID', ...(allUsers ? ['USER'] : []), 'NAME', 'STATE', 'EXIT', 'SUBMITTED']
   const text =

@@ -51,13 +51,16 @@ async function firstByte(
 /** Prints the id and state of a new job or, with `follow`, its output; then exits with its exit code. */
 export async function printSubmitted(
   context: CliContext,
-  options: Options & { readonly follow?: boolean },
+  options: Options & { readonly follow?: boolean; readonly idOnly?: boolean },
   job: OwnJob,
   clients: JobClients,
 ): Promise<void> {
   for (const note of directiveNotes(job)) context.stderr.write(`atelier: ${note}\n`)
   if (!options.follow) {
-    print(context, options, { text: `${job.id}  ${job.state}`, json: job })
+    print(context, options, {
+      text: options.idOnly ? job.id : `${job.id}  ${job.state}`,
+      json: job,
+    })
     return
   }
   // On standard error, because standard output is for the job's output.

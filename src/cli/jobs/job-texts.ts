@@ -61,6 +61,7 @@ export function jobText(job: OwnJob): string {
     ['Name', job.name],
     ['State', job.state + (job.exitCode === null ? '' : `, exit code ${job.exitCode}`)],
     ['Reason', job.waitsFor ?? job.reason],
+    ...(job.warnings ?? []).map((warning): [string, string] => ['Warning', warning]),
     ['Starts', job.expectedStart && `about ${formatTime(job.expectedStart)}`],
     ['Limit', job.endsAt && `ends at ${formatTime(job.endsAt)}`],
     ['Runs', job.script ?? job.command],
@@ -69,6 +70,7 @@ export function jobText(job: OwnJob): string {
     ['Folder', job.workingDirectory],
     ['Python', job.python],
     ['R', job.r],
+    ['Kernel', job.kernel],
     ['Cluster', clusterText(job)],
     ['Profile', job.profile],
     ['#SBATCH', appliedDirectives(job)],
@@ -88,6 +90,11 @@ export function jobText(job: OwnJob): string {
     .filter(([, value]) => value !== null && value !== undefined && value !== '')
     .map(([name, value]) => `${name.padEnd(10)} ${value}`)
     .join('\n')
+}
+
+/** Appends the warnings of a job to a sentence. */
+export function withWarnings(sentence: string | null, warnings: readonly string[] = []): string {
+  return [sentence ?? '', ...warnings.map((warning) => `Warning: ${warning}`)].join(' ').trim()
 }
 
 function appliedDirectives({ directives = [] }: OwnJob): string {

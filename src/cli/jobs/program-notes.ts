@@ -1,32 +1,38 @@
 import { z } from 'zod'
-import {
-  parseUsedPrograms,
-  programTitle,
-  SESSION_MARK,
-  type UsedProgram,
-} from '../../ides/environments/used-programs.ts'
+import { programTitle, type UsedProgram } from '../../ides/environments/used-programs.ts'
 import type { ApiClient } from '../client/api-client.ts'
 
 const programsAnswer = z.object({
   items: z.array(
     z.object({ language: z.enum(['python', 'r']), version: z.string(), path: z.string() }),
   ),
+  warnings: z.array(z.string()).default([]),
+  missingKernel: z.object({ name: z.string(), available: z.array(z.string()) }).optional(),
 })
 
-/** Asks which Python and R a job will run, and returns `programNotes`. Returns nothing if the server cannot say. */
-export async function askProgramNotes(
-  api: ApiClient,
-  job: object,
-  ofSession: string,
-): Promise<readonly string[]> {
+type Preview = z.infer<typeof programsAnswer>
+
+/** Asks what a job will run. The answer is empty if the server cannot say. */
+export async function askPreview(api: Pick<ApiClient, 'request'>, job: object): Promise<Preview> {
   try {
-    const { items } = programsAnswer.parse(
-      await api.request('POST', '/api/v1/job-choices/programs', job),
-    )
-    return programNotes(items, parseUsedPrograms(ofSession, SESSION_MARK))
+    return programsAnswer.parse(await api.request('POST', '/api/v1/job-choices/programs', job))
   } catch {
-    return []
+    return { items: [], warnings: [] }
   }
+}
+
+/** Returns the warnings that a job will get. `kernel` is the one that its user has chosen. */
+export function warningNotes(
+  { warnings, missingKernel }: Preview,
+  kernel?: string,
+): readonly string[] {
+  const ofKernel =
+    missingKernel && kernel === undefined
+      ? [
+          `The notebook's kernel ${missingKernel.name} is not available. Choose one with --kernel: ${missingKernel.available.join(', ')}`,
+        ]
+      : []
+  return [...warnings, ...ofKernel].map((warning) => `Warning: ${warning}`)
 }
 
 /** Names the programs of a job, with a warning for each one that is not the session's. */

@@ -10,18 +10,22 @@ import { OwnSchedules, type OwnSchedule } from '../client/own-schedules.ts'
 import { print, textTable } from '../print.ts'
 import { type ResourceFlags, resourcesOf, withoutMissing } from '../options/resource-flags.ts'
 import type { UserOption } from '../options/user-option.ts'
+import { withWarnings } from './job-texts.ts'
+import { askPreview, warningNotes } from './program-notes.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 
-export interface TimingOptions {
+export interface EditOptions {
   readonly cron?: string
   readonly timeZone?: string
   readonly name?: string
   readonly missed?: string
   readonly overlap?: string
+  readonly python?: string
+  readonly kernel?: string
 }
 
-export interface CreateOptions extends TimingOptions, ResourceFlags {
+export interface CreateOptions extends EditOptions, ResourceFlags {
   readonly command?: string
   readonly workdir?: string
   readonly webhook?: string
@@ -37,7 +41,7 @@ export async function createSchedule(
   },
 ): Promise<void> {
   const { file, args, options } = wanted
-  const { command, workdir, webhook } = options
+  const { command, workdir, webhook, python, kernel } = options
   // With --command, all words are arguments of the command.
   const words = command === undefined || file === undefined ? args : [file, ...args]
   if (command === undefined && file === undefined) {
@@ -46,7 +50,7 @@ export async function createSchedule(
   const request = {
     ...(command === undefined ? { script: resolve(file ?? '') } : { command }),
     args: words,
-    ...withoutMissing({ webhook }),
+    ...withoutMissing({ webhook, python, kernel }),
     ...resourcesOf(options),
     ...(workdir !== undefined && { workingDirectory: resolve(workdir) }),
   }
@@ -56,8 +60,11 @@ export async function createSchedule(
     enabled: options.paused !== true,
     request,
   }
-  const schedules = await own(context, options)
+  const client = await connect(context, options)
+  const schedules = new OwnSchedules({ client })
   const schedule = await schedules.create(body)
+  for (const note of warningNotes(await askPreview(client, request), kernel))
+    context.stderr.write(`atelier: ${note}\n`)
   print(context, options, { text: line(schedule), json: schedule })
   await warnOfEnd(context, schedules)
 }
@@ -65,13 +72,14 @@ export async function createSchedule(
 export async function listSchedules(context: CliContext, options: Options): Promise<void> {
   const schedules = await own(context, options)
   const items = await schedules.list()
-  const rows = items.map(({ id, name, cron, timeZone, nextAt, enabled, lastProblem }) => [
+  const warnings = await Promise.all(items.map((each) => schedules.lastWarnings(each)))
+  const rows = items.map(({ id, name, cron, timeZone, nextAt, enabled, lastProblem }, index) => [
     id,
     name,
     cron,
     timeZone,
     enabled ? timeOrNever(nextAt) : 'paused',
-    lastProblem ?? '',
+    withWarnings(lastProblem, warnings[index]),
   ])
   const text =
     rows.length === 0
@@ -86,7 +94,8 @@ export async function showSchedule(
   wanted: string,
   options: Options,
 ): Promise<void> {
-  const schedule = await (await own(context, options)).find(wanted)
+  const schedules = await own(context, options)
+  const schedule = await schedules.find(wanted)
   const { id, name, cron, timeZone, missed, overlap, request, lastJob, lastProblem } = schedule
   const python = request.python ?? schedule.pythonEnvironment
   const facts = {
@@ -100,7 +109,7 @@ export async function showSchedule(
     job: lastJob ?? 'none',
     missed,
     overlap,
-    problem: lastProblem ?? 'none',
+    problem: withWarnings(lastProblem, await schedules.lastWarnings(schedule)) || 'none',
   }
   const text = Object.entries(facts).map(([fact, value]) => `${fact.padEnd(8)} ${value}`)
   print(context, options, { text: text.join('\n'), json: schedule })
@@ -109,10 +118,12 @@ export async function showSchedule(
 export async function editSchedule(
   context: CliContext,
   wanted: string,
-  options: Options & TimingOptions,
+  options: Options & EditOptions,
 ): Promise<void> {
   const schedules = await own(context, options)
-  const changed = await schedules.change(await schedules.find(wanted), timing(options))
+  const { python, kernel } = options
+  const changes = { ...timing(options), ...((python ?? kernel) && { request: { python, kernel } }) }
+  const changed = await schedules.change(await schedules.find(wanted), changes)
   print(context, options, { text: line(changed), json: changed })
 }
 
@@ -131,11 +142,11 @@ export async function setEnabled(
 export async function runSchedule(
   context: CliContext,
   wanted: string,
-  options: Options,
+  options: Options & { readonly idOnly?: boolean },
 ): Promise<void> {
   const schedules = await own(context, options)
   const job = await schedules.run(await schedules.find(wanted))
-  print(context, options, { text: `${job.id}  ${job.state}`, json: job })
+  print(context, options, { text: options.idOnly ? job.id : `${job.id}  ${job.state}`, json: job })
 }
 
 export async function deleteSchedule(
@@ -166,7 +177,7 @@ function line({ id, enabled, nextAt }: OwnSchedule): string {
   return `${id}  ${enabled ? `next ${timeOrNever(nextAt)}` : 'paused'}`
 }
 
-function timing({ cron, timeZone, name, missed, overlap }: TimingOptions): object {
+function timing({ cron, timeZone, name, missed, overlap }: EditOptions): object {
   return withoutMissing({ cron, timeZone, name, missed, overlap })
 }
 

@@ -24,8 +24,8 @@ import { abortIfUnreachable } from './exchange.ts'
 import { type PeerTarget, upstreamError } from './target.ts'
 import type { PeerTargets } from './targets.ts'
 
-/** The API accepts JSON up to this size, so every body can be read first and sent again. */
-const BODY_BYTES = 100 * 1024
+/** No route accepts more JSON than this, so every body can be read first and sent again. */
+const BODY_BYTES = 1024 * 1024
 /** Stands for the session in the hop header of a request that concerns none. */
 const NO_SESSION = '-'
 

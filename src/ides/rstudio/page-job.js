@@ -3,6 +3,9 @@
 /** The tab of the open document. It has the path as a title, and a star while there are unsaved changes. */
 const OPEN_TAB = '.rstudio_source_panel .gwt-TabLayoutPanelTab-selected'
 
+/** The largest text that the API takes. */
+const TEXT_BYTES = 512 * 1024
+
 /** Submits the open file with the folder, the R, the Python and the resources of this session, and returns the job. Throws the reason if it cannot. */
 async function submitOpenFile() {
   const tab = document.querySelector(OPEN_TAB)
@@ -15,7 +18,7 @@ async function submitOpenFile() {
     'GET',
     `/sessions/${SESSION}`,
   )
-  return ask('POST', '/jobs', {
+  const job = {
     script: inHome(path),
     ...(await foldersFor(path)),
     r: r ?? (cluster === null ? await idOfR(programs) : null),
@@ -23,7 +26,31 @@ async function submitOpenFile() {
     cluster,
     profile,
     options,
+  }
+  return ask('POST', '/jobs', { ...job, textBase64: await savedText(path) }).catch((error) => {
+    // Nodes up to release d754dba8 take no text, and read the file themselves.
+    if (error.code !== 'REQUEST_TOO_LARGE' && !error.message.includes('textBase64')) throw error
+    return ask('POST', '/jobs', job)
   })
+}
+
+/** Returns a file in base64, because a node may need a helper to read it. Returns undefined if it is too large, or R does not send it. */
+async function savedText(path) {
+  try {
+    const query = new URLSearchParams({ name: 'job', file: path })
+    const response = await fetch(`export/job?${query}`, {
+      cache: 'no-store',
+      redirect: 'error',
+      signal: AbortSignal.timeout(5000),
+    })
+    const bytes = new Uint8Array(await response.arrayBuffer())
+    // Only a download is the file, and not a page of RStudio.
+    if (!response.ok || !response.headers.has('content-disposition') || bytes.length > TEXT_BYTES)
+      return undefined
+    return btoa(Array.from(bytes, (byte) => String.fromCodePoint(byte)).join(''))
+  } catch {
+    return undefined
+  }
 }
 
 function inHome(path) {

@@ -46,6 +46,7 @@ interface OutputTotals extends UsageTotals {
   readonly outputBytes: number | null
   /** The last line on stderr of a job that ended with an error. */
   readonly lastError?: string | undefined
+  readonly warnings?: readonly string[]
 }
 
 interface FollowedJob {
@@ -107,6 +108,11 @@ export class JobOutputs {
     this.#followed.set(id, { output, usage, kept: this.#keep(output, usage) })
   }
 
+  /** Returns the warnings that a followed job has printed so far. */
+  warningsOf(id: string): readonly string[] {
+    return this.#followed.get(id)?.output.warnings ?? []
+  }
+
   /** True while some output of the job may not be stored yet. */
   isFollowing(id: string): boolean {
     return this.#followed.has(id)
@@ -132,7 +138,7 @@ export class JobOutputs {
     const ended = this.ended(job.id)
     if (output.isComplete) await ended
     const lastError = job.exitCode ? await this.#lastError(job) : undefined
-    return { ...usage.totals, outputBytes: output.size, lastError }
+    return { ...usage.totals, outputBytes: output.size, lastError, warnings: output.warnings }
   }
 
   /** Forgets an ended job when its output is stored. */

@@ -3,6 +3,7 @@ import { AtelierError } from '../../errors.ts'
 import { isFinalStatus, type JobOutput } from '../../launcher/service/job.ts'
 import type { LauncherClusters } from '../../launcher/service/launcher.ts'
 import type { Log } from '../../log.ts'
+import { WarningScanner } from '../job-warnings.ts'
 import type { OutputFiles } from './output-files.ts'
 import { BufferedLines } from './buffered-lines.ts'
 import { NO_BYTES, type OutputStreamName, type StreamBytes } from './output-streams.ts'
@@ -71,6 +72,7 @@ interface KeeperParts {
 export class OutputKeeper {
   readonly #parts: KeeperParts
   readonly #stopping = new AbortController()
+  readonly #scanner = new WarningScanner()
   #writer: OutputWriter | undefined
   #keeping: Promise<void> | undefined
   #isComplete = false
@@ -99,6 +101,11 @@ export class OutputKeeper {
   /** Increases with every piece received, even if that is already stored. */
   get taken(): number {
     return this.#taken
+  }
+
+  /** The warnings in the output so far. */
+  get warnings(): readonly string[] {
+    return this.#scanner.warnings
   }
 
   /** Starts following. Resolves when everything is stored, or after `stop`. */
@@ -144,8 +151,10 @@ export class OutputKeeper {
       const skip = new SkipStored(writer.stored)
       const text = new TextPieces()
       const until = AbortSignal.any([signal, left.signal])
+      this.#scanner.rewind()
       for await (const piece of launcher.output(launcherJob, until)) {
         this.#taken++
+        this.#scanner.take(piece.type, piece.output)
         const fresh = lines.take(piece.type, skip.take(piece.type, text.bytes(piece)))
         if (await this.#isFull(writer, piece.type, fresh, signal)) return true
       }

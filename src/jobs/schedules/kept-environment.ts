@@ -14,7 +14,7 @@ export type KeepEnvironment = (user: string, request: JobRequest) => Promise<Job
 export function environmentKeeper(parts: EnvironmentParts): KeepEnvironment {
   return async (user, asked) => {
     const python = asked.python === DEFAULT_ID ? null : asked.python
-    const request = { ...asked, python, keptEnvironment: '' }
+    const request = { ...asked, python, keptEnvironment: '', followsFirstLine: true }
     const keepsPython = python === null && request.kind !== 'r'
     const keepsR = request.r === null && request.kind !== 'python'
     if (request.script === null || !(keepsPython || keepsR)) return request
@@ -58,6 +58,7 @@ export function changesEnvironment(before: JobRequest, after: JobRequest): boole
     after.python === DEFAULT_ID ||
     after.python !== before.python ||
     after.kind !== before.kind ||
+    after.kernel !== before.kernel ||
     folderOf(after) !== folderOf(before)
   )
 }

@@ -23,7 +23,7 @@ type ScheduleWish = Omit<ScheduleChoice, 'request'> & { readonly request: JobWis
  * Changes of a schedule's job request. A null value removes an environment variable; omitted
  * variables stay.
  */
-export type RequestEdit = Omit<JobWish, 'environment'> & {
+export type RequestEdit = Omit<JobWish, 'environment' | 'text'> & {
   readonly environment?: Readonly<Record<string, string | null>> | undefined
 }
 

@@ -7,12 +7,12 @@ case "$GIVEN_DIRECTIVES" in
     if [ -n "$(LC_ALL=C sed -n -e '1{/#!/d;}' -e '/^[[:space:]]*[^#[:space:]]/q' -e '/^#SBATCH/p' <"$text")" ]; then
       [ -z "$GIVEN_DIRECTIVES" ] ||
         give_up 126 "The #SBATCH lines of $1 were not applied, because your files did not respond at the submission. Run the job again."
-      tell "The #SBATCH lines of $1 have no effect on this job. They apply only on Slurm, if Atelier can read them at the submission."
+      warn "The #SBATCH lines of $1 have no effect on this job. They apply only on Slurm, if Atelier can read them at the submission."
     fi
     ;;
   *)
     if [ "$(head -c "$GIVEN_HEAD_BYTES" <"$text" | LC_ALL=C grep -a '^#SBATCH' | sha256sum)" != "$GIVEN_DIRECTIVES  -" ]; then
-      tell "The #SBATCH lines of $1 have changed since the submission. The earlier lines apply to this job."
+      warn "The #SBATCH lines of $1 have changed since the submission. The earlier lines apply to this job."
     fi
     ;;
 esac

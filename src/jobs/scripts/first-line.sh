@@ -22,3 +22,16 @@ read_first_line() {
       ;;
   esac
 }
+
+# Returns whether the parsed line names an environment or a runner, instead of the usual Python or R.
+names_own_program() {
+  named=$program
+  if [ "${program##*/}" = env ]; then
+    named=${argument#-S }
+    named=${named%%[[:blank:]]*}
+  fi
+  case "$named" in
+    '' | python | python3 | /bin/python* | /usr/bin/python* | /usr/local/bin/python*) return 1 ;;
+    Rscript | /bin/Rscript | /usr/bin/Rscript | /usr/local/bin/Rscript) return 1 ;;
+  esac
+}

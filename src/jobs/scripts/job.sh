@@ -4,11 +4,7 @@
 . ../../ides/environments/user-variables.sh
 set -eu
 
-# Ends a job that cannot start, with the message $2 and exit code 127 for a missing file or 126 for an unusable one.
-give_up() { printf 'atelier: %s\n' "$2" >&2; exit "$1"; }
-
-tell() { printf 'atelier: %s\n' "$1" >&2; }
-
+. ./messages.sh
 . ./submitted-text.sh
 . ./check-directives.sh
 
@@ -21,7 +17,8 @@ tell() { printf 'atelier: %s\n' "$1" >&2; }
 . ../../ides/environments/lent-quarto.sh
 . ../../ides/environments/repositories.sh
 . ../../ides/environments/r/shared-renv.sh
-. ./released-environment.sh
+. ./folder-environment.sh
+. ./schedule-environment.sh
 
 # Creates the folder of the file in which jobs note their programs, once a day, and removes the files of past years.
 prepare_record() {
@@ -44,7 +41,7 @@ prepare_for_job() {
     state=incomplete
     if [ -n "$GIVEN_RELEASED_RULE" ] || ! { has_python || begin_environment "$environment" 2>/dev/null; }; then environment=; fi
   elif ! problem=$({ begin_environment "$environment" && fill_environment "$environment"; } 2>&1); then
-    tell "Cannot create your Python environment: ${problem%%
+    warn "Cannot create your Python environment: ${problem%%
 *}"
     environment=
   fi
@@ -57,36 +54,6 @@ add_python_command() {
   printf '#!/bin/sh\nexec python3 "$@"\n' >"$ATELIER_DIRECTORY/bin/python"
   chmod 700 "$ATELIER_DIRECTORY/bin/python"
   export PATH="$PATH:$ATELIER_DIRECTORY/bin"
-}
-
-# Sets `environment` to the one that the job's schedule keeps.
-use_kept_environment() {
-  environment=$GIVEN_KEPT_ENVIRONMENT
-  if has_python || must_prepare; then return 0; fi
-  case "$environment" in
-    # A container image, or the server after an upgrade, has another Python.
-    "$home"/.virtualenvs/python3*)
-      tell "The environment $environment does not work here. Using your personal environment for this server."
-      find_personal_environment
-      ;;
-    *) give_up 127 "The Python environment of this schedule does not exist on this server: $environment. Create it again, or edit the schedule and choose another Python." ;;
-  esac
-}
-
-# Sets `environment` for the job's file $1. $2 is as for enter_job_environment.
-find_job_environment() {
-  # shellcheck disable=SC2034 # For find-environment.sh.
-  is_job=yes
-  if [ -n "$GIVEN_KEPT_ENVIRONMENT" ]; then
-    use_kept_environment
-    if [ "$2" = kernel ]; then export ATELIER_KERNEL_NAMED=yes; fi
-  elif [ -n "$GIVEN_RELEASED_RULE" ]; then
-    find_released_environment "$PWD" "$2"
-  elif [ "$2" = kernel ] && find_named_environment "$1"; then
-    export ATELIER_KERNEL_NAMED=yes
-  else
-    find_environment "$PWD"
-  fi
 }
 
 # Sets up the chosen programs, and enters the environment of the current folder for the job's file $1. $2 is `kernel` for a
@@ -105,14 +72,19 @@ enter_job_environment() {
   share_renv_library .
   export PATH="${PATH:-/usr/local/bin:/usr/bin:/bin}"
   if [ -z "$GIVEN_R" ]; then
-    if [ -n "$GIVEN_FINDS_R" ]; then find_project_r "$PWD" || :; fi
+    if [ "$GIVEN_KIND" = python ]; then :
+    elif [ -n "$GIVEN_IS_SCHEDULED" ]; then report_other_r
+    else find_project_r "$PWD" || :
+    fi
     enter_project_r "${ATELIER_DIRECTORY:+$ATELIER_DIRECTORY/bin}" "${2#kernel}"
   fi
   add_quarto
   environment=$GIVEN_ENVIRONMENT
   state=
-  if must_find_environment; then find_job_environment "$1" "$2"; fi
-  report_untrusted
+  if must_find_environment; then
+    if [ "$2" = kernel ]; then find_job_environment "$PWD" "$1"; else find_job_environment "$PWD" ''; fi
+    use_schedule_environment "$2"
+  fi
   if [ "$2" = kernel ]; then prepare_beside; else prepare_for_job "$1"; fi
   if [ -n "$environment" ]; then enter_environment "$state"; else add_python_command; fi
   lend_pip_module

@@ -4,6 +4,7 @@
 . ./job.sh
 . ./first-line.sh
 . ./prepare-r.sh
+. ./quarto-project.sh
 
 [ -x "$GIVEN_JUPYTER" ] || give_up 127 "Jupyter is not installed on this server: there is no $GIVEN_JUPYTER"
 python=${jupyter_python:-$GIVEN_JUPYTER_PYTHON}
@@ -30,4 +31,6 @@ fi
 if prepare_record; then export ATELIER_RECORD="$GIVEN_RECORD" ATELIER_CHOSEN_PYTHON="$GIVEN_PYTHON" ATELIER_CHOSEN_R="${GIVEN_R:-$r_program}"; fi
 export ATELIER_START_KERNEL="$GIVEN_START_KERNEL" ATELIER_R_KERNEL="$GIVEN_R_KERNEL"
 export ATELIER_KERNELS="$jupyter_build/environments"
-become "$python" -I -c 'import os; exec(os.environ.pop("ATELIER_RUN_NOTEBOOK"))' "$1" "$text"
+export ATELIER_KERNEL="$GIVEN_KERNEL" ATELIER_KERNEL_NAMED="$is_named"
+find_quarto_project "$1"
+become "$python" -I -c 'import os; exec(os.environ.pop("ATELIER_RUN_NOTEBOOK"))' "$1" "$text" "$page_prefix"

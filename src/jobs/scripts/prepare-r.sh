@@ -26,7 +26,8 @@ enter_r_start() {
     export ATELIER_R_FOLDER="$PWD"
     cd -- "$ATELIER_R_START" 2>/dev/null || give_up 126 "R cannot start in $ATELIER_R_START, the folder in ATELIER_R_START."
   elif { find_above '*.Rproj' || find_above renv/activate.R; } && [ "$at" != "$PWD" ]; then
-    tell "This job starts R in $PWD, without the .Rprofile and .Renviron of its project. To run it as RStudio does, choose the working directory $at."
+    if [ -f "$at/.Rprofile" ] || [ -f "$at/.Renviron" ]; then report=warn; else report=say; fi
+    "$report" "This job starts R in $PWD, without the .Rprofile and .Renviron of its project. To run it as RStudio does, choose the working directory $at."
   fi
   prepare_r
 }

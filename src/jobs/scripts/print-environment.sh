@@ -1,19 +1,29 @@
 # shellcheck shell=sh
-# Prints the Python environment and the R that a job would get now. expected-programs.ts gives the values.
-. ../../ides/environments/python/find-environment.sh
-. ../../ides/environments/python/known-environments.sh
-. ../../ides/environments/r/project-r.sh
+# Prints the Python environment, the R and the warnings that a job would get now. expected-programs.ts gives the values.
+. ./messages.sh
+. ./first-line.sh
+. ./folder-environment.sh
 . ../../ides/environments/used-programs.sh
 home=$HOME
-tell() { :; }
+exec 2>&1
+
+notebook='' program=''
+if [ "$GIVEN_KIND" = notebook ]; then notebook=$GIVEN_FILE; fi
+if [ "$GIVEN_KIND" = python ] && [ -z "$GIVEN_PYTHON" ] && [ -f "$GIVEN_FILE" ]; then read_first_line "$GIVEN_FILE"; fi
+if names_own_program; then
+  echo 'atelier-environment '
+  exit
+fi
 
 # The folder may only exist in another Launcher cluster.
-if [ -d "$GIVEN_FOLDER" ] && ! find_named_environment "$GIVEN_NOTEBOOK"; then
-  find_environment "$GIVEN_FOLDER"
-fi
-printf 'atelier-environment %s\n' "$environment"
-find_project_r "$GIVEN_FOLDER"
+if [ -d "$GIVEN_FOLDER" ] && [ -z "$GIVEN_PYTHON" ]; then find_job_environment "$GIVEN_FOLDER" "$notebook"; fi
+# A schedule must not keep a substitute, so that it uses the folder's environment once its user trusts or repairs it.
+if [ -n "$untrusted$passed_over" ]; then echo 'atelier-environment '; else printf 'atelier-environment %s\n' "$environment"; fi
+if [ "$GIVEN_KIND" != python ] && [ -z "$GIVEN_R" ]; then find_project_r "$GIVEN_FOLDER"; fi
 printf 'atelier-r %s\n' "$project_r"
+if [ -f "$notebook" ] && [ -z "$is_named" ]; then
+  "$jupyter_build/venv/bin/python3" -I -c "$GIVEN_PRINT_MISSING_KERNEL" "$notebook" 2>/dev/null
+fi
 
 find_r_program
 PATH=${environment:+$environment/bin:}$PATH

@@ -1,21 +1,43 @@
 # shellcheck shell=sh
-# Runs a Python file with unbuffered output, with the chosen Python or that of the user's environment.
+# Runs a Python file with unbuffered output: with the chosen Python, the program in its first line, or the user's environment.
 . ./job.sh
+. ./first-line.sh
+. ./hidden-copy.sh
+
+# Returns whether the first line of the file $1 decides, and sets `program` and `argument` to its words.
+follows_first_line() {
+  read_first_line "$text"
+  names_own_program || return 1
+  if [ -n "$GIVEN_PYTHON" ]; then
+    say "This job runs $GIVEN_PYTHON_LABEL, which you chose, instead of the first line of $1."
+    return 1
+  fi
+  if [ -n "$GIVEN_IGNORES_FIRST_LINE" ]; then
+    warn "This schedule keeps its Python, and ignores that the first line of $1 names $named. To follow that line, run: $GIVEN_RENEW_COMMAND"
+    return 1
+  fi
+  # Options and variables of env come before its command.
+  case "$named" in -* | *=*) return 0 ;; esac
+  command -v "$named" >/dev/null ||
+    give_up 127 "The first line of $1 names $named, which is not on this server. Correct that line, or choose a Python for the job."
+}
 
 enter_job_environment "$text" any
-record_programs python
-# Python reads its file at once, so only an earlier change needs the copy.
-if has_changed "$1"; then
-  tell_of_change "$1"
-  set -- -c "$GIVEN_RUN_PYTHON" "$@"
+if follows_first_line "$1"; then
+  export PYTHONUNBUFFERED="${PYTHONUNBUFFERED:-1}"
 else
-  exec 9<&-
+  record_programs python
+  program=$GIVEN_PYTHON argument=-u
+  if [ -z "$program" ]; then
+    for program in python3 python ''; do
+      if command -v "$program" >/dev/null 2>&1; then break; fi
+    done
+    [ -n "$program" ] || give_up 127 "There is no Python on this server: python3 and python is not in the path $PATH"
+  elif [ ! -x "$program" ]; then
+    give_up 127 "$GIVEN_PYTHON_LABEL is not on this server: there is no $GIVEN_PYTHON"
+  fi
 fi
-if [ -n "$GIVEN_PYTHON" ]; then
-  [ -x "$GIVEN_PYTHON" ] || give_up 127 "$GIVEN_PYTHON_LABEL is not on this server: there is no $GIVEN_PYTHON"
-  become "$GIVEN_PYTHON" -u "$@"
-fi
-for program in python3 python; do
-  if command -v "$program" >/dev/null 2>&1; then become "$program" -u "$@"; fi
-done
-give_up 127 "There is no Python on this server: python3 and python is not in the path $PATH"
+choose_file "$1"
+shift
+exec 9<&-
+run_file "$program" ${argument:+"$argument"} "$file" "$@"

@@ -4,14 +4,17 @@
 
 # Renders the document with the parameters in the arguments, and keeps a copy of each format as the job's report.
 render_quarto() {
-  project=$(cd -- "${stem%/*}/" && { find_above _quarto.yml || find_above _quarto.yaml; } && printf %s "$at") || :
   # Quarto starts R in the folder of its project, whose own .Rprofile must not be replaced.
-  folder=$PWD
+  folder=$PWD parameter_count=$#
   cd -- "${project:-$folder}" && prepare_r
   take_turn "${project:-$stem}"
   check_document
-  if [ $# != 0 ] && grep -q '^params:' -- "$document" && grep -qiE '`\{?r[ ,}]' -- "$document" && command -v Rscript >/dev/null; then
+  if [ $# = 0 ]; then :
+  elif runs_r && command -v Rscript >/dev/null; then
     run Rscript "$scratch/render.R" "$document" "$scratch/params.yml" "$@" 8<&-
+    set -- --execute-params "$scratch/params.yml"
+  elif grep -qE '^[[:space:]]*```+ *\{python[ ,}]' -- "$document" && command -v python3 >/dev/null; then
+    python3 -I -c "$GIVEN_PYTHON_PARAMETERS" "$document" "$@" >"$scratch/params.yml"
     set -- --execute-params "$scratch/params.yml"
   else
     for parameter; do
@@ -26,6 +29,25 @@ render_quarto() {
   : >"$scratch/began"
   run quarto render "$document" --no-cache --metadata "knitr:{opts_chunk: {cache.path: '$scratch/cache/'}}" --log "$scratch/log" "$@" 8<&-
   keep_reports
+  if [ "$parameter_count" != 0 ] && [ -n "$project" ] && [ -n "$(find "$project/_freeze" -type f -newer "$scratch/began" 2>/dev/null)" ]; then
+    warn "Quarto has frozen the results of this job's parameters, so the project now shows them. To restore the defaults, run: quarto render $(quoted "$document")"
+  fi
+}
+
+# Refuses a changed document. A hidden copy would not do, because projects, links and listings know a document by its name.
+check_document() {
+  require_file "$document"
+  require_untouched "$document"
+  if has_changed "$document"; then
+    diff -u -L submitted -L current -- "$text" "$document" >&2 2>/dev/null || :
+    refuse_changed "$document" 'Quarto can only render the file itself'
+  fi
+  exec 9<&-
+}
+
+# Returns whether the document has a chunk of R, or `params` and inline R.
+runs_r() {
+  grep -qiE '^[[:space:]]*```+ *\{r[ ,}]' -- "$document" || { grep -q '^params:' -- "$document" && grep -qiE '`\{?r[ ,}]' -- "$document"; }
 }
 
 restore_figures() {
@@ -40,13 +62,18 @@ keep_reports() {
   for output in "${first%.*}".*; do
     ending=${output#"${first%.*}".}
     if [ "$output" != "$first" ]; then
-      # A project would take a copy in Markdown for another of its documents.
-      case "$ending:$project" in html:* | pdf:* | docx:* | pptx:* | odt:* | rtf:* | epub:* | md:) ;; *) continue ;; esac
+      case "$ending" in html | pdf | docx | pptx | odt | rtf | epub | md) ;; *) continue ;; esac
       [ -n "$(find "$output" -newer "$scratch/began")" ] || continue
     fi
     report=${document%.*}.$ATELIER_WORKBENCH_JOB_ID.$ending
-    if [ -z "$project" ] || [ "$ending" != html ] || ! embed_resources "$output" "$report"; then cat -- "$output" >"$report"; fi
-    tell "The report is $report"
+    case "$ending" in md | ipynb) report=${report%/*}/$page_prefix${report##*/} ;; esac
+    if [ -z "$project" ] || [ "$ending" != html ]; then
+      cat -- "$output" >"$report"
+    elif ! embed_resources "$output" "$report"; then
+      warn "The report lacks its pictures and styles. The complete page is $output."
+      cat -- "$output" >"$report"
+    fi
+    say "The report is $report"
   done
 }
 

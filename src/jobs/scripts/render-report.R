@@ -11,6 +11,8 @@ local({
     quit(status = 126)
   }
 
+  warn <- function(...) message("atelier: Warning: ", ...)
+
   # Reads YAML with all single values as text, because its own rules make 5e-8 a text, 010 eight, and the gene NO false.
   read_texts <- function(text) {
     tags <- c("int", "int#hex", "int#oct", "float#fix", "float#exp", "bool#yes", "bool#no")
@@ -92,9 +94,22 @@ local({
   declared <- if (length(texts) > 0) {
     knitr::knit_params(readLines(document, warn = FALSE, encoding = "UTF-8"), evaluate = !is_quarto)
   }
+  unknown <- setdiff(names(texts), names(declared))
+  no_such <- function(name) {
+    paste0("The document has no parameter ", name, ". It has: ", if (length(declared) > 0) toString(names(declared)) else "none")
+  }
+  for (name in names(texts)[grepl("^0[0-9]+$", texts)]) {
+    default <- declared[[name]]$value
+    if (length(default) == 0 || identical(default, NA)) {
+      warn("The parameter ", name, " becomes a number without its leading zeros. For a text, give it a text as its default.")
+    }
+  }
 
   if (is_quarto) {
-    # The project may declare more parameters. Quarto has no dates or other R objects among them.
+    # Quarto passes on any parameter, and the project may declare more. R runs in the folder of the project.
+    of_project <- lapply(Sys.glob("_quarto.y*ml"), function(file) names(yaml::read_yaml(file, readLines.warn = FALSE)$params))
+    for (name in setdiff(unknown, unlist(of_project))) warn(no_such(name))
+    # Quarto has no dates or other R objects among its parameters.
     lines <- Map(names(texts), texts, f = function(name, text) {
       if (is.null(declared[[name]]) || !is.null(declared[[name]]$expr)) return(paste0(name, ": ", text))
       values <- stats::setNames(list(value_of(declared[[name]], text)), name)
@@ -105,17 +120,16 @@ local({
     quit()
   }
 
-  for (name in setdiff(names(texts), names(declared))) {
-    refuse("The document has no parameter ", name, ". It has: ", if (length(declared) > 0) toString(names(declared)) else "none")
-  }
+  for (name in unknown) refuse(no_such(name))
   params <- Map(value_of, declared[names(texts)], texts)
   if (!rmarkdown::pandoc_available()) rmarkdown::find_pandoc(cache = FALSE, dir = arguments[2])
   # knitr's cache ignores changed parameters and data, so each job has an empty one.
   knitr::opts_hooks$set(cache.path = function(options) replace(options, "cache.path", file.path(tempdir(), "cache/")))
-  name <- paste0(xfun::sans_ext(basename(document)), ".", Sys.getenv("ATELIER_WORKBENCH_JOB_ID"))
+  name <- paste0(Sys.getenv("ATELIER_REPORT_NAME"), ".", Sys.getenv("ATELIER_WORKBENCH_JOB_ID"))
   # rmarkdown adds the ending of the format only to a name without a dot.
   output <- rmarkdown::render(document, output_file = gsub("[. ]", "-", name), params = params, envir = globalenv())
-  report <- file.path(dirname(output), paste0(name, ".", xfun::file_ext(output)))
+  prefix <- if (xfun::file_ext(output) == "md") Sys.getenv("ATELIER_PAGE_PREFIX")
+  report <- file.path(dirname(output), paste0(prefix, name, ".", xfun::file_ext(output)))
   stopifnot(file.rename(output, report))
   message("atelier: The report is ", report)
 })

@@ -3,6 +3,7 @@
 # files that were saved on Windows.
 . ./job.sh
 . ./first-line.sh
+. ./hidden-copy.sh
 
 enter_job_environment "$text" any
 record_programs python r
@@ -17,13 +18,8 @@ else
   done
   [ -n "$program" ] || give_up 127 "There is no shell on this server: bash and sh are not in the path $PATH"
 fi
-file=$1
+choose_file "$1"
 shift
-runs=$file
-if has_changed "$file"; then
-  tell_of_change "$file"
-  runs=$text
-fi
 
 shell=$program options=$argument
 if [ "${program##*/}" = env ]; then
@@ -51,14 +47,14 @@ case "${shell##*/}" in
     unset BASH_ENV
     # Bash 5 can change $0, and so runs the copy as a script. With eval, traces and some exit codes differ.
     if "$shell" --norc -c 'BASH_ARGV0=a; [ "$0" = a ]' 2>/dev/null && hold_text print_for_bash; then
-      become env BASH_SOURCE= "$shell" --noprofile $options "$text" "$file" "$@"
+      run_file env BASH_SOURCE= "$shell" --noprofile $options "$text" "$file" "$@"
     fi
-    become env BASH_SOURCE= "$shell" --noprofile $options -c "eval '$prelude'\"\$($filter <$source)\"" "$file" "$file" "$@"
+    run_file env BASH_SOURCE= "$shell" --noprofile $options -c "eval '$prelude'\"\$($filter <$source)\"" "$file" "$file" "$@"
     ;;
   sh | dash | ksh | zsh)
     # On some systems, sh is bash.
     name_source='unset BASH_SOURCE; [ -z "${BASH_VERSION:-}" ] || eval '\''BASH_SOURCE=("$0")'\'
-    become env BASH_SOURCE= "$shell" $options -c "$name_source; eval \"exec 9<&-; \$($filter <$source)\"" "$file" "$@"
+    run_file env BASH_SOURCE= "$shell" $options -c "$name_source; eval \"exec 9<&-; \$($filter <$source)\"" "$file" "$@"
     ;;
 esac
-become "$program" ${argument:+"$argument"} "$runs" "$@"
+run_file "$program" ${argument:+"$argument"} "$file" "$@"

@@ -23,12 +23,37 @@ has_changed() {
   [ "$text" != "$1" ] && [ "$({ sha256sum <"$1"; } 2>/dev/null)" != "$(sha256sum <"$text")" ]
 }
 
-# Prints how many seconds after the submission the file $1 last changed, or 0 if that is unknown.
-changed_after() {
-  echo $(($(stat -L -c %Z -- "$1" 2>/dev/null || echo "$GIVEN_SUBMITTED_AT") - GIVEN_SUBMITTED_AT))
+# Returns whether stat, with these arguments, shows a change after the submission. That of BusyBox has only whole seconds.
+is_newer() {
+  changed_at=$(stat -c %.3Z "$@" 2>/dev/null) || return 1
+  case "$changed_at" in *[.,]*) changed_at=${changed_at%[.,]*}${changed_at#*[.,]} ;; *) changed_at=${changed_at}000 ;; esac
+  [ "$changed_at" -gt "$GIVEN_SUBMITTED_MS" ]
 }
 
-tell_of_change() { tell "$1 has changed since the submission. This job runs the submitted text."; }
+# Returns whether the file $1, or a link in its path, has changed after the submission.
+was_touched() {
+  if is_newer -L -- "$1"; then return 0; fi
+  while [ -n "$1" ]; do
+    if [ -L "$1" ] && is_newer -- "$1"; then return 0; fi
+    set -- "${1%/*}"
+  done
+  return 1
+}
+
+# Ends the job because it cannot run the submitted text of the file $1, for the reason $2. A schedule names a file and no
+# text, so its job only warns.
+refuse_changed() {
+  [ -n "$GIVEN_IS_SCHEDULED" ] ||
+    give_up 126 "$1 has changed since the submission, and $2. Run the job again, and do not change the file until the job starts."
+  warn "$1 has changed while this job waited. The job runs the changed file."
+}
+
+# Ends a job without a submitted text if its file $1 has changed.
+require_untouched() {
+  if [ "$text" = "$1" ] && [ -n "$GIVEN_SUBMITTED_MS" ] && was_touched "$1"; then
+    refuse_changed "$1" 'the job has no copy of the submitted text'
+  fi
+}
 
 require_file() {
   [ -e "$1" ] || give_up 127 "There is no file $1 on this server, or you may not enter its folder."
@@ -39,15 +64,7 @@ require_file() {
 if ! { [ -n "$GIVEN_TEXT_BYTES" ] && hold_text base64 -d && [ "$(wc -c <"$text")" -eq "$GIVEN_TEXT_BYTES" ]; }; then
   text=$1
   require_file "$1"
-  if [ -n "$GIVEN_SUBMITTED_AT" ] && [ "$(changed_after "$1")" -gt 0 ]; then
-    tell "$1 has changed since the submission. This job runs the changed file, because it has no copy of the submitted text."
-  fi
-elif [ -n "$GIVEN_IS_EXTERNAL" ] && [ -r "$1" ] && [ "$(changed_after "$1")" -lt -300 ]; then
-  # The user has not edited the file, but this cluster may have another one at the same path. The margin is for clocks.
-  if [ "$GIVEN_KIND" != notebook ] && has_changed "$1"; then
-    tell "$1 in this cluster differs from the file on the page Files. This job runs the file of the cluster."
-  fi
-  hold_text cat -- "$1" || text=$1
+  require_untouched "$1"
 fi
 exec <"${ATELIER_INPUT:-/dev/null}"
 unset ATELIER_INPUT

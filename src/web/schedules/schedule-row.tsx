@@ -4,6 +4,7 @@ import { Link } from 'wouter'
 import { useJob } from '../api/job-queries.ts'
 import { formatLeft, formatMoment } from '../format/format-moment.ts'
 import { JobSign } from '../jobs/job-sign.tsx'
+import { ShortWarnings } from '../jobs/job-warnings.tsx'
 import { whatOf } from '../jobs/job-words.ts'
 import { KindIcon } from '../jobs/kind-icon.tsx'
 import { PathNote } from '../list/path-note.tsx'
@@ -128,6 +129,7 @@ function RunOf({ id, now, at }: { id: string; now: number; at: string | null }):
       <Anchor component={Link} href={`/jobs/${id}`} size="sm">
         {time === null ? 'Show job' : <Ago time={time} now={now} />}
       </Anchor>
+      <ShortWarnings warnings={job?.warnings} />
     </>
   )
 }

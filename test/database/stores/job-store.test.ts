@@ -81,6 +81,7 @@ t.test('stores every kind and state, and updates every changeable column', async
     t.equal(job.state, state)
   }
   const changes: Required<Omit<JobChanges, 'standsAside'>> = {
+    warnings: ['Another kernel.'],
     tasks: [{ index: 1, state: 'Finished', exitCode: 0, reason: null }],
     desired: 'killed',
     clusterJobId: '4711',

@@ -14,6 +14,21 @@ const other = at(two)
 const nodeOf = ({ node }: Pick<JobJson, 'node'>): TestNode => (node === one.name ? one : two)
 const drain = (node: string, verb = 'drain') => user.ask('POST', `/api/v1/nodes/${node}/${verb}`)
 
+t.test('a job runs the largest text that a caller can send, and warns while it runs', async (t) => {
+  const script = await scripts.write('sent.sh', 'exit 1')
+  const text = `#SBATCH -n 2\nuntil [ -e ${script}.go ]; do sleep 0.2; done; exit 5\n`
+  const textBase64 = btoa(text.padEnd(512 * 1024, '#'))
+  const { id } = await submit(user, { script, textBase64 })
+  const warnings = await until(async () => (await jobNow(other, id)).warnings)
+  t.match(warnings.join(), /^The #SBATCH lines .* have no effect/)
+  await scripts.release(script)
+  t.strictSame((await untilJob(other, id, { exitCode: 5 })).warnings, warnings)
+  await t.rejects(
+    submit(user, { script, textBase64: btoa('#'.repeat(513 * 1024)) }),
+    /400.*textBase64/,
+  )
+})
+
 t.test('a job submitted to one node can be read from the other', async (t) => {
   const script = await scripts.write('fit.sh', 'echo "$SECRET" "$@" > $0.said; exit 3')
   const job = await submit(user, { script, environment: { SECRET: 'x y' }, args: ['--n', 'a b'] })

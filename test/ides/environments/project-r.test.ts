@@ -155,7 +155,7 @@ t.test('a schedule keeps its R when renv.lock changes or appears', async (t) => 
 })
 
 t.test('the dialogs and the command line know the R of a project', async (t) => {
-  t.strictSame(await expectedPrograms(parts, 'ada', requestIn('study')), [
+  t.strictSame((await expectedPrograms(parts, 'ada', requestIn('study'))).items, [
     { language: 'r', version: '8.1.2', path: old },
   ])
   const fresh = new Versions({

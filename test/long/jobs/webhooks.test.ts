@@ -65,7 +65,10 @@ async function deliveriesOf(job: string): Promise<Deliveries['items']> {
 }
 
 t.test('the webhook of an ended job is signed and contains no secrets', async (t) => {
-  const script = await scripts.write('told.sh', 'exit 3')
+  const script = await scripts.write(
+    'told.sh',
+    'echo "atelier: Warning: Other kernel." >&2; exit 3',
+  )
   const environment = { TOKEN: 'very-secret' }
   const { id } = await submit(user, { script, environment, webhook: hook('/told') })
   const ended = await untilJob(user, id, { state: 'Finished', exitCode: 3 })
@@ -80,6 +83,7 @@ t.test('the webhook of an ended job is signed and contains no secrets', async (t
       exitCode: 3,
       user: ended.user,
       environmentNames: ['TOKEN'],
+      warnings: ['Other kernel.'],
     }),
   )
   t.notMatch(message.body, /very-secret/)

@@ -39,6 +39,7 @@ t.test('"Run as Job" computes what "Source" does', async (t) => {
       rstudio.page.waitForResponse('**/api/v1/jobs'),
       rstudio.page.getByRole('button', { name: 'Run as Job' }).click(),
     ])
+    t.equal((answer.request().postDataJSON() as { textBase64?: string }).textBase64, btoa(FIT))
     await untilJob(user, ((await answer.json()) as { id: string }).id, { exitCode: 0 })
     t.equal(await takeResult(), sourced, `${what}: ${sourced}`)
     return sourced

@@ -26,6 +26,8 @@ export function toJob(row: JobRow): WorkbenchJob {
     environment: row.environment,
     python: row.python,
     ...(row.kept_environment != null && { keptEnvironment: row.kept_environment }),
+    ...(row.follows_first_line && { followsFirstLine: true }),
+    ...(row.kernel != null && { kernel: row.kernel }),
     r: row.r,
     cluster: row.cluster,
     options: row.options,
@@ -47,6 +49,7 @@ export function toJob(row: JobRow): WorkbenchJob {
     desired: row.desired,
     state: row.state,
     reason: row.reason,
+    ...(row.warnings != null && { warnings: row.warnings }),
     ...(row.stands_aside && row.submitted_at === null && { standsAside: true }),
     host: row.host,
     workingDirectory: row.working_directory,
@@ -74,6 +77,7 @@ const COLUMNS = {
   desired: 'desired',
   state: 'state',
   reason: 'reason',
+  warnings: 'warnings',
   submittedAt: 'submitted_at',
   standsAside: 'stands_aside',
   jobId: 'job_id',
@@ -93,7 +97,8 @@ const COLUMNS = {
 export function jobAssignments(changes: JobChanges, first: number) {
   // pg would send a list as an array of Postgres.
   const tasks = changes.tasks && JSON.stringify(changes.tasks)
-  return assignmentsOf(COLUMNS, { ...changes, tasks }, first)
+  const warnings = changes.warnings && JSON.stringify(changes.warnings)
+  return assignmentsOf(COLUMNS, { ...changes, tasks, warnings }, first)
 }
 
 /** Returns the values of a new row by column, with their SQL types. */
@@ -115,6 +120,7 @@ export function newJobColumns(
     working_directory: job.workingDirectory,
     python: job.python,
     kept_environment: job.keptEnvironment ?? null,
+    kernel: job.kernel ?? null,
     r: job.r,
     cluster: job.cluster,
     profile: job.profile,
@@ -130,6 +136,7 @@ export function newJobColumns(
   return [
     ...columnsOf(texts, 'text'),
     ...columnsOf({ args, environment, limits, options, batch }, 'jsonb'),
+    { name: 'follows_first_line', type: 'boolean', value: job.followsFirstLine ?? null },
     { name: 'tick', type: 'timestamptz', value: job.tick },
   ]
 }

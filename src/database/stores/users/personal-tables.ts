@@ -132,7 +132,7 @@ const JOBS: PersonalTable = {
     billPseudonym('jobs'),
     moveJobs(`name = 'Erased', script = null, command = null, args = '[]', environment = '{}', working_directory = null,
       python = null, r = null, kept_environment = null, batch = null, tasks = null, text_digest = null, webhook = null,
-      reason = null, schedule = null, session = null, idempotency_fingerprint = null,
+      kernel = null, warnings = null, reason = null, schedule = null, session = null, idempotency_fingerprint = null,
       options = case when options ? 'gpus' then jsonb_build_object('gpus', options -> 'gpus') end,`),
   ],
   export: { key: 'id', row: `to_jsonb(own) - 'batch' - 'webhook' || ${names('environment')}` },

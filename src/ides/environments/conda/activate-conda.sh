@@ -48,7 +48,7 @@ activate_by_pixi() {
   # pixi's installer adds its folder to PATH only for interactive shells.
   if ! atelier_pixi=$(PATH=$PATH:${PIXI_HOME:-$HOME/.pixi}/bin type -P pixi); then
     if grep -qsw activation "$atelier_project"/{pixi,pyproject}.toml; then
-      echo "atelier: The activation of $atelier_project is left out, because pixi is neither in PATH nor in ~/.pixi/bin."
+      echo "atelier: Warning: The activation of $atelier_project is left out, because pixi is neither in PATH nor in ~/.pixi/bin."
     fi
     return 1
   fi
@@ -57,7 +57,7 @@ activate_by_pixi() {
     "$atelier_pixi" shell-hook --as-is --shell bash --change-ps1 false --no-completions \
       --manifest-path "$atelier_project" --environment "${atelier_place##*/}"
   ); then
-    echo "atelier: The activation of $atelier_project is left out, because \"pixi shell-hook --as-is\" failed."
+    echo "atelier: Warning: The activation of $atelier_project is left out, because \"pixi shell-hook --as-is\" failed."
     return 1
   fi
   eval "$atelier_hook"

@@ -9,7 +9,7 @@
 # container-python.sh mirrors that of the host.
 jupyter_build=${ATELIER_MIRRORED_BUILD:-${ATELIER_KIT:-${GIVEN_JUPYTER_BUILD:-/nonexistent}}}
 environment=
-# The nearest environment of a project that the search has left out because it has no Python.
+# The nearest environment of a project that the search has left out because it has no Python or another owner.
 passed_over=
 # The nearest project whose environment the search has left out because the user does not trust it.
 untrusted=
@@ -23,7 +23,7 @@ is_own_environment() {
   # A job's user has asked to run the folder's code. So the user's own environment needs no trust there.
   if [ -n "${is_job:-}" ] && [ -O "$environment" ]; then :
   elif ! is_shared "$at"; then
-    [ -O "$environment" ] || return 1
+    [ -O "$environment" ] || { passed_over=${passed_over:-$environment}; return 1; }
   elif ! is_trusted; then
     untrusted=${untrusted:-$real}
     return 1

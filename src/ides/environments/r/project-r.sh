@@ -74,6 +74,7 @@ find_project_r() {
     project_r=
     if [ -f "$home/.config/atelier/project-r" ]; then project_r=$(remembered_r "$at"); fi
     case "$project_r" in module:*) return 0 ;; ?*) if [ -x "$project_r" ]; then return 0; fi ;; esac
+    if [ -n "$project_r" ]; then tell "The R that you chose for $at is not on this server: $project_r. Choose another one for a session there."; fi
     case "$at" in "$home") break ;; /*/*) at=${at%/*} ;; *) break ;; esac
   done
   project_r=
@@ -84,7 +85,10 @@ find_project_r() {
 # build. It stays empty if the R in PATH runs.
 find_r_program() {
   case "$project_r" in
-    module:*) r_program=$(set +u && load_module "${project_r#module:}" && command -v R) || r_program= ;;
+    module:*)
+      r_program=$(set +u && load_module "${project_r#module:}" && command -v R) ||
+        tell "The R of this folder is not used, because the module ${project_r#module:} does not load."
+      ;;
     '') command -v R >/dev/null || [ ! -x "$rstudio_build/default-r" ] || r_program=$(readlink -- "$rstudio_build/default-r" 2>/dev/null) || : ;;
     *) [ "$project_r" = "$(command -v R)" ] || r_program=$project_r ;;
   esac

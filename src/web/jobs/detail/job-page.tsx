@@ -18,6 +18,7 @@ import { LoadProblem } from '../../shell/load-problem.tsx'
 import { Announcement, PageTitle, usePageHeading } from '../../shell/page.tsx'
 import { SectionTitle } from '../../shell/texts.ts'
 import { JobSign } from '../job-sign.tsx'
+import { JobWarnings } from '../job-warnings.tsx'
 import { isStopping, reasonOf } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
 import { JobButtons } from './job-buttons.tsx'
@@ -61,6 +62,7 @@ function JobParts({ job }: { job: JobView }): ReactNode {
   return (
     <Stack gap="lg">
       {reason !== null && <Text>{reason}</Text>}
+      <JobWarnings warnings={job.warnings} />
       <TimeLimit work={job} now={now} />
       <MaintenanceNote work={job} now={now} />
       <JobFacts job={job} />

@@ -26,16 +26,14 @@ export function SubmittedText({ job: { id, kind, script } }: { job: JobView }): 
   if (data === undefined) return <Skeleton height={80} mt="xs" />
   if (data === null) {
     return (
-      <Text mt="xs">Atelier has no copy of this file. The job takes it as it is at its start.</Text>
+      <Text mt="xs">
+        Atelier has no copy of this file. The job reads it at its start, and checks whether it has
+        changed.
+      </Text>
     )
   }
   return (
     <Stack gap="xs" mt="xs">
-      {kind === 'report' && (
-        <Text size="sm">
-          If the document changed before the job began, the output lists the changes.
-        </Text>
-      )}
       <RawText
         start={{ text: data, isWhole: true }}
         name={kind === 'notebook' ? 'cells' : (script ?? '')}

@@ -6,6 +6,7 @@ import { formatElapsed } from '../../format/format-time.ts'
 import { formatBytes, formatBytesOf, formatPercentOf } from '../../format/format-usage.ts'
 import { FinePrint } from '../../shell/texts.ts'
 import { JobSign } from '../job-sign.tsx'
+import { ShortWarnings } from '../job-warnings.tsx'
 import { placeOf, reasonOf, whatOf } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
 import { RanFor } from '../ran-for.tsx'
@@ -68,6 +69,7 @@ export function JobRow({
             {reason}
           </FinePrint>
         )}
+        <ShortWarnings warnings={job.warnings} />
         <TimeLimit work={job} now={now} />
         <MaintenanceNote work={job} now={now} />
       </td>

@@ -19,6 +19,8 @@ export interface JobDraft {
   readonly script: string
   /** The kind of the file, if its extension is unknown. */
   readonly kind: Exclude<JobKind, 'command'> | null
+  /** The kernel of a notebook; empty for the one that it names. */
+  readonly kernel: string
   readonly command: string
   readonly args: string
   readonly environment: readonly VariableDraft[]
@@ -36,6 +38,7 @@ export interface KnownRequest extends Omit<ScheduleJson['request'], 'options'> {
 export interface JobBody extends WantedResources {
   readonly script?: string
   readonly kind?: JobKind
+  readonly kernel?: string
   readonly command?: string
   readonly name?: string
   readonly args: readonly string[]
@@ -50,6 +53,7 @@ export interface JobBody extends WantedResources {
 export const JOB_FIELDS = [
   'script',
   'kind',
+  'kernel',
   'command',
   'args',
   'environment',
@@ -67,6 +71,7 @@ export const EMPTY_DRAFT: JobDraft = {
   what: 'file',
   script: '',
   kind: null,
+  kernel: '',
   command: '',
   args: '',
   environment: [],
@@ -83,6 +88,7 @@ export function draftLike(known: KnownRequest): JobDraft {
     what: known.command === null ? 'file' : 'command',
     script,
     kind: kind === 'command' || kindOfFile(script) === kind ? null : kind,
+    kernel: known.kernel ?? '',
     command: known.command ?? '',
     args: argumentsText(known.args),
     environment: known.environmentNames.map((name, key) => ({ key, name, value: '' })),
@@ -158,6 +164,7 @@ export function bodyOf(
       name: draft.name.trim(),
       workingDirectory: draft.workingDirectory.trim(),
       webhook: draft.webhook.trim(),
+      kernel: kindOf(draft) === 'notebook' ? draft.kernel : '',
       python: chosen.python ?? '',
       r: chosen.r ?? '',
     }),
@@ -177,7 +184,7 @@ export type JobChanges = Omit<
  */
 export function changesOf(
   draft: JobDraft,
-  known: Pick<KnownRequest, 'environmentNames' | 'options'>,
+  known: Pick<KnownRequest, 'environmentNames' | 'options' | 'kernel'>,
   chosen: Parameters<typeof bodyOf>[1],
 ): JobChanges {
   const { environment = {}, name: _, ...body } = bodyOf(draft, chosen)
@@ -196,6 +203,7 @@ export function changesOf(
     profile: null,
     // Nodes of release e6071a9 refuse this field.
     ...(known.options != null && { options: null }),
+    ...(known.kernel !== undefined && { kernel: null }),
     webhook: null,
     ...body,
     environment: Object.fromEntries([...gone.map((name) => [name, null] as const), ...typed]),

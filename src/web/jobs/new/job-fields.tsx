@@ -5,11 +5,13 @@ import type { DirectivesJson } from '../../../api/jobs/job-directives.ts'
 import { formatProfile } from '../../format/format-profile.ts'
 import { Hint } from '../../shell/texts.ts'
 import { DirectiveList } from '../directive-list.tsx'
+import { JobWarnings } from '../job-warnings.tsx'
 import { ArgumentsField } from './arguments-field.tsx'
 import { EnvironmentField } from './environment-field.tsx'
 import { kindOf, type JobDraft } from './job-draft.ts'
 import { ResourceFields } from '../../resources/resource-fields.tsx'
 import { VersionChoice } from '../../new-session/version-choice.tsx'
+import { KernelField } from './kernel-field.tsx'
 import { MoreFields } from './more-fields.tsx'
 import styles from './new-job.module.css'
 import type { JobForm } from './use-job-form.ts'
@@ -52,6 +54,8 @@ export function JobFields({
         error={problems.args}
       />
       <VersionChoice choice={form.versions} />
+      <KernelField form={form} />
+      <JobWarnings warnings={form.programs.warnings} />
       <ResourceFields choice={form.resources} problems={problems} />
       <ScriptDirectives preview={form.directives} />
       <details

@@ -125,7 +125,7 @@ export function JobForm({
           <Button
             type="submit"
             disabled={!scheduled && left?.isReached === true}
-            loading={sending.isPending}
+            loading={sending.isPending || form.programs.awaitsKernel}
           >
             {scheduled ? 'Create schedule' : left?.waits === true ? 'Queue job' : 'Run job'}
           </Button>

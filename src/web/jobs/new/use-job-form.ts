@@ -1,11 +1,7 @@
-import { useDebouncedValue } from '@mantine/hooks'
-import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { DirectivesJson } from '../../../api/jobs/job-directives.ts'
 import type { ReportedDirective } from '../../../jobs/batch/job-batch.ts'
-import type { JobKind } from '../../../jobs/workbench-job.ts'
 import { useHome } from '../../api/queries.ts'
-import { useServices } from '../../api/services.tsx'
 import { jobVersions } from './job-versions.ts'
 import { useVersionChoice, type VersionsChoice } from '../../new-session/version-choice.tsx'
 import {
@@ -31,6 +27,7 @@ import {
 } from '../../resources/resource-draft.ts'
 import { type ResourceChoice, runsElsewhere, useResources } from '../../resources/use-resources.ts'
 import { problemsByField } from './problems-by-field.ts'
+import { type ProgramsPreview, useDirectives, usePrograms } from './use-previews.ts'
 
 export interface JobForm {
   readonly draft: JobDraft
@@ -39,6 +36,7 @@ export interface JobForm {
   readonly resources: ResourceChoice
   /** What the `#SBATCH` lines of the script would do; undefined while that is unknown. */
   readonly directives: DirectivesJson | undefined
+  readonly programs: ProgramsPreview
   /** Messages by field; before the first attempt to submit, only those of the server. */
   readonly problems: Partial<Record<JobField, string>>
   /** Checks the form; returns true if it can be submitted, and shows its problems from then on. */
@@ -74,11 +72,17 @@ export function useJobForm(
   )
   const chosen = { ...versions.wanted, resources: resources.wanted }
   const directives = useDirectives(bodyOf(draft, chosen), kind)
+  const programs = usePrograms(bodyOf(draft, chosen), kind, place.isElsewhere)
+  const lacksKernel = programs.missingKernel !== undefined && draft.kernel === ''
   const fields = withScriptDefaults(resources.view.fields, directives?.directives ?? [])
   const { cpus: _, ...others } = resources.problems
   // A batch script can say itself how many processors it needs.
   const leavesCpus = directives?.total != null && chosen.resources.options?.cpus == null
-  const found = { ...(leavesCpus ? others : resources.problems), ...problemsOf(draft) }
+  const found = {
+    ...(leavesCpus ? others : resources.problems),
+    ...(lacksKernel && { kernel: 'Choose a kernel.' }),
+    ...problemsOf(draft),
+  }
   const reported = problemsByField(error, JOB_FIELDS).fields
   return {
     draft: typed,
@@ -86,6 +90,7 @@ export function useJobForm(
     versions,
     resources: { ...resources, view: { ...resources.view, fields } },
     directives,
+    programs,
     problems: tried ? { ...reported, ...found } : reported,
     attempt: () => {
       setTried(true)
@@ -129,36 +134,4 @@ function withScriptDefaults(
     const choices = others ? [{ value: '', label: FROM_SCRIPT }, ...others] : null
     return { ...view, hint: FROM_SCRIPT, choices }
   })
-}
-
-const TYPING_MS = 400
-
-/** Asks what the `#SBATCH` lines of a job's script would do; undefined while that is unknown. */
-function useDirectives(job: JobBody, kind: JobKind | null): DirectivesJson | undefined {
-  const { api } = useServices()
-  const { environment = {}, args: _args, webhook: _webhook, ...body } = job
-  const isScript =
-    body.script?.startsWith('/') === true &&
-    kind !== null &&
-    kind !== 'notebook' &&
-    kind !== 'report'
-  // The values may be secrets, and the key of a query is kept.
-  const names = Object.fromEntries(Object.keys(environment).map((name) => [name, '']))
-  const text = isScript ? JSON.stringify({ ...body, environment: names }) : null
-  const [request] = useDebouncedValue(text, TYPING_MS)
-  const { data, isError } = useQuery({
-    queryKey: ['job-directives', request],
-    queryFn: ({ signal }) =>
-      api.request<DirectivesJson>('POST', '/job-choices/directives', {
-        body: JSON.parse(request ?? '{}'),
-        signal,
-      }),
-    enabled: request !== null,
-    placeholderData: keepPreviousData,
-    // The user may edit the script in another tab.
-    refetchOnWindowFocus: 'always',
-    gcTime: 0,
-    retry: false,
-  })
-  return request === null || isError ? undefined : data
 }

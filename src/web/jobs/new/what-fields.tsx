@@ -46,7 +46,7 @@ export function WhatFields({
           value={script}
           start={script.includes('/') ? folderOf(script) : null}
           openedFirst={script === ''}
-          onChange={(path) => onChange({ script: path })}
+          onChange={(path) => onChange({ script: path, kernel: '' })}
           error={problems.script}
         />
       )}

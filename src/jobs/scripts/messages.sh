@@ -1,0 +1,13 @@
+# shellcheck shell=sh
+# What a job says about itself on standard error.
+
+say() { printf 'atelier: %s\n' "$1" >&2; }
+
+# Says that the job differs from what was asked. The node stores such lines with the job: see job-warnings.ts.
+warn() { say "Warning: $1"; }
+
+# The programs that jobs share with sessions call this function when they fall back.
+tell() { warn "$1"; }
+
+# Ends a job that cannot start, with the message $2 and exit code 127 for a missing file or 126 for an unusable one.
+give_up() { say "$2"; exit "$1"; }

@@ -1,0 +1,10 @@
+#!/bin/bash
+# Installs a Python with the packages of these tests, which have no network. test/runner/preparations.ts calls this file.
+set -euo pipefail
+cache=$(sh "$(dirname "$0")/../../fixtures/cache.sh")
+environment=$cache/reports-python
+if [ ! -e "$environment/complete" ]; then
+  "$cache/ides/jupyter/venv/bin/python" -m venv --clear "$environment"
+  "$environment/bin/pip" install --quiet --only-binary=:all: ipykernel joblib numba papermill
+  touch "$environment/complete"
+fi
