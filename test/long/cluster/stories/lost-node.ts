@@ -63,6 +63,24 @@ async function cutOff(t: Test, { cluster, nodes, user, far }: Stage, leases: num
   await remove(user, session)
 }
 
+/** Matches packets that begin with "GET /peer", as gossip over TCP does. Their TCP header has 256 bits with its timestamps. */
+const PEER_REQUESTS = 'meta l4proto tcp @th,256,72 0x474554202f70656572'
+
+/** Cuts a node from its database and from all gossip, but not from pages and WebSockets. Returns a function that ends this. */
+function silence(t: Test, far: TestNode, others: readonly TestNode[]): () => void {
+  const heal = () => {
+    for (const { host } of [far, ...others]) host?.heal()
+    if (far.database.isCut) far.database.heal()
+  }
+  t.teardown(heal)
+  far.database.cut()
+  for (const gossip of ['meta l4proto udp', PEER_REQUESTS]) {
+    far.host?.drop(gossip)
+    for (const { host } of others) host?.drop(`ip saddr ${far.host?.address} ${gossip}`)
+  }
+  return heal
+}
+
 /** The server still accepts connections, so only the state of the session can end its WebSockets. */
 async function tunnelsEnd(t: Test, { nodes, user, far }: Stage) {
   const session = await startOn(user, far)
@@ -70,17 +88,11 @@ async function tunnelsEnd(t: Test, { nodes, user, far }: Stage) {
   const socket = new FaithfulSocket({ user: user.at(one.address), path: `${session.url}api/echo` })
   socket.start(t)
   await until(() => socket.isOpen)
-  t.teardown(() => {
-    far.host?.heal()
-    if (far.database.isCut) far.database.heal()
-  })
-  far.database.cut()
-  far.host?.loseDatagrams(100)
+  const heal = silence(t, far, nodes)
   await untilStateAt(user, nodes, session, 'Lost')
   await until(() => socket.refused > 0)
   t.equal((await fetch(`${far.address}/health`)).status, 200, 'the server responds')
-  far.host?.heal()
-  far.database.heal()
+  heal()
   await untilStateAt(user, [...nodes, far], session, 'Active')
   await until(() => socket.isOpen)
   await remove(user, session)
@@ -92,13 +104,7 @@ async function oldIdeIsFenced(t: Test, { nodes, user, far }: Stage) {
   const socket = new FaithfulSocket({ user: user.at(far.address), path: `${session.url}api/echo` })
   socket.start(t)
   await until(() => socket.isOpen)
-  const heal = () => {
-    far.host?.heal()
-    if (far.database.isCut) far.database.heal()
-  }
-  t.teardown(heal)
-  far.database.cut()
-  far.host?.loseDatagrams(100)
+  const heal = silence(t, far, nodes)
   await untilStateAt(user, nodes, session, 'Lost')
   await startAgain(t, user, session)
   const response = await user.fetch(`${session.url}api/told`)
