@@ -8,12 +8,13 @@ render_quarto() {
   folder=$PWD parameter_count=$#
   cd -- "${project:-$folder}" && prepare_r
   take_turn "${project:-$stem}"
+  engine=$(print_engine 8<&-)
   check_document
   if [ $# = 0 ]; then :
-  elif runs_r && command -v Rscript >/dev/null; then
+  elif [ "$engine" = knitr ] && command -v Rscript >/dev/null; then
     run Rscript "$scratch/render.R" "$document" "$scratch/params.yml" "$@" 8<&-
     set -- --execute-params "$scratch/params.yml"
-  elif grep -qE '^[[:space:]]*```+ *\{python[ ,}]' -- "$document" && command -v python3 >/dev/null; then
+  elif [ "$engine" = jupyter ] && grep -qE '^[[:space:]]*```+ *\{python[ ,}]' -- "$document" && command -v python3 >/dev/null; then
     python3 -I -c "$GIVEN_PYTHON_PARAMETERS" "$document" "$@" >"$scratch/params.yml"
     set -- --execute-params "$scratch/params.yml"
   else
@@ -26,8 +27,10 @@ render_quarto() {
   if [ -z "$project" ]; then set -- "$@" --metadata embed-resources:true; fi
   # knitr's cache ignores changed parameters and data, so each job has an empty one. The user's cache needs its figures back.
   if [ -d "${stem}_cache" ] && [ -d "${stem}_files" ]; then cp -Rp -- "${stem}_files" "$scratch/new" && mv -- "$scratch/new" "$scratch/figures"; fi
+  # This option would make Quarto run any other document with knitr too.
+  if [ "$engine" = knitr ]; then set -- "$@" --metadata "knitr:{opts_chunk: {cache.path: '$scratch/cache/'}}"; fi
   : >"$scratch/began"
-  run quarto render "$document" --no-cache --metadata "knitr:{opts_chunk: {cache.path: '$scratch/cache/'}}" --log "$scratch/log" "$@" 8<&-
+  run quarto render "$document" --no-cache --log "$scratch/log" "$@" 8<&-
   keep_reports
   if [ "$parameter_count" != 0 ] && [ -n "$project" ] && [ -n "$(find "$project/_freeze" -type f -newer "$scratch/began" 2>/dev/null)" ]; then
     warn "Quarto has frozen the results of this job's parameters, so the project now shows them. To restore the defaults, run: quarto render $(quoted "$document")"
@@ -45,9 +48,9 @@ check_document() {
   exec 9<&-
 }
 
-# Returns whether the document has a chunk of R, or `params` and inline R.
-runs_r() {
-  grep -qiE '^[[:space:]]*```+ *\{r[ ,}]' -- "$document" || { grep -q '^params:' -- "$document" && grep -qiE '`\{?r[ ,}]' -- "$document"; }
+# Prints the engine that Quarto chooses for the document, such as knitr or jupyter.
+print_engine() {
+  (become quarto inspect "$document") 2>/dev/null | sed -n '/^  "engines": \[/{n;s/[ ",]//gp;}'
 }
 
 restore_figures() {

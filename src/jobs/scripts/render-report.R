@@ -106,7 +106,7 @@ local({
   }
 
   if (is_quarto) {
-    # Quarto passes on any parameter, and the project may declare more. R runs in the folder of the project.
+    # Quarto decides whether an unknown name is an error. The project may declare more. R runs in the folder of the project.
     of_project <- lapply(Sys.glob("_quarto.y*ml"), function(file) names(yaml::read_yaml(file, readLines.warn = FALSE)$params))
     for (name in setdiff(unknown, unlist(of_project))) warn(no_such(name))
     # Quarto has no dates or other R objects among its parameters.

@@ -92,18 +92,15 @@ t.test('jobs leave a frozen website as quarto render -P does, and warn of it', a
   })
   const site = async () => {
     await project.byHand(['quarto', 'render'])
-    const pages = project.list().filter((name) => /^_site\/.*html$/.test(name))
+    const pages = project.list().filter((name) => /^_site\/.*\.html$/.test(name))
     return [/Region \w+/.exec(project.read('_site/index.html'))?.[0], ...pages]
   }
   await project.byHand(['quarto', 'render', 'index.qmd', '-P', 'region:North'])
   const plain = await site()
   t.strictSame(plain, ['Region North', '_site/index.html', '_site/notes.html'])
   project.reset()
-  const { stderr } = await project.asJob('index.qmd', { args: ['region=North', 'regoin=South'] })
-  t.match(
-    warningsIn(stderr).join('\n'),
-    /^The document has no parameter regoin\. It has: region\nQuarto has frozen/,
-  )
+  const { stderr } = await project.asJob('index.qmd', { args: ['region=North'] })
+  t.match(warningsIn(stderr).join('\n'), /^Quarto has frozen/)
   await project.asJob('notes.ipynb')
   t.ok(project.list().includes('_notes.job1.ipynb'))
   t.strictSame(await site(), plain)
