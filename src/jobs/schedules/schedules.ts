@@ -193,7 +193,7 @@ function changed(
 function ofAnotherFile({ script, command, kind }: RequestEdit): object {
   if (script === undefined && command === undefined) return {}
   const other = script == null ? { script: null } : { command: null }
-  return { ...other, name: '', ...(kind === undefined && { kind: undefined }) }
+  return { ...other, name: '', kernel: null, ...(kind === undefined && { kind: undefined }) }
 }
 
 function withoutUnset<T extends object>(edit: T): { [K in keyof T]?: Exclude<T[K], undefined> } {

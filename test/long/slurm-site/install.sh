@@ -45,9 +45,6 @@ make_images() {
   cp -al "$root" "$1/no-python"
   cp -al "$root" "$1/own-python"
   cp -al "$site/python/bin" "$site/python/lib" "$1/own-python/usr/local/"
-  # As the images of the Rocker Project do.
-  mkdir -p "$1/own-python/.singularity.d/env"
-  echo 'export TZ=Etc/UTC' >"$1/own-python/.singularity.d/env/90-environment.sh"
   echo 'Ask the help desk for more images.' >"$1/README.txt"
 }
 
@@ -56,3 +53,6 @@ bash "$fixtures/conda.sh" "$site/tools" apptainer=1.4 lmod patchelf
 once "$root" make_debian
 once "$site/bin" make_programs
 once "$site/images" make_images
+# Like the images of the Rocker Project, this one sets a time zone.
+mkdir -p "$site/images/own-python/.singularity.d/env"
+echo 'export TZ=Etc/UTC' >"$site/images/own-python/.singularity.d/env/90-environment.sh"
