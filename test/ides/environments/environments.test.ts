@@ -162,7 +162,7 @@ t.test(
     write(folder, 'renv/activate.R', `.libPaths("${library}")\n`)
     t.match(
       await runJob(t, 'r', home, write(folder, 'scripts/a.R', show)),
-      `${library} \natelier: This job starts R in`,
+      `${library} \natelier: Warning: This job starts R in`,
     )
     const text = notebook(show, { kernelspec: { name: 'ir', language: 'R', display_name: 'R' } })
     t.equal(

@@ -151,7 +151,10 @@ t.test('a schedule keeps its R when renv.lock changes or appears', async (t) => 
   t.equal((await keep('ada', requestIn('cluster'))).r, 'module:R/8.3.0-gfbf')
   const request = await keep('ada', requestIn('plain'))
   lock('plain', '8.1.0')
-  t.equal(job('plain', { ...request, schedule: { id: 's' } }), 'R version 8.0.0')
+  t.match(
+    job('plain', { ...request, schedule: 's' }),
+    /^atelier: Warning: This schedule keeps the default R, .*\nR version 8\.0\.0$/,
+  )
 })
 
 t.test('the dialogs and the command line know the R of a project', async (t) => {

@@ -93,10 +93,13 @@ await t.test("the session's choice changes neither jobs nor schedules", async (t
 await t.test('a schedule keeps its environment until its owner gives it up', async (t) => {
   await shell(`${uv} venv --python /usr/bin/python3 work/.venv`)
   const project = join(home, 'work/.venv')
-  t.equal(await run(nightly), personal)
+  const warning = `This schedule keeps ${personal}, but a new job would use ${project}. To switch, run: atelier schedule edit ${nightly.id} --python default`
+  const kept = `atelier: Warning: ${warning}\n${personal}`
+  t.equal(await run(nightly), kept)
   await page.goto(`${user.address}/schedules`)
   const row = page.getByRole('row', { name: 'nightly' })
-  await row.getByText(personal).waitFor()
+  await row.getByText(`Python · ${personal}`).waitFor()
+  await row.getByText(warning).waitFor()
   const edit = async (keeps: boolean) => {
     await page.getByRole('button', { name: 'More actions for nightly' }).click()
     await page.getByRole('menuitem', { name: 'Edit…' }).click()
@@ -106,9 +109,9 @@ await t.test('a schedule keeps its environment until its owner gives it up', asy
     await page.getByRole('dialog').waitFor({ state: 'detached' })
   }
   await edit(true)
-  t.equal(await run(nightly), personal)
+  t.equal(await run(nightly), kept)
   await edit(false)
-  await row.getByText(project).waitFor()
+  await row.getByText(`Python · ${project}`).waitFor()
   await screenshot(page, 'schedule-environment')
   t.equal(await run(nightly), project)
   await shell('rm -r work/.venv')
