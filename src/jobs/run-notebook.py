@@ -102,7 +102,7 @@ class Kernels(KernelSpecManager):
         show(
             sys.stderr,
             f"atelier: Warning: The notebook's kernel {name} is not available, so this job uses {usual}. "
-            f"Choose a kernel in the dialog, or with --kernel. {available}\n",
+            f"Choose a Python, or a kernel with --kernel. {available}\n",
         )
         return usual
 

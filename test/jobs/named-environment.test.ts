@@ -84,6 +84,8 @@ import sys; print("/.cache/uv/" in sys.prefix, sys.argv[1:])
   project.write({ 'a.py': '' })
   t.match(await start(), { stdout: "True ['-q']", exitCode: 0 })
   t.strictSame(project.copies(), [])
+  project.write({ 'a.py': script.replace(/.*\n/, '') })
+  t.match(warningOf(await project.asJob('a.py')), /^Python ignores the packages/)
 })
 
 t.test(
@@ -106,6 +108,18 @@ t.test(
       stderr: '',
       exitCode: 0,
     })
+
+    const keeping = await scheduled(project, `${team}/a.py`)
+    project.write({ '../.config/atelier/trusted-folders': '' })
+    t.match(
+      warningOf(await project.asJob('a.py', keeping)),
+      /^This schedule keeps .*, although you do not trust .*$/,
+    )
+    project.write({ 'a.py': `#!${team}/.venv/bin/python\n${PREFIX}` })
+    t.strictSame(
+      await project.asJob('a.py', { workingDirectory: team }),
+      await project.byHand(['./a.py']),
+    )
   },
 )
 

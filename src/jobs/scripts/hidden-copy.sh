@@ -36,7 +36,7 @@ choose_file() {
   if [ -L "$1" ] && target=$(readlink -f -- "$1"); then real_copy=$(hidden_name "$target" "${unique%%-*}-target"); fi
   problem=$(write_copy "$1" 2>&1) ||
     give_up 126 "$1 has changed since the submission, and the job cannot write a copy of the submitted text beside it: ${problem##*: }. Run the job again to use the current file."
-  say "$1 has changed since the submission. This job runs the submitted text as $copy."
+  warn "$1 has changed since the submission. This job runs the submitted text as $copy, with the files beside it as they are now."
   # shellcheck disable=SC2034 # For the caller.
   file=$copy
 }

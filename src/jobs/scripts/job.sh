@@ -57,7 +57,8 @@ add_python_command() {
 }
 
 # Sets up the chosen programs, and enters the environment of the current folder for the job's file $1. $2 is `kernel` for a
-# notebook, else `any`. A job without an environment runs the Python in PATH.
+# notebook, `runner` if the file's first line chooses its Python, else `any`.
+# A job without an environment runs the Python in PATH.
 enter_job_environment() {
   offer_repositories
   if [ -n "${ATELIER_DIRECTORY:-}" ]; then
@@ -83,7 +84,10 @@ enter_job_environment() {
   state=
   if must_find_environment; then
     if [ "$2" = kernel ]; then find_job_environment "$PWD" "$1"; else find_job_environment "$PWD" ''; fi
-    use_schedule_environment "$2"
+    if [ "$2" != runner ]; then
+      use_schedule_environment "$2"
+      report_skipped
+    fi
   fi
   if [ "$2" = kernel ]; then prepare_beside; else prepare_for_job "$1"; fi
   if [ -n "$environment" ]; then enter_environment "$state"; else add_python_command; fi

@@ -17,6 +17,7 @@ fi
 
 # The folder may only exist in another Launcher cluster.
 if [ -d "$GIVEN_FOLDER" ] && [ -z "$GIVEN_PYTHON" ]; then find_job_environment "$GIVEN_FOLDER" "$notebook"; fi
+report_skipped
 # A schedule must not keep a substitute, so that it uses the folder's environment once its user trusts or repairs it.
 if [ -n "$untrusted$passed_over" ]; then echo 'atelier-environment '; else printf 'atelier-environment %s\n' "$environment"; fi
 if [ "$GIVEN_KIND" != python ] && [ -z "$GIVEN_R" ]; then find_project_r "$GIVEN_FOLDER"; fi

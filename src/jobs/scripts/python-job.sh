@@ -4,7 +4,7 @@
 . ./first-line.sh
 . ./hidden-copy.sh
 
-# Returns whether the first line of the file $1 decides, and sets `program` and `argument` to its words.
+# Returns whether the first line of the file $1 decides, and sets `named` to its command.
 follows_first_line() {
   read_first_line "$text"
   names_own_program || return 1
@@ -16,17 +16,30 @@ follows_first_line() {
     warn "This schedule keeps its Python, and ignores that the first line of $1 names $named. To follow that line, run: $GIVEN_RENEW_COMMAND"
     return 1
   fi
+  if [ -n "$GIVEN_KEPT_ENVIRONMENT" ]; then
+    warn "The first line of $1 now names $named, so this job does not use $GIVEN_KEPT_ENVIRONMENT. To accept that, run: $GIVEN_RENEW_COMMAND"
+  fi
+}
+
+# Sets `program` and `argument` to the words in the first line of the file $1. Ends the job if that program is missing.
+require_first_line() {
+  read_first_line "$text"
   # Options and variables of env come before its command.
   case "$named" in -* | *=*) return 0 ;; esac
   command -v "$named" >/dev/null ||
     give_up 127 "The first line of $1 names $named, which is not on this server. Correct that line, or choose a Python for the job."
 }
 
-enter_job_environment "$text" any
 if follows_first_line "$1"; then
+  enter_job_environment "$text" runner
+  require_first_line "$1"
   export PYTHONUNBUFFERED="${PYTHONUNBUFFERED:-1}"
 else
+  enter_job_environment "$text" any
   record_programs python
+  if [ -z "$GIVEN_PYTHON" ] && grep -qs '^# /// script' -- "$text"; then
+    warn "Python ignores the packages that $1 declares. To use them, begin the file with: #!/usr/bin/env -S uv run --script"
+  fi
   program=$GIVEN_PYTHON argument=-u
   if [ -z "$program" ]; then
     for program in python3 python ''; do

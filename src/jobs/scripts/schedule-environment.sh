@@ -25,6 +25,12 @@ use_schedule_environment() {
   elif [ -n "$GIVEN_RELEASED_RULE" ]; then
     find_released_environment "$PWD" "$1"
   fi
+  case "$(cd -P -- "${environment%/*}/" 2>/dev/null && pwd)/" in
+    "${untrusted:-/nonexistent}"/*)
+      warn "This schedule keeps $environment, although you do not trust $untrusted. To stop that, run: $GIVEN_RENEW_COMMAND"
+      untrusted=
+      ;;
+  esac
   # No project names the personal environment, or the Python of a cluster that takes its place.
   case "$of_folder" in "$environment" | '' | "$home"/.virtualenvs/python3* | "${ATELIER_SITE_PYTHON:-}") return 0 ;; esac
   warn "This schedule keeps ${environment:-the Python in PATH}, but a new job would use $of_folder. To switch, run: $GIVEN_RENEW_COMMAND"

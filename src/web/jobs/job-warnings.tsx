@@ -35,7 +35,8 @@ export function ShortWarnings({ warnings = [] }: Props): ReactNode {
       size="xs"
       mt={4}
       c="var(--atelier-warn)"
-      lineClamp={3}
+      maw={280}
+      lineClamp={4}
       title={warnings.join('\n')}
       style={{ overflowWrap: 'anywhere' }}
     >

@@ -17,7 +17,7 @@ export function KernelField({
       label="Kernel"
       description={
         missing &&
-        `The notebook names the kernel ${missing.name}, which is not available here. Another kernel may have other packages.`
+        `The notebook names the kernel ${missing.name}, which is not available here. Choose another kernel, or one of your environments above.`
       }
       data={[...names].map((name) => ({ value: name, label: name || empty }))}
       value={draft.kernel}
