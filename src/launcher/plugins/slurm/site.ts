@@ -6,6 +6,7 @@ import { exeOrCommand } from '../kit/submitted-program.ts'
 import { imagePath } from './images.ts'
 
 const ENTER_CONTAINER = programText(new URL('scripts/enter-container.sh', import.meta.url))
+const RESTORE_VARIABLES = programText(new URL('scripts/restore-variables.sh', import.meta.url))
 
 /** How the compute nodes of a site are set up. */
 export interface Site {
@@ -51,6 +52,7 @@ export function programOf(
   const ours = isAgent
     ? [site.nodeProgram, site.installation].map((path) => `${path}:${path}:ro`)
     : []
+  const names = hasProgram ? ownVariables(job).join(' ') : ''
   return [
     '/bin/sh',
     '-c',
@@ -59,19 +61,20 @@ export function programOf(
     site.containerProgram,
     hasProgram ? 'exec' : 'run',
     site.idesDirectory ?? '',
-    ownVariables(job).join(' '),
+    names,
     ...(needsGpus ? ['--nv'] : []),
     ...[home, ...ours, ...site.containerBinds].flatMap((path) => ['--bind', path]),
     imagePath(image, site),
+    ...(names ? ['/bin/sh', '-c', RESTORE_VARIABLES, 'sh', names] : []),
     ...(hasProgram ? words : args),
   ]
 }
 
-/** Returns the names of a job's variables that an image could also set. Apptainer sets HOME itself. */
+/** Returns the names of a job's variables that an image could also set. */
 function ownVariables({ environment }: Pick<SubmittedJob, 'environment'>): readonly string[] {
   return environment
     .map(({ name }) => name)
-    .filter((name) => /^(?!ATELIER_|HOME$)[A-Za-z_]\w*$/.test(name))
+    .filter((name) => /^(?!ATELIER_)[A-Za-z_]\w*$/.test(name))
 }
 
 function placed(word: string, { nodeProgram, installation }: Site): string {

@@ -8,11 +8,8 @@ if ! command -v "$1" >/dev/null; then
 fi
 ATELIER_PROGRAM=$1 ATELIER_COMMAND=$2 ATELIER_IDES=$3 ATELIER_NAMES=$4
 shift 4
-# The image's variables override inherited ones, but not these. Without --no-eval, a shell would expand their values.
-for ATELIER_NAME in $ATELIER_NAMES; do
-  eval "export APPTAINERENV_$ATELIER_NAME=\"\$$ATELIER_NAME\" SINGULARITYENV_$ATELIER_NAME=\"\$$ATELIER_NAME\""
-done
-if [ -n "$ATELIER_NAMES" ]; then set -- --no-eval "$@"; fi
+# For restore-variables.sh.
+for ATELIER_NAME in $ATELIER_NAMES; do eval "export ATELIER_OWN_$ATELIER_NAME=\"\$$ATELIER_NAME\""; done
 if [ -d "$ATELIER_IDES" ]; then set -- --bind "$ATELIER_IDES:$ATELIER_IDES:ro" "$@"; fi
 # Jupyter runs with the node's Python and libraries from there, whatever the image contains: see container-python.sh.
 export ATELIER_HOST_ROOT=/.atelier-host
