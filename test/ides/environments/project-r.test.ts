@@ -119,7 +119,7 @@ t.test('a job says that the R of renv.lock is missing', async (t) => {
   const file = lock('ancient', '7.9.0')
   t.equal(
     job('ancient'),
-    `atelier: ${file} names R 7.9, which this server does not have.\nR version 8.0.0`,
+    `atelier: Warning: ${file} names R 7.9, which this server does not have.\nR version 8.0.0`,
   )
 })
 

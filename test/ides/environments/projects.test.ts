@@ -109,7 +109,9 @@ t.test("a project cannot name another account's environment", needs('accounts'),
   const { folder } = makeProject('shared')
   put(`${folder}/.pdm-python`, `${makeEnvironment(`${home}/foreign`)}/bin/python`)
   chownSync(`${home}/foreign`, 0, 0)
-  t.equal(await environmentOf(folder), personal)
+  const [used, warning] = (await environmentOf(folder)).split('atelier: Warning: ')
+  t.equal(used, personal)
+  t.match(warning, /foreign is not used/)
 })
 
 t.test('VIRTUAL_ENV names only an environment that the user has activated', async (t) => {

@@ -152,7 +152,7 @@ t.test('a request waits for a fallback node that restarts, with its body', async
   const [post, remove] = await Promise.all(asked)
   t.equal(String(post?.body), `b: ${body}`)
   t.equal(String(remove?.body), 'b: ')
-  const tooLarge = { method: 'POST', body: 'x'.repeat(200_000), headers }
+  const tooLarge = { method: 'POST', body: 'x'.repeat(1024 * 1024 + 1), headers }
   t.equal((await ask(a, '/api/x', tooLarge)).status, 413)
   nodes.knows('b', port, { failed: true })
   const refused = await ask(a, '/api/x', { headers })
