@@ -45,12 +45,12 @@ export class AgentFailure extends Error {
  */
 export async function runAgent(context: AgentContext): Promise<number> {
   const { key, ports, command, environment } = readSettings(context)
-  const { TMPDIR: chosen = '/tmp', SLURM_JOB_ID: slurmJob } = environment
+  const { TMPDIR: chosen = '/tmp' } = environment
   const folder = createPrivateFolder([chosen, '/tmp', '/var/tmp', '/dev/shm'])
   const id = basename(folder)
   const socket = join(folder, 'ide.sock')
   const guard = new Guard({ folder, id })
-  const processes = new SessionProcesses({ id, uid: context.uid, slurmJob })
+  const processes = new SessionProcesses({ id, uid: context.uid })
   // A signal may arrive before the command runs, and the command then gets it as soon as it does.
   const early: NodeJS.Signals[] = []
   let receive = (name: NodeJS.Signals): void => void early.push(name)

@@ -8,7 +8,8 @@
 # $1 is the folder, and $2 the id of the session's job.
 trap '' HUP INT QUIT TERM USR1 USR2
 folder=$1 id=$2 marks=1
-[ -z "${SLURM_JOB_ID:-}" ] || marks=2
+batch_job=$(env | grep -E '^(SLURM_JOB_ID|SGE_JOB_SPOOL_DIR|PBS_JOBID|LSB_JOBID)=' | head -n 1)
+[ -z "$batch_job" ] || marks=2
 exec 9<"$folder" && flock -n 9 && : >"$folder/.locked"
 for old in "${folder%/*}"/atelier-??????; do
   [ -O "$old" ] && [ -e "$old/.locked" ] && flock -n "$old" rm -rf -- "$old"
@@ -18,7 +19,7 @@ for _ in 1 2 3 4 5 6 7 8 9 10; do
   found=
   # shellcheck disable=SC2013 # These paths have no spaces.
   for file in $(grep -lsF "ATELIER_JOB_ID=$id" /proc/[0-9]*/environ); do
-    count=$(tr '\0' '\n' <"$file" | grep -cxF -e "ATELIER_JOB_ID=$id" -e "SLURM_JOB_ID=${SLURM_JOB_ID:-}")
+    count=$(tr '\0' '\n' <"$file" | grep -cxF -e "ATELIER_JOB_ID=$id" -e "${batch_job:-ATELIER_JOB_ID=$id}")
     [ "$count" = "$marks" ] || continue
     pid=${file#/proc/}
     kill -KILL "${pid%/environ}" && found=1

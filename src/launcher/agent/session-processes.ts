@@ -12,7 +12,6 @@ import {
   readStat,
   type UsageSample,
 } from '../plugins/kit/processes.ts'
-import { readLocked } from '../plugins/kit/process-files.ts'
 import { servedPorts } from '../plugins/kit/served-ports.ts'
 
 /** Reading all of /proc is slow, and the usage of a shorter time says little, in ms. */
@@ -22,8 +21,6 @@ interface SessionProcessesParts {
   /** The id in the environment of these processes. */
   readonly id: string
   readonly uid: number
-  /** The Slurm job to which the agent belongs; undefined if there is none. */
-  readonly slurmJob: string | undefined
 }
 
 /** The processes of the agent's session, which the local plugin would also count as those of one job. */
@@ -79,22 +76,10 @@ export class SessionProcesses {
   #of(all: readonly Process[]): Process[] {
     const { id, uid } = this.#parts
     const leader = this.#leader
-    const own = all.map((each) => (this.#isForeign(each) ? { ...each, jobId: undefined } : each))
-    const others = processesOfJob(own, { id, uid, leader, confined: new Set() })
-    const first = own.filter(
+    const others = processesOfJob(all, { id, uid, leader, confined: new Set() })
+    const first = all.filter(
       ({ pid, startTime }) => pid === leader?.pid && startTime === leader.startTime,
     )
     return [...first, ...others]
-  }
-
-  /**
-   * True for a process that has the session's id but belongs to another Slurm job: sbatch(1) copies the environment of the
-   * terminal in which it is called.
-   */
-  #isForeign({ pid, jobId }: Process): boolean {
-    const { id, slurmJob } = this.#parts
-    if (slurmJob === undefined || jobId !== id) return false
-    const environ = readLocked(pid, 'environ')?.toString('latin1') ?? ''
-    return !`\0${environ}`.includes(`\0SLURM_JOB_ID=${slurmJob}\0`)
   }
 }

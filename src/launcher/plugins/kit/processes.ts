@@ -15,6 +15,7 @@ import { isLive, parseStat, type ProcStat } from '../../../system/proc-stat.ts'
 import { sendSignal } from '../../../system/send-signal.ts'
 import { readGone, readLocked } from './process-files.ts'
 import type { ProcessFacts } from './program-title.ts'
+import { env as ownEnvironment } from 'node:process'
 
 /** The clock ticks per second (USER_HZ), which are always 100 for user space on Linux. */
 const TICKS_PER_SECOND = 100
@@ -26,10 +27,19 @@ export const JOB_ID_VARIABLE = 'ATELIER_JOB_ID'
 
 const JOB_ID_ENTRY = new RegExp(`(?:^|\\0)${JOB_ID_VARIABLE}=([^\\0]*)`)
 
-/** Returns the job of a process from its environment (/proc/PID/environ). */
-export function parseJobId(environ: Buffer): string | undefined {
-  const [, id] = JOB_ID_ENTRY.exec(environ.toString('latin1')) ?? []
-  return id
+/** The variables that identify a job of Slurm, Grid Engine, PBS and LSF. */
+const BATCH_JOB_ENTRY = /(?:^|\0)(SLURM_JOB_ID|SGE_JOB_SPOOL_DIR|PBS_JOBID|LSB_JOBID)=([^\0]*)/g
+
+/**
+ * Returns the job of a process from its environment (/proc/PID/environ). A process in another batch job than our `own` has
+ * none: sbatch(1) has only copied the variables of the terminal in which it was called.
+ */
+export function parseJobId(environ: Buffer, own = ownEnvironment): string | undefined {
+  const text = environ.toString('latin1')
+  const [, id] = JOB_ID_ENTRY.exec(text) ?? []
+  if (id === undefined) return undefined
+  const batchJobs = [...text.matchAll(BATCH_JOB_ENTRY)]
+  return batchJobs.every(([, name = '', value]) => own[name] === value) ? id : undefined
 }
 
 /** Returns the job's directory from the environment of a process. */

@@ -1,6 +1,9 @@
 import { spawn } from 'node:child_process'
 import { existsSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
+import { programText } from '../../../system/program-text.ts'
+
+const REMOVE = programText(new URL('remove-temporary.sh', import.meta.url))
 
 /** In order of preference, because sites give /tmp more room if it is on disk. */
 const PARENTS = ['/tmp', '/var/tmp']
@@ -14,13 +17,15 @@ export function temporaryFolder(id: string, parents = PARENTS): string {
   return folderIn(parents.find(isOnDisk) ?? '/tmp', id)
 }
 
-/** Begins to remove the TMPDIR of a job. With many files that takes minutes, so the process outlives the plugin. */
+/** Begins to remove the TMPDIR of a job. That may take long, so the process outlives the plugin. */
 export function removeTemporaryFolder(id: string): void {
   const folders = PARENTS.map((parent) => folderIn(parent, id)).filter((each) => existsSync(each))
   if (folders.length === 0) return
-  // A user may have mounted other files there.
-  const flags = ['-rf', '--one-file-system', '--']
-  spawn('rm', [...flags, ...folders], { detached: true, stdio: 'ignore' })
+  spawn('/bin/sh', ['-c', REMOVE, 'remove-temporary', ...folders], {
+    cwd: '/',
+    detached: true,
+    stdio: 'ignore',
+  })
     .on('error', () => {})
     .unref()
 }

@@ -321,3 +321,11 @@ t.test('every variable is passed to the job unchanged, or the job is refused', a
     }),
   )
 })
+
+t.test('a batch job that has inherited the id of a job does not belong to it', async (t) => {
+  const inherited = Buffer.from('ATELIER_JOB_ID=a\0SLURM_JOB_ID=7\0')
+  t.equal(parseJobId(inherited, {}), undefined)
+  t.equal(parseJobId(inherited, { SLURM_JOB_ID: '6' }), undefined)
+  t.equal(parseJobId(inherited, { SLURM_JOB_ID: '7' }), 'a')
+  t.equal(parseJobId(Buffer.from('ATELIER_JOB_ID=a\0'), { SLURM_JOB_ID: '7' }), 'a')
+})
