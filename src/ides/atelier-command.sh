@@ -1,11 +1,19 @@
-# shellcheck shell=sh source=/dev/null
-# The command `atelier` in sessions. $0 is bin/atelier in the session's folder.
-. "${0%/*}/../values"
-if [ ! -x "$GIVEN_NODE" ] || [ ! -r "$GIVEN_MAIN" ]; then
-  echo "atelier: Your account cannot run this program. An administrator must give all accounts read access to $GIVEN_MAIN and execute access to $GIVEN_NODE." >&2
+# shellcheck shell=sh
+# The command `atelier` in sessions, and in the jobs that sbatch submits there. $1 is Node and $2 Atelier's program.
+if [ ! -x "$1" ] || [ ! -r "$2" ]; then
+  echo "atelier: Your account cannot run this program. An administrator must give all accounts read access to $2 and execute access to $1." >&2
   exit 1
+fi
+# On another host, any account could listen at the session's loopback address and get its token.
+if [ -n "${ATELIER_DIRECTORY:-}" ] && [ ! -O "$ATELIER_DIRECTORY" ]; then
+  case "${ATELIER_ADDRESS:-}" in
+    *://127.* | *://localhost:* | *'://[::1]'*)
+      ATELIER_ADDRESS=${ATELIER_PUBLIC_URL:-}
+      [ -n "$ATELIER_ADDRESS" ] || unset ATELIER_ADDRESS ATELIER_OTHER_ADDRESSES ATELIER_TOKEN
+      ;;
+  esac
 fi
 # The user's options for Node are not for this program: VS Code sets them to debug programs in its terminals.
 unset NODE_OPTIONS
 export ATELIER_COMMAND=atelier
-exec "$GIVEN_NODE" "$GIVEN_MAIN" "$@"
+exec "$@"

@@ -13,6 +13,7 @@ set -eu
 . "$ATELIER_RUNTIME/ides/environments/repositories.sh"
 . "$ATELIER_RUNTIME/ides/environments/r/shared-renv.sh"
 . "$ATELIER_RUNTIME/ides/environments/lent-quarto.sh"
+. "$ATELIER_RUNTIME/ides/environments/lasting-commands.sh"
 . "$ATELIER_RUNTIME/ides/ssh/offer-ssh.sh"
 . "$ATELIER_RUNTIME/ides/team-links.sh"
 
@@ -97,8 +98,10 @@ enter_session_environment() {
 add_atelier_command() {
   if [ -z "$GIVEN_MAIN" ]; then return 0; fi
   if [ ! -d "$ATELIER_DIRECTORY/bin" ]; then mkdir -p -- "$ATELIER_DIRECTORY/bin"; fi
-  # shellcheck disable=SC2016 # For the command.
-  printf '#!/bin/sh\n. "${0%%/*}/../runtime/ides/atelier-command.sh"\n' >"$ATELIER_DIRECTORY/bin/atelier"
+  {
+    printf '#!/bin/sh\nset -- %s %s "$@"\n' "$(quoted "$GIVEN_NODE")" "$(quoted "$GIVEN_MAIN")"
+    cat "$ATELIER_RUNTIME/ides/atelier-command.sh"
+  } >"$ATELIER_DIRECTORY/bin/atelier"
   chmod 700 "$ATELIER_DIRECTORY/bin/atelier"
   case ":${PATH:-}:" in
     *":$ATELIER_DIRECTORY/bin:"*) ;;
@@ -106,6 +109,12 @@ add_atelier_command() {
   esac
   case ":$ATELIER_PATH" in *":$ATELIER_DIRECTORY/bin:"*) ;; *) ATELIER_PATH=$ATELIER_DIRECTORY/bin:$ATELIER_PATH ;; esac
   export PATH
+}
+
+# Adds the last commands of the session. Nothing may write to their folder afterwards.
+finish_commands() {
+  add_atelier_command
+  use_lasting_commands
 }
 
 # Gives the program $2 of the runtime the name $1 in the session's folder. These names must not change, because users'
@@ -134,5 +143,5 @@ separate_multiplexers() {
 become_ide() {
   if [ -z "$GIVEN_MAIN" ]; then become "$@"; fi
   # shellcheck disable=SC2016 # For bash.
-  become env 'BASH_FUNC_atelier%%=() { "$ATELIER_DIRECTORY/bin/atelier" "$@"; }' "$@"
+  become env 'BASH_FUNC_atelier%%=() { "$ATELIER_COMMANDS/atelier" "$@"; }' "$@"
 }

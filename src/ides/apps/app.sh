@@ -9,7 +9,7 @@ export LANG="${LANG:-C.UTF-8}"
 load_chosen_modules
 find_folder
 enter_session_environment any
-add_atelier_command
+finish_commands
 offer_ssh forget_secret
 cd -- "$folder"
 export ATELIER_FOLDER="$folder"

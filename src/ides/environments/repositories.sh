@@ -1,12 +1,15 @@
 # shellcheck shell=sh
 # Makes the site's package repositories the defaults of pip, uv and R. It uses the files that these programs read first,
 # because a variable such as PIP_INDEX_URL would override the user's own configuration.
+. "$ATELIER_RUNTIME/ides/environments/lasting-copy.sh"
+
 offer_repositories() {
   if [ -z "$GIVEN_PYTHON_INDEX$GIVEN_R_REPOSITORY" ]; then return 0; fi
   if ! write_repositories 2>/dev/null; then
     tell "The package repositories of this site are not set, because the disk is full or read-only."
     return 0
   fi
+  defaults=$(atelier_lasting_copy "$defaults" || printf %s "$defaults")
   if [ -n "$GIVEN_PYTHON_INDEX" ]; then export XDG_CONFIG_DIRS="$defaults:${XDG_CONFIG_DIRS:-/etc/xdg}"; fi
   if [ -n "$GIVEN_R_REPOSITORY" ]; then export R_PROFILE="${R_PROFILE:-$defaults/Rprofile.site}"; fi
 }

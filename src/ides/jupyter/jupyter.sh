@@ -34,7 +34,7 @@ fi
 
 find_folder
 enter_session_environment kernel
-add_atelier_command
+finish_commands
 offer_ssh leave_server
 if [ -n "$GIVEN_OWN_TERMINALS" ]; then write_kernels; fi
 write_pages

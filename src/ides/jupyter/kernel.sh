@@ -7,6 +7,7 @@
 set -eu
 . "$ATELIER_RUNTIME/ides/environments/python/python-environment.sh"
 . "$ATELIER_RUNTIME/ides/environments/r/shared-renv.sh"
+. "$ATELIER_RUNTIME/ides/environments/lasting-commands.sh"
 . "$ATELIER_RUNTIME/ides/environments/yield-memory.sh"
 . "$ATELIER_RUNTIME/ides/jupyter/server-variables.sh"
 tell() { printf '%s\n' "$1" >&2; }
@@ -37,8 +38,9 @@ switch_environment() {
       *":$ATELIER_ENVIRONMENT/bin:"*) PATH=${PATH%%"$ATELIER_ENVIRONMENT/bin:"*}${PATH#*"$ATELIER_ENVIRONMENT/bin:"} ;;
     esac
   fi
-  enter_environment
+  enter_environment "${ATELIER_ENVIRONMENT:+again}"
   lend_pip_module
+  use_lasting_copy "$ATELIER_DIRECTORY/pip"
 }
 
 # Takes a step of atelier_jupyter/early_kernel.py: prints the Python and the variables of the kernel, or starts it early.
@@ -80,7 +82,9 @@ esac
 if [ -n "${ATELIER_KERNEL_STEP:-}" ]; then become_early_kernel "$@"; fi
 if [ -n "$environment" ]; then switch_environment; fi
 if [ "$language" = r ] && [ -z "$GIVEN_R" ] && find_project_r "$PWD"; then
-  enter_project_r "$(mktemp -d "$ATELIER_DIRECTORY/r-XXXXXX")" module
+  r_commands=$(mktemp -d "$ATELIER_DIRECTORY/r-XXXXXX") || :
+  enter_project_r "$r_commands" module
+  if [ -n "$r_commands" ]; then use_lasting_copy "$r_commands"; fi
 fi
 activate_conda
 if [ "$language" = r ]; then share_renv_library . && become R "$@"; fi

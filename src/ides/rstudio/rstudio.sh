@@ -7,7 +7,7 @@ export LANG="${LANG:-C.UTF-8}"
 load_chosen_modules
 find_folder
 enter_session_environment any
-add_atelier_command
+finish_commands
 offer_ssh
 cd -- "$home"
 # The user's options for Node are for the programs in the session, and not for the front.

@@ -5,5 +5,5 @@
 load_chosen_modules
 find_folder
 enter_session_environment any
-add_atelier_command
+finish_commands
 become_ssh_front "$GIVEN_SESSION"

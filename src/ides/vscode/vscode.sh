@@ -43,7 +43,7 @@ find_folder
 enter_session_environment any
 # The notebooks of VS Code inherit its variables.
 lend_pip_module
-add_atelier_command
+finish_commands
 offer_ssh
 if [ -n "$GIVEN_MACHINE_SETTINGS" ]; then
   export ATELIER_PYTHON="${environment:+$environment/bin/}python3"

@@ -15,6 +15,7 @@ set -eu
 . ../../ides/environments/python/known-environments.sh
 . ../../ides/environments/used-programs.sh
 . ../../ides/environments/lent-quarto.sh
+. ../../ides/environments/lasting-commands.sh
 . ../../ides/environments/repositories.sh
 . ../../ides/environments/r/shared-renv.sh
 . ./folder-environment.sh
@@ -93,4 +94,5 @@ enter_job_environment() {
   if [ -n "$environment" ]; then enter_environment "$state"; else add_python_command; fi
   lend_pip_module
   activate_conda
+  use_lasting_commands
 }

@@ -2,6 +2,8 @@
 # The commands `jupyter` and `jupyter-nbconvert` for environments that lack them. .jupyter names the folder with those of
 # the installed Jupyter. Its own kernel would run notebooks without the user's packages, so the Python in PATH replaces it.
 IFS= read -r programs <"${0%/*}/.jupyter"
+# A job that sbatch has submitted may lack the folder of its session.
+[ -O "${ATELIER_DIRECTORY:-}" ] || ATELIER_DIRECTORY=$(mktemp -d) || exit
 share=$ATELIER_DIRECTORY/share/jupyter
 if [ ! -e "$share/kernels/python3/kernel.json" ]; then
   mkdir -p -- "$share/kernels/python3"

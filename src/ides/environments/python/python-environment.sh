@@ -23,7 +23,7 @@ report_untrusted() {
 }
 
 # Makes the programs of `environment` the first in PATH. Environments of conda also need activate_conda. $1 is `incomplete`
-# for a personal environment without its packages.
+# for a personal environment without its packages, and `again` if the session has entered an environment before.
 #
 # Only users set VIRTUAL_ENV. Poetry, Pipenv and PDM use that environment for any project, and remove packages from it.
 enter_environment() {
@@ -34,8 +34,10 @@ enter_environment() {
   keep_personal_commands
   lent_pip=
   if [ -n "${ATELIER_DIRECTORY:-}" ]; then
-    add_uv
-    add_jupyter_commands
+    if [ "${1:-}" != again ]; then
+      add_uv
+      add_jupyter_commands
+    fi
     if [ ! -e "$environment/bin/pip" ] || [ "${1:-}" = incomplete ]; then lend_pip; fi
   fi
   export PATH="$environment/bin:$PATH"

@@ -32,12 +32,13 @@ export async function environmentOfR(
   log(`${inPath} RStudio uses ${program}.`)
   const used = `${SESSION_MARK}R ${fallback['RSTUDIO_DEFAULT_R_VERSION']} at ${program}`
   log(used)
-  const bin = join(directory, 'bin')
-  mkdirSync(bin, { recursive: true })
+  const commands = join(directory, 'bin')
+  mkdirSync(commands, { recursive: true })
   for (const name of ['R', 'Rscript']) {
     const script = `#!/bin/sh\nexec ${shellQuote(join(dirname(program), name))} "$@"\n`
-    writeFileSync(join(bin, name), script, { mode: 0o700 })
+    writeFileSync(join(commands, name), script, { mode: 0o700 })
   }
+  const bin = await lastingCopy(commands, environment)
   const { PATH: path = '', ATELIER_PATH: ours = '', ATELIER_PROGRAMS: others = '' } = environment
   // The folder of R comes last, because it may have other programs. An R of conda finds its compilers there.
   return {
@@ -46,6 +47,15 @@ export async function environmentOfR(
     ATELIER_PATH: `${bin}:${ours}`,
     ATELIER_PROGRAMS: `${others}\n${used}`,
   }
+}
+
+/** Returns the copy of a folder in the home. Returns the folder itself if there is none, as with the runtimes of earlier releases. */
+async function lastingCopy(folder: string, env: Environment): Promise<string> {
+  const script = '. "$ATELIER_RUNTIME/ides/environments/lasting-copy.sh"; atelier_lasting_copy "$0"'
+  return promisify(execFile)('/bin/sh', ['-c', script, folder], { env }).then(
+    ({ stdout }) => stdout,
+    () => folder,
+  )
 }
 
 /** Returns the variables for this R, or a sentence that says why rsession cannot run it. */

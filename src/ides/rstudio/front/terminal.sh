@@ -5,7 +5,7 @@ case "$SHELL" in
   */bash)
     # Login shells below this one, such as those of tmux, inherit the command as a function.
     # shellcheck disable=SC2016
-    exec env 'BASH_FUNC_atelier%%=() { "$ATELIER_DIRECTORY/bin/atelier" "$@"; }' "$SHELL" --rcfile "$ATELIER_DIRECTORY/bashrc"
+    exec env 'BASH_FUNC_atelier%%=() { "${ATELIER_COMMANDS:-$ATELIER_DIRECTORY/bin}/atelier" "$@"; }' "$SHELL" --rcfile "$ATELIER_DIRECTORY/bashrc"
     ;;
   */zsh | */fish) exec "$SHELL" -l ;;
   *) exec "$SHELL" ;;
