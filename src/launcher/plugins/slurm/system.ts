@@ -30,6 +30,7 @@ import type { NodeAddresses } from './node-addresses.ts'
 import { sbatchArguments } from './sbatch.ts'
 import type { Site } from './site.ts'
 import { applyVerdicts } from './verdicts.ts'
+import { fittingTimeSentence, mayWaitForReservation } from './reservations.ts'
 
 /** How long sbatch may take, in seconds. It is shorter than the Launcher's time limit for a request. */
 const SUBMIT_SECONDS = 15
@@ -94,7 +95,14 @@ export class Slurm implements BatchSystem<SubmittedJob> {
     // The id of a lost job may belong to the job of another user by now.
     const owners = new Set(jobs.map(({ id, account }) => `${id} ${account.uid}`))
     const ours = listed.filter(({ slurmId, uid }) => owners.has(`${slurmId} ${uid}`))
-    return (await applyVerdicts(ours, this.#parts.commands)).map(listedJob)
+    const judged = await applyVerdicts(ours, this.#parts.commands)
+    const reservations = judged.some(mayWaitForReservation) ? await this.#reservations() : ''
+    return judged.map((job) => {
+      const plain = listedJob(job)
+      if (!mayWaitForReservation(job)) return plain
+      const advice = fittingTimeSentence(reservations, job.timeLimitSeconds, Date.now())
+      return { ...plain, message: `${plain.message} ${advice}`.trim() }
+    })
   }
 
   async search({ uid }: Account): Promise<ListedJob[]> {
@@ -131,6 +139,11 @@ export class Slurm implements BatchSystem<SubmittedJob> {
     const step = ['--overlap', '--quiet', '--nodes=1', '--ntasks=1', `--jobid=${id}`]
     const words = [commands.path('srun'), ...step, ...program]
     return { words, environment: commands.identity().env }
+  }
+
+  async #reservations(): Promise<string> {
+    const shown = await this.#parts.commands.run('scontrol', ['--oneliner', 'show', 'reservation'])
+    return shown.kind === 'done' ? shown.stdout : ''
   }
 
   async #squeue(filter: string): Promise<QueuedJob[]> {

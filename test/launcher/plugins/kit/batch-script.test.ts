@@ -4,12 +4,14 @@ import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import {
   batchScript,
+  VARIABLES_FILE,
   NO_PERMIT,
   quoteForBatch,
 } from '../../../../src/launcher/plugins/kit/start/batch-script.ts'
 import { ENDING_SIGNALS } from '../../../fixtures/jobs/signals.ts'
 import { until } from '../../../fixtures/until.ts'
 import { startScript } from './started-script.ts'
+import { unwritableFolder } from '../../../../src/launcher/plugins/kit/batch/folders.ts'
 
 t.test(
   'a job runs with the settings and limits of a profile that replaces its shell',
@@ -36,9 +38,9 @@ t.test('a job without an id in its variables notes its attempt', async (t) => {
 })
 
 t.test('each task of the job that has the permit begins once in each round', async (t) => {
-  const folder = t.testdir({ permit: {} })
+  const folder = t.testdir({ permit: {}, [VARIABLES_FILE]: '' })
   const script = batchScript(
-    { environment: [], stdin: '', workingDirectory: '' },
+    { stdin: '', workingDirectory: '' },
     {
       folder,
       home: folder,
@@ -176,4 +178,17 @@ t.test('a job notes SIGTERM for all its processes, but not its own `kill 0`', as
       t.strictSame(causes(t.testdirName), ['cause-.signal'])
     })
   }
+})
+
+t.test('a job removes the file of its variables before its program runs', async (t) => {
+  const { ended } = startScript(t, 'echo "$SUBMITTED" job/submission*')
+  t.equal((await ended)[0], 'job job/submission*\n')
+})
+
+t.test('a full home is named, and not the errors that follow from it', async (t) => {
+  const stderr = 'mkdir: a: Disk quota exceeded\nmkdir: a/b: No such file or directory'
+  t.match(
+    unwritableFolder({ folder: '/h/a', home: '/h' }, stderr).message,
+    /^Your home directory \/h is full/,
+  )
 })

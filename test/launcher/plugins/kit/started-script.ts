@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import type { Test } from 'tap'
 import {
   batchScript,
+  batchVariables,
+  VARIABLES_FILE,
   type BatchScriptOptions,
 } from '../../../../src/launcher/plugins/kit/start/batch-script.ts'
 
@@ -17,12 +19,15 @@ export function startScript(
   const home = t.testdir({
     '.bash_profile': more.profile ?? '',
     ...more.files,
-    job: { permit: {} },
+    job: {
+      permit: {},
+      [VARIABLES_FILE]: batchVariables({ environment: [{ name: 'SUBMITTED', value: 'job' }] }),
+    },
   })
   const folder = join(home, 'job')
   const program = ['/bin/bash', '-c', code]
   const script = batchScript(
-    { environment: [{ name: 'SUBMITTED', value: 'job' }], stdin: '', workingDirectory: '' },
+    { stdin: '', workingDirectory: '' },
     { folder, permit: 'permit', idVariable: 'JOB_ID', home, program, ...more },
   )
   const files = [more.to ?? join(folder, 'stdout'), join(folder, 'stderr')]

@@ -35,6 +35,7 @@ import {
 import { fc } from '../../../fixtures/properties.ts'
 import { strictly } from '../../../fixtures/strictly.ts'
 import { SITE } from './fixtures/slurm-jobs.ts'
+import { fittingTimeSentence } from '../../../../src/launcher/plugins/slurm/reservations.ts'
 
 const text = fc.oneof(
   fc.string({ unit: 'binary' }),
@@ -327,4 +328,14 @@ t.test("a partition's defaults come before those of the cluster", async (t) => {
     memoryMibPerCpu: 500,
   })
   t.strictSame(parseDefaults('long', partitions, ''), { cpus: 1 })
+})
+
+t.test('a waiting job learns which time limit ends before the next reservation', async (t) => {
+  const shown =
+    'StartTime=0 EndTime=9\nStartTime=900000 EndTime=900001\nStartTime=86400 EndTime=90000\n'
+  t.match(fittingTimeSentence(shown, 172_800, 1000), 'time limit of 23 hours')
+  t.match(fittingTimeSentence(shown, undefined, 84_600_000), 'time limit of 25 minutes')
+  t.equal(fittingTimeSentence(shown, 3600, 1000), '', 'its own fits')
+  t.equal(fittingTimeSentence(shown, 3600, 86_300_000), '', 'none fits')
+  t.equal(fittingTimeSentence('No reservations in the system', undefined, 0), '')
 })

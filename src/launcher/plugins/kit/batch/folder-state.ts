@@ -15,6 +15,7 @@
  *   job.json              The description of the job, for other Launchers.
  *   submission            The request, until the job begins. It may contain secrets.
  *   submission-ATTEMPT.sh The script, until the job begins, if the plugin does not submit its text.
+ *   submission.variables  The variables, until the job begins. A job with tasks or rounds keeps them until it ends.
  */
 import { cpuSeconds } from '../processes.ts'
 import { END_CAUSES, type EndCause } from './end-causes.ts'

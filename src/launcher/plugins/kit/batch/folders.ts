@@ -46,20 +46,15 @@ export class JobFolders {
     const made = await this.#run(job, CREATE, args, description + submission)
     if (made === undefined) throw silentFolder(job.folder)
     if (made.exitCode === 0) return made.stdout === 'created'
-    const reason = made.stderr
-      .split('\n')
-      .at(-1)
-      ?.replace(/^\w+: /, '')
-    throw invalidRequest(`Cannot create ${job.folder}: ${reason}`)
+    throw unwritableFolder(job, made.stderr)
   }
 
-  /** Stores the script of an attempt until the job begins, and returns its path. Throws a PluginError if that fails. */
-  async storeScript(job: BatchRecord, script: string): Promise<string> {
-    const name = `submission-${job.attempt}.sh`
-    const stored = await this.#run(job, 'umask 077; exec cat >"$1/$2"', [name], script)
+  /** Stores a private file in the folder of a job, and returns its path. Throws a PluginError if that fails. */
+  async store(job: BatchRecord, name: string, text: string): Promise<string> {
+    const stored = await this.#run(job, 'umask 077; exec cat >"$1/$2"', [name], text)
     if (stored === undefined) throw silentFolder(job.folder)
     if (stored.exitCode === 0) return join(job.folder, name)
-    throw invalidRequest(`Cannot write to ${job.folder}: ${stored.stderr}`)
+    throw unwritableFolder(job, stored.stderr)
   }
 
   /** Notes the id of a job for other Launchers. Returns whether its attempt certainly still has the permit. */
@@ -125,6 +120,19 @@ export class JobFolders {
 /** Returns the error for a folder that does not respond. The Launcher may repeat the request. */
 export function silentFolder(folder: string): PluginError {
   return new PluginError(PLUGIN_ERROR.timeout, `The directory ${folder} does not respond.`)
+}
+
+/** Returns the error for a folder that cannot be written. The first line of `stderr` has the cause, and later ones its effects. */
+export function unwritableFolder(
+  { folder, home }: Pick<BatchRecord, 'folder' | 'home'>,
+  stderr: string,
+): PluginError {
+  const cause = stderr.split('\n')[0]?.replace(/^\w+: /, '') ?? ''
+  return invalidRequest(
+    /No space left|quota exceeded/i.test(cause)
+      ? `Your home directory ${home} is full. Delete something on the page Files, and then try again.`
+      : `Cannot create ${folder}: ${cause}`,
+  )
 }
 
 function ownerOf(place: Place): Account {

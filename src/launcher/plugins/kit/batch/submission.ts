@@ -6,6 +6,7 @@ import { describeJob } from './adoption.ts'
 import { markOf, newAttempt, newJobId } from './job-id.ts'
 import { type BatchParts, noAnswer, refusalOf, searchId } from './parts.ts'
 import { accountOf, type BatchRecord, LOST, newBatchRecord } from './record.ts'
+import { batchVariables, VARIABLES_FILE } from '../start/batch-script.ts'
 
 /** How often a Launcher repeats the submission of a job that the batch system has lost or has not confirmed. */
 const REPEATS_MOST = 3
@@ -157,7 +158,9 @@ export class JobSubmission {
     const { system, folders, scriptOf } = this.#parts
     const { stdout, stderr } = job
     const script = (options?: ScriptOptions) => scriptOf(job, request, options)
-    const scriptFile = (options?: ScriptOptions) => folders.storeScript(job, script(options))
+    const scriptFile = (options?: ScriptOptions) =>
+      folders.store(job, `submission-${job.attempt}.sh`, script(options))
+    await folders.store(job, VARIABLES_FILE, batchVariables(request))
     const facts = { request, account: accountOf(job), mark: markOf(job), stdout, stderr }
     const answer = await system.submit({ ...facts, script, scriptFile })
     const { id, notice } = typeof answer === 'string' ? { id: answer, notice: '' } : answer

@@ -6,7 +6,10 @@
 
 atelier_take_permit || exit "$GIVEN_NO_PERMIT"
 [ "${ATELIER_ROUND:-0}" = 0 ] || atelier_begin_round
-rm -f -- "$GIVEN_FOLDER"/submission*
+# shellcheck source=/dev/null
+if . "$GIVEN_VARIABLES_FILE"; then ATELIER_HAS_VARIABLES=yes; else ATELIER_HAS_VARIABLES=; fi
+# Further tasks and rounds need the variables too.
+if [ -n "$GIVEN_ROUND_VARIABLE" ]; then rm -f -- "$GIVEN_FOLDER"/submission{,-*}; else rm -f -- "$GIVEN_FOLDER"/submission*; fi
 
 . ./drain-output.sh
 . ./end-cause.sh
@@ -14,7 +17,7 @@ rm -f -- "$GIVEN_FOLDER"/submission*
 . ./relay-signals.sh
 . ./start.sh
 
-atelier_variables() { export ATELIER_DIRECTORY="$GIVEN_FOLDER" "${GIVEN_VARIABLES[@]}"; }
+atelier_variables() { export ATELIER_DIRECTORY="$GIVEN_FOLDER" "${ATELIER_VARIABLES[@]}"; }
 
 # Sends SIGTERM to the job's process group when its user asks for a stop. The pattern makes the shell read the folder,
 # because the client of a file server remembers that a name was missing.
@@ -35,6 +38,8 @@ atelier_end() {
   exec 3>&-
   atelier_finish_output
   atelier_store_cause
+  # A job with several nodes has its credentials there (credentials/keep-fresh.sh).
+  [ ! -d "$GIVEN_FOLDER/credentials-$ATELIER_TASK" ] || rm -rf -- "$GIVEN_FOLDER/credentials-$ATELIER_TASK"
   [ -n "$ATELIER_TASK" ] || atelier_store_ticks "$GIVEN_FOLDER"
   atelier_store_exit_code "$1"
   case " $GIVEN_RESERVED_CODES " in *" $1 "*) exit 1 ;; esac
@@ -74,6 +79,7 @@ IFS=: read -r USER _ _ _ _ _ SHELL < <(getent passwd "$UID")
 export HOME="$GIVEN_HOME" USER LOGNAME="$USER" SHELL="${SHELL:-/bin/sh}"
 eval "$GIVEN_PRELUDE"
 [ ! -e "$GIVEN_FOLDER/stop" ] || exit 143
+[ -n "$ATELIER_HAS_VARIABLES" ] || atelier_refuse "The variables of the job are gone. Submit it again."
 atelier_start "$GIVEN_DIRECTORY"
 
 # The shell would report a signal with the whole command, so only the program gets standard error.

@@ -28,12 +28,23 @@ export interface BatchScriptOptions extends ScriptOptions, Pick<StartOptions, 'u
   readonly isMeasured?: boolean
 }
 
+/** The file in a job's folder that has its variables. They are not in its script, which a batch system may store for years. */
+export const VARIABLES_FILE = 'submission.variables'
+
+/** Returns the content of VARIABLES_FILE. Throws a PluginError for variables that a shell cannot export. */
+export function batchVariables({ environment }: Pick<SubmittedJob, 'environment'>): string {
+  const entries = environment
+    .filter(({ name }) => name !== 'ATELIER_DIRECTORY')
+    .map(({ name, value }) => shellQuote(variableEntry(name, value)))
+  return `ATELIER_VARIABLES=(${entries.join(' ')})\n`
+}
+
 /**
- * Returns the bash script that a batch system runs for a job. It contains the job's variables, so it must not become an
+ * Returns the bash script that a batch system runs for a job. It contains the job's input, so it must not become an
  * argument. Throws a PluginError for values that a script cannot contain.
  */
 export function batchScript(
-  job: Pick<SubmittedJob, 'environment' | 'stdin' | 'workingDirectory'>,
+  job: Pick<SubmittedJob, 'stdin' | 'workingDirectory'>,
   options: BatchScriptOptions,
 ): string {
   const { folder, permit, idVariable, home, program, umask, setup, runVariables } = options
@@ -47,9 +58,7 @@ export function batchScript(
     GIVEN_HOME: home,
     GIVEN_DIRECTORY: job.workingDirectory || home,
     GIVEN_COMMAND: program,
-    GIVEN_VARIABLES: job.environment
-      .filter(({ name }) => name !== 'ATELIER_DIRECTORY')
-      .map(({ name, value }) => variableEntry(name, value)),
+    GIVEN_VARIABLES_FILE: `${folder}/${VARIABLES_FILE}`,
     GIVEN_INPUT: job.stdin,
     GIVEN_PRELUDE: options.prelude ?? '',
     GIVEN_COMPANION: options.companion ?? '',
