@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { isMultiUser } from './session-users.ts'
@@ -61,11 +62,38 @@ export function positConfFile(config: Config): string {
  * this machine.
  */
 export function launcherClusters(host: PluginHost): readonly ClusterOptions[] {
-  return namedClusters(host.config).map(([name, keys], place) => ({
+  const { config } = host
+  const all = [...namedClusters(config), ...(closedCluster(config) === undefined ? [] : LOCAL_ONLY)]
+  return all.map(([name, keys], place) => ({
     ...clusterOptions(name, keys, host),
     // Sessions run in the default cluster, and our own plugin is always available.
     isRequired: place === 0 && keys.type === 'local',
+    ...(place > 0 && keys.type === 'local' && { jobsDirectory: scratchPathOf(config, name, keys) }),
   }))
+}
+
+/**
+ * Returns the name of a local cluster that the Launcher runs although users cannot choose it. It reads the homes that this
+ * server shares with a batch system, and manages the work that began before another cluster became the default.
+ */
+export function closedCluster(config: Config): string | undefined {
+  const named = namedClusters(config)
+  if (named.some(([name, { type }]) => type === 'local' || name === LOCAL_CLUSTER)) return undefined
+  const isNeeded = sharesHomes(named[0]?.[1].type) || existsSync(dataPaths(config).launcherScratch)
+  return isNeeded ? LOCAL_CLUSTER : undefined
+}
+
+/** True for the types of clusters that cannot work unless their hosts have the homes of the nodes. */
+export function sharesHomes(type: string | undefined): boolean {
+  return type === 'slurm' || type === 'grid-engine'
+}
+
+/** Returns the Launcher cluster of the sessions that run on this server itself; undefined if none can. */
+export function nodeCluster(config: Config): string | undefined {
+  const own = namedClusters(config).find(
+    ([name, { type }]) => type === 'local' || name === LOCAL_CLUSTER,
+  )
+  return own?.[0] ?? closedCluster(config)
 }
 
 /** Returns the name of the Launcher cluster of sessions and jobs that name none. */

@@ -1,3 +1,4 @@
+import { AtelierError } from '../errors.ts'
 import { withOptions, withSbatchOptions } from '../launcher/cluster-options.ts'
 import { endJob, type Ending } from '../launcher/end-job.ts'
 import { type RowCopies, submissionKey } from '../launcher/row-copies.ts'
@@ -43,6 +44,8 @@ export class JobRuns {
     copies: RowCopies<JobCopy>
     /** Distinguishes these jobs from those of other clusters that use the same Launcher. */
     cluster: string
+    /** The Launcher cluster that only finishes its earlier jobs. */
+    closedCluster?: string | undefined
     /** Returns how many bytes from the start of a job's output the Launcher should keep. */
     keptOutput: () => number
   }) {
@@ -109,9 +112,11 @@ export class JobRuns {
     try {
       if (job.jobId !== null) return (await this.#parts.launcher.get(job.jobId)) ?? 'none'
       const tags = [this.#tag, `workbench-job:${job.id}`]
+      // A job that names no cluster may have gone to the previous default.
+      const cluster = job.cluster ?? (this.#parts.closedCluster && EVERY_CLUSTER)
       const { jobs, unavailable } = await this.#parts.launcher.find({
         tags,
-        ...(job.cluster !== null && { cluster: job.cluster }),
+        ...(cluster !== undefined && { cluster }),
       })
       // A job may return to the node on which its start has failed.
       const isEarlierTry = (each: Job) =>
@@ -127,6 +132,12 @@ export class JobRuns {
    * Submits the job, only once per epoch even if called repeatedly. Throws if the job cannot run.
    */
   async submit(job: WorkbenchJob): Promise<Job> {
+    if (job.cluster === this.#parts.closedCluster) {
+      throw new AtelierError(
+        'CLUSTER_UNKNOWN',
+        `The cluster ${job.cluster} takes no jobs. Choose another one.`,
+      )
+    }
     const command = await this.#parts.commandOf(job)
     const spec: JobSpec = {
       user: job.user,

@@ -18,6 +18,8 @@ export class ExternalClusters {
   readonly shared: readonly string[]
   /** The external cluster of sessions and jobs that name none; null if nodes run them. */
   readonly standard: string | null
+  /** The local cluster that takes no sessions and jobs, because an external one has replaced it. */
+  readonly closed?: string | undefined
   readonly #launcher: Pick<LauncherClusters, 'status'>
 
   constructor(parts: {
@@ -25,6 +27,7 @@ export class ExternalClusters {
       readonly clusters: Readonly<Record<string, ClusterKind>>
       readonly default_cluster?: string | undefined
     }
+    closed?: string | undefined
     launcher: Pick<LauncherClusters, 'status'>
   }) {
     const { clusters, default_cluster: standard = null } = parts.configured
@@ -37,6 +40,7 @@ export class ExternalClusters {
       shared_jobs ? [name] : [],
     )
     this.standard = this.has(standard) ? standard : null
+    this.closed = parts.closed
     this.#launcher = parts.launcher
   }
 
@@ -60,7 +64,7 @@ export class ExternalClusters {
     const { clusters } = await this.#launcher.status()
     const standard = clusters.find(({ isDefault }) => isDefault)?.name
     if (wanted === standard) return null
-    const names = [standard, ...this.names].filter((name) => name !== undefined)
+    const names = [...new Set([standard, ...this.names])].filter((name) => name !== undefined)
     const message = `Sessions cannot run in a Launcher cluster with this name. Available: ${names.join(', ')}.`
     throw new AtelierError('CLUSTER_UNKNOWN', message)
   }

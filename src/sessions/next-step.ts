@@ -22,6 +22,8 @@ export type Step =
   | { readonly do: 'probe'; readonly job: Job }
   | { readonly do: 'stop'; readonly job: Job }
   | { readonly do: 'kill'; readonly job: Job }
+  /** The job's id has gained or lost the name of its cluster, because the default cluster has changed. */
+  | { readonly do: 'note-id'; readonly job: Job }
   /** The job has ended with a crash of this server. */
   | { readonly do: 'recover'; readonly job: Job }
   | {
@@ -80,6 +82,12 @@ export function nextStep(
     return { do: 'set', state: 'Failed', reason, reasonCode: 'start-timeout', withLog: job }
   }
   if (isFinalStatus(job.status)) return ended(session, job)
+  if (
+    job.id === `${job.cluster}:${session.jobId}` ||
+    session.jobId === `${job.cluster}:${job.id}`
+  ) {
+    return { do: 'note-id', job }
+  }
   if (session.state !== 'Starting') return stepWithMessage(session, job)
   return job.status === 'Running' ? { do: 'probe', job } : NOTHING
 }

@@ -152,6 +152,8 @@ export class ReconcileSessions implements Task {
       // A simultaneous change of the row, such as a new name, prevented the job's id from being
       // written.
       await this.#write(session, { jobId: step.job.id })
+    } else if (step.do === 'note-id') {
+      await this.#write(session, { jobId: step.job.id })
     } else if (step.do === 'probe') {
       await this.#awaitReady(session, step.job, signal)
     } else if (

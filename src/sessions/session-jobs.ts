@@ -100,6 +100,8 @@ interface SessionJobsParts {
   readonly versions: Pick<Versions, 'choose'>
   /** Distinguishes these jobs from those of other clusters that use the same Launcher. */
   readonly cluster: string
+  /** The Launcher cluster of sessions on this server. The Launcher's default may change while they run. */
+  readonly nodeCluster?: string | undefined
 }
 
 /** Manages the jobs of sessions: a session is a Launcher job that listens. */
@@ -117,7 +119,7 @@ export class SessionJobs {
   async list(ids?: ReadonlySet<string>): Promise<readonly SessionJob[]> {
     const queries = ids === undefined ? [[]] : [...ids].map((id) => [`session:${id}`])
     const lists = queries.map((tags) =>
-      this.#parts.launcher.list([this.tag, ...tags], STATE_FIELDS),
+      this.#parts.launcher.list([this.tag, ...tags], STATE_FIELDS, this.#parts.nodeCluster),
     )
     return sessionJobs((await Promise.all(lists)).flat())
   }
@@ -152,9 +154,10 @@ export class SessionJobs {
     })
     await this.#parts.runtimes.noteUse()
     const setup = await this.#parts.setupOf?.(session)
+    const cluster = session.cluster ?? this.#parts.nodeCluster
     const spec = {
       user: session.user,
-      ...(session.cluster !== null && { cluster: session.cluster }),
+      ...(cluster !== undefined && { cluster }),
       name: session.name ?? session.ide,
       exe: '/bin/sh',
       args: ['-c', script],

@@ -32,13 +32,22 @@ export class Usage extends EventEmitter<{ measured: [] }> {
   readonly #jobs = new Map<string, Measured>()
   readonly #history = new Map<string, readonly Measured[]>()
   readonly #stopping = new AbortController()
-  #following: Promise<void> | undefined
+  readonly #clusters: readonly (string | undefined)[]
+  #following: Promise<unknown> | undefined
   #gathering: NodeJS.Timeout | undefined
 
-  constructor({ launcher }: { launcher: Pick<Launcher, 'usage'> }) {
+  /** `clusters` are the Launcher clusters to follow, in which undefined is the default one. */
+  constructor({
+    launcher,
+    clusters = [undefined],
+  }: {
+    launcher: Pick<Launcher, 'usage'>
+    clusters?: readonly (string | undefined)[]
+  }) {
     super()
     this.setMaxListeners(0)
     this.#launcher = launcher
+    this.#clusters = clusters
   }
 
   /**
@@ -46,10 +55,14 @@ export class Usage extends EventEmitter<{ measured: [] }> {
    * Launcher.
    */
   start(): void {
-    this.#following = follow(
-      (signal) => this.#launcher.usage(signal),
-      (usage) => this.take(usage),
-      this.#stopping.signal,
+    this.#following = Promise.all(
+      this.#clusters.map((cluster) =>
+        follow(
+          (signal) => this.#launcher.usage(signal, cluster),
+          (usage) => this.take(usage),
+          this.#stopping.signal,
+        ),
+      ),
     )
   }
 

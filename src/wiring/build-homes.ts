@@ -58,6 +58,12 @@ export function buildHomes(
     agentPorts,
     keyOf: agentKey(clusterKey),
     uidOf,
+    async needsTimeLimit() {
+      if (live.config.launcher.clusters[cluster]?.type === 'kubernetes') return false
+      return (await launcher.clusterInfo(cluster)).config.some(
+        ({ name }) => name === 'timeLimitSeconds',
+      )
+    },
     log,
   })
   const fileServers = new FileServers({ places, requireSameAccount })

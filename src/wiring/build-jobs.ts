@@ -37,7 +37,7 @@ export function buildJobs(
     readonly ides: Ides
     readonly versions: Versions
     readonly usage: Pick<Usage, 'take'>
-    readonly externalClusters: Pick<ExternalClusters, 'has'>
+    readonly externalClusters: Pick<ExternalClusters, 'closed' | 'has'>
     readonly setupOf: (job: WorkbenchJob) => Promise<string | undefined>
   },
 ) {
@@ -78,9 +78,13 @@ export function buildJobs(
       commandOf: async (job) => withSetup(await resolver.of(job), await parts.setupOf(job)),
       copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of jobs' }) }),
       cluster: clusterKey.fingerprint,
+      closedCluster: externalClusters.closed,
       // Keep a little more than the limit, so that readers can detect that the output exceeds it.
       keptOutput: () => outputLimit() + MIB,
     }),
-    clusters: async () => (await launcher.status()).clusters.map(({ name }) => name),
+    clusters: async () =>
+      (await launcher.status()).clusters
+        .map(({ name }) => name)
+        .filter((name) => name !== externalClusters.closed),
   }
 }

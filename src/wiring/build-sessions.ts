@@ -3,7 +3,7 @@ import type { IsRevoked } from '../auth/api-token.ts'
 import { agentKey, sessionSecrets, SessionTokens } from '../auth/credentials.ts'
 import { SealedText } from '../auth/sealed-text.ts'
 import { RowCopies } from '../launcher/row-copies.ts'
-import { defaultCluster } from '../config/launcher-clusters.ts'
+import { closedCluster, defaultCluster, nodeCluster } from '../config/launcher-clusters.ts'
 import { ExternalClusters } from '../launcher/external-clusters.ts'
 import type { Launcher, LauncherClusters } from '../launcher/service/launcher.ts'
 import { SessionAgents } from '../sessions/external/session-agents.ts'
@@ -65,9 +65,12 @@ export function buildSessions(
     isRevoked,
   })
   const activity = new Activity()
-  const usage = new Usage({ launcher })
+  const standard = defaultCluster(config)
+  const own = nodeCluster(config)
+  const usage = new Usage({ launcher, clusters: [...new Set([standard, own ?? standard])] })
   const externalClusters = new ExternalClusters({
-    configured: { ...config.launcher, default_cluster: defaultCluster(config) },
+    configured: { ...config.launcher, default_cluster: standard },
+    closed: closedCluster(config),
     launcher,
   })
   const homes = buildHomes(opened, { launcher, requireSameAccount, externalClusters })
@@ -101,6 +104,7 @@ export function buildSessions(
     runtimes: new Runtimes({ store: runtimeStore(opened.database) }),
     setupOf: parts.setupOf,
     cluster: clusterKey.fingerprint,
+    nodeCluster: own,
   })
   const watch = new IdleWatch({
     activity,
@@ -116,7 +120,7 @@ export function buildSessions(
     store,
     ides,
     apps: () => new Map(Object.entries({ ...SSH_ONLY_APP, ...live.config.apps })),
-    defaultCluster: defaultCluster(config),
+    defaultCluster: standard,
     secretOf,
     agentKeyOf,
     agents,

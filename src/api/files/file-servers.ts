@@ -49,6 +49,7 @@ interface Running {
 export interface FileServerPlaces {
   /** Returns where a file server of the user listens. Throws LAUNCHER_UNAVAILABLE. */
   placeOf(user: string, need: Need): Promise<IdePlace>
+  isStarting?(user: string): boolean
   /** Ends the starts that are in progress. */
   stop?(): Promise<void>
 }
@@ -105,6 +106,11 @@ export class FileServers {
     throw reported.success
       ? new AtelierError(reported.data.code, reported.data.message)
       : filesUnavailable()
+  }
+
+  /** True if this node has a file server of the user, or is starting one. */
+  isInUse(user: string): boolean {
+    return this.#servers.has(user) || this.#parts.places.isStarting?.(user) === true
   }
 
   /** Leaves the user's file server if it has had no request for this time. It ends unless other nodes use it. */

@@ -83,7 +83,7 @@ export interface ClusterChoiceParts {
   readonly launcher: Pick<LauncherClusters, 'as' | 'status'>
   readonly userLimits: Pick<Limits, 'of'>
   readonly profiles: Pick<Profiles, 'list'>
-  readonly externalClusters: Pick<ExternalClusters, 'has' | 'isShared'>
+  readonly externalClusters: Pick<ExternalClusters, 'has' | 'isShared' | 'closed'>
   readonly gpuPool: Pick<GpuPool, 'most' | 'supply'>
 }
 
@@ -102,7 +102,8 @@ export async function clustersFor(
     profiles.list(user),
   ])
   const own = launcher.as(user)
-  const possible = clusters.filter(
+  const open = clusters.filter(({ name }) => name !== externalClusters.closed)
+  const possible = open.filter(
     // A session needs a way back to Atelier. Jobs run anywhere.
     ({ name, isDefault }) => what === 'jobs' || isDefault || externalClusters.has(name),
   )

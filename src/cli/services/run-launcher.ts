@@ -7,6 +7,7 @@ import { type Config, dataPaths } from '../../config.ts'
 import type { LiveConfig } from '../../config/live-config.ts'
 import {
   launcherClusters,
+  closedCluster,
   clustersOfType,
   type PluginHost,
   positConfFile,
@@ -67,7 +68,7 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
     clusters: launcherClusters(host),
     privatePorts: {
       scope: () => live.config.launcher.private_ports,
-      clusters: clustersOfType(config, 'local'),
+      clusters: clustersOfType(config, 'local').concat(closedCluster(config) ?? []),
       trusted: [0, node?.uid ?? 0],
       table: new FirewallTable({ file: join(dirname(launcherSocket), 'private-ports.nft'), log }),
       uidOf: async (user) => (await findAccount(user))?.uid,

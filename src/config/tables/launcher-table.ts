@@ -61,7 +61,7 @@ export const launcherTable = z
     }),
     default_cluster: z.string().min(1).optional().register(KEY_FACTS, {
       description:
-        'The Launcher cluster of sessions and jobs that name none. If it runs them on other hosts, no session runs on this server, unless you also configure launcher.clusters.Local.',
+        'The Launcher cluster of sessions and jobs that name none. If it runs them on other hosts, no new session starts on this server, and jobs only if you also configure launcher.clusters.Local.',
       otherwise:
         'the cluster named Local, else the first one of type "local" or "plugin", else this server',
       example: 'Slurm',

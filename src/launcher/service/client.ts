@@ -123,8 +123,12 @@ export class LauncherClient implements Launcher, LauncherClusters {
     }
   }
 
-  async list(tags: readonly string[], fields?: readonly string[]): Promise<readonly Job[]> {
-    return this.#read(jobsPath({ tags, fields }), z.array(job))
+  async list(
+    tags: readonly string[],
+    fields?: readonly string[],
+    cluster?: string,
+  ): Promise<readonly Job[]> {
+    return this.#read(jobsPath({ tags, fields, cluster }), z.array(job))
   }
 
   async find(query: JobQuery): Promise<FoundJobs> {
@@ -172,8 +176,12 @@ export class LauncherClient implements Launcher, LauncherClusters {
     return this.#lines(jobPath(id, 'events'), job, signal)
   }
 
-  usage(signal: AbortSignal): AsyncIterable<JobUsage> {
-    return this.#lines('/usage', jobUsage, signal)
+  usage(signal: AbortSignal, cluster?: string): AsyncIterable<JobUsage> {
+    return this.#lines(
+      cluster === undefined ? '/usage' : `/usage?cluster=${cluster}`,
+      jobUsage,
+      signal,
+    )
   }
 
   usageOf(id: string, signal: AbortSignal): AsyncIterable<JobUsage> {

@@ -19,6 +19,8 @@ export interface ClusterOptions extends Omit<PluginProcessOptions, 'log'> {
   readonly checkUser?: ((user: string) => Promise<unknown>) | undefined
   /** The paths that the Launcher inserts into jobs that run a program of Atelier. Without them, the plugin does that. */
   readonly places?: AtelierPlaces | undefined
+  /** The directory with a folder for each job, if this is a local cluster that may have been the default one. */
+  readonly jobsDirectory?: string
 }
 
 /** The first API versions with these requests. Older plugins may exit when they receive them. */

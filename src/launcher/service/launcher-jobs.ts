@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { placeOf } from './plugin-requests.ts'
 import { AtelierError } from '../../errors.ts'
@@ -53,6 +55,7 @@ export class LauncherJobs {
   readonly privatePorts: PrivatePorts | undefined
   readonly #clusters: ReadonlyMap<string, LauncherCluster>
   readonly #standard: string
+  readonly #options: readonly ClusterOptions[]
   readonly #log: Log
   readonly #startedAt = performance.now()
   #nodes: readonly LoadBalancerNode[] = []
@@ -73,6 +76,7 @@ export class LauncherJobs {
       instanceId: parts.instanceId,
     }
     this.#standard = first.name
+    this.#options = clusters
     this.#log = log
     this.#clusters = new Map(
       clusters.map((each) => [each.name, new LauncherCluster({ ...each, ...more })]),
@@ -165,7 +169,7 @@ export class LauncherJobs {
     readonly verbs: ClusterVerbs
     readonly id: string
   } {
-    const place = placeOf(id, this.#standard)
+    const place = placeOf(id, this.#formerDefaultOf(id) ?? this.#standard)
     const { jobs, verbs } = this.#cluster(place.cluster)
     return { jobs, verbs, id: place.id }
   }
@@ -181,6 +185,14 @@ export class LauncherJobs {
   /** Streams the resource usage of all running jobs in a cluster, without end. Throws like `watch`. */
   async usage(user: User, cluster?: string): Promise<LiveStream<JobUsage>> {
     return this.#merged(cluster, ({ verbs }, waits) => verbs.usage(user, { waits }))
+  }
+
+  /** Returns the local cluster that gave a job this plain id while it was the default one. */
+  #formerDefaultOf(id: string): string | undefined {
+    if (!/^\w+$/.test(id)) return undefined
+    return this.#options.find(
+      ({ jobsDirectory }) => jobsDirectory && existsSync(join(jobsDirectory, id)),
+    )?.name
   }
 
   #all(): LauncherCluster[] {

@@ -75,8 +75,12 @@ export interface Launcher {
   /** Starts a job once per `key`. A repeated submission with the same key returns the existing job. */
   submit(spec: JobSpec, key: string): Promise<Job>
   get(id: string): Promise<Job | undefined>
-  /** Returns the jobs in the default Launcher cluster that have all of these tags. `fields` must include `STATE_FIELDS`. */
-  list(tags: readonly string[], fields?: readonly string[]): Promise<readonly Job[]>
+  /** Returns the jobs in a Launcher cluster, or the default one, that have all of these tags. `fields` must include `STATE_FIELDS`. */
+  list(
+    tags: readonly string[],
+    fields?: readonly string[],
+    cluster?: string,
+  ): Promise<readonly Job[]>
   control(id: string, operation: JobOperation): Promise<void>
   network(id: string): Promise<JobNetwork>
   /**
@@ -93,8 +97,8 @@ export interface Launcher {
    * error if the Launcher becomes unavailable.
    */
   watch(signal: AbortSignal): AsyncIterable<Job>
-  /** Streams the resource usage of all running jobs in the default Launcher cluster, every few seconds. */
-  usage(signal: AbortSignal): AsyncIterable<JobUsage>
+  /** Streams the resource usage of all running jobs in a Launcher cluster, or the default one, every few seconds. */
+  usage(signal: AbortSignal, cluster?: string): AsyncIterable<JobUsage>
 }
 
 /** The Launcher for pages and the API, with access to all Launcher clusters. Throws like `Launcher`. */

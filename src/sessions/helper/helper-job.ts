@@ -10,6 +10,9 @@ import {
 /** Calls of the file system that wait for a slow disk must not delay others. */
 export const FILE_SERVER_ENVIRONMENT = { UV_THREADPOOL_SIZE: '16' } as const
 
+/** A short job fits before a reservation. The next request starts a new helper. */
+const TIME_LIMIT_SECONDS = 1800
+
 const NUMBER_TAG = 'helper-number:'
 const HOUR_MS = 3_600_000
 const NUMBERS_PER_HOUR = 1000
@@ -51,6 +54,7 @@ export function helperSpec(helper: {
   readonly key: Buffer
   /** The cluster's own range of ports for agents. */
   readonly agentPorts: string | undefined
+  readonly hasTimeLimit: boolean
 }): JobSpec {
   const { user, cluster, tags, number, key, agentPorts } = helper
   const programs = `${INSTALLATION}/dist/src`
@@ -67,6 +71,9 @@ export function helperSpec(helper: {
     },
     workingDirectory: '/',
     tags: [...tags, `${NUMBER_TAG}${number}`, AGENT_TAG, HELPER_TAG],
+    ...(helper.hasTimeLimit && {
+      config: [{ name: 'timeLimitSeconds', value: String(TIME_LIMIT_SECONDS) }],
+    }),
     resourceLimits: [
       { type: 'cpuCount', value: '1' },
       { type: 'memory', value: '512' },

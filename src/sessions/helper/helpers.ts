@@ -39,6 +39,8 @@ interface HelpersParts {
     Pick<LauncherClusters, 'find' | 'get' | 'control' | 'network'>
   readonly keyOf: (owner: { readonly id: string; readonly epoch: number }) => Buffer
   readonly uidOf: (user: string) => Promise<number>
+  /** Returns whether the cluster plans its jobs by their time limits. */
+  readonly needsTimeLimit: () => Promise<boolean>
   readonly log: Log
 }
 
@@ -87,6 +89,10 @@ export class Helpers {
       const isBlocked = phase === 'blocked' && now - Math.max(since, asked) >= BLOCKED_REQUEST_MS
       if (isBlocked || now - asked >= REQUEST_MS) throw this.#unavailable(status, true)
     }
+  }
+
+  isStarting(user: string): boolean {
+    return this.#starts.has(user)
   }
 
   /** Ends all starts, and cancels the helpers that still wait. */
@@ -141,7 +147,16 @@ export class Helpers {
     const { cluster, launcher, keyOf, agentPorts } = this.#parts
     const number = nextNumber(last, Date.now())
     const key = keyOf({ id, epoch: number })
-    const spec = helperSpec({ user: start.user, cluster, tags, number, key, agentPorts })
+    const hasTimeLimit = await this.#parts.needsTimeLimit()
+    const spec = helperSpec({
+      user: start.user,
+      cluster,
+      tags,
+      number,
+      key,
+      agentPorts,
+      hasTimeLimit,
+    })
     try {
       return { job: await launcher.submit(spec, [...tags, number].join('.')), number }
     } catch (error) {

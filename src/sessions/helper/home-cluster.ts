@@ -1,3 +1,6 @@
+import { sharesHomes } from '../../config/launcher-clusters.ts'
+import { LOCAL_CLUSTER } from '../../launcher/service/service.ts'
+
 /** The Launcher cluster in which a node reads homes. undefined is the default cluster. */
 export type HomeCluster =
   | { readonly usesHelpers: true; readonly cluster: string }
@@ -12,7 +15,8 @@ export function homeCluster(
   external: string | null,
 ): HomeCluster {
   if (external === null) return { usesHelpers: false, cluster: undefined }
-  const local = Object.keys(clusters).find((name) => clusters[name]?.type === 'local')
+  const implied = sharesHomes(clusters[external]?.type) ? LOCAL_CLUSTER : undefined
+  const local = Object.keys(clusters).find((name) => clusters[name]?.type === 'local') ?? implied
   if (local === undefined || clusters[external]?.type === 'kubernetes') {
     return { usesHelpers: true, cluster: external }
   }

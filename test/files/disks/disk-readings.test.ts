@@ -7,7 +7,7 @@ const MINUTE = 60_000
 const printed = (used: number) => `ATELIER-SPACE 1 100 50 50\nATELIER-QUOTA ${used} 100\n`
 
 function world({ usesHelpers = false } = {}) {
-  const state = { now: 0, runs: 0, left: 0, answer: async () => printed(1) }
+  const state = { now: 0, runs: 0, hasHelper: false, answer: async () => printed(1) }
   let row: { use: DiskUse; at: number } | undefined
   const node = () =>
     diskReadings({
@@ -23,7 +23,7 @@ function world({ usesHelpers = false } = {}) {
         return state.answer()
       },
       program: () => undefined,
-      helpers: usesHelpers ? { leaveIfUnused: async () => void (state.left += 1) } : undefined,
+      helpers: usesHelpers ? { isInUse: () => state.hasHelper } : undefined,
       log: { warn: () => undefined },
       now: () => state.now,
     })
@@ -58,11 +58,14 @@ t.test('an IDE causes few readings, and more during a warning', async (t) => {
   t.equal(await poll(), 60)
 })
 
-t.test('an IDE rarely starts a helper, and leaves it at once', async (t) => {
+t.test('a quota alone starts no helper', async (t) => {
   const { state, disks, poll } = world({ usesHelpers: true })
-  t.strictSame([await poll(), state.left], [2, 2])
-  await disks.of('ada', false)
-  t.strictSame([state.runs, state.left], [3, 2], 'a page keeps it')
+  t.strictSame([await poll(), await disks.of('ada', false), state.runs], [0, undefined, 0])
+  state.hasHelper = true
+  t.equal(await poll(), 2)
+  state.hasHelper = false
+  t.equal(await disks.of('ada', true), undefined, 'an IDE gets no old reading')
+  t.ok(await disks.of('ada', false))
 })
 
 t.test('an IDE never waits for a reading', async (t) => {

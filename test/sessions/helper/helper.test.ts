@@ -83,7 +83,11 @@ t.test('a node reads homes through helpers only where it must', async (t) => {
   const [Here, hpc, pods] = [{ type: 'local' }, { type: 'slurm' }, { type: 'kubernetes' }]
   t.strictSame(homeCluster({ hpc, pods }, null), { usesHelpers: false, cluster: undefined })
   t.strictSame(homeCluster({ Here, hpc }, 'hpc'), { usesHelpers: false, cluster: 'Here' })
-  t.strictSame(homeCluster({ hpc }, 'hpc'), { usesHelpers: true, cluster: 'hpc' })
+  t.strictSame(homeCluster({ hpc }, 'hpc'), { usesHelpers: false, cluster: 'Local' })
+  t.strictSame(homeCluster({ own: { type: 'plugin' } }, 'own'), {
+    usesHelpers: true,
+    cluster: 'own',
+  })
   t.strictSame(homeCluster({ Here, pods }, 'pods'), { usesHelpers: true, cluster: 'pods' })
 })
 
