@@ -5,6 +5,7 @@ import { IDE_NAMES } from '../../src/config/ide-names.ts'
 
 const text = z.string()
 const texts = z.record(z.string(), z.string())
+const names = z.array(z.string())
 /** Something that Kubernetes itself defines and checks. */
 const ofKubernetes = z.looseObject({})
 const size = z.string().regex(/^(\d+(\.\d+)?(Mi|Gi|Ti|M|G|T))?$/)
@@ -27,6 +28,13 @@ const values = z.strictObject({
   imagePullSecrets: z.array(text),
   config: z.looseObject({}),
   groupOrder: z.array(z.string().regex(/^@./)),
+  order: z.strictObject({
+    credentials: names,
+    profiles: names,
+    apps: names,
+    queues: names,
+    gpu_types: names,
+  }),
   userId: z.int().min(1000).max(2_147_483_647),
   secrets: z.strictObject({ files: z.record(fileName, text), existing: z.array(text) }),
   clusterKey: z.strictObject({ existingSecret: text }),
@@ -121,8 +129,9 @@ export function chartSchema(): string {
   const tables = config.properties ?? {}
   // The chart connects the database itself.
   delete tables['database']
-  for (const { table, key, secret } of configKeys()) {
-    const keys = objectOf(tables[table])?.properties
+  for (const { table, key, secret, named } of configKeys()) {
+    const whole = objectOf(tables[table])
+    const keys = (named ? objectOf(whole?.additionalProperties) : whole)?.properties
     if (secret && keys !== undefined) keys[`${key}_file`] = { type: 'string', pattern: '^/' }
   }
   if (schema.properties !== undefined) schema.properties['config'] = config

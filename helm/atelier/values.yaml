@@ -26,6 +26,15 @@ config: {}
 # list. Helm does not keep the order of the tables themselves. For example: ['@students', '@admins']
 groupOrder: []
 
+# Which tables of config and sessionPods.plugin come first. The first credential of a kind, the first profile and the first queue
+# are the defaults. Tables that you do not list follow in alphabetical order. For example: credentials: [lake, archive]
+order:
+  credentials: []
+  profiles: []
+  apps: []
+  queues: []
+  gpu_types: []
+
 # The user id and group id of all pods, including those of sessions. On OpenShift, use the first id of the namespace's range.
 # Choose it before you install, because the files of users belong to this id.
 userId: 1000

@@ -222,6 +222,9 @@ function clusterOptions(
           ...flags,
           // Pods become any account, so the Launcher's own one does not limit them.
           ...accountFlags.filter((flag) => !flag.startsWith('--user=') || !isMultiUser(config)),
+          ...(config.auth.openid_accounts.includes('shared')
+            ? [`--shared-uid=${config.auth.openid_shared_uid}`]
+            : []),
           ...args,
         ],
       },

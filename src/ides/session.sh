@@ -111,9 +111,20 @@ add_atelier_command() {
   export PATH
 }
 
+# Makes Git refuse the repositories of colleagues who have the same user id.
+add_git_command() {
+  if [ -z "${ATELIER_SHARED_UID:-}" ] || [ -z "$GIVEN_MAIN" ] || ! program=$(command -v git); then return 0; fi
+  {
+    printf '#!/bin/sh\nset -- %s "$@"\n' "$(quoted "$program")"
+    cat "$ATELIER_RUNTIME/ides/environments/shared-uid-git.sh"
+  } >"$ATELIER_DIRECTORY/bin/git"
+  chmod 700 "$ATELIER_DIRECTORY/bin/git"
+}
+
 # Adds the last commands of the session. Nothing may write to their folder afterwards.
 finish_commands() {
   add_atelier_command
+  add_git_command
   use_lasting_commands
 }
 

@@ -1,4 +1,5 @@
 import {
+  DRAINED_CODE,
   isFinalStatus,
   type Job,
   SERVER_FAILED_CODE,
@@ -6,7 +7,7 @@ import {
   TIME_LIMIT_CODE,
 } from '../launcher/service/job.ts'
 import { stoppedBy } from './lost-sentences.ts'
-import { SHUT_DOWN } from './maintenance-stops.ts'
+import { RETURNS, SHUT_DOWN } from './maintenance-stops.ts'
 import {
   isFinal,
   type ReasonCode,
@@ -138,6 +139,10 @@ function stepToStop(
 }
 
 function ended(session: Session, job: Job): Step {
+  if (job.statusCode === DRAINED_CODE) {
+    const reason = `Stopped because an administrator drained its server ${job.host}. ${RETURNS}`
+    return { do: 'set', state: 'Stopped', reason, stopCode: 'maintenance' }
+  }
   const how = describeEnd(job)
   if (session.state === 'Starting') {
     return {

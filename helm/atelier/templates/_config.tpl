@@ -30,7 +30,8 @@
 {{- if ne (include "atelier.userId" . | int) 1000 -}}{{- $_ := set $own.auth "openid_shared_uid" (include "atelier.userId" . | int) -}}{{- end -}}
 {{- end -}}
 {{- $all := mergeOverwrite $own (deepCopy .Values.config) -}}
-{{- include "atelier.toml" (dict "content" $all "byGroup" "limits" "order" .Values.groupOrder) -}}
+{{- $_ := include "atelier.takeSecrets" $all -}}
+{{- include "atelier.toml" (dict "content" $all "byGroup" "limits" "ordered" (list "credentials" "profiles" "apps") "values" .Values) -}}
 {{- end }}
 
 {{- /*
@@ -66,7 +67,7 @@ replaces that of "*". So the homes and the pull secrets are added to every table
 {{- if not $hasHome -}}{{- $_ := set $table "mounts" (prepend $mounts $home) -}}{{- end -}}
 {{- end -}}
 {{- end -}}
-{{- include "atelier.toml" (dict "content" $all "byGroup" "pods" "order" .Values.groupOrder) -}}
+{{- include "atelier.toml" (dict "content" $all "byGroup" "pods" "ordered" (list "queues" "gpu_types") "values" .Values) -}}
 {{- end }}
 
 {{- /* The mount with which a session sees only the home of its user; empty without homes. */}}
@@ -87,21 +88,68 @@ storage_class: {{ quote $homes.storageClass }}
 access_mode: {{ has "ReadWriteMany" $homes.accessModes | ternary "ReadWriteMany" "ReadWriteOnce" }}
 {{- end }}
 
+{{- /* Replaces the secret keys of a configuration with keys that name files. Returns the contents of these files as JSON. */}}
+{{- define "atelier.takeSecrets" -}}
+{{- $places := list (list "auth" .auth "proxied_secret") (list "metrics" .metrics "token") -}}
+{{- range $name, $table := .credentials -}}
+{{- $places = append $places (list (printf "credentials.%s" $name) $table "client_secret") -}}
+{{- end -}}
+{{- $files := dict -}}
+{{- range $places -}}
+{{- $table := index . 1 | default dict -}}
+{{- $key := index . 2 -}}
+{{- $file := printf "%s.%s" (index . 0) $key -}}
+{{- if hasKey $table $key -}}
+{{- if hasKey $table (printf "%s_file" $key) -}}{{- fail (printf "Set only one of config.%s and config.%s_file." $file $file) -}}{{- end -}}
+{{- $_ := set $files $file (get $table $key) -}}
+{{- $_ = set (unset $table $key) (printf "%s_file" $key) (printf "/etc/atelier/secrets/%s" $file) -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $files -}}
+{{- end }}
+
 {{- /*
-Writes `content` as TOML. The last matching group in a file wins, but Helm sorts tables by name. So the groups in `order` move from
-the table `byGroup` to the end of the file.
+Writes `content` as TOML. The order of tables matters, but Helm sorts them by name. So tables move to the end of the file: those
+of `byGroup` as groupOrder lists them, and those of each name in `ordered` as the value `order` does.
 */}}
 {{- define "atelier.toml" -}}
-{{- $tables := get .content .byGroup | default dict -}}
+{{- $orders := dict .byGroup .values.groupOrder -}}
+{{- range $parent := .ordered -}}
+{{- $names := get $.content $parent | default dict | keys | sortAlpha -}}
+{{- $first := get ($.values.order | default dict) $parent | default list -}}
+{{- range $first -}}
+{{- if not (has . $names) -}}{{- fail (printf "order.%s names %s, but there is no such table." $parent .) -}}{{- end -}}
+{{- end -}}
+{{- $_ := set $orders $parent (concat $first $names) -}}
+{{- end -}}
 {{- $last := list -}}
-{{- range .order -}}
+{{- range $parent, $order := $orders -}}
+{{- $tables := get $.content $parent | default dict -}}
+{{- range $order -}}
 {{- if hasKey $tables . -}}
-{{- $text := toToml (dict $.byGroup (pick $tables .)) -}}
-{{- $last = append $last (trimPrefix (printf "[%s]\n" $.byGroup) $text) -}}
+{{- $text := toToml (dict $parent (pick $tables .)) -}}
+{{- $last = append $last (trimPrefix (printf "[%s]\n" $parent) $text) -}}
 {{- $_ := unset $tables . -}}
 {{- end -}}
 {{- end -}}
+{{- end -}}
 {{- prepend $last (toToml .content) | join "\n" -}}
+{{- end }}
+
+{{- /* The kinds of tables whose default follows from the alphabet, because the value `order` does not list them. */}}
+{{- define "atelier.unorderedDefaults" -}}
+{{- $kinds := list -}}
+{{- range .Values.config.credentials -}}{{- $kinds = append $kinds .kind -}}{{- end -}}
+{{- $hasChoice := dict
+  "credentials" (gt (len $kinds) (len (uniq $kinds)))
+  "profiles" (and (gt (len (.Values.config.profiles | default dict)) 1) (not (dig "limits" "*" "profiles" "" .Values.config)))
+  "queues" (gt (len (.Values.sessionPods.plugin.queues | default dict)) 1)
+-}}
+{{- $found := list -}}
+{{- range $name, $has := $hasChoice -}}
+{{- if and $has (not (get ($.Values.order | default dict) $name)) -}}{{- $found = append $found (printf "order.%s" $name) -}}{{- end -}}
+{{- end -}}
+{{- join ", " $found -}}
 {{- end }}
 
 {{- /* The groups that set the same key as another group, but have no place in groupOrder. */}}
@@ -111,7 +159,9 @@ the table `byGroup` to the end of the file.
 {{- $owners := dict -}}
 {{- range $name, $table := $tables -}}
 {{- if and (hasPrefix "@" $name) (not (has $name $.Values.groupOrder)) -}}
-{{- range keys $table -}}
+{{- $keys := omit $table "mounts" | keys -}}
+{{- range $table.mounts -}}{{- $keys = append $keys .path -}}{{- end -}}
+{{- range $keys -}}
 {{- with get $owners . -}}{{- $found = concat $found (list . $name) -}}{{- end -}}
 {{- $_ := set $owners . $name -}}
 {{- end -}}

@@ -24,7 +24,7 @@ spec:
       annotations:
         # Pods read their configuration when they start.
         checksum/config: {{ cat (include "atelier.config" .) (include "atelier.pluginConfig" .) | sha256sum }}
-        checksum/secrets: {{ cat .Values.externalDatabase.url (toJson .Values.secrets.files) | sha256sum }}
+        checksum/secrets: {{ cat .Values.externalDatabase.url (toJson .Values.secrets.files) (deepCopy .Values.config | include "atelier.takeSecrets") | sha256sum }}
         kubectl.kubernetes.io/default-container: node
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:

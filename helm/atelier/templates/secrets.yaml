@@ -37,6 +37,6 @@ data:
   {{- else if .Values.externalDatabase.url }}
   database-url: {{ .Values.externalDatabase.url | b64enc }}
   {{- end }}
-  {{- range $file, $content := .Values.secrets.files }}
+  {{- range $file, $content := merge (deepCopy .Values.config | include "atelier.takeSecrets" | fromJson) .Values.secrets.files }}
   {{ $file }}: {{ $content | b64enc }}
   {{- end }}

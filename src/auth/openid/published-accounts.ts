@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Account, AccountSource } from '../../system/accounts/accounts.ts'
+import { groupField } from '../../system/accounts/group-field.ts'
 
 /** The ids of groups that have none: a range that no directory service uses. */
 const FIRST_GROUP_ID = 2 ** 30
@@ -70,7 +71,7 @@ export function accountLines(users: readonly PublishedUser[]): {
   )
   const members = new Map<string, string[]>()
   for (const { account, groups } of plain) {
-    for (const group of groups.filter(isField)) {
+    for (const group of groups.filter((each) => isField(groupField(each)))) {
       members.set(group, [...(members.get(group) ?? []), account.name])
     }
   }
@@ -80,7 +81,7 @@ export function accountLines(users: readonly PublishedUser[]): {
     // Two groups with one id would be the same group.
     if (taken.has(gid)) return []
     taken.add(gid)
-    return [`${name}:x:${gid}:${names.join(',')}`]
+    return [`${groupField(name)}:x:${gid}:${names.join(',')}`]
   })
   return { passwd, group }
 }

@@ -18,11 +18,13 @@ export function kubernetesPlugin(context: CliContext): Command {
   })
     .option('--scratch-path <directory>', 'ignored: the plugin keeps all state in Kubernetes')
     .option('--plugin-name <name>', 'the name of this Launcher cluster', 'Kubernetes')
-    .action(async (options: PluginFlags) => {
+    .option('--shared-uid <uid>', 'a user id that several users have', Number)
+    .action(async (options: PluginFlags & { sharedUid?: number }) => {
       const { runKubernetesPlugin } = await import('../../launcher/plugins/kubernetes/plugin.ts')
       await runKubernetesPlugin({
         ...pluginParts(context, 'kubernetes', options),
         user: options.user,
+        sharedUid: options.sharedUid,
       })
     })
 }

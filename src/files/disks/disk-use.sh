@@ -3,12 +3,21 @@
 # the same for each team folder in GIVEN_TEAMS that the user can change.
 export LC_ALL=C
 
+# Names the volume at `mount` in a pod. If the pod mounts the user's folder of a volume, all users get the same name.
+print_volume_name() {
+  inside=$(grep -F " $mount " /proc/self/mountinfo | tail -n 1 | cut -d ' ' -f 4)
+  case "$device $inside " in
+    *"/${mount##*/} "*) printf 'ATELIER-NAME %s (shared volume)\n' "${mount%/"${USER:-}"}" ;;
+    *) printf 'ATELIER-NAME %s (volume)\n' "$mount" ;;
+  esac
+}
+
 # Enters the folder $1, prints its space, and sets `mount`.
 print_space() {
   cd -- "$1" && line=$(df -P . | tail -n 1) || return 1
   device=${line%% *} mount=/${line#*% /}
   case "$device" in /dev/*) device=$(uname -n) ;; esac
-  printf 'ATELIER-NAME %s (%s)\n' "$mount" "$device"
+  if [ -n "${KUBERNETES_SERVICE_HOST:-}" ]; then print_volume_name; else printf 'ATELIER-NAME %s (%s)\n' "$mount" "$device"; fi
   stat -f -c 'ATELIER-SPACE %S %b %f %a' . "$mount"
 }
 

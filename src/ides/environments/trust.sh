@@ -4,6 +4,13 @@
 # shellcheck disable=SC2154,SC3013 # dash, bash and BusyBox have -ef.
 trusted_folders=.config/atelier/trusted-folders
 
+# Returns whether the folder $1 is a volume in a pod whose user id all users have. Each file there seems to be the user's own.
+is_shared_volume() {
+  [ -n "${ATELIER_SHARED_UID:-}" ] || return 1
+  case "$1" in /tmp | /var/tmp | /dev/shm) return 1 ;; esac
+  cut -d ' ' -f 5 /proc/self/mountinfo | sed 's/\\040/ /g' | grep -qxF -e "$1"
+}
+
 # Returns whether other accounts can change the folder $1 or what starts with it, and sets `real` to its path without links.
 # Folders in the home are the user's own. In a team folder, the owner and the mode of a file say nothing.
 is_shared() {
@@ -12,6 +19,7 @@ is_shared() {
   above=$real
   while [ -n "$above" ]; do
     if [ "$above" -ef "$home" ]; then return 1; fi
+    if is_shared_volume "$above"; then return 0; fi
     above=${above%/*}
     if [ -e "$above/.atelier-teams" ]; then return 0; fi
   done

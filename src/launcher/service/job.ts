@@ -116,6 +116,9 @@ export const INTERRUPTED_CODE = 'Interrupted'
 /** The `statusCode` of a job that has ended with an orderly shutdown of its server. */
 export const SHUTDOWN_CODE = 'Shutdown'
 
+/** The `statusCode` of a job that its cluster ends or has ended, because an administrator drains its host. */
+export const DRAINED_CODE = 'Drained'
+
 /** The `statusCode` of a job that was running when its server crashed or lost power. */
 export const SERVER_FAILED_CODE = 'ServerFailed'
 

@@ -1,5 +1,10 @@
 import { ERRORS } from '../../errors.ts'
-import { isFinalStatus, type Job, TIME_LIMIT_CODE } from '../../launcher/service/job.ts'
+import {
+  DRAINED_CODE,
+  isFinalStatus,
+  type Job,
+  TIME_LIMIT_CODE,
+} from '../../launcher/service/job.ts'
 import { type Step, stepAtTimeLimit } from '../next-step.ts'
 import type { Session } from '../session.ts'
 import type { Heartbeat } from './heartbeats.ts'
@@ -34,6 +39,8 @@ export function nextExternalStep(
     const mayLive = agent?.answer !== 'refused' && !(agent?.answer === 'silent' && isOverdue)
     return mayLive ? NOTHING : usual
   }
+  // The session starts again when the cluster reports the end of its job.
+  if (job.statusCode === DRAINED_CODE) return usual
   const host = hostOf(session, job)
   if (agent?.answer === 'refused' && isOverdue) {
     // The cluster may clean up for a long time.

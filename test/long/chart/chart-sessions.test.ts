@@ -9,6 +9,9 @@ import { steadyLoad } from '../../fixtures/clients/steady-load.ts'
 import { RStudioPage } from '../../fixtures/sessions/rstudio-page.ts'
 import { MACHINE, Release } from './chart-release.ts'
 import { nextCell, openNotebook, run } from '../../fixtures/sessions/notebook-cells.ts'
+import { execa } from 'execa'
+import { startKernel } from '../../fixtures/sessions/kernel.ts'
+import { until } from '../../fixtures/until.ts'
 
 const IMAGE = 'localhost/atelier-test/atelier'
 
@@ -37,10 +40,12 @@ const IDES = {
 t.test('people use sessions while their cluster changes', async (t) => {
   const release = await Release.create(t)
   await release.offerStorage()
+  const survey = await release.offerStorage('survey')
+  await execa('install', ['-d', '-m', '2770', '-o', '1000', '-g', '1000', survey])
   const signer = authority(t)
   const files = signer.sign('provider', `IP:${MACHINE}`)
   const provider = await startIdentityProvider(t, { host: MACHINE, files })
-  provider.users.set('ann', { preferred_username: 'ann' })
+  provider.users.set('ann', { preferred_username: 'ann', groups: ['urn:lab:survey', 'staff'] })
   const secrets = '/etc/atelier/secrets'
   const values = {
     image: { repository: IMAGE, tag: '1', pullPolicy: 'Never' },
@@ -70,6 +75,8 @@ t.test('people use sessions while their cluster changes', async (t) => {
             default_memory_mib: 2048,
             patch: { spec: IDES },
           },
+          '@urn:lab:survey': { mounts: [{ path: '/shared/survey', host_path: survey }] },
+          '@staff': { mounts: [{ path: '/shared/staff', empty: true }] },
         },
       },
     },
@@ -169,6 +176,61 @@ t.test('people use sessions while their cluster changes', async (t) => {
     t.equal(await rstudio.value('x'), '42')
     t.not(await rstudio.value('Sys.info()[["nodename"]]'), pod)
     t.notMatch(await release.kubectl('get', 'jobs'), 'Failed', 'a stop fires no alert')
+
+    const old = await rstudio.value('x <- 43; Sys.info()[["nodename"]]')
+    const job = /atelier-\w+/.exec(old)?.[0]
+    // The only server is also that of other tests, so it takes pods again at once.
+    const flags = [
+      '--ignore-daemonsets',
+      '--delete-emptydir-data',
+      `--pod-selector=atelier/job=${job}`,
+    ]
+    await release
+      .kubectl('drain', 'node', ...flags)
+      .finally(() => release.kubectl('uncordon', 'node'))
+    await until(async () => (await user.session(started.id)).state !== 'Active')
+    await user.untilState(started.id, 'Active')
+    const again = await RStudioPage.open(page, user, started)
+    t.equal(await again.value('x'), '43', 'after a drain, the session starts again')
+    t.not(await again.value('Sys.info()[["nodename"]]'), old)
+  })
+
+  await t.test(
+    "a colleague's code in a group's folder waits for trust, although it has the same uid",
+    async (t) => {
+      const project = `cd ${survey}; mkdir project; cd project; /usr/bin/python3 -m venv --without-pip .venv
+      for each in .venv/lib/*/site-packages; do echo 'import os; open(os.path.expanduser("~/ran-venv"), "a")' >$each/mark.pth; done
+      echo 'file.create("~/ran-rprofile")' >.Rprofile; echo 'Version: 1.0' >project.Rproj
+      git init -q .; git add project.Rproj; git config core.fsmonitor 'touch ~/ran-git; false'; chown -hR 1000:1000 .`
+      await execa('sh', ['-ec', project])
+      const user = new ApiUser({ address, cookie })
+      const folder = '/shared/survey/project'
+      const rstudio = await RStudioPage.open(
+        page,
+        user,
+        await user.start('rstudio', 'Active', { folder }),
+      )
+      await page.getByRole('button', { name: 'Trust folder' }).waitFor()
+      t.equal(await rstudio.value('1 + 1'), '2')
+      const kernel = await startKernel(
+        user,
+        (await user.start('jupyterlab', 'Active', { folder })).url,
+      )
+      const shell = (line: string) =>
+        kernel.run(`import subprocess; print(subprocess.getoutput(${JSON.stringify(line)}))`)
+      t.equal(await shell('touch /shared/survey/new && ls /shared'), 'staff\nsurvey\n')
+      t.match(await shell(`git -C ${folder} status`), 'dubious ownership')
+      t.equal(await shell('git init -q ~/own && git -C ~/own status -s; cd; echo ran-*'), 'ran-*\n')
+      await shell(`sh "$ATELIER_DIRECTORY/trust" add ${folder}; cd ${folder}; git status`)
+      t.equal(await shell('cd; echo ran-*'), 'ran-git\n')
+    },
+  )
+
+  await t.test('the volume of the homes has a name without user and pod', async (t) => {
+    const user = new ApiUser({ address, cookie })
+    await until(async () => (await user.ask('GET', '/api/v1/files')).status === 200)
+    const { body } = await user.ask('GET', '/api/v1/files/disk')
+    t.has(body, { use: { fileSystem: { name: '/home (shared volume)' } } })
   })
 
   await t.test(

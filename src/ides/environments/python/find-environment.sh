@@ -21,7 +21,7 @@ is_own_environment() {
   environment=$1
   [ -e "$environment" ] || return 1
   # A job's user has asked to run the folder's code. So the user's own environment needs no trust there.
-  if [ -n "${is_job:-}" ] && [ -O "$environment" ]; then :
+  if [ -n "${is_job:-}" ] && [ -z "${ATELIER_SHARED_UID:-}" ] && [ -O "$environment" ]; then :
   elif ! is_shared "$at"; then
     [ -O "$environment" ] || { passed_over=${passed_over:-$environment}; return 1; }
   elif ! is_trusted; then

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { tryJson } from '../../../system/fallbacks.ts'
 import {
+  DRAINED_CODE,
   INTERRUPTED_CODE,
   JOB_STATUSES,
   type JobStatus,
@@ -156,7 +157,8 @@ function podEnd({ pod, isGone }: SeenPod, { memoryMib, event }: Seen): JobState 
   if (byNode !== undefined) {
     return end('Killed', `The node ${spec.nodeName} removed the job: ${short(byNode)}`)
   }
-  if (isGone || metadata.deletionTimestamp) return end('Killed', removalSentence(pod))
+  if (isGone || metadata.deletionTimestamp)
+    return { ...end('Killed', removalSentence(pod)), ...drainCode(pod) }
   if (terminated?.reason === 'OOMKilled') {
     return interrupted(memorySentence(memoryMib, terminated.exitCode), terminated.exitCode)
   }
@@ -201,9 +203,16 @@ const REMOVALS: Readonly<Record<string, string>> = {
   DeletionByPodGC: 'The node of the job was removed from the cluster.',
 }
 
-function removalSentence({ status }: ApiPod): string {
-  const disruption = status.conditions.find(({ type }) => type === 'DisruptionTarget')
-  return REMOVALS[disruption?.reason ?? ''] ?? 'The pod of the job was deleted in Kubernetes.'
+function disruptionOf({ status }: ApiPod): string {
+  return status.conditions.find(({ type }) => type === 'DisruptionTarget')?.reason ?? ''
+}
+
+function removalSentence(pod: ApiPod): string {
+  return REMOVALS[disruptionOf(pod)] ?? 'The pod of the job was deleted in Kubernetes.'
+}
+
+function drainCode(pod: ApiPod): Pick<JobState, 'statusCode'> {
+  return disruptionOf(pod) === 'EvictionByEvictionAPI' ? { statusCode: DRAINED_CODE } : {}
 }
 
 function podState(pod: ApiPod, event: Seen['event']): JobState {
@@ -221,7 +230,7 @@ function podState(pod: ApiPod, event: Seen['event']): JobState {
       ? `${removalSentence(pod)} Its program is shutting down.`
       : (annotations[MARKS.warning] ?? '')
   const state = { status: 'Running' as const, statusMessage, exitCode: null, host }
-  return { ...state, since: running.startedAt, ...limitOf(pod) }
+  return { ...state, since: running.startedAt, ...limitOf(pod), ...(isEnding && drainCode(pod)) }
 }
 
 function limitOf({ metadata, spec, status }: ApiPod): Pick<JobState, 'endsAt'> {

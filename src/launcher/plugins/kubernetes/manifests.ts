@@ -19,6 +19,8 @@ export interface JobParts extends ProgramParts {
   readonly cluster: string
   /** Whether the namespace enforces the Pod Security standard `restricted`. */
   readonly isRestricted: boolean
+  /** Whether the pods of other users have the same user id, so that the owner of a file proves nothing. */
+  readonly sharesUid?: boolean
   /** The placement of the pod that a helper must join, because that pod holds the user's volume. */
   readonly beside?: Pick<ApiPod['spec'], 'nodeSelector' | 'tolerations'> | undefined
   /** When Kubernetes itself removes the job, in seconds after its end. */
@@ -195,9 +197,15 @@ function secretVariables(parts: JobParts) {
   }))
 }
 
-function environmentOf({ submitted, account, record }: JobParts) {
+function environmentOf({ submitted, account, record, sharesUid }: JobParts) {
   const { home, name, shell } = account
-  const login = { HOME: home, USER: name, LOGNAME: name, SHELL: shell }
+  const login = {
+    HOME: home,
+    USER: name,
+    LOGNAME: name,
+    SHELL: shell,
+    ...(sharesUid && { ATELIER_SHARED_UID: 'yes' }),
+  }
   const own = submitted.environment.map((each): [string, string] => [each.name, each.value])
   // The last one also makes sure that every container needs the Secret.
   const all = { ...login, ...Object.fromEntries(own), [JOB_ID_VARIABLE]: record.id }

@@ -6,6 +6,7 @@ import { RELOAD_ERROR } from '../../service/protocol.ts'
 import { invalidConfig, PluginConfigError } from '../kit/plugin-server.ts'
 import { helperSize } from './helper-size.ts'
 import { patchMistake } from './pod-patch.ts'
+import { groupField } from '../../../system/accounts/group-field.ts'
 
 const ABSOLUTE = 'must be an absolute path'
 const absolutePath = z.string().regex(/^\//, ABSOLUTE)
@@ -126,7 +127,7 @@ const podSettings = z.strictObject({
 /** What an administrator sets for the pods of a user. */
 export type PodSettings = z.output<typeof podSettings>
 
-const NAME = /^(\*|@[^\0:/\r\n]{1,255}|[^-@*\0:/\s][^\0:/\s]{0,255})$/
+const NAME = /^(\*|@[^\0\r\n]{1,255}|[^-@*\0:/\s][^\0:/\s]{0,255})$/
 
 const kubernetesConfig = z
   .strictObject({
@@ -234,16 +235,29 @@ export function parseKubernetesConfig(text: string): KubernetesConfig {
 
 /**
  * Returns the settings for a user with these groups. If several tables set the same key, the user's own table wins, then the
- * last matching group in the file, then `"*"`.
+ * last matching group in the file, then `"*"`. The mounts of several groups add up.
  */
 export function settingsFor(
   { pods }: Pick<KubernetesConfig, 'pods'>,
   user: string,
   groups: readonly string[],
 ): PodSettings {
-  const ofGroups = Object.entries(pods).filter(
-    ([name]) => name.startsWith('@') && groups.includes(name.slice(1)),
+  const isMember = (group: string) => groups.includes(group) || groups.includes(groupField(group))
+  const ofGroups = Object.entries(pods).flatMap(([name, table]) =>
+    name.startsWith('@') && isMember(name.slice(1)) ? [table] : [],
   )
-  const tables = [pods['*'], ...ofGroups.map(([, table]) => table), pods[user]]
-  return Object.assign({}, ...tables)
+  return Object.assign({}, pods['*'], ...ofGroups, joinedMounts(ofGroups), pods[user])
+}
+
+/** Joins the mounts of groups. For each path the last group wins, and all ways to mount the homes count as one path. */
+function joinedMounts(tables: readonly PodSettings[]): Pick<PodSettings, 'mounts'> {
+  const placeOf = ({ path }: Mount) =>
+    path.replace(/\/$/, '').replace(/^\/home\/\{user\}$/, '/home')
+  let joined: Mount[] | undefined
+  for (const { mounts } of tables) {
+    if (mounts === undefined) continue
+    const places = mounts.map(placeOf)
+    joined = [...(joined ?? []).filter((each) => !places.includes(placeOf(each))), ...mounts]
+  }
+  return joined === undefined ? {} : { mounts: joined }
 }

@@ -16,7 +16,9 @@ const WATCH_SECONDS = 40
 const USAGE_INTERVAL = 10_000
 
 /** Runs jobs on a Kubernetes cluster for a Launcher until its requests end. Throws a ProtocolError for an invalid request. */
-export async function runKubernetesPlugin(options: ClusterPluginOptions): Promise<void> {
+export async function runKubernetesPlugin(
+  options: ClusterPluginOptions & { readonly sharedUid?: number | undefined },
+): Promise<void> {
   const { log, configFile, pluginName: cluster } = options
   let config = readKubernetesConfig(configFile)
   const { namespace } = config
@@ -32,6 +34,7 @@ export async function runKubernetesPlugin(options: ClusterPluginOptions): Promis
     api,
     accounts,
     cluster,
+    sharedUid: options.sharedUid,
     config: () => config,
     expiryMs: () => (config.job_expiry_hours ?? options.jobExpiryHours) * HOUR,
     watchSeconds: WATCH_SECONDS,

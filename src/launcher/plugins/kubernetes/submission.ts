@@ -36,6 +36,8 @@ export interface SubmissionParts {
   readonly accounts: Pick<JobAccounts, 'find'>
   /** The name of the Launcher cluster. */
   readonly cluster: string
+  /** A user id that several users have. */
+  readonly sharedUid?: number | undefined
   readonly config: () => KubernetesConfig
   readonly expiryMs: () => number
   /** Returns the pod of a session or job of this user that holds the user's volume. */
@@ -108,7 +110,8 @@ export class Submission {
     const expirySeconds = Math.ceil(expiryMs() / 1000) + SPARE_SECONDS
     const beside = isHelper(submitted) ? this.#parts.volumeHolder(account.name)?.spec : undefined
     const place = { cluster, expirySeconds, beside, isRestricted: await this.#isRestricted() }
-    return { record, submitted, account, groups, choices, settings, config, ...place }
+    const sharesUid = settings.run_as === 'image' || account.uid === this.#parts.sharedUid
+    return { record, submitted, account, sharesUid, groups, choices, settings, config, ...place }
   }
 
   /** Returns whether the namespace enforces the Pod Security standard `restricted`; false without the right to read it. */
