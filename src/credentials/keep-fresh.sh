@@ -2,16 +2,26 @@
 # Runs in the first shell of a session or job, after the user's login. It fetches the credentials into a private folder, sets
 # their variables, and leaves a process behind that renews them. run-setup.ts gives the values.
 . "$ATELIER_RUNTIME/launcher/plugins/kit/start/signals.sh"
+. "$ATELIER_RUNTIME/credentials/client-settings.sh"
 
-# Replaces the files of all credentials that have changed. Others stay, because a user's kinit may have replaced a ticket.
+atelier_principal() { LC_ALL=C klist -c "FILE:$1" 2>/dev/null | grep -iE '^ *(default )?principal:'; }
+
+# Returns whether the file $1 stays although .new has arrived: nothing has changed, or the user has run kinit as somebody else.
+atelier_stays() {
+  [ -e "$1" ] || return 1
+  cmp -s .new ".$1.last" || { ! cmp -s "$1" ".$1.last" && [ "$(atelier_principal "$1")" != "$(atelier_principal .new)" ]; }
+}
+
+# Replaces the files of all credentials that have changed.
 atelier_fetch() (
   umask 077
   cd "$ATELIER_CREDENTIAL_DIR" || exit
+  echo >.alive
   failed=0
   for name in $GIVEN_FILES; do
     sh ./.get "$name" >.new 2>.problem
     code=$?
-    if [ "$code" = 0 ] && ! { [ -e "$name" ] && cmp -s .new ".$name.last"; }; then
+    if [ "$code" = 0 ] && ! atelier_stays "$name"; then
       cp .new ".$name.last" && mv -f .new "$name"
     fi
     [ "$code" != 3 ] || rm -f "$name"
@@ -36,40 +46,49 @@ atelier_keep_fresh() {
   rm -rf -- "$ATELIER_CREDENTIAL_DIR"
 }
 
-# Writes the text $2 to the file $1 of the folder.
-atelier_write() { (umask 077 && printf '%s\n' "$2" >"$ATELIER_CREDENTIAL_DIR/$1"); }
-
-# Lets Git ask the credential $1 for the server $2. The empty value keeps the user's own helpers from storing the token.
-atelier_git() {
-  for ATELIER_VALUE in '' "!sh \"\$ATELIER_CREDENTIAL_DIR/.git-helper\" $1 $ATELIER_OWN_COUNT"; do
-    export "GIT_CONFIG_KEY_${GIT_CONFIG_COUNT:=0}=credential.$2.helper" "GIT_CONFIG_VALUE_$GIT_CONFIG_COUNT=$ATELIER_VALUE"
-    export GIT_CONFIG_COUNT=$((GIT_CONFIG_COUNT + 1))
+# Creates the private folder, and prints its path.
+atelier_make_folder() (
+  # Only the job's own folder in the home reaches all its nodes. batch-job.sh removes this part of it.
+  if [ "${SLURM_JOB_NUM_NODES:-1}" -gt 1 ] && [ -n "${ATELIER_DIRECTORY:-}" ]; then
+    folder=$ATELIER_DIRECTORY/credentials-${SLURM_ARRAY_TASK_ID:-}
+    rm -rf -- "$folder" && mkdir -m 700 -- "$folder" && printf %s "$folder"
+    exit
+  fi
+  parent=${TMPDIR:-/tmp}
+  case $parent/ in "$HOME"/*) parent=/tmp ;; esac
+  parent=${ATELIER_CREDENTIAL_PARENT:-$parent}
+  [ -d "$parent" ] || mkdir -p -- "$parent"
+  # A batch system may have killed an earlier job before it could remove its folder. Each renewal changes .alive.
+  for folder in "$parent"/atelier-credentials.*; do
+    if [ -O "$folder" ] && [ -n "$(find "$folder/.alive" -mtime +1 2>/dev/null)" ]; then rm -rf -- "$folder"; fi
   done
-}
+  mktemp -d "$parent/atelier-credentials.XXXXXX"
+)
 
-# Sets the variables of the credential that the user has chosen, and then of the first one of each other kind.
-atelier_choose() {
-  for ATELIER_VALUE in ${ATELIER_CREDENTIAL:-}; do
-    # shellcheck source=/dev/null
-    if [ -e "$ATELIER_CREDENTIAL_DIR/$ATELIER_VALUE.env" ]; then . "$ATELIER_CREDENTIAL_DIR/$ATELIER_VALUE.env"
-    else echo "atelier: ATELIER_CREDENTIAL names $ATELIER_VALUE, but you have no such credential." >&2
+# Writes the secrets that are files, and sets their variables to the paths. The run does not start without them.
+atelier_write_secrets() {
+  for ATELIER_NAME in $GIVEN_SECRET_FILES; do
+    eval "ATELIER_VALUE=\$ATELIER_SECRET_FILE_$ATELIER_NAME; unset ATELIER_SECRET_FILE_$ATELIER_NAME"
+    ATELIER_FILE=$ATELIER_CREDENTIAL_DIR/secret.$ATELIER_NAME
+    if [ -z "$ATELIER_CREDENTIAL_DIR" ] || ! (umask 077 && printf %s "$ATELIER_VALUE" | base64 -d >"$ATELIER_FILE"); then
+      echo "atelier: Cannot write the file of the secret $ATELIER_NAME. The disk may be full." >&2
+      rm -rf -- "$ATELIER_CREDENTIAL_DIR"
+      exit 126
     fi
+    export "$ATELIER_NAME=$ATELIER_FILE"
   done
-  eval "$GIVEN_DEFAULTS"
 }
 
-ATELIER_VALUE=${TMPDIR:-/tmp} ATELIER_OWN_COUNT=${GIT_CONFIG_COUNT:-0}
-case $ATELIER_VALUE/ in "$HOME"/*) ATELIER_VALUE=/tmp ;; esac
-# A batch system may have killed an earlier job before it could remove its folder.
-find "$ATELIER_VALUE/" -maxdepth 1 -name 'atelier-credentials.*' -user "$(id -u)" -mtime +1 -exec rm -rf {} + 2>/dev/null
-if ATELIER_CREDENTIAL_DIR=$(mktemp -d "$ATELIER_VALUE/atelier-credentials.XXXXXX"); then
+ATELIER_CREDENTIAL_DIR=$(atelier_make_folder)
+atelier_write_secrets
+if [ -n "$ATELIER_CREDENTIAL_DIR" ]; then
   export ATELIER_CREDENTIAL_DIR
   atelier_write .key "$GIVEN_KEY"
+  atelier_write .host "$(uname -n)"
   atelier_write .get "$(cat "$ATELIER_RUNTIME/credentials/get.sh")"
   atelier_write .request.py "$(cat "$ATELIER_RUNTIME/credentials/request.py")"
-  atelier_write .git-helper "$(cat "$ATELIER_RUNTIME/credentials/git-helper.sh")"
-  eval "$GIVEN_WRITES"
-  atelier_choose
+  atelier_write .aws-keys "$(cat "$ATELIER_RUNTIME/credentials/aws-keys.sh")"
+  atelier_set_up_clients
   if atelier_fetch </dev/null; then ATELIER_VALUE=$GIVEN_PAUSES; else ATELIER_VALUE=1; fi
   # In a subshell that ends, so that the job's program has no unknown child.
   (cd / && atelier_keep_fresh $$ "$ATELIER_VALUE" &) </dev/null >/dev/null 2>&1

@@ -16,6 +16,9 @@ const FORGE = { kind: 'gitea', url: 'https://git.example.org' } as const
 /** Starts a FAKE node, and returns a function that runs a script as a job with these credentials. */
 async function stage(t: Test, tables: Record<string, CredentialTable>) {
   const home = t.testdir()
+  // A job that waits must not outlive a failed test.
+  const ended = new AbortController()
+  t.teardown(() => ended.abort())
   const node = { status: 200, count: 0 }
   const server = createServer(({ url = '', headers }, response) => {
     response.statusCode = headers.authorization === 'Bearer the-key' ? node.status : 401
@@ -50,7 +53,14 @@ async function stage(t: Test, tables: Record<string, CredentialTable>) {
       ...own,
       ...environment,
     }
-    return execa(exe, args, { env, extendEnv: false, reject: false, input: 'input', cwd: home })
+    return execa(exe, args, {
+      env,
+      cancelSignal: ended.signal,
+      extendEnv: false,
+      reject: false,
+      input: 'input',
+      cwd: home,
+    })
   }
   return { home, node, run }
 }
@@ -112,7 +122,7 @@ t.test('a token outlasts an outage and a signal, and ends with a lock', async (t
 
 t.test('without curl, Python fetches the token', async (t) => {
   const { run, home } = await stage(t, { lake: LAKE })
-  for (const name of 'sh cat cp mv rm sed grep cmp find id mktemp sleep python3'.split(' '))
+  for (const name of 'sh cat cp mv rm sed grep cmp find uname mktemp sleep python3'.split(' '))
     symlinkSync(`/usr/bin/${name}`, join(home, name))
   t.match((await run('cat "$AWS_WEB_IDENTITY_TOKEN_FILE"', { PATH: home })).stdout, /^lake-\d+$/)
 })
@@ -136,4 +146,61 @@ t.test("Git gets the token, and the user's own helper gets everything else", asy
   t.match((await use()).stderr, 'atelier: forge: Choose "Connect".')
   await run(`echo url=https://me:mine@git.example.org | git credential approve`, own)
   t.match(await use(), { stdout: /password=mine/, stderr: /^$/ })
+})
+
+t.test(
+  'a credential applies only when it is chosen, if the site or the user says so',
+  async (t) => {
+    const { run } = await stage(t, {
+      first: { kind: 'aws', role: 'first', automatic: false },
+      second: { kind: 'aws', role: 'second' },
+    })
+    const role = async (choice: string) =>
+      (await run('echo "$AWS_ROLE_ARN"', { ATELIER_CREDENTIAL: choice })).stdout
+    const choices = ['', 'first', 'none', 'none second', 'frist']
+    t.strictSame(await Promise.all(choices.map(role)), ['second', 'first', '', 'second', ''])
+  },
+)
+
+t.test("an own object store gets a profile, which never hides the user's file", async (t) => {
+  const { run, home } = await stage(t, { lake: { ...LAKE, url: 'https://s3.example.org' } })
+  const headings = 'echo "$AWS_ROLE_ARN$AWS_PROFILE"; grep -s "^\\[" "$AWS_CONFIG_FILE"'
+  t.equal((await run(headings)).stdout, '\n[default]\n[profile lake]')
+  mkdirSync(join(home, '.aws'))
+  writeFileSync(join(home, '.aws/credentials'), '[default]\nAWS_ACCESS_KEY_ID = x\n')
+  t.equal((await run(headings)).stdout, '\n[profile lake]')
+  writeFileSync(join(home, '.aws/credentials'), '')
+  writeFileSync(join(home, '.aws/config'), '[default]\nregion = x\n')
+  t.match(await run(headings), { stdout: /^$/, stderr: 'set ATELIER_CREDENTIAL=lake' })
+  t.equal((await run(headings, { ATELIER_CREDENTIAL: 'lake' })).stdout, 'lake\n[profile lake]')
+})
+
+t.test("without the folder of its session, Git uses the user's own password", async (t) => {
+  const { run, home } = await stage(t, { forge: { ...FORGE, git_username: 'x-token-auth' } })
+  writeFileSync(join(home, '.gitconfig'), '[credential]\nhelper = store\n')
+  writeFileSync(join(home, '.git-credentials'), 'https://me:mine@git.example.org\n')
+  const fill = `echo url=${FORGE.url} | git credential fill | grep username`
+  const { stdout } = await run(`${fill}; rm -rf "$ATELIER_CREDENTIAL_DIR"; ${fill}`)
+  t.equal(stdout, 'username=x-token-auth\nusername=me')
+})
+
+t.test('a new run removes only the folders whose renewals have ended', async (t) => {
+  const { run, home } = await stage(t, { forge: FORGE })
+  const age =
+    'mkdir atelier-credentials.{dead,quiet}; touch atelier-credentials.{dead,quiet}/.alive; touch -d "3 days ago" *.dead/.alive *'
+  await execa('bash', ['-c', age], { cwd: home })
+  const { stdout } = await run('ls -d *.dead *.quiet', { ATELIER_CREDENTIAL_PARENT: home })
+  t.equal(stdout, 'atelier-credentials.quiet')
+})
+
+t.test('a renewal keeps the ticket of another principal', async (t) => {
+  const { run, home } = await stage(t, { lab: { kind: 'kerberos' }, clock: LAKE })
+  // Stands in for klist: the principal is the first word of the file.
+  writeFileSync(join(home, 'klist'), 'echo "Default principal: $(cut -d- -f1 "${2#FILE:}")"', {
+    mode: 0o755,
+  })
+  const script = `cd "$ATELIER_CREDENTIAL_DIR"
+    renewal() { old=$(cat clock); while [ "$(cat clock)" = "$old" ]; do sleep 0.1; done; }
+    for ticket in other-own lab-used; do echo $ticket >lab; renewal; renewal; cat lab; done`
+  t.match((await run(script, { PATH: `${home}:/usr/bin:/bin` })).stdout, /^other-own\nlab-\d+$/)
 })

@@ -62,6 +62,24 @@ const credential = z
         right: 'a list of group names',
         reloadable: true,
       }),
+    automatic: z.boolean().optional().register(KEY_FACTS, {
+      description: 'Whether programs use the credential although their user has not chosen it.',
+      otherwise: 'true',
+      example: false,
+      reloadable: true,
+    }),
+    variables: z.boolean().optional().register(KEY_FACTS, {
+      description:
+        "Whether clients of aws and databricks get the credential as variables, which override a program's own choice. Otherwise they get a profile.",
+      otherwise: 'true, except for aws with a url',
+      example: false,
+      reloadable: true,
+    }),
+    email_domain: key(
+      word(),
+      'example.com',
+      "Adds the claim email to the signed token: the user's name at this domain.",
+    ),
     audience: key(word(), 'sts.amazonaws.com', 'The audience of the signed token.', {
       otherwise: 'the usual one for aws and azure',
     }),
@@ -73,7 +91,7 @@ const credential = z
     tenant_id: key(word(), 'example.onmicrosoft.com', 'The tenant for azure.'),
     url: urlKey(
       'https://git.example.com',
-      'The workspace for databricks, or the Git server.',
+      'Your own object store for aws, the workspace for databricks, or the Git server.',
       'the public server for github and gitlab',
     ),
     client_id: key(word(), 'atelier', 'The id of the application at the service.'),
@@ -93,10 +111,22 @@ const credential = z
         right: 'a list of scopes',
         reloadable: true,
       }),
-    authorize_url: urlKey(
-      'https://example.com/oauth/authorize',
+    git_username: key(
+      z.string().regex(/^[\w.@-]{1,100}$/),
+      'x-token-auth',
+      'The user name that Git sends with the token.',
+      { otherwise: 'oauth2' },
+    ),
+    authorize_url: key(
+      z.string().regex(/^https?:\/\/[\w.:[\]-]+(\/[\w./~-]*)?(\?[\w.~%&=+:/-]+)?$/),
+      'https://example.com/oauth/authorize?access_type=offline',
       'Where users approve the connection.',
-      'that of the kind',
+      { right: 'a URL, which may have a query', otherwise: 'that of the kind' },
+    ),
+    revoke_url: urlKey(
+      'https://example.com/oauth/revoke',
+      'Where Atelier revokes the tokens of a user who disconnects.',
+      'that of github and gitlab, else none',
     ),
     token_url: urlKey(
       'https://example.com/oauth/token',
@@ -140,6 +170,12 @@ export type CredentialTable = z.output<typeof credential>
 export function sourceOf({ kind }: CredentialTable): 'issuer' | 'oauth' | 'kerberos' {
   if (kind === 'kerberos') return kind
   return ISSUED_KINDS.some((each) => each === kind) ? 'issuer' : 'oauth'
+}
+
+/** True if clients get a credential as a named profile, and not as variables. */
+export function isProfile({ kind, url, variables }: CredentialTable): boolean {
+  if (kind === 'aws') return !(variables ?? url === undefined)
+  return kind === 'databricks' && variables === false
 }
 
 export function usesSource(

@@ -21,9 +21,8 @@ export function discoveryOf(issuer: string): object {
     response_types_supported: ['id_token'],
     subject_types_supported: ['public'],
     id_token_signing_alg_values_supported: [ALGORITHM],
-    claims_supported: 'iss sub aud iat exp preferred_username groups credential session job'.split(
-      ' ',
-    ),
+    claims_supported:
+      'iss sub aud iat exp preferred_username email groups credential session job'.split(' '),
   }
 }
 
@@ -46,6 +45,9 @@ export function claimsOf(
     exp: now + config.issuer.token_seconds,
     jti: randomUUID(),
     preferred_username: run.user,
+    ...(table.email_domain !== undefined && {
+      email: run.user.includes('@') ? run.user : `${run.user}@${table.email_domain}`,
+    }),
     groups,
     [run.kind]: run.id,
     credential: name,
@@ -84,6 +86,7 @@ export function trustPolicy(
   const trusted = { issuer, audiences: [audience] }
   if (table.kind === 'azure') return { name: `atelier-${subject}`, ...trusted, subject }
   if (table.kind !== 'databricks') return trusted
-  const person = table.client_id ? { subject } : { subject_claim: 'preferred_username' }
+  const claim = table.email_domain === undefined ? 'preferred_username' : 'email'
+  const person = table.client_id ? { subject } : { subject_claim: claim }
   return { oidc_policy: { ...trusted, ...person } }
 }

@@ -1,8 +1,8 @@
 import { execa } from 'execa'
 import { fetchFromProvider } from '../../../auth/openid/provider-fetch.ts'
 import type { Config } from '../../../config.ts'
-import { usesSource } from '../../../config/tables/credentials-table.ts'
-import { DOCUMENTS, issuerOf } from '../../../credentials/issuer/issuer.ts'
+import { isProfile, sourceOf, usesSource } from '../../../config/tables/credentials-table.ts'
+import { audienceOf, DOCUMENTS, issuerOf } from '../../../credentials/issuer/issuer.ts'
 import { packageCommand } from '../../../system/package-manager.ts'
 import { type Check, failed, type Finding, ok, warning } from '../check.ts'
 
@@ -49,7 +49,7 @@ export const credentials: Check = {
         mend,
       )
     }
-    return sharedAudience(config) ?? ok(`${url} has the current keys.`)
+    return sharedAudience(config) ?? leakingVariables(config) ?? ok(`${url} has the current keys.`)
   },
 }
 
@@ -57,18 +57,34 @@ export const credentials: Check = {
 export function sharedAudience({
   credentials: tables,
 }: Pick<Config, 'credentials'>): Finding | undefined {
-  const all = Object.entries(tables)
-  for (const [name, { kind, audience, groups }] of all) {
-    if (kind !== 'token' && kind !== 'databricks') continue
+  const all = Object.entries(tables).filter(([, table]) => sourceOf(table) === 'issuer')
+  for (const [name, table] of all) {
+    const { kind, groups, url, role } = table
+    // Unlike AWS, MinIO has no trust policy that could test another claim.
+    const isOwnStore = kind === 'aws' && (url !== undefined || role?.startsWith('arn:minio:'))
+    if (kind !== 'token' && kind !== 'databricks' && !isOwnStore) continue
     const [other] =
       all.find(
-        ([, each]) => each.audience === audience && String(each.groups) !== String(groups),
+        ([, each]) =>
+          audienceOf(each) === audienceOf(table) && String(each.groups) !== String(groups),
       ) ?? []
     if (other === undefined) continue
-    return warning(
+    return (isOwnStore ? failed : warning)(
       `The tokens of ${other} have the audience of ${name}, but other groups.`,
       'Give each its own audience.',
     )
   }
   return undefined
+}
+
+function leakingVariables({ credentials: tables }: Config): Finding | undefined {
+  const [name] =
+    Object.entries(tables).find(
+      ([, each]) => each.kind === 'databricks' && !isProfile(each) && each.automatic !== false,
+    ) ?? []
+  if (name === undefined) return undefined
+  return warning(
+    `Programs that name another Databricks host send it the token of ${name}.`,
+    `Set credentials.${name}.variables to false.`,
+  )
 }
