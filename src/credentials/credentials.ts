@@ -71,7 +71,12 @@ export class Credentials {
   }
 
   /** Returns a credential to the run whose key is in the header. Throws TOKEN_INVALID, CREDENTIAL_REFUSED and the errors of its source. */
-  async read(authorization: string, name: string, address: string): Promise<string | Buffer> {
+  async read(
+    authorization: string,
+    name: string,
+    address: string,
+    refused?: string,
+  ): Promise<string | Buffer> {
     const { runKeys, audit } = this.#parts
     const run = runKeys.verify(authorization)
     if (run === undefined) throw new AtelierError('TOKEN_INVALID')
@@ -86,7 +91,7 @@ export class Credentials {
       })
     }
     try {
-      const content = await this.#contentOf(run, name)
+      const content = await this.#contentOf(run, name, refused)
       record('credential.issued')
       return content
     } catch (error) {
@@ -96,7 +101,7 @@ export class Credentials {
     }
   }
 
-  async #contentOf(run: Run, name: string): Promise<string | Buffer> {
+  async #contentOf(run: Run, name: string, refused: string | undefined): Promise<string | Buffer> {
     const { live, accounts, users, signingKeys, connections, tickets } = this.#parts
     const standing = await accounts.check(run.user)
     if (!standing.admitted) throw new AtelierError('CREDENTIAL_REFUSED', standing.why)
@@ -110,7 +115,7 @@ export class Credentials {
     const credential = allowed.find(([each]) => each === name)
     if (credential === undefined) throw new AtelierError('CREDENTIAL_REFUSED')
     const source = sourceOf(credential[1])
-    if (source === 'oauth') return connections.tokenOf(run.user, credential)
+    if (source === 'oauth') return connections.tokenOf(run.user, credential, refused)
     if (source === 'kerberos') return tickets.cacheOf(run.user, name)
     const subject = users.get(run.user)?.publicId
     if (subject === undefined) throw new AtelierError('DATABASE_UNAVAILABLE')

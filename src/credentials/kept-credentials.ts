@@ -10,18 +10,22 @@ export interface Kept {
   readonly sealed: string | null
   readonly createdAt: Date
   readonly renewAt: Date | null
+  /** When a connection needs a renewal although no run asks for it. */
+  readonly keepAliveAt?: Date | null
   /** When it ends despite renewals. */
   readonly endsAt: Date | null
 }
 
 /** What a renewal changes. */
-export type KeptContent = Pick<Kept, 'sealed' | 'renewAt' | 'endsAt'>
+export type KeptContent = Pick<Kept, 'sealed' | 'renewAt' | 'keepAliveAt' | 'endsAt'>
 
 /** Stores the credentials of users. Every method throws DATABASE_UNAVAILABLE. */
 export interface KeptStore {
   find(user: string, name: string): Promise<Kept | undefined>
   /** Returns some credentials of this name whose renewal is due. */
   due(name: string): Promise<readonly Kept[]>
+  /** Returns some connections of this name whose `keepAliveAt` has passed. */
+  unused(name: string): Promise<readonly Kept[]>
   /** Replaces a credential, unless its user is locked. */
   put(user: string, name: string, content: KeptContent): Promise<void>
   /** Returns true if the credential is unchanged, and only the caller renews it during the next 30 s. */

@@ -38,6 +38,10 @@ const credentialAnswer = z
       .enum(['issuer', 'oauth', 'kerberos'])
       .describe('Users connect only the source oauth.'),
     service: z.string().nullable().describe('The role or address that it is for.'),
+    revokes: z
+      .boolean()
+      .optional()
+      .describe('True if disconnecting also revokes the tokens at the service.'),
     state: z.enum(['ready', 'missing', 'lapsed']),
     endsAt: z.iso.datetime().nullable().describe('When it ends despite renewals.'),
   })
@@ -95,6 +99,8 @@ const disconnect = {
   id: 'disconnect',
   method: 'delete',
   summary: 'Delete your OAuth tokens or your Kerberos ticket',
+  description: 'Also revokes the tokens at a service that offers this.',
+  errors: ['SERVICE_FAILED'],
   answers: { 204: { description: 'Atelier has none.' } },
 } as const
 
@@ -140,6 +146,7 @@ export function credentialRoutes(api: Api, parts: CredentialParts): void {
         kind: table.kind,
         source,
         service: table.role ?? endpointsOf(table).url ?? null,
+        ...(source === 'oauth' && { revokes: endpointsOf(table).revoke !== undefined }),
         state: isOver ? 'lapsed' : own || source === 'issuer' ? 'ready' : 'missing',
         endsAt: own?.endsAt?.toISOString() ?? null,
       })
@@ -182,7 +189,9 @@ export function credentialRoutes(api: Api, parts: CredentialParts): void {
 
   api.add('sessions', disconnect, async ({ user, params: { name }, ctx }) => {
     const event = { action: 'credential.disconnected', user, details: { name } } as const
+    const own = await kept.find(user, name)
     if (await kept.remove(user, name)) recordRequest(parts, ctx, event)
+    if (own !== undefined) await connections.revoke(own)
     return { status: 204 }
   })
 

@@ -23,7 +23,13 @@ export function runRoutes(router: Router, parts: CredentialParts): void {
   )
   router.get('/credentials/files/:name', async (ctx) => {
     const name = ctx.params['name'] ?? ''
-    ctx.body = await credentials.read(ctx.get('authorization'), name, clientOf(ctx.req).address)
+    const refused = ctx.query['refused']?.toString()
+    ctx.body = await credentials.read(
+      ctx.get('authorization'),
+      name,
+      clientOf(ctx.req).address,
+      refused,
+    )
     ctx.set('Cache-Control', 'no-store')
   })
 }

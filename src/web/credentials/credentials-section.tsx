@@ -32,7 +32,11 @@ export function CredentialsSection(): ReactNode {
   const { data = [], error, refetch } = useCredentials()
   const { mutate, ...change } = useMutation({
     mutationFn: (act: () => Promise<unknown>) => act(),
-    onSettled: () => queries.invalidateQueries({ queryKey: KEY }),
+    async onSettled() {
+      // The page's first request may still be on its way, with the state before the change.
+      await queries.cancelQueries({ queryKey: KEY })
+      await queries.invalidateQueries({ queryKey: KEY })
+    },
   })
   useEffect(() => {
     const { state, code } = Object.fromEntries(new URLSearchParams(location.search))
@@ -48,9 +52,7 @@ export function CredentialsSection(): ReactNode {
   return (
     <Section title="Credentials">
       <LoadProblem title="The credentials could not be loaded" error={error} onRetry={refetch} />
-      {change.error && (
-        <Problem title="The connection has not changed">{change.error.message}</Problem>
-      )}
+      {change.error && <Problem title="Something went wrong">{change.error.message}</Problem>}
       {data.map((credential) => {
         const { name, source, state, service } = credential
         const path = `/credentials/${name}/connection`
@@ -61,7 +63,14 @@ export function CredentialsSection(): ReactNode {
             <div style={{ overflowWrap: 'anywhere' }}>
               <Text fw={600}>{name}</Text>
               <Hint>{service}</Hint>
-              <Text size="sm">{stateText(credential)}</Text>
+              <Text size="sm">
+                {change.isPending && source === 'oauth' ? 'Please wait…' : stateText(credential)}
+              </Text>
+              {state === 'ready' && credential.revokes === false && (
+                <Hint>
+                  If you disconnect, also revoke Atelier in your settings at this service.
+                </Hint>
+              )}
             </div>
             {source === 'oauth' && (
               <Button

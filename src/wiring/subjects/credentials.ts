@@ -5,7 +5,7 @@ import { runRoutes } from '../../api/credentials/run-routes.ts'
 import type { Audit } from '../../audit/audit-event.ts'
 import { AttemptCookies } from '../../auth/openid/attempts.ts'
 import { SealedText } from '../../auth/sealed-text.ts'
-import { usesSource } from '../../config/tables/credentials-table.ts'
+import { sourceOf, usesSource } from '../../config/tables/credentials-table.ts'
 import { Connections } from '../../credentials/connections/connections.ts'
 import { Credentials } from '../../credentials/credentials.ts'
 import { SigningKeys } from '../../credentials/issuer/signing-keys.ts'
@@ -44,7 +44,14 @@ export function wireCredentials(
     seal: seal('signing keys'),
     isUsed: () => usesSource(live.config, 'issuer'),
   })
-  const connections = new Connections({ store: kept, seal: seal('OAuth connections'), audit })
+  const connections = new Connections({
+    store: kept,
+    seal: seal('OAuth connections'),
+    services: () =>
+      Object.entries(live.config.credentials).filter(([, table]) => sourceOf(table) === 'oauth'),
+    audit,
+    log,
+  })
   const tickets = new Tickets({
     store: kept,
     seal: seal('Kerberos tickets'),
@@ -89,6 +96,6 @@ export function wireCredentials(
     setupOf: (work: Session | WorkbenchJob) => credentials.setupOf(runOf(work)),
     routes: (api: Api) => credentialRoutes(api, routeParts),
     openRoutes: (router: Router) => runRoutes(router, routeParts),
-    tasks: [signingKeys, tickets],
+    tasks: [signingKeys, tickets, connections],
   }
 }

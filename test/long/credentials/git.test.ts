@@ -113,7 +113,7 @@ t.test('a user connects a real Gitea once, and Git works in her jobs', async (t)
 
   await t.test('a job and the page say that the connection has lapsed', async (t) => {
     await gitea.revokeGrants()
-    await delay(TOKEN_SECONDS * 500)
+    await delay(TOKEN_SECONDS * 1000)
     t.match(await runJob(user, { script: ofAda }), /Your connection to forge has lapsed/)
     await page.goto(site)
     await page.getByRole('link', { name: 'Connect again' }).click()

@@ -29,19 +29,25 @@ export function signingKeyStore(database: Pick<Database, 'query'>, fingerprint: 
   }
 }
 
-const KEPT = `select id, user_name as user, name, sealed, created_at as "createdAt", renew_at as "renewAt", ends_at as "endsAt"
+const KEPT = `select id, user_name as user, name, sealed, created_at as "createdAt", renew_at as "renewAt", ends_at as "endsAt",
+    keep_alive_at as "keepAliveAt"
   from atelier.kept_credentials`
 const IS_FREE = 'coalesce(held_until < now(), true)'
 
 /** Stores the OAuth connections and Kerberos tickets of users. */
 export function keptStore(database: Pick<Database, 'query'>): KeptStore {
-  const values = ({ sealed, renewAt, endsAt }: KeptContent) => [sealed, renewAt, endsAt]
+  const values = ({ sealed, renewAt, endsAt, keepAliveAt = null }: KeptContent) => [
+    sealed,
+    renewAt,
+    endsAt,
+    keepAliveAt,
+  ]
   const changes = async (statement: string, ...given: readonly unknown[]) =>
     (await database.query(`${statement} returning 1`, given)).length > 0
   return {
     async find(user, name) {
       const statement = `${KEPT} where user_name = $1 and name = $2`
-      return (await database.query<Kept>(statement, [storableText(user), name]))[0]
+      return (await database.query<Kept>(statement, [user, name].map(storableText)))[0]
     },
 
     due: (name) =>
@@ -50,12 +56,20 @@ export function keptStore(database: Pick<Database, 'query'>): KeptStore {
         [name],
       ),
 
+    // Release d754dba8 writes only renew_at.
+    unused: (name) =>
+      database.query<Kept>(
+        `${KEPT} where name = $1 and sealed is not null and coalesce(keep_alive_at, renew_at + interval '1 day') < now()
+         and ${IS_FREE} limit 100`,
+        [name],
+      ),
+
     async put(user, name, content) {
       await changes(
-        `insert into atelier.kept_credentials (user_name, name, sealed, renew_at, ends_at) select $1, $2, $3, $4, $5
+        `insert into atelier.kept_credentials (user_name, name, sealed, renew_at, ends_at, keep_alive_at) select $1, $2, $3, $4, $5, $6
          where not exists (select from atelier.users where user_name = $1 and locked_at is not null)
          on conflict (user_name, name) do update set id = excluded.id, sealed = $3, renew_at = $4, ends_at = $5,
-           created_at = now(), held_until = null`,
+           keep_alive_at = $6, created_at = now(), held_until = null`,
         storableText(user),
         name,
         ...values(content),
@@ -70,7 +84,7 @@ export function keptStore(database: Pick<Database, 'query'>): KeptStore {
       ),
 
     async update(id, content) {
-      const statement = `update atelier.kept_credentials set sealed = $2, renew_at = $3, ends_at = $4, held_until = null where id = $1`
+      const statement = `update atelier.kept_credentials set sealed = $2, renew_at = $3, ends_at = $4, keep_alive_at = $5, held_until = null where id = $1`
       await changes(statement, id, ...values(content))
     },
 
