@@ -143,6 +143,8 @@ await t.test('if small workers fill the server, the kernel kills only workers', 
   t.equal(await scores('pgrep -f "[p]lugin local"'), '0')
   t.equal(await scores('pgrep -u unlimited -f "[h]ttp.server"'), '200')
 
+  // As the manual says. Otherwise Linux first drops the code of all programs from memory, and the watchdog restarts the node.
+  await run('systemctl set-property system.slice MemoryMin=1G')
   const before = await run(`dmesg --clear; ${mainPids}`)
   // Each dd holds its block until the pipe is read, and is smaller than node, Launcher and front.
   const workers = `echo 0 2>/dev/null > /proc/self/oom_score_adj && echo "has lowered its score"
