@@ -8,7 +8,6 @@ import { transformSync } from 'esbuild'
 const STARTS = [
   'credentials/keep-fresh.sh',
   'ides/apps/app.sh',
-  'ides/atelier-command.sh',
   'ides/environments/terminal/bashrc.sh',
   'ides/environments/terminal/enter.sh',
   'ides/environments/trust-command.sh',

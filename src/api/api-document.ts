@@ -17,7 +17,7 @@ const TAGS = [
   [
     'Account',
     'Signing in, the terms of use, and the API tokens.',
-    'sign-in sign-out me site tokens client credentials',
+    'sign-in sign-out me site tokens client credentials secrets group-secrets',
   ],
   ['Activity', 'Events, history, notices and the audit log.', 'events history notices audit'],
   [

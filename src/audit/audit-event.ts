@@ -26,6 +26,8 @@ export const AUDIT_ACTIONS = {
   'credential.connected': 'Service connected',
   'credential.disconnected': 'Service disconnected',
   'credential.lapsed': 'Connection lapsed',
+  'credential.secret-set': 'Secret set',
+  'credential.secret-deleted': 'Secret deleted',
   'session.started': 'Session started',
   'session.opened': 'Session opened',
   'session.ssh-connected': 'Connected with SSH',

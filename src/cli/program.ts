@@ -7,6 +7,7 @@ import { completionCommand } from './commands/completion-command.ts'
 import { configCommand } from './commands/config-command.ts'
 import type { CliContext } from './context.ts'
 import { credentialCommand } from './commands/credential-command.ts'
+import { secretCommand } from './commands/secret-command.ts'
 import { doctorCommand } from './commands/doctor-command.ts'
 import { ideCommand } from './commands/ide-command.ts'
 import { jobCommand } from './commands/job-command.ts'
@@ -77,6 +78,7 @@ export function atelierProgram(context: CliContext): Command {
     versionsCommand(context),
     signInCommand(context),
     tokenCommand(context),
+    secretCommand(context),
     credentialCommand(context),
     configCommand(context),
     doctorCommand(context),

@@ -1,5 +1,6 @@
 import type { CarriedOver } from '../database/carry-over.ts'
 import { formatCount } from '../system/formats/format-count.ts'
+import type { LostSecrets } from '../database/stores/credentials/reseal-secrets.ts'
 
 /** Says what a restore has kept of the replaced database, and what the administrator must do again. */
 export function carriedOverLines(carried: CarriedOver): readonly string[] {
@@ -26,4 +27,15 @@ export function carriedOverLines(carried: CarriedOver): readonly string[] {
     'The replaced database does not tell all that changed after the backup. Repeat later locks, releases, revocations of tokens and drains. Ask users to check their schedules, shared web apps and webhook secrets.',
     'Sign-ins that ended after the backup are valid again. To end all sign-ins, change the cluster key (docs/administrators/keys.md).',
   ]
+}
+
+/** Names what is lost with an earlier cluster key. */
+export function lostSecretLines(lost: LostSecrets | undefined): readonly string[] {
+  const { secrets = [], schedules = [] } = lost ?? {}
+  return [
+    secrets.length &&
+      `These secrets are lost without their cluster key: ${secrets.join(', ')}. Sessions and jobs that need them do not start until they are set again or deleted.`,
+    schedules.length &&
+      `These schedules are paused, because their values are lost: ${schedules.join(', ')}.`,
+  ].filter((line) => typeof line === 'string')
 }

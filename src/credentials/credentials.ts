@@ -12,6 +12,10 @@ import type { SigningKeys } from './issuer/signing-keys.ts'
 import type { Tickets } from './kerberos/tickets.ts'
 import type { Run, RunKeys } from './run-keys.ts'
 import { runSetup } from './run-setup.ts'
+import { requireValues, type Variables } from '../jobs/job-variables.ts'
+import { SETUP_VARIABLE } from '../sessions/ide-start.ts'
+import { siteVariables } from '../sessions/limits.ts'
+import type { Secrets } from './secrets/secrets.ts'
 
 export type NamedCredential = readonly [name: string, table: Config['credentials'][string]]
 
@@ -20,6 +24,7 @@ interface CredentialsParts {
   readonly runKeys: RunKeys
   readonly signingKeys: Pick<SigningKeys, 'sign'>
   readonly connections: Pick<Connections, 'tokenOf'>
+  readonly secrets: Pick<Secrets, 'ofRun'>
   readonly tickets: Pick<Tickets, 'cacheOf'>
   readonly accounts: Pick<UserAccess, 'check' | 'isRevoked'>
   readonly users: Pick<KnownUsers, 'get'>
@@ -56,12 +61,37 @@ export class Credentials {
     return { allowed, groups }
   }
 
-  /** Returns the shell program that a new run evaluates first; undefined if its user has no credentials. */
-  async setupOf(run: Run): Promise<string | undefined> {
+  /**
+   * Returns what a new run gets beside its `own` variables: those of the site, its secrets, and the shell program that it
+   * evaluates first. Throws BAD_REQUEST if a value is missing, DATABASE_UNAVAILABLE and NAME_SERVICE_UNAVAILABLE.
+   */
+  async variablesOf(run: Run, own: Variables): Promise<Variables> {
+    requireValues(own)
+    const { variables, files } = await this.#parts.secrets.ofRun(run.user, own)
+    const setup = await this.#setupOf(run, files)
+    return {
+      ...(await this.#ofSite(run.user)),
+      ...variables,
+      ...(setup !== undefined && { [SETUP_VARIABLE]: setup }),
+    }
+  }
+
+  async #ofSite(user: string): Promise<Variables> {
+    const { live, groupsOf } = this.#parts
+    const { limits } = live.config
+    const named = Object.keys(limits).flatMap((name) =>
+      name.startsWith('@') && limits[name]?.variables ? name.slice(1) : [],
+    )
+    const groups = named.length === 0 ? [] : await groupsOf(user, named)
+    return siteVariables(limits, user, groups ?? [])
+  }
+
+  async #setupOf(run: Run, secretFiles: readonly string[]): Promise<string | undefined> {
     const { live, runKeys, addresses } = this.#parts
     const { allowed } = await this.of(run.user)
-    if (allowed.length === 0) return undefined
+    if (allowed.length + secretFiles.length === 0) return undefined
     return runSetup(allowed, {
+      secretFiles,
       user: run.user,
       key: runKeys.keyOf(run),
       addresses: addresses(run.cluster),

@@ -1,6 +1,7 @@
 import { AtelierError } from '../errors.ts'
 import { type AllowedCommands, allowedWords } from './allowed-commands.ts'
 import type { JobRequest } from './workbench-job.ts'
+import { requireValues, SECRETS_VARIABLE } from './job-variables.ts'
 
 /**
  * Maximum number of characters in arguments and environment. Nodes keep them in memory until the
@@ -35,11 +36,15 @@ export function checkRequest(
     kind === 'report' ? args.find((each) => !/^[A-Za-z_.][\w.-]*=/.test(each)) : undefined
   if (other !== undefined)
     throw wrong(`A report takes parameters as NAME=VALUE, but not “${other}”.`)
+  requireValues(environment)
   for (const name of Object.keys(environment)) {
     if (!/^[A-Za-z_][A-Za-z0-9_]*$/.test(name)) {
       throw wrong(`${name} is not a valid name for an environment variable.`)
     }
-    if (name.startsWith('ATELIER_') && !['ATELIER_R_START', 'ATELIER_CREDENTIAL'].includes(name))
+    if (
+      name.startsWith('ATELIER_') &&
+      !['ATELIER_R_START', 'ATELIER_CREDENTIAL', SECRETS_VARIABLE].includes(name)
+    )
       throw wrong(`${name} is reserved: Atelier sets variables that begin with ATELIER_.`)
   }
   const texts = [script, workingDirectory, ...args, ...Object.values(environment)]

@@ -8,6 +8,7 @@ import { type AllowedCommands, allowedWords } from './allowed-commands.ts'
 import { programsFile, programsMark } from './job-programs.ts'
 import { batchFilesScript, fileScript, notebookScript } from './job-scripts.ts'
 import type { JobRequest, WorkbenchJob } from './workbench-job.ts'
+import type { Variables } from './job-variables.ts'
 
 /**
  * The variable that contains the job's id. ATELIER_JOB_ID contains the id of its Launcher job,
@@ -105,11 +106,11 @@ export function jobCommand(
   return { ...plain, args: [...outer, ...plain.args], environment, workingDirectory }
 }
 
-/** Returns a command that first runs `setup`, the shell program that gives a job its credentials. */
-export function withSetup(command: JobCommand, setup: string | undefined): JobCommand {
-  if (setup === undefined) return command
+/** Adds the variables with a job's secrets and credentials. If these have a shell program, the command runs that first. */
+export function withVariables(command: JobCommand, given: Variables): JobCommand {
+  const environment = { ...given, ...command.environment }
+  if (given[SETUP_VARIABLE] === undefined) return { ...command, environment }
   const script = `eval "unset ${SETUP_VARIABLE}; $${SETUP_VARIABLE}"; exec "$@"`
   const args = ['-c', script, 'job', command.exe, ...command.args]
-  const environment = { ...command.environment, [SETUP_VARIABLE]: setup }
   return { ...command, exe: '/bin/sh', args, environment }
 }

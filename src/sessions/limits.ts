@@ -192,14 +192,28 @@ export function userLimits(
   user: string,
   groups: readonly string[],
 ): UserLimits {
+  return asLimits(Object.assign({}, ...tablesOf(configured, user, groups).map(withoutUnset)))
+}
+
+/** Returns the variables that the configuration gives to a user with these groups. */
+export function siteVariables(
+  configured: Config['limits'],
+  user: string,
+  groups: readonly string[],
+): Record<string, string> {
+  const entries = tablesOf(configured, user, groups).flatMap((table) => table?.variables ?? [])
+  return Object.fromEntries(entries.map((entry) => entry.split(/=(.*)/s, 2)))
+}
+
+/** Returns the tables that apply to a user. Later ones win. */
+function tablesOf(configured: Config['limits'], user: string, groups: readonly string[]) {
   const isIn = new Set(groups.map((group) => GROUP + group))
   const ofGroups = Object.entries(configured).filter(([name]) => isIn.has(name))
-  const tables = [
+  return [
     tableOf(configured, EVERYBODY),
     ...ofGroups.map(([, table]) => table),
     tableOf(configured, user),
   ]
-  return asLimits(Object.assign({}, ...tables.map(withoutUnset)))
 }
 
 /** Throws SSH_NOT_ALLOWED if these limits switch SSH off. */

@@ -14,7 +14,7 @@ import type { RowCopies } from '../launcher/row-copies.ts'
 import { copyOfSession, runKey, type SessionCopy } from './take-back/session-copy.ts'
 import { jobLimits } from './grants.ts'
 import { idePlace, IdeProbe } from './ide-connection.ts'
-import { SETUP_VARIABLE, socketAppears, withScriptInEnvironment } from './ide-start.ts'
+import { socketAppears, withScriptInEnvironment } from './ide-start.ts'
 import type { IdeName } from '../config/ide-names.ts'
 import type { Runtimes } from './runtimes.ts'
 import type { Location, Session } from './session.ts'
@@ -94,8 +94,8 @@ interface SessionJobsParts {
   readonly access: ApiAccess
   readonly copies: RowCopies<SessionCopy>
   readonly homeOf: (user: string) => Promise<string>
-  /** Returns the shell program that gives a session its credentials, if it has any. */
-  readonly setupOf?: (session: Session) => Promise<string | undefined>
+  /** Returns the variables with the secrets and credentials of a session. */
+  readonly variablesOf?: (session: Session) => Promise<Readonly<Record<string, string>>>
   readonly runtimes: Pick<Runtimes, 'noteUse' | 'delivering'>
   readonly versions: Pick<Versions, 'choose'>
   /** Distinguishes these jobs from those of other clusters that use the same Launcher. */
@@ -153,7 +153,7 @@ export class SessionJobs {
       versions: await this.#parts.versions.choose(session.user, session.ide, session),
     })
     await this.#parts.runtimes.noteUse()
-    const setup = await this.#parts.setupOf?.(session)
+    const given = await this.#parts.variablesOf?.(session)
     const cluster = session.cluster ?? this.#parts.nodeCluster
     const spec = {
       user: session.user,
@@ -162,8 +162,8 @@ export class SessionJobs {
       exe: '/bin/sh',
       args: ['-c', script],
       environment: {
+        ...given,
         ...environment,
-        ...(setup !== undefined && { [SETUP_VARIABLE]: setup }),
         ATELIER_ADDRESS: this.#parts.access.address(),
         ...(publicUrl !== undefined && { ATELIER_PUBLIC_URL: publicUrl }),
         ATELIER_TOKEN: this.#parts.access.tokenOf(session),

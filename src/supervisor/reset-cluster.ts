@@ -10,12 +10,15 @@ import { PostgresNodeStore } from '../database/stores/nodes/node-store.ts'
 import { readKeyFile } from '../system/files/key-file.ts'
 import { neverRan } from './instance-file.ts'
 import { withOwnDatabase, type OwnDatabaseContext } from './own-database.ts'
+import { type LostSecrets, resealSecrets } from '../database/stores/credentials/reseal-secrets.ts'
 
 export interface ClusterReset {
   /** False if the database did not belong to a cluster. */
   readonly reset: boolean
   /** Null if the cluster key is unchanged, so that API tokens stay valid. */
   readonly revokedTokens: number | null
+  /** Missing if nothing is lost. */
+  readonly lost?: LostSecrets
 }
 
 /** The cluster key in the configured file, and the one before it. */
@@ -27,7 +30,7 @@ interface ResetKeys {
 const NO_CLUSTER = { reset: false, revokedTokens: null }
 
 /**
- * Detaches the database from its cluster. If the cluster key has changed, API tokens end, and refresh tokens are kept with
+ * Detaches the database from its cluster. If the cluster key has changed, API tokens end, and refresh tokens, secrets and variables are kept with
  * the help of `oldKeyFile`. Throws an Error with a message for the user if a node is online or the old key is wrong.
  */
 export async function resetCluster(
@@ -66,12 +69,17 @@ export async function detachDatabase(database: Database, keys: ResetKeys): Promi
       cluster.key === keys.current?.fingerprint
         ? null
         : await followNewKey(database, (sealed) => reseal(sealed, keys))
+    const lost = await resealSecrets(database, keys)
     if (!(await store.resetCluster())) throw new Error('A node has started. Stop all nodes first.')
     await recordCommand(database, {
       action: 'admin.command',
       details: { command: 'cluster reset' },
     })
-    return { reset: true, revokedTokens }
+    return {
+      reset: true,
+      revokedTokens,
+      ...(lost.secrets.length + lost.schedules.length > 0 && { lost }),
+    }
   } catch (error) {
     // The tables do not exist yet, because no node has used this database.
     if (['42P01', '3F000'].includes(systemCode(error) ?? '')) return NO_CLUSTER

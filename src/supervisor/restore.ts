@@ -11,6 +11,8 @@ import { readBackup } from './backup-file.ts'
 import { readKeyText, replaceKey } from './cluster-key-file.ts'
 import { dataLock } from './data-lock.ts'
 import { useAndClose, withBuiltIn } from './own-database.ts'
+import { ClusterKey } from '../auth/cluster-key.ts'
+import { type LostSecrets, resealSecrets } from '../database/stores/credentials/reseal-secrets.ts'
 
 const NAMED = { applicationName: 'atelier restore' }
 
@@ -23,7 +25,9 @@ export async function restore(
   context: BackupContext,
   file: string,
   replace: boolean,
-): Promise<BackupReport & { readonly carriedOver: CarriedOver }> {
+): Promise<
+  BackupReport & { readonly carriedOver: CarriedOver; readonly lost: LostSecrets | undefined }
+> {
   const { config, log, root } = context
   const { about, tables } = await readBackup(file)
   let rows = 0
@@ -33,6 +37,7 @@ export async function restore(
       yield each
     }
   }
+  let lost: LostSecrets | undefined
   const fill = async (database: Database) => {
     const carried = await restoreTables({
       database,
@@ -41,6 +46,10 @@ export async function restore(
       update: (client) => migrateWithin(client, { log }),
       signInSeconds: config.auth.lifetime_seconds,
     })
+    if (carried.keepsKey) {
+      const keys = { current: keyOf(await readKeyText(config)), old: keyOf(about.clusterKey) }
+      lost = await resealSecrets(database, keys)
+    }
     const details = { command: 'restore', file: resolve(file), madeAt: about.madeAt }
     await recordCommand(database, { action: 'admin.command', details })
     return carried
@@ -58,7 +67,11 @@ export async function restore(
     : intoExternal(url))
   if (!carriedOver.keepsKey) await replaceKey(config, about.clusterKey, root)
   const { size: bytes } = await stat(file)
-  return { file: resolve(file), rows, bytes, madeAt: about.madeAt, carriedOver }
+  return { file: resolve(file), rows, bytes, madeAt: about.madeAt, carriedOver, lost }
+}
+
+function keyOf(text: string | undefined): ClusterKey | undefined {
+  return text === undefined ? undefined : new ClusterKey(Buffer.from(text, 'base64'))
 }
 
 async function intoBuiltIn(

@@ -12,7 +12,7 @@ import { JobOutputs } from '../jobs/output/job-outputs.ts'
 import { OutputDirectories } from '../jobs/output/output-directories.ts'
 import { outputFiles } from '../jobs/output/output-files.ts'
 import { RunningJobs } from '../jobs/running-jobs.ts'
-import { withSetup } from '../jobs/job-command.ts'
+import { withVariables } from '../jobs/job-command.ts'
 import type { WorkbenchJob } from '../jobs/workbench-job.ts'
 import { TakeBackGate } from '../jobs/take-back-jobs.ts'
 import type { ExternalClusters } from '../launcher/external-clusters.ts'
@@ -24,6 +24,11 @@ import type { Versions } from '../ides/environments/versions.ts'
 import type { Usage } from '../sessions/usage.ts'
 import { homeOf } from './build-homes.ts'
 import type { OpenedNode } from './joined-cluster.ts'
+import type { Variables } from '../jobs/job-variables.ts'
+import { SecretBox } from '../credentials/secrets/secret-box.ts'
+import { StoredVariables } from '../credentials/secrets/stored-variables.ts'
+import { secretStore } from '../database/stores/credentials/secret-store.ts'
+import { rewriteVariables } from '../database/stores/jobs/variable-rows.ts'
 
 const MIB = 1_048_576
 
@@ -38,11 +43,16 @@ export function buildJobs(
     readonly versions: Versions
     readonly usage: Pick<Usage, 'take'>
     readonly externalClusters: Pick<ExternalClusters, 'closed' | 'has'>
-    readonly setupOf: (job: WorkbenchJob) => Promise<string | undefined>
+    readonly variablesOf: (job: WorkbenchJob) => Promise<Variables>
   },
 ) {
   const { launcher, ides, versions, usage, externalClusters } = parts
-  const store = new PostgresJobStore({ database })
+  const variables = new StoredVariables({
+    box: new SecretBox(clusterKey),
+    store: secretStore(database),
+    rewrite: (change, signal) => rewriteVariables(database, 'clear', change, signal),
+  })
+  const store = new PostgresJobStore({ database, variables })
   const unfinished = new RunningJobs()
   const directory = dataPaths(live.config).jobOutput
   const filesOf = (id: string) => outputFiles(directory, id)
@@ -73,9 +83,10 @@ export function buildJobs(
       log,
     }),
     commands,
+    variables,
     runs: new JobRuns({
       launcher,
-      commandOf: async (job) => withSetup(await resolver.of(job), await parts.setupOf(job)),
+      commandOf: async (job) => withVariables(await resolver.of(job), await parts.variablesOf(job)),
       copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of jobs' }) }),
       cluster: clusterKey.fingerprint,
       closedCluster: externalClusters.closed,

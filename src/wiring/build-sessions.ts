@@ -29,6 +29,7 @@ import { groupsOf } from '../system/accounts/accounts.ts'
 import { buildHomes, homeOf } from './build-homes.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import { SSH_ONLY_APP } from '../ides/ssh/ssh-only.ts'
+import type { Variables } from '../jobs/job-variables.ts'
 
 /** Maximum duration of an installation of ipykernel, in ms. */
 const INSTALL_MS = 300_000
@@ -47,7 +48,7 @@ export function buildSessions(
     readonly address: () => string
     readonly requireSameAccount: (user: string) => Promise<void>
     readonly isRevoked: IsRevoked
-    readonly setupOf: (session: Session) => Promise<string | undefined>
+    readonly variablesOf: (session: Session) => Promise<Variables>
   },
 ) {
   const { live, node, clusterKey, program, log } = opened
@@ -102,7 +103,7 @@ export function buildSessions(
     copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of sessions' }) }),
     homeOf,
     runtimes: new Runtimes({ store: runtimeStore(opened.database) }),
-    setupOf: parts.setupOf,
+    variablesOf: parts.variablesOf,
     cluster: clusterKey.fingerprint,
     nodeCluster: own,
   })

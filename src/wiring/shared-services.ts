@@ -25,6 +25,7 @@ import { buildPlacement } from './build-placement.ts'
 import { buildSessions } from './build-sessions.ts'
 import { buildSignIn } from './build-sign-in.ts'
 import type { OpenedNode } from './joined-cluster.ts'
+import type { Variables } from '../jobs/job-variables.ts'
 
 /** The services that several subjects use. Nothing is started. */
 export type SharedServices = ReturnType<typeof buildSharedServices>
@@ -73,8 +74,8 @@ export function buildSharedServices(
     outages: new OutageLog({ log, service: 'the Launcher' }),
   })
 
-  const setupOf = (work: Session | WorkbenchJob): Promise<string | undefined> =>
-    credentials.setupOf(work)
+  const variablesOf = (work: Session | WorkbenchJob): Promise<Variables> =>
+    credentials.variablesOf(work)
   const sessionServices = buildSessions(opened, {
     store: new PostgresSessionStore({
       database,
@@ -87,7 +88,7 @@ export function buildSharedServices(
     requireSameAccount,
     isRevoked,
     address,
-    setupOf,
+    variablesOf,
   })
   const { sessionCache, externalClusters, ides, versions, usage, watch } = sessionServices
   const { userLimits, profiles, grants, homes } = sessionServices
@@ -98,7 +99,7 @@ export function buildSharedServices(
     versions,
     usage,
     externalClusters,
-    setupOf,
+    variablesOf,
   })
   const { unfinished } = jobServices
   const credentials = wireCredentials(opened, {
@@ -109,6 +110,7 @@ export function buildSharedServices(
     sessionCache,
     externalClusters,
     unfinished,
+    variables: jobServices.variables,
     audit,
     address,
   })

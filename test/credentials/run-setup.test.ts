@@ -7,7 +7,7 @@ import { execa } from 'execa'
 import t, { type Test } from 'tap'
 import type { CredentialTable } from '../../src/config/tables/credentials-table.ts'
 import { runSetup } from '../../src/credentials/run-setup.ts'
-import { withSetup } from '../../src/jobs/job-command.ts'
+import { withVariables } from '../../src/jobs/job-command.ts'
 import { until } from '../fixtures/until.ts'
 
 const LAKE = { kind: 'aws', role: "arn:$(x)'" } as const
@@ -44,7 +44,7 @@ async function stage(t: Test, tables: Record<string, CredentialTable>) {
       environment: {},
       workingDirectory: home,
     }
-    const { exe, args, environment } = withSetup(command, setup)
+    const { exe, args, environment } = withVariables(command, { ATELIER_CREDENTIAL_SETUP: setup })
     const env = {
       PATH: '/usr/bin:/bin',
       HOME: home,

@@ -187,6 +187,14 @@ t.test('the API matches its OpenAPI document', async (t) => {
     })
     await call('listTokens')
     await call('listCredentials')
+    for (const [whose, query] of [
+      ['', ''],
+      ['Group', '?group=root'],
+    ] as const) {
+      await call(`set${whose}Secret`, { name: 'KEY', query, body: { valueBase64: 'eA==' } })
+      await call(`list${whose}Secrets`)
+      await call(`delete${whose}Secret`, { name: 'KEY', query })
+    }
     await call('listTeams')
     await call('disconnect', { name: 'none' })
     await call('getClient')

@@ -14,6 +14,10 @@ export const DECIDING_CODE: Readonly<Record<string, readonly string[]>> = {
     'src/sessions/run-as.ts',
   ],
   audit: ['src/audit/', 'src/auth/audited-access.ts'],
+  credentials: inside(
+    'src/credentials/',
+    'credentials.ts run-keys.ts connections/ issuer/ secrets/',
+  ),
   sessions: inside(
     'src/sessions/',
     `next-step.ts reconcile-sessions.ts idle/idle-sessions.ts idle/idle-watch.ts external/next-external-step.ts

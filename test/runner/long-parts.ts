@@ -43,7 +43,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/api/credentials/',
     'src/auth/oauth/',
     'src/credentials/',
-    'src/database/stores/credentials/credential-stores.ts',
+    'src/database/stores/credentials/',
     'src/web/credentials/',
     'src/wiring/subjects/credentials.ts',
   ],

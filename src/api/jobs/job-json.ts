@@ -13,6 +13,7 @@ import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
 import { type ClusterOutlook, NO_OUTLOOK, outlookFields } from '../sessions/cluster-outlook.ts'
 import { directiveAnswer } from './job-directives.ts'
+import { plainName } from '../../jobs/job-variables.ts'
 
 export const jobAnswer = z
   .object({
@@ -129,7 +130,7 @@ export function jobJson(job: WorkbenchJob, extras: JobExtras): JobJson {
     ...(batch !== undefined && batch.isUnread !== true && { directives: batch.directives }),
     ...(batch?.applied && { chosen: batch.applied.chosen }),
     ...(batch?.applied?.array && { taskCount: batch.applied.array.tasks }),
-    environmentNames: Object.keys(environment),
+    environmentNames: Object.keys(environment).map(plainName),
     limits: { cpus: limits?.cpus ?? null, memoryBytes: limits?.memoryBytes ?? null },
     tick: iso(job.tick),
     createdAt: createdAt.toISOString(),

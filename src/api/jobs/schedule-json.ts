@@ -3,6 +3,7 @@ import { MISSED_RULES, OVERLAP_RULES, type Schedule } from '../../jobs/schedules
 import { optionalText, textOrNull, time } from '../answer-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { iso, jobAnswer } from './job-json.ts'
+import { plainName } from '../../jobs/job-variables.ts'
 
 export const scheduleAnswer = z
   .object({
@@ -59,7 +60,7 @@ export function scheduleJson(schedule: Schedule, reader: string): ScheduleJson {
     ...plain,
     request: {
       ...reported,
-      environmentNames: Object.keys(environment),
+      environmentNames: Object.keys(environment).map(plainName),
       webhook: schedule.user === reader ? webhook : null,
     },
     ...(keptEnvironment && { pythonEnvironment: keptEnvironment }),

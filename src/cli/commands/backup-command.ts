@@ -7,7 +7,7 @@ import { readConfig, withConfig, type ConfigOptions } from '../options/config-op
 import type { CliContext } from '../context.ts'
 import { describe, withJson, type JsonOption } from '../describe.ts'
 import { print } from '../print.ts'
-import { carriedOverLines } from '../restore-texts.ts'
+import { carriedOverLines, lostSecretLines } from '../restore-texts.ts'
 
 type Options = ConfigOptions & JsonOption
 
@@ -54,6 +54,7 @@ export function restoreCommand(context: CliContext): Command {
       const text = [
         `Restored ${report.rows} rows from the backup of ${formatTime(report.madeAt)}. Start Atelier again.`,
         ...carriedOverLines(report.carriedOver),
+        ...lostSecretLines(report.lost),
       ].join('\n')
       print(context, options, { text, json: report })
     })

@@ -10,6 +10,7 @@ import { describe, withJson, type JsonOption } from '../describe.ts'
 import { CommandFailure } from '../failure.ts'
 import { print } from '../print.ts'
 import { startContext } from '../services/start-context.ts'
+import { lostSecretLines } from '../restore-texts.ts'
 
 const MOST_NODES = 9
 
@@ -102,5 +103,8 @@ async function forgetCluster(context: CliContext, options: ResetOptions): Promis
   const text = report.reset
     ? `The database is detached from its cluster. The next node that starts sets the new one.\n${tokens}`
     : 'The database does not belong to a cluster.'
-  print(context, options, { text, json: report })
+  print(context, options, {
+    text: [text, ...lostSecretLines(report.lost)].join('\n'),
+    json: report,
+  })
 }

@@ -18,7 +18,7 @@ import {
 } from '../jobs/job-actions.ts'
 import { followLogs, type LogOptions } from '../jobs/job-logs.ts'
 import type { Options } from '../client/job-clients.ts'
-import { idOnlyOption, kernelOption } from '../options/job-options.ts'
+import { envOption, idOnlyOption, kernelOption, secretOption } from '../options/job-options.ts'
 import { withResources } from '../options/resource-flags.ts'
 import { webhookSecretCommand } from './webhook-command.ts'
 
@@ -60,11 +60,8 @@ export function jobCommand(context: CliContext): Command {
     .option('--python <id>', 'the Python version, an id from "atelier versions"')
     .option('--r <id>', 'the R version, an id from "atelier versions"')
     .addOption(kernelOption())
-    .option(
-      '--env <name[=value]>',
-      'an environment variable for the job; without =value, it has the value in this terminal, which keeps secrets off the command line; repeatable',
-      oneMore,
-    )
+    .addOption(envOption())
+    .addOption(secretOption())
     .option('--workdir <directory>', 'the working directory (default: the directory of the file)')
     .option('--webhook <url>', 'the URL that Atelier notifies when the job ends')
     .addOption(idOnlyOption())
@@ -163,10 +160,6 @@ export function jobCommand(context: CliContext): Command {
     command.addCommand(each)
   }
   return command
-}
-
-function oneMore(text: string, before: readonly string[] = []): readonly string[] {
-  return [...before, text]
 }
 
 function wholeNumber(text: string): number {

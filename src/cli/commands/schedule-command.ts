@@ -15,7 +15,7 @@ import {
   type CreateOptions,
   type EditOptions,
 } from '../jobs/schedule-actions.ts'
-import { idOnlyOption, kernelOption } from '../options/job-options.ts'
+import { envOption, idOnlyOption, kernelOption, secretOption } from '../options/job-options.ts'
 import { withResources } from '../options/resource-flags.ts'
 import type { UserOption } from '../options/user-option.ts'
 
@@ -75,7 +75,7 @@ export function scheduleCommand(context: CliContext): Command {
     one('edit', {
       summary: 'change a schedule',
       description:
-        'Changes the name, times, rules, Python or kernel of a schedule. Options that you omit stay unchanged.',
+        'Changes the name, times, rules, variables, secrets, Python or kernel of a schedule. Options that you omit stay unchanged.',
       examples: [['atelier schedule edit report --cron "0 7 * * *"', 'runs at 7:00 from now on']],
     }),
   ).action((wanted: string, options: Options & EditOptions) =>
@@ -136,6 +136,8 @@ function withChoices(command: Command): Command {
       'an id from "atelier versions", or "default" for what a new job of the file would get now',
     )
     .addOption(kernelOption())
+    .addOption(envOption())
+    .addOption(secretOption())
     .addOption(
       new Option(
         '--missed <rule>',

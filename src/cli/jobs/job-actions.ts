@@ -12,7 +12,8 @@ import {
   clusterText,
   jobText,
   maintenanceText,
-  variablesOf,
+  environmentOf,
+  type VariableOptions,
   withWarnings,
 } from './job-texts.ts'
 import { type OwnJob, OwnJobs } from '../client/own-jobs.ts'
@@ -25,14 +26,13 @@ import { readSentText } from './sent-text.ts'
 /** How long a submission may take, in ms. The server waits up to 20 s for the script. */
 const SUBMIT_MS = 30_000
 
-export interface SubmitOptions extends ResourceFlags {
+export interface SubmitOptions extends ResourceFlags, VariableOptions {
   readonly command?: string
   readonly name?: string
   readonly kind?: JobKind
   readonly kernel?: string
   readonly python?: string
   readonly r?: string
-  readonly env?: readonly string[]
   readonly workdir?: string
   readonly webhook?: string
   readonly follow?: boolean
@@ -79,7 +79,7 @@ export async function submitJob(
     ...(file !== undefined && { script: absolutePath(file, here) }),
     ...(options.workdir !== undefined && { workingDirectory: absolutePath(options.workdir, here) }),
     args: rest,
-    environment: variablesOf(options.env ?? [], context.environment),
+    environment: environmentOf(options, context.environment),
   }
   const clients = await connectJobs(context, options)
   const text =

@@ -2,6 +2,7 @@ import { posix } from 'node:path'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { CommandFailure } from '../failure.ts'
 import type { OwnJob } from '../client/own-jobs.ts'
+import { SECRETS_VARIABLE } from '../../jobs/job-variables.ts'
 
 /** Resolves a path of the server relative to `directory`, which is undefined on another computer. */
 export function absolutePath(path: string, directory: string | undefined): string {
@@ -30,6 +31,18 @@ export function variablesOf(
       throw new CommandFailure('USAGE', `--env ${text}: this variable is not set in this terminal.`)
     }),
   )
+}
+
+export interface VariableOptions {
+  readonly env?: readonly string[]
+  readonly secret?: readonly string[]
+}
+
+/** Returns the variables of a job with the options `--env` and `--secret`. Throws like `variablesOf`. */
+export function environmentOf({ env = [], secret }: VariableOptions, own: NodeJS.ProcessEnv) {
+  if (secret?.some((name) => !/^\w+$/.test(name)))
+    throw new CommandFailure('USAGE', '--secret takes only the name of a secret.')
+  return { ...variablesOf(env, own), ...(secret && { [SECRETS_VARIABLE]: secret.join(' ') }) }
 }
 
 /** The exit code for a lost job: EX_TEMPFAIL of sysexits(3). */

@@ -10,12 +10,12 @@ import { OwnSchedules, type OwnSchedule } from '../client/own-schedules.ts'
 import { print, textTable } from '../print.ts'
 import { type ResourceFlags, resourcesOf, withoutMissing } from '../options/resource-flags.ts'
 import type { UserOption } from '../options/user-option.ts'
-import { withWarnings } from './job-texts.ts'
+import { withWarnings, environmentOf, type VariableOptions } from './job-texts.ts'
 import { askPreview, warningNotes } from './program-notes.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 
-export interface EditOptions {
+export interface EditOptions extends VariableOptions {
   readonly cron?: string
   readonly timeZone?: string
   readonly name?: string
@@ -41,7 +41,7 @@ export async function createSchedule(
   },
 ): Promise<void> {
   const { file, args, options } = wanted
-  const { command, workdir, webhook, python, kernel } = options
+  const { command, workdir, webhook, kernel } = options
   // With --command, all words are arguments of the command.
   const words = command === undefined || file === undefined ? args : [file, ...args]
   if (command === undefined && file === undefined) {
@@ -50,7 +50,8 @@ export async function createSchedule(
   const request = {
     ...(command === undefined ? { script: resolve(file ?? '') } : { command }),
     args: words,
-    ...withoutMissing({ webhook, python, kernel }),
+    ...withoutMissing({ webhook }),
+    ...editableRequest(context, options),
     ...resourcesOf(options),
     ...(workdir !== undefined && { workingDirectory: resolve(workdir) }),
   }
@@ -121,10 +122,19 @@ export async function editSchedule(
   options: Options & EditOptions,
 ): Promise<void> {
   const schedules = await own(context, options)
-  const { python, kernel } = options
-  const changes = { ...timing(options), ...((python ?? kernel) && { request: { python, kernel } }) }
+  const request = editableRequest(context, options)
+  const changes = { ...timing(options), ...(Object.keys(request).length > 0 && { request }) }
   const changed = await schedules.change(await schedules.find(wanted), changes)
   print(context, options, { text: line(changed), json: changed })
+}
+
+/** Returns the fields of a job's request that both `create` and `edit` set. */
+function editableRequest(context: CliContext, options: EditOptions) {
+  const { python, kernel, env, secret } = options
+  return {
+    ...withoutMissing({ python, kernel }),
+    ...((env ?? secret) && { environment: environmentOf(options, context.environment) }),
+  }
 }
 
 /** `atelier schedule pause` and `atelier schedule resume` */

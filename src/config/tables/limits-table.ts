@@ -22,6 +22,17 @@ export const limitsTable = z
         example: 5,
         reloadable: true,
       }),
+      variables: z
+        .array(z.string().regex(/^(?!ATELIER_|GIVEN_)[A-Za-z_]\w*=[^\0]*$/))
+        .optional()
+        .register(KEY_FACTS, {
+          description:
+            'Environment variables of new sessions and jobs. The lists of all tables that apply to a user add up.',
+          otherwise: 'none',
+          example: ['OMP_NUM_THREADS=2'],
+          right: 'a list of texts such as "NAME=value", whose names do not begin with ATELIER_',
+          reloadable: true,
+        }),
       jobs: z.int().min(0).max(1_000_000).optional().register(KEY_FACTS, {
         description:
           'How many jobs a user may run at a time, on all nodes together. Further jobs wait. 0 allows no jobs.',

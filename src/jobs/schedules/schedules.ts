@@ -12,6 +12,7 @@ import type { Schedule, ScheduleChoice } from './schedule.ts'
 import { plainCron, type Timing } from './cron.ts'
 import { changesEnvironment, type KeepEnvironment } from './kept-environment.ts'
 import { tickAfter, timingProblem } from './ticks.ts'
+import { plainName } from '../job-variables.ts'
 
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
 const ATTEMPTS = 30
@@ -183,9 +184,10 @@ function idOf(user: string, { key, fingerprint }: Idempotency): string {
 
 function changed(
   environment: Readonly<Record<string, string>>,
-  edit: RequestEdit['environment'],
+  edit: RequestEdit['environment'] = {},
 ): Record<string, string> {
-  const entries = Object.entries({ ...environment, ...edit })
+  const kept = Object.entries(environment).filter(([name]) => !Object.hasOwn(edit, plainName(name)))
+  const entries = [...kept, ...Object.entries(edit)]
   return Object.fromEntries(entries.filter((entry): entry is [string, string] => entry[1] !== null))
 }
 

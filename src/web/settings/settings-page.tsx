@@ -3,6 +3,7 @@ import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import { useMe } from '../api/queries.ts'
 import { CredentialsSection } from '../credentials/credentials-section.tsx'
+import { SecretsSection } from '../credentials/secrets-section.tsx'
 import { ShortcutList } from '../keyboard/shortcut-list.tsx'
 import { PageTitle, usePageHeading } from '../shell/page.tsx'
 import { NewSessionsSection } from './new-sessions-section.tsx'
@@ -20,6 +21,7 @@ export function SettingsPage(): ReactNode {
       {useMe().data?.hasCredentials && <CredentialsSection />}
       <AppearanceSection />
       <NewSessionsSection />
+      <SecretsSection />
       <Section title="Tabs and notifications">
         <OpenSetting />
         <NotifySetting />

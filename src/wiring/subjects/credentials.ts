@@ -20,6 +20,10 @@ import type { JobServices } from '../build-jobs.ts'
 import type { SessionServices } from '../build-sessions.ts'
 import type { SignInServices } from '../build-sign-in.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
+import { secretRoutes } from '../../api/credentials/secrets.ts'
+import { SecretBox } from '../../credentials/secrets/secret-box.ts'
+import { Secrets } from '../../credentials/secrets/secrets.ts'
+import { secretStore } from '../../database/stores/credentials/secret-store.ts'
 
 /** Returns the current run of a session or job. */
 export function runOf(work: Session | WorkbenchJob): Run {
@@ -33,7 +37,10 @@ export function wireCredentials(
   { live, clusterKey, database, joined, log }: OpenedNode,
   parts: Pick<SignInServices, 'accounts' | 'users' | 'clientOf' | 'isSecure'> &
     Pick<SessionServices, 'sessionCache' | 'externalClusters'> &
-    Pick<JobServices, 'unfinished'> & { readonly audit: Audit; readonly address: () => string },
+    Pick<JobServices, 'unfinished' | 'variables'> & {
+      readonly audit: Audit
+      readonly address: () => string
+    },
 ) {
   const { sessionCache, unfinished, externalClusters, audit, address } = parts
   const { accounts, users, clientOf, isSecure } = parts
@@ -63,7 +70,13 @@ export function wireCredentials(
     const work = kind === 'session' ? sessionCache.get(id) : unfinished.get(id)
     return work === undefined || ('ide' in work && isFinal(work.state)) ? undefined : runOf(work)
   }
+  const secrets = new Secrets({
+    store: secretStore(database),
+    box: new SecretBox(clusterKey),
+    groupsOf: findGroups,
+  })
   const credentials = new Credentials({
+    secrets,
     signingKeys,
     connections,
     tickets,
@@ -93,9 +106,13 @@ export function wireCredentials(
   }
   return {
     tickets,
-    setupOf: (work: Session | WorkbenchJob) => credentials.setupOf(runOf(work)),
-    routes: (api: Api) => credentialRoutes(api, routeParts),
+    variablesOf: (work: Session | WorkbenchJob) =>
+      credentials.variablesOf(runOf(work), 'ide' in work ? {} : work.environment),
+    routes(api: Api) {
+      credentialRoutes(api, routeParts)
+      secretRoutes(api, { secrets, audit, clientOf })
+    },
     openRoutes: (router: Router) => runRoutes(router, routeParts),
-    tasks: [signingKeys, tickets, connections],
+    tasks: [signingKeys, tickets, connections, parts.variables],
   }
 }

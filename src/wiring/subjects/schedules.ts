@@ -36,7 +36,7 @@ export function wireSchedules(
 ) {
   const { userLimits, profiles, externalClusters, homes, ides, versions } = sessionServices
   const { jobPlacement, maintenance, gpuPool } = placementServices
-  const store = new PostgresScheduleStore({ database })
+  const store = new PostgresScheduleStore({ database, variables: jobServices.variables })
   const runSchedules = new RunSchedules({
     store,
     jobs: workbenchJobs,

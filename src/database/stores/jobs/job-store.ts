@@ -16,7 +16,7 @@ import { jobAssignments, furtherTasks, type JobRow, newJobColumns, toJob } from 
 import { takeBackJob } from './job-take-back.ts'
 import { originSetting, originValue } from '../audit/origin-setting.ts'
 import { storableText } from '../../storable-text.ts'
-import { PostgresStore } from '../postgres-store.ts'
+import { StoreWithVariables } from './variable-rows.ts'
 
 const KEY_LIFE = "interval '24 hours'"
 const LIVING = "state not in ('Finished', 'Failed', 'Killed', 'Canceled')"
@@ -32,10 +32,12 @@ const ONCE = 'on conflict (user_name, idempotency_key) where idempotency_key is 
 /** The result of an insert with a limit: the new row, or none, and the previous number of jobs. */
 type CountedRow = Partial<JobRow> & { readonly used: number | null; readonly closed?: boolean }
 
-export class PostgresJobStore extends PostgresStore implements JobStore {
+export class PostgresJobStore extends StoreWithVariables implements JobStore {
+  readonly #toJob = (row: JobRow) => this.variables.opened(toJob(row))
+
   async list(query: JobListQuery): Promise<readonly WorkbenchJob[]> {
     const { sql, values } = jobListStatement(query)
-    return (await this.database.query<JobRow>(sql, values)).map(toJob)
+    return (await this.database.query<JobRow>(sql, values)).map(this.#toJob)
   }
 
   async get(id: string): Promise<WorkbenchJob | undefined> {
@@ -47,7 +49,7 @@ export class PostgresJobStore extends PostgresStore implements JobStore {
       'select * from atelier.jobs where id = any($1)',
       [ids.map(storableText)],
     )
-    return rows.map(toJob)
+    return rows.map(this.#toJob)
   }
 
   async unfinished(node?: string): Promise<readonly WorkbenchJob[]> {
@@ -55,7 +57,7 @@ export class PostgresJobStore extends PostgresStore implements JobStore {
       `select * from atelier.jobs where ${LIVING} and coalesce(node = $1, true) order by created_at, id`,
       [node === undefined ? null : storableText(node)],
     )
-    return rows.map(toJob)
+    return rows.map(this.#toJob)
   }
 
   /**
@@ -96,7 +98,7 @@ export class PostgresJobStore extends PostgresStore implements JobStore {
        where user_name = $1 and idempotency_key = $2 and created_at > now() - ${KEY_LIFE}`,
       [user, key].map(storableText),
     )
-    return row && { job: toJob(row), fingerprint: row.idempotency_fingerprint ?? '' }
+    return row && { job: this.#toJob(row), fingerprint: row.idempotency_fingerprint ?? '' }
   }
 
   /** Compares the version and updates in one statement. */
@@ -201,7 +203,7 @@ export class PostgresJobStore extends PostgresStore implements JobStore {
   }
 
   async takeBack(copy: JobCopy, submission: FoundSubmission): Promise<WorkbenchJob | undefined> {
-    return this.#hint(await takeBackJob(this.database, copy, submission))[0]
+    return this.#hint(await takeBackJob(this.database, this.variables.stored(copy), submission))[0]
   }
 
   async #insert(
@@ -211,7 +213,7 @@ export class PostgresJobStore extends PostgresStore implements JobStore {
     marks: readonly [] | readonly [key: string, fingerprint: string],
   ): Promise<WorkbenchJob | undefined> {
     const [key = null, fingerprint = null] = marks
-    const columns = newJobColumns(job, { key, fingerprint })
+    const columns = newJobColumns(this.variables.stored(job), { key, fingerprint })
     const places = columns.map(({ type }, place) => `$${place + 5}::${type}`)
     const [row] = await this.database.query<CountedRow>(
       `${nodeOf('$1')},
@@ -249,7 +251,7 @@ export class PostgresJobStore extends PostgresStore implements JobStore {
 
   #hint(rows: readonly JobRow[]): readonly WorkbenchJob[] {
     for (const { id, version } of rows) sendHint(this.database, { kind: 'job', id, version })
-    return rows.map(toJob)
+    return rows.map(this.#toJob)
   }
 }
 

@@ -11,13 +11,13 @@ import type { Schedule } from '../../../jobs/schedules/schedule.ts'
 import { sendHint } from '../../hints.ts'
 import { scheduleColumns, type ScheduleRow, toSchedule } from './schedule-row.ts'
 import { storableText } from '../../storable-text.ts'
-import { PostgresStore } from '../postgres-store.ts'
+import { StoreWithVariables } from './variable-rows.ts'
 import { runTick } from './tick-statement.ts'
 
 /** The database's current time: that of the statement, not of its transaction. */
 const NOW = 'clock_timestamp()'
 
-export class PostgresScheduleStore extends PostgresStore implements ScheduleStore {
+export class PostgresScheduleStore extends StoreWithVariables implements ScheduleStore {
   async now(): Promise<Date> {
     const [row] = await this.database.query<{ now: Date }>(`select ${NOW} as now`)
     if (row === undefined) throw new Error('the database returned no time')
@@ -29,7 +29,7 @@ export class PostgresScheduleStore extends PostgresStore implements ScheduleStor
       `select * from atelier.schedules where coalesce(user_name = $1, true) order by created_at, id`,
       [user === undefined ? null : storableText(user)],
     )
-    return rows.map(toSchedule)
+    return rows.map((row) => this.#toSchedule(row))
   }
 
   async get(id: string): Promise<Schedule | undefined> {
@@ -37,11 +37,11 @@ export class PostgresScheduleStore extends PostgresStore implements ScheduleStor
       'select * from atelier.schedules where id = $1',
       [storableText(id)],
     )
-    return row && toSchedule(row)
+    return row && this.#toSchedule(row)
   }
 
   async insert({ id, user, ...choice }: NewSchedule, most: number | null): Promise<Schedule> {
-    const columns = scheduleColumns(choice)
+    const columns = this.#columns(choice)
     const [row] = await this.database.query<ScheduleRow & { readonly used: number | null }>(
       `with used as materialized (
          select case when $3::int is not null then atelier.count_schedules($2) end as count),
@@ -64,7 +64,7 @@ export class PostgresScheduleStore extends PostgresStore implements ScheduleStor
     version: number,
     changes: ScheduleChanges,
   ): Promise<Schedule | undefined> {
-    const columns = scheduleColumns(changes)
+    const columns = this.#columns(changes)
     const assigned = columns.map(([name], place) => `${name} = $${place + 3}`)
     // A delay of a tick at the old time must not affect ticks at the new time.
     if (changes.nextAt !== undefined) {
@@ -106,7 +106,7 @@ export class PostgresScheduleStore extends PostgresStore implements ScheduleStor
        from due where schedule.id = due.id returning schedule.*, ${NOW} as now`,
       [most, lease],
     )
-    return rows.map((row) => ({ schedule: toSchedule(row), now: row.now }))
+    return rows.map((row) => ({ schedule: this.#toSchedule(row), now: row.now }))
   }
 
   async untilDue(): Promise<number | null> {
@@ -123,13 +123,17 @@ export class PostgresScheduleStore extends PostgresStore implements ScheduleStor
     job: NewJob,
     maxUnfinished: number | null,
   ): Promise<TickOutcome> {
-    const outcome = await runTick(this.database, { schedule, next, job, maxUnfinished })
-    if (outcome.did === 'run') {
-      const { id, version } = outcome.job
-      sendHint(this.database, { kind: 'job', id, version })
-      sendHint(this.database, { kind: 'schedule', id: schedule.id })
-    }
-    return outcome
+    const outcome = await runTick(this.database, {
+      schedule,
+      next,
+      job: this.variables.stored(job),
+      maxUnfinished,
+    })
+    if (outcome.did !== 'run') return outcome
+    const { id, version } = outcome.job
+    sendHint(this.database, { kind: 'job', id, version })
+    sendHint(this.database, { kind: 'schedule', id: schedule.id })
+    return { ...outcome, job: this.variables.opened(outcome.job) }
   }
 
   async pass(schedule: Schedule, next: Date | null, problem: string | null): Promise<boolean> {
@@ -158,9 +162,20 @@ export class PostgresScheduleStore extends PostgresStore implements ScheduleStor
     return row !== undefined
   }
 
+  #toSchedule(row: ScheduleRow): Schedule {
+    return toSchedule({ ...row, request: this.variables.opened(row.request) })
+  }
+
+  #columns({ request, ...others }: ScheduleChanges) {
+    return scheduleColumns({
+      ...others,
+      ...(request && { request: this.variables.stored(request) }),
+    })
+  }
+
   #hinted(row: ScheduleRow): Schedule {
     sendHint(this.database, { kind: 'schedule', id: row.id })
-    return toSchedule(row)
+    return this.#toSchedule(row)
   }
 }
 

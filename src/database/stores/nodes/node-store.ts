@@ -145,10 +145,11 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
     const values = [name, installation, bootId, url, gossipAddress, version]
     const row = await this.#change(
       `insert into atelier.nodes
-         (name, installation, boot_id, url, gossip_address, version, lease_until, processors, memory_bytes, server_boot)
-       values ($1, $2, $3, $4, $5, $6, ${LEASE('$7')}, $8, $9, $11)
+         (name, installation, boot_id, url, gossip_address, version, lease_until, processors, memory_bytes, server_boot,
+          secrets_boot_id)
+       values ($1, $2, $3, $4, $5, $6, ${LEASE('$7')}, $8, $9, $11, $3)
        on conflict (name) do update set
-         installation = excluded.installation, boot_id = excluded.boot_id, url = excluded.url,
+         installation = excluded.installation, boot_id = excluded.boot_id, secrets_boot_id = excluded.boot_id, url = excluded.url,
          gossip_address = excluded.gossip_address, version = excluded.version,
          processors = excluded.processors, memory_bytes = excluded.memory_bytes, server_boot = excluded.server_boot,
          epoch = nodes.epoch + 1, started_at = now(), renewed_at = now(),

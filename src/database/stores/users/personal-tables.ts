@@ -9,7 +9,7 @@ const move = (table: string) =>
 
 /** Replaces the values of variables, which administrators cannot read, with a list of the names. */
 const names = (variables: string) =>
-  `jsonb_build_object('environment', array(select jsonb_object_keys(coalesce(${variables}, '{}'))))`
+  `jsonb_build_object('environment', array(select split_part(jsonb_object_keys(coalesce(${variables}, '{}')), ' ', 1)))`
 
 const HAS_NO_WORK = `
   not exists (select from atelier.sessions where user_name = $1 and state not in ('Stopped', 'Failed'))
@@ -203,6 +203,14 @@ export const PERSONAL_TABLES: Readonly<Record<string, PersonalTable>> = {
     rename: [move('kept_credentials')],
     release: [remove('kept_credentials')],
     erase: [remove('kept_credentials')],
+    export: { key: 'id', row: `to_jsonb(own) - 'sealed'` },
+    restore: { followLater: 'id' },
+  },
+  secrets: {
+    columns: ['user_name'],
+    rename: [move('secrets')],
+    release: [remove('secrets')],
+    erase: [remove('secrets')],
     export: { key: 'id', row: `to_jsonb(own) - 'sealed'` },
     restore: { followLater: 'id' },
   },

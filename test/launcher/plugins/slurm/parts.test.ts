@@ -82,7 +82,7 @@ t.test('no text of users becomes an option of sbatch', async (t) => {
 })
 
 t.test('a job begins once, and reads when its time is nearly over', async (t) => {
-  const home = t.testdir({ bin: {}, job: { 'permit-one': {} } })
+  const home = t.testdir({ bin: {}, job: { 'permit-one': {}, 'submission.variables': '' } })
   // Stands in for squeue on the compute node. The job reaches its time limit in a second.
   const squeue =
     '#!/bin/sh\n[ -e "$HOME/end" ] || echo $(($(date +%s) + 1)) >"$HOME/end"\ncat "$HOME/end"\n'

@@ -1,0 +1,133 @@
+import { z } from 'zod'
+import type { SecretOwner } from '../../credentials/secrets/secret.ts'
+import type { Secrets } from '../../credentials/secrets/secrets.ts'
+import { type AuditedParts, recordRequest } from '../admin/audited-requests.ts'
+import type { Api } from '../api.ts'
+
+const isFile = z
+  .boolean()
+  .describe('True if the variable has the path of a private file with the value.')
+const isAutomatic = z
+  .boolean()
+  .describe('False if only the jobs get it that name it in their variable `ATELIER_SECRETS`.')
+
+const secretAnswer = z
+  .object({
+    name: z.string(),
+    group: z.string().nullable().describe('Null for your own.'),
+    isFile,
+    isAutomatic,
+    isLost: z.boolean().describe('True if it was encrypted with a cluster key that is gone.'),
+    changedAt: z.iso.datetime(),
+  })
+  .meta({ id: 'Secret', description: 'A secret of sessions and jobs. No route returns its value.' })
+
+export type SecretJson = Readonly<z.input<typeof secretAnswer>>
+
+const secretBody = z
+  .strictObject({
+    valueBase64: z.base64().describe('The exact bytes, at most 32 KiB.'),
+    isFile: isFile.default(false),
+    isAutomatic: isAutomatic.default(true),
+  })
+  .meta({ id: 'SetSecret' })
+
+const LIST = {
+  method: 'get',
+  errors: ['NAME_SERVICE_UNAVAILABLE'],
+  answers: {
+    200: { description: 'The secrets.', body: z.object({ items: z.array(secretAnswer) }) },
+  },
+} as const
+const SET = {
+  method: 'put',
+  body: secretBody,
+  answers: { 204: { description: 'New sessions and jobs get it.' } },
+} as const
+const DELETE = {
+  method: 'delete',
+  errors: ['NOT_FOUND'],
+  answers: { 204: { description: 'Only running sessions and jobs keep it.' } },
+} as const
+
+const OWN = { path: '/secrets/{name}', params: { name: z.string().max(200) } } as const
+const OF_GROUP = {
+  administrators: true,
+  path: '/group-secrets/{name}',
+  params: OWN.params,
+  query: {
+    group: z
+      .string()
+      .regex(/^[^@\p{Cc}]\P{Cc}{0,254}$/u)
+      .describe('The name of the group, without @.'),
+  },
+} as const
+
+const listSecrets = {
+  ...LIST,
+  id: 'listSecrets',
+  path: '/secrets',
+  summary: 'List your secrets and those of your groups',
+} as const
+const setSecret = { ...SET, ...OWN, id: 'setSecret', summary: 'Add or replace a secret' } as const
+const deleteSecret = { ...DELETE, ...OWN, id: 'deleteSecret', summary: 'Delete a secret' } as const
+const listGroupSecrets = {
+  ...LIST,
+  id: 'listGroupSecrets',
+  administrators: true,
+  path: '/group-secrets',
+  summary: 'List the secrets of all groups',
+} as const
+const setGroupSecret = {
+  ...SET,
+  ...OF_GROUP,
+  id: 'setGroupSecret',
+  summary: "Add or replace a group's secret, which its members can read",
+} as const
+const deleteGroupSecret = {
+  ...DELETE,
+  ...OF_GROUP,
+  id: 'deleteGroupSecret',
+  summary: "Delete a group's secret",
+} as const
+
+/** Routes that list, set and delete secrets. The scope `jobs` is enough for a user's own, because a job could read them. */
+export function secretRoutes(api: Api, parts: AuditedParts & { readonly secrets: Secrets }): void {
+  const { secrets } = parts
+  const list = async (user: string | null) => {
+    const items = (await secrets.list(user)).map((each) => ({
+      ...each,
+      changedAt: each.changedAt.toISOString(),
+    }))
+    return { status: 200, body: { items } } as const
+  }
+  const change = async (
+    ctx: Parameters<typeof recordRequest>[1],
+    owner: SecretOwner,
+    name: string,
+    body?: z.output<typeof secretBody>,
+  ) => {
+    if (body === undefined) await secrets.remove(owner, name)
+    else await secrets.set(owner, { ...body, name }, Buffer.from(body.valueBase64, 'base64'))
+    recordRequest(parts, ctx, {
+      action: body ? 'credential.secret-set' : 'credential.secret-deleted',
+      ...(owner.user !== null && { user: owner.user }),
+      details: { name, group: owner.group ?? undefined },
+    })
+    return { status: 204 } as const
+  }
+  api.add('read', listSecrets, ({ user }) => list(user))
+  api.add('jobs', setSecret, ({ ctx, user, params, body }) =>
+    change(ctx, { user, group: null }, params.name, body),
+  )
+  api.add('jobs', deleteSecret, ({ ctx, user, params }) =>
+    change(ctx, { user, group: null }, params.name),
+  )
+  api.add('admin', listGroupSecrets, () => list(null))
+  api.add('admin', setGroupSecret, ({ ctx, query: { group }, params, body }) =>
+    change(ctx, { user: null, group }, params.name, body),
+  )
+  api.add('admin', deleteGroupSecret, ({ ctx, query: { group }, params }) =>
+    change(ctx, { user: null, group }, params.name),
+  )
+}

@@ -1,0 +1,103 @@
+import { AtelierError } from '../../errors.ts'
+import type { Variables } from '../../jobs/job-variables.ts'
+import type { SecretBox } from './secret-box.ts'
+import { secretProblem, secretsOfRun } from './secret-rules.ts'
+import type { SecretForm, SecretOwner, SecretStore, StoredSecret } from './secret.ts'
+
+/** keep-fresh.sh finds the content of a file in base64 in the variable with this prefix. */
+const FILE_PREFIX = 'ATELIER_SECRET_FILE_'
+
+interface SecretsParts {
+  readonly store: SecretStore
+  readonly box: SecretBox
+  /** Returns the groups of an account, with those of `named` that it is in. Throws NAME_SERVICE_UNAVAILABLE. */
+  readonly groupsOf: (
+    user: string,
+    named: readonly string[],
+  ) => Promise<readonly string[] | undefined>
+}
+
+/** Keeps the secrets of users and groups. Only `ofRun` returns values. Every method throws DATABASE_UNAVAILABLE. */
+export class Secrets {
+  readonly #parts: SecretsParts
+
+  constructor(parts: SecretsParts) {
+    this.#parts = parts
+  }
+
+  /** Lists the secrets of a user and of the user's groups, or with null those of all groups. */
+  async list(user: string | null) {
+    const all = await (user === null ? this.#parts.store.list(null) : this.#available(user))
+    return all.map(({ name, group, isFile, isAutomatic, changedAt, sealed }) => {
+      return {
+        name,
+        group,
+        isFile,
+        isAutomatic,
+        changedAt,
+        isLost: this.#parts.box.open(sealed) === undefined,
+      }
+    })
+  }
+
+  /** Adds or replaces a secret. Throws BAD_REQUEST. */
+  async set(owner: SecretOwner, form: SecretForm, value: Buffer): Promise<void> {
+    const { store, box } = this.#parts
+    const others = (await store.list(owner.user)).filter(
+      ({ group, name }) => group === owner.group && name !== form.name,
+    )
+    const problem = secretProblem(
+      form,
+      value,
+      others.map(({ sealed }) => box.open(sealed)?.length ?? 0),
+    )
+    if (problem !== undefined) throw new AtelierError('BAD_REQUEST', problem)
+    const older = await store.olderNodes()
+    if (older.length > 0) {
+      const message = `These nodes would start work without secrets: ${older.join(', ')}. An administrator must upgrade or remove them first.`
+      throw new AtelierError('BAD_REQUEST', message)
+    }
+    await store.put(owner, form, box.seal(value))
+  }
+
+  /** Deletes a secret. Throws NOT_FOUND. */
+  async remove(owner: SecretOwner, name: string): Promise<void> {
+    if (await this.#parts.store.remove(owner, name)) return
+    throw new AtelierError(
+      'NOT_FOUND',
+      `${owner.group === null ? 'You have' : 'This group has'} no secret of this name.`,
+    )
+  }
+
+  /** Returns the variables that carry the secrets of a new run, and the names of its files. Throws BAD_REQUEST if one is missing. */
+  async ofRun(
+    user: string,
+    own: Variables,
+  ): Promise<{ variables: Variables; files: readonly string[] }> {
+    const secrets = secretsOfRun(await this.#available(user), own)
+    const entries = secrets.map(({ name, group, sealed, isFile }) => {
+      const value = this.#parts.box.open(sealed)
+      if (value !== undefined)
+        return isFile ? [FILE_PREFIX + name, value.toString('base64')] : [name, value.toString()]
+      const cure =
+        group === null
+          ? 'Set it again or delete it on the page Settings.'
+          : `An administrator must set it again for ${group}.`
+      throw new AtelierError(
+        'BAD_REQUEST',
+        `The secret ${name} was lost with an earlier cluster key. ${cure}`,
+      )
+    })
+    return {
+      variables: Object.fromEntries(entries),
+      files: secrets.flatMap(({ name, isFile }) => (isFile ? name : [])),
+    }
+  }
+
+  async #available(user: string): Promise<readonly StoredSecret[]> {
+    const all = await this.#parts.store.list(user)
+    const named = [...new Set(all.flatMap(({ group }) => group ?? []))]
+    const groups = named.length === 0 ? [] : await this.#parts.groupsOf(user, named)
+    return all.filter(({ group }) => group === null || groups?.includes(group))
+  }
+}
