@@ -658,6 +658,14 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     )
   },
   'credentials.<name>.url': { file: 'git.test.ts', sets: /url: gitea\.url/ },
+  'credentials.<name>.automatic': { file: 'run-setup.test.ts', sets: /automatic: false/ },
+  'credentials.<name>.git_username': { file: 'run-setup.test.ts', sets: /git_username: 'x/ },
+  'credentials.<name>.revoke_url': (t) => {
+    t.equal(endpointsOf({ kind: 'gitlab', revoke_url: 'a' }).revoke, 'a')
+  },
+  'credentials.<name>.variables': { file: 'data-clients.test.ts', sets: /variables: false/ },
+  'credentials.<name>.email_domain': { file: 'data-clients.test.ts', sets: /email_domain: 'e/ },
+  'limits.<name>.variables': { file: 'secrets.test.ts', sets: /variables: \[/ },
   'credentials.<name>.client_id': { file: 'git.test.ts', sets: /client_id,/ },
   'credentials.<name>.client_secret': { file: 'git.test.ts', sets: /client_secret_file,/ },
   'credentials.<name>.scopes': { file: 'git.test.ts', sets: /scopes: \[/ },

@@ -145,3 +145,14 @@ t.test('rubbish is no Kerberos ticket', async (t) => {
     ticketTimes(Buffer.from([5, 4, 0, 0, ...bytes])) === undefined
   t.doesNotThrow(() => fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), isRefused)))
 })
+
+t.test('the doctor refuses two roles of MinIO with one audience', async (t) => {
+  const tables = (role: string) => ({
+    credentials: {
+      a: { kind: 'aws' as const, role, groups: ['a'] },
+      b: { kind: 'aws' as const, role, groups: ['b'] },
+    },
+  })
+  t.match(JSON.stringify(sharedAudience(tables('arn:minio:iam:::role/a'))), /failed.*own audience/)
+  t.equal(sharedAudience(tables('arn:aws:iam::1:role/a')), undefined)
+})

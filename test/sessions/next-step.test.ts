@@ -15,6 +15,27 @@ const oom = job({ status: 'Killed', exitCode: 137 })
 const pending = job({ status: 'Pending' })
 
 const cases: [string, Partial<Session>, Job | undefined, after: number, expected: object][] = [
+  [
+    'starts a session again whose host was drained, but only after its job has ended',
+    { state: 'Active' },
+    job({ status: 'Killed', statusCode: 'Drained' }),
+    0,
+    { do: 'set', state: 'Stopped', stopCode: 'maintenance' },
+  ],
+  [
+    'waits for the job on a drained host',
+    { state: 'Active' },
+    job({ statusCode: 'Drained' }),
+    0,
+    { do: 'nothing' },
+  ],
+  [
+    'follows the id of its job when the default cluster changes',
+    { state: 'Active', jobId: 'a' },
+    job({ id: 'Local:a', cluster: 'Local' }),
+    0,
+    { do: 'note-id' },
+  ],
   ['submits a new session', {}, undefined, 0, { do: 'submit' }],
   [
     'shows the status message of a running job',

@@ -123,6 +123,7 @@ export async function startScene(t: Test) {
     ...(await workValues(folder, owner, admin)),
     ...(await teamValues(folder, owner, locked)),
     secret: SECRET,
+    variable: 'KEY',
     failedSession,
     owner: owner.account.name,
     other: other.account.name,

@@ -16,6 +16,7 @@ import { JobScripts } from '../../fixtures/jobs/jobs.ts'
 import { tcpRelay } from '../../fixtures/network/tcp-relay.ts'
 import { leaksOf } from '../../fixtures/secrets.ts'
 import { until } from '../../fixtures/until.ts'
+import { TEST_CACHE } from '../../fixtures/cache.ts'
 
 const TOKEN_SECONDS = 20
 
@@ -89,6 +90,18 @@ t.test('a user connects a real Gitea once, and Git works in her jobs', async (t)
   t.equal(await runJob(user, { script: ofAda }), 'pushed\n')
   t.notMatch(await runJob(user, { script: ofBob }), 'pushed')
   t.notOk(existsSync(join(ada.home, '.git-credentials')), 'her own helper has not stored the token')
+
+  await t.test('DVC finds the helper too', async (t) => {
+    const get = `${TEST_CACHE}/data-clients/bin/dvc get -q ${gitea.url}/ada/secret.git README.md`
+    const script = writeScript(
+      scripts.directory,
+      'dvc.sh',
+      `cd "$(mktemp -d)"; DVC_NO_ANALYTICS=1 DVC_SITE_CACHE_DIR=$PWD ${get} && head -n 1 README.md`,
+    )
+    t.equal(await runJob(user, { script }), '# secret\n')
+    // DVC passes the token to each helper of the user.
+    await runAs(ada, ['rm', '-f', join(ada.home, '.git-credentials')])
+  })
 
   await t.test('a stored password still works for a user who has not connected', async (t) => {
     const line = gitea.url.replace('//', `//bob:${GITEA_PASSWORD}@`)

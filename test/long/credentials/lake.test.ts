@@ -41,6 +41,7 @@ t.test('unchanged clients of AWS read a real MinIO as their user', async (t) => 
   const front = await tcpRelay(t, { to: { port: 1 } })
   const issuer = `http://127.0.0.1:${front.port}/credentials`
   const slurm = await startSlurm(t)
+  await slurm.separateTmp()
   const lake = { kind: 'aws', role: LAKE_ROLE, audience: 'lake', groups: [analysts] }
   const cluster = await startTestCluster(t, {
     nodes: 2,

@@ -9,6 +9,7 @@ import {
   type SlurmCluster,
   startSlurm,
 } from '../../launcher/plugins/slurm/fixtures/slurm-cluster.ts'
+import { isRoot } from '../../fixtures/identity/accounts.ts'
 
 /** The name of the Launcher cluster that runs jobs on Slurm. */
 export const HPC = 'hpc'
@@ -31,6 +32,7 @@ export async function startSlurmNodes(
   pluginSettings: Readonly<Record<string, string>> = {},
 ): Promise<SlurmNodes> {
   const slurm = await startSlurm(t)
+  if (isRoot) await slurm.separateTmp()
   const file = join(await dataDirectory(t), 'slurm-plugin.conf')
   const lines = { 'slurm-conf': slurm.conf, 'poll-interval-seconds': 0.5, ...pluginSettings }
   const text = Object.entries(lines).map(([name, value]) => `${name}=${value}\n`)
