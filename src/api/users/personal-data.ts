@@ -67,9 +67,13 @@ export function personalDataRoutes(
   })
 
   api.add('admin', eraseUser, async ({ params, user, ctx }) => {
-    const { name } = await userAdministration.findUser(params.user)
+    const { name, lock } = await userAdministration.findUser(params.user)
     if ((await accounts.judge(name, 'lookUpNow')).admitted) {
       throw new AtelierError('USER_HAS_ACCESS')
+    }
+    if (lock !== null && (await accounts.isAdministrator(name))) {
+      const message = `Erasing would end the lock of the administrator ${name}. First remove the account from the group of administrators.`
+      throw new AtelierError('USER_HAS_ACCESS', message)
     }
     const work = workOf(name, parts)
     if (work.sessions.length + work.jobs.length > 0) throw new AtelierError('USER_HAS_WORK')

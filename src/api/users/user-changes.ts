@@ -12,8 +12,11 @@ import { stopJobFor, stopSessionFor } from '../stops.ts'
 import { leftHomes, type LeftHomesParts } from './left-homes.ts'
 import { userDetailsAnswer } from './user-json.ts'
 import { detailsOf, USER_PARAMS, type UserParts, workOf } from './users.ts'
+import { renameWarnings } from '../../auth/users/rename.ts'
+import type { LiveConfig } from '../../config/live-config.ts'
 
 export interface UserChangeParts extends UserParts {
+  readonly live: Pick<LiveConfig, 'config'>
   readonly homes: LeftHomesParts
   readonly workbenchJobs: Pick<Jobs, 'stopJob'>
   readonly clientOf: (request: IncomingMessage) => { readonly address: string }
@@ -181,7 +184,8 @@ export function userChangeRoutes(
     }
     const how = body.keepAccount ? 'aliasUser' : 'renameUser'
     const user = await administration[how](params.user, body.to, by(request))
-    return { status: 200, body: await detailsOf(user, parts) }
+    const warnings = renameWarnings(parts.live.config, params.user, user.name)
+    return { status: 200, body: { ...(await detailsOf(user, parts)), warnings } }
   })
 
   api.add('admin', releaseUser, async (request) => {

@@ -16,6 +16,16 @@ export const userAnswer = z
       ),
     refusal: textOrNull.describe('The sentence that the user reads; null with access.'),
     role: z.enum(ROLES).nullable(),
+    isAdministrator: z
+      .boolean()
+      .optional()
+      .describe('True also for an administrator without access. Missing if unknown.'),
+    roles: z
+      .array(z.string())
+      .optional()
+      .describe('The roles that the configuration gives the user.'),
+    realName: optionalText.describe('In lists: the name in the account of the system.'),
+    groups: z.array(z.string()).optional().describe('In lists: the groups, if they are known.'),
     uid: z.int().nullable().describe('The uid to which the name is bound.'),
     issuer: textOrNull.describe('The identity provider to which the name is bound.'),
     subject: textOrNull.describe('The id of the person there.'),
@@ -46,6 +56,10 @@ const work = z.object({ id: z.string(), name: textOrNull, state: z.string() })
 export const userDetailsAnswer = userAnswer
   .extend({
     roles: z.array(z.string()).describe('The roles that the configuration gives the user.'),
+    warnings: z
+      .array(z.string())
+      .optional()
+      .describe('After a rename: the settings that have the old name.'),
     providerGroups: z.array(z.string()).describe('The groups that the identity provider has sent.'),
     sessions: z.array(work.extend({ ide: z.string() })).describe('Those that have not ended.'),
     failedSessions: z

@@ -10,7 +10,7 @@ import type { RunningJobs } from '../../jobs/running-jobs.ts'
 import type { Schedules } from '../../jobs/schedules/schedules.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { Sessions } from '../../sessions/sessions.ts'
-import { findGroups } from '../../system/accounts/accounts.ts'
+import { findGroups, nameService } from '../../system/accounts/accounts.ts'
 import type { Api } from '../api.ts'
 import { type Asking, reachedUsers, reachOf, type RoleParts } from '../others.ts'
 import { tokenJson } from '../sign-in/token-json.ts'
@@ -18,7 +18,7 @@ import { userAnswer, userDetailsAnswer, type UserDetailsJson, userJson } from '.
 
 export interface UserParts extends RoleParts {
   readonly users: Pick<KnownUsers, 'readAll' | 'all' | 'get'>
-  readonly accounts: Pick<UserAccess, 'judge' | 'accessEnd' | 'warningOf'>
+  readonly accounts: Pick<UserAccess, 'judge' | 'isAdministrator' | 'accessEnd' | 'warningOf'>
   readonly userAdministration: UserAdministration
   readonly claims: Pick<ProviderUsers, 'find'>
   readonly apiTokens: Pick<ApiTokens, 'listTokens' | 'revokeToken'>
@@ -100,7 +100,9 @@ export function userRoutes(api: Api, parts: UserParts): void {
       items.push(...(await Promise.all(some.map((user) => shownTo(request, user, 'check')))))
     }
     const next = rest.length > limit ? (page.at(-1)?.name ?? null) : null
-    const shown = items.map((item) => userAnswer.parse(item))
+    const shown = await Promise.all(
+      items.map(async (item) => userAnswer.parse({ ...item, ...(await personOf(item)) })),
+    )
     return { status: 200, body: { items: shown, next, ...(group !== '' && { group }) } }
   })
 
@@ -108,6 +110,16 @@ export function userRoutes(api: Api, parts: UserParts): void {
     status: 200,
     body: await shownTo(request, await userAdministration.findUser(request.params.user)),
   }))
+}
+
+/** Returns what helps to recognize a user; nothing if the name service does not answer. It gathers simultaneous calls. */
+async function personOf({ name, access }: UserDetailsJson) {
+  if (access === 'unknown' || access === 'other-account') return {}
+  const [realName, groups] = await Promise.all([
+    nameService.realNameOf(name),
+    findGroups(name),
+  ]).catch(() => [])
+  return { realName: realName || undefined, groups }
 }
 
 /** Returns the members of a group among `users`, and stops when it has `enough`. Throws NAME_SERVICE_UNAVAILABLE. */
@@ -155,6 +167,7 @@ export async function detailsOf(
       lastActive,
       counts,
     }),
+    isAdministrator: standing && (await accounts.isAdministrator(user.name).catch(() => undefined)),
     roles: standing?.admitted ? (await parts.roles.heldBy(user.name)).names : [],
     providerGroups: user.confirmedAt === null ? [] : ((await claims.find(user.name))?.groups ?? []),
     sessions: sessions.map(({ id, name, ide, state }) => ({ id, name, ide, state })),

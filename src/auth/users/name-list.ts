@@ -1,48 +1,131 @@
 import Papa from 'papaparse'
+import { formatCount } from '../../system/formats/format-count.ts'
 
 /** The largest list of users, in bytes. */
 export const LIST_BYTES = 2 * 1024 * 1024
 
-const TITLE = /^(user|login|account|name|uid|id)[\s_-]*(name|id)?s?$/i
+const USER_TITLE = /^((user|login|account)[\s_-]*(name|id)?s?|uid|net[\s_-]*id)$/i
+const ADDRESS_TITLE = /^(e-?)?mail([\s_-]*address(es)?)?$/i
+/** Titles that say too little among several columns. */
+const VAGUE_TITLE = /^(name|id)s?$/i
+const PERSON_TITLE = /^(first|last|given|family|full|sur)[\s_-]*names?$/i
 
 /** The users that a list names, and its other values in that column. */
 export interface ListedUsers {
   readonly names: ReadonlySet<string>
   readonly unknown: readonly string[]
+  /** Says which column was read, and accounts for each row. */
+  readonly summary: string
+}
+
+/** A table does not say which of its columns has the users. */
+export class UnclearColumn extends Error {
+  /** The cells of its first row. */
+  readonly columns: readonly string[]
+
+  constructor(columns: readonly string[]) {
+    const choices = columns.slice(0, 20).map((cell, index) => `${index + 1} (${cell.slice(0, 40)})`)
+    super(`Choose the column with the users: ${choices.join(', ')}.`)
+    this.columns = columns
+  }
 }
 
 /**
- * Finds the `known` users in a list: one name on each line, or a table with commas, semicolons or tabs. In a table, the
- * column with the most users counts. Letter case matters only between two known names. Throws if the file is no list.
+ * Finds the `known` users in a list: one name on each line, or a table with commas, semicolons or tabs. `column` is a title or
+ * a number from 1. Without it, only the header chooses the column. Throws an UnclearColumn, or an Error if the file is no list.
  */
-export function readNameList(file: Uint8Array, known: readonly string[]): ListedUsers {
-  if (file.length > LIST_BYTES) throw new Error('The list is larger than 2 MiB.')
-  const text = decoded(file).replaceAll(/\r\n?/g, '\n')
-  if (text.includes('\0')) throw new Error('The list is not text. Save a spreadsheet as CSV.')
-  const spellings = new Map<string, string | undefined>()
-  for (const name of known) {
-    spellings.set(name.toLowerCase(), spellings.has(name.toLowerCase()) ? undefined : name)
+export function readNameList(
+  file: Uint8Array,
+  known: readonly string[],
+  column?: string,
+): ListedUsers {
+  const rows = rowsOf(file)
+  const [first = ['']] = rows
+  const index = columnOf(first, column)
+  const title = first[index] ?? ''
+  const isTitle = [USER_TITLE, ADDRESS_TITLE, VAGUE_TITLE].some((each) => each.test(title))
+  const hasHeader =
+    isTitle || (title.toLowerCase() === column?.toLowerCase() && !/^\d+$/.test(title))
+  const cells = rows.slice(hasHeader ? 1 : 0).map((row) => row[index] ?? '')
+  const values = cells.filter((cell) => cell !== '')
+  const userOf = matcher(known, values, USER_TITLE.test(title))
+  const names = new Set(values.flatMap((cell) => userOf(cell) ?? []))
+  const unknown = values.filter((cell) => userOf(cell) === undefined)
+  const counts = Object.entries({
+    known: names.size,
+    unknown: unknown.length,
+    repeated: values.length - unknown.length - names.size,
+    empty: cells.length - values.length,
+  }).flatMap(([kind, count]) => (count > 0 || kind === 'known' ? `${count} ${kind}` : []))
+  const source = `column ${hasHeader ? `"${title}"` : index + 1}`
+  return {
+    names,
+    unknown,
+    summary: `Read ${formatCount(cells.length, 'row')} of ${source}: ${counts.join(', ')}.`,
   }
-  const exact = new Set(known)
-  const userOf = (cell: string) => (exact.has(cell) ? cell : spellings.get(cell.toLowerCase()))
-  const columns = [',', ';', '\t'].flatMap((delimiter) => columnsOf(text, delimiter))
-  const lists = columns.map((cells) => ({
-    names: new Set(cells.flatMap((cell) => userOf(cell) ?? [])),
-    unknown: cells.filter((cell, row) => !userOf(cell) && !(row === 0 && TITLE.test(cell))),
-  }))
-  const [best] = lists.toSorted((a, b) => b.names.size - a.names.size)
-  return best ?? { names: new Set(), unknown: [] }
 }
 
-/** Returns the cells of each column that are not empty. */
-function columnsOf(text: string, delimiter: string): readonly (readonly string[])[] {
-  const columns: string[][] = []
-  for (const row of Papa.parse<string[]>(text, { delimiter, comments: '#' }).data) {
-    for (const [index, cell] of row.entries()) {
-      if (cell.trim() !== '') (columns[index] ??= []).push(cell.trim().normalize())
-    }
+function columnOf(first: readonly string[], wanted: string | undefined): number {
+  const where = (fits: (cell: string, index: number) => boolean) =>
+    first.flatMap((cell, index) => (fits(cell, index) ? index : []))
+  const byHeader = [
+    where((cell) => USER_TITLE.test(cell)),
+    where((cell) => ADDRESS_TITLE.test(cell)),
+    where((cell) => first.length === 1 && !PERSON_TITLE.test(cell)),
+  ].find((found) => found.length > 0)
+  const isWanted = (cell: string, index: number) =>
+    (/^\d+$/.test(wanted ?? '') ? String(index + 1) : cell.toLowerCase()) === wanted?.toLowerCase()
+  const [index, other] = (wanted === undefined ? byHeader : where(isWanted)) ?? []
+  if (index === undefined || other !== undefined) throw new UnclearColumn(first)
+  return index
+}
+
+/** Returns a function that finds the user of a name or address among these `values`. Letter case matters between two known names. */
+function matcher(known: readonly string[], values: readonly string[], areUserNames: boolean) {
+  const exact = new Set(known)
+  const spellings = new Map<string, string | undefined>()
+  for (const name of known)
+    spellings.set(name.toLowerCase(), spellings.has(name.toLowerCase()) ? undefined : name)
+  const named = (cell: string) => (exact.has(cell) ? cell : spellings.get(cell.toLowerCase()))
+  const domains = new Set(
+    values.flatMap((cell) => (named(cell) ? [] : (cell.toLowerCase().split('@')[1] ?? []))),
+  )
+  return (cell: string): string | undefined => {
+    // "Adam" may be a first name.
+    if (!areUserNames && !exact.has(cell) && /^\p{Lu}\p{Ll}+$/u.test(cell)) return undefined
+    const user = named(cell) ?? named(cell.replace(/@[^@\s]+$/, ''))
+    if (user === named(cell) || domains.size === 1) return user
+    const some = [...domains].slice(0, 5).join(', ')
+    throw new Error(
+      `The addresses have several domains (${some}), so ${cell} may not be ${user}. Keep only those of your site.`,
+    )
   }
-  return Object.values(columns)
+}
+
+/** Returns the rows that are not empty. Throws if a mistake could drop rows or shift their columns. */
+function rowsOf(file: Uint8Array): readonly (readonly string[])[] {
+  if (file.length > LIST_BYTES) throw new Error('The list is larger than 2 MiB.')
+  const text = decoded(file)
+    .replaceAll(/\r\n?/g, '\n')
+    .replace(/^sep=.\n/, '\n')
+  if (text.includes('\0')) throw new Error('The list is not text. Save a spreadsheet as CSV.')
+  const head = /^[^#\n].*/m.exec(text)?.[0].replaceAll(/"[^"]*"/g, '') ?? ''
+  const delimiter = ['\t', ';'].find((each) => head.includes(each)) ?? ','
+  const { data, errors } = Papa.parse<string[]>(text, { delimiter, comments: '#' })
+  if (errors[0] !== undefined) {
+    throw new Error(
+      `Line ${text.slice(0, errors[0].index).split('\n').length} has a stray quote. Remove it.`,
+    )
+  }
+  const rows = data
+    .map((row) => row.map((cell) => cell.trim().normalize()))
+    .filter((row) => row.some(Boolean))
+  const hidesRow = (cell: string) => cell.includes('\n') && cell.includes(delimiter)
+  const odd = rows.find((row) => row.slice(rows[0]?.length).some(Boolean) || row.some(hidesRow))
+  if (odd === undefined) return rows
+  throw new Error(
+    `The row that begins with "${odd[0]?.slice(0, 40)}" has more columns than the first, or spans several lines. Correct it.`,
+  )
 }
 
 /** Spreadsheets save text as UTF-8, UTF-16 or Windows-1252. */

@@ -1,5 +1,6 @@
 import type { Account } from '../../system/accounts/accounts.ts'
 import { isFormerName, type User } from './user.ts'
+import type { Config } from '../../config.ts'
 
 /** The accounts with the old and the new name of a user, and the user who has the new name now. */
 interface RenameFacts {
@@ -30,4 +31,25 @@ export function renameProblem(
     return `The account ${to} has another home than the account ${name}. ${choice}`
   }
   return undefined
+}
+
+/** Returns a warning for each setting that names a user's old name and not the new one. */
+export function renameWarnings(
+  { limits, roles, teams }: Pick<Config, 'limits' | 'roles' | 'teams'>,
+  name: string,
+  to: string,
+): readonly string[] {
+  const settings = {
+    [`limits.${name}`]: Object.keys(limits),
+    'teams.creators': teams.creators ?? [],
+    ...Object.fromEntries(
+      Object.entries(roles).map(([role, { over }]) => [`roles.${role}.over`, [over].flat()]),
+    ),
+  }
+  return Object.entries<readonly string[]>(settings)
+    .filter(([, names]) => names.includes(name) && !names.includes(to))
+    .map(
+      ([key]) =>
+        `${key} does not apply to ${to}. Change the name in the configuration, and reload it.`,
+    )
 }

@@ -74,6 +74,13 @@ export class UserAccess implements Task {
       : { admitted: false, why: REFUSALS[obstacle], obstacle }
   }
 
+  /** Returns whether the user's account is an administrator's, also while the user is locked. Throws like `judge`. */
+  async isAdministrator(name: string): Promise<boolean> {
+    if (isFormerName(name)) return false
+    const standing = await this.#parts.accounts.check(name)
+    return standing.admitted && standing.role === 'administrator'
+  }
+
   /** Records a sign-in, which binds a new name. Without a method, it only binds. Call it after `judge` with `lookUpNow`. */
   signedIn(name: string, method: string | undefined): void {
     if (name === OPERATOR) return

@@ -14,7 +14,8 @@ const userBody = z.looseObject({
   subject: z.string().nullable(),
   signedInAt: z.string().nullable(),
   accessEndsAt: z.string().nullable(),
-  // Nodes of earlier releases do not send these four.
+  // Nodes of earlier releases do not send these five.
+  isAdministrator: z.boolean().optional(),
   tokenSubject: z.string().optional(),
   lastActiveAt: z.string().nullish(),
   alias: z.string().nullish(),
@@ -30,7 +31,8 @@ const userBody = z.looseObject({
 const named = z.looseObject({ id: z.string(), name: z.string().nullable() })
 const detailsBody = userBody.extend({
   sessions: z.array(named.extend({ state: z.string() })),
-  // Nodes of earlier releases do not send these two.
+  // Nodes of earlier releases do not send these three.
+  warnings: z.array(z.string()).optional(),
   roles: z.array(z.string()).optional(),
   failedSessions: z
     .array(named.extend({ reason: z.string().nullable(), at: z.string() }))

@@ -18,6 +18,7 @@ import {
   selectUsers,
   withSelection,
 } from '../options/user-selection.ts'
+import { skipReason } from '../../auth/users/selection-rules.ts'
 
 type Options = ConfigOptions & JsonOption
 type Selecting = Options & Selection & { readonly yes?: true }
@@ -125,6 +126,7 @@ function locking(context: CliContext): readonly Command[] {
         if (isMany) {
           return changeUsers(context, options, await selectUsers(context, users, options), {
             done: 'locked',
+            skips: (each) => skipReason('lock', each),
             apply: (each) => users.lock(each, wish).then(() => []),
           })
         }
@@ -144,9 +146,11 @@ function locking(context: CliContext): readonly Command[] {
     const isMany = isSelection(name, options)
     const users = await usersOf(context, options)
     if (isMany) {
-      const locked = (await selectUsers(context, users, options)).filter((each) => each.lock)
-      const apply = (each: string) => users.unlock(each).then(() => [])
-      return changeUsers(context, options, locked, { done: 'unlocked', apply })
+      return changeUsers(context, options, await selectUsers(context, users, options), {
+        done: 'unlocked',
+        skips: (each) => skipReason('unlock', each),
+        apply: (each) => users.unlock(each).then(() => []),
+      })
     }
     const user = await users.unlock(name)
     print(context, options, { text: `${name}  unlocked`, json: user })
@@ -202,6 +206,7 @@ function handingOver(context: CliContext): readonly Command[] {
       const user = await (await usersOf(context, options)).rename(name, wish)
       const text = `${name}  ${wish.keepAccount ? 'signs in as' : 'renamed to'} ${to}`
       print(context, options, { text, json: user })
+      for (const warning of user.warnings ?? []) context.stderr.write(`Warning: ${warning}\n`)
     })
 
   const release = leaf('release', {
@@ -254,8 +259,8 @@ function erasing(context: CliContext): readonly Command[] {
     const users = await usersOf(context, options)
     const selected = isMany ? await selectUsers(context, users, options) : [await users.get(name)]
     const apply = (each: string) => users.erase(each)
-    const spares = ({ access }: ClusterUser) => isMany && access === 'admitted'
-    await changeUsers(context, options, selected, { done: 'erased', apply, spares })
+    const skips = (each: ClusterUser) => (isMany ? skipReason('erase', each) : undefined)
+    await changeUsers(context, options, selected, { done: 'erased', apply, skips })
   })
   return [exporting, erase]
 }

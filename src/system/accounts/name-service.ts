@@ -60,14 +60,19 @@ export class NameService {
 
   /** Returns the account with this name, which a directory may spell in another letter case. */
   async resolve(name: string): Promise<Account | undefined> {
-    if (!/^[^-\0:/\s][^\0:/\s]*$/.test(name)) return undefined
-    const entry = await this.#accounts.get(name, () => this.#entry('passwd', name))
-    const account = parsePasswd(entry ?? '')
+    const account = parsePasswd(await this.#passwdLine(name))
     // getent also finds accounts by user id, and sssd by mail address, which users can often change.
     if (account === undefined || !isSameIgnoringCase(account.name, name)) return undefined
     if (!(await this.#isLocal('passwd', account.name))) this.#local.delete(account.name)
     else if (!this.#local.has(account.name)) this.#local.set(account.name, [])
     return account
+  }
+
+  /** Returns the person's name in the account; empty if it has none. Users may be able to change it. */
+  async realNameOf(name: string): Promise<string> {
+    const [found, , , , comment = ''] = (await this.#passwdLine(name)).split(':')
+    // Commas separate room and telephone, but a directory may write "Lovelace, Ada".
+    return found === name ? comment.replace(/,(?! ).*/, '') : ''
   }
 
   /** Returns the name of a group as the name service spells it, or undefined if there is no such group. */
@@ -99,6 +104,11 @@ export class NameService {
     }
     if (isLocal) this.#local.set(name, groups)
     return groups
+  }
+
+  async #passwdLine(name: string): Promise<string> {
+    if (!/^[^-\0:/\s][^\0:/\s]*$/.test(name)) return ''
+    return (await this.#accounts.get(name, () => this.#entry('passwd', name))) ?? ''
   }
 
   async #lacksDirectoryGroup(name: string, groups: readonly string[]): Promise<boolean> {

@@ -1,5 +1,5 @@
 import type { UserJson } from '../../api/users/user-json.ts'
-import { readNameList } from '../../auth/users/name-list.ts'
+import { readNameList, UnclearColumn } from '../../auth/users/name-list.ts'
 import { readSort, sortedBy, sortWord, type Sort } from '../list/sort.ts'
 
 const DAY_MS = 86_400_000
@@ -97,19 +97,36 @@ export function shownUsers(
   return sortedBy(matching, VALUES[sort.by], sort.descending)
 }
 
-/** Returns the users that a file names, and a note about the file. */
+export interface ListFile {
+  readonly name: string
+  readonly bytes: Uint8Array
+  /** The column that the user has chosen. */
+  readonly column?: string
+}
+
+/** Returns the users that a file names, a note about the file, and its `columns` if the user must choose one. */
 export function listedUsers(
   users: readonly UserJson[],
-  file: { readonly name: string; readonly bytes: Uint8Array },
-): { readonly users: readonly UserJson[]; readonly note: string } {
+  file: ListFile,
+): {
+  readonly users: readonly UserJson[]
+  readonly note: string
+  readonly columns?: readonly string[]
+} {
   try {
     const known = users.map(({ name }) => name)
-    const { names, unknown } = readNameList(file.bytes, known)
+    const { names, unknown, summary } = readNameList(file.bytes, known, file.column)
     const others = `${unknown.slice(0, 10).join(', ')}${unknown.length > 10 ? ', …' : ''}`
-    const rest = unknown.length > 0 ? ` Not found (${unknown.length}): ${others}` : ''
-    const note = `Found in ${file.name}: ${names.size}.${rest}`
+    const rest = unknown.length > 0 ? ` Not found: ${others}` : ''
+    const note = `${file.name}: ${summary}${rest}`
     return { users: users.filter(({ name }) => names.has(name)), note }
   } catch (error) {
+    if (error instanceof UnclearColumn)
+      return {
+        users: [],
+        note: `${file.name}: Choose the column with the users.`,
+        columns: error.columns,
+      }
     return { users: [], note: `${file.name}: ${(error as Error).message}` }
   }
 }

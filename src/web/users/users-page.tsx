@@ -1,4 +1,4 @@
-import { Anchor, TextInput } from '@mantine/core'
+import { Anchor, Checkbox, Group, TextInput } from '@mantine/core'
 import { useDebouncedValue } from '@mantine/hooks'
 import { useRef, useState, type ReactNode } from 'react'
 import { Link } from 'wouter'
@@ -22,18 +22,22 @@ import { usePageHeading } from '../shell/page.tsx'
 import { ValueSelect } from '../shell/value-select.tsx'
 import { EmptyNote, Hint } from '../shell/texts.ts'
 import { AccessSign } from './access-sign.tsx'
-import { type ListFile, SelectionTools } from './selection-tools.tsx'
+import { SelectionTools } from './selection-tools.tsx'
 import { userAddress, useUsers } from './use-users.ts'
 import {
   ACCESS_CHOICES,
   ACTIVITY_CHOICES,
   listedUsers,
+  type ListFile,
   parseUserFilter,
   shownUsers,
   type UserFilter,
   userQuery,
 } from './user-filter.ts'
 import { CardTable } from '../shell/card-table.tsx'
+import { useMay } from '../admin/use-may.ts'
+import { RowCheckbox } from '../list/row-checkbox.tsx'
+import { useSelection } from '../list/use-selection.ts'
 
 const ADDRESS = { path: '/admin/users', parse: parseUserFilter, write: userQuery }
 const COUNTS = [
@@ -68,7 +72,8 @@ function AllUsers(): ReactNode {
   const search = useRef<HTMLInputElement>(null)
   const [filter, change] = useAddressFilter(ADDRESS)
   const [wanted] = useDebouncedValue(filter.text.trim(), 200)
-  const [group] = useDebouncedValue(filter.group.trim(), 400)
+  const typedGroup = filter.group.trim().replace(/^@(?=.)/, '')
+  const [group] = useDebouncedValue(typedGroup, 400)
   const { data, error, refetch, hasNextPage, isPlaceholderData } = useUsers(wanted, group)
   const [file, setFile] = useState<ListFile>()
   const now = useNow(30_000)
@@ -76,8 +81,10 @@ function AllUsers(): ReactNode {
   const listed = all && file && listedUsers(all, file)
   const users = all && shownUsers(listed?.users ?? all, filter, now)
   // A node of an earlier release ignores the group, and returns all users.
-  const isOfGroup = data?.pages.every((page) => (page.group ?? '') === filter.group.trim())
+  const isOfGroup = data?.pages.every((page) => (page.group ?? '') === typedGroup)
   const isExact = isOfGroup && wanted === filter.text.trim() && !hasNextPage && !isPlaceholderData
+  const selection = useSelection((users ?? []).map((user) => ({ ...user, id: user.name })))
+  const { size } = selection.ids
   const order = { sort: filter.sort, onSort: (sort: UserFilter['sort']) => change({ sort }) }
   useShortcuts({ '/': () => search.current?.focus() })
   return (
@@ -110,7 +117,21 @@ function AllUsers(): ReactNode {
         ))}
         <SortSelect columns={COLUMNS} {...order} />
       </search>
-      <SelectionTools users={(isExact && users) || []} note={listed?.note} onList={setFile} />
+      <SelectionTools
+        selected={isExact ? selection.selected : []}
+        file={file}
+        listed={listed}
+        onList={setFile}
+        onChanged={selection.clear}
+      >
+        <Checkbox
+          label={size > 0 ? `${size} selected` : `Select all ${users?.length ?? 0}`}
+          checked={size > 0}
+          indeterminate={size > 0 && size !== users?.length}
+          disabled={!isExact || !users?.length}
+          onChange={size > 0 ? selection.clear : selection.all}
+        />
+      </SelectionTools>
       {hasNextPage && error === null && (
         <Hint mb="xs" role="status">
           More users are loading, so the list is not complete yet.
@@ -121,7 +142,15 @@ function AllUsers(): ReactNode {
       {users?.length === 0 && !hasNextPage && <EmptyNote>No user matches.</EmptyNote>}
       {users !== undefined && users.length > 0 && (
         <FirstRows items={users} first={50} noun="users">
-          {(shown) => <UserTable users={shown} now={now} {...order} />}
+          {(shown) => (
+            <UserTable
+              users={shown}
+              selected={selection.ids}
+              onSelect={selection.toggle}
+              now={now}
+              {...order}
+            />
+          )}
         </FirstRows>
       )}
     </>
@@ -130,27 +159,53 @@ function AllUsers(): ReactNode {
 
 function UserTable({
   users,
+  selected,
+  onSelect,
   now,
   sort,
   onSort,
 }: {
   users: readonly UserJson[]
+  selected: ReadonlySet<string>
+  onSelect: (name: string, range: boolean) => void
   now: number
   sort: UserFilter['sort']
   onSort: (sort: UserFilter['sort']) => void
 }): ReactNode {
+  const may = useMay()
   const ago = (time: string | null) => (time ? <Ago time={time} now={now} /> : <Unknown />)
   return (
     <CardTable label="Users" columns={columnHeads(COLUMNS, sort, onSort)}>
       {users.map((user) => (
         <tr role="row" key={user.name} className={card['row']} aria-label={user.name}>
           <td role="cell" className={card['wide']}>
-            <Anchor component={Link} href={userAddress(user.name)} fw={600}>
-              {user.name}
-            </Anchor>
+            <Group gap="xs" wrap="nowrap">
+              {may('lock') && (
+                <RowCheckbox
+                  id={user.name}
+                  label={user.name}
+                  selected={selected.has(user.name)}
+                  onSelect={onSelect}
+                />
+              )}
+              <div style={{ overflowWrap: 'anywhere' }}>
+                <Anchor component={Link} href={userAddress(user.name)} fw={600}>
+                  {user.name}
+                </Anchor>{' '}
+                {user.realName}
+                <Hint lineClamp={2}>
+                  {user.groups?.filter((group) => group !== user.name).join(', ')}
+                </Hint>
+              </div>
+            </Group>
           </td>
           <Cell label="Access">
             <AccessSign user={user} />
+            <Hint>
+              {user.isAdministrator && user.role === null
+                ? 'administrator'
+                : user.roles?.join(', ')}
+            </Hint>
           </Cell>
           <FigureCell label="Uid">{user.uid ?? <Unknown />}</FigureCell>
           <Cell label="Signed in">{ago(user.signedInAt)}</Cell>

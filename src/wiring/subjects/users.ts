@@ -33,6 +33,7 @@ export function wireUsers(
   const { users, accounts, claims, roles, clientOf } = signInServices
   const { userAdministration, personalData } = signInServices
   const routeParts: PersonalDataParts = {
+    live,
     users,
     accounts,
     claims,

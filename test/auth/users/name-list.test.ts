@@ -2,8 +2,8 @@ import t from 'tap'
 import { LIST_BYTES, readNameList } from '../../../src/auth/users/name-list.ts'
 
 const KNOWN = ['ada', 'bob', 'zoë', 'teacher', 'Kim', 'kim']
-function read(file: string | Buffer) {
-  const { names, unknown } = readNameList(Buffer.from(file), KNOWN)
+function read(file: string | Buffer, column?: string) {
+  const { names, unknown } = readNameList(Buffer.from(file), KNOWN, column)
   return [[...names], unknown]
 }
 
@@ -20,18 +20,48 @@ t.test('a list works as people save it', async (t) => {
     'separate accents': lines.normalize('NFD'),
     commas: 'Full name,Login\n"Lovelace, A.",ada\nB,bob\n,\nZ,zoë\nG,gone\n',
     semicolons: 'sep=;\nTutor;Login\nteacher;ada\nteacher;"bob"\nteacher;zoë\nteacher;gone',
-    tabs: '# leavers\nada\t1,5\nbob\t2\nzoë\t3\ngone\t4',
+    tabs: '# leavers\nuser\tmark\nada\t1,5\nbob\t2\nzoë\t3\ngone\t4',
   })) {
     t.strictSame(read(file), [['ada', 'bob', 'zoë'], ['gone']], form)
   }
 })
 
-t.test('a name that could be two users, or an address, selects nobody', async (t) => {
-  t.strictSame(read('kim\nKIM\nada@example.org'), [['kim'], ['KIM', 'ada@example.org']])
+t.test('a name that could be two users, or a first name, selects nobody', async (t) => {
+  t.strictSame(read('kim\nKIM\nAda'), [['kim'], ['KIM', 'Ada']])
   t.strictSame(read(''), [[], []])
 })
 
 t.test('a spreadsheet or a huge file is refused', async (t) => {
   t.throws(() => read('PK\x03\x04\x14\0\x06\0'), /Save a spreadsheet as CSV/)
   t.throws(() => read('a'.repeat(LIST_BYTES + 1)), /larger than 2 MiB/)
+})
+
+t.test('the header chooses the column, however many users another one has', async (t) => {
+  t.strictSame(read('Username,Supervisor\nnew,teacher\nAda,bob\nnewer,kim'), [
+    ['ada'],
+    ['new', 'newer'],
+  ])
+  t.strictSame(read('First name,Email address\nBob,ada@example.org'), [['ada'], []])
+  const { summary } = readNameList(Buffer.from('Login,Mark\nada,1\nada,2\n,3\nnew,4'), KNOWN)
+  t.equal(summary, 'Read 4 rows of column "Login": 1 known, 1 unknown, 1 repeated, 1 empty.')
+})
+
+t.test('a list that could mean other people is refused until the column is named', async (t) => {
+  for (const file of [
+    'Student,Tutor\nada,teacher',
+    'User,Login\nada,bob',
+    'ada, bob',
+    'First name\nada',
+  ])
+    t.throws(() => read(file), /^Choose the column/, file)
+  t.strictSame(read('Student,Tutor\nada,teacher', 'student'), [['ada'], []])
+  t.strictSame(read('2,ada\n3,bob', '2'), [['ada', 'bob'], []])
+  t.throws(() => read('Login,Tutor\nada,teacher', 'Logn'), /1 \(Login\), 2 \(Tutor\)/)
+  t.throws(() => read('new@example.org\nada@example.com'), /several domains/)
+})
+
+t.test('quotes and commas neither drop nor shift a row', async (t) => {
+  t.throws(() => read('user,name\nada,"A" L\nbob,B'), /Line 2 has a stray quote/)
+  t.throws(() => read('user,name\nada,"A\nbob,B"'), /spans several lines/)
+  t.throws(() => read('name,user\nSmith, bob,ada'), /more columns/)
 })

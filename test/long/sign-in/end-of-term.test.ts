@@ -22,7 +22,7 @@ t.test('at the end of a term, an administrator locks and erases a class', async 
   const boss = await makeAccount(t, { groups: [admins, students] })
   const ada = await makeAccount(t, { groups: [students] })
   const bob = await makeAccount(t, { groups: [students] })
-  const cyd = await makeAccount(t)
+  const cyd = await makeAccount(t, { options: ['--comment', 'Test Person,,,'] })
   const { nodes, db } = await startTestCluster(t, {
     nodes: 2,
     settings: {
@@ -59,6 +59,16 @@ t.test('at the end of a term, an administrator locks and erases a class', async 
     t.match((await lock()).stdout, /skipped: administrator[^]*2 of 3 would be locked/)
     t.equal((await lock('--inactive-since', '1d', '--yes')).stdout, 'No user matches.')
     t.match(await lock(ada.name), { exitCode: 1, stderr: /Give either/ })
+    t.match(
+      (await lock('--inactive-since', '3m')).stderr,
+      /without activity since[^]*m means minutes/,
+    )
+    t.match(await lock('--inactive-since', '2999-01-01', '--yes'), {
+      exitCode: 1,
+      stderr: /future/,
+    })
+    t.match(await lock('--group', 'studnets', '--yes'), { exitCode: 1, stderr: /studnets/ })
+    t.match((await lock('--group', `@${cyd.name}`)).stdout, '3 of 4 would be locked')
     t.strictSame(await locked(), [])
     t.match((await lock('--yes')).stdout, /2 of 3 locked/)
     t.strictSame(await locked(), [ada.name, bob.name].toSorted())
@@ -97,16 +107,21 @@ t.test('at the end of a term, an administrator locks and erases a class', async 
     await page.getByLabel('Password', { exact: true }).fill(boss.password)
     await page.keyboard.press('Enter')
     const button = (name: string) => page.getByRole('button', { name, exact: true })
-    await button('Lock 2…').waitFor()
-    await page.getByLabel('Group').fill(students)
+    await page.getByRole('row', { name: cyd.name }).getByText('Test Person').waitFor()
+    t.equal(await button('Lock…').isDisabled(), true, 'nothing is selected')
+    await page.getByLabel('Group').fill(`@${students}`)
+    await page.getByLabel('Select all 2').click()
     await button('Lock 1…').waitFor()
+    await screenshot(page, 'selected-users')
     await page.getByLabel('Group').fill('')
     await page.locator('input[type=file]').setInputFiles({
       name: 'leavers.csv',
       mimeType: 'text/csv',
       buffer: Buffer.from(`\ufeff1;${cyd.name}\r\n2;gone\r\n`, 'utf16le'),
     })
-    const note = page.getByText('Found in leavers.csv: 1. Not found (1): gone')
+    await page.getByLabel('Column with the users').selectOption('2')
+    const note = page.getByText('Read 2 rows of column 2: 1 known, 1 unknown. Not found: gone')
+    await page.getByLabel(`Select ${cyd.name}`).check()
     await checkPage(t, {
       screenshot,
       page,
@@ -117,7 +132,7 @@ t.test('at the end of a term, an administrator locks and erases a class', async 
     const complete = () => button('Lock').waitFor()
     await checkPage(t, { screenshot, page, name: 'lock-users', complete })
     await button('Lock').press('Enter')
-    await button('Unlock 1…').waitFor()
+    await button('Lock…').waitFor()
     t.strictSame(await locked(), [bob.name, cyd.name].toSorted())
 
     await page.getByRole('link', { name: cyd.name }).click()
@@ -126,7 +141,23 @@ t.test('at the end of a term, an administrator locks and erases a class', async 
     t.equal(JSON.parse(await text(await (await download).createReadStream())).name, cyd.name)
     await button('Erase…').click()
     await button('Erase').click()
-    await button('Lock 1…').waitFor()
+    await page.getByText('can sign in again, as a new user').waitFor()
+    await button('OK').click()
+    await page.getByLabel('Select all 2').waitFor()
     t.equal(await page.getByRole('link', { name: cyd.name }).count(), 0)
+  })
+
+  await t.test('a locked administrator stays locked', async (t) => {
+    await atelier('user', 'lock', boss.name)
+    for (const verb of ['unlock', 'erase'])
+      t.match(
+        (await atelier('user', verb, '--group', admins, '--yes')).stdout,
+        'skipped: administrator',
+      )
+    t.match(await atelier('user', 'erase', boss.name, '--yes'), {
+      exitCode: 1,
+      stdout: /end the lock/,
+    })
+    t.ok((await locked()).includes(boss.name))
   })
 })
