@@ -6,8 +6,18 @@ export type GroupWatch = (
   named: readonly string[],
 ) => void
 
-/** Returns a watch that records when an account has left a named group since its previous lookup. */
-export function recordLostGroups(audit: Audit): GroupWatch {
+/**
+ * Returns a watch that records when an account has left a named group since its previous lookup. `isFree` tells whether a name
+ * was erased, released or renamed. Atelier itself has then deleted its groups, and must not write the name down again.
+ */
+export function recordLostGroups(
+  audit: Audit,
+  isFree: (user: string) => Promise<boolean>,
+): GroupWatch {
+  const record = async (user: string, groups: readonly string[]) => {
+    if (await isFree(user).catch(() => false)) return
+    audit.record({ action: 'user.group-lost', user, details: { groups: [...new Set(groups)] } })
+  }
   const held = new Map<string, readonly string[]>()
   return ({ user, uid, groups }, named) => {
     const key = `${uid} ${user}`
@@ -17,7 +27,6 @@ export function recordLostGroups(audit: Audit): GroupWatch {
       key,
       named.filter((group) => groups.includes(group)),
     )
-    if (lost.length > 0)
-      audit.record({ action: 'user.group-lost', user, details: { groups: [...new Set(lost)] } })
+    if (lost.length > 0) void record(user, lost)
   }
 }

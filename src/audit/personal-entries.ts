@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { AuditEntry } from './audit-entry.ts'
 import type { AuditAction, Detail } from './audit-event.ts'
 import { allEntries, type AuditStore } from './audit-store.ts'
@@ -14,7 +15,21 @@ export const NAMING_ACTIONS: readonly AuditAction[] = [
   'audit.omitted',
   'sign-in.refusals-omitted',
 ]
-const NAMING_DETAILS = new Set(['with', 'users', 'user', 'by', 'to', 'dataTo', 'former'])
+const NAMING_DETAILS = new Set([
+  'with',
+  'users',
+  'user',
+  'by',
+  'to',
+  'dataTo',
+  'former',
+  'member',
+  'owner',
+  'actor',
+  'after',
+])
+/** The details of those actions that people type, in which a name may stand among other words. */
+const TYPED_DETAILS = new Set(['search', 'text', 'q', 'reason'])
 
 /** The entries `after` one number and up to another, in which a user name stands for one person. */
 export interface Tenure {
@@ -25,7 +40,7 @@ export interface Tenure {
 
 /** Finds and changes the entries about a person. Every method throws DATABASE_UNAVAILABLE. */
 export interface PersonalEntries extends Pick<AuditStore, 'list'> {
-  /** Returns the oldest entries of a tenure that have its name as user or actor, or in details of `NAMING_ACTIONS`. */
+  /** Returns the oldest entries of a tenure that have its name as user or actor, or in any letter case in details of `NAMING_ACTIONS`. */
   naming(tenure: Tenure): Promise<readonly AuditEntry[]>
   /** Replaces user, actor, address, details and key of these entries. */
   erase(entries: readonly AuditEntry[]): Promise<void>
@@ -80,7 +95,13 @@ export function erasedEntry(
   { name, pseudonym, key }: { name: string; pseudonym: string; key: ChainKey },
 ): AuditEntry {
   const hide = <T>(value: T) => (value === name ? pseudonym : value)
+  const asWord = new RegExp(
+    `(?<![\\w.-])${name.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&')}(?![.-]?\\w)`,
+    'gi',
+  )
   const kept = Object.entries(entry.user === name ? {} : entry.details).map(([field, value]) => {
+    if (TYPED_DETAILS.has(field) && typeof value === 'string')
+      return [field, value.replaceAll(asWord, pseudonym)] as const
     if (!NAMING_DETAILS.has(field)) return [field, value] as const
     return [field, typeof value === 'object' && value ? value.map(hide) : hide(value)] as const
   })
@@ -91,5 +112,6 @@ export function erasedEntry(
     address: (entry.actor ?? entry.user) === name ? null : entry.address,
     details: Object.fromEntries(kept),
   }
+  if (isDeepStrictEqual(erased, entry)) return entry
   return entry.key === key.fingerprint && !isGenuine(entry, key) ? erased : sealErased(erased, key)
 }

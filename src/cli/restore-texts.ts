@@ -7,6 +7,8 @@ export function carriedOverLines(carried: CarriedOver): readonly string[] {
   const { locked, changedOwner, revokedTokens, signOuts, drained, auditEntries } = carried
   const { pausedSchedules, closedApps, keepsKey } = carried
   const kept = [
+    carried.erased &&
+      `These users were erased after the backup, and are erased again: ${carried.erased.join(', ')}.`,
     locked?.length && `These users stay locked: ${locked.join(', ')}.`,
     revokedTokens && `Revoked again: ${formatCount(revokedTokens, 'API token')}.`,
     pausedSchedules &&
@@ -24,7 +26,7 @@ export function carriedOverLines(carried: CarriedOver): readonly string[] {
   if (![locked, changedOwner, revokedTokens, signOuts, drained].includes(null)) return kept
   return [
     ...kept,
-    'The replaced database does not tell all that changed after the backup. Repeat later locks, releases, revocations of tokens and drains. Ask users to check their schedules, shared web apps and webhook secrets.',
+    'The replaced database does not tell all that changed after the backup. Repeat later locks, releases, erasures, revocations of tokens and drains. Ask users to check their schedules, shared web apps and webhook secrets.',
     'Sign-ins that ended after the backup are valid again. To end all sign-ins, change the cluster key (docs/administrators/keys.md).',
   ]
 }

@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { execa } from 'execa'
 import type { Config } from '../config.ts'
 import { systemCode } from '../errors.ts'
@@ -13,14 +14,35 @@ const CREATED = new Set(['cluster.key_file', 'launcher.key_file'])
 /** Returns whether the name service knows this name in this database. */
 export type IsKnown = (database: 'passwd' | 'group', name: string) => Promise<boolean>
 
-/** Asks getent(1). If getent fails, the name counts as known, because the configuration is not at fault. */
+/** The names of each database for the next call of getent, with the unknown ones among them. */
+const gathering = new Map<string, { names: string[]; unknown: Promise<ReadonlySet<string>> }>()
+
+/** Asks getent(1), once for all simultaneous calls. */
 export const isKnownHere: IsKnown = async (database, name) => {
-  const { exitCode } = await execa('getent', [database, '--', name], {
+  const names: string[] = []
+  const ask = () => {
+    gathering.delete(database)
+    return unknownAmong(database, names)
+  }
+  const call = gathering.get(database) ?? { names, unknown: nextTurn().then(ask) }
+  gathering.set(database, call)
+  call.names.push(name)
+  return !(await call.unknown).has(name)
+}
+
+/** If getent fails, all names count as known, because the configuration is not at fault. */
+async function unknownAmong(
+  database: string,
+  names: readonly string[],
+): Promise<ReadonlySet<string>> {
+  const { exitCode, stdout } = await execa('getent', [database, '--', ...names], {
     timeout: LOOKUP_MS,
     reject: false,
   })
   // Exit code 2: a key was not found (getent(1)).
-  return exitCode !== 2
+  if (exitCode !== 2) return new Set()
+  const found = new Set(stdout.toLowerCase().match(/^[^:\n]+/gm))
+  return new Set(names.filter((name) => !found.has(name.toLowerCase())))
 }
 
 /** Returns warnings about values that are valid but may be mistakes. */

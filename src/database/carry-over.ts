@@ -2,6 +2,8 @@ import pg from 'pg'
 import { closeApps, pauseSchedules, type Step, stopWork } from './carry-over-work.ts'
 import { RESTORE_RULES } from './restore-rules.ts'
 import { endCredentials } from './stores/auth/end-credentials.ts'
+import { repeatErasures } from './carry-over-erasures.ts'
+import { IS_ERASED } from './stores/users/user-row.ts'
 
 /** The name of the replaced schema during a restore. The statements below contain it too. */
 export const REPLACED = 'atelier_replaced'
@@ -12,6 +14,8 @@ export interface CarriedOver {
   readonly locked: readonly string[] | null
   /** The users whose name was released, rebound or renamed after the backup. Their credentials have ended. */
   readonly changedOwner: readonly string[] | null
+  /** The users who were erased after the backup, and now again. Missing if there are none. */
+  readonly erased?: readonly string[]
   readonly revokedTokens: number | null
   readonly signOuts: number | null
   readonly drained: readonly string[] | null
@@ -31,7 +35,9 @@ export async function carryOver(client: pg.Client, signInSeconds: number): Promi
   const continues = (await ifReadable(client, () => isLaterState(client))) === true
   const carry = <T>(part: (step: Step) => Promise<T>) =>
     ifReadable(client, () => part({ client, continues, signInSeconds }))
-  // First, so that the entries of the other parts follow those that are kept.
+  // Before the later entries arrive, which may be about the next person with an erased name.
+  const erased = (await carry(repeatErasures)) ?? []
+  // Early, so that the entries of the other parts follow those that are kept.
   const auditEntries = await carry(keepAudit)
   const revokedTokens = await carry(revokeTokens)
   const signOuts = await carry(() => copyRows(client, 'sign_outs', 'id'))
@@ -46,6 +52,7 @@ export async function carryOver(client: pg.Client, signInSeconds: number): Promi
   const drained = await carry(drainNodes)
   const ofWork = { pausedSchedules, closedApps }
   return {
+    ...(erased.length > 0 && { erased }),
     locked,
     changedOwner,
     revokedTokens,
@@ -173,7 +180,7 @@ async function endChangedOwners(step: Step): Promise<readonly string[] | null> {
   const names = await namesOf(
     step.client,
     `select user_name as name from atelier.users
-     where not exists (select from atelier_replaced.users as later where ${SAME_OWNER})`,
+     where not ${IS_ERASED} and not exists (select from atelier_replaced.users as later where ${SAME_OWNER})`,
   )
   await endAccess(step, names)
   // The later owner knows the secret.

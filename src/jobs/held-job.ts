@@ -16,18 +16,28 @@ export function jobPlacementWish(job: Pick<WorkbenchJob, 'id' | 'user'> & GpuWis
 
 /** Returns the sessions and unfinished jobs that have GPUs or wait for them. A job that waits for its user's limit claims none. */
 export function gpuWork(
-  sessions: readonly Pick<Session, 'node' | 'state' | 'cluster' | 'options'>[],
+  sessions: readonly Pick<Session, 'id' | 'user' | 'node' | 'state' | 'cluster' | 'options'>[],
   jobs: readonly WorkbenchJob[],
 ): readonly GpuWork[] {
   const hasGpus = ({ options }: GpuWish) => options?.gpus != null
   return [
     ...sessions
       .filter((session) => hasGpus(session) && !isFinal(session.state))
-      .map(({ node, cluster, options }) => ({ node, cluster, options, waits: false })),
+      .map(({ id, user, node, cluster, options }) => ({
+        id,
+        user,
+        node,
+        cluster,
+        options,
+        waits: false,
+      })),
     ...jobs
       .filter((job) => hasGpus(job) && (job.submittedAt || job.reason === null || job.standsAside))
       .toSorted((a, b) => a.createdAt.getTime() - b.createdAt.getTime())
-      .map(({ node, cluster, options, submittedAt }) => ({
+      .map(({ id, user, createdAt, node, cluster, options, submittedAt }) => ({
+        id,
+        user,
+        createdAt,
         node,
         cluster,
         options,

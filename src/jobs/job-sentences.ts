@@ -71,3 +71,8 @@ export function endSentence(
   if (exitCode === 137) return `It was killed${said}. The server may have run out of memory.`
   return `It ended with exit code ${exitCode}${said}${lastError === undefined ? '.' : `: ${lastError}`}`
 }
+
+/** Removes the line of output from a sentence of `endSentence`, for readers who may not see the output. */
+export function withoutOutput(reason: string | null): string | null {
+  return reason?.replace(/^(It ended with exit code -?\d+).*: .*/s, '$1.') ?? null
+}

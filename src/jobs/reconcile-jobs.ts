@@ -7,7 +7,7 @@ import type { RunningJobs } from './running-jobs.ts'
 import type { TakeBackGate } from './take-back-jobs.ts'
 import { isFinalJob, type WorkbenchJob } from './workbench-job.ts'
 import type { Log } from '../log.ts'
-import type { GpuPool } from '../sessions/gpu-pool.ts'
+import { type GpuPool, totalSentence } from '../sessions/gpu-pool.ts'
 import type { UserLimits } from '../sessions/limits.ts'
 import type { Task } from '../system/task.ts'
 
@@ -19,8 +19,8 @@ interface ReconcileJobsParts {
   readonly steps: JobSteps
   readonly orphans: Pick<JobOrphans, 'checkActive'>
   readonly gate: Pick<TakeBackGate, 'isOpen'>
-  readonly limitsOf: (user: string) => Promise<Pick<UserLimits, 'jobs'>>
-  readonly gpus: Pick<GpuPool, 'wanted' | 'turn'>
+  readonly limitsOf: (user: string) => Promise<Pick<UserLimits, 'jobs' | 'totalGpus'>>
+  readonly gpus: Pick<GpuPool, 'wanted' | 'turns' | 'heldBy'>
   readonly log: Log
   readonly again: () => void
 }
@@ -50,6 +50,7 @@ export class ReconcileJobs implements Task {
         this.#parts.log.warn({ err: error }, 'cannot list the jobs of the Launcher')
       return NO_LOOK
     })
+    const turns = await this.#parts.gpus.turns()
     const idle = jobs.filter(({ id }) => !this.#busy.has(id))
     for (const job of idle) {
       if (job.submittedAt !== null) void this.#take(job, signal, () => this.#follow(job, look))
@@ -60,7 +61,7 @@ export class ReconcileJobs implements Task {
     const queueOf = (job: WorkbenchJob) => (this.#parts.gpus.wanted(job) > 0 ? null : job.user)
     for (const queue of new Set(mayStart ? waiting.map(queueOf) : [])) {
       const queued = waiting.filter((job) => queueOf(job) === queue)
-      void this.#letStart(queued, look, signal)
+      void this.#letStart(queued, look, turns, signal)
     }
     await this.#parts.orphans.checkActive(look.active, jobs)
   }
@@ -94,22 +95,25 @@ export class ReconcileJobs implements Task {
   async #letStart(
     jobs: readonly WorkbenchJob[],
     look: LauncherLook,
+    turns: ReadonlyMap<string | undefined, string>,
     signal: AbortSignal,
   ): Promise<void> {
     for (const { id } of jobs) this.#busy.add(id)
     const atLimit = new Set<string>()
-    // No node has this many free GPUs, which spares a long queue the counting.
-    let tooMany = Infinity
+    // Counted once for each user, because a queue may be long.
+    const held = new Map<string, number>()
     for (const job of jobs) {
       let handed: WorkbenchJob | undefined
       await this.#take(job, signal, async () => {
         const step = this.#parts.steps.next(job, look.answersFor(job) ? 'none' : 'unknown')
         if (step.do !== 'hand-over') return this.#parts.steps.act(job, step)
         if (step.prefersOther && (await this.#parts.steps.moveTo(job, { mayWait: false }))) return
-        const wanted = atLimit.has(job.user) ? 0 : this.#parts.gpus.wanted(job)
-        const gpus = wanted >= tooMany ? 'waits' : this.#parts.gpus.turn(job.node, wanted)
-        if (gpus === 'waits') tooMany = Math.min(tooMany, wanted)
-        if (gpus !== 'starts') return this.#parts.steps.awaitGpus(job, wanted, gpus === 'moves')
+        const lacksGpus = this.#parts.gpus.wanted(job) > 0 && turns.get(job.id) !== job.node
+        if (lacksGpus && !atLimit.has(job.user)) {
+          const own = held.get(job.user) ?? this.#parts.gpus.heldBy(job.user)
+          held.set(job.user, own)
+          return this.#awaitGpus(job, own, turns.has(job.id))
+        }
         const turn = await this.#handOver(job, atLimit.has(job.user))
         if (turn === 'waits') atLimit.add(job.user)
         else handed = turn
@@ -120,6 +124,24 @@ export class ReconcileJobs implements Task {
         void this.#take(submitted, signal, () => this.#parts.steps.act(submitted, { do: 'submit' }))
       }
     }
+  }
+
+  /** Says why a job whose user has `held` GPUs gets none here. With `moves`, another node has them. */
+  async #awaitGpus(job: WorkbenchJob, held: number, moves: boolean): Promise<void> {
+    const { steps, gpus, limitsOf, unfinished } = this.#parts
+    const { jobs: most, totalGpus = Infinity } = await limitsOf(job.user)
+    const wanted = gpus.wanted(job)
+    if (wanted > totalGpus)
+      return steps.write(job, {
+        state: 'Failed',
+        reason: totalSentence(totalGpus),
+        endedAt: new Date(),
+      })
+    if (most !== null && unfinished.running(job.user) >= most)
+      return steps.say(job, turnSentence(most))
+    if (held + wanted > totalGpus)
+      return steps.say(job, `Waiting for your other work. ${totalSentence(totalGpus)}`, true)
+    return steps.awaitGpus(job, wanted, moves)
   }
 
   /**

@@ -8,6 +8,10 @@ export const reportedGpu = z.object({
   memoryBytes: z.number().min(0).nullable().describe('Null if unknown.'),
   usedMemoryBytes: z.number().min(0).nullable().describe('Null if unknown.'),
   percent: z.number().min(0).max(100).nullable().describe('How busy it is; null if unknown.'),
+  fault: z
+    .enum(['needs a reset', 'is lost'])
+    .optional()
+    .describe('Why no new session or job gets it.'),
 })
 
 export type ReportedGpu = Readonly<z.output<typeof reportedGpu>>

@@ -2,6 +2,7 @@ import { AtelierError } from '../errors.ts'
 import type { GpuReport } from '../launcher/gpu-report.ts'
 import { formatCount } from '../system/formats/format-count.ts'
 import type { ResourceOptions } from './resource-options.ts'
+import { type GpuClaim, type GpuPlan, planGpus } from './gpu-plan.ts'
 
 /** A session or job, as far as its GPUs are concerned. */
 export interface GpuWish {
@@ -10,16 +11,11 @@ export interface GpuWish {
 }
 
 /** A session or job that has not ended. A job `waits` until it is submitted to the Launcher. */
-export interface GpuWork extends GpuWish {
-  readonly node: string
-  readonly waits: boolean
-}
+export type GpuWork = GpuWish & Omit<GpuClaim, 'gpus'>
 
 export interface GpuRoom {
   readonly total: number
-  /** Those that no session and no submitted job has; none while the node cannot read its GPUs. */
-  readonly unused: number
-  /** The unused ones that are left for new work, after the waiting jobs that fit. */
+  /** Those that are left for new work after the waiting jobs; none while the node cannot read its GPUs. */
   readonly free: number
 }
 
@@ -38,6 +34,8 @@ interface GpuPoolParts {
   readonly work: () => readonly GpuWork[]
   /** The names of the Launcher cluster that assigns the nodes' GPUs, with null if it is the default one. */
   readonly clusters: readonly (string | null)[]
+  /** Returns how many GPUs a user may have at a time; undefined for any number. */
+  readonly totalOf?: (user: string) => Promise<number | undefined>
 }
 
 /**
@@ -46,6 +44,8 @@ interface GpuPoolParts {
  */
 export class GpuPool {
   readonly #parts: GpuPoolParts
+  /** The limits of the users with waiting jobs, as `turns` has last read them. */
+  #totals = new Map<string | undefined, number | undefined>()
 
   constructor(parts: GpuPoolParts) {
     this.#parts = parts
@@ -63,19 +63,17 @@ export class GpuPool {
     return gpus > 0 && gpus <= this.most(cluster) ? gpus : 0
   }
 
-  /** Returns the GPUs by node. `placing` is work that has no row yet. */
-  rooms(placing: readonly GpuWork[] = []): ReadonlyMap<string, GpuRoom> {
-    const work = [...this.#parts.work(), ...placing].filter((each) => this.wanted(each) > 0)
-    const roomOf = (name: string, gpus: GpuReport | undefined) => {
-      const total = gpus?.devices.length ?? 0
-      if (gpus?.readProblem != null) return { total, unused: 0, free: 0 }
-      const own = work.filter(({ node }) => node === name)
-      const counts = (waits: boolean) =>
-        own.filter((each) => each.waits === waits).map((each) => this.wanted(each))
-      return gpuRoom(total, counts(false), counts(true))
-    }
-    const nodes = this.#parts.nodes()
-    return new Map(nodes.map(({ name, gpus }) => [name, roomOf(name, gpus)]))
+  /** Returns the GPUs by node. `placing` is work that has no row yet. Those that the waiting `job` gets count as free. */
+  rooms(placing: readonly GpuWork[] = [], job = ''): ReadonlyMap<string, GpuRoom> {
+    const claims = this.#claims(placing)
+    const { free, targets } = this.#plan(claims)
+    const own = claims.find(({ id }) => id === job)?.gpus ?? 0
+    const freeAt = (node: string) => (free.get(node) ?? 0) + (targets.get(job) === node ? own : 0)
+    return new Map(
+      this.#parts
+        .nodes()
+        .map(({ name, gpus }) => [name, { total: gpus?.devices.length ?? 0, free: freeAt(name) }]),
+    )
   }
 
   supply(): GpuSupply {
@@ -88,18 +86,60 @@ export class GpuPool {
     }
   }
 
-  /** Decides about the oldest waiting job of a node that needs this many GPUs. */
-  turn(node: string, wanted: number): 'starts' | 'moves' | 'waits' {
-    if (wanted === 0 || (this.rooms().get(node)?.unused ?? 0) >= wanted) return 'starts'
-    return this.supply().mostFree >= wanted ? 'moves' : 'waits'
+  /** Returns the node on which each waiting job can start now, by its id. */
+  async turns(): Promise<GpuPlan['targets']> {
+    const users = new Set(this.#claims().flatMap(({ user, waits }) => (waits ? (user ?? []) : [])))
+    // A user whose limits are unknown gets nothing for now, and holds up nobody.
+    const totals = [...users].map(
+      async (user) => [user, await this.#parts.totalOf?.(user).catch(() => 0)] as const,
+    )
+    this.#totals = new Map(await Promise.all(totals))
+    return this.#plan(this.#claims()).targets
+  }
+
+  /** Returns how many GPUs of the nodes a user has, apart from those of the session `except`. */
+  heldBy(user: string, except?: string): number {
+    const own = this.#claims().filter(
+      (each) => each.user === user && !each.waits && each.id !== except,
+    )
+    return own.reduce((sum, { gpus }) => sum + gpus, 0)
+  }
+
+  /** Throws LIMIT_REACHED if a session would give its user more GPUs than the limit allows. */
+  async requireTotal(
+    user: string,
+    session: GpuWish & { readonly id?: string | undefined },
+  ): Promise<void> {
+    const wanted = this.wanted(session)
+    const total = wanted === 0 ? undefined : await this.#parts.totalOf?.(user)
+    if (total === undefined || this.heldBy(user, session.id) + wanted <= total) return
+    throw new AtelierError(
+      'LIMIT_REACHED',
+      `${totalSentence(total)} Choose fewer, or stop other work first.`,
+    )
+  }
+
+  #claims(placing: readonly GpuWork[] = []): readonly GpuClaim[] {
+    return [...this.#parts.work(), ...placing]
+      .map((each) => ({ ...each, gpus: this.wanted(each) }))
+      .filter(({ gpus }) => gpus > 0)
+  }
+
+  #plan(claims: readonly GpuClaim[]): GpuPlan {
+    const usable = new Map(this.#parts.nodes().map(({ name, gpus }) => [name, usableGpus(gpus)]))
+    const totalOf = (user: string | undefined) => this.#totals.get(user) ?? Infinity
+    return planGpus({ usable, open: this.#parts.open(), claims, totalOf, now: Date.now() })
   }
 }
 
-/** Counts the GPUs of a node. A waiting job that does not fit reserves none, because a session may hold its GPU for days. */
-function gpuRoom(total: number, held: readonly number[], waiting: readonly number[]): GpuRoom {
-  const unused = held.reduce((left, count) => Math.max(0, left - count), total)
-  const free = waiting.reduce((left, count) => (count <= left ? left - count : left), unused)
-  return { total, unused, free }
+/** A faulty GPU counts while a job has it, because that job counts too. */
+function usableGpus(report: GpuReport | undefined): number {
+  if (report === undefined || report.readProblem !== null) return 0
+  return report.devices.filter(({ fault, jobId }) => fault === undefined || jobId !== null).length
+}
+
+export function totalSentence(total: number): string {
+  return `Your sessions and jobs may have ${formatCount(total, 'GPU')} together.`
 }
 
 /** Returns the nodes with enough free GPUs. Without any, a job that may wait prefers nodes on which it can run later. */

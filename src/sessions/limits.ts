@@ -159,6 +159,8 @@ export interface UserLimits extends SessionLimits {
   readonly customResources: boolean | null
   /** GPUs per session or job. */
   readonly gpus: number | null
+  /** GPUs of the nodes for all sessions and jobs together. */
+  readonly totalGpus?: number
   /** In clusters on other hosts. */
   readonly timeLimitSeconds: number | null
   /** Names of Launcher clusters; the first is the default. */
@@ -268,6 +270,7 @@ function asLimits(table: Config['limits'][string]): UserLimits {
     profiles: profiles ?? null,
     customResources: table.custom_resources ?? null,
     gpus: gpus ?? null,
+    ...(table.total_gpus !== undefined && { totalGpus: table.total_gpus }),
     timeLimitSeconds: table.time_limit_seconds ?? null,
     clusters: clusters ?? null,
     queues: queues ?? null,

@@ -229,12 +229,12 @@ export class Placement {
 
   #withGpus(
     members: readonly Member[],
-    { work = {}, mayWait = false }: Pick<PlacementWish, 'work' | 'mayWait'>,
+    { work = {}, mayWait = false, seed }: Partial<PlacementWish>,
   ): readonly Member[] {
     const { gpus } = this.#parts
     const wanted = gpus?.wanted(work) ?? 0
     if (gpus === undefined || wanted === 0) return members
-    return nodesWithGpus(members, gpus.rooms([...this.#placing]), { wanted, mayWait })
+    return nodesWithGpus(members, gpus.rooms([...this.#placing], seed), { wanted, mayWait })
   }
 
   /** Returns the error if no node is a candidate. */

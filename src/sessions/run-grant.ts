@@ -10,12 +10,14 @@ import type { Grants } from './grants.ts'
 import { HelperUnavailable } from './helper/helper-error.ts'
 import { type Limits, requireSsh } from './limits.ts'
 import type { NewGrant } from './session-store.ts'
+import type { GpuPool } from './gpu-pool.ts'
 
 export interface RunGrantParts {
   readonly ideOf: (name: IdeName) => Pick<Ide, 'command'>
   readonly versions: Pick<Versions, 'choose'>
   readonly grants: Pick<Grants, 'grant'>
   readonly userLimits: Pick<Limits, 'of'>
+  readonly gpus?: Pick<GpuPool, 'requireTotal'>
   readonly externalClusters: Pick<ExternalClusters, 'forSession'>
   /** The name of the Launcher cluster for sessions that choose none. */
   readonly defaultCluster: string
@@ -28,7 +30,7 @@ export interface RunGrantParts {
 export async function grantRun(
   parts: RunGrantParts,
   user: string,
-  wanted: ResourceWish & WantedVersions & { readonly ide: IdeName },
+  wanted: ResourceWish & WantedVersions & { readonly ide: IdeName; readonly id?: string },
   app: ChosenApp | undefined,
 ): Promise<NewGrant> {
   const { ide, options = null } = wanted
@@ -44,6 +46,10 @@ export async function grantRun(
   })
   const cluster = await parts.externalClusters.forSession(granted.cluster ?? wish.cluster ?? null)
   const grant = { options, ...granted, user, cluster }
-  if (app === undefined) return grant
-  return { ...withNeedsOf(app, grant, defaultCluster, await parts.userLimits.of(user)), app }
+  const whole =
+    app === undefined
+      ? grant
+      : { ...withNeedsOf(app, grant, defaultCluster, await parts.userLimits.of(user)), app }
+  await parts.gpus?.requireTotal(user, { ...whole, id: wanted.id })
+  return whole
 }

@@ -15,6 +15,7 @@ import { configuredPlacement } from '../sessions/placement-program.ts'
 import { Placement, takesSessions } from '../sessions/placement.ts'
 import type { SessionCache } from '../sessions/session-cache.ts'
 import type { OpenedNode } from './joined-cluster.ts'
+import type { Limits } from '../sessions/limits.ts'
 
 /**
  * Services that choose nodes: readiness checks, the fallback node, and placement of sessions and
@@ -41,6 +42,7 @@ export function buildPlacement(
     readonly sessionCache: Pick<SessionCache, 'all'>
     readonly unfinished: Pick<RunningJobs, 'all'>
     readonly externalClusters: Pick<ExternalClusters, 'isShared'>
+    readonly userLimits: Pick<Limits, 'of'>
     /** The readers of what the API answers from memory. */
     readonly readers: readonly { readAll(): Promise<void> }[]
   },
@@ -72,6 +74,7 @@ export function buildPlacement(
         .filter((member) => takesSessions(member) && maintenance.canStart(member))
         .map(({ name }) => name),
     work: () => gpuWork(sessions(), jobs()),
+    totalOf: async (user) => (await parts.userLimits.of(user)).totalGpus,
     clusters: local[0] === defaultCluster(live.config) ? [...local, null] : local,
   })
   const maintenance: Maintenance = new Maintenance({

@@ -62,7 +62,11 @@ export function buildSignIn(opened: SignInNode) {
   const claims = new ProviderUsers({ store: new PostgresOpenIdUsers({ database }) })
   const hasProvider = usesProvider(config.auth.method)
   if (hasProvider) provideAccounts(live, claims)
-  const cache = accountCache(live, log, recordLostGroups(audit))
+  const isFree = async (name: string): Promise<boolean> => {
+    await users.readSome([name])
+    return users.get(name)?.uid == null
+  }
+  const cache = accountCache(live, log, recordLostGroups(audit, isFree))
   const lookUpAgain = async (name: string): Promise<void> => {
     await refreshAccounts()
     // Twice, because the first call may join a lookup that has read the earlier claims.

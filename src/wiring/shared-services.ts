@@ -119,6 +119,7 @@ export function buildSharedServices(
     unfinished,
     sessionCache,
     externalClusters,
+    userLimits,
     readers: [sessionServices.reader, jobServices.reader],
     launcher,
   })
@@ -134,6 +135,7 @@ export function buildSharedServices(
     userLimits,
     externalClusters,
     ideOf: (name) => ides.get(name),
+    gpus: gpuPool,
     placement,
     keepAtMost: () => live.config.sessions.keep_at_most_seconds * 1000,
     reconcile: (id) => hint('reconcile-sessions', id),

@@ -284,7 +284,7 @@ function configured(auth: Partial<Config['auth']>) {
   } as Config
   const listeners: ((config: Config) => void)[] = []
   const events: object[] = []
-  const watch = recordLostGroups({ record: (event) => void events.push(event) })
+  const watch = recordLostGroups({ record: (event) => void events.push(event) }, async () => false)
   const cache = accountCache(
     { config, onChange: (each) => void listeners.push(each) },
     silent,
@@ -355,5 +355,6 @@ t.test('the audit log learns of a lost group at the next lookup', async (t) => {
   ann.groups.pop()
   reload({})
   t.equal(await roleOf('ann'), 'refused')
+  await new Promise(setImmediate)
   t.strictSame(events, [{ action: 'user.group-lost', user: 'ann', details: { groups: ['lab'] } }])
 })

@@ -666,6 +666,7 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'credentials.<name>.variables': { file: 'data-clients.test.ts', sets: /variables: false/ },
   'credentials.<name>.email_domain': { file: 'data-clients.test.ts', sets: /email_domain: 'e/ },
   'limits.<name>.variables': { file: 'secrets.test.ts', sets: /variables: \[/ },
+  'limits.<name>.total_gpus': { file: 'gpu-pool.test.ts', sets: /total_gpus: 2/ },
   'credentials.<name>.client_id': { file: 'git.test.ts', sets: /client_id,/ },
   'credentials.<name>.client_secret': { file: 'git.test.ts', sets: /client_secret_file,/ },
   'credentials.<name>.scopes': { file: 'git.test.ts', sets: /scopes: \[/ },

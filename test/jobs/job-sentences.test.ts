@@ -1,5 +1,10 @@
 import t from 'tap'
-import { endSentence, jobsLimitSentence, turnSentence } from '../../src/jobs/job-sentences.ts'
+import {
+  endSentence,
+  jobsLimitSentence,
+  turnSentence,
+  withoutOutput,
+} from '../../src/jobs/job-sentences.ts'
 import { chooseErrorLine } from '../../src/jobs/output/last-error-line.ts'
 
 const ENDS = [
@@ -76,4 +81,12 @@ t.test('the messages name the limit', async (t) => {
   )
   t.match(jobsLimitSentence(1), /^You have 1 job running or waiting/)
   t.equal(jobsLimitSentence(0), 'Your administrator does not allow you any jobs.')
+})
+
+t.test('a reason without output keeps only the exit code', async (t) => {
+  t.equal(
+    withoutOutput('It ended with exit code 1: Error: password x'),
+    'It ended with exit code 1.',
+  )
+  t.equal(withoutOutput('It ended with exit code 12.'), 'It ended with exit code 12.')
 })

@@ -481,23 +481,20 @@ t.test('after a failover, a waiting job starts only when all nodes have checked'
 
 const withGpus = (id: string, gpus: number, user = id) => named(id, { user, options: { gpus } })
 
-t.test(
-  'jobs of all users get GPUs in their order, and smaller ones pass those that do not fit',
-  async (t) => {
-    const jobs = [withGpus('a', 2), withGpus('b', 2), withGpus('c', 1, 'a'), withGpus('d', 1)]
-    const node = nodeWith([...jobs, named('plain', { user: 'b' })], { gpus: { n1: 3 } })
-    await node.run(2)
-    t.strictSame(node.launcher.submitted.toSorted(), ['a', 'c', 'plain'])
-    t.match(node.job('b'), { submittedAt: null, reason: 'Waiting for 2 free GPUs.' })
-    t.strictSame([...node.store.standingAside], ['b', 'd'])
-    node.launcher.end('L-a')
-    await node.run(3)
-    t.match(
-      [node.job('b'), node.job('d')],
-      strictly([{ state: 'Running', reason: null }, { state: 'Pending' }]),
-    )
-  },
-)
+t.test('a job that does not fit keeps the unused GPU from later jobs', async (t) => {
+  const jobs = [withGpus('a', 2), withGpus('b', 2), withGpus('c', 1, 'a'), withGpus('d', 1)]
+  const node = nodeWith([...jobs, named('plain', { user: 'b' })], { gpus: { n1: 3 } })
+  await node.run(2)
+  t.strictSame(node.launcher.submitted.toSorted(), ['a', 'plain'])
+  t.match(node.job('b'), { submittedAt: null, reason: 'Waiting for 2 free GPUs.' })
+  t.strictSame([...node.store.standingAside].toSorted(), ['b', 'c', 'd'])
+  node.launcher.end('L-a')
+  await node.run(3)
+  t.match(
+    [node.job('b'), node.job('d')],
+    strictly([{ state: 'Running', reason: null }, { state: 'Pending' }]),
+  )
+})
 
 t.test("a job at its user's limit leaves the GPU to the next user", async (t) => {
   const jobs = [withGpus('a', 1), withGpus('b', 1, 'a'), withGpus('c', 1)]

@@ -6,13 +6,18 @@ export const DECIDING_CODE: Readonly<Record<string, readonly string[]>> = {
     ...inside(
       'src/auth/',
       `account-access.ts api-token.ts api-tokens.ts app-passes.ts arrivals.ts bearer.ts clients.ts credentials.ts
-       epoch-fence.ts first-accounts.ts roles/role-rules.ts session-access.ts sign-ins.ts sign-outs.ts token-connections.ts users/
+       epoch-fence.ts first-accounts.ts page-keys.ts roles/ session-access.ts sign-ins.ts sign-outs.ts token-connections.ts users/
        openid/identity.ts openid/logout-token.ts openid/refusals.ts openid/renew-claims.ts saml/assertion.ts saml/response.ts`,
     ),
+    'src/api/others.ts',
     'src/gateway/proxy/route.ts',
     'src/sessions/web-apps/app-sharing.ts',
     'src/sessions/run-as.ts',
   ],
+  teams: inside(
+    'src/teams/',
+    'reconcile-teams.ts team.ts teams.ts folder/acl.ts folder/entry-step.ts',
+  ),
   audit: ['src/audit/', 'src/auth/audited-access.ts'],
   credentials: inside(
     'src/credentials/',

@@ -7,6 +7,7 @@ import { nodesWith, reportOf } from '../fixtures/gpus/gpu-report.ts'
 import { workbenchJob } from '../fixtures/jobs/job.ts'
 import { session } from '../fixtures/sessions/session.ts'
 import { silent } from '../fixtures/silent-log.ts'
+import { userLimits } from '../../src/sessions/limits.ts'
 
 const held = (node: string, gpus: number): GpuWork => ({ node, options: { gpus }, waits: false })
 const waiting = (node: string, gpus: number): GpuWork => ({ ...held(node, gpus), waits: true })
@@ -39,12 +40,8 @@ function site(counts: Record<string, number>, work: GpuWork[] = [], open = Objec
 t.test('waiting jobs claim the unused GPUs in their order, if they fit', async (t) => {
   const work = [held('a', 1), waiting('a', 4), waiting('a', 2), waiting('a', 2), held('b', 3)]
   const { pool } = site({ a: 4, b: 2, c: 2, drained: 8 }, work, ['a', 'b', 'c'])
-  t.strictSame(pool.rooms().get('a'), { total: 4, unused: 3, free: 1 })
-  t.strictSame(pool.supply(), { total: 8, free: 3, mostFree: 2 })
-  t.strictSame(
-    [pool.turn('a', 3), pool.turn('b', 2), pool.turn('b', 3)],
-    ['starts', 'moves', 'waits'],
-  )
+  t.strictSame(pool.rooms().get('a'), { total: 4, free: 1 })
+  t.strictSame(pool.supply(), { total: 8, free: 1, mostFree: 1 })
 })
 
 t.test(
@@ -107,5 +104,24 @@ t.test("ended sessions, and jobs that wait for their user's limit, claim no GPUs
 t.test('a node that cannot read its GPUs has none free, but jobs may wait for them', async (t) => {
   const nodes = () => [{ name: 'a', gpus: reportOf([null], { readProblem: 'It failed.' }) }]
   const pool = new GpuPool({ nodes, open: () => ['a'], work: () => [], clusters: [null] })
-  t.equal(pool.turn('a', pool.wanted({ options: { gpus: 1 } })), 'waits')
+  t.strictSame([pool.wanted({ options: { gpus: 1 } }), pool.supply().free], [1, 0])
+})
+
+t.test("a user's total counts sessions and jobs", async (t) => {
+  const work = [
+    { ...held('a', 1), id: 's' },
+    { ...waiting('a', 1), id: 'first' },
+    { ...waiting('a', 1), id: 'second' },
+  ]
+  const pool = new GpuPool({
+    nodes: () => nodesWith({ a: 4 }),
+    open: () => ['a'],
+    work: () => work.map((each) => ({ ...each, user: 'ada' })),
+    clusters: [null],
+    totalOf: async (user) => userLimits({ ada: { total_gpus: 2 } }, user, []).totalGpus,
+  })
+  t.strictSame([[...(await pool.turns()).keys()], pool.supply().free], [['first'], 2])
+  await t.rejects(pool.requireTotal('ada', { options: { gpus: 2 } }), /may have 2 GPUs together/)
+  await t.resolves(pool.requireTotal('ada', { id: 's', options: { gpus: 2 } }))
+  await t.resolves(pool.requireTotal('bob', { options: { gpus: 3 } }))
 })

@@ -12,7 +12,8 @@ import type { Api } from '../api.ts'
 import { queryInteger, queryList, queryUser, readCursor, writeCursor } from '../request-fields.ts'
 import { HISTORY_CSV_HEAD, historyCsv } from './history-csv.ts'
 import { historyAnswer, historyJson, useAnswer, useJson } from './history-json.ts'
-import { askedUsers } from '../others.ts'
+import { askedUsers, type Asking, isByRole } from '../others.ts'
+import { withoutOutput } from '../../jobs/job-sentences.ts'
 
 export interface HistoryParts {
   readonly history: Pick<HistoryStore, 'list' | 'use'>
@@ -78,12 +79,12 @@ export function historyRoutes(api: Api, { history }: HistoryParts): void {
     const query = { ...owners, kind, ide, states: state, endedFrom: from, endedBefore: to }
     if (format === 'csv') {
       const headers = { 'Content-Disposition': 'attachment; filename="atelier-history.csv"' }
-      const content = Readable.from(csvOf(history, query))
+      const content = Readable.from(csvOf(shownTo(request, history), query))
       return { status: 200, headers, text: { type: 'text/csv', content } }
     }
     const after = cursor === undefined ? undefined : placeOf(cursor)
     // One extra item shows whether there is another page.
-    const found = await history.list({ ...query, after, limit: limit + 1 })
+    const found = await shownTo(request, history).list({ ...query, after, limit: limit + 1 })
     const page = found.slice(0, limit)
     const last = found.length > limit ? page.at(-1)?.place : undefined
     const next =
@@ -99,6 +100,17 @@ export function historyRoutes(api: Api, { history }: HistoryParts): void {
     const from = new Date(Date.UTC(now.getUTCFullYear(), now.getUTCMonth(), 1))
     return { status: 200, body: useJson(await history.use(user, from), from, now) }
   })
+}
+
+/** Returns the history as this reader may see it. */
+function shownTo(reader: Asking, history: Pick<HistoryStore, 'list'>): Pick<HistoryStore, 'list'> {
+  return {
+    list: async (query) =>
+      (await history.list(query)).map(({ entry, place }) => ({
+        place,
+        entry: isByRole(reader, entry) ? { ...entry, reason: withoutOutput(entry.reason) } : entry,
+      })),
+  }
 }
 
 function placeOf(cursor: string): HistoryPlace {

@@ -20,6 +20,7 @@ import { jobAnswer, type JobExtras, jobJson } from './job-json.ts'
 import { askedUsers, type Asking, isByRole } from '../others.ts'
 import { stopJobFor } from '../stops.ts'
 import { jobFor } from './others-jobs.ts'
+import { withoutOutput } from '../../jobs/job-sentences.ts'
 
 export interface JobParts extends ClusterChoiceParts {
   readonly workbenchJobs: Jobs
@@ -152,7 +153,12 @@ export function jobRoutes(api: Api, parts: JobParts): void {
   const shownTo = (reader: Asking, job: WorkbenchJob) => ({
     ...jobJson(job, extras),
     webhook: job.user === reader.user ? job.webhook : null,
-    ...(isByRole(reader, job) && { args: [], directives: undefined, warnings: undefined }),
+    ...(isByRole(reader, job) && {
+      args: [],
+      directives: undefined,
+      warnings: undefined,
+      reason: withoutOutput(job.reason),
+    }),
   })
 
   api.add('read', listJobs, async (request) => {

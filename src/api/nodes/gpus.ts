@@ -52,7 +52,7 @@ export function gpusJson(
     (leased ? (gpus?.devices ?? []) : []).map(({ jobId, ...gpu }) => ({
       ...gpu,
       node,
-      free: jobId === null,
+      free: jobId === null && gpu.fault === undefined,
       holder: jobId === null ? null : holderOf(node, jobId),
     })),
   )

@@ -67,7 +67,8 @@ export class PersonalData {
     await this.#untilStored(pseudonym)
     for await (const about of entriesAbout(entries, name)) {
       const how = { name: about.name, pseudonym, key }
-      await entries.erase(about.entries.map((entry) => erasedEntry(entry, how)))
+      const erased = about.entries.map((entry) => erasedEntry(entry, how))
+      await entries.erase(erased.filter((entry, index) => entry !== about.entries[index]))
     }
     const user = await store.erase(name, pseudonym)
     if (user === undefined) throw new AtelierError('USER_HAS_WORK')

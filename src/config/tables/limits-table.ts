@@ -134,6 +134,13 @@ export const limitsTable = z
         example: 2,
         reloadable: true,
       }),
+      total_gpus: z.int().min(0).max(1_000_000).optional().register(KEY_FACTS, {
+        description:
+          "How many GPUs of Atelier's own servers all sessions and jobs of a user may have together. Further jobs wait.",
+        otherwise: NO_LIMIT,
+        example: 2,
+        reloadable: true,
+      }),
       time_limit_seconds: z.int().min(60).max(YEAR_SECONDS).optional().register(KEY_FACTS, {
         description:
           'How long a session or job may run in a Launcher cluster on other hosts, such as Slurm. Users can choose less.',

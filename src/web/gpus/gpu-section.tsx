@@ -40,7 +40,8 @@ function GpuRow({ gpu }: { gpu: GpuJson }): ReactNode {
       </td>
       <Cell label="Node">{node}</Cell>
       <Cell label="Held by">
-        {holder === null && (free ? 'Nobody' : 'Work that is starting or ending')}
+        {gpu.fault && <div>The card {gpu.fault}.</div>}
+        {holder === null && !gpu.fault && (free ? 'Nobody' : 'Work that is starting or ending')}
         {holder !== null && (
           <>
             <Anchor

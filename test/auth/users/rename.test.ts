@@ -1,5 +1,5 @@
 import t from 'tap'
-import { renameProblem } from '../../../src/auth/users/rename.ts'
+import { renameProblem, renameWarnings } from '../../../src/auth/users/rename.ts'
 import { LOCK, PERSON, user } from '../fixtures/user-rows.ts'
 
 const ACCOUNT = { uid: 1000, home: '/home/ann' }
@@ -24,4 +24,16 @@ t.test('a user moves only to a free name whose account has the same files', asyn
   }
   t.match(renameProblem(user(), 'ann', facts), /this name already/)
   t.match(renameProblem(user({ name: 'ann:former-1' }), 'ann', facts), /only holds data/)
+})
+
+t.test('a rename names the settings that have only the old name', async (t) => {
+  const config = {
+    limits: { ann: {} },
+    teams: { creators: ['ann', 'anna'] },
+    roles: { help: { over: 'ann' } },
+  }
+  t.strictSame(
+    renameWarnings(config as never, 'ann', 'anna').map((text) => text.split(' ')[0]),
+    ['limits.ann', 'roles.help.over'],
+  )
 })

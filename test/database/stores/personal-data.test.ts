@@ -1,8 +1,13 @@
+import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
+import type pg from 'pg'
 import t, { type Test } from 'tap'
 import type { AuditEvent } from '../../../src/audit/audit-event.ts'
 import { PersonalData } from '../../../src/auth/users/personal-data.ts'
 import { BillRuns } from '../../../src/database/bill-runs.ts'
+import { dumpTables } from '../../../src/database/dump.ts'
+import { migrateWithin } from '../../../src/database/migrate.ts'
+import { restoreTables } from '../../../src/database/restore.ts'
 import { usageRows, type UsageKey } from '../../../src/database/history/usage-report.ts'
 import { PostgresHistoryStore } from '../../../src/database/stores/sessions/history-store.ts'
 import { PostgresJobRetention } from '../../../src/database/stores/jobs/job-retention.ts'
@@ -12,7 +17,9 @@ import { PostgresUsageStore } from '../../../src/database/stores/monitoring/usag
 import { PostgresUserChanges } from '../../../src/database/stores/users/user-changes.ts'
 import { auditNode, entriesOf, KEY, problemsOf, tamper } from '../../audit/fixtures.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
+import { silent } from '../../fixtures/silent-log.ts'
 
+const migrate = (client: pg.Client) => migrateWithin(client, { log: silent })
 const BY = { actor: 'boss', address: '192.0.2.1' }
 /** Tables with a user's name that an export leaves out, because their rows are only secrets or are about to move. */
 const NOT_EXPORTED = ['audit_inbox', 'audit_log', 'sign_in_links', 'sign_outs', 'webhook_secrets']
@@ -156,10 +163,16 @@ t.test('an export has every table with users, and no secret or other person', as
 })
 
 t.test('an erasure leaves no trace, and keeps the sums and the audit chain', async (t) => {
-  const { db, data, november, tablesWith } = await stage(t)
+  const { db, data, november, record, tablesWith } = await stage(t)
+  await db.query(`
+    insert into atelier.secrets (user_name, name, sealed, is_file, is_automatic) values ('lena', 'A', 'SECRET', false, true);
+    insert into atelier.job_texts values ('d', 'script', now() - interval '1 hour');
+    update atelier.jobs set text_digest = 'd'`)
+  for (const details of [{ member: 'lena' }, { search: 'Lena, or lena' }])
+    await record({ action: 'admin.request', actor: 'boss', details })
   const before = await entriesOf(db)
   const pseudonym = await data.eraseUser('lena', BY)
-  const traces = 'lena|SECRET|192.0.2.77'
+  const traces = '[Ll]ena|SECRET|192.0.2.77'
   t.strictSame(await tablesWith(traces), ['openid_users', 'users'], 'only the bare name stays')
   t.strictSame(await problemsOf(db, { anchors: before }), [])
   t.strictSame(await november('user'), [[pseudonym, 5]])
@@ -168,6 +181,8 @@ t.test('an erasure leaves no trace, and keeps the sums and the audit chain', asy
   t.match(lock, { user: 'bob', actor: pseudonym, details: { reason: 'Rude.' } })
   const retention = new PostgresJobRetention({ database: db })
   t.equal((await retention.overdueOutputs(36_500, null)).length, 1)
+  await retention.removeTexts()
+  t.strictSame(await db.query('select digest from atelier.job_texts'), [])
 
   await db.query(`update atelier.users set erased_at = erased_at - interval '2 days'`)
   await new PostgresHistoryStore({ database: db }).prune(36_500)
@@ -206,5 +221,24 @@ t.test('export and erasure follow a person through names, and spare the next own
   const pseudonym = await data.eraseUser('helena:former-1', BY)
   t.strictSame(await tablesWith('192.0.2.77'), [])
   t.strictSame(await addresses('lena'), ['192.0.2.88'])
+  t.strictSame(await november('user'), [[pseudonym, 5]])
+})
+
+t.test('a restore repeats a later erasure', async (t) => {
+  const { db, data, tablesWith, november } = await stage(t)
+  await db.query(`insert into atelier.cluster (key_fingerprint, protocol) values ('key', 1)`)
+  await tablesWith('lena')
+  const backup = await Readable.from(dumpTables(db)).toArray()
+  const pseudonym = await data.eraseUser('lena', BY)
+  const carried = await restoreTables({
+    database: db,
+    build: migrate,
+    update: migrate,
+    tables: Readable.from(backup),
+    signInSeconds: 60,
+  })
+  t.strictSame([carried.erased, carried.changedOwner], [['lena'], []])
+  t.strictSame(await tablesWith('lena|SECRET|192.0.2.77'), ['openid_users', 'users'])
+  t.strictSame(await problemsOf(db), [])
   t.strictSame(await november('user'), [[pseudonym, 5]])
 })

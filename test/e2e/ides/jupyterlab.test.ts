@@ -64,7 +64,7 @@ t.test('a session of JupyterLab, from its start to its end', async (t) => {
       'programs that the kernel starts use it too',
     )
     const r = await startKernel(user, lab.url, 'ir')
-    t.match(await r.run('cat(Sys.which("R"))'), /\/bin\/R$/)
+    t.match(await r.run('cat(Sys.which("R"))'), /\/atelier\/commands\/\d+\/R$/)
     t.equal(await r.run('cat(6*7)'), '42')
     await user.ask('DELETE', `${lab.url}api/kernels/${r.id}`)
     const terminal = await openTerminal(user, lab)

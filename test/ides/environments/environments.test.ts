@@ -52,7 +52,10 @@ t.test('a package from a notebook works in terminals, VS Code and jobs', async (
   t.equal(runInVsCode(vscode, '-c', `${use}; import fourth`), 'hello\n')
   t.match(runInVsCode(vscode, '-c', 'import os; os.system("command -v pip")'), own)
 
-  const named = spawnSync('grep', ['-rlIF', CACHE, home], { encoding: 'utf8' }).stdout
+  // A new build gets new copies of the commands, so these cannot become outdated.
+  const named = spawnSync('grep', ['-rlIF', '--exclude-dir=commands', CACHE, home], {
+    encoding: 'utf8',
+  }).stdout
   t.equal(named, '', "no file in the home directory names Atelier's own build")
 })
 

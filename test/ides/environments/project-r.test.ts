@@ -107,7 +107,8 @@ t.test('the nearest renv.lock chooses the minor version for sessions and jobs', 
 t.test('a job gets the R of its project also if it cannot write the commands for it', async (t) => {
   put('full/bin/R/in-the-way')
   const own = join(home, 'full')
-  t.equal(job('study', {}, { ATELIER_DIRECTORY: own }), 'R version 8.1.2')
+  // A host with sbatch first prints a warning.
+  t.match(job('study', {}, { ATELIER_DIRECTORY: own }), /^R version 8\.1\.2$/m)
 })
 
 t.test('renv.lock finds a module by the version in its name', async (t) => {

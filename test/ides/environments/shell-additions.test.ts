@@ -30,8 +30,13 @@ t.test('the manual lists exactly the variables that the scripts export', async (
   const exported = scripts
     .flatMap((file) => readFileSync(file, 'utf8').match(/^[^#\n]*\bexport [A-Z].*/gm) ?? [])
     .flatMap((line) => line.replace(/^.*?export/, '').match(/(?<= )[A-Z][A-Z_]+(?=[= ;]|$)/g) ?? [])
-  // The first two are only for the IDE's own process. A kernel gets the third back if the user had activated it.
-  const removed = new Set(['JUPYTER_CONFIG_PATH', 'NODE_OPTIONS', 'VIRTUAL_ENV'])
+  // The first two are only for the IDE's own process. A kernel gets the third back if the user had activated it. Only Git gets the last.
+  const removed = new Set([
+    'JUPYTER_CONFIG_PATH',
+    'NODE_OPTIONS',
+    'VIRTUAL_ENV',
+    'GIT_TEST_ASSUME_DIFFERENT_OWNER',
+  ])
   const names = exported.map((name) => name.replace(/^ATELIER_.*/, 'ATELIER_…'))
   t.strictSame(
     [...new Set(names)].filter((name) => !removed.has(name)).toSorted(),

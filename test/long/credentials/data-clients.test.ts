@@ -51,7 +51,7 @@ const settings = parse(step('[credentials.lake]')) as Record<string, Record<stri
 const lake = settings['credentials']?.['lake']
 const credentials = {
   lake,
-  other: { ...lake, audience: 'other' },
+  other: { ...lake, audience: 'other', automatic: false },
   bricks: {
     kind: 'databricks',
     url,

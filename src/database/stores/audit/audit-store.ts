@@ -103,7 +103,7 @@ export class PostgresAuditStore extends PostgresStore implements AuditStore, Per
     const rows = await this.database.query<{ entry: AuditEntry }>(
       `select ${ENTRY} as entry from atelier.audit_log
        where number > $2 and number <= $3 and (user_name = $1 or actor = $1
-         or (action = any($4) and strpos(details::text, to_jsonb($1::text)::text) > 0))
+         or (action = any($4) and strpos(lower(details::text), lower(trim('"' from to_jsonb($1::text)::text))) > 0))
        order by number limit 2000`,
       [storableText(name), after, through, NAMING_ACTIONS],
     )

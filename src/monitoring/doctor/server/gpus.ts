@@ -37,6 +37,15 @@ export function judgeGpus(report: GpuReport | undefined): Finding {
       'Make "nvidia-smi" list whole GPUs. On a server without GPUs, set launcher.assign_gpus = false.',
     )
   }
+  const faults = devices.flatMap(({ index, uuid, name, fault }) =>
+    fault ? `GPU ${index}${name && ` (${uuid})`} ${fault}` : [],
+  )
+  if (faults.length > 0) {
+    return (faults.length === devices.length ? failed : warning)(
+      `Sessions and jobs get only healthy GPUs, but ${faults.join(', and ')}.`,
+      'When its programs have ended, run "nvidia-smi --gpu-reset" with its number, or reboot the server.',
+    )
+  }
   if (unconfined > 0) {
     return warning(
       `Sessions and jobs that started earlier can still open all GPUs. This server has ${unconfined} of them.`,

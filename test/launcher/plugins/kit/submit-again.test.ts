@@ -50,6 +50,7 @@ function submissionTo(answer: () => Promise<string>, { hasPermit = true } = {}) 
     folders: {
       pathOf: () => '/f',
       create: async () => true,
+      store: async () => '/f/file',
       inspect: async () => undefined,
       withdraw: async () => true,
       noteId: async () => true,

@@ -309,3 +309,20 @@ t.test('the use of GPUs is unknown if nvidia-smi hangs', async (t) => {
   t.intercept(performance, 'now', { value: () => later })
   t.strictSame([watch.problem, watch.gpus[0]?.percent], ['nvidia-smi does not answer.', null])
 })
+
+for (const [kind, fault] of [
+  ['reset', 'needs a reset'],
+  ['lost', 'is lost'],
+] as const) {
+  t.test(`jobs get only the other GPUs if a card ${fault}`, needs('cgroups'), async (t) => {
+    const { devices, start } = await server(t, 2)
+    devices.setFault(0, kind)
+    const { submit, gpus } = await start()
+    t.equal(await seenBy(await submit(1)), devices.seen([1]))
+    await t.rejects(submit(1), IN_USE)
+    t.strictSame(
+      gpus.report()?.devices.map((gpu) => gpu.fault),
+      [fault, undefined],
+    )
+  })
+}

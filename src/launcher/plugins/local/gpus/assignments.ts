@@ -66,7 +66,7 @@ export class GpuAssignments {
       throw invalidRequest(message)
     }
     const holders = this.#holders()
-    const free = gpus.filter(({ uuid }) => !holders.has(uuid))
+    const free = gpus.filter(({ uuid, fault }) => fault === undefined && !holders.has(uuid))
     if (free.length >= wanted) return free.slice(0, wanted)
     throw new PluginError(PLUGIN_ERROR.gpusInUse, 'Waiting until a GPU of the server is free.')
   }
