@@ -148,11 +148,9 @@ export class ReconcileSessions implements Task {
     } else if (step.do === 'submit') {
       const job = await this.#parts.jobs.submit(session)
       await this.#write(session, { jobId: job.id, ...newClusterJobId(session, job), reason: null })
-    } else if (step.do === 'probe' && session.jobId !== step.job.id) {
+    } else if (step.do === 'note-id' || (step.do === 'probe' && session.jobId !== step.job.id)) {
       // A simultaneous change of the row, such as a new name, prevented the job's id from being
-      // written.
-      await this.#write(session, { jobId: step.job.id })
-    } else if (step.do === 'note-id') {
+      // written. Or the id has changed with the default cluster.
       await this.#write(session, { jobId: step.job.id })
     } else if (step.do === 'probe') {
       await this.#awaitReady(session, step.job, signal)

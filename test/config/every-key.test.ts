@@ -346,7 +346,7 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     const settings = ['launcher.clusters.S.type=slurm', 'launcher.default_cluster=S'] as const
     t.strictSame(
       launcherClusters(hostOf(...settings)).map(({ name }) => name),
-      ['S'],
+      ['S', 'Local'],
     )
   },
   'launcher.clusters.<name>.type': (t) => {
@@ -706,8 +706,16 @@ t.test('every configuration key has a proof that it is used', async (t) => {
 })
 
 const tests = join(import.meta.dirname, '..')
-/** The files that a proof can name: tests with real processes, their fixtures, and tests with a provider's responses. */
-const FILES = ['e2e', 'long', 'fixtures', 'auth/saml', 'auth/oauth'].flatMap((folder) =>
+/** The files that a proof can name: tests that start from a parsed configuration, and their fixtures. */
+const FILES = [
+  'e2e',
+  'long',
+  'fixtures',
+  'credentials',
+  'sessions',
+  'auth/saml',
+  'auth/oauth',
+].flatMap((folder) =>
   readdirSync(join(tests, folder), { encoding: 'utf8', recursive: true }).map((path) =>
     join(folder, path),
   ),

@@ -318,7 +318,7 @@ t.test('executes a notebook until a cell fails, and stores the outputs so far', 
     'print("never")',
   ])
   const ran = await run(t, 'notebook', { name: 'a b.ipynb', text })
-  const names = "['ATELIER_DIRECTORY', 'ATELIER_WORKBENCH_JOB_ID']"
+  const names = "['ATELIER_COMMANDS', 'ATELIER_DIRECTORY', 'ATELIER_WORKBENCH_JOB_ID']"
   t.equal(ran.stdout, `${ran.directory}\n42\n${names}\n`)
   t.match(ran.stderr, /^oops$/m)
   t.match(ran.stderr, /ZeroDivisionError[^]*atelier: Cell 4 failed/)

@@ -49,7 +49,7 @@ t.test(
       again: () => {},
     })
     await reconciler.activate(signal, new Set(['s7']))
-    t.strictSame(asked, [[['atelier-session:c', 'session:s7'], STATE_FIELDS]])
+    t.strictSame(asked, [[['atelier-session:c', 'session:s7'], STATE_FIELDS, undefined]])
     t.strictSame(changed, ['s7'], 'sessions whose jobs it has not asked for do not count as gone')
   },
 )

@@ -40,7 +40,6 @@ t.test('names cannot add lines or fields', (t) => {
   ]
   const { passwd, group } = accountLines(users)
   t.strictSame(passwd, ['ada:x:1000:1000::/home/ada:/bin/bash'])
-  t.match(group, strictly([/^ok:x:\d+:ada$/]))
-  t.equal(group.length, 1)
+  t.match(group, strictly([/^a%3Ax%3A0%3Aeve:x:\d+:ada$/, /^d%2Ce:x:\d+:ada$/, /^ok:x:\d+:ada$/]))
   t.end()
 })
