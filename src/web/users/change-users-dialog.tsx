@@ -126,7 +126,7 @@ export function ChangeUsersDialog({
         <>
           <TextInput
             label="Reason"
-            description="Optional. Only administrators see it."
+            description="Optional. Administrators and roles such as a helpdesk see it."
             maxLength={500}
             onChange={({ currentTarget }) => setLock({ ...lock, reason: currentTarget.value })}
           />

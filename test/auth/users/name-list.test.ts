@@ -51,6 +51,7 @@ t.test('a list that could mean other people is refused until the column is named
     'Student,Tutor\nada,teacher',
     'User,Login\nada,bob',
     'ada, bob',
+    'Student,Email\nada,teacher@example.org',
     'First name\nada',
   ])
     t.throws(() => read(file), /^Choose the column/, file)
@@ -58,10 +59,12 @@ t.test('a list that could mean other people is refused until the column is named
   t.strictSame(read('2,ada\n3,bob', '2'), [['ada', 'bob'], []])
   t.throws(() => read('Login,Tutor\nada,teacher', 'Logn'), /1 \(Login\), 2 \(Tutor\)/)
   t.throws(() => read('new@example.org\nada@example.com'), /several domains/)
+  t.throws(() => read('ada\nteacher@example.com'), /mixes names and addresses/)
 })
 
 t.test('quotes and commas neither drop nor shift a row', async (t) => {
   t.throws(() => read('user,name\nada,"A" L\nbob,B'), /Line 2 has a stray quote/)
   t.throws(() => read('user,name\nada,"A\nbob,B"'), /spans several lines/)
   t.throws(() => read('name,user\nSmith, bob,ada'), /more columns/)
+  t.throws(() => read('name,user,tutor\nada,teacher'), /fewer/)
 })

@@ -64,7 +64,7 @@ t.test('at the end of a term, an administrator locks and erases a class', async 
       /without activity since[^]*m means minutes/,
     )
     t.match(await lock('--inactive-since', '2999-01-01', '--yes'), {
-      exitCode: 1,
+      exitCode: 2,
       stderr: /future/,
     })
     t.match(await lock('--group', 'studnets', '--yes'), { exitCode: 1, stderr: /studnets/ })
