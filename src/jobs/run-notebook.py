@@ -38,6 +38,8 @@ LONGEST_RUNTIME_DIRECTORY = 57
 KERNELS = {"python": "python3", "r": "ir"}
 # Remove these variables from the environment of the kernel.
 START = os.environ.pop("ATELIER_START_KERNEL", "")
+# ipykernel's own kernel spec has this -X option too. Without it, the debugger writes a warning into the job's output.
+PYTHON_KERNEL = ["-Xfrozen_modules=off", "-c", START, "-f", "{connection_file}"]
 R_KERNEL = json.loads(os.environ.pop("ATELIER_R_KERNEL", "[]"))
 # The kernel that the user has chosen for the job.
 KERNEL = os.environ.pop("ATELIER_KERNEL", None)
@@ -61,7 +63,7 @@ class Kernels(KernelSpecManager):
     def own(self):
         own = {}
         if PYTHON:
-            own["python3"] = [PYTHON, "-c", START, "-f", "{connection_file}"]
+            own["python3"] = [PYTHON, *PYTHON_KERNEL]
         if R:
             own["ir"] = [R, *R_KERNEL]
         return own
@@ -69,7 +71,7 @@ class Kernels(KernelSpecManager):
     def get_kernel_spec(self, kernel_name):
         argv = self.own().get(kernel_name)
         if argv is None and kernel_name == "python3" and DEFAULT:
-            argv = [DEFAULT, "-c", START, "-f", "{connection_file}"]
+            argv = [DEFAULT, *PYTHON_KERNEL]
         if argv is None:
             spec = super().get_kernel_spec(kernel_name)
             if kernel_name == "ir" and spec.argv[0] == "R":

@@ -180,7 +180,7 @@ t.test('a session beside a plain sshd', async (t) => {
   await t.test("with the manual's line, login shells have the session's programs", async (t) => {
     const [line] = /^.*DIRECTORY\/enter.*$/m.exec(readFileSync('docs/users/ssh.md', 'utf8')) ?? []
     await output(`ssh plain tee -a .profile .zprofile <<<'${line}'`)
-    const programs = /thesis\/\.venv\/bin\/python\n.*\/bin\/atelier$/
+    const programs = /thesis\/\.venv\/bin\/python\n.*\/commands\/\d+\/atelier$/
     for (const shell of ['bash', 'zsh', 'sh'])
       t.match(await output(`${ssh} ${shell} -l <<<'which python atelier'`), programs)
     const typed = 'which python atelier >found; tmux wait -S found'
