@@ -57,6 +57,10 @@ export function wiringOf(name: string, table: CredentialTable, user: string): Wi
       .slice(0, 64)
     return {
       variables: {
+        // Keys would win over a credential that the user has chosen.
+        AWS_ACCESS_KEY_ID: undefined,
+        AWS_SECRET_ACCESS_KEY: undefined,
+        AWS_SESSION_TOKEN: undefined,
         AWS_WEB_IDENTITY_TOKEN_FILE: file,
         AWS_ROLE_ARN: role,
         AWS_ROLE_SESSION_NAME: session,

@@ -204,3 +204,15 @@ t.test('a renewal keeps the ticket of another principal', async (t) => {
     for ticket in other-own lab-used; do echo $ticket >lab; renewal; renewal; cat lab; done`
   t.match((await run(script, { PATH: `${home}:/usr/bin:/bin` })).stdout, /^other-own\nlab-\d+$/)
 })
+
+t.test("the user's keys give way only to a chosen credential", async (t) => {
+  const { run } = await stage(t, { lake: LAKE, store: { ...LAKE, url: 'https://s3.example.org' } })
+  const key = async (choice: string) =>
+    (
+      await run('echo "$AWS_ACCESS_KEY_ID"', {
+        AWS_ACCESS_KEY_ID: 'own',
+        ATELIER_CREDENTIAL: choice,
+      })
+    ).stdout
+  t.strictSame(await Promise.all(['', 'lake', 'store'].map(key)), ['own', '', ''])
+})

@@ -58,7 +58,7 @@ const OF_GROUP = {
   query: {
     group: z
       .string()
-      .regex(/^[^@\p{Cc}]\P{Cc}{0,254}$/u)
+      .regex(/^[^@\p{Cc}][^\p{Cc}]{0,254}$/u, 'must be the name of a group, without @')
       .describe('The name of the group, without @.'),
   },
 } as const

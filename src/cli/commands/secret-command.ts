@@ -35,7 +35,15 @@ export function secretCommand(context: CliContext): Command {
     .action(async (name: string, options: Options & { asFile?: true; onRequest?: true }) => {
       const { client, path } = await placeOf(context, name, options)
       const value = await readValue(context, name)
-      const form = { isFile: options.asFile === true, isAutomatic: options.onRequest !== true }
+      const all = options.group === undefined ? '/api/v1/secrets' : '/api/v1/group-secrets'
+      const { items } = (await client.request('GET', all)) as { items: SecretJson[] }
+      const before = items.find(
+        (each) => each.name === name && each.group === (options.group ?? null),
+      )
+      const form = {
+        isFile: options.asFile ?? before?.isFile ?? false,
+        isAutomatic: !options.onRequest && (before?.isAutomatic ?? true),
+      }
       await client.request('PUT', path, { ...form, valueBase64: value.toString('base64') })
       if (!form.isFile && value.toString().endsWith('\n')) {
         context.stderr.write(
@@ -117,8 +125,7 @@ async function placeOf(context: CliContext, name: string, options: Options) {
 
 async function readValue(context: CliContext, name: string): Promise<Buffer> {
   const { stdin } = context
-  if ('isTTY' in stdin && stdin.isTTY === true)
-    return Buffer.from(await readPassword(context, `Value of ${name}`))
+  if ('isTTY' in stdin && stdin.isTTY === true) return askValue(context, name)
   let value = Buffer.alloc(0)
   for await (const chunk of stdin) {
     value = Buffer.concat([value, Buffer.from(chunk)])
@@ -126,4 +133,19 @@ async function readValue(context: CliContext, name: string): Promise<Buffer> {
       throw new CommandFailure('USAGE', `A secret has at most ${MAX_SECRET_BYTES / 1024} KiB.`)
   }
   return value
+}
+
+/** Asks for one line. Refuses pasted text with more lines, which the prompt would cut off. */
+async function askValue(context: CliContext, name: string): Promise<Buffer> {
+  let typed = ''
+  const collect = (chunk: Buffer | string) => void (typed += chunk.toString())
+  context.stdin.on('data', collect)
+  const line = await readPassword(context, `Value of ${name}`).finally(() =>
+    context.stdin.off('data', collect),
+  )
+  if (!/[\n\r]/.test(typed.trimEnd())) return Buffer.from(line)
+  throw new CommandFailure(
+    'USAGE',
+    `The value has several lines. Save it in a file, and run: atelier secret set ${name} < FILE`,
+  )
 }

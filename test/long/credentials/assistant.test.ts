@@ -111,6 +111,12 @@ await t.test(
   async (t) => {
     await user.start('jupyterlab')
     const { url } = await user.start('jupyterlab')
+    // Before the first kernel, which has a port too.
+    const ports = await until(async () => {
+      const { stdout } = await execa('ss', ['-Htlne4'])
+      const found = [...stdout.matchAll(new RegExp(`:(\\d+) .*uid:${ada.uid} `, 'g'))]
+      return found.length === 2 && found.map(([, port]) => port)
+    })
     const kernel = await startKernel(user, url)
     t.equal(await kernel.run('import os; print(os.environ["DB_PASSWORD"])'), 'pä$$ word\n')
     await page.setViewportSize({ width: 1280, height: 800 })
@@ -122,11 +128,6 @@ await t.test(
     t.equal(await page.getByText(/I have \w+ tools/).innerText(), 'I have my tools.')
     await screenshot(page, 'assistant')
 
-    const ports = await until(async () => {
-      const { stdout } = await execa('ss', ['-Htlne4'])
-      const found = [...stdout.matchAll(new RegExp(`:(\\d+) .*uid:${ada.uid} `, 'g'))]
-      return found.length === 2 && found.map(([, port]) => port)
-    })
     const connects = ({ uid, gid }: TestAccount) =>
       Promise.all(
         ports.map((port) =>
@@ -141,3 +142,11 @@ await t.test(
     t.strictSame(await leaksOf(cluster, [KEY, btoa(KEY)]), [])
   },
 )
+
+await t.test('a replaced secret keeps its settings', async (t) => {
+  const words = [BUILT_PROGRAM, 'secret', 'set', 'PROD', '--group', stat201, '--json', ...where]
+  const set = (...more: string[]) =>
+    execa(process.execPath, [...words, ...more], { input: 'x', extendEnv: false })
+  await set('--as-file', '--on-request')
+  t.strictSame(JSON.parse((await set()).stdout), { name: 'PROD', isFile: true, isAutomatic: false })
+})
