@@ -12,7 +12,7 @@ import { LoadProblem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
 import { showProblem } from '../shell/show-problem.ts'
 import { AccessSign } from './access-sign.tsx'
-import { CHANGES, ChangeUsersDialog } from './change-users-dialog.tsx'
+import { ChangeUsersDialog } from './change-users-dialog.tsx'
 import { HandOverDialog } from './hand-over-dialog.tsx'
 import { LockDialog } from './lock-dialog.tsx'
 import { useChangeUser, userPath, useUser } from './use-users.ts'
@@ -93,7 +93,7 @@ function Actions({ user }: { user: UserDetailsJson }): ReactNode {
           Export
         </Button>
       )}
-      {may() && CHANGES.Erase.fits(user) && (
+      {may() && user.access !== 'admitted' && user.access !== 'unknown' && (
         <Button variant="default" onClick={() => setAsking('erase')}>
           Erase…
         </Button>
