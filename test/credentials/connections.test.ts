@@ -20,15 +20,17 @@ const makeDue = (column: string) =>
 /** Connects a user to a stand-in for a service, which takes its client only by HTTP Basic and adds these fields to its tokens. */
 async function connected(t: Test, fields: object) {
   const service = { count: 0, status: 200, error: '', revoked: '' }
-  const server = createServer(async (request, response) => {
-    const form = new URLSearchParams((await request.toArray()).join(''))
-    const send = (status: number, body: object) =>
-      response.writeHead(status).end(JSON.stringify(body))
-    if (request.headers.authorization !== `Basic ${btoa('c:s')}`)
-      return send(401, { error: 'invalid_client' })
-    if (service.error) return send(service.status, { error: service.error })
-    service.revoked = form.get('token') ?? ''
-    return send(200, { access_token: `token-${++service.count}`, id_token: 'unknown', ...fields })
+  const server = createServer((request, response) => {
+    void request.toArray().then((chunks) => {
+      const form = new URLSearchParams(chunks.join(''))
+      const send = (status: number, body: object) =>
+        response.writeHead(status).end(JSON.stringify(body))
+      if (request.headers.authorization !== `Basic ${btoa('c:s')}`)
+        return send(401, { error: 'invalid_client' })
+      if (service.error) return send(service.status, { error: service.error })
+      service.revoked = form.get('token') ?? ''
+      return send(200, { access_token: `token-${++service.count}`, id_token: 'unknown', ...fields })
+    })
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   t.teardown(() => server.close().closeAllConnections())

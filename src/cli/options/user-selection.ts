@@ -25,7 +25,7 @@ export function withSelection(command: Command): Command {
     .option(
       '--group <name>',
       'only the members of this group; repeat it for the members of any of several',
-      (text, before: readonly string[] = []) => [...before, text.replace(/^@(?=.)/, '')],
+      (text, before?: readonly string[]) => [...(before ?? []), text.replace(/^@(?=.)/, '')],
     )
     .option(
       '--inactive-since <time>',

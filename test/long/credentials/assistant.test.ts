@@ -21,23 +21,25 @@ import { blocksOf } from './manual-blocks.ts'
 const KEY = 'made-up-key-4711'
 
 /** A stand-in for a model with the streaming API of OpenAI. It needs the key, and says whether it was offered tools for notebooks. */
-const model = createServer(async (request, response) => {
-  const body = (await request.toArray()).join('')
-  if (request.headers.authorization !== `Bearer ${KEY}`) return response.writeHead(401).end('{}')
-  const delta = {
-    role: 'assistant',
-    content: body.includes('"read_notebook"') ? 'I have my tools.' : 'I have no tools.',
-  }
-  const chunk = {
-    id: 'a',
-    object: 'chat.completion.chunk',
-    created: 1,
-    model: 'course-model',
-    choices: [{ index: 0, delta, finish_reason: 'stop' }],
-  }
-  return response
-    .setHeader('content-type', 'text/event-stream')
-    .end(`data: ${JSON.stringify(chunk)}\n\ndata: [DONE]\n\n`)
+const model = createServer((request, response) => {
+  void request.toArray().then((chunks) => {
+    const body = chunks.join('')
+    if (request.headers.authorization !== `Bearer ${KEY}`) return response.writeHead(401).end('{}')
+    const delta = {
+      role: 'assistant',
+      content: body.includes('"read_notebook"') ? 'I have my tools.' : 'I have no tools.',
+    }
+    const chunk = {
+      id: 'a',
+      object: 'chat.completion.chunk',
+      created: 1,
+      model: 'course-model',
+      choices: [{ index: 0, delta, finish_reason: 'stop' }],
+    }
+    return response
+      .setHeader('content-type', 'text/event-stream')
+      .end(`data: ${JSON.stringify(chunk)}\n\ndata: [DONE]\n\n`)
+  })
 }).listen(0, '127.0.0.1')
 await once(model, 'listening')
 t.teardown(() => model.close().closeAllConnections())

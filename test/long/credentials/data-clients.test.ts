@@ -35,13 +35,15 @@ const OURS = {
 const [step, example] = [blocksOf('administrators/minio.md', OURS), blocksOf('users/data.md', OURS)]
 
 /** A stand-in for a workspace of Databricks. Its token is the address of the user whose token it got. */
-const workspace = createServer(async (request, response) => {
-  const token = new URLSearchParams((await request.toArray()).join('')).get('subject_token')
-  const url = `http://${request.headers.host}/oidc`
-  const answer = token
-    ? { access_token: decodeJwt(token)['email'], token_type: 'Bearer', expires_in: 3600 }
-    : { oidc_endpoint: url, authorization_endpoint: url, token_endpoint: url }
-  response.setHeader('content-type', 'application/json').end(JSON.stringify(answer))
+const workspace = createServer((request, response) => {
+  void request.toArray().then((chunks) => {
+    const token = new URLSearchParams(chunks.join('')).get('subject_token')
+    const url = `http://${request.headers.host}/oidc`
+    const answer = token
+      ? { access_token: decodeJwt(token)['email'], token_type: 'Bearer', expires_in: 3600 }
+      : { oidc_endpoint: url, authorization_endpoint: url, token_endpoint: url }
+    response.setHeader('content-type', 'application/json').end(JSON.stringify(answer))
+  })
 }).listen(0, '127.0.0.1')
 await once(workspace, 'listening')
 t.teardown(() => workspace.close().closeAllConnections())

@@ -98,7 +98,7 @@ async function session(where: string) {
   const started = await user.start('jupyterlab', 'Active', { cluster: where })
   return {
     run: (line: string) => runInSession(user, started, line),
-    async end() {
+    end: async () => {
       await user.ask('DELETE', `/api/v1/sessions/${started.id}`)
       await user.untilState(started.id, 'Stopped')
     },
