@@ -53,7 +53,14 @@ export function readNameList(
   const unknown = values.filter((cell) => userOf(cell) === undefined)
   // The addresses may be those of supervisors, if another column has the names of other users.
   const others = new Set(known.filter((name) => !names.has(name)))
-  if (column === undefined && ADDRESS_TITLE.test(title) && rows.slice(1).flat().some((cell) => others.has(cell)))
+  if (
+    column === undefined &&
+    ADDRESS_TITLE.test(title) &&
+    rows
+      .slice(1)
+      .flat()
+      .some((cell) => others.has(cell))
+  )
     throw new UnclearColumn(first)
   const counts = Object.entries({
     known: names.size,
@@ -100,7 +107,10 @@ function matcher(known: readonly string[], values: readonly string[], areUserNam
     if (!areUserNames && !exact.has(cell) && /^\p{Lu}\p{Ll}+$/u.test(cell)) return undefined
     const user = named(cell) ?? named(cell.replace(/@[^@\s]+$/, ''))
     if (user === named(cell)) return user
-    if (hasNames) throw new Error(`The list mixes names and addresses, so ${cell} may not be ${user}. Write the name instead.`)
+    if (hasNames)
+      throw new Error(
+        `The list mixes names and addresses, so ${cell} may not be ${user}. Write the name instead.`,
+      )
     if (domains.size === 1) return user
     const some = [...domains].slice(0, 5).join(', ')
     throw new Error(
@@ -129,7 +139,9 @@ function rowsOf(file: Uint8Array): readonly (readonly string[])[] {
     .filter((row) => row.some(Boolean))
   const hidesRow = (cell: string) => cell.includes('\n') && cell.includes(delimiter)
   const width = rows[0]?.length ?? 0
-  const odd = rows.find((row) => row.length < width || row.slice(width).some(Boolean) || row.some(hidesRow))
+  const odd = rows.find(
+    (row) => row.length < width || row.slice(width).some(Boolean) || row.some(hidesRow),
+  )
   if (odd === undefined) return rows
   throw new Error(
     `The row that begins with "${odd[0]?.slice(0, 40)}" has fewer or more columns than the first, or spans several lines. Correct it.`,
