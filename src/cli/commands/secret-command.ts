@@ -2,6 +2,7 @@ import { Command, InvalidArgumentError } from 'commander'
 import type { SecretJson } from '../../api/credentials/secrets.ts'
 import { MAX_SECRET_BYTES } from '../../credentials/secrets/secret.ts'
 import { formatTime } from '../../system/formats/format-time.ts'
+import { ownCommand } from '../../system/own-command.ts'
 import { apiCommand } from '../api-command.ts'
 import { connect, connectAsAdministrator } from '../client/connect.ts'
 import type { CliContext } from '../context.ts'
@@ -146,6 +147,6 @@ async function askValue(context: CliContext, name: string): Promise<Buffer> {
   if (!/[\n\r]/.test(typed.trimEnd())) return Buffer.from(line)
   throw new CommandFailure(
     'USAGE',
-    `The value has several lines. Save it in a file, and run: atelier secret set ${name} < FILE`,
+    `The value has several lines. Save it in a file, and run: ${ownCommand('secret set')} ${name} < FILE`,
   )
 }
