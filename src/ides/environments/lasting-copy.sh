@@ -21,7 +21,8 @@ atelier_lasting_copy() (
   [ -O "${HOME:-}" ] && sum=$(atelier_checksum "$1") || exit
   if [ ! -d "$parent/$sum" ]; then
     mkdir -p -- "$parent" && new=$(mktemp -d "$parent/.new.XXXXXX") || exit
-    cp -RP -- "$1/." "$new" && [ "$(atelier_checksum "$new")" = "$sum" ] && mv -T -- "$new" "$parent/$sum" || rm -rf -- "$new"
+    cp -RP -- "$1/." "$new" && [ "$(atelier_checksum "$new")" = "$sum" ] && mv -T -- "$new" "$parent/$sum" && new=
+    [ -z "$new" ] || rm -rf -- "$new"
   fi
   for name in "$1"/*; do
     [ -e "$parent/$sum/${name##*/}" ] && { [ ! -x "$name" ] || [ -x "$parent/$sum/${name##*/}" ]; } || exit
