@@ -49,7 +49,7 @@ t.test('the source code reads every key', (t) => {
     if (named) {
       const path = table.split('.').map((part) => String.raw`\['${part}'\]`)
       t.match(sources, new RegExp(path.join('')), table)
-      t.match(sources, new RegExp(String.raw`\{[^}]*\b${key}\b[^}]*\}`), name)
+      t.match(sources, new RegExp(String.raw`\btable\.${key}\b|\{[^}]*\b${key}\b[^}]*\}`), name)
       continue
     }
     const from = String.raw`config\.${table}\b`
