@@ -20,7 +20,7 @@ export function carriedOverLines(carried: CarriedOver): readonly string[] {
     drained?.length && `These nodes stay drained: ${drained.join(', ')}.`,
     auditEntries && `Newer entries that stay in the audit log: ${auditEntries}.`,
     changedOwner?.length &&
-      `These names were released, rebound or renamed after the backup: ${changedOwner.join(', ')}. Release or rebind them again. Their sign-ins and tokens have ended, and their schedules are paused.`,
+      `These names were released, rebound or renamed after the backup: ${changedOwner.join(', ')}. Release or rebind them again. After a rename, release the old name with --data-to and the new name. Their sign-ins and tokens have ended, and their schedules are paused.`,
   ].filter((line) => typeof line === 'string')
   // Without `changedOwner`, the replaced database does not go back to the backup, and may lack any change.
   if (![locked, changedOwner, revokedTokens, signOuts, drained].includes(null)) return kept

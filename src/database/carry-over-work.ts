@@ -7,6 +7,8 @@ export interface Step {
   /** True if the replaced database is a later state of the backup, so that what it lacks was removed. */
   readonly continues: boolean
   readonly signInSeconds: number
+  /** False if the backup is older than the users' public ids, so that a migration has made up new ones. */
+  readonly hasPublicIds: boolean
 }
 
 /**
@@ -14,6 +16,12 @@ export interface Step {
  * not removed again, because the restore may be meant to rescue them.
  */
 export async function pauseSchedules({ client, continues }: Step): Promise<number> {
+  // Encrypted values cannot be compared, so the later ones stay, as secrets do.
+  await client.query(
+    `update atelier.schedules set request = later.request from atelier_replaced.schedules as later
+     where $1 and (later.id, later.user_name, later.request - 'environment') = (schedules.id, schedules.user_name, schedules.request - 'environment')`,
+    [continues],
+  )
   const { rowCount } = await client.query(
     `update atelier.schedules
      set ${paused('This schedule is from a backup, and was removed, paused or changed afterwards. Check it before you resume it.')}

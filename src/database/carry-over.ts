@@ -3,6 +3,7 @@ import { closeApps, pauseSchedules, type Step, stopWork } from './carry-over-wor
 import { RESTORE_RULES } from './restore-rules.ts'
 import { endCredentials } from './stores/auth/end-credentials.ts'
 import { repeatErasures } from './carry-over-erasures.ts'
+import { JOB_WITHOUT_VALUES, SCHEDULE_WITHOUT_VALUES } from './stores/users/personal-tables.ts'
 import { IS_ERASED } from './stores/users/user-row.ts'
 
 /** The name of the replaced schema during a restore. The statements below contain it too. */
@@ -31,10 +32,13 @@ export interface CarriedOver {
  * Keeps a restore from giving access back: applies what the replaced database has withdrawn to the restored one
  * (`RESTORE_RULES`), and keeps its newer audit entries. Call it within the restore's transaction.
  */
-export async function carryOver(client: pg.Client, signInSeconds: number): Promise<CarriedOver> {
+export async function carryOver(
+  client: pg.Client,
+  facts: Pick<Step, 'signInSeconds' | 'hasPublicIds'>,
+): Promise<CarriedOver> {
   const continues = (await ifReadable(client, () => isLaterState(client))) === true
   const carry = <T>(part: (step: Step) => Promise<T>) =>
-    ifReadable(client, () => part({ client, continues, signInSeconds }))
+    ifReadable(client, () => part({ client, continues, ...facts }))
   // Before the later entries arrive, which may be about the next person with an erased name.
   const erased = (await carry(repeatErasures)) ?? []
   // Early, so that the entries of the other parts follow those that are kept.
@@ -66,6 +70,10 @@ export async function carryOver(client: pg.Client, signInSeconds: number): Promi
 
 async function applyRule({ client, continues }: Step, table: string): Promise<void> {
   const rule = RESTORE_RULES[table]
+  if (rule !== undefined && 'takeLater' in rule && continues) {
+    await client.query(`delete from atelier.${table}`)
+    await copyRows(client, table, rule.takeLater)
+  }
   if (rule !== undefined && 'addLater' in rule) await copyRows(client, table, rule.addLater)
   if (rule === undefined || !('followLater' in rule) || !continues) return
   const key = rule.followLater
@@ -169,8 +177,12 @@ async function lockUsers(step: Step): Promise<readonly string[]> {
   return names
 }
 
-/** True if the row `later` is for the same account and person as the restored row `users`. */
-const SAME_OWNER = `later.user_name = users.user_name
+/** Returns the condition that the name of the restored row `users` was not freed until the row `later`. */
+const samePublicId = ({ hasPublicIds }: Step) =>
+  hasPublicIds ? 'later.public_id = users.public_id' : 'true'
+
+/** Returns the condition that the row `later` is for the same account and person as the restored row `users`. */
+const sameOwner = (step: Step) => `later.user_name = users.user_name and ${samePublicId(step)}
   and (users.uid is null or later.uid = users.uid)
   and (users.subject is null or later.subject = users.subject)`
 
@@ -180,12 +192,28 @@ async function endChangedOwners(step: Step): Promise<readonly string[] | null> {
   const names = await namesOf(
     step.client,
     `select user_name as name from atelier.users
-     where not ${IS_ERASED} and not exists (select from atelier_replaced.users as later where ${SAME_OWNER})`,
+     where not ${IS_ERASED} and not exists (select from atelier_replaced.users as later where ${sameOwner(step)})`,
   )
   await endAccess(step, names)
   // The later owner knows the secret.
   await step.client.query('delete from atelier.webhook_secrets where user_name = any ($1)', [names])
+  await separateOwners(step, names)
   return names
+}
+
+/** Keeps two owners of a name from getting each other's values. They may have the same uid. */
+async function separateOwners(step: Step, names: readonly string[]): Promise<void> {
+  await step.client.query(
+    `with freed as (
+       select user_name, not exists (select from atelier_replaced.users as later where ${samePublicId(step)}) as is_released
+       from atelier.users join atelier_replaced.users as later using (user_name)
+       where user_name = any ($1) and not ($2 and ${samePublicId(step)})),
+     secrets as (delete from atelier.secrets where user_name in (select user_name from freed)),
+     schedules as (
+       update atelier.schedules set ${SCHEDULE_WITHOUT_VALUES} where user_name in (select user_name from freed where is_released))
+     update atelier.jobs set ${JOB_WITHOUT_VALUES} where user_name in (select user_name from freed where is_released)`,
+    [names, step.hasPublicIds],
+  )
 }
 
 /** All other users keep their later rows, with bindings, refusals by the provider and the refresh tokens that still work. */
@@ -194,13 +222,13 @@ async function keepUsers(step: Step): Promise<void> {
   if (!continues) return
   const revoked = await namesOf(
     client,
-    `select users.user_name as name from atelier.users join atelier_replaced.users as later on ${SAME_OWNER}
+    `select users.user_name as name from atelier.users join atelier_replaced.users as later on ${sameOwner(step)}
      where (to_jsonb(later) ->> 'revoked_at')::timestamptz > coalesce(users.revoked_at, '-infinity')`,
   )
   await endAccess(step, revoked)
   const isKept = `user_name in (
     select later.user_name from atelier_replaced.users as later left join atelier.users using (user_name)
-    where users.user_name is null or ${SAME_OWNER})`
+    where users.user_name is null or ${sameOwner(step)})`
   await copyRows(client, 'openid_users', 'user_name', isKept)
   await copyRows(client, 'users', 'user_name', isKept)
   await ifReadable(client, () => copyRows(client, 'sign_in_method', 'is_only_row'))

@@ -8,3 +8,5 @@ export type RestoreRule =
   | { readonly addLater: string }
   /** Rows that were removed since stay removed, and the others get their later values, by this key. */
   | { readonly followLater: string }
+  /** If the replaced database is a later state of the backup, its rows stay as they are. They have this key. */
+  | { readonly takeLater: string }

@@ -34,8 +34,11 @@ export async function restoreTables(options: {
     )
     await build(client)
     await withoutChecks(client, () => insertAll(client, tables))
+    const { rowCount } = await client.query(
+      `select from pg_attribute where attrelid = to_regclass('atelier.users') and attname = 'public_id'`,
+    )
     await update(client)
-    const carried = await carryOver(client, signInSeconds)
+    const carried = await carryOver(client, { signInSeconds, hasPublicIds: rowCount === 1 })
     await client.query(`drop schema ${REPLACED} cascade`)
     await endLeases(client)
     await client.query('commit')

@@ -205,6 +205,19 @@ t.test(
   },
 )
 
+t.test("the loss of a group's secret pauses the schedules of its members", async (t) => {
+  const { set, schedule } = nodeWith(1)
+  await Promise.all([set('@class', 'a'), schedule('ann'), schedule('ben')])
+  const keys = { current: keyOf(2), old: undefined }
+  t.strictSame(
+    await resealSecrets(database, keys, async (user) => (user === 'ann' ? ['class'] : [])),
+    {
+      secrets: ['KEY of @class'],
+      schedules: ['nightly of ann (KEY)'],
+    },
+  )
+})
+
 t.test("the site's variables of all tables add up", async (t) => {
   const limits = {
     '*': { variables: ['A=1', 'B=1'] },

@@ -79,7 +79,7 @@ t.test('a restore gives no access back, and keeps drains and the audit log', asy
     'Paused, because they were removed, paused or changed after the backup: 2 schedules.',
     'These nodes stay drained: n1.',
     `Newer entries that stay in the audit log: ${carried.auditEntries}.`,
-    'These names were released, rebound or renamed after the backup: cyd, dan. Release or rebind them again. Their sign-ins and tokens have ended, and their schedules are paused.',
+    'These names were released, rebound or renamed after the backup: cyd, dan. Release or rebind them again. After a rename, release the old name with --data-to and the new name. Their sign-ins and tokens have ended, and their schedules are paused.',
   ])
 })
 
@@ -137,7 +137,7 @@ t.test('every table has a rule for a restore, with the key of that table', async
   )
   for (const { name, key } of tables) {
     const rule: Record<string, string | undefined> = { ...RESTORE_RULES[name] }
-    const named = rule['addLater'] ?? rule['followLater']
+    const named = rule['addLater'] ?? rule['followLater'] ?? rule['takeLater']
     if (named !== undefined) t.equal(`PRIMARY KEY (${named})`, key, name)
   }
 })
@@ -202,3 +202,34 @@ t.test('a restore keeps the current deadlines, and brings no withdrawn one back'
   const rows = await database.query('select name from atelier.nodes where deadline is not null')
   t.strictSame(rows, [{ name: 'n1' }])
 })
+
+t.test(
+  'secrets and variables keep their later values, and never pass between two owners of a name',
+  async (t) => {
+    const secretsOf = (
+      users: string,
+      value: string,
+    ) => `insert into atelier.secrets (user_name, name, sealed, is_file, is_automatic)
+    select unnest('{${users}}'::text[]), 'KEY', '${value}', false, true`
+    const { database, changes, restore, names } = await backedUp(
+      t,
+      `update atelier.users set uid = 2000, issuer = null, subject = null where user_name = 'ann';
+     update atelier.schedules set request = '{"environment": {"KEY": "first"}}';
+     ${secretsOf('ann,bob,cyd', 'first')}`,
+    )
+    await changes.release('ann', 'ann:former-1', 'ann:former-1')
+    await changes.rename('eve', 'eva')
+    await database.query(`
+    update atelier.users set uid = 2000 where user_name = 'ann';
+    update atelier.schedules set request = '{"environment": {"KEY": "sealed again"}}' where id = 'bob';
+    delete from atelier.secrets;
+    ${secretsOf('ann,bob,dan', 'second')}`)
+    t.strictSame((await restore()).changedOwner, ['ann', 'eve'])
+    t.equal(await names('schedules', `request::text ~ 'first'`), 'cyd dan eve')
+    t.equal(await names('schedules', 'enabled'), 'bob cyd dan')
+    t.strictSame(
+      [await names('secrets'), await names('secrets', `sealed = 'first'`)],
+      ['bob dan', ''],
+    )
+  },
+)

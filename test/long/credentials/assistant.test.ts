@@ -130,10 +130,15 @@ await t.test(
     t.equal(await page.getByText(/I have \w+ tools/).innerText(), 'I have my tools.')
     await screenshot(page, 'assistant')
 
+    // A closed port does not answer, so the kernel repeats the request only once.
+    const connect = `import socket, sys
+client = socket.socket()
+client.setsockopt(socket.IPPROTO_TCP, socket.TCP_SYNCNT, 1)
+client.connect(("127.0.0.1", int(sys.argv[1])))`
     const connects = ({ uid, gid }: TestAccount) =>
       Promise.all(
         ports.map((port) =>
-          execa('bash', ['-c', `: </dev/tcp/127.0.0.1/${port}`], { uid, gid }).then(
+          execa('/usr/bin/python3', ['-Ic', connect, String(port)], { uid, gid }).then(
             Boolean,
             () => false,
           ),

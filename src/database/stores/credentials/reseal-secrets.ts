@@ -2,6 +2,7 @@ import type { ClusterKey } from '../../../auth/cluster-key.ts'
 import { SecretBox } from '../../../credentials/secrets/secret-box.ts'
 import type { StoredSecret } from '../../../credentials/secrets/secret.ts'
 import { lostVariables, type Variables } from '../../../jobs/job-variables.ts'
+import { findGroups } from '../../../system/accounts/accounts.ts'
 import type { Database } from '../../connect.ts'
 import { paused } from '../auth/end-credentials.ts'
 import { rewriteVariables } from '../jobs/variable-rows.ts'
@@ -21,6 +22,7 @@ export interface LostSecrets {
 export async function resealSecrets(
   database: Pick<Database, 'query'>,
   keys: { readonly current: ClusterKey | undefined; readonly old: ClusterKey | undefined },
+  groupsOf = findGroups,
 ): Promise<LostSecrets> {
   const [schema] = await database.query<{ found: string | null }>(
     `select to_regclass('atelier.secrets') as found`,
@@ -48,7 +50,7 @@ export async function resealSecrets(
   }
   return {
     secrets: lost.map(({ name, user, group }) => `${name} of ${user ?? `@${group}`}`),
-    schedules: await pauseSchedules(database, current, lost),
+    schedules: await pauseSchedules(database, current, lost, groupsOf),
   }
 }
 
@@ -56,6 +58,7 @@ async function pauseSchedules(
   database: Pick<Database, 'query'>,
   box: SecretBox | undefined,
   lost: readonly Secret[],
+  groupsOf: typeof findGroups,
 ) {
   const all = await database.query<{
     id: string
@@ -65,10 +68,19 @@ async function pauseSchedules(
   }>(
     `select id, user_name as user, name, request -> 'environment' as variables from atelier.schedules order by user_name, name`,
   )
+  const named = lost.flatMap(({ group }) => group ?? [])
+  const groups = new Map<string, readonly string[] | undefined>()
+  for (const user of new Set(named.length > 0 ? all.map((each) => each.user) : [])) {
+    // Without the name service the schedule stays on, and each run fails with the secret's name.
+    groups.set(user, await groupsOf(user, named).catch(() => undefined))
+  }
   const lacking = all.flatMap(({ id, user, name, variables }) => {
     // A schedule names its other secrets in a variable, which is lost with them.
     const secrets = lost
-      .filter((each) => each.user === user && each.isAutomatic)
+      .filter((each) =>
+        each.group === null ? each.user === user : groups.get(user)?.includes(each.group),
+      )
+      .filter((each) => each.isAutomatic)
       .map((each) => each.name)
     const missing = [...lostVariables(box?.openVariables(variables) ?? variables), ...secrets]
     return missing.length === 0 ? [] : [{ id, text: `${name} of ${user} (${missing.join(', ')})` }]

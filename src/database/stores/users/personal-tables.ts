@@ -119,14 +119,16 @@ const moveJobs = (assigned = '') => `jobs as (
   update atelier.jobs set ${assigned} user_name = $2, idempotency_key = null, version = version + 1
   where ${OWNED} returning id, version, state)`
 
+/** The assignments that remove from a job what must not pass to another person. */
+export const JOB_WITHOUT_VALUES = `environment = '{}', webhook = null, batch = jsonb_set(batch, '{applied,environment}', '{}', false)`
+
+/** The assignment that removes from a schedule what must not pass to another person. */
+export const SCHEDULE_WITHOUT_VALUES = `request = request || '{"environment": {}, "webhook": null}'`
+
 const JOBS: PersonalTable = {
   columns: ['user_name', 'billed_to'],
   rename: [moveJobs()],
-  release: [
-    moveJobs(
-      `${BILLED} environment = '{}', webhook = null, batch = jsonb_set(batch, '{applied,environment}', '{}', false),`,
-    ),
-  ],
+  release: [moveJobs(`${BILLED} ${JOB_WITHOUT_VALUES},`)],
   // The rows stay for the sums. A node would also take a missing job back from its Launcher.
   erase: [
     billPseudonym('jobs'),
@@ -151,7 +153,7 @@ const SCHEDULES: PersonalTable = {
   release: [
     `schedules as (
       update atelier.schedules set user_name = $2, ${paused(FROM_EARLIER)},
-        request = request || '{"environment": {}, "webhook": null}'
+        ${SCHEDULE_WITHOUT_VALUES}
       where ${OWNED})`,
   ],
   erase: [remove('schedules')],
@@ -212,7 +214,7 @@ export const PERSONAL_TABLES: Readonly<Record<string, PersonalTable>> = {
     release: [remove('secrets')],
     erase: [remove('secrets')],
     export: { key: 'id', row: `to_jsonb(own) - 'sealed'` },
-    restore: { followLater: 'id' },
+    restore: { takeLater: 'id' },
   },
   sessions: SESSIONS,
   session_history: SESSION_HISTORY,
