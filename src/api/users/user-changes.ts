@@ -113,7 +113,7 @@ const releaseUser = {
     })
     .meta({ id: 'ReleaseUser' })
     .optional(),
-  errors: ['USER_NOT_FOUND', 'USER_HAS_WORK'],
+  errors: ['USER_NOT_FOUND', 'USER_HAS_WORK', 'USER_HAS_ACCESS'],
   answers: {
     200: {
       description: 'The name is free.',
@@ -190,6 +190,11 @@ export function userChangeRoutes(
 
   api.add('admin', releaseUser, async (request) => {
     const { params, body } = request
+    const { name, lock } = await administration.findUser(params.user)
+    if (lock !== null && (await parts.accounts.isAdministrator(name))) {
+      const message = `A release would end the lock of the administrator ${name}. First remove the account from the group of administrators, or unlock it.`
+      throw new AtelierError('USER_HAS_ACCESS', message)
+    }
     // The database checks this again, but the user is signed out by then.
     const work = workOf(params.user, parts)
     if (work.sessions.length + work.jobs.length > 0) throw new AtelierError('USER_HAS_WORK')

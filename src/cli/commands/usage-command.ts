@@ -57,6 +57,11 @@ async function showUsage(context: CliContext, options: Options): Promise<void> {
   }
   const client = await connect(context, options)
   const report = usageAnswer.parse(await client.request('GET', `/api/v1/usage?${query.toString()}`))
+  if (report.total.users === 0 && (user ?? group) !== undefined) {
+    context.stderr.write(
+      `atelier: Warning: No run in these months belongs to ${user ?? `a group ${group}`}. Check the spelling.\n`,
+    )
+  }
   if (options.csv) context.stdout.write(usageCsv(report))
   else print(context, options, { json: report, text: usageText(report) })
 }

@@ -139,7 +139,11 @@ function AllUsers(): ReactNode {
       )}
       <LoadProblem title="The users could not be loaded" error={error} onRetry={refetch} />
       {users === undefined && error === null && <ListLoading what="users" />}
-      {users?.length === 0 && !hasNextPage && <EmptyNote>No user matches.</EmptyNote>}
+      {users?.length === 0 && !hasNextPage && (
+        <EmptyNote>
+          No user matches.{typedGroup !== '' && ' A group needs its exact name.'}
+        </EmptyNote>
+      )}
       {users !== undefined && users.length > 0 && (
         <FirstRows items={users} first={50} noun="users">
           {(shown) => (

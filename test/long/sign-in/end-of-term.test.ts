@@ -158,6 +158,7 @@ t.test('at the end of a term, an administrator locks and erases a class', async 
       exitCode: 1,
       stdout: /end the lock/,
     })
+    t.match(await atelier('user', 'release', boss.name), { exitCode: 1, stderr: /end the lock/ })
     t.ok((await locked()).includes(boss.name))
   })
 })

@@ -68,6 +68,7 @@ export class JobSubmission {
     const program = submittedProgram(submitted)
     const { resourceLimits } = submitted
     const limits = readLimits(gpus ? withoutGpus(resourceLimits) : resourceLimits)
+    await gpus?.checkCards(resourceLimits)
     const chosen = gpus?.choose(resourceLimits) ?? []
     const id = newId()
     const record = newRecord(id, submitted, account)

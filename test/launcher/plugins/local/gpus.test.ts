@@ -316,8 +316,8 @@ for (const [kind, fault] of [
 ] as const) {
   t.test(`jobs get only the other GPUs if a card ${fault}`, needs('cgroups'), async (t) => {
     const { devices, start } = await server(t, 2)
-    devices.setFault(0, kind)
     const { submit, gpus } = await start()
+    devices.setFault(0, kind)
     t.equal(await seenBy(await submit(1)), devices.seen([1]))
     await t.rejects(submit(1), IN_USE)
     t.strictSame(

@@ -10,7 +10,9 @@ import type { Gpu } from './nvidia-smi.ts'
 
 interface GpuAssignmentsParts {
   /** Without it, all GPUs are denied to all jobs, because another plugin of this server assigns them. */
-  readonly watch: Pick<GpuWatch, 'gpus' | 'problem' | 'start' | 'stop'> | undefined
+  readonly watch:
+    | Pick<GpuWatch, 'gpus' | 'problem' | 'start' | 'stop' | 'refreshOrGiveUp'>
+    | undefined
   readonly cgroups: Pick<DeviceCgroups, 'confine' | 'problem' | 'isInUse' | 'removeOthers'>
   readonly log: Log
 }
@@ -47,6 +49,11 @@ export class GpuAssignments {
   /** Records the assignment of a job, also of one that an earlier plugin has started. */
   hold(id: string, assignment: Assignment | undefined): void {
     if (assignment !== undefined) this.#byJob.set(id, assignment)
+  }
+
+  /** Reads the cards again if a job would get some, because the job before it may have broken one. Throws as `choose` does. */
+  async checkCards(limits: readonly ResourceLimit[]): Promise<void> {
+    if (this.choose(limits).length > 0) await this.#parts.watch?.refreshOrGiveUp()
   }
 
   /**

@@ -6,8 +6,8 @@ import type { Gpu, NvidiaSmi } from './nvidia-smi.ts'
 
 const MEASURE_EVERY_MS = 5000
 const STALE_MS = 20_000
-/** How long the plugin's start waits for the first answer. A broken driver may never give one. */
-const FIRST_MS = 10_000
+/** How long the start of the plugin or of a job waits for an answer. A broken driver may never give one. */
+const PATIENCE_MS = 10_000
 
 /** Keeps the latest list of GPUs and their use. It asks once at a time, so that hanging programs do not pile up. */
 export class GpuWatch {
@@ -35,7 +35,12 @@ export class GpuWatch {
 
   async start(): Promise<void> {
     this.#timer = setInterval(() => void this.refresh(), MEASURE_EVERY_MS).unref()
-    await Promise.race([this.refresh(), delay(FIRST_MS, undefined, { ref: false })])
+    await this.refreshOrGiveUp()
+  }
+
+  /** Reads the GPUs now, but does not wait long for a driver that hangs. */
+  async refreshOrGiveUp(): Promise<void> {
+    await Promise.race([this.refresh(), delay(PATIENCE_MS, undefined, { ref: false })])
   }
 
   stop(): void {
