@@ -50,8 +50,9 @@ export async function carryOver(
   const closedApps = await carry(closeApps)
   await carry(stopWork)
   const keepsKey = (await carry(keepKey)) === true
-  const locked = await carry(lockUsers)
+  // Before the locks add rows for later users.
   const changedOwner = await carry(endChangedOwners)
+  const locked = await carry(lockUsers)
   await carry(keepUsers)
   const drained = await carry(drainNodes)
   const ofWork = { pausedSchedules, closedApps }
