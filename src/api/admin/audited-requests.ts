@@ -9,7 +9,7 @@ import type { RequestShape } from '../operation.ts'
 import { isByToken, type SignedIn } from '../sign-in/signed-in.ts'
 
 /** The names of fields whose values stay out of the audit log. */
-const SECRET = /token|secret|password|key|code|webhook/i
+const SECRET = /token|secret|password|key|code|webhook|base64/i
 
 export interface AuditedParts {
   readonly audit: Audit

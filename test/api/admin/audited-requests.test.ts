@@ -84,7 +84,12 @@ t.test('what administrators do is recorded without any code in the route', async
     })
     return events.splice(0)
   }
-  const body = { title: 'Poems', clientSecret: 'hidden', environment: { A: 'hidden' } }
+  const body = {
+    title: 'Poems',
+    clientSecret: 'hidden',
+    valueBase64: 'hidden',
+    environment: { A: 'hidden' },
+  }
   t.strictSame(await recorded('boss PUT /shelves/7?other=hidden', body), [
     {
       actor: 'boss',

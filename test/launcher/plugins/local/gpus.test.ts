@@ -147,7 +147,13 @@ t.test(
     const cgroups = new DeviceCgroups({ scratchPath, unitFile: undefined })
     const figures = { percent: 0, memoryBytes: 1, usedMemoryBytes: 0 }
     const gpu = { uuid: 'GPU-1', index: 0, name: 'L4', minor: 0, ...figures }
-    const watch = { gpus: [gpu], problem: null, async start() {}, stop() {} }
+    const watch = {
+      gpus: [gpu],
+      problem: null,
+      async start() {},
+      async refreshOrGiveUp() {},
+      stop() {},
+    }
     const gpus = new GpuAssignments({ watch, cgroups, log: SILENT })
     mkdirSync(join(scratchPath, 'run'))
     await gpus.start(() => new Set())
