@@ -54,6 +54,7 @@ t.test('people use sessions while their cluster changes', async (t) => {
         method: 'openid',
         openid_issuer: provider.issuer,
         openid_client_id: CLIENT.id,
+        openid_scopes: ['openid', 'profile', 'groups'],
         openid_client_secret_file: `${secrets}/openid-client-secret`,
       },
     },

@@ -41,6 +41,7 @@ t.test('Helm warns if the alphabet chooses a default', async (t) => {
   const config = `--set-json=config=${JSON.stringify({ routing, credentials })}`
   const notes = (...more: string[]) =>
     helm('install', 'atelier', CHART, '--dry-run=client', config, ...more).text
+  t.match(notes('--set=groupOrder={@admns}'), 'groupOrder names @admns')
   t.match(notes(), /WARNING: .* set order\.credentials\./)
   t.notMatch(notes('--set=order.credentials={lake}'), 'WARNING')
 })

@@ -111,7 +111,7 @@ for (const [title, begin] of Object.entries(PLACES)) {
     const { run, end } = await begin()
     t.equal(await run('~/probe'), EXPECTED, 'the shell itself')
     t.equal(await run('sbatch -QW -w n3 -o one probe; cat one'), EXPECTED, 'sbatch')
-    const steps = `sbatch -QW -N2 -n2 -w n2,n3 --wrap 'srun -o task-%t probe'; cat task-0 task-1`
+    const steps = `rm -f task-*; sbatch -QW -N2 -w n2,n3 --wrap 'srun -o task-%t probe'; cat task-0 task-1`
     t.equal(await run(steps), EXPECTED.repeat(2), 'srun')
     t.equal(
       await run(`${TEST_CACHE}/dask/bin/python workers.py 2>dask.log`),
