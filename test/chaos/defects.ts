@@ -4,19 +4,17 @@ import { type FaultKind, SERVERS, type Storm } from './plan.ts'
 import type { RuleName } from './rules/rules.ts'
 
 /** A mistake that a developer could make, as a replacement in the built program. */
-interface Defect {
+export interface Defect {
   readonly text: string
   /** The bundler may rename local variables. */
   readonly correct: RegExp
   readonly wrong: string
-  /** Faults that bring it to light. */
-  readonly storm: Storm
   /** What the rule says about it. */
   readonly finding: RegExp
 }
 
-/** For each rule, a defect that it must find. */
-export const DEFECTS: Readonly<Record<RuleName, Defect>> = {
+/** For each rule, a defect that it must find, and the faults that bring it to light. */
+export const DEFECTS: Readonly<Record<RuleName, Defect & { readonly storm: Storm }>> = {
   sessions: {
     text: 'a restarted plugin kills the jobs that it should adopt',
     correct: /await Promise\.all\(\[this\.stdout\.recover.*/,
@@ -61,9 +59,8 @@ export const DEFECTS: Readonly<Record<RuleName, Defect>> = {
   },
 }
 
-/** Plants the defect of a rule in a copy of the program. Throws if the program has changed so that it does not fit. */
-export async function plantDefect(program: string, rule: RuleName): Promise<void> {
-  const { correct, wrong } = DEFECTS[rule]
+/** Plants a defect in a copy of the program. Throws if the program has changed so that it does not fit. */
+export async function plantDefect(program: string, { correct, wrong }: Defect): Promise<void> {
   const folder = dirname(program)
   let isPlanted = false
   for (const name of (await readdir(folder)).filter((file) => file.endsWith('.js'))) {

@@ -2,6 +2,7 @@ import { appendFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { JobJson } from '../../src/api/jobs/job-json.ts'
 import type { SessionJson } from '../../src/api/sessions/session-json.ts'
+import type { LabEvents } from './lab/events.ts'
 import type { Fault } from './plan.ts'
 
 export type SeenSession = Pick<
@@ -85,8 +86,9 @@ export interface View {
 }
 
 /** The events of a run by their type. Processes report their own beginning, so the rules need not trust Atelier. */
-interface Events {
+interface Events extends LabEvents {
   run: {
+    readonly isLab?: true
     readonly seed: number
     readonly commit: string
     /** The policy: after how many ms Atelier stops the sessions of a user. */
@@ -163,6 +165,11 @@ export class Recorder {
     const event = { at, type, ...facts } as unknown as Event
     this.#events.push(event)
     appendFileSync(join(this.directory, FILE), `${JSON.stringify(event)}\n`)
+  }
+
+  /** Prints a line about the run's progress. */
+  say(line: string): void {
+    process.stdout.write(`${(this.now() / 1000).toFixed(0).padStart(5)} s  ${line}\n`)
   }
 
   /** Appends a line to the log of a service. It begins with the time of the run, because the service's clock may be wrong. */

@@ -1,59 +1,79 @@
 import { randomInt } from 'node:crypto'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { whyUnmet } from '../fixtures/needs.ts'
+import { RELEASES } from '../fixtures/releases/releases.ts'
 import { needsOf } from '../runner/file-needs.ts'
 import { readHistory } from './history.ts'
+import { labPlanOf } from './lab/plan.ts'
+import { LAB_RULES } from './lab/rules/rules.ts'
 import { describeFault, planOf } from './plan.ts'
 import { report } from './report.ts'
 import { check, RULES } from './rules/rules.ts'
-import { runInSandbox, type RunOptions } from './sandbox.ts'
+import { runInSandbox, type RunOptions, SCENARIOS } from './sandbox.ts'
 
 const MOST_MINUTES = 120
 
-const options = new Command('npm run chaos --')
+const command = new Command('npm run chaos --')
+const options = command
   .description(
-    'Runs three nodes with simulated users through random faults, and checks the promises of docs/how-it-works/failures.md.',
+    'Runs nodes with simulated users and random faults, and checks rules. CONTRIBUTING.md describes the scenarios.',
+  )
+  .addOption(
+    new Option('--scenario <name>', 'many faults, or real work')
+      .choices(SCENARIOS)
+      .default('cluster'),
+  )
+  .addOption(
+    new Option('--release <commit>', 'run the lab with this release').choices(
+      RELEASES.map(({ commit }) => commit),
+    ),
   )
   .option(
     '--minutes <number>',
-    'the number of storms, each of about a minute',
+    'the number of rounds, each of about a minute',
     upTo(MOST_MINUTES),
     5,
   )
   .option('--seed <number>', 'the same seed gives the same faults (default: random)', upTo(2 ** 31))
   .option('--plan', 'only print the faults')
   .option('--check <folder>', 'only check the history of an earlier run')
-  .addOption(
-    new Option('--defect <rule>', 'plant a defect that this rule must find').choices(
-      Object.keys(RULES),
-    ),
-  )
+  .option('--defect <rule>', 'plant a defect that this rule must find')
   .parse()
   .opts<Omit<RunOptions, 'seed'> & { seed?: number; plan?: true; check?: string }>()
-const { minutes, defect, seed = randomInt(1, 1_000_000) } = options
+const { minutes, defect, release, scenario = 'cluster', seed = randomInt(1, 1_000_000) } = options
+const isLab = scenario !== 'cluster'
+const defects = isLab ? [...Object.keys(LAB_RULES), 'all'] : Object.keys(RULES)
+if (defect !== undefined && !defects.includes(defect))
+  command.error(`--defect must be one of: ${defects.join(', ')}.`)
+if (release !== undefined && !isLab) command.error('--release needs --scenario lab.')
 
 if (options.plan) printPlan()
 else if (options.check === undefined) await run()
 else judge(options.check)
 
 function printPlan(): void {
-  for (const [at, storm] of planOf(seed, minutes).entries()) {
+  for (const [at, storm] of (isLab ? labPlanOf : planOf)(seed, minutes).entries()) {
     for (const fault of storm)
       say(`storm ${at + 1}, after ${fault.after} ms: ${describeFault(fault)}\n`)
   }
 }
 
 async function run(): Promise<void> {
-  const unmet = whyUnmet(needsOf('test/long/chaos/'))
+  const unmet = whyUnmet(needsOf(isLab ? `test/long/chaos-${scenario}/` : 'test/long/chaos/'))
   if (unmet !== undefined) {
     process.stderr.write(`A run ${unmet}.\n`)
     process.exit(2)
   }
   const stopping = new AbortController()
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => stopping.abort())
-  say(`To repeat these faults: npm run chaos -- --minutes ${minutes} --seed ${seed}\n`)
+  say(
+    `To repeat these faults: npm run chaos -- --scenario ${scenario} --minutes ${minutes} --seed ${seed}\n`,
+  )
   const { signal } = stopping
-  const { directory, isComplete } = await runInSandbox({ seed, minutes, defect }, { say, signal })
+  const { directory, isComplete } = await runInSandbox(
+    { seed, minutes, defect, scenario, release },
+    { say, signal },
+  )
   judge(directory)
   if (isComplete) return
   say('The run ended early.\n')

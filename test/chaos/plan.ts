@@ -105,7 +105,8 @@ function stormOf(kinds: readonly FaultKind[], random: Random): Storm {
   return inOrder(kinds.map((kind) => faultOf(kind, server(), random)))
 }
 
-function faultOf(kind: FaultKind, server: string, random: Random): Fault {
+/** Returns a fault of this kind with a random time and duration. */
+export function faultOf(kind: FaultKind, server: string, random: Random): Fault {
   const isBrief = kind === 'kill-plugin' || (kind.startsWith('kill-') && random.chance(40))
   // An isolated node must stay away for longer than its lease, and a database that is away stops all changes.
   const least = kind === 'isolation' ? 20_000 : 3000

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Event, eventsOf, type History } from './history.ts'
+import { labSummary } from './lab/summary.ts'
 import { describeFault } from './plan.ts'
 import { agreementOf } from './rules/agreement.ts'
 import {
@@ -38,22 +39,28 @@ export function report(
 
 function summary(history: History): readonly string[] {
   const [run] = eventsOf(history, 'run')
-  const changes = eventsOf(history, 'change')
-  const uses = eventsOf(history, 'use')
   const end = history.at(-1)?.at ?? 0
-  const agreements = calmsOf(history).map((calm) => {
-    const began = agreementOf(calm)?.began
-    return began === undefined ? 'never' : seconds(began - calm.began)
-  })
   const loads = eventsOf(history, 'load').map(({ average }) => average)
   const waited = waitedIn(history, { began: 0, ended: end })
   const crashes = eventsOf(history, 'crash').map(({ service, at }) => `${service} at ${at}`)
   return [
     `Seed ${run?.seed}, commit ${run?.commit}: ${faultsOf(history).length} faults in ${seconds(end)} s.`,
-    `${idesOf(history).length} IDEs and ${jobRunsOf(history).length} jobs ran. ${changes.filter(isAcknowledged).length} of ${changes.length} changes were acknowledged, and IDEs gave ${uses.filter(({ answer }) => answer).length} answers.`,
-    `Seconds from each calm to agreement: ${agreements.join(', ')}.`,
+    ...(run?.isLab ? labSummary : clusterSummary)(history),
     `The load average was at most ${Math.max(0, ...loads).toFixed(1)}. The run waited ${seconds(waited)} s for a processor.`,
     ...(crashes.length > 0 ? [`Exited on their own: ${crashes.join(', ')}.`] : []),
+  ]
+}
+
+function clusterSummary(history: History): readonly string[] {
+  const changes = eventsOf(history, 'change')
+  const uses = eventsOf(history, 'use')
+  const agreements = calmsOf(history).map((calm) => {
+    const began = agreementOf(calm)?.began
+    return began === undefined ? 'never' : seconds(began - calm.began)
+  })
+  return [
+    `${idesOf(history).length} IDEs and ${jobRunsOf(history).length} jobs ran. ${changes.filter(isAcknowledged).length} of ${changes.length} changes were acknowledged, and IDEs gave ${uses.filter(({ answer }) => answer).length} answers.`,
+    `Seconds from each calm to agreement: ${agreements.join(', ')}.`,
   ]
 }
 
@@ -63,13 +70,15 @@ function explain({ at, subject }: RuleFinding, history: History, logs: readonly 
     .filter((fault) => overlap(fault, span))
     .map((fault) => `${fault.began} to ${fault.ended} ${describeFault(fault)}`)
   // Logs name a job by its id.
-  const id = eventsOf(history, 'job-read').find(({ mark, job }) => mark === subject && job)?.job?.id
+  const id =
+    eventsOf(history, 'job-read').find(({ mark, job }) => mark === subject && job)?.job?.id ??
+    eventsOf(history, 'job-ended').find(({ program }) => program === subject)?.id
   const names = new RegExp(`"(${[subject, id ?? subject].map(escaped).join('|')})"`)
   const pids = [...idesOf(history), ...jobRunsOf(history)]
     .filter((each) => names.test(JSON.stringify(each)))
     .map(({ pid }) => pid)
   const events = history
-    .filter(({ type }) => type !== 'use' && type !== 'view')
+    .filter(({ type }) => type !== 'use' && type !== 'view' && type !== 'records')
     .filter((event) => ('pid' in event ? pids.includes(event.pid) : names.test(lineOf(event))))
     .map((event) => ({ at: event.at, text: lineOf(event) }))
   const until = (lines: readonly Line[]) =>

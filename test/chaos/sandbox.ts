@@ -5,17 +5,21 @@ import { basename, join } from 'node:path'
 import { compiled } from '../fixtures/compiled.ts'
 import { removeJobCgroups } from '../fixtures/hosts/cgroups.ts'
 import { SERVERS } from './plan.ts'
-import type { RuleName } from './rules/rules.ts'
 
 const PROJECT = join(import.meta.dirname, '../..')
 const NAMESPACES = ['--net', '--mount', '--ipc', '--pid', '--mount-proc', '--fork', '--kill-child']
+
+export const SCENARIOS = ['cluster', 'lab', 'lab-slurm'] as const
 
 /** What a caller chooses for a run. */
 export interface RunOptions {
   readonly seed: number
   readonly minutes: number
-  /** Plants the defect that this rule must find, and ends the run when it does. */
-  readonly defect?: RuleName | undefined
+  /** Plants the defect that this rule must find. The lab also takes `all`. */
+  readonly defect?: string | undefined
+  readonly scenario?: (typeof SCENARIOS)[number]
+  /** The commit of a release that the lab runs in place of the checkout. */
+  readonly release?: string | undefined
 }
 
 export interface Run extends RunOptions {

@@ -1,4 +1,5 @@
-import type { History } from '../history.ts'
+import { eventsOf, type History } from '../history.ts'
+import { LAB_RULES } from '../lab/rules/rules.ts'
 import { checkAgreement } from './agreement.ts'
 import { checkAnswers } from './answers.ts'
 import { checkChanges } from './changes.ts'
@@ -19,12 +20,12 @@ export const RULES = {
 
 export type RuleName = keyof typeof RULES
 
-export type RuleFinding = Finding & { readonly rule: RuleName }
+export type RuleFinding = Finding & { readonly rule: string }
 
-/** Returns the findings of all rules, oldest first. Each rule reports a subject once. */
+/** Returns the findings of the rules of a history's scenario, oldest first. Each rule reports a subject once. */
 export function check(history: History): readonly RuleFinding[] {
-  return (Object.keys(RULES) as RuleName[])
-    .flatMap((rule) => firstOfEach(RULES[rule](history)).map((finding) => ({ rule, ...finding })))
+  return Object.entries(eventsOf(history, 'run')[0]?.isLab ? LAB_RULES : RULES)
+    .flatMap(([rule, find]) => firstOfEach(find(history)).map((finding) => ({ rule, ...finding })))
     .toSorted((a, b) => a.at - b.at)
 }
 

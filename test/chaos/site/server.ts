@@ -6,7 +6,7 @@ import { stringify } from 'smol-toml'
 import { type HeldSocket, inheriting } from '../../fixtures/network/held-socket.ts'
 import { commandOn, type TestHost } from '../../fixtures/network/network.ts'
 import type { Recorder } from '../history.ts'
-import { type Process, processesIn } from './processes.ts'
+import { type Process, processesIn, signal } from './processes.ts'
 import { Service, type Unit } from './service.ts'
 
 const DISK_SIZE = '128m'
@@ -78,6 +78,27 @@ export class Server {
     }
   }
 
+  /** Changes the configuration, and lets the node reload it. */
+  reload(version: Version): void {
+    this.#install(version)
+    if (this.node.hasServed) signal([this.node.pid], 'SIGHUP')
+  }
+
+  /** Runs a command of Atelier as root. Throws if it fails. */
+  async command(...words: readonly string[]): Promise<void> {
+    const program = [
+      process.execPath,
+      this.#program,
+      ...words,
+      '--config',
+      `${this.directory}.toml`,
+    ]
+    await execa('env', commandOn(this.host, program), {
+      env: { PATH: process.env['PATH'] ?? '' },
+      extendEnv: false,
+    })
+  }
+
   /** Returns true if the node has completed its start and the Launcher accepts connections. */
   async isUp(): Promise<boolean> {
     if (!this.node.hasServed) return false
@@ -114,9 +135,9 @@ export class Server {
       data: { directory: this.directory },
       node: { name: this.name },
       gossip: { host },
-      launcher: { home_marker: this.homeMarker },
+      launcher: { ...settings['launcher'], home_marker: this.homeMarker },
     }
-    writeFileSync(`${this.directory}.toml`, stringify({ ...settings, ...own }), { mode: 0o600 })
+    writeFileSync(`${this.directory}.toml`, stringify({ ...settings, ...own }))
   }
 
   #unit(name: 'node' | 'launcher', socket?: HeldSocket): Unit {

@@ -2,7 +2,6 @@ import { randomBytes } from 'node:crypto'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Test } from 'tap'
-import { programText, withValues } from '../../../src/system/program-text.ts'
 import { startBalancer } from '../../fixtures/network/balancers.ts'
 import { heldSocket } from '../../fixtures/network/held-socket.ts'
 import { network } from '../../fixtures/network/network.ts'
@@ -13,24 +12,17 @@ import {
   socketOf,
   urlThrough,
 } from '../../fixtures/postgres/replicated-database.ts'
-import { changeIde } from '../../fixtures/sessions/misbehaving-ide.ts'
-import { placePlainIde } from '../../fixtures/sessions/plain-ide.ts'
 import type { Recorder } from '../history.ts'
-import { SERVERS, USERS } from '../plan.ts'
-import { type Home, makeHomes } from './homes.ts'
+import type { Home } from './homes.ts'
 import { Server, type Version } from './server.ts'
-import { Witness } from './witness.ts'
+import { recordLoad, Witness } from './witness.ts'
 
 export const ADMINISTRATOR = 'ops'
-/** The policy stops the sessions of one user at this age, in ms. */
-export const MAXIMUM_AGES = { cyd: 40_000 } as const
-/** Short enough that a fault can outlast it. */
-const LEASE_SECONDS = 10
 
 /** Takes the place of a test for the fixtures. It needs no teardown, because everything ends with the run's namespaces. */
-const RUN = { teardown: () => undefined } as unknown as Test
+export const RUN = { teardown: () => undefined } as unknown as Test
 
-/** Three servers behind HAProxy, with Postgres and its standby, and the homes of the users. */
+/** Servers behind HAProxy, with Postgres and its standby, and the homes of the users. */
 export interface Site {
   readonly servers: readonly Server[]
   readonly database: ReplicatedDatabase
@@ -46,7 +38,13 @@ export interface Site {
   readonly current: (server: Server) => Version
 }
 
+/** What a scenario adds to the site. */
+export type Equipment = Pick<Site, 'homes'> & Pick<Version, 'settings'>
+
 interface SiteOptions {
+  readonly names: readonly string[]
+  /** `own` is the address at which the servers reach the run's own process. */
+  readonly equip: (parts: { own: string; witness: Witness }) => Promise<Equipment>
   /** An empty folder that every account can enter. */
   readonly root: string
   readonly program: string
@@ -56,19 +54,26 @@ interface SiteOptions {
 }
 
 /** Builds the site and starts its servers. Only for the namespaces of sandbox.sh, because it removes nothing. */
-export async function startSite({ root, program, release, recorder }: SiteOptions): Promise<Site> {
-  const { own, hosts } = network(RUN, SERVERS.length + 1)
-  const homes = await makeHomes(root, [...USERS, ADMINISTRATOR])
+export async function startSite({
+  root,
+  names,
+  equip,
+  program,
+  release,
+  recorder,
+}: SiteOptions): Promise<Site> {
+  const { own, hosts } = network(RUN, names.length + 1)
   const witness = new Witness(join(root, 'witness'), recorder)
   witness.start()
+  const { homes, settings } = await equip({ own, witness })
   const database = await replicatedDatabase(RUN, 'empty')
   const relays = await Promise.all(
     database.servers.map((server) => tcpRelay(RUN, { host: own, to: socketOf(server) })),
   )
   const secret = randomBytes(16).toString('hex')
-  const shared = await sharedSettings(root, witness, { secret, from: `${own}/24` })
+  const shared = await sharedSettings(root, settings, { secret, from: `${own}/24` })
   const servers: Server[] = []
-  for (const [at, name] of SERVERS.entries()) {
+  for (const [at, name] of names.entries()) {
     const host = hosts[at]
     if (host === undefined) throw new Error(`${name} has no host`)
     const socket = await heldSocket(RUN, host)
@@ -82,6 +87,8 @@ export async function startSite({ root, program, release, recorder }: SiteOption
   // The releases know only one host in database.url.
   const first = release === undefined ? current : versionFor(release, 1)
   for (const server of servers) await server.boot(first(server))
+  const services = servers.flatMap(({ node, launcher }) => [node, launcher])
+  recordLoad(recorder, () => [process.pid, ...services.flatMap(({ pid }) => pid ?? [])])
   const front = hosts.at(-1)
   const places = servers.map(({ place }) => place)
   const address = await startBalancer(RUN, 'haproxy', places, { on: front })
@@ -95,32 +102,20 @@ export async function startSite({ root, program, release, recorder }: SiteOption
 
 async function sharedSettings(
   root: string,
-  witness: Witness,
+  settings: Version['settings'],
   proxy: { readonly secret: string; readonly from: string },
 ): Promise<Version['settings']> {
   const keyFile = join(root, 'cluster.key')
   await writeFile(keyFile, randomBytes(32).toString('base64'), { mode: 0o600 })
-  const ides = await placePlainIde(root)
-  const values = {
-    GIVEN_WITNESS: witness.file,
-    GIVEN_NODE: process.execPath,
-    GIVEN_IDE: join(ides, 'ide.mjs'),
-  }
-  await changeIde(ides, withValues(programText(new URL('ide.sh', import.meta.url)), values))
-  const limits = Object.entries(MAXIMUM_AGES).map(([user, ms]) => [
-    user,
-    { maximum_age_seconds: ms / 1000 },
-  ])
   return {
-    cluster: { enabled: true, key_file: keyFile, lease_seconds: LEASE_SECONDS },
+    ...settings,
+    cluster: { enabled: true, key_file: keyFile, ...settings['cluster'] },
     auth: {
       method: 'proxied',
       proxied_from: [proxy.from],
       proxied_secret: proxy.secret,
       admin_group: ADMINISTRATOR,
     },
-    ides: { directory: ides },
-    limits: Object.fromEntries(limits),
     // All users have one address, and the checks of revoked tokens count as failed sign-ins.
     api: { requests_per_minute: 1_000_000, sign_ins_per_minute: 100_000 },
   }

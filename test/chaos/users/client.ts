@@ -16,6 +16,8 @@ export interface Answer<T = unknown> {
 }
 
 interface RequestOptions {
+  /** Replaces `PATIENCE_MS`. */
+  readonly patience?: number
   readonly body?: object
   readonly headers?: Readonly<Record<string, string>>
 }
@@ -24,13 +26,13 @@ interface RequestOptions {
 export async function send<T>(
   method: string,
   url: string,
-  { body, headers }: RequestOptions,
+  { body, headers, patience = PATIENCE_MS }: RequestOptions,
 ): Promise<Answer<T>> {
   try {
     const response = await request(url, {
       method,
       dispatcher,
-      signal: AbortSignal.timeout(PATIENCE_MS),
+      signal: AbortSignal.timeout(patience),
       headers: { ...headers, ...(body && { 'content-type': 'application/json' }) },
       body: body === undefined ? null : JSON.stringify(body),
     })

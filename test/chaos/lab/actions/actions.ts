@@ -1,0 +1,50 @@
+import { backUp } from './back-up.ts'
+import { changeMember } from './change-member.ts'
+import { changeSecret } from './change-secret.ts'
+import { copyFolder } from './copy-folder.ts'
+import { createSchedule } from './create-schedule.ts'
+import { editScript } from './edit-script.ts'
+import { erasePerson } from './erase-person.ts'
+import { failJob } from './fail-job.ts'
+import { lockPerson } from './lock-person.ts'
+import { lookAround } from './look-around.ts'
+import { moveInJupyter } from './move-in-jupyter.ts'
+import { moveOnPage } from './move-on-page.ts'
+import { openBin } from './open-bin.ts'
+import { reload } from './reload.ts'
+import { removeFolder } from './remove-folder.ts'
+import { renamePerson } from './rename-person.ts'
+import { runCell } from './run-cell.ts'
+import { stopSession } from './stop-session.ts'
+import { submitJob } from './submit-job.ts'
+import { typeInR } from './type-in-r.ts'
+import { useSsh } from './use-ssh.ts'
+import { writeInJob } from './write-in-job.ts'
+
+export const OF_PEOPLE = {
+  changeSecret,
+  copyFolder,
+  createSchedule,
+  editScript,
+  failJob,
+  lookAround,
+  moveInJupyter,
+  moveOnPage,
+  openBin,
+  removeFolder,
+  runCell,
+  stopSession,
+  submitJob,
+  typeInR,
+  useSsh,
+  writeInJob,
+}
+
+export const OF_ADMINISTRATOR = {
+  backUp,
+  changeMember,
+  erasePerson,
+  lockPerson,
+  reload,
+  renamePerson,
+}

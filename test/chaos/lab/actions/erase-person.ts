@@ -1,0 +1,23 @@
+import type { Action } from '../lab.ts'
+import { changeAccount, createPerson, endWork, setRole, setSecret, withOneOf } from '../people.ts'
+import { writeScripts } from '../scripts.ts'
+
+/** Deletes an account and erases its user, whose files stay. A newcomer takes the place. */
+export const erasePerson: Action = {
+  weight: 1,
+  run(turn) {
+    const { lab, random } = turn
+    return withOneOf(turn, lab.people.slice(lab.teams.length), async (person) => {
+      await endWork(lab, person)
+      const newcomer = await createPerson(lab, [])
+      await writeScripts(lab, newcomer, newcomer.home)
+      await setSecret(lab, newcomer)
+      await changeAccount(person, 'userdel')
+      lab.people[lab.people.indexOf(person)] = newcomer
+      for (const { roles } of lab.teams) roles.delete(person)
+      await lab.administrator.insist('DELETE', `/users/${person.name}`)
+      lab.recorder.add('erased', { person: person.id })
+      await newcomer.inTurn(() => setRole(lab, random.pick(lab.teams), newcomer, 'editor'))
+    })
+  },
+}

@@ -1,0 +1,19 @@
+import type { Action } from '../lab.ts'
+import { newMark } from '../marks.ts'
+import { changeAccount, endWork, untilTeamsReady, withOneOf } from '../people.ts'
+
+/** Renames an account and its user. The person keeps files, teams, secrets and the laptop's token. */
+export const renamePerson: Action = {
+  weight: 2,
+  run(turn) {
+    const { lab } = turn
+    return withOneOf(turn, lab.people, async (person) => {
+      const to = newMark('login', person.id)
+      await endWork(lab, person)
+      await changeAccount(person, 'usermod', '--login', to)
+      await lab.administrator.insist('POST', `/users/${person.name}/rename`, { to })
+      await person.signIn(to)
+      await untilTeamsReady(lab)
+    })
+  },
+}

@@ -1,0 +1,3 @@
+#!/bin/bash
+sleep 3
+bash "$LAB/report.sh" VERSION "$1"

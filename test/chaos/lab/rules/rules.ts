@@ -1,0 +1,16 @@
+import { checkAccess } from './access.ts'
+import { checkLeftovers } from './leftovers.ts'
+import { checkResults } from './results.ts'
+import { checkSecrets } from './secrets.ts'
+import { checkService } from './service.ts'
+import { checkWork } from './work.ts'
+
+/** The rules of the lab, each as a pure function of a history. */
+export const LAB_RULES = {
+  work: checkWork,
+  results: checkResults,
+  service: checkService,
+  access: checkAccess,
+  secrets: checkSecrets,
+  leftovers: checkLeftovers,
+} as const
