@@ -4,9 +4,9 @@ import {
   DELIVERY_STATES,
   type Delivery,
   type DeliveryStore,
-} from '../../jobs/webhooks/delivery-store.ts'
-import { shownSecret } from '../../jobs/webhooks/signature.ts'
-import type { WebhookSecrets } from '../../jobs/webhooks/webhook-secrets.ts'
+} from '../../deliveries/webhooks/delivery-store.ts'
+import { shownSecret } from '../../deliveries/webhooks/signature.ts'
+import type { WebhookSecrets } from '../../deliveries/webhooks/webhook-secrets.ts'
 import { textOrNull, time } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import type { SecretSeeds, SecretStore } from '../../../jobs/webhooks/webhook-secrets.ts'
+import type { SecretSeeds, SecretStore } from '../../../deliveries/webhooks/webhook-secrets.ts'
 import { storableText } from '../../storable-text.ts'
 import { PostgresStore } from '../postgres-store.ts'
 

@@ -1,4 +1,4 @@
-import type { Delivery, DeliveryStore, DeliveryTry } from '../../../jobs/webhooks/delivery-store.ts'
+import type { Delivery, DeliveryStore, DeliveryTry } from '../../../deliveries/webhooks/delivery-store.ts'
 import { storableText } from '../../storable-text.ts'
 import { PostgresStore } from '../postgres-store.ts'
 

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { JobStore } from '../job-store.ts'
-import type { WorkbenchJob } from '../workbench-job.ts'
+import type { JobStore } from '../../jobs/job-store.ts'
+import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
 import type { Log } from '../../log.ts'
 import { Tally } from '../../system/tally.ts'
 import type { Delivery, DeliveryStore } from './delivery-store.ts'

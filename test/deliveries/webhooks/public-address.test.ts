@@ -1,7 +1,7 @@
 import { fc } from '../../fixtures/properties.ts'
 import t from 'tap'
-import { isPublicAddress } from '../../../src/jobs/webhooks/public-address.ts'
-import { isListed, webhookProblem } from '../../../src/jobs/webhooks/webhook-url.ts'
+import { isPublicAddress } from '../../../src/deliveries/webhooks/public-address.ts'
+import { isListed, webhookProblem } from '../../../src/deliveries/webhooks/webhook-url.ts'
 
 const PUBLIC = ['8.8.8.8', '1.1.1.1', '193.99.144.80', '2606:4700:4700::1111', '2a00:1450:4001::1']
 const NOT_PUBLIC: Readonly<Record<string, string>> = {

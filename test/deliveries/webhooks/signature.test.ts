@@ -1,9 +1,9 @@
 import { createHmac, randomBytes } from 'node:crypto'
 import t from 'tap'
 import { ClusterKey } from '../../../src/auth/cluster-key.ts'
-import { retryWait } from '../../../src/jobs/webhooks/deliver-webhooks.ts'
-import { shownSecret, signatureHeaders } from '../../../src/jobs/webhooks/signature.ts'
-import { WebhookSecrets } from '../../../src/jobs/webhooks/webhook-secrets.ts'
+import { retryWait } from '../../../src/deliveries/webhooks/deliver-webhooks.ts'
+import { shownSecret, signatureHeaders } from '../../../src/deliveries/webhooks/signature.ts'
+import { WebhookSecrets } from '../../../src/deliveries/webhooks/webhook-secrets.ts'
 
 t.test('signs the example of the Standard Webhooks specification correctly', async (t) => {
   const shown = 'MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw'

@@ -3,9 +3,9 @@ import { once } from 'node:events'
 import { createServer, type RequestListener } from 'node:http'
 import { type AddressInfo, createServer as createTcpServer } from 'node:net'
 import t, { type Test } from 'tap'
-import type { Lookup } from '../../../src/jobs/webhooks/guarded-agent.ts'
-import { sendWebhook, type SentWebhook } from '../../../src/jobs/webhooks/send-webhook.ts'
-import { signatureHeaders } from '../../../src/jobs/webhooks/signature.ts'
+import type { Lookup } from '../../../src/deliveries/webhooks/guarded-agent.ts'
+import { sendWebhook, type SentWebhook } from '../../../src/deliveries/webhooks/send-webhook.ts'
+import { signatureHeaders } from '../../../src/deliveries/webhooks/signature.ts'
 import { strictly } from '../../fixtures/strictly.ts'
 
 const secrets = [randomBytes(32)]
