@@ -12,7 +12,7 @@ const TAGS = [
     'IDE sessions.',
     'sessions session-choices ssh-hosts ides apps versions profiles limits gpus projects shared-apps',
   ],
-  ['Jobs', 'Jobs, schedules and webhooks.', 'jobs job-choices schedules webhook-secret'],
+  ['Jobs', 'Jobs, schedules, webhooks and mail.', 'jobs job-choices schedules webhook-secret mail'],
   ['Files', 'The files of your account, and team folders.', 'files teams'],
   [
     'Account',

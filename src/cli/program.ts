@@ -13,6 +13,7 @@ import { ideCommand } from './commands/ide-command.ts'
 import { jobCommand } from './commands/job-command.ts'
 import { launcherCommand } from './commands/launcher-command.ts'
 import { nginxCommand } from './commands/nginx-command.ts'
+import { mailCommand } from './commands/mail-command.ts'
 import { metricsCommand } from './commands/metrics-command.ts'
 import { nodeCommand } from './commands/node-command.ts'
 import { noticeCommand } from './commands/notice-command.ts'
@@ -91,6 +92,7 @@ export function atelierProgram(context: CliContext): Command {
     noticeCommand(context),
     auditCommand(context),
     metricsCommand(context),
+    mailCommand(context),
     launcherCommand(context),
     nginxCommand(context),
     pamCommand(context),

@@ -18,6 +18,7 @@ import { ABSOLUTE_PATH, absolutePath, KEY_FACTS, perMinute } from './key-facts.t
 import { jobsTable } from './tables/jobs-table.ts'
 import { launcherTable } from './tables/launcher-table.ts'
 import { limitsTable } from './tables/limits-table.ts'
+import { mailTable } from './tables/mail-table.ts'
 import { metricsTable } from './tables/metrics-table.ts'
 import { rolesTable } from './tables/roles-table.ts'
 import { serverTable } from './tables/server-table.ts'
@@ -72,6 +73,7 @@ const tables = z.strictObject({
   credentials: credentialsTable,
   issuer: issuerTable,
   teams: teamsTable,
+  mail: mailTable,
   disks: disksTable,
   api: z
     .strictObject({

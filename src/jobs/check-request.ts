@@ -2,6 +2,7 @@ import { AtelierError } from '../errors.ts'
 import { type AllowedCommands, allowedWords } from './allowed-commands.ts'
 import type { JobRequest } from './workbench-job.ts'
 import { requireValues, SECRETS_VARIABLE } from './job-variables.ts'
+import { hasDocument } from './job-result.ts'
 
 /**
  * Maximum number of characters in arguments and environment. Nodes keep them in memory until the
@@ -27,15 +28,15 @@ export function checkRequest(
   for (const path of [script, workingDirectory]) {
     if (path !== null && !path.startsWith('/')) throw wrong(`${path} is not an absolute path.`)
   }
-  if (kind === 'notebook' && args.length > 0) throw wrong('A notebook accepts no arguments.')
   if (kind !== 'notebook' && request.kernel !== undefined)
     throw wrong('kernel: only a notebook has a kernel.')
   if (kind === 'report' && !/\.[qr]md$/i.test(script ?? ''))
     throw wrong('The name of a report must end in .qmd or .Rmd.')
-  const other =
-    kind === 'report' ? args.find((each) => !/^[A-Za-z_.][\w.-]*=/.test(each)) : undefined
+  const other = hasDocument(kind)
+    ? args.find((each) => !/^[A-Za-z_.][\w.-]*=/.test(each))
+    : undefined
   if (other !== undefined)
-    throw wrong(`A report takes parameters as NAME=VALUE, but not “${other}”.`)
+    throw wrong(`A ${kind} takes parameters as NAME=VALUE, but not “${other}”.`)
   requireValues(environment)
   for (const name of Object.keys(environment)) {
     if (!/^[A-Za-z_][A-Za-z0-9_]*$/.test(name)) {

@@ -95,7 +95,7 @@ export function jobCommand(
   if (kind === 'notebook') {
     if (notebooks === undefined) throw new AtelierError('IDE_MISSING')
     return {
-      ...byShell(notebookScript(notebooks.jupyter, environments)),
+      ...byShell(notebookScript(notebooks.jupyter, environments), ...args),
       environment: { ...environment, [RUNNER_VARIABLE]: notebooks.runner },
       workingDirectory,
     }

@@ -1,6 +1,6 @@
 import { AtelierError } from '../errors.ts'
 import { kindOfFile } from './file-kinds.ts'
-import type { JobKind, JobRequest, WorkbenchJob } from './workbench-job.ts'
+import type { JobKind, JobRequest, Notify, WorkbenchJob } from './workbench-job.ts'
 
 /** A request for a job. Omitted fields get their defaults. */
 export type JobWish = {
@@ -37,7 +37,21 @@ export function jobRequest(wish: JobWish): JobRequest {
     options: wish.options ?? null,
     profile: wish.profile ?? null,
     webhook: wish.webhook ?? null,
+    ...notifyField(wish.notify),
   }
+}
+
+/** Returns the field `notify` without its defaults, and no field if nothing remains. */
+export function notifyField({ mail, documentTo = [], webhookFormat = 'json' }: Notify = {}): Pick<
+  JobRequest,
+  'notify'
+> {
+  const notify = {
+    ...(mail && { mail }),
+    ...(documentTo.length > 0 && { documentTo }),
+    ...(webhookFormat !== 'json' && { webhookFormat }),
+  }
+  return Object.keys(notify).length === 0 ? {} : { notify }
 }
 
 /** Extracts the request from a job or another object that contains one, without what its script has added. */

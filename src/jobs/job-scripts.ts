@@ -28,6 +28,7 @@ const PROGRAMS = {
 } as const
 const BATCH_FILES = programText(new URL('scripts/batch-files.sh', import.meta.url))
 const NOTEBOOK = programText(new URL('scripts/notebook-job.sh', import.meta.url))
+const NOTEBOOK_PARAMETERS = programText(new URL('scripts/notebook-parameters.py', import.meta.url))
 const START_KERNEL = programText(new URL('../ides/jupyter/start-ipykernel.py', import.meta.url))
 const START_R_KERNEL = programText(new URL('../ides/jupyter/start-r-kernel.R', import.meta.url))
 const R_KERNEL = [
@@ -63,7 +64,7 @@ export function fileScript(kind: keyof typeof SCRIPTS, context: JobEnvironment):
   return withValues(SCRIPTS[kind], { ...jobValues(context), ...PROGRAMS[kind], GIVEN_KIND: kind })
 }
 
-/** Returns the sh script that runs the notebook $1 with this Jupyter. */
+/** Returns the sh script that runs the notebook $1 with this Jupyter. Its parameters follow as NAME=VALUE. */
 export function notebookScript(
   { words, binDirectory }: Pick<Program, 'words' | 'binDirectory'>,
   context: JobEnvironment,
@@ -75,6 +76,7 @@ export function notebookScript(
     GIVEN_JUPYTER: join(binDirectory ?? dirname(words[0]), basename(words[0])),
     GIVEN_JUPYTER_PYTHON: binDirectory === null ? '' : join(binDirectory, 'python3'),
     GIVEN_START_KERNEL: START_KERNEL,
+    GIVEN_NOTEBOOK_PARAMETERS: NOTEBOOK_PARAMETERS,
     GIVEN_R_KERNEL: JSON.stringify(R_KERNEL),
   })
 }

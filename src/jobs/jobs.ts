@@ -16,7 +16,7 @@ import type { JobChanges, JobListQuery, JobStore, NewJob } from './job-store.ts'
 import type { RunningJobs } from './running-jobs.ts'
 import type { SubmittedScripts, Submitter } from './submitted-scripts.ts'
 import type { TakeBackGate } from './take-back-jobs.ts'
-import { isFinalJob, type WorkbenchJob } from './workbench-job.ts'
+import { type JobRequest, isFinalJob, type WorkbenchJob } from './workbench-job.ts'
 
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
 const ATTEMPTS = 30
@@ -49,6 +49,8 @@ interface JobsParts {
   readonly defaultCluster: string | null
   /** Returns private hosts to which webhooks may be sent. */
   readonly webhookHosts: () => readonly string[]
+  /** Throws BAD_REQUEST if the cluster would not send what a request asks for. */
+  readonly checkNotify: (user: string, request: JobRequest) => Promise<void>
   readonly scripts: SubmittedScripts
   readonly gate: Pick<TakeBackGate, 'wait'>
   readonly reconcile: () => void
@@ -106,6 +108,8 @@ export class Jobs {
     by: Submitter = 'schedule',
   ): Promise<{ readonly job: Omit<NewJob, 'node'>; readonly maxUnfinished: number | null }> {
     const { request, granted, maxUnfinished } = await this.#grant(user, wish)
+    // The runs of a schedule continue if the site later changes its mail.
+    if (schedule === null) await this.#parts.checkNotify(user, request)
     const ofScript = await this.#parts.scripts.take(request, by, wish.text)
     const job = { ...request, ...granted, ...ofScript, id: newId(), session, schedule, tick }
     return { job: { ...job, origin }, maxUnfinished }

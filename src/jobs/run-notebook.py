@@ -43,6 +43,8 @@ PYTHON_KERNEL = ["-Xfrozen_modules=off", "-c", START, "-f", "{connection_file}"]
 R_KERNEL = json.loads(os.environ.pop("ATELIER_R_KERNEL", "[]"))
 # The kernel that the user has chosen for the job.
 KERNEL = os.environ.pop("ATELIER_KERNEL", None)
+# The cell that notebook-parameters.py has printed.
+PARAMETERS = json.loads(os.environ.pop("ATELIER_PARAMETERS", "null"))
 # The chosen versions, for all notebooks in their language.
 PYTHON = os.environ.pop("ATELIER_KERNEL_PYTHON", None)
 R = os.environ.pop("ATELIER_KERNEL_R", None)
@@ -222,8 +224,20 @@ def read(path, text):
         fail(f"{path} is not a valid notebook: {error}")
 
 
+def inject(notebook, source):
+    """Puts a cell after that with the defaults, as papermill does. It replaces the cell of an earlier run."""
+    cell = nbformat.v4.new_code_cell(source, metadata={"tags": ["injected-parameters"]})
+    if notebook.nbformat_minor < 5:
+        cell.pop("id", None)
+    cells = [each for each in notebook.cells if "injected-parameters" not in each.metadata.get("tags", [])]
+    after = next(at for at, each in enumerate(cells, 1) if "parameters" in each.metadata.get("tags", []))
+    notebook.cells = [*cells[:after], cell, *cells[after:]]
+
+
 def execute(path, text, prefix):
     notebook = read(path, text)
+    if PARAMETERS:
+        inject(notebook, PARAMETERS)
     config = config_of()
     kernels = Kernels(config=config)
     kernel_name = kernels.choose(notebook)

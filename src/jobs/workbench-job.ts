@@ -3,6 +3,7 @@ import type { ClusterOptions } from '../launcher/cluster-options.ts'
 import type { SessionLimits } from '../sessions/session.ts'
 import type { Idempotency } from '../sessions/session-store.ts'
 import type { JobBatch } from './batch/job-batch.ts'
+import type { WebhookFormat } from '../deliveries/webhooks/chat-message.ts'
 
 /** The kinds of Workbench jobs: a script in a language, a document, or a command that administrators allow. */
 export const JOB_KINDS = ['r', 'python', 'shell', 'notebook', 'report', 'command'] as const
@@ -58,6 +59,17 @@ export interface JobRequest {
   readonly profile: string | null
   /** The URL to notify when the job has ended; null for none. */
   readonly webhook: string | null
+  /** Missing if the job asks for none of this. */
+  readonly notify?: Notify
+}
+
+/** What a job sends at its end. */
+export interface Notify {
+  /** True for a mail to its owner. */
+  readonly mail?: boolean | undefined
+  /** The addresses that get its report or notebook if it succeeds. */
+  readonly documentTo?: readonly string[] | undefined
+  readonly webhookFormat?: WebhookFormat | undefined
 }
 
 /** A Workbench job, which runs a script or command to its end: a row of the jobs table. */

@@ -3,6 +3,7 @@ import { Button, Skeleton, Stack, Text } from '@mantine/core'
 import { Link, Route, Switch } from 'wouter'
 import { ClusterPage } from './nodes/cluster-page.tsx'
 import { HomePage } from './home/home-page.tsx'
+import { LatestResultPage } from './schedules/latest-result-page.tsx'
 import { SettingsPage } from './settings/settings-page.tsx'
 import { pageLater } from './shell/load-later.tsx'
 import { PageTitle, usePageHeading } from './shell/page.tsx'
@@ -77,6 +78,7 @@ export function App(): ReactNode {
               <Route path="/sessions/:id/ssh">{({ id }) => <SshPage id={id} />}</Route>
               <Route path="/sessions/:id">{({ id }) => <StartPage key={id} id={id} />}</Route>
               <Route path="/jobs/:id">{({ id }) => <JobPage key={id} id={id} />}</Route>
+              <Route path="/schedules/:id/result">{({ id }) => <LatestResultPage id={id} />}</Route>
               <Route component={NotFoundPage} />
             </Switch>
           </Suspense>

@@ -9,7 +9,7 @@ import { closeServer, listen, listenOnHandle } from '../gateway/listen.ts'
 import { JobCounts } from '../jobs/job-counts.ts'
 import type { RunningJobs } from '../jobs/running-jobs.ts'
 import type { RunSchedules } from '../jobs/schedules/run-schedules.ts'
-import type { DeliverWebhooks } from '../deliveries/webhooks/deliver-webhooks.ts'
+import type { DeliveryQueue } from '../deliveries/delivery-queue.ts'
 import type { LauncherClusters } from '../launcher/service/launcher.ts'
 import { BUILD_METRICS } from '../monitoring/metrics/build-metrics.ts'
 import { CLUSTER_METRICS } from '../monitoring/metrics/cluster-metrics.ts'
@@ -42,7 +42,7 @@ interface MetricsSources {
   readonly sessionCache: SessionCache
   readonly runningJobs: RunningJobs
   readonly ticks: RunSchedules['ticks']
-  readonly webhookAttempts: DeliverWebhooks['attempts']
+  readonly webhookAttempts: DeliveryQueue['attempts']
   readonly wrongSecrets: SignInServices['wrongSecrets']
   readonly launcher: Pick<LauncherClusters, 'status' | 'metrics'>
   readonly links: Pick<PeerLinks, 'unreachable'>

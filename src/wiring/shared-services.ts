@@ -26,6 +26,9 @@ import { buildSessions } from './build-sessions.ts'
 import { buildSignIn } from './build-sign-in.ts'
 import type { OpenedNode } from './joined-cluster.ts'
 import type { Variables } from '../jobs/job-variables.ts'
+import { secretStore } from '../database/stores/credentials/secret-store.ts'
+import { PostgresMailStore } from '../database/stores/deliveries/mail-store.ts'
+import { checkNotify } from '../jobs/mail/check-notify.ts'
 
 /** The services that several subjects use. Nothing is started. */
 export type SharedServices = ReturnType<typeof buildSharedServices>
@@ -150,6 +153,16 @@ export function buildSharedServices(
     grants,
     placement: jobPlacement,
     webhookHosts: () => live.config.jobs.webhook_hosts,
+    checkNotify: (user, request) =>
+      checkNotify(
+        {
+          live,
+          store: new PostgresMailStore({ database }),
+          olderNodes: () => secretStore(database).olderNodes(),
+        },
+        user,
+        request,
+      ),
     scripts: new SubmittedScripts({
       texts: jobServices.texts,
       userFiles: sessionServices.fileServers,

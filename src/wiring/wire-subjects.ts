@@ -9,6 +9,7 @@ import { wireHistory } from './subjects/history.ts'
 import { wireIdleSessions } from './subjects/idle-sessions.ts'
 import { wireJobs } from './subjects/jobs.ts'
 import { wireLauncher } from './subjects/launcher.ts'
+import { wireMail } from './subjects/mail.ts'
 import { wireMaintenance } from './subjects/maintenance.ts'
 import { wireNodes } from './subjects/nodes.ts'
 import { wireNotices } from './subjects/notices.ts'
@@ -65,7 +66,7 @@ export function wireSubjects(opened: OpenedNode, shared: SharedServices) {
     audit,
     clientOf,
   })
-  const webhooks = wireWebhooks(opened, { workbenchJobs, jobServices })
+  const webhooks = wireWebhooks(opened, { workbenchJobs, signInServices })
   const noticeSubject = wireNotices(opened)
   const nodeSubject = wireNodes(opened, {
     sessionServices,
@@ -107,6 +108,15 @@ export function wireSubjects(opened: OpenedNode, shared: SharedServices) {
     teamSubject,
     scheduleSubject,
     webhooks,
+    wireMail(opened, {
+      jobServices,
+      sessionCache,
+      placementServices,
+      signInServices,
+      homes,
+      audit,
+      hint,
+    }),
     wireIdleSessions(opened, { sessions, sessionServices, placementServices, extras }),
     wireSessionRuns(opened, {
       sessions,

@@ -595,6 +595,17 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'roles.<name>.may': { file: 'scene.ts', sets: /may: \[/ },
   'teams.directory': { file: 'scene.ts', sets: /teams: \{ directory:/ },
   'teams.creators': { file: 'scene.ts', sets: /creators: \[/ },
+  'mail.host': { file: 'mail-queue.test.ts', sets: /host: undefined/ },
+  'mail.port': { file: 'smtp-server.ts', sets: /port,/ },
+  'mail.tls': { file: 'mail-queue.test.ts', sets: /tls: 'off'/ },
+  'mail.ca_file': { file: 'mail-queue.test.ts', sets: /ca_file:/ },
+  'mail.user': { file: 'smtp-server.ts', sets: /user:/ },
+  'mail.password': { file: 'mail-queue.test.ts', sets: /password:/ },
+  'mail.from': { file: 'smtp-server.ts', sets: /from:/ },
+  'mail.domain': { file: 'mail-queue.test.ts', sets: /domain:/ },
+  'mail.reader_domains': { file: 'messages.test.ts', sets: /reader_domains:/ },
+  'mail.document_limit_mib': { file: 'at-night.test.ts', sets: /document_limit_mib:/ },
+  'mail.per_day': { file: 'mail-queue.test.ts', sets: /per_day:/ },
   'audit.retention_days': (t) => {
     t.equal(configOf('audit.retention_days=7').audit.retention_days, 7)
   },

@@ -221,6 +221,8 @@ t.test('the API matches its OpenAPI document', async (t) => {
     t.equal((await call('removeSchedule', schedule)).status, 204)
     await call('getWebhookSecret')
     await call('replaceWebhookSecret')
+    await call('chooseMail', { body: { muted: ['servers'] } })
+    await call('getMail')
     const events = call('followEvents', { enough: (text) => text.includes('event: removed') })
     const onNone = { ide: 'jupyterlab', node: 'no-such' }
     t.equal((await call('startSession', { body: onNone })).status, 404)

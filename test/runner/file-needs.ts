@@ -72,6 +72,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/other-browsers/firefox': ['firefox'],
   'long/other-browsers/webkit': ['webkit'],
   'long/recovery/': ['systemd', 'network', 'ssh'],
+  'long/reports/like-papermill': ['r'],
   'long/rstudio/cluster': ['slurm'],
   'long/rstudio/everyday': ['knitting', 'webApps'],
   'long/rstudio/open-ports': ['accounts', 'ss'],

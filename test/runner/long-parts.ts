@@ -95,7 +95,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'systemd/',
   ],
   'job-pages': ['src/web/jobs/', 'src/web/output/', 'src/web/schedules/'],
-  jobs: ['src/jobs/', 'src/launcher/'],
+  jobs: ['src/deliveries/webhooks/', 'src/jobs/', 'src/launcher/'],
   kubernetes: [
     'src/launcher/agent/',
     'src/launcher/plugins/kubernetes/',
@@ -125,6 +125,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/system/linux/oom-score.ts',
     'systemd/',
   ],
+  mail: ['src/api/mail/', 'src/deliveries/', 'src/jobs/mail/', 'src/nodes/work-at-risk.ts'],
   maintenance: [
     'src/nodes/maintenance/',
     'src/sessions/maintenance-stops.ts',

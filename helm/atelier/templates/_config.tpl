@@ -90,7 +90,7 @@ access_mode: {{ has "ReadWriteMany" $homes.accessModes | ternary "ReadWriteMany"
 
 {{- /* Replaces the secret keys of a configuration with keys that name files. Returns the contents of these files as JSON. */}}
 {{- define "atelier.takeSecrets" -}}
-{{- $places := list (list "auth" .auth "proxied_secret") (list "metrics" .metrics "token") -}}
+{{- $places := list (list "auth" .auth "proxied_secret") (list "metrics" .metrics "token") (list "mail" .mail "password") -}}
 {{- range $name, $table := .credentials -}}
 {{- $places = append $places (list (printf "credentials.%s" $name) $table "client_secret") -}}
 {{- end -}}

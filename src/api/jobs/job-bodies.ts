@@ -4,6 +4,7 @@ import { JOB_KINDS } from '../../jobs/workbench-job.ts'
 import { describedAs } from '../json-schemas.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
 import { lineOfText } from '../request-fields.ts'
+import { WEBHOOK_FORMATS } from '../../deliveries/webhooks/chat-message.ts'
 
 const text = (most: number) =>
   z
@@ -36,6 +37,22 @@ const ofScript = {
       'The content of the script, up to 512 KiB. Default: Atelier reads the file. A schedule takes no text.',
     ),
 }
+
+export const notifyFields = z.strictObject({
+  mail: z.boolean().optional().describe('Whether the owner gets a mail when the job ends.'),
+  documentTo: z
+    .array(lineOfText(320))
+    .max(50)
+    .optional()
+    .describe('The addresses that get the report or notebook if the job succeeds.'),
+  webhookFormat: z
+    .enum(WEBHOOK_FORMATS)
+    .optional()
+    .describe(
+      'What the webhook gets: the job as JSON, which is the default, or a message for a chat service.',
+    ),
+})
+
 const common = {
   name: lineOfText(100)
     .default('')
@@ -44,7 +61,7 @@ const common = {
     .array(text(32_768))
     .max(1000)
     .default([])
-    .describe('Arguments of the script. For a report, parameters as NAME=VALUE.'),
+    .describe('Arguments of the script. For a report or notebook, parameters as NAME=VALUE.'),
   environment: z
     .record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]{0,254}$/), text(32_768))
     .default({})
@@ -64,6 +81,7 @@ const common = {
     .nullable()
     .default(null)
     .describe('The URL to notify when the job has ended; null for none.'),
+  notify: notifyFields.optional().describe('What the job sends at its end.'),
 }
 
 /**

@@ -14,6 +14,7 @@ import { resourceOptions } from '../../sessions/resource-options.ts'
 import { type ClusterOutlook, NO_OUTLOOK, outlookFields } from '../sessions/cluster-outlook.ts'
 import { directiveAnswer } from './job-directives.ts'
 import { plainName } from '../../jobs/job-variables.ts'
+import { notifyFields } from './job-bodies.ts'
 
 export const jobAnswer = z
   .object({
@@ -84,6 +85,10 @@ export const jobAnswer = z
     outputBytes: numberOrNull.describe('Size of the output; null while the job runs.'),
     outputRemovedAt: time.nullable().describe('When the output was deleted.'),
     webhook: textOrNull.describe('The URL that is notified when the job has ended.'),
+    notify: z
+      .object(notifyFields.shape)
+      .optional()
+      .describe('What it sends at its end; missing for nothing.'),
     version: z.int().describe('Increases with every change.'),
     reachable: z.boolean().describe("False while the job's node does not respond."),
   })

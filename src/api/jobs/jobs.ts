@@ -155,6 +155,7 @@ export function jobRoutes(api: Api, parts: JobParts): void {
     webhook: job.user === reader.user ? job.webhook : null,
     ...(isByRole(reader, job) && {
       args: [],
+      notify: undefined,
       directives: undefined,
       warnings: undefined,
       reason: withoutOutput(job.reason),

@@ -4,6 +4,7 @@ import { optionalText, textOrNull, time } from '../answer-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { iso, jobAnswer } from './job-json.ts'
 import { plainName } from '../../jobs/job-variables.ts'
+import { RUN_OUTCOMES } from '../../jobs/schedules/last-runs.ts'
 
 export const scheduleAnswer = z
   .object({
@@ -31,6 +32,7 @@ export const scheduleAnswer = z
         options: true,
         profile: true,
         webhook: true,
+        notify: true,
       })
       .describe('The job that runs each time.'),
     pythonEnvironment: optionalText.describe(
@@ -45,6 +47,20 @@ export const scheduleAnswer = z
       'Why the last run could not start, as a sentence; null after a successful start.',
     ),
     lastProblemAt: time.nullable(),
+    lastRuns: z
+      .array(
+        z.object({
+          at: time,
+          job: textOrNull.describe('Null for a run that was skipped, missed or refused.'),
+          outcome: z.enum(RUN_OUTCOMES),
+          problem: textOrNull.describe('Why it failed or was skipped.'),
+        }),
+      )
+      .optional()
+      .describe('The last ten runs, newest first; missing before the first.'),
+    lastSuccess: optionalText.describe(
+      'The id of the newest job that succeeded. Only the request for one schedule returns it.',
+    ),
     createdAt: time,
     version: z.int().describe('Increases with every change.'),
   })

@@ -155,7 +155,8 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts & AuditedParts): v
   api.add('read', getSchedule, async (request) => {
     const owner = await ownerOf(schedules, request, request.params.id)
     const schedule = await schedules.getSchedule(owner, request.params.id)
-    return { status: 200, body: shownTo(request, schedule) }
+    const lastSuccess = await schedules.lastSuccessOf(schedule)
+    return { status: 200, body: { ...shownTo(request, schedule), lastSuccess } }
   })
 
   api.add('jobs', changeSchedule, async (request) => {
@@ -197,7 +198,9 @@ export function scheduleRoutes(api: Api, parts: ScheduleParts & AuditedParts): v
 
 function shownTo(reader: SignedIn, schedule: Schedule) {
   const json = scheduleJson(schedule, reader.user)
-  return isByRole(reader, schedule) ? { ...json, request: { ...json.request, args: [] } } : json
+  return isByRole(reader, schedule)
+    ? { ...json, request: { ...json.request, args: [], notify: undefined } }
+    : json
 }
 
 /** Leaves out arguments, environment and webhook, which may contain secrets. */

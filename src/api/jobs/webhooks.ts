@@ -1,10 +1,7 @@
 import { z } from 'zod'
 import type { Jobs } from '../../jobs/jobs.ts'
-import {
-  DELIVERY_STATES,
-  type Delivery,
-  type DeliveryStore,
-} from '../../deliveries/webhooks/delivery-store.ts'
+import { DELIVERY_STATES, type Delivery } from '../../deliveries/delivery.ts'
+import type { DeliveryStore } from '../../deliveries/webhooks/delivery-store.ts'
 import { shownSecret } from '../../deliveries/webhooks/signature.ts'
 import type { WebhookSecrets } from '../../deliveries/webhooks/webhook-secrets.ts'
 import { textOrNull, time } from '../answer-fields.ts'

@@ -18,6 +18,7 @@ export const meAnswer = z.object({
   version: z.string().describe('The Atelier version.'),
   signIn: waysAnswer,
   hasCredentials: trueOrMissing.describe('Set if the site offers credentials.'),
+  hasMail: trueOrMissing.describe('Set if the site sends mail.'),
   accessEndsAt: time
     .nullable()
     .describe(

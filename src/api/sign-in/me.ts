@@ -42,6 +42,7 @@ export function meRoutes(api: Api, { host, live, version, ways, accounts, homeOf
         version,
         signIn: withProvider(ways()),
         ...(Object.keys(live.config.credentials).length > 0 && { hasCredentials: true as const }),
+        ...(live.config.mail.host !== undefined && { hasMail: true as const }),
         accessEndsAt: accounts.accessEnd(request.user)?.toISOString() ?? null,
         mustSignInAgain: accounts.isDoubted(request.user),
       },

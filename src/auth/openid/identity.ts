@@ -1,6 +1,7 @@
 import type { Config } from '../../config.ts'
 import { AtelierError } from '../../errors.ts'
 import type { Log } from '../../log.ts'
+import { MAIL_ADDRESS } from '../../system/formats/mail-address.ts'
 
 const MOST_GROUPS = 2000
 /** Letters and digits of any script, because directories have them, and few other characters. Digits alone are a uid. */
@@ -26,6 +27,8 @@ export interface Identity {
   readonly uid: number | null
   readonly gid: number | null
   readonly home: string | null
+  /** The address for mail. Only the store keeps it. */
+  readonly email?: string
 }
 
 /** How to read the claims of an identity provider. */
@@ -59,21 +62,24 @@ export function identityOf(claims: Claims, rules: ClaimRules): Identity {
     uid: claims['uidNumber'],
     gid: claims['gidNumber'],
     home: claims['homeDirectory'],
+    email: verifiedAddress(claims),
   })
 }
 
 /** Returns the identity of an account with those of the provider's values that are valid. */
 export function identityWith(
   user: string,
-  sent: { groups: readonly unknown[]; uid: unknown; gid: unknown; home: unknown },
+  sent: { groups: readonly unknown[]; uid: unknown; gid: unknown; home: unknown; email?: unknown },
 ): Identity {
   const groups = new Set(sent.groups.flatMap((each) => textOf(each, GROUP_NAME) ?? []))
+  const email = textOf(sent.email, MAIL_ADDRESS)
   return {
     user,
     groups: [...groups].slice(0, MOST_GROUPS),
     uid: idOf(sent.uid),
     gid: idOf(sent.gid),
     home: textOf(sent.home, HOME) ?? null,
+    ...(email !== undefined && { email }),
   }
 }
 

@@ -3,6 +3,14 @@ import { AtelierError } from '../../errors.ts'
 import { accountName, type Identity, identityWith, isPlainName } from '../openid/identity.ts'
 import { attributeOf, elementsAt, textOf, type XmlElement } from './xml.ts'
 
+/** The usual names of the attribute with a user's mail address. */
+const MAIL_ATTRIBUTES = [
+  'mail',
+  'email',
+  'urn:oid:0.9.2342.19200300.100.1.3',
+  'http://schemas.xmlsoap.org/ws/2005/05/identity/claims/emailaddress',
+]
+
 /** The format of a NameID that always stands for the same person. */
 export const PERSISTENT = 'urn:oasis:names:tc:SAML:2.0:nameid-format:persistent'
 const TRANSIENT = 'urn:oasis:names:tc:SAML:2.0:nameid-format:transient'
@@ -42,6 +50,7 @@ export function userIn(assertion: XmlElement, config: Pick<Config, 'auth'>): Ass
     uid: valuesOf(assertion, 'uidNumber')[0],
     gid: valuesOf(assertion, 'gidNumber')[0],
     home: valuesOf(assertion, 'homeDirectory')[0],
+    email: MAIL_ATTRIBUTES.flatMap((each) => valuesOf(assertion, each))[0],
   })
   return {
     identity,

@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { ownCommand } from '../../system/own-command.ts'
 import { CommandFailure } from '../failure.ts'
 import { ApiCalls } from './api-calls.ts'
+import { RUN_OUTCOMES } from '../../jobs/schedules/last-runs.ts'
 
 // A loose object, so that --json prints all fields of the API.
 const scheduleBody = z.looseObject({
@@ -15,12 +16,23 @@ const scheduleBody = z.looseObject({
   lastAt: z.string().nullable(),
   lastJob: z.string().nullable(),
   lastProblem: z.string().nullable(),
+  lastRuns: z
+    .array(
+      z.looseObject({
+        at: z.string(),
+        job: z.string().nullable(),
+        outcome: z.enum(RUN_OUTCOMES),
+        problem: z.string().nullable(),
+      }),
+    )
+    .optional(),
   missed: z.string(),
   overlap: z.string(),
   request: z.looseObject({
     script: z.string().nullable(),
     command: z.string().nullable(),
     python: z.string().nullish(),
+    notify: z.looseObject({ documentTo: z.array(z.string()).optional() }).optional(),
   }),
   pythonEnvironment: z.string().optional(),
 })

@@ -18,7 +18,7 @@ import {
 } from '../jobs/job-actions.ts'
 import { followLogs, type LogOptions } from '../jobs/job-logs.ts'
 import type { Options } from '../client/job-clients.ts'
-import { envOption, idOnlyOption, kernelOption, secretOption } from '../options/job-options.ts'
+import { idOnlyOption, withJobOptions, withTarget } from '../options/job-options.ts'
 import { withResources } from '../options/resource-flags.ts'
 import { webhookSecretCommand } from './webhook-command.ts'
 
@@ -37,6 +37,10 @@ export function jobCommand(context: CliContext): Command {
       ['atelier job submit train.py --profile large --follow', 'also shows the output'],
       ['atelier job submit report.ipynb --env API_KEY', 'passes a variable of this terminal'],
       ['atelier job submit sales.qmd year=2026', 'renders a report with a parameter'],
+      [
+        'atelier job submit fit.ipynb alpha=0.1 --mail',
+        'runs a notebook with a parameter, and mails you at its end',
+      ],
       ['atelier job submit --command nightly', 'runs a command that the configuration allows'],
       [
         'atelier job submit train.py --cluster Slurm --cpus 8 --memory 32G --time 2d',
@@ -44,26 +48,10 @@ export function jobCommand(context: CliContext): Command {
       ],
     ],
   })
-  const submit = withResources(submitLeaf, 'job')
+  const submit = withJobOptions(withTarget(withResources(submitLeaf, 'job')))
     .addArgument(new Argument('[file]', 'the file to run'))
     .addArgument(new Argument('[arguments...]', 'command-line arguments for the job'))
-    .option('--command <name>', 'run this allowed command instead of a file')
     .option('--name <name>', 'a name for the job')
-    .addOption(
-      new Option('--kind <kind>', 'the type of the file, if its name does not show it').choices([
-        'r',
-        'python',
-        'shell',
-        'notebook',
-      ]),
-    )
-    .option('--python <id>', 'the Python version, an id from "atelier versions"')
-    .option('--r <id>', 'the R version, an id from "atelier versions"')
-    .addOption(kernelOption())
-    .addOption(envOption())
-    .addOption(secretOption())
-    .option('--workdir <directory>', 'the working directory (default: the directory of the file)')
-    .option('--webhook <url>', 'the URL that Atelier notifies when the job ends')
     .addOption(idOnlyOption())
     .option(
       '-f, --follow',

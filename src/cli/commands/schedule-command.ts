@@ -15,7 +15,7 @@ import {
   type CreateOptions,
   type EditOptions,
 } from '../jobs/schedule-actions.ts'
-import { envOption, idOnlyOption, kernelOption, secretOption } from '../options/job-options.ts'
+import { idOnlyOption, withJobOptions, withTarget } from '../options/job-options.ts'
 import { withResources } from '../options/resource-flags.ts'
 import type { UserOption } from '../options/user-option.ts'
 
@@ -42,7 +42,7 @@ export function scheduleCommand(context: CliContext): Command {
       ],
     }),
   )
-  const create = withResources(createLeaf, 'jobs')
+  const create = withTarget(withResources(createLeaf, 'jobs'))
     .addArgument(new Argument('[file]', 'the file to run'))
     .addArgument(
       new Argument(
@@ -50,9 +50,6 @@ export function scheduleCommand(context: CliContext): Command {
         'arguments for the job; put those that begin with a dash after --',
       ),
     )
-    .option('--command <name>', 'run this allowed command instead of a file')
-    .option('--workdir <directory>', 'the working directory (default: the directory of the file)')
-    .option('--webhook <url>', 'the URL that Atelier notifies when a run ends')
     .option('--paused', 'create the schedule paused')
     .action((file: string | undefined, args: readonly string[], options: Options & CreateOptions) =>
       createSchedule(context, { file, args, options }),
@@ -61,13 +58,13 @@ export function scheduleCommand(context: CliContext): Command {
   const list = apiCommand('list', {
     summary: 'show your schedules',
     description:
-      'Shows your schedules, oldest first, with the next run and the last problem of each.',
+      'Shows your schedules, oldest first, with the next run, how many of the last runs succeeded, and why the last one did not.',
     examples: [['atelier schedule list', 'as a table']],
   }).action((options: Options) => listSchedules(context, options))
 
   const show = one('show', {
     summary: 'show a schedule',
-    description: 'Shows what a schedule runs and when, with its last run.',
+    description: 'Shows what a schedule runs and when, with its last runs.',
     examples: [['atelier schedule show report', 'the schedule named report']],
   }).action((wanted: string, options: Options) => showSchedule(context, wanted, options))
 
@@ -75,12 +72,15 @@ export function scheduleCommand(context: CliContext): Command {
     one('edit', {
       summary: 'change a schedule',
       description:
-        'Changes the name, times, rules, variables, secrets, Python or kernel of a schedule. Options that you omit stay unchanged.',
+        'Changes a schedule. Options that you omit stay unchanged. --send-to replaces all readers.',
       examples: [['atelier schedule edit report --cron "0 7 * * *"', 'runs at 7:00 from now on']],
     }),
-  ).action((wanted: string, options: Options & EditOptions) =>
-    editSchedule(context, wanted, options),
   )
+    .option('--no-mail', 'send you no mail after each run')
+    .option('--no-send-to', 'remove all readers')
+    .action((wanted: string, options: Options & EditOptions) =>
+      editSchedule(context, wanted, options),
+    )
 
   const pause = one('pause', {
     summary: 'pause a schedule',
@@ -122,7 +122,7 @@ export function scheduleCommand(context: CliContext): Command {
 function withChoices(command: Command): Command {
   const isNew = command.name() === 'create'
   const unless = (otherwise: string) => (isNew ? ` (default: ${otherwise})` : '')
-  return command
+  const timed = command
     .addOption(
       new Option(
         '--cron <expression>',
@@ -131,13 +131,6 @@ function withChoices(command: Command): Command {
     )
     .option('--time-zone <zone>', `the time zone, such as Europe/Berlin${unless("this machine's")}`)
     .option('--name <name>', 'a name for the schedule')
-    .option(
-      '--python <id>',
-      'an id from "atelier versions", or "default" for what a new job of the file would get now',
-    )
-    .addOption(kernelOption())
-    .addOption(envOption())
-    .addOption(secretOption())
     .addOption(
       new Option(
         '--missed <rule>',
@@ -150,4 +143,5 @@ function withChoices(command: Command): Command {
         `if the previous run is still going: skip the new run, or allow it${unless('skip')}`,
       ).choices(OVERLAP_RULES),
     )
+  return withJobOptions(timed)
 }

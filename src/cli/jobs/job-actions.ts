@@ -1,40 +1,23 @@
-import { cwd } from 'node:process'
 import { parseUsedPrograms, SESSION_MARK } from '../../ides/environments/used-programs.ts'
-import type { JobKind } from '../../jobs/workbench-job.ts'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { CliContext } from '../context.ts'
-import { CommandFailure } from '../failure.ts'
 import { printSubmitted } from './job-logs.ts'
 import { connectJobs, type Options } from '../client/job-clients.ts'
-import {
-  absolutePath,
-  clusterText,
-  jobText,
-  maintenanceText,
-  environmentOf,
-  type VariableOptions,
-  withWarnings,
-} from './job-texts.ts'
+import { clusterText, jobText, maintenanceText, withWarnings } from './job-texts.ts'
 import { type OwnJob, OwnJobs } from '../client/own-jobs.ts'
 import { print, textTable } from '../print.ts'
 import { askPreview, programNotes, warningNotes } from './program-notes.ts'
-import { type ResourceFlags, resourcesOf, withoutMissing } from '../options/resource-flags.ts'
-import { isInSession, loginInUse } from '../client/connect.ts'
+import { withoutMissing } from '../options/resource-flags.ts'
+import { isInSession } from '../client/connect.ts'
 import { readSentText } from './sent-text.ts'
+import { jobBodyOf, type NewJobOptions, type WantedJob } from './job-body.ts'
 
 /** How long a submission may take, in ms. The server waits up to 20 s for the script. */
 const SUBMIT_MS = 30_000
 
-export interface SubmitOptions extends ResourceFlags, VariableOptions {
-  readonly command?: string
+export interface SubmitOptions extends NewJobOptions {
   readonly name?: string
-  readonly kind?: JobKind
-  readonly kernel?: string
-  readonly python?: string
-  readonly r?: string
-  readonly workdir?: string
-  readonly webhook?: string
   readonly follow?: boolean
   readonly idOnly?: boolean
 }
@@ -59,28 +42,11 @@ export interface RunAgainOptions {
 /** Submits a job and prints its id or, with --follow, its output. */
 export async function submitJob(
   context: CliContext,
-  wanted: {
-    readonly file: string | undefined
-    readonly args: readonly string[]
-    readonly options: Options & SubmitOptions
-  },
+  wanted: WantedJob<SubmitOptions>,
 ): Promise<void> {
   const { options } = wanted
-  const { command, name, kind, kernel, python, r, webhook } = options
-  const words = wanted.file === undefined ? [] : [wanted.file, ...wanted.args]
-  const [file, ...rest] = command === undefined ? words : [undefined, ...words]
-  if (command === undefined && file === undefined) {
-    throw new CommandFailure('USAGE', 'Name a file to run, or use --command NAME.')
-  }
-  const here = loginInUse(context, options) === undefined ? cwd() : undefined
-  const body = {
-    ...withoutMissing({ command, name, kind, kernel, python, r, webhook }),
-    ...resourcesOf(options),
-    ...(file !== undefined && { script: absolutePath(file, here) }),
-    ...(options.workdir !== undefined && { workingDirectory: absolutePath(options.workdir, here) }),
-    args: rest,
-    environment: environmentOf(options, context.environment),
-  }
+  const { name, kind, kernel } = options
+  const body = { ...jobBodyOf(context, wanted), ...withoutMissing({ name }) }
   const clients = await connectJobs(context, options)
   const text =
     body.script && isInSession(context, options) ? await readSentText(body.script, kind) : undefined

@@ -1,60 +1,44 @@
-import { resolve } from 'node:path'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { ownCommand } from '../../system/own-command.ts'
 import type { ConfigOptions } from '../options/config-options.ts'
 import { connect } from '../client/connect.ts'
 import type { CliContext } from '../context.ts'
 import type { JsonOption } from '../describe.ts'
-import { CommandFailure } from '../failure.ts'
 import { OwnSchedules, type OwnSchedule } from '../client/own-schedules.ts'
 import { print, textTable } from '../print.ts'
-import { type ResourceFlags, resourcesOf, withoutMissing } from '../options/resource-flags.ts'
+import { withoutMissing } from '../options/resource-flags.ts'
 import type { UserOption } from '../options/user-option.ts'
-import { withWarnings, environmentOf, type VariableOptions } from './job-texts.ts'
+import { withWarnings } from './job-texts.ts'
 import { askPreview, warningNotes } from './program-notes.ts'
+import {
+  jobBodyOf,
+  jobFieldsOf,
+  type JobOptions,
+  type NewJobOptions,
+  type WantedJob,
+} from './job-body.ts'
+import { decidingRun, successCount } from '../../jobs/schedules/last-runs.ts'
 
 type Options = ConfigOptions & JsonOption & UserOption
 
-export interface EditOptions extends VariableOptions {
+export interface EditOptions extends JobOptions {
   readonly cron?: string
   readonly timeZone?: string
   readonly name?: string
   readonly missed?: string
   readonly overlap?: string
-  readonly python?: string
-  readonly kernel?: string
 }
 
-export interface CreateOptions extends EditOptions, ResourceFlags {
-  readonly command?: string
-  readonly workdir?: string
-  readonly webhook?: string
+export interface CreateOptions extends EditOptions, NewJobOptions {
   readonly paused?: boolean
 }
 
 export async function createSchedule(
   context: CliContext,
-  wanted: {
-    readonly file: string | undefined
-    readonly args: readonly string[]
-    readonly options: Options & CreateOptions
-  },
+  wanted: WantedJob<CreateOptions>,
 ): Promise<void> {
-  const { file, args, options } = wanted
-  const { command, workdir, webhook, kernel } = options
-  // With --command, all words are arguments of the command.
-  const words = command === undefined || file === undefined ? args : [file, ...args]
-  if (command === undefined && file === undefined) {
-    throw new CommandFailure('USAGE', 'Name a file to run, or use --command NAME.')
-  }
-  const request = {
-    ...(command === undefined ? { script: resolve(file ?? '') } : { command }),
-    args: words,
-    ...withoutMissing({ webhook }),
-    ...editableRequest(context, options),
-    ...resourcesOf(options),
-    ...(workdir !== undefined && { workingDirectory: resolve(workdir) }),
-  }
+  const { options } = wanted
+  const request = jobBodyOf(context, wanted)
   const body = {
     timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone,
     ...timing(options),
@@ -64,7 +48,7 @@ export async function createSchedule(
   const client = await connect(context, options)
   const schedules = new OwnSchedules({ client })
   const schedule = await schedules.create(body)
-  for (const note of warningNotes(await askPreview(client, request), kernel))
+  for (const note of warningNotes(await askPreview(client, request), options.kernel))
     context.stderr.write(`atelier: ${note}\n`)
   print(context, options, { text: line(schedule), json: schedule })
   await warnOfEnd(context, schedules)
@@ -74,18 +58,21 @@ export async function listSchedules(context: CliContext, options: Options): Prom
   const schedules = await own(context, options)
   const items = await schedules.list()
   const warnings = await Promise.all(items.map((each) => schedules.lastWarnings(each)))
-  const rows = items.map(({ id, name, cron, timeZone, nextAt, enabled, lastProblem }, index) => [
-    id,
-    name,
-    cron,
-    timeZone,
-    enabled ? timeOrNever(nextAt) : 'paused',
-    withWarnings(lastProblem, warnings[index]),
-  ])
+  const rows = items.map(
+    ({ id, name, cron, timeZone, nextAt, enabled, lastProblem, lastRuns }, index) => [
+      id,
+      name,
+      cron,
+      timeZone,
+      enabled ? timeOrNever(nextAt) : 'paused',
+      lastRuns ? successCount(lastRuns) : '',
+      withWarnings(lastProblem ?? decidingRun(lastRuns)?.problem ?? null, warnings[index]),
+    ],
+  )
   const text =
     rows.length === 0
       ? `You have no schedules. Create one with: ${ownCommand('schedule create')}`
-      : textTable(['ID', 'NAME', 'CRON', 'TIME ZONE', 'NEXT', 'PROBLEM'], rows)
+      : textTable(['ID', 'NAME', 'CRON', 'TIME ZONE', 'NEXT', 'SUCCEEDED', 'PROBLEM'], rows)
   print(context, options, { text, json: { items } })
   if (items.some(({ enabled }) => enabled)) await warnOfEnd(context, schedules)
 }
@@ -97,13 +84,16 @@ export async function showSchedule(
 ): Promise<void> {
   const schedules = await own(context, options)
   const schedule = await schedules.find(wanted)
-  const { id, name, cron, timeZone, missed, overlap, request, lastJob, lastProblem } = schedule
+  const { id, name, cron, timeZone, missed, overlap, request, lastJob, lastRuns = [] } = schedule
+  const lastProblem = schedule.lastProblem ?? decidingRun(lastRuns)?.problem ?? null
+  const readers = request.notify?.documentTo?.join(', ')
   const python = request.python ?? schedule.pythonEnvironment
   const facts = {
     id,
     name,
     runs: request.script ?? request.command ?? '',
     ...(python && { python }),
+    ...(readers && { readers }),
     cron: `${cron} (${timeZone})`,
     next: schedule.enabled ? timeOrNever(schedule.nextAt) : 'paused',
     last: timeOrNever(schedule.lastAt),
@@ -113,6 +103,13 @@ export async function showSchedule(
     problem: withWarnings(lastProblem, await schedules.lastWarnings(schedule)) || 'none',
   }
   const text = Object.entries(facts).map(([fact, value]) => `${fact.padEnd(8)} ${value}`)
+  const runs = lastRuns.map(({ at, job, outcome, problem }) => [
+    formatTime(at),
+    job ?? '',
+    outcome,
+    problem ?? '',
+  ])
+  if (runs.length > 0) text.push('', textTable(['RUN', 'JOB', 'RESULT', 'PROBLEM'], runs))
   print(context, options, { text: text.join('\n'), json: schedule })
 }
 
@@ -122,19 +119,10 @@ export async function editSchedule(
   options: Options & EditOptions,
 ): Promise<void> {
   const schedules = await own(context, options)
-  const request = editableRequest(context, options)
+  const request = jobFieldsOf(context, options)
   const changes = { ...timing(options), ...(Object.keys(request).length > 0 && { request }) }
   const changed = await schedules.change(await schedules.find(wanted), changes)
   print(context, options, { text: line(changed), json: changed })
-}
-
-/** Returns the fields of a job's request that both `create` and `edit` set. */
-function editableRequest(context: CliContext, options: EditOptions) {
-  const { python, kernel, env, secret } = options
-  return {
-    ...withoutMissing({ python, kernel }),
-    ...((env ?? secret) && { environment: environmentOf(options, context.environment) }),
-  }
 }
 
 /** `atelier schedule pause` and `atelier schedule resume` */

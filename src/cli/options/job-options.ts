@@ -1,4 +1,5 @@
-import { Option } from 'commander'
+import { type Command, Option } from 'commander'
+import { WEBHOOK_FORMATS } from '../../deliveries/webhooks/chat-message.ts'
 
 /** Returns `--id-only`, for the commands that submit a job. */
 export function idOnlyOption(): Option {
@@ -8,28 +9,55 @@ export function idOnlyOption(): Option {
   ])
 }
 
-/** Returns `--kernel`, for jobs and schedules. */
-export function kernelOption(): Option {
-  return new Option(
-    '--kernel <name>',
-    'the kernel that runs a notebook (default: the one that the notebook names)',
-  )
+/** Adds the options that say what a new job or schedule runs. */
+export function withTarget(command: Command): Command {
+  return command
+    .option('--command <name>', 'run this allowed command instead of a file')
+    .addOption(
+      new Option('--kind <kind>', 'the type of the file, if its name does not show it').choices([
+        'r',
+        'python',
+        'shell',
+        'notebook',
+      ]),
+    )
 }
 
-/** Returns `--env`, for jobs and schedules. */
-export function envOption(): Option {
-  return new Option(
-    '--env <name[=value]>',
-    'an environment variable for the job; without =value, it has the value in this terminal; repeatable. For passwords, see "atelier secret"',
-  ).argParser(oneMore)
-}
-
-/** Returns `--secret`, for jobs and schedules. */
-export function secretOption(): Option {
-  return new Option(
-    '--secret <name>',
-    'a secret that the job needs, also one that applies only on request; repeatable',
-  ).argParser(oneMore)
+/** Adds the options of a job that a schedule has too, and can change later. */
+export function withJobOptions(command: Command): Command {
+  const orDefault =
+    command.name() === 'edit' ? ', or "default" for what a new job of the file would get now' : ''
+  return command
+    .option('--python <id>', `the Python version, an id from "atelier versions"${orDefault}`)
+    .option('--r <id>', 'the R version, an id from "atelier versions"')
+    .option(
+      '--kernel <name>',
+      'the kernel that runs a notebook (default: the one that the notebook names)',
+    )
+    .option(
+      '--env <name[=value]>',
+      'an environment variable for the job; without =value, it has the value in this terminal; repeatable. For passwords, see "atelier secret"',
+      oneMore,
+    )
+    .option(
+      '--secret <name>',
+      'a secret that the job needs, also one that applies only on request; repeatable',
+      oneMore,
+    )
+    .option('--workdir <directory>', 'the working directory (default: the directory of the file)')
+    .option('--webhook <url>', 'the URL that Atelier notifies when the job ends')
+    .addOption(
+      new Option(
+        '--webhook-format <format>',
+        'the job as JSON (the default), or a message for this chat service',
+      ).choices(WEBHOOK_FORMATS),
+    )
+    .option('--mail', 'send you a mail when the job ends')
+    .option(
+      '--send-to <address>',
+      'mail the report or notebook to this reader if the job succeeds; repeatable',
+      oneMore,
+    )
 }
 
 function oneMore(text: string, before: readonly string[] = []): readonly string[] {

@@ -33,6 +33,8 @@ export interface ScheduleStore {
   /** Returns the schedules of one user or of all, oldest first. */
   list(user?: string): Promise<readonly Schedule[]>
   get(id: string): Promise<Schedule | undefined>
+  /** Returns the id of the schedule's newest job that succeeded. */
+  lastSuccess(id: string): Promise<string | undefined>
   /**
    * Inserts a schedule, or returns the existing one with this id. Throws LIMIT_REACHED if the user
    * already has `most` schedules; null means unlimited.

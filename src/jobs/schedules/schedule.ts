@@ -1,4 +1,5 @@
 import type { JobRequest } from '../workbench-job.ts'
+import type { ScheduleRun } from './last-runs.ts'
 
 /** What to do about missed runs: skip them, or run once for all of them. */
 export const MISSED_RULES = ['skip', 'once'] as const
@@ -39,6 +40,8 @@ export interface Schedule extends ScheduleChoice {
   /** Why the last tick did not run, as a sentence for the owner; null after a successful run. */
   readonly lastProblem: string | null
   readonly lastProblemAt: Date | null
+  /** Newest first. Missing before the first run, and while a node handles a tick. */
+  readonly lastRuns?: readonly ScheduleRun[]
   /** Number of failed attempts for the tick at `nextAt`. */
   readonly attempts: number
   readonly createdAt: Date

@@ -83,6 +83,11 @@ export class Schedules {
     return schedule
   }
 
+  /** Returns the id of the newest job of a schedule that succeeded. */
+  async lastSuccessOf({ id }: Schedule): Promise<string | undefined> {
+    return this.#parts.store.lastSuccess(id)
+  }
+
   /**
    * Creates a schedule. If an earlier identical request had the key in `once`, returns that
    * request's schedule instead. Throws BAD_REQUEST for an invalid time or job request, the errors
@@ -158,6 +163,7 @@ export class Schedules {
       ...ofAnotherFile(wish),
       ...wish,
       environment,
+      notify: { ...schedule.request.notify, ...wish.notify },
     })
     await this.#parts.jobs.prepare(schedule.user, asked)
     const request = changesEnvironment(schedule.request, asked)

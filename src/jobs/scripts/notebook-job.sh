@@ -32,5 +32,9 @@ if prepare_record; then export ATELIER_RECORD="$GIVEN_RECORD" ATELIER_CHOSEN_PYT
 export ATELIER_START_KERNEL="$GIVEN_START_KERNEL" ATELIER_R_KERNEL="$GIVEN_R_KERNEL"
 export ATELIER_KERNELS="$jupyter_build/environments"
 export ATELIER_KERNEL="$GIVEN_KERNEL" ATELIER_KERNEL_NAMED="$is_named"
+if [ $# -gt 1 ]; then
+  ATELIER_PARAMETERS=$(shift && "$python" -I -X utf8 -c "$GIVEN_NOTEBOOK_PARAMETERS" "$text" "$@") || exit
+  export ATELIER_PARAMETERS
+fi
 find_quarto_project "$1"
 become "$python" -I -c 'import os; exec(os.environ.pop("ATELIER_RUN_NOTEBOOK"))' "$1" "$text" "$page_prefix"

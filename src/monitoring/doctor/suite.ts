@@ -47,6 +47,7 @@ import { home } from './users/home.ts'
 import { homeMarker } from './users/home-marker.ts'
 import { identityProvider } from './users/identity-provider.ts'
 import { jobOutput } from './users/job-output.ts'
+import { mail } from './users/mail.ts'
 import { teamFolders } from './users/team-folders.ts'
 import { accountProgram } from './users/account-program.ts'
 import { pamService } from './users/pam-service.ts'
@@ -93,6 +94,7 @@ export const SUITE: readonly Check[] = [
   home,
   jobOutput,
   teamFolders,
+  mail,
   nodeAnswers,
   launcher,
   limits,

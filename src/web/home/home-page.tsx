@@ -3,6 +3,7 @@ import { DiskUse } from '../disks/disk-use.tsx'
 import { JobsSection } from '../jobs/list/jobs-section.tsx'
 import { Projects } from '../projects/projects.tsx'
 import { UnsavedNotebooks } from '../projects/unsaved-notebooks.tsx'
+import { FailingSchedules } from '../schedules/failing-schedules.tsx'
 import { SchedulesSection } from '../schedules/schedules-section.tsx'
 import { SharedApps } from '../web-apps/shared-apps.tsx'
 import type { HomeSection } from './home-head.tsx'
@@ -15,6 +16,7 @@ export function HomePage({ section }: { section: Exclude<HomeSection, 'files'> }
       {section === 'sessions' && (
         <>
           <DiskUse isAlert />
+          <FailingSchedules />
           <SessionsSection />
           <UnsavedNotebooks />
           <SharedApps />

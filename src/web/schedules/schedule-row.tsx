@@ -17,6 +17,8 @@ import { cronWords, ownTimeZone } from './cron-reading.ts'
 import { ScheduleActions } from './schedule-actions.tsx'
 import type { ScheduleView } from './schedule-view.ts'
 import { useChangeSchedule } from './use-schedules.ts'
+import { hasDocument } from '../../jobs/job-result.ts'
+import { RunHistory } from './run-history.tsx'
 
 /** A schedule as a row, or as a card on a narrow screen. `now` is the server's time in ms. */
 export function ScheduleRow({
@@ -44,6 +46,14 @@ export function ScheduleRow({
             </FinePrint>
             {python != null && <PathNote title="Python" path={python} />}
             {request.r !== null && <PathNote title="R" path={request.r} />}
+            {request.notify?.documentTo && (
+              <FinePrint lineClamp={2}>To {request.notify.documentTo.join(', ')}</FinePrint>
+            )}
+            {hasDocument(request.kind) && (
+              <Anchor component={Link} href={`/schedules/${schedule.id}/result`} size="sm">
+                Latest result
+              </Anchor>
+            )}
           </div>
         </div>
       </td>
@@ -56,6 +66,7 @@ export function ScheduleRow({
       </Cell>
       <Cell className={rows['when']} label="Last run">
         <LastRun schedule={schedule} now={now} />
+        <RunHistory runs={schedule.lastRuns ?? []} now={now} />
       </Cell>
       <Cell label="On">
         <Switch

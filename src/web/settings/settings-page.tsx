@@ -6,6 +6,7 @@ import { CredentialsSection } from '../credentials/credentials-section.tsx'
 import { SecretsSection } from '../credentials/secrets-section.tsx'
 import { ShortcutList } from '../keyboard/shortcut-list.tsx'
 import { PageTitle, usePageHeading } from '../shell/page.tsx'
+import { MailSection } from './mail-section.tsx'
 import { NewSessionsSection } from './new-sessions-section.tsx'
 import { NotifySetting } from './notify-setting.tsx'
 import { Section } from './section.tsx'
@@ -15,13 +16,15 @@ import { useSettings } from './use-settings.ts'
 
 export function SettingsPage(): ReactNode {
   const heading = usePageHeading('Settings')
+  const me = useMe().data
   return (
     <Stack gap="lg" maw="46rem" mx="auto">
       <PageTitle ref={heading}>Settings</PageTitle>
-      {useMe().data?.hasCredentials && <CredentialsSection />}
+      {me?.hasCredentials && <CredentialsSection />}
       <AppearanceSection />
       <NewSessionsSection />
       <SecretsSection />
+      {me?.hasMail && <MailSection />}
       <Section title="Tabs and notifications">
         <OpenSetting />
         <NotifySetting />
@@ -58,7 +61,7 @@ function AboutSection(): ReactNode {
           <dt>Signed in as</dt>
           <dd>{me?.user ?? '…'}</dd>
           <dt>Settings</dt>
-          <dd>Kept in this browser only.</dd>
+          <dd>Kept in this browser only, except for secrets, connections and mail.</dd>
         </dl>
       </Section>
     </>

@@ -3,8 +3,9 @@ import { jobJson } from '../../api/jobs/job-json.ts'
 import { webhookRoutes } from '../../api/jobs/webhooks.ts'
 import { PostgresDeliveryStore } from '../../database/stores/deliveries/delivery-store.ts'
 import { PostgresWebhookSecrets } from '../../database/stores/deliveries/webhook-secrets.ts'
-import { DeliverWebhooks } from '../../deliveries/webhooks/deliver-webhooks.ts'
-import { sendWebhook } from '../../deliveries/webhooks/send-webhook.ts'
+import { webhookQueue } from '../../deliveries/webhooks/deliver-webhooks.ts'
+import { chatMessage } from '../../deliveries/webhooks/chat-message.ts'
+import { jobReport } from '../../jobs/mail/job-report.ts'
 import { WebhookSecrets } from '../../deliveries/webhooks/webhook-secrets.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
 import type { Shared } from '../shared-services.ts'
@@ -18,19 +19,25 @@ const ENDED = {
 /** Webhooks, which report the end of jobs. */
 export function wireWebhooks(
   { live, database, clusterKey, version, log }: OpenedNode,
-  { workbenchJobs, jobServices }: Shared<'workbenchJobs' | 'jobServices'>,
+  { workbenchJobs, signInServices }: Shared<'workbenchJobs' | 'signInServices'>,
 ) {
   const deliveries = new PostgresDeliveryStore({ database })
   const webhookSecrets = new WebhookSecrets({
     store: new PostgresWebhookSecrets({ database }),
     clusterKey,
   })
-  const deliverWebhooks = new DeliverWebhooks({
+  const deliverWebhooks = webhookQueue({
     store: deliveries,
-    jobs: jobServices.store,
     secrets: webhookSecrets,
-    send: sendWebhook,
-    body: (job) => jobJson(job, ENDED),
+    async bodyOf(id) {
+      const job = await workbenchJobs.findJob(id)
+      const { webhookFormat: format = 'json' } = job.notify ?? {}
+      const site = live.config.routing.public_url
+      return format === 'json'
+        ? jobJson(job, ENDED)
+        : chatMessage(format, jobReport(job).text, site && `${site}/jobs/${id}`)
+    },
+    isLocked: (user) => signInServices.users.get(user)?.lock != null,
     hosts: () => live.config.jobs.webhook_hosts,
     userAgent: `Atelier/${version}`,
     log,

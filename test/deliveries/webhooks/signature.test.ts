@@ -1,7 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto'
 import t from 'tap'
 import { ClusterKey } from '../../../src/auth/cluster-key.ts'
-import { retryWait } from '../../../src/deliveries/webhooks/deliver-webhooks.ts'
+import { retryWait } from '../../../src/deliveries/delivery-queue.ts'
 import { shownSecret, signatureHeaders } from '../../../src/deliveries/webhooks/signature.ts'
 import { WebhookSecrets } from '../../../src/deliveries/webhooks/webhook-secrets.ts'
 

@@ -5,13 +5,20 @@ import { PostgresStore } from '../postgres-store.ts'
 
 /** Stores what the identity provider said about users. */
 export class PostgresOpenIdUsers extends PostgresStore implements IdentityStore {
-  async save({ user, groups, uid, gid, home }: Identity): Promise<void> {
+  async save({ user, groups, uid, gid, home, email }: Identity): Promise<void> {
     await this.database.query(
-      `insert into atelier.openid_users (user_name, groups, uid, gid, home)
-       values ($1, $2, $3, $4, $5)
+      `insert into atelier.openid_users (user_name, groups, uid, gid, home, email)
+       values ($1, $2, $3, $4, $5, $6)
        on conflict (user_name) do update set groups = excluded.groups, uid = excluded.uid,
-       gid = excluded.gid, home = excluded.home, written_at = now()`,
-      [storableText(user), groups.map(storableText), uid, gid, home && storableText(home)],
+       gid = excluded.gid, home = excluded.home, email = excluded.email, written_at = now()`,
+      [
+        storableText(user),
+        groups.map(storableText),
+        uid,
+        gid,
+        home && storableText(home),
+        email ?? null,
+      ],
     )
   }
 

@@ -36,6 +36,7 @@ export function toJob(row: JobRow): WorkbenchJob {
     ...(row.batch != null && { batch: row.batch }),
     ...(row.text_digest != null && { textDigest: row.text_digest }),
     webhook: row.webhook,
+    ...(row.notify != null && { notify: row.notify }),
     schedule: row.schedule,
     tick: row.tick,
     ...(row.idempotency_key != null && {
@@ -132,10 +133,10 @@ export function newJobColumns(
     idempotency_key: marks.key,
     idempotency_fingerprint: marks.fingerprint,
   }
-  const { args, environment, limits, options, batch = null } = job
+  const { args, environment, limits, options, batch = null, notify = null } = job
   return [
     ...columnsOf(texts, 'text'),
-    ...columnsOf({ args, environment, limits, options, batch }, 'jsonb'),
+    ...columnsOf({ args, environment, limits, options, batch, notify }, 'jsonb'),
     { name: 'follows_first_line', type: 'boolean', value: job.followsFirstLine ?? null },
     { name: 'tick', type: 'timestamptz', value: job.tick },
   ]

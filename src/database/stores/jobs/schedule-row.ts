@@ -2,10 +2,12 @@ import type { ScheduleChanges } from '../../../jobs/schedules/schedule-store.ts'
 import type { Schedule } from '../../../jobs/schedules/schedule.ts'
 import { storable } from '../../storable-text.ts'
 import type { Columns } from '../columns.ts'
+import { lastRunsOf, type RunColumns } from './schedule-runs.ts'
 
-export type ScheduleRow = Columns<Schedule>
+export type ScheduleRow = Columns<Omit<Schedule, 'lastRuns'>> & RunColumns
 
 export function toSchedule(row: ScheduleRow): Schedule {
+  const lastRuns = lastRunsOf(row)
   return {
     id: row.id,
     user: row.user_name,
@@ -22,6 +24,7 @@ export function toSchedule(row: ScheduleRow): Schedule {
     lastJob: row.last_job,
     lastProblem: row.last_problem,
     lastProblemAt: row.last_problem_at,
+    ...(lastRuns.length > 0 && { lastRuns }),
     attempts: row.attempts,
     createdAt: row.created_at,
     version: row.version,

@@ -13,6 +13,7 @@ import { scheduleColumns, type ScheduleRow, toSchedule } from './schedule-row.ts
 import { storableText } from '../../storable-text.ts'
 import { StoreWithVariables } from './variable-rows.ts'
 import { runTick } from './tick-statement.ts'
+import { LAST_JOBS, NOTE_SKIP } from './schedule-runs.ts'
 
 /** The database's current time: that of the statement, not of its transaction. */
 const NOW = 'clock_timestamp()'
@@ -26,7 +27,7 @@ export class PostgresScheduleStore extends StoreWithVariables implements Schedul
 
   async list(user?: string): Promise<readonly Schedule[]> {
     const rows = await this.database.query<ScheduleRow>(
-      `select * from atelier.schedules where coalesce(user_name = $1, true) order by created_at, id`,
+      `select *, ${LAST_JOBS} from atelier.schedules where coalesce(user_name = $1, true) order by created_at, id`,
       [user === undefined ? null : storableText(user)],
     )
     return rows.map((row) => this.#toSchedule(row))
@@ -34,10 +35,18 @@ export class PostgresScheduleStore extends StoreWithVariables implements Schedul
 
   async get(id: string): Promise<Schedule | undefined> {
     const [row] = await this.database.query<ScheduleRow>(
-      'select * from atelier.schedules where id = $1',
+      `select *, ${LAST_JOBS} from atelier.schedules where id = $1`,
       [storableText(id)],
     )
     return row && this.#toSchedule(row)
+  }
+
+  async lastSuccess(id: string): Promise<string | undefined> {
+    const [row] = await this.database.query<{ id: string }>(
+      `select id from atelier.jobs where schedule = $1 and state = 'Finished' and exit_code = 0 order by created_at desc limit 1`,
+      [id],
+    )
+    return row?.id
   }
 
   async insert({ id, user, ...choice }: NewSchedule, most: number | null): Promise<Schedule> {
@@ -73,7 +82,7 @@ export class PostgresScheduleStore extends StoreWithVariables implements Schedul
     }
     const [row] = await this.database.query<ScheduleRow>(
       `update atelier.schedules set ${['version = version + 1', ...assigned].join(', ')}
-       where id = $1 and version = $2 returning *`,
+       where id = $1 and version = $2 returning *, ${LAST_JOBS}`,
       [storableText(id), version, ...columns.map(([, value]) => value)],
     )
     return row && this.#hinted(row)
@@ -137,7 +146,13 @@ export class PostgresScheduleStore extends StoreWithVariables implements Schedul
   }
 
   async pass(schedule: Schedule, next: Date | null, problem: string | null): Promise<boolean> {
-    return this.#goOn(schedule, problem, 'next_at = $5, attempts = 0, held_until = null', next)
+    const assigned = 'next_at = $5, attempts = 0, held_until = null'
+    return this.#goOn(
+      schedule,
+      problem,
+      problem === null ? assigned : `${assigned}, ${NOTE_SKIP}`,
+      next,
+    )
   }
 
   async postpone(schedule: Schedule, wait: number, problem: string): Promise<boolean> {

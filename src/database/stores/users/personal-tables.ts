@@ -18,7 +18,8 @@ const HAS_NO_WORK = `
 /** The columns of a user that a rename keeps. */
 const KEPT = `uid, signed_in_at, signed_in_by, locked_at, locked_by, lock_reason, revoked_at, issuer, subject, confirmed_at,
   public_id, doubted_at, is_logged_out,
-  denied_at, unchecked_since, refresh_token, refresh_sign_in, refresh_ends_at, renewal_tried_at, is_renewing, accepted_terms`
+  denied_at, unchecked_since, refresh_token, refresh_sign_in, refresh_ends_at, renewal_tried_at, is_renewing, accepted_terms,
+  muted_mail`
 
 const OWNER_WITHOUT_WORK = `owner as (select $1::text where ${HAS_NO_WORK})`
 
@@ -55,14 +56,14 @@ const freeName = (assigned: string) => `
   where ${OWNED} returning ${USER_COLUMNS}, ${HINTS}`
 
 const FORGET_CLAIMS = `claims as (
-  update atelier.openid_users set groups = '{}', uid = null, gid = null, home = null, written_at = now() where ${OWNED})`
+  update atelier.openid_users set groups = '{}', uid = null, gid = null, home = null, email = null, written_at = now() where ${OWNED})`
 
 const OPENID_USERS: PersonalTable = {
   columns: ['user_name'],
   rename: [
     `groups as (
-      insert into atelier.openid_users (user_name, groups) select $2, groups from atelier.openid_users where ${OWNED}
-      on conflict (user_name) do update set groups = excluded.groups, written_at = now())`,
+      insert into atelier.openid_users (user_name, groups, email) select $2, groups, email from atelier.openid_users where ${OWNED}
+      on conflict (user_name) do update set groups = excluded.groups, email = excluded.email, written_at = now())`,
     FORGET_CLAIMS,
   ],
   release: [FORGET_CLAIMS],
@@ -120,10 +121,10 @@ const moveJobs = (assigned = '') => `jobs as (
   where ${OWNED} returning id, version, state)`
 
 /** The assignments that remove from a job what must not pass to another person. */
-export const JOB_WITHOUT_VALUES = `environment = '{}', webhook = null, batch = jsonb_set(batch, '{applied,environment}', '{}', false)`
+export const JOB_WITHOUT_VALUES = `environment = '{}', webhook = null, notify = null, batch = jsonb_set(batch, '{applied,environment}', '{}', false)`
 
 /** The assignment that removes from a schedule what must not pass to another person. */
-export const SCHEDULE_WITHOUT_VALUES = `request = request || '{"environment": {}, "webhook": null}'`
+export const SCHEDULE_WITHOUT_VALUES = `request = request - 'notify' || '{"environment": {}, "webhook": null}'`
 
 const JOBS: PersonalTable = {
   columns: ['user_name', 'billed_to'],
@@ -134,7 +135,7 @@ const JOBS: PersonalTable = {
     billPseudonym('jobs'),
     moveJobs(`name = 'Erased', script = null, command = null, args = '[]', environment = '{}', working_directory = null,
       python = null, r = null, kept_environment = null, batch = null, tasks = null, text_digest = null, webhook = null,
-      kernel = null, warnings = null, reason = null, schedule = null, session = null, idempotency_fingerprint = null,
+      kernel = null, notify = null, warnings = null, reason = null, schedule = null, session = null, idempotency_fingerprint = null,
       options = case when options ? 'gpus' then jsonb_build_object('gpus', options -> 'gpus') end,`),
   ],
   export: { key: 'id', row: `to_jsonb(own) - 'batch' - 'webhook' || ${names('environment')}` },
@@ -240,6 +241,15 @@ export const PERSONAL_TABLES: Readonly<Record<string, PersonalTable>> = {
     erase: [remove('webhook_deliveries')],
     export: { key: 'id', row: `to_jsonb(own) - 'url'` },
     restore: { harmless: 'A repeated delivery has the same id, and the current secret.' },
+  },
+  mail_deliveries: {
+    columns: ['user_name'],
+    rename: [move('mail_deliveries')],
+    release: [remove('mail_deliveries')],
+    erase: [remove('mail_deliveries')],
+    export: { key: 'id', row: 'to_jsonb(own)' },
+    // What was sent after the backup is not sent again.
+    restore: { takeLater: 'id' },
   },
   webhook_secrets: {
     columns: ['user_name'],

@@ -63,7 +63,7 @@ export function changedUser(database: Pick<Database, 'query'>, row: UserRow): Us
 }
 
 /** The assignments that separate a name from its account and its person. */
-export const UNBOUND = `uid = null, is_inherited = false, accepted_terms = null, disk = null, disk_read_at = null, ${NO_PERSON}`
+export const UNBOUND = `uid = null, is_inherited = false, accepted_terms = null, muted_mail = default, disk = null, disk_read_at = null, ${NO_PERSON}`
 
 /** The assignments that end a lock. */
 export const UNLOCKED = 'locked_at = null, locked_by = null, lock_reason = null'

@@ -48,6 +48,7 @@ export function JobFacts({ job }: { job: JobView }): ReactNode {
         {job.environmentNames.length === 0 ? null : job.environmentNames.join(', ')}
       </Fact>
       <Fact term="Webhook">{job.webhook}</Fact>
+      <Fact term="Readers">{job.notify?.documentTo?.join(', ') ?? null}</Fact>
       <Fact term="Owner">{me === undefined || job.user === me ? null : job.user}</Fact>
       <Programs job={job} />
       <Fact term="#SBATCH lines" wide>

@@ -8,9 +8,7 @@ import { isFinalJob } from '../../../jobs/workbench-job.ts'
 import type { JobView } from '../../api/job-view.ts'
 import { useServices } from '../../api/services.tsx'
 import { contentAddress, viewAddress } from '../../files/page/addresses.ts'
-
-/** The endings of reports, with the usual ones first. Other files with the job's id are intermediate ones. */
-const REPORTS = ['html', 'pdf', 'docx', 'pptx', 'odt', 'rtf', 'epub', 'md']
+import { findDocument, hasDocument } from '../../../jobs/job-result.ts'
 
 /** Opens the executed notebook of an ended job, or downloads its report, if it is there. */
 export function JobResult({
@@ -19,24 +17,19 @@ export function JobResult({
   job: Pick<JobView, 'id' | 'kind' | 'script' | 'state'>
 }): ReactNode {
   const { api } = useServices()
-  const { id, kind, script, state } = job
-  const folder = script?.slice(0, Math.max(1, script.lastIndexOf('/'))) ?? '/'
+  const { id, kind, state } = job
   const { data: path } = useQuery({
     queryKey: ['job-result', id],
-    enabled: (kind === 'notebook' || kind === 'report') && isFinalJob(state),
+    enabled: hasDocument(kind) && isFinalJob(state),
     queryFn: async ({ signal }) => {
-      // It is in the home directory if the user cannot write to the folder of the notebook.
-      for (const place of [{ path: folder }, {}]) {
-        const query = new URLSearchParams({ ...place, filter: `.${id}.`, limit: '20' })
-        const found = await api
-          .request<FolderPage>('GET', `/files?${query.toString()}`, { signal })
-          .catch(() => undefined)
-        const [entry] = (kind === 'report' ? REPORTS : ['ipynb']).flatMap(
-          (ending) => found?.entries.find(({ name }) => name.endsWith(`.${id}.${ending}`)) ?? [],
+      const entry = await findDocument(job, (place) => {
+        const query = new URLSearchParams({ ...place, limit: '20' })
+        return api.request<FolderPage>('GET', `/files?${query.toString()}`, { signal }).then(
+          ({ entries }) => entries,
+          () => [],
         )
-        if (entry !== undefined) return entry.path
-      }
-      return null
+      })
+      return entry?.path ?? null
     },
   })
   if (path === undefined || path === null) return null

@@ -9,14 +9,14 @@ export function ArgumentsField({
   value,
   onChange,
   disabled,
-  isReport,
+  takesParameters,
   error,
 }: {
   value: string
   onChange: (text: string) => void
   /** The reason why arguments are not possible; null if they are. */
   disabled: string | null
-  isReport: boolean
+  takesParameters: boolean
   error: string | undefined
 }): ReactNode {
   const { args, problem } = parseArguments(value)
@@ -24,10 +24,10 @@ export function ArgumentsField({
   return (
     <div>
       <Textarea
-        label={isReport ? 'Parameters (optional)' : 'Arguments (optional)'}
+        label={takesParameters ? 'Parameters (optional)' : 'Arguments (optional)'}
         description={
           disabled ??
-          (isReport
+          (takesParameters
             ? 'Write each one as name=value. Quote values that contain spaces.'
             : 'Separate arguments by spaces or line breaks. Quote arguments that contain spaces.')
         }
@@ -36,7 +36,9 @@ export function ArgumentsField({
         spellCheck={false}
         autoComplete="off"
         maxLength={20_000}
-        placeholder={isReport ? 'year=2026 region="North East"' : '--year 2026 --title "A report"'}
+        placeholder={
+          takesParameters ? 'year=2026 region="North East"' : '--year 2026 --title "A report"'
+        }
         value={value}
         error={reported}
         classNames={{ input: styles['mono'] ?? '' }}

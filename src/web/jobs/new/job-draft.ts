@@ -1,10 +1,12 @@
 import type { ScheduleJson } from '../../../api/jobs/schedule-json.ts'
-import type { JobKind } from '../../../jobs/workbench-job.ts'
+import type { JobKind, Notify } from '../../../jobs/workbench-job.ts'
 import type { ResourceOptions } from '../../../sessions/resource-options.ts'
 import { kindOfFile } from '../../../jobs/file-kinds.ts'
 import { fullPath, pathProblem } from '../../files/home-paths.ts'
 import { RESOURCE_FIELDS, type WantedResources } from '../../resources/resource-draft.ts'
 import { argumentsText, parseArguments } from './arguments.ts'
+import type { WebhookFormat } from '../../../deliveries/webhooks/chat-message.ts'
+import { notifyField } from '../../../jobs/job-request.ts'
 
 /** An environment variable in the form; values are never stored in the browser. */
 export interface VariableDraft {
@@ -27,6 +29,10 @@ export interface JobDraft {
   readonly workingDirectory: string
   readonly name: string
   readonly webhook: string
+  readonly webhookFormat: WebhookFormat
+  readonly mail: boolean
+  /** The addresses that get the document, as they were typed. */
+  readonly readers: string
 }
 
 /** The request of an existing job or schedule, to fill the form with. */
@@ -47,6 +53,7 @@ export interface JobBody extends WantedResources {
   readonly python?: string
   readonly r?: string
   readonly webhook?: string
+  readonly notify?: Notify
 }
 
 /** The fields of the form that can show a problem. */
@@ -78,6 +85,9 @@ export const EMPTY_DRAFT: JobDraft = {
   workingDirectory: '',
   name: '',
   webhook: '',
+  webhookFormat: 'json',
+  mail: false,
+  readers: '',
 }
 
 /** Fills a form from an existing job. The API never returns environment values, so they are empty. */
@@ -96,6 +106,9 @@ export function draftLike(known: KnownRequest): JobDraft {
     // The default name comes from the file, so it must follow a new file.
     name: known.name === baseName(script || known.command || '') ? '' : known.name,
     webhook: known.webhook ?? '',
+    webhookFormat: known.notify?.webhookFormat ?? 'json',
+    mail: known.notify?.mail ?? false,
+    readers: known.notify?.documentTo?.join(', ') ?? '',
   }
 }
 
@@ -154,7 +167,7 @@ export function bodyOf(
   const isFile = what === 'file'
   return {
     ...(isFile ? { script: script.trim(), ...(kind !== null && { kind }) } : { command }),
-    args: kindOf(draft) === 'notebook' ? [] : parseArguments(args).args,
+    args: parseArguments(args).args,
     environment: Object.fromEntries(
       environment
         .filter(({ name }) => name.trim() !== '')
@@ -168,7 +181,16 @@ export function bodyOf(
       python: chosen.python ?? '',
       r: chosen.r ?? '',
     }),
+    ...notifyField(notifyOf(draft)),
     ...chosen.resources,
+  }
+}
+
+function notifyOf({ mail, readers, webhook, webhookFormat }: JobDraft): Notify {
+  return {
+    mail,
+    documentTo: readers.match(/[^\s,;]+/g) ?? [],
+    webhookFormat: webhook.trim() === '' ? 'json' : webhookFormat,
   }
 }
 
@@ -184,7 +206,7 @@ export type JobChanges = Omit<
  */
 export function changesOf(
   draft: JobDraft,
-  known: Pick<KnownRequest, 'environmentNames' | 'options' | 'kernel'>,
+  known: Pick<KnownRequest, 'environmentNames' | 'options' | 'kernel' | 'notify'>,
   chosen: Parameters<typeof bodyOf>[1],
 ): JobChanges {
   const { environment = {}, name: _, ...body } = bodyOf(draft, chosen)
@@ -206,6 +228,7 @@ export function changesOf(
     ...(known.kernel !== undefined && { kernel: null }),
     webhook: null,
     ...body,
+    ...(known.notify && { notify: notifyOf(draft) }),
     environment: Object.fromEntries([...gone.map((name) => [name, null] as const), ...typed]),
   }
 }

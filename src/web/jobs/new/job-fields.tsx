@@ -17,6 +17,8 @@ import styles from './new-job.module.css'
 import type { JobForm } from './use-job-form.ts'
 import type { JobChoices } from './job-choices.ts'
 import { WhatFields } from './what-fields.tsx'
+import { hasDocument } from '../../../jobs/job-result.ts'
+import { NotifyFields } from './notify-fields.tsx'
 
 const HIDDEN = ['name', 'workingDirectory', 'webhook', 'environment'] as const
 
@@ -35,7 +37,9 @@ export function JobFields({
   const missing = draft.environment.filter(({ name, value }) => name !== '' && value === '')
   const [opened, setOpened] = useState(
     () =>
-      draft.environment.length > 0 || draft.name + draft.workingDirectory + draft.webhook !== '',
+      draft.environment.length > 0 ||
+      draft.name + draft.workingDirectory + draft.webhook + draft.readers !== '' ||
+      draft.mail,
   )
   const mustOpen = HIDDEN.some((field) => problems[field] !== undefined)
   return (
@@ -50,7 +54,7 @@ export function JobFields({
         value={draft.args}
         onChange={(args) => change({ args })}
         disabled={withoutArguments(draft, choices)}
-        isReport={kindOf(draft) === 'report'}
+        takesParameters={hasDocument(kindOf(draft))}
         error={problems.args}
       />
       <VersionChoice choice={form.versions} />
@@ -63,7 +67,7 @@ export function JobFields({
         open={opened || mustOpen}
         onToggle={(event) => setOpened(event.currentTarget.open)}
       >
-        <summary>Name, environment, working directory and webhook</summary>
+        <summary>Name, environment, working directory and notifications</summary>
         <div className={styles['moreInner']}>
           <EnvironmentField
             value={draft.environment}
@@ -79,6 +83,7 @@ export function JobFields({
             </Alert>
           )}
           <MoreFields draft={draft} onChange={change} problems={problems} />
+          <NotifyFields draft={draft} onChange={change} />
         </div>
       </details>
     </Stack>
@@ -86,7 +91,6 @@ export function JobFields({
 }
 
 function withoutArguments(draft: JobDraft, choices: JobChoices | undefined): string | null {
-  if (kindOf(draft) === 'notebook') return 'A notebook takes no arguments.'
   const command = choices?.commands.find(({ name }) => name === draft.command)
   return draft.what === 'command' && command?.arguments === false
     ? 'This command takes no arguments.'

@@ -15,7 +15,7 @@ export interface ProgramsPreview extends Partial<ExpectedPrograms> {
 
 /** Asks what the `#SBATCH` lines of a job's script would do; undefined while that is unknown. */
 export function useDirectives(job: JobBody, kind: JobKind | null): DirectivesJson | undefined {
-  const { environment = {}, args: _args, webhook: _webhook, ...body } = job
+  const { environment = {}, args: _args, webhook: _webhook, notify: _notify, ...body } = job
   const isScript = hasFile(job, kind) && kind !== 'notebook' && kind !== 'report'
   // The values may be secrets, and the key of a query is kept.
   const names = Object.fromEntries(Object.keys(environment).map((name) => [name, '']))

@@ -36,9 +36,9 @@ t.test('the request contains only the fields that the user filled in', async (t)
     environment: { KEY: ' secret ' },
   })
   t.same(
-    bodyOf({ ...filled, script: '/n.ipynb' }, chosen).args,
-    [],
-    'notebooks accept no arguments',
+    bodyOf({ ...filled, script: '/n.ipynb', args: 'alpha=1' }, chosen).args,
+    ['alpha=1'],
+    'notebooks take parameters',
   )
 })
 

@@ -1,0 +1,68 @@
+import { cwd } from 'node:process'
+import type { JobKind } from '../../jobs/workbench-job.ts'
+import { loginInUse } from '../client/connect.ts'
+import type { Options } from '../client/job-clients.ts'
+import type { CliContext } from '../context.ts'
+import { CommandFailure } from '../failure.ts'
+import { type ResourceFlags, resourcesOf, withoutMissing } from '../options/resource-flags.ts'
+import { absolutePath, environmentOf, type VariableOptions } from './job-texts.ts'
+
+/** The options of `withJobOptions`. */
+export interface JobOptions extends VariableOptions {
+  readonly kernel?: string
+  readonly python?: string
+  readonly r?: string
+  readonly workdir?: string
+  readonly webhook?: string
+  readonly webhookFormat?: string
+  readonly mail?: boolean
+  /** False removes all readers of a schedule. */
+  readonly sendTo?: readonly string[] | false
+}
+
+export interface NewJobOptions extends JobOptions, ResourceFlags {
+  readonly command?: string
+  readonly kind?: JobKind
+}
+
+/** The words and options of a command that creates a job or a schedule. */
+export interface WantedJob<More> {
+  readonly file: string | undefined
+  readonly args: readonly string[]
+  readonly options: Options & More
+}
+
+/** Returns the request for a new job, or for the job of a new schedule. */
+export function jobBodyOf(context: CliContext, wanted: WantedJob<NewJobOptions>) {
+  const { options } = wanted
+  const { command, kind } = options
+  const words = wanted.file === undefined ? [] : [wanted.file, ...wanted.args]
+  // With --command, all words are arguments of the command.
+  const [file, ...args] = command === undefined ? words : [undefined, ...words]
+  if (command === undefined && file === undefined) {
+    throw new CommandFailure('USAGE', 'Name a file to run, or use --command NAME.')
+  }
+  return {
+    ...withoutMissing({ command, kind }),
+    ...(file !== undefined && { script: pathOnServer(context, options, file) }),
+    args,
+    ...resourcesOf(options),
+    ...jobFieldsOf(context, options),
+  }
+}
+
+/** Returns the fields of a request for those of the options that were given. */
+export function jobFieldsOf(context: CliContext, options: Options & JobOptions) {
+  const { kernel, python, r, workdir, webhook, webhookFormat, mail, sendTo, env, secret } = options
+  const notify = withoutMissing({ mail, webhookFormat, documentTo: sendTo === false ? [] : sendTo })
+  return {
+    ...withoutMissing({ kernel, python, r, webhook }),
+    ...(workdir !== undefined && { workingDirectory: pathOnServer(context, options, workdir) }),
+    ...((env ?? secret) && { environment: environmentOf(options, context.environment) }),
+    ...(Object.keys(notify).length > 0 && { notify }),
+  }
+}
+
+function pathOnServer(context: CliContext, options: Options, path: string): string {
+  return absolutePath(path, loginInUse(context, options) === undefined ? cwd() : undefined)
+}

@@ -1,0 +1,111 @@
+import type { LiveConfig } from '../../config/live-config.ts'
+import { asAtelierError, AtelierError } from '../../errors.ts'
+import type { Log } from '../../log.ts'
+import { DeliveryQueue } from '../delivery-queue.ts'
+import { type Attempt, OF_LOCKED_USER, type QueueStore } from '../delivery.ts'
+import { NO_ADDRESS, readerProblem } from './addresses.ts'
+import type { MailDelivery } from './mail.ts'
+import type { Outbox } from './outbox.ts'
+import { type Attachment, type Message, sendMail } from './smtp.ts'
+
+/** Longer than reading and sending a document should take. */
+const LEASE_MS = 180_000
+/** Mail servers allow a client few connections, and each document is in memory. */
+const AT_ONCE = 2
+const MIB = 1024 * 1024
+/** The status with which a mail server refuses the size of a mail. */
+const TOO_LARGE = 552
+
+export type ReadDocument = (
+  mail: { user: string; job: string; reader: string },
+  maxBytes: number,
+) => Promise<Attachment | 'missing' | 'too large'>
+
+interface MailParts {
+  readonly store: QueueStore<MailDelivery>
+  readonly outbox: Pick<Outbox, 'add' | 'addressOf'>
+  readonly live: Pick<LiveConfig, 'config'>
+  readonly isLocked: (user: string) => boolean
+  readonly readDocument: ReadDocument
+  readonly log: Log
+}
+
+/** Returns the task that sends the queued mails. */
+export function mailQueue(parts: MailParts): DeliveryQueue<MailDelivery> {
+  const { store, live, outbox, log } = parts
+  return new DeliveryQueue({
+    name: 'deliver-mail',
+    noun: 'mail',
+    leaseMs: LEASE_MS,
+    atOnce: AT_ONCE,
+    isOn: () => live.config.mail.host !== undefined,
+    store,
+    attempt: (mail, signal) => unlessAborted(attempt(parts, mail), signal),
+    async beforeGivingUp({ id, user, job, reader, subject }, problem) {
+      if (reader === null) return
+      const lines = [`${reader} did not get the document. ${problem}`]
+      await outbox.add({
+        occasion: id,
+        user,
+        kind: 'unsent',
+        subject: `Not sent: ${subject}`,
+        lines,
+        page: `/jobs/${job}`,
+      })
+    },
+    log,
+  })
+}
+
+async function attempt(parts: MailParts, mail: MailDelivery): Promise<Attempt> {
+  const { id, user, reader, job, subject, body: text, createdAt: date } = mail
+  if (parts.isLocked(user)) return OF_LOCKED_USER
+  const own = await parts.outbox.addressOf(user)
+  const message = { id, date, subject, text }
+  if (reader !== null && job !== null)
+    return sendDocument(parts, { user, job, reader }, { ...message, to: reader, replyTo: own })
+  return own === undefined
+    ? refusal(NO_ADDRESS)
+    : sendMail(parts.live.config, { ...message, to: own })
+}
+
+async function sendDocument(
+  { live: { config }, readDocument }: MailParts,
+  source: Parameters<ReadDocument>[0],
+  message: Message,
+): Promise<Attempt> {
+  // An administrator may have removed the domain since the job was submitted.
+  const problem = readerProblem(message.to, config)
+  if (problem !== undefined) return refusal(problem)
+  const limit = config.mail.document_limit_mib
+  const attachment = await readDocument(source, limit * MIB).catch((error: unknown) =>
+    asAtelierError(error),
+  )
+  if (attachment instanceof AtelierError)
+    return { status: null, problem: `The document cannot be read. ${attachment.message}` }
+  if (attachment === 'missing')
+    return refusal('The job has left no document, or it was moved or deleted.')
+  if (attachment !== 'too large') {
+    const sent = await sendMail(config, { ...message, attachment })
+    if (sent.status !== TOO_LARGE) return sent
+  }
+  const why = `The document is larger than ${attachment === 'too large' ? `${limit} MiB` : 'the mail server allows'}, so it is not attached.`
+  const sent = await sendMail(config, {
+    ...message,
+    text: `${message.text}\n\n${why} Ask ${source.user} for it.`,
+  })
+  return sent.problem === null ? refusal(why) : sent
+}
+
+function refusal(problem: string): Attempt {
+  return { status: null, problem, isFinal: true }
+}
+
+/** A node that shuts down does not wait for a slow mail server. Another node then repeats the mail. */
+function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = () => reject(signal.reason as Error)
+    signal.addEventListener('abort', abort)
+    void work.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort))
+  })
+}

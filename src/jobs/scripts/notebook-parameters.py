@@ -1,0 +1,153 @@
+"""Prints as JSON the cell that sets the parameters of a notebook, each with the type of its default.
+
+The arguments are the notebook, and the parameters as NAME=VALUE. No code of the notebook runs, and values stay data.
+"""
+
+from __future__ import annotations
+
+import ast
+import contextlib
+import json
+import math
+import re
+import sys
+from typing import NoReturn
+
+MAGIC = re.compile(r"^[%!].*", re.MULTILINE)
+R_ASSIGNMENT = re.compile(r"^([A-Za-z.][\w.]*) *(?:<-|=) *(.*)", re.MULTILINE)
+TRUE = ("true", "t", "yes", "y", "on", "1")
+FALSE = ("false", "f", "no", "n", "off", "0")
+ANNOTATIONS = {"list": [], "dict": {}, "str": "", "bool": False, "float": 0.0, "int": 0}
+
+
+def fail(sentence: str) -> NoReturn:
+    print(f"atelier: {sentence}", file=sys.stderr)
+    sys.exit(126)
+
+
+def literal(source: str | ast.expr | None) -> object:
+    """Returns the value of a Python literal, and None for anything else."""
+    try:
+        return ast.literal_eval(source) if source else None
+    except (ValueError, TypeError, SyntaxError):
+        return None
+
+
+def python_defaults(cell: str) -> dict[str, object]:
+    try:
+        nodes = list(ast.walk(ast.parse(MAGIC.sub("", cell))))
+    except SyntaxError as error:
+        fail(f'The cell with the tag "parameters" is not valid Python: {error}')
+    names = [node.id for node in nodes if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)]
+    defaults: dict[str, object] = dict.fromkeys(names)
+    for node in nodes:
+        if isinstance(node, ast.Assign):
+            defaults.update({each.id: literal(node.value) for each in node.targets if isinstance(each, ast.Name)})
+        elif isinstance(node, ast.AnnAssign) and isinstance(node.target, ast.Name):
+            words = re.findall(r"\w+", ast.unparse(node.annotation).lower())
+            typical = (ANNOTATIONS[word] for word in words if word in ANNOTATIONS)
+            defaults[node.target.id] = next(typical, literal(node.value))
+    return defaults
+
+
+def r_defaults(cell: str) -> dict[str, object]:
+    def value(source: str) -> object:
+        if re.match(r"(TRUE|FALSE|T|F)\b", source):
+            return False
+        if re.match(r"-?\d+L\b", source):
+            return 0
+        found = [] if source.startswith("c(") else literal(source)
+        return float(found) if isinstance(found, int) else found
+
+    return {name: value(source) for name, source in R_ASSIGNMENT.findall(cell)}
+
+
+def number(text: str) -> int | float:
+    for kind in (int, float):
+        with contextlib.suppress(ValueError):
+            return kind(text)
+    raise ValueError("a number such as 0.05 or 5e-8")
+
+
+def collection(text: str, default: list | tuple | dict) -> object:
+    try:
+        found = json.loads(text)
+    except ValueError:
+        found = literal(text)
+    if isinstance(default, dict):
+        if isinstance(found, dict):
+            return found
+        raise ValueError('a dictionary such as {"a": 1}')
+    if isinstance(found, (list, tuple)):
+        return tuple(found) if isinstance(default, tuple) else list(found)
+    raise ValueError('a list such as ["A", "B"] or [1, 2]')
+
+
+def typed(text: str, default: object) -> object:
+    """Returns a value of the default's type. Raises a ValueError that says what would fit."""
+    if isinstance(default, str):
+        return text
+    if text in ("None", "NULL"):
+        return None
+    if isinstance(default, bool):
+        if text.lower() not in TRUE + FALSE:
+            raise ValueError("true or false")
+        return text.lower() in TRUE
+    if isinstance(default, (int, float)):
+        return float(number(text)) if isinstance(default, float) else number(text)
+    if isinstance(default, (list, tuple, dict)):
+        return collection(text, default)
+    # The default has no type that we know. Unlike papermill, this keeps the leading zeros of a code.
+    if re.fullmatch(r"-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?", text):
+        return number(text)
+    return {"True": True, "False": False}.get(text, text)
+
+
+def as_python(value: object) -> str:
+    return f'float("{value}")' if isinstance(value, float) and not math.isfinite(value) else repr(value)
+
+
+def as_r(value: object) -> str:
+    if isinstance(value, (list, tuple)):
+        return f"c({', '.join(map(as_r, value))})"
+    if value is None or isinstance(value, bool):
+        return "NULL" if value is None else str(value).upper()
+    if isinstance(value, int):
+        return f"{value}L"
+    if isinstance(value, float):
+        return repr(value).replace("inf", "Inf").replace("nan", "NaN")
+    return json.dumps(str(value), ensure_ascii=False)
+
+
+def read(path: str) -> tuple[str, list[str]]:
+    """Returns the language of a notebook, and its cells with the tag `parameters`."""
+    try:
+        with open(path, encoding="utf-8-sig") as file:
+            notebook = json.load(file)
+        about = notebook["metadata"]
+        language = about.get("kernelspec", {}).get("language") or about.get("language_info", {}).get("name")
+        cells = [cell for cell in notebook["cells"] if "parameters" in cell["metadata"].get("tags", [])]
+        return (language or "python").lower(), ["".join(cell["source"]) for cell in cells]
+    except (ValueError, KeyError, TypeError, AttributeError) as error:
+        fail(f"The file is not a valid notebook: {error}")
+
+
+def main(path: str, *given: str) -> None:
+    language, cells = read(path)
+    if language not in ("python", "r"):
+        fail(f"Only notebooks in Python and R take parameters, and this one is in {language}.")
+    if len(cells) != 1:
+        fail(f'The notebook needs one cell with the tag "parameters" for the defaults, but it has {len(cells)}.')
+    defaults = (r_defaults if language == "r" else python_defaults)(cells[0])
+    lines = ["# Parameters"]
+    for name, text in dict(each.split("=", 1) for each in given).items():
+        if name not in defaults:
+            fail(f"The notebook has no parameter {name}. It has: {', '.join(defaults) or 'none'}")
+        try:
+            lines.append(f"{name} = {(as_r if language == 'r' else as_python)(typed(text, defaults[name]))}")
+        except ValueError as right:
+            fail(f"The parameter {name} must be {right}, but it is '{text}'.")
+    print(json.dumps("\n".join(lines) + "\n"))
+
+
+main(*sys.argv[1:])

@@ -1,0 +1,42 @@
+import { Alert, Anchor, Text } from '@mantine/core'
+import { IconAlertTriangle } from '@tabler/icons-react'
+import type { ReactNode } from 'react'
+import { Link } from 'wouter'
+import { decidingRun } from '../../jobs/schedules/last-runs.ts'
+import { useSchedules } from './use-schedules.ts'
+
+const MOST_NAMED = 3
+
+/** Names the schedules that are on, and whose last run failed or was skipped. */
+export function FailingSchedules(): ReactNode {
+  const failing = (useSchedules().data ?? []).flatMap(({ id, name, enabled, lastRuns }) => {
+    const run = decidingRun(lastRuns)
+    return enabled && run?.problem ? [{ id, name, ...run }] : []
+  })
+  if (failing.length === 0) return null
+  return (
+    <Alert
+      color="red"
+      mb="md"
+      icon={<IconAlertTriangle />}
+      title={
+        failing.length === 1 ? 'A schedule is failing' : `${failing.length} schedules are failing`
+      }
+    >
+      {failing.slice(0, MOST_NAMED).map(({ id, name, job, problem }) => (
+        <Text key={id} size="sm" style={{ overflowWrap: 'anywhere' }}>
+          <Anchor
+            component={Link}
+            href={job === null ? '/schedules' : `/jobs/${job}`}
+            inherit
+            c="inherit"
+            underline="always"
+          >
+            {name}
+          </Anchor>
+          : {problem}
+        </Text>
+      ))}
+    </Alert>
+  )
+}

@@ -1,0 +1,87 @@
+import t from 'tap'
+import { configSchema } from '../../src/config/schema.ts'
+import { chatMessage } from '../../src/deliveries/webhooks/chat-message.ts'
+import { jobRequest, type JobWish } from '../../src/jobs/job-request.ts'
+import { checkNotify } from '../../src/jobs/mail/check-notify.ts'
+import { mailsOfWorkAtRisk } from '../../src/nodes/work-at-risk.ts'
+import { workbenchJob } from '../fixtures/jobs/job.ts'
+import { session } from '../fixtures/sessions/session.ts'
+
+const MAIL = { host: 'smtp.invalid', from: 'a@example.com', reader_domains: ['Example.org'] }
+
+const check = (wish: JobWish, mail: object = MAIL, older: string[] = []) =>
+  checkNotify(
+    {
+      live: { config: configSchema.parse({ data: { directory: '/nowhere' }, mail }) },
+      store: { settingsOf: async () => ({ muted: [], email: null }) },
+      olderNodes: async () => older,
+    },
+    'ann',
+    jobRequest({ script: '/a.ipynb', ...wish }),
+  )
+
+t.test('a document goes only to one plain address in an allowed domain', async (t) => {
+  await t.resolves(check({ notify: { documentTo: ["O'Brien@EXAMPLE.org"] } }))
+  for (const reader of [
+    'a@example.net',
+    'a@bad-example.org',
+    'a@sub.example.org',
+    'a@example.net,b@example.org',
+    'a%example.net@example.org',
+    '"a@example.net"@example.org',
+    'a@example.org\n',
+  ]) {
+    await t.rejects(
+      check({ notify: { documentTo: [reader] } }),
+      { code: 'BAD_REQUEST' },
+      JSON.stringify(reader),
+    )
+  }
+})
+
+t.test('a job is refused if it asks for what would not happen', async (t) => {
+  await t.rejects(check({ notify: { mail: true } }, {}), /mail\.host/)
+  await t.rejects(check({ notify: { mail: true } }), /mail\.domain/)
+  await t.rejects(
+    check({ script: '/a.R', notify: { documentTo: ['a@example.org'] } }),
+    /Only reports/,
+  )
+  await t.rejects(check({ notify: { webhookFormat: 'slack' } }), /needs the URL/)
+  await t.rejects(check({ args: ['a=1'] }, {}, ['node-2']), /ignore the parameters.*node-2/)
+  await t.resolves(check({}, {}, ['node-2']))
+})
+
+t.test("a user's text neither mentions nor formats in a chat", async (t) => {
+  const text = '<!channel> ``` @all'
+  t.notMatch(JSON.stringify(chatMessage('slack', text, undefined)), /<|"type":"mrkdwn"/)
+  t.strictSame(chatMessage('mattermost', text, 'https://a.example'), {
+    text: "```text\n‹!channel> ''' @all\n```\nhttps://a.example",
+  })
+  t.match(
+    JSON.stringify(chatMessage('teams', text, undefined)),
+    JSON.stringify({ type: 'TextRun', text }),
+  )
+})
+
+t.test('a deadline and a lost server each cause one mail that lists the work', async (t) => {
+  const now = session().stateAt.getTime()
+  const deadlineOf = ({ node }: { node: string }) =>
+    node === 'drained' ? { at: new Date(now + 1000), reason: 'Kernel' } : undefined
+  const work = [
+    session({ user: 'ann', name: 'a', node: 'drained', state: 'Idle' }),
+    session({ user: 'ann', name: 'ended', node: 'drained', state: 'Stopped' }),
+    workbenchJob({ name: 'b', node: 'drained', state: 'Running' }),
+    workbenchJob({ name: 'c', node: 'dead', state: 'Lost' }),
+    workbenchJob({ name: 'safe', node: 'other', state: 'Running' }),
+  ]
+  const mailsAt = (time: number) =>
+    mailsOfWorkAtRisk(work, { ofSession: deadlineOf, ofJob: deadlineOf }, time)
+  t.strictSame(
+    mailsAt(now).map(({ kind, lines }) => [kind, ...lines.filter((line) => line.startsWith('-'))]),
+    [
+      ['deadlines', '- Session “a”', '- Job “b”'],
+      ['servers', '- Job “c”'],
+    ],
+  )
+  t.strictSame(mailsAt(now + 2 * 86_400_000), [])
+})

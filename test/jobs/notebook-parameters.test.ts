@@ -1,0 +1,38 @@
+import { join } from 'node:path'
+import { execa } from 'execa'
+import t, { type Test } from 'tap'
+import { parameterNotebook } from '../fixtures/jobs/parameter-notebook.ts'
+
+const PROGRAM = join(import.meta.dirname, '../../src/jobs/scripts/notebook-parameters.py')
+
+async function cellOf(t: Test, notebook: string, ...given: string[]): Promise<string> {
+  const file = join(t.testdir({ 'a.ipynb': notebook }), 'a.ipynb')
+  return JSON.parse((await execa('python3', ['-I', PROGRAM, file, ...given])).stdout)
+}
+
+t.test('values get the types of their defaults, and stay data', async (t) => {
+  const cases = [
+    ['a = 0.5', 'a=1', 'a = 1.0'],
+    ['b = 3', 'b=010', 'b = 10'],
+    ['c = "x"', 'c=007', "c = '007'"],
+    ['d = ""', 'd=\'"\nimport os', String.raw`d = '\'"\nimport os'`],
+    ['e = True', 'e=no', 'e = False'],
+    ['f = []', 'f=["A", null]', "f = ['A', None]"],
+    ['g = None', 'g=exit()', "g = 'exit()'"],
+    ['h: str = None', 'h=1', "h = '1'"],
+  ] as const
+  const notebook = parameterNotebook(cases.map(([line]) => line).join('\n'))
+  const cell = await cellOf(t, notebook, ...cases.map(([, given]) => given))
+  t.strictSame(
+    cell.split('\n').slice(1, -1),
+    cases.map(([, , line]) => line),
+  )
+})
+
+t.test('an unknown name, a wrong type and a missing tag are refused', async (t) => {
+  const notebook = parameterNotebook('alpha = 0.5\ngenes = []')
+  await t.rejects(cellOf(t, notebook, 'alhpa=1'), /no parameter alhpa. It has: alpha, genes/)
+  await t.rejects(cellOf(t, notebook, 'alpha=0,1'), /must be a number/)
+  await t.rejects(cellOf(t, notebook, 'genes=[exit()]'), /must be a list/)
+  await t.rejects(cellOf(t, notebook.replace('"parameters"', ''), 'alpha=1'), /needs one cell/)
+})

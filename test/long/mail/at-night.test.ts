@@ -1,0 +1,165 @@
+import { once } from 'node:events'
+import { writeFile } from 'node:fs/promises'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { execa } from 'execa'
+import t from 'tap'
+import type { ScheduleJson } from '../../../src/api/jobs/schedule-json.ts'
+import { checkPage } from '../../browser/scene-check.ts'
+import { dataDirectory } from '../../fixtures/atelier.ts'
+import { openBrowser } from '../../fixtures/browser.ts'
+import { createToken } from '../../fixtures/clients/laptop.ts'
+import { BUILT_PROGRAM, startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
+import { JobScripts, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
+import { parameterNotebook } from '../../fixtures/jobs/parameter-notebook.ts'
+import { SMTP_PASSWORD, startSmtp } from '../../fixtures/network/smtp-server.ts'
+import { leaksOf } from '../../fixtures/secrets.ts'
+import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
+
+const { table, mails, faults, untilMail } = await startSmtp(t)
+const messages: string[] = []
+const chat = createServer(
+  (request, response) =>
+    void text(request).then((body) => response.end(String(messages.push(body)))),
+).listen(0, '127.0.0.1')
+await once(chat, 'listening')
+t.teardown(() => chat.close().closeAllConnections())
+const chatHost = `127.0.0.1:${(chat.address() as AddressInfo).port}`
+const cluster = await startTestCluster(t, {
+  nodes: 2,
+  settings: {
+    mail: { ...table, document_limit_mib: 1 },
+    jobs: { webhook_hosts: [chatHost] },
+    credentials: {
+      git: { kind: 'gitea', url: `http://${chatHost}`, client_id: 'a', client_secret: 'made-up' },
+    },
+    cluster: { lease_seconds: 10 },
+  },
+})
+const [one, two] = cluster.nodes as [TestNode, TestNode]
+const user = await cluster.signIn(one)
+const scripts = await JobScripts.in(await dataDirectory(t))
+const env = {
+  ATELIER_ADDRESS: one.address,
+  ATELIER_TOKEN: (await createToken(user, ['read', 'jobs'])).token,
+}
+const atelier = async (...words: string[]) =>
+  (await execa(process.execPath, [BUILT_PROGRAM, ...words], { env, extendEnv: false })).stdout
+
+await t.test('the command and the doctor check the set-up', async (t) => {
+  const config = ['--config', join(one.directory, 'atelier.toml')]
+  await atelier('mail', 'test', 'root@example.com', ...config)
+  t.equal((await untilMail(/Test mail/)).recipients, 'root@example.com')
+  await t.rejects(
+    atelier('doctor', '--only', 'mail', ...config, '--set', 'mail.tls=off'),
+    /mail server failed/,
+  )
+})
+
+await t.test('a schedule sends its notebook, and tells its owner when it fails', async (t) => {
+  const script = join(scripts.directory, 'sales.ipynb')
+  const hook = ['--webhook', `http://${chatHost}/`, '--webhook-format', 'slack']
+  const run = async (code: string) => {
+    await writeFile(script, parameterNotebook('year = 2000', code))
+    const id = await atelier('schedule', 'run', 'Sales', '--id-only')
+    return untilJob(user, id, { state: 'Finished' }, WAIT_LIMIT_MS)
+  }
+  await writeFile(script, parameterNotebook('year = 2000'))
+  const words = [
+    '--cron',
+    '0 0 29 2 *',
+    '--name',
+    'Sales',
+    '--send-to',
+    'bob@example.org',
+    '--env',
+    'WORD=private',
+    ...hook,
+  ]
+  const { id } = JSON.parse(
+    await atelier('schedule', 'create', script, 'year=2026', ...words, '--json'),
+  ) as ScheduleJson
+  const good = await run('print(year + 1000)')
+  const {
+    attachments: [document],
+  } = await untilMail(/^Sales/)
+  t.equal(document?.filename, 'sales.ipynb')
+  t.match(Buffer.from(document?.content as ArrayBuffer).toString(), '3026')
+
+  await run('import os; raise Exception(os.environ["WORD"])')
+  await untilMail(/“Sales” failed/)
+  await until(() => messages.length === 2)
+  t.match(
+    messages.join(),
+    /"text":"Job “sales.ipynb” succeeded.*failed. It ended with exit code 1\./,
+  )
+  t.notMatch(JSON.stringify([mails, messages]), 'private')
+  t.match(await atelier('schedule', 'list'), /1 of 2 +It ended with exit code 1/)
+
+  const { page, signIn, screenshot } = await openBrowser(t)
+  await signIn(user)
+  for (const [path, shown] of [
+    ['', 'A schedule is failing'],
+    ['schedules', '1 of 2 succeeded'],
+    ['settings', 'Your last mails'],
+  ] as const) {
+    await page.goto(`${one.address}/${path}`)
+    await checkPage(t, {
+      page,
+      screenshot,
+      name: `mail-${path}`,
+      complete: () => page.getByText(shown).waitFor(),
+    })
+  }
+  await page.goto(`${one.address}/schedules/${id}/result`)
+  await page.waitForURL(`**/jobs/${good.id}`)
+
+  await run('print(("x" * 999 + "\\n") * 1100)')
+  await untilMail(/works again/)
+  t.match((await untilMail(/^Not sent: Sales/)).text, 'larger than 1 MiB')
+  const toReader = mails.filter(({ recipients }) => recipients === 'bob@example.org')
+  t.strictSame(
+    toReader.map(({ attachments }) => attachments.length),
+    [1, 0],
+    'the failed run sent nothing',
+  )
+  const edited = JSON.parse(
+    await atelier('schedule', 'edit', 'Sales', '--no-send-to', '--json'),
+  ) as ScheduleJson
+  t.strictSame(edited.request.notify, { webhookFormat: 'slack' })
+})
+
+await t.test(
+  'if the sending node is killed, the mail is repeated with its Message-ID',
+  async (t) => {
+    faults.isSilent = true
+    await atelier('job', 'submit', await scripts.write('long.sh', ''), '--mail')
+    const { messageId } = await untilMail(/“long.sh” succeeded/)
+    await Promise.all([one.kill(), two.kill()])
+    faults.isSilent = false
+    // Instead of waiting three minutes.
+    await cluster.db.query('update atelier.mail_deliveries set held_until = now()')
+    await Promise.all([one.start(), two.start()])
+    t.ok(await until(() => mails.filter((each) => each.messageId === messageId).length === 2))
+  },
+)
+
+await t.test('an owner hears of a lapsed connection, a deadline and a lost server', async (t) => {
+  const { id } = await submit(user, { script: await scripts.held('held.sh') })
+  const job = await untilJob(user, id, { state: 'Running' }, WAIT_LIMIT_MS)
+  await cluster.db.query(
+    `insert into atelier.kept_credentials (user_name, name, ends_at) values ($1, 'git', now())`,
+    [job.user],
+  )
+  await user.ask('POST', `/api/v1/nodes/${job.node}/drain`, {
+    deadline: new Date(Date.now() + 3_600_000),
+    reason: 'New kernel',
+  })
+  t.match((await untilMail(/maintenance stops/)).text, /New kernel.*held\.sh/s)
+  await untilMail(/git has lapsed/)
+  await (job.node === one.name ? one : two).die()
+  t.match((await untilMail(/was lost/)).text, 'held.sh')
+  t.strictSame(await leaksOf(cluster, [SMTP_PASSWORD]), [])
+})
