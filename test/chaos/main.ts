@@ -24,8 +24,8 @@ const options = command
       .default('cluster'),
   )
   .addOption(
-    new Option('--release <commit>', 'run the lab with this release').choices(
-      RELEASES.map(({ commit }) => commit),
+    new Option('--release <commit>', 'run the lab with the last release').choices(
+      RELEASES.slice(-1).map(({ commit }) => commit),
     ),
   )
   .option(

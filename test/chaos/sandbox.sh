@@ -13,6 +13,8 @@ mount -t tmpfs chaos /dev/shm
 cp -a /etc "$own/etc"
 mount --bind "$own/etc" /etc
 umask 022
+# No teardown removes the temporary files of the fixtures.
+export TMPDIR="$own"
 # Not with exec, because this shell collects the processes whose parents were killed.
 "$@"
 exit

@@ -28,6 +28,9 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'test/chaos/',
   ],
   'chaos-checker': ['test/chaos/defects.ts', 'test/chaos/history.ts', 'test/chaos/rules/'],
+  'chaos-lab': ['src/credentials/secrets/', 'src/deliveries/', 'src/files/', 'src/teams/'],
+  'chaos-lab-checker': ['test/chaos/lab/defects.ts', 'test/chaos/lab/rules/'],
+  'chaos-lab-slurm': ['src/launcher/plugins/slurm/'],
   chart: [
     '.dockerignore',
     'Dockerfile',
@@ -297,4 +300,4 @@ export const IN_EVERY_PART: readonly string[] = [
 export const ON_FINAL_CODE: readonly string[] = ['tour']
 
 /** Parts that test a tool and not the product. Only the listed files touch them, and a release needs them only after such a change. */
-export const OF_TOOLS: readonly string[] = ['chaos-checker']
+export const OF_TOOLS: readonly string[] = ['chaos-checker', 'chaos-lab-checker']

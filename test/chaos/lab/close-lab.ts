@@ -4,9 +4,12 @@ import { untilOrLate } from '../calm.ts'
 import { findLeftovers } from '../leftovers.ts'
 import { findInFolders } from './inspect-files.ts'
 import { readJobs } from './jobs.ts'
-import { hasEnded, type Lab } from './lab.ts'
+import { hasEnded, type Lab, OLD_RELEASE } from './lab.ts'
 import { endFileServers, processesOf } from './people.ts'
 import { removeSessions } from './sessions.ts'
+import { sql } from '../../fixtures/postgres/replicated-database.ts'
+import { missingMails } from './rules/missing-mails.ts'
+import { readMails } from './search-marks.ts'
 
 /** Temporary copies and uploads, the hidden copies of edited scripts, and sockets. */
 const TEMPORARY = [
@@ -42,6 +45,16 @@ export async function closeLab(lab: Lab): Promise<void> {
     await untilOrLate(recorder, async () => (open = await countOpen()) < before)
   }
   await Promise.all(people.map((person) => removeSessions(person, () => true)))
+  await untilOrLate(recorder, async () => {
+    // A mail that a killed node was sending would wait for three minutes.
+    if (lab.run.release !== OLD_RELEASE)
+      await sql(
+        lab.site.database.primary,
+        `update atelier.mail_deliveries set held_until = held_until - interval '5 s'`,
+      )
+    readMails(lab)
+    return missingMails(recorder.history).length === 0
+  })
   let items: readonly string[] = []
   await untilOrLate(recorder, async () => (items = await leftoversOf(lab)).length === 0)
   lab.journal.read()

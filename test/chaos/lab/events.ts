@@ -30,6 +30,9 @@ export interface LabEvents {
       readonly isScheduled: boolean
       readonly parameter: string
       readonly variable: string
+      readonly title: string
+      /** How many mails it sends if it succeeds. */
+      readonly mails: number
     }
   }
   /** A line that a program has written to the journal. */
@@ -56,12 +59,14 @@ export interface LabEvents {
       readonly strangerCan: Permission
     }[]
   }
-  /** A marked text in an answer to a person, in a table, in a log or in the arguments of a process. */
+  /** A marked text in an answer or mail to a person, in a table, in a log or in the arguments of a process. */
   sighting: {
     readonly mark: string
-    readonly source: 'answer' | 'table' | 'log' | 'process'
+    readonly source: 'answer' | 'table' | 'log' | 'process' | 'mail'
     readonly where: string
   }
+  /** The SMTP server has received a mail. */
+  mail: { readonly id: string; readonly subject: string }
   /** Atelier has erased this person. */
   erased: { readonly person: string }
 }

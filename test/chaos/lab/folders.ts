@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { excuse, type Folder, hasEnded, pathOf, placesOf, type Program, type Turn } from './lab.ts'
+import { type Folder, hasEnded, pathOf, placesOf, type Program, type Turn } from './lab.ts'
 import type { Person } from './person.ts'
 
 /** People return to the folders that they have used last. */
@@ -38,10 +38,15 @@ export function moveFolder(
     const others = placesOf(lab, person).filter((each) => each !== folder.place)
     if (others.length === 0) return
     const place = random.pick(others)
-    // The original of a colleague's files goes into the bin, where a later change of members may close it.
-    excuse(lab, 'no access', (each) => each.folder === folder && each.person !== person)
-    await move(pathOf(folder), join(place, folder.name))
-    folder.place = place
+    const wasWrittenTo = isWrittenTo(turn, folder)
+    try {
+      await move(pathOf(folder), join(place, folder.name))
+      folder.place = place
+    } catch (error) {
+      // A move out of a team may need a copy, which the manual refuses while a program writes.
+      const isRefusal = folder.place !== person.home && String(error).includes('Try again when')
+      if (!isRefusal || !wasWrittenTo) throw error
+    }
   })
 }
 

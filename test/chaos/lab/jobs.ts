@@ -1,12 +1,13 @@
 import { join } from 'node:path'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
-import { clusterOf, type Lab, placesOf, type Turn } from './lab.ts'
+import { clusterOf, type Lab, OLD_RELEASE, placesOf, type Turn } from './lab.ts'
 import { digestOf, newMark } from './marks.ts'
 import type { Person } from './person.ts'
 import { SCRIPTS } from './scripts.ts'
 
 /** The key of the allowed command's only version. */
 export const COMMAND = 'report'
+const DEFAULT_SAMPLE = 'none'
 
 /** Submits a job of a random kind, or with `cron` creates a schedule for it. */
 export async function orderJob(turn: Turn, cron?: string): Promise<void> {
@@ -14,12 +15,19 @@ export async function orderJob(turn: Turn, cron?: string): Promise<void> {
   const file = random.pick([...SCRIPTS, COMMAND])
   const script = file === COMMAND ? file : join(random.pick(placesToRun(turn, file)), file)
   const id = lab.newName('program-')
-  const parameter = file === 'job.ipynb' ? 'none' : `${id} "ä" $HOME`
+  const isOld = lab.run.release === OLD_RELEASE
+  const hasDocument = file === 'job.ipynb' || file === 'job.Rmd'
+  const parameter = isOld && file === 'job.ipynb' ? DEFAULT_SAMPLE : `${id} "ä" $HOME`
+  const notify = {
+    mail: !isOld && random.chance(40),
+    documentTo: !isOld && hasDocument ? [`${id}@example.org`] : [],
+  }
   const variable = newMark('secret', person.id)
   const request = {
     ...(file === COMMAND ? { command: file } : { script }),
     name: newMark('title', person.id),
-    args: { 'job.ipynb': [], 'job.Rmd': [`sample=${parameter}`] }[file] ?? [parameter],
+    args: parameter === DEFAULT_SAMPLE ? [] : [hasDocument ? `sample=${parameter}` : parameter],
+    ...(!isOld && { notify }),
     environment: { LAB: lab.tools, LAB_PROGRAM: id, LAB_KEY: variable },
     ...clusterOf(turn),
   }
@@ -33,6 +41,8 @@ export async function orderJob(turn: Turn, cron?: string): Promise<void> {
     isScheduled: cron !== undefined,
     parameter: digestOf(parameter),
     variable: digestOf(variable),
+    title: request.name,
+    mails: Number(notify.mail) + notify.documentTo.length,
   }
   lab.recorder.add('program', { program: id, person: person.id, began, job })
 }

@@ -9,10 +9,11 @@ import type { Run } from '../sandbox.ts'
 import type { Version } from '../site/server.ts'
 import { ADMINISTRATOR, RUN, startSite } from '../site/site.ts'
 import { Journal } from './journal.ts'
-import type { Lab } from './lab.ts'
+import { type Lab, OLD_RELEASE } from './lab.ts'
 import { createPerson, setRole, setSecret } from './people.ts'
 import { LAB_SERVERS } from './plan.ts'
 import { writeScripts } from './scripts.ts'
+import { startSmtp } from '../../fixtures/network/smtp-server.ts'
 
 const TEACHERS = 'lab-teachers'
 
@@ -25,19 +26,25 @@ export async function openLab(run: Run, program: string, recorder: Recorder): Pr
   const journal = new Journal(recorder)
   journal.start(join(tools, 'journal'))
   for (const group of [ADMINISTRATOR, TEACHERS]) await execa('groupadd', ['--force', group])
+  let mails: Lab['mails'] = []
   const site = await startSite({
     root: run.root,
     names: LAB_SERVERS,
     program,
     release: undefined,
     recorder,
-    equip: async ({ own }) => ({ homes: new Map(), settings: await settingsOf(run, tools, own) }),
+    async equip({ own }) {
+      const smtp = await startSmtp(RUN, {}, own)
+      mails = smtp.mails
+      const mail = run.release !== OLD_RELEASE && { mail: smtp.table }
+      return { homes: new Map(), settings: { ...(await settingsOf(run, tools, own)), ...mail } }
+    },
   })
   await untilUp(site)
   const counts = new Map<string, number>()
   const newName = (prefix: string) =>
     prefix + String(counts.set(prefix, (counts.get(prefix) ?? -1) + 1).get(prefix))
-  const parts = { run, site, recorder, journal, tools, newName }
+  const parts = { run, site, recorder, journal, mails, tools, newName }
   const administrator = await createPerson(parts, [ADMINISTRATOR])
   const lab: Lab = {
     ...parts,

@@ -6,6 +6,10 @@ import type { Run } from '../sandbox.ts'
 import type { Site } from '../site/site.ts'
 import type { Journal } from './journal.ts'
 import type { Person } from './person.ts'
+import type { ReceivedMail } from '../../fixtures/network/smtp-server.ts'
+
+/** The oldest release that the lab can run. It has no secrets, no mail, and no parameters for notebooks. */
+export const OLD_RELEASE = 'd754dba8'
 
 export interface Team {
   readonly name: string
@@ -41,6 +45,8 @@ export interface Lab {
   readonly site: Site
   readonly recorder: Recorder
   readonly journal: Journal
+  /** What the SMTP server has received, and the history does not have yet. */
+  readonly mails: ReceivedMail[]
   /** The copy of programs/, which all accounts can read. */
   readonly tools: string
   readonly administrator: Person

@@ -7,6 +7,7 @@ import { createHash, randomBytes } from 'node:crypto'
 type MarkKind = 'secret' | 'output' | 'title' | 'login'
 
 const MARK = /(?:secret|output|title|login)-p\d+-[\da-f]{8}/g
+const SECRET_IN_BASE64 = /c2VjcmV0[\w+/]+/g
 
 /** Returns a new text that names its kind and its person, and that a search finds anywhere. */
 export function newMark(kind: MarkKind, person: string): string {
@@ -14,7 +15,8 @@ export function newMark(kind: MarkKind, person: string): string {
 }
 
 export function marksIn(text: string): readonly string[] {
-  return [...new Set(text.match(MARK))]
+  const decoded = (text.match(SECRET_IN_BASE64) ?? []).map((each) => Buffer.from(each, 'base64'))
+  return [...new Set([text, ...decoded].join(' ').match(MARK))]
 }
 
 export function readMark(mark: string): { readonly kind: string; readonly person: string } {

@@ -5,7 +5,7 @@ import type { TeamJson } from '../../../src/api/teams/team-json.ts'
 import type { TeamRole } from '../../../src/teams/team.ts'
 import { listProcesses, type Process, signal } from '../site/processes.ts'
 import { readJobs } from './jobs.ts'
-import { excuse, type Lab, type Team, type Turn } from './lab.ts'
+import { excuse, type Lab, OLD_RELEASE, type Team, type Turn } from './lab.ts'
 import { digestOf, newMark } from './marks.ts'
 import { patiently, Person } from './person.ts'
 import { removeSessions } from './sessions.ts'
@@ -41,8 +41,7 @@ export async function createPerson(
 
 /** Gives a person a new value of the secret that jobs report. */
 export async function setSecret({ run, recorder }: Lab, person: Person): Promise<void> {
-  // That release has no secrets.
-  const value = run.release === 'd754dba8' ? '' : `${newMark('secret', person.id)} $'"\\\n`
+  const value = run.release === OLD_RELEASE ? '' : `${newMark('secret', person.id)} $'"\\\n`
   const change = { key: person.id, value: digestOf(value), began: recorder.now() }
   recorder.add('value', { ...change, isCertain: false })
   if (value !== '') await person.api('PUT', '/secrets/LAB_SECRET', { valueBase64: btoa(value) })

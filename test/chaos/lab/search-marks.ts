@@ -20,6 +20,27 @@ export async function searchStored(lab: Lab): Promise<void> {
   }
 }
 
+/** Records the new mails and their marked texts. A reader stands for the person who named that reader. */
+export function readMails(lab: Lab): void {
+  for (const {
+    messageId: id = '',
+    subject = '',
+    recipients,
+    text,
+    attachments,
+  } of lab.mails.splice(0)) {
+    lab.recorder.add('mail', { id, subject })
+    const sender = lab.programs.find((each) => recipients.startsWith(`${each.id}@`))?.person.id
+    const documents = attachments.map(({ content }) => Buffer.from(content as ArrayBuffer))
+    note(
+      lab,
+      'mail',
+      sender ?? readMark(recipients).person,
+      marksIn([subject, text, ...documents].join(' ')),
+    )
+  }
+}
+
 /** Records the secrets in the arguments of processes, which all accounts can read. */
 export function searchProcesses(lab: Lab): void {
   for (const { command } of listProcesses()) {

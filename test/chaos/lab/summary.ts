@@ -11,6 +11,6 @@ export function labSummary(history: History): readonly string[] {
     eventsOf(history, 'journal').filter(({ says }) => says === word).length
   return [
     `${done.length} of ${actions.length} actions succeeded: ${counts.join(', ')}.`,
-    `Programs wrote ${said('wrote')} records, and ${said('result')} jobs reported a result.`,
+    `Programs wrote ${said('wrote')} records, and ${said('result')} jobs reported a result. ${eventsOf(history, 'mail').length} mails arrived.`,
   ]
 }

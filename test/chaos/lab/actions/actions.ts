@@ -20,6 +20,7 @@ import { submitJob } from './submit-job.ts'
 import { typeInR } from './type-in-r.ts'
 import { useSsh } from './use-ssh.ts'
 import { writeInJob } from './write-in-job.ts'
+import { giveGroupSecret } from './give-group-secret.ts'
 
 export const OF_PEOPLE = {
   changeSecret,
@@ -44,6 +45,7 @@ export const OF_ADMINISTRATOR = {
   backUp,
   changeMember,
   erasePerson,
+  giveGroupSecret,
   lockPerson,
   reload,
   renamePerson,

@@ -17,13 +17,14 @@ export function checkSecrets(history: History): readonly Finding[] {
     .map(({ at, mark, source, where }) => ({
       at,
       subject: `${readMark(mark).kind} in ${where}`,
-      text: `${mark} is in the ${source === 'answer' ? 'answer to' : source} ${where}.`,
+      text: `${mark} is in the ${source === 'answer' || source === 'mail' ? `${source} to` : source} ${where}.`,
     }))
 }
 
 function isAllowed({ mark, source, where }: Event<'sighting'>, isErased: boolean): boolean {
   const { kind, person } = readMark(mark)
   if (kind === 'secret') return false
+  if (source === 'mail') return where === person && kind !== 'output'
   if (source === 'table') return !isErased || (kind === 'login' && TABLES_OF_NAMES.has(where))
   // The manual says that an erasure leaves the logs.
   if (source !== 'answer' || kind === 'login') return true

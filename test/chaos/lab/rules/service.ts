@@ -1,5 +1,6 @@
 import { eventsOf, type History } from '../../history.ts'
 import { faultsOf, type Finding, overlap, type Span, waitedIn } from '../../rules/facts.ts'
+import { missingMails } from './missing-mails.ts'
 
 /** For how long after a fault an action may still fail, in ms in which the nodes could run. */
 const RECOVERY_MS = 15_000
@@ -53,5 +54,5 @@ export function checkService(history: History): readonly Finding[] {
     subject: service,
     text: `It crashed: ${how}`,
   }))
-  return [...actions, ...programs, ...crashes]
+  return [...actions, ...programs, ...crashes, ...(end ? missingMails(history) : [])]
 }
