@@ -723,6 +723,7 @@ const FILES = [
   'long',
   'fixtures',
   'credentials',
+  'deliveries',
   'sessions',
   'auth/saml',
   'auth/oauth',

@@ -24,7 +24,7 @@ t.test('a change touches the parts that test or use the file', async (t) => {
   const cases = {
     'src/launcher/plugins/grid-engine/qsub.ts': ['grid-engine', 'jobs'],
     'src/errors.ts': ['server'],
-    'package-lock.json': Object.keys(LONG_PARTS).filter((name) => name !== 'chaos-checker'),
+    'package-lock.json': Object.keys(LONG_PARTS).filter((name) => !name.endsWith('-checker')),
     'test/chaos/rules/jobs.ts': ['chaos', 'chaos-checker'],
     'test/chaos/faults.ts': ['chaos'],
     'test/long/nfs/deleted.test.ts': ['nfs'],
