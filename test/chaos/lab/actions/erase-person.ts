@@ -2,7 +2,7 @@ import type { Action } from '../lab.ts'
 import { changeAccount, createPerson, endWork, setRole, setSecret, withOneOf } from '../people.ts'
 import { writeScripts } from '../scripts.ts'
 
-/** Deletes an account and erases its user, whose files stay. A newcomer takes the place. */
+/** Locks a person, deletes the account and erases the user, whose files stay. A newcomer takes the place. */
 export const erasePerson: Action = {
   weight: 1,
   run(turn) {
@@ -12,6 +12,7 @@ export const erasePerson: Action = {
       const newcomer = await createPerson(lab, [])
       await writeScripts(lab, newcomer, newcomer.home)
       await setSecret(lab, newcomer)
+      await lab.administrator.insist('PUT', `/users/${person.name}/lock`, {})
       await changeAccount(person, 'userdel')
       lab.people[lab.people.indexOf(person)] = newcomer
       for (const { roles } of lab.teams) roles.delete(person)
