@@ -30,6 +30,8 @@ const NAMING_DETAILS = new Set([
 ])
 /** The details of those actions that people type, in which a name may stand among other words. */
 const TYPED_DETAILS = new Set(['search', 'text', 'q', 'reason'])
+/** For how long after a rename or release nodes may still record what the earlier owner has caused. */
+const STRAGGLING_MS = 60_000
 
 /** The entries `after` one number and up to another, in which a user name stands for one person. */
 export interface Tenure {
@@ -83,7 +85,29 @@ export async function* entriesAbout(
       yield { name: tenure.name, entries }
       after = entries.at(-1)?.number
     }
+    const move = inOrder.find(({ number }) => number === tenure.through)
+    if (move === undefined) continue
+    const later = await store.naming({
+      ...tenure,
+      after: move.number,
+      through: Number.MAX_SAFE_INTEGER,
+    })
+    yield { name: tenure.name, entries: stragglersOf(move, later) }
   }
+}
+
+/** Returns the later entries with a freed name that are still about its earlier owner, such as the request that freed it. */
+function stragglersOf(
+  { user: name, at }: AuditEntry,
+  later: readonly AuditEntry[],
+): readonly AuditEntry[] {
+  const end = later.findIndex((entry) => {
+    const delay = Date.parse(entry.at) - Date.parse(at)
+    return (
+      delay > STRAGGLING_MS || (delay >= 0 && (entry.actor === name || nextName(entry) === name))
+    )
+  })
+  return end < 0 ? later : later.slice(0, end)
 }
 
 /**

@@ -14,6 +14,7 @@ import type { Site } from './site/site.ts'
 const KEPT = [
   /^(installation|audit\/last-seen\.json|launcher\/launcher\.(conf|key|sock))$/,
   /^jobs\/[0-9a-z]{12}\/[a-z-]+(\.json)?$/,
+  /^jobs-Slurm\/jobs\/[\w-]+\.json$/,
   /^job-output\//,
 ]
 
@@ -47,13 +48,18 @@ function jobOf(pid: number): string {
 }
 
 function processesOf(server: Server): readonly string[] {
-  const [plugin] = server.plugins()
+  // One plugin of each kind.
+  const plugins = new Map(
+    server
+      .processes()
+      .flatMap(({ pid, command }) => (command[2] === 'plugin' ? [[command[3], pid]] : [])),
+  )
   const shells = server
     .processes()
     .filter(({ parent, command }) => parent === server.node.pid && command[3] === SHELL_NAME)
     .slice(0, IDLE_SHELLS)
     .map(({ pid }) => pid)
-  const wanted = [server.node.pid, server.launcher.pid, plugin, ...shells]
+  const wanted = [server.node.pid, server.launcher.pid, ...plugins.values(), ...shells]
   return server
     .processes()
     .filter(({ pid }) => !wanted.includes(pid))

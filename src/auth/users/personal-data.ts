@@ -58,22 +58,29 @@ export class PersonalData {
 
   /** Erases a user, and returns the pseudonym. The user's row goes last, so a failed call can be repeated. Throws USER_HAS_WORK. */
   async eraseUser(name: string, by: Administrator): Promise<string> {
-    const { entries, store, users, signIns, key, audit } = this.#parts
+    const { store, users, signIns, audit } = this.#parts
     const pseudonym = ERASED + randomBytes(5).toString('hex')
     // First, because both write entries with the name.
     await signIns.signOutEverywhere(name)
     await store.revoke(name)
     audit.record({ action: 'user.erased', user: pseudonym, ...by })
     await this.#untilStored(pseudonym)
+    await this.#eraseEntries(name, pseudonym)
+    const user = await store.erase(name, pseudonym)
+    if (user === undefined) throw new AtelierError('USER_HAS_WORK')
+    users.apply([user])
+    // Other nodes may have stored entries meanwhile.
+    await this.#eraseEntries(name, pseudonym)
+    return pseudonym
+  }
+
+  async #eraseEntries(name: string, pseudonym: string): Promise<void> {
+    const { entries, key } = this.#parts
     for await (const about of entriesAbout(entries, name)) {
       const how = { name: about.name, pseudonym, key }
       const erased = about.entries.map((entry) => erasedEntry(entry, how))
       await entries.erase(erased.filter((entry, index) => entry !== about.entries[index]))
     }
-    const user = await store.erase(name, pseudonym)
-    if (user === undefined) throw new AtelierError('USER_HAS_WORK')
-    users.apply([user])
-    return pseudonym
   }
 
   /** Leaves out the details of entries that are about other users. */

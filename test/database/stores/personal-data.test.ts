@@ -224,6 +224,16 @@ t.test('export and erasure follow a person through names, and spare the next own
   t.strictSame(await november('user'), [[pseudonym, 5]])
 })
 
+t.test('an erasure includes the request that renamed the person', async (t) => {
+  const { changes, data, record, tablesWith } = await stage(t)
+  await changes.rename('lena', 'mia')
+  for (const action of ['user.renamed', 'admin.request'] as const) {
+    await record({ action, user: 'lena', ...BY, details: { to: 'mia', keepAccount: false } })
+  }
+  await data.eraseUser('mia', BY)
+  t.notOk((await tablesWith('lena')).includes('audit_log'))
+})
+
 t.test('a restore repeats a later erasure', async (t) => {
   const { db, data, tablesWith, november } = await stage(t)
   await db.query(`insert into atelier.cluster (key_fingerprint, protocol) values ('key', 1)`)
