@@ -59,6 +59,13 @@ export function requestOf(job: JobRequest & Pick<WorkbenchJob, 'batch'>): JobReq
   return jobRequest({ ...job, ...job.batch?.applied?.chosen })
 }
 
+/** Returns the request for "Run again". The readers of a schedule may have changed, so only its own runs send to them. */
+export function repeatedRequest(job: WorkbenchJob): JobRequest {
+  return requestOf(
+    job.schedule === null ? job : { ...job, notify: { ...job.notify, documentTo: [] } },
+  )
+}
+
 function kindOf({ kind, script, command }: JobWish): JobKind {
   if (command != null) {
     if (kind === undefined || kind === 'command') return 'command'

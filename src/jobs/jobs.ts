@@ -10,7 +10,7 @@ import type { AllowedCommands } from './allowed-commands.ts'
 import type { BatchPlan } from './batch/batch-plan.ts'
 import { checkRequest } from './check-request.ts'
 import { jobPlacementWish } from './held-job.ts'
-import { jobRequest, requestOf, type JobWish } from './job-request.ts'
+import { jobRequest, repeatedRequest, type JobWish } from './job-request.ts'
 import { stoppedBy, type Stopper, stoppedWhileLost } from '../sessions/lost-sentences.ts'
 import type { JobChanges, JobListQuery, JobStore, NewJob } from './job-store.ts'
 import type { RunningJobs } from './running-jobs.ts'
@@ -172,7 +172,7 @@ export class Jobs {
     from?: JobSource,
   ): Promise<SubmittedJob> {
     const job = await this.getJob(user, id)
-    return this.submitJob(user, requestOf(job), once, from)
+    return this.submitJob(user, repeatedRequest(job), once, from)
   }
 
   /** Validates a request, and returns it with its user and cluster, and with what the user's limits grant to it. */

@@ -1,7 +1,7 @@
 import type { NewMail } from '../deliveries/mail/mail.ts'
 import type { WorkbenchJob } from '../jobs/workbench-job.ts'
 import { isFinal, type Session } from '../sessions/session.ts'
-import { formatTime } from '../system/formats/format-time.ts'
+import { formatForMail } from '../system/formats/format-time.ts'
 import type { Maintenance } from './maintenance/maintenance.ts'
 
 /** An older loss is no news, for example when a site turns mail on. */
@@ -54,7 +54,7 @@ function deadlineMail(
     occasion: `${work.node} ${deadline.at.toISOString()}`,
     user: work.user,
     kind: 'deadlines',
-    subject: `A maintenance stops your work at ${formatTime(deadline.at)}`,
+    subject: `A maintenance stops your work at ${formatForMail(deadline.at)}`,
     lines: [
       `The server ${work.node} goes into maintenance${deadline.reason ? `: ${deadline.reason}` : '.'}`,
       'Save your work before that time. Sessions start again afterwards, but running computations and jobs do not. This affects:',

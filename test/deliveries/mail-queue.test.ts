@@ -179,7 +179,7 @@ t.test(
     const { outbox, after, arrived, mails } = await site(t)
     const schedules = new PostgresScheduleStore({ database })
     await database.query(`insert into atelier.schedules (id, user_name, name, cron, time_zone, missed, overlap, enabled, request, next_at)
-    values ('s', 'ann', 'nightly', '', '', 'skip', 'skip', true, '{"environment": {}}', '2026-01-01')`)
+    values ('s', 'ann', 'nightly', '', 'Asia/Tokyo', 'skip', 'skip', true, '{"environment": {}}', '2026-01-01')`)
     const news = async () => {
       mails.length = 0
       await Promise.all([1, 2].map(() => mailEnds(mailedEnds(database), outbox)))
@@ -204,14 +204,17 @@ t.test(
       'ann@example.com Schedule “nightly” works again',
       'bob@example.org nightly',
     ])
+    await database.query('update atelier.schedules set next_at = $1', [new Date()])
     for (const schedule of await schedules.list())
       await schedules.pass(schedule, null, 'A run was missed.')
-    t.strictSame(await news(), failed)
+    t.strictSame(await news(), ['ann@example.com Schedule “nightly” did not run'])
+    t.match(mails[0]?.text, 'GMT+9')
     const { lastRuns = [] } = (await schedules.get('s')) ?? {}
     t.equal(
       lastRuns.map(({ outcome }) => outcome).join(' '),
       'skipped succeeded failed failed succeeded',
     )
     t.equal(await schedules.lastSuccess('s'), lastRuns[1]?.job)
+    t.strictSame(await run(1), failed, 'the missed run hides no failure')
   },
 )

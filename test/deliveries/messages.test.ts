@@ -1,11 +1,12 @@
 import t from 'tap'
 import { configSchema } from '../../src/config/schema.ts'
 import { chatMessage } from '../../src/deliveries/webhooks/chat-message.ts'
-import { jobRequest, type JobWish } from '../../src/jobs/job-request.ts'
+import { jobRequest, type JobWish, repeatedRequest } from '../../src/jobs/job-request.ts'
 import { checkNotify } from '../../src/jobs/mail/check-notify.ts'
 import { mailsOfWorkAtRisk } from '../../src/nodes/work-at-risk.ts'
 import { workbenchJob } from '../fixtures/jobs/job.ts'
 import { session } from '../fixtures/sessions/session.ts'
+import { documentReader } from '../../src/api/mail/read-document.ts'
 
 const MAIL = { host: 'smtp.invalid', from: 'a@example.com', reader_domains: ['Example.org'] }
 
@@ -84,4 +85,18 @@ t.test('a deadline and a lost server each cause one mail that lists the work', a
     ],
   )
   t.strictSame(mailsAt(now + 2 * 86_400_000), [])
+})
+
+t.test('no document goes to a removed reader, or after an edit', async (t) => {
+  const notify = { documentTo: ['stays@example.org'] }
+  const job = workbenchJob({ id: 'j', kind: 'report', schedule: 's', notify, endedAt: new Date(0) })
+  const entries = [{ name: 'a.j.html', modifiedAt: new Date(60_000).toISOString() }]
+  const read = documentReader({
+    jobs: { get: async () => job },
+    schedules: { get: async () => ({ request: { notify } }) },
+    fileServers: { ask: async () => ({ entries }) },
+  } as unknown as Parameters<typeof documentReader>[0])
+  t.equal(await read({ user: 'ann', job: 'j', reader: 'left@example.org' }, 1), 'removed reader')
+  t.equal(await read({ user: 'ann', job: 'j', reader: 'stays@example.org' }, 1), 'changed')
+  t.equal(repeatedRequest(job).notify, undefined)
 })

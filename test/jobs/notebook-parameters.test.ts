@@ -5,9 +5,11 @@ import { parameterNotebook } from '../fixtures/jobs/parameter-notebook.ts'
 
 const PROGRAM = join(import.meta.dirname, '../../src/jobs/scripts/notebook-parameters.py')
 
+/** Returns the new cell, followed by the warnings. */
 async function cellOf(t: Test, notebook: string, ...given: string[]): Promise<string> {
   const file = join(t.testdir({ 'a.ipynb': notebook }), 'a.ipynb')
-  return JSON.parse((await execa('python3', ['-I', PROGRAM, file, ...given])).stdout)
+  const { stdout, stderr } = await execa('python3', ['-I', PROGRAM, file, ...given])
+  return JSON.parse(stdout) + stderr
 }
 
 t.test('values get the types of their defaults, and stay data', async (t) => {
@@ -20,6 +22,8 @@ t.test('values get the types of their defaults, and stay data', async (t) => {
     ['f = []', 'f=["A", null]', "f = ['A', None]"],
     ['g = None', 'g=exit()', "g = 'exit()'"],
     ['h: str = None', 'h=1', "h = '1'"],
+    ['i = None', 'i=false', 'i = False'],
+    ['j = list("ab")', 'j=[1]', 'j = [1]'],
   ] as const
   const notebook = parameterNotebook(cases.map(([line]) => line).join('\n'))
   const cell = await cellOf(t, notebook, ...cases.map(([, given]) => given))
@@ -36,3 +40,14 @@ t.test('an unknown name, a wrong type and a missing tag are refused', async (t) 
   await t.rejects(cellOf(t, notebook, 'genes=[exit()]'), /must be a list/)
   await t.rejects(cellOf(t, notebook.replace('"parameters"', ''), 'alpha=1'), /needs one cell/)
 })
+
+t.test(
+  'a range of R is a vector, and a text in place of a computed default causes a warning',
+  async (t) => {
+    const notebook = parameterNotebook('years <- 2020:2022\nday <- Sys.Date()', '', 'R')
+    t.match(
+      await cellOf(t, notebook, 'years=[2023]', 'day=2026-06-01'),
+      /c\(2023L\)\nday = "2026-06-01"\n.*Warning: The parameter day/,
+    )
+  },
+)

@@ -4,22 +4,33 @@ import { findDocument } from '../../jobs/job-result.ts'
 import type { JobStore } from '../../jobs/job-store.ts'
 import { folderAnswer } from '../files/file-json.ts'
 import { type FileServers, filesUnavailable } from '../files/file-servers.ts'
+import type { ScheduleStore } from '../../jobs/schedules/schedule-store.ts'
 
 const FIRST_PAGE = { offset: 0, limit: 20, sort: 'name', descending: false, hidden: true }
 /** A user can pause the file server, which must not hold up the mails of others. */
 const READ_MS = 30_000
+/** By how much the clock of a file server may be ahead. */
+const CLOCKS_MS = 10_000
 
 interface DocumentParts {
   readonly jobs: Pick<JobStore, 'get'>
+  readonly schedules: Pick<ScheduleStore, 'get'>
   readonly fileServers: Pick<FileServers, 'ask' | 'open'>
   readonly audit: Audit
 }
 
 /** Returns a function that reads the document of a job as its user. The audit log counts that as a download. */
-export function documentReader({ jobs, fileServers, audit }: DocumentParts): ReadDocument {
+export function documentReader({
+  jobs,
+  schedules,
+  fileServers,
+  audit,
+}: DocumentParts): ReadDocument {
   return async ({ user, job: id, reader }, maxBytes) => {
     const job = await jobs.get(id)
     if (job?.user !== user) return 'missing'
+    const schedule = job.schedule === null ? undefined : await schedules.get(job.schedule)
+    if (schedule && !schedule.request.notify?.documentTo?.includes(reader)) return 'removed reader'
     const entry = await findDocument(job, async (query) => {
       const { entries } = await fileServers.ask(user, folderAnswer, {
         operation: 'list',
@@ -29,6 +40,7 @@ export function documentReader({ jobs, fileServers, audit }: DocumentParts): Rea
       return entries.filter(({ link }) => !link)
     })
     if (entry === undefined) return 'missing'
+    if (Date.parse(entry.modifiedAt) > Number(job.endedAt) + CLOCKS_MS) return 'changed'
     if (entry.size > maxBytes) return 'too large'
     const { body } = await fileServers.open(user, { operation: 'read', ask: { path: entry.path } })
     const timer = setTimeout(() => body.destroy(filesUnavailable()), READ_MS)

@@ -11,10 +11,7 @@ import { askPreview, programNotes, warningNotes } from './program-notes.ts'
 import { withoutMissing } from '../options/resource-flags.ts'
 import { isInSession } from '../client/connect.ts'
 import { readSentText } from './sent-text.ts'
-import { jobBodyOf, type NewJobOptions, type WantedJob } from './job-body.ts'
-
-/** How long a submission may take, in ms. The server waits up to 20 s for the script. */
-const SUBMIT_MS = 30_000
+import { jobBodyOf, type NewJobOptions, SUBMIT_MS, type WantedJob } from './job-body.ts'
 
 export interface SubmitOptions extends NewJobOptions {
   readonly name?: string

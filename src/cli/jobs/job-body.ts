@@ -7,6 +7,9 @@ import { CommandFailure } from '../failure.ts'
 import { type ResourceFlags, resourcesOf, withoutMissing } from '../options/resource-flags.ts'
 import { absolutePath, environmentOf, type VariableOptions } from './job-texts.ts'
 
+/** How long a submission may take, in ms. The server waits up to 20 s for the script. */
+export const SUBMIT_MS = 30_000
+
 /** The options of `withJobOptions`. */
 export interface JobOptions extends VariableOptions {
   readonly kernel?: string

@@ -15,6 +15,7 @@ import {
   jobFieldsOf,
   type JobOptions,
   type NewJobOptions,
+  SUBMIT_MS,
   type WantedJob,
 } from './job-body.ts'
 import { decidingRun, successCount } from '../../jobs/schedules/last-runs.ts'
@@ -46,7 +47,7 @@ export async function createSchedule(
     request,
   }
   const client = await connect(context, options)
-  const schedules = new OwnSchedules({ client })
+  const schedules = new OwnSchedules({ client: client.waitingUpTo(SUBMIT_MS) })
   const schedule = await schedules.create(body)
   for (const note of warningNotes(await askPreview(client, request), options.kernel))
     context.stderr.write(`atelier: ${note}\n`)
@@ -96,7 +97,7 @@ export async function showSchedule(
     ...(readers && { readers }),
     cron: `${cron} (${timeZone})`,
     next: schedule.enabled ? timeOrNever(schedule.nextAt) : 'paused',
-    last: timeOrNever(schedule.lastAt),
+    last: timeOrNever(schedule.lastAt ?? lastRuns.find(({ job }) => job !== null)?.at ?? null),
     job: lastJob ?? 'none',
     missed,
     overlap,
@@ -160,7 +161,7 @@ export async function deleteSchedule(
 }
 
 async function own(context: CliContext, options: Options): Promise<OwnSchedules> {
-  return new OwnSchedules({ client: await connect(context, options) })
+  return new OwnSchedules({ client: (await connect(context, options)).waitingUpTo(SUBMIT_MS) })
 }
 
 async function warnOfEnd({ stderr }: CliContext, schedules: OwnSchedules): Promise<void> {

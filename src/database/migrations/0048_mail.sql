@@ -4,10 +4,10 @@ alter table atelier.jobs add column notify jsonb, add column is_mailed boolean;
 create index jobs_unmailed on atelier.jobs (ended_at) where notify is not null and is_mailed is null;
 
 alter table atelier.schedules
-  -- The last runs that have no job, newest first: when each was given up, and why.
+  -- The last runs that have no job, newest first: when each was due, and why it did not start.
   add column skipped_runs jsonb not null default '[]',
-  -- True if the last mail to the owner said that the schedule fails.
-  add column is_failure_mailed boolean not null default false;
+  -- The outcome of the run about which the owner got the last mail.
+  add column mailed_outcome text not null default 'succeeded';
 
 -- The kinds of mail that the user has turned off.
 alter table atelier.users add column muted_mail text[] not null default '{}';

@@ -16,10 +16,16 @@ const MIB = 1024 * 1024
 /** The status with which a mail server refuses the size of a mail. */
 const TOO_LARGE = 552
 
+const WITHHELD = {
+  missing: 'The job has left no document, or it was moved or deleted.',
+  changed: 'The document was changed after the end of the job.',
+  'removed reader': 'The reader was removed from the schedule.',
+} as const
+
 export type ReadDocument = (
   mail: { user: string; job: string; reader: string },
   maxBytes: number,
-) => Promise<Attachment | 'missing' | 'too large'>
+) => Promise<Attachment | keyof typeof WITHHELD | 'too large'>
 
 interface MailParts {
   readonly store: QueueStore<MailDelivery>
@@ -83,9 +89,8 @@ async function sendDocument(
   )
   if (attachment instanceof AtelierError)
     return { status: null, problem: `The document cannot be read. ${attachment.message}` }
-  if (attachment === 'missing')
-    return refusal('The job has left no document, or it was moved or deleted.')
   if (attachment !== 'too large') {
+    if (typeof attachment === 'string') return refusal(WITHHELD[attachment])
     const sent = await sendMail(config, { ...message, attachment })
     if (sent.status !== TOO_LARGE) return sent
   }

@@ -28,7 +28,7 @@ export class Outbox {
     const { public_url: site } = live.config.routing
     const { reader = null, job = null } = document ?? {}
     const id = createHash('sha256')
-      .update(JSON.stringify([user, kind, occasion, reader]))
+      .update(JSON.stringify([user, kind, occasion, reader?.toLowerCase()]))
       .digest('hex')
       .slice(0, 32)
     const body = [

@@ -1,15 +1,18 @@
 import type { NewMail } from '../../deliveries/mail/mail.ts'
-import { formatTime } from '../../system/formats/format-time.ts'
+import { formatForMail } from '../../system/formats/format-time.ts'
 import type { ScheduleRun } from '../schedules/last-runs.ts'
 import type { Schedule } from '../schedules/schedule.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 import { failureOf, jobReport } from './job-report.ts'
 
+export type ScheduleLabel = Pick<Schedule, 'name' | 'timeZone'>
+
 /** Returns the mails that an ended job has asked for. Only a job that succeeded sends its document. */
-export function mailsOfJob(job: WorkbenchJob, title = job.name): readonly NewMail[] {
+export function mailsOfJob(job: WorkbenchJob, schedule: ScheduleLabel | null): readonly NewMail[] {
+  const { name: title } = schedule ?? job
   const { id, user, notify: { mail = false, documentTo = [] } = {} } = job
   const report = jobReport({ ...job, name: title })
-  const ended = formatTime(job.endedAt ?? job.stateAt)
+  const ended = formatForMail(job.endedAt ?? job.stateAt, schedule?.timeZone)
   const toOwner: NewMail = {
     occasion: id,
     user,
@@ -22,7 +25,7 @@ export function mailsOfJob(job: WorkbenchJob, title = job.name): readonly NewMai
     occasion: id,
     user,
     kind: 'documents',
-    subject: `${title} (${ended.slice(0, 10)})`,
+    subject: `${title} (${ended})`,
     lines: [`${user} sends you the document “${title}”, which a job created at ${ended}.`],
     document: { reader, job: id },
   })
@@ -31,21 +34,22 @@ export function mailsOfJob(job: WorkbenchJob, title = job.name): readonly NewMai
 
 /** Returns the mail about the run with which a schedule has begun to fail, or has recovered. */
 export function mailOfSchedule(
-  { id, user, name }: Pick<Schedule, 'id' | 'user' | 'name'>,
-  { at, job, problem }: ScheduleRun,
+  { id, user, name, timeZone }: ScheduleLabel & Pick<Schedule, 'id' | 'user'>,
+  { at, job, outcome, problem }: ScheduleRun,
 ): NewMail {
-  const run = `The run of ${formatTime(at)}`
+  const run = `The run of ${formatForMail(at, timeZone)}`
+  const trouble = outcome === 'skipped' ? 'did not run' : 'failed'
   return {
-    occasion: `${id} ${at} ${problem === null}`,
+    occasion: `${id} ${at} ${outcome}`,
     user,
     kind: 'schedules',
-    subject: `Schedule “${name}” ${problem === null ? 'works again' : 'failed'}`,
+    subject: `Schedule “${name}” ${problem === null ? 'works again' : trouble}`,
     lines:
       problem === null
         ? [`${run} succeeded.`]
         : [
             `${run} did not succeed. ${problem}`,
-            'You get the next mail when the schedule works again.',
+            'If this repeats, you get no further mail until the result changes.',
           ],
     page: job === null ? '/schedules' : `/jobs/${job}`,
   }

@@ -13,9 +13,11 @@ export interface ScheduleRun {
   readonly problem: string | null
 }
 
-/** Returns the newest run that has a result. The schedule is failing if that run has a problem. */
+/** Returns the run whose problem is that of the schedule: the newest with a result, but a skipped run hides no failed job. */
 export function decidingRun(lastRuns: readonly ScheduleRun[] = []): ScheduleRun | undefined {
-  return lastRuns.find(({ outcome }) => outcome !== 'running')
+  const ended = lastRuns.filter(({ outcome }) => outcome !== 'running')
+  const lastJob = ended.find(({ job }) => job !== null)
+  return lastJob?.outcome === 'failed' ? lastJob : ended[0]
 }
 
 /** Returns how many of the runs with a result have succeeded, such as "7 of 10". */

@@ -18,6 +18,8 @@ R_ASSIGNMENT = re.compile(r"^([A-Za-z.][\w.]*) *(?:<-|=) *(.*)", re.MULTILINE)
 TRUE = ("true", "t", "yes", "y", "on", "1")
 FALSE = ("false", "f", "no", "n", "off", "0")
 ANNOTATIONS = {"list": [], "dict": {}, "str": "", "bool": False, "float": 0.0, "int": 0}
+# Stands for a default that is no literal, so that its type is unknown.
+COMPUTED = object()
 
 
 def fail(sentence: str) -> NoReturn:
@@ -26,11 +28,11 @@ def fail(sentence: str) -> NoReturn:
 
 
 def literal(source: str | ast.expr | None) -> object:
-    """Returns the value of a Python literal, and None for anything else."""
+    """Returns the value of a Python literal, and COMPUTED for anything else."""
     try:
         return ast.literal_eval(source) if source else None
     except (ValueError, TypeError, SyntaxError):
-        return None
+        return COMPUTED
 
 
 def python_defaults(cell: str) -> dict[str, object]:
@@ -39,7 +41,7 @@ def python_defaults(cell: str) -> dict[str, object]:
     except SyntaxError as error:
         fail(f'The cell with the tag "parameters" is not valid Python: {error}')
     names = [node.id for node in nodes if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)]
-    defaults: dict[str, object] = dict.fromkeys(names)
+    defaults: dict[str, object] = dict.fromkeys(names, COMPUTED)
     for node in nodes:
         if isinstance(node, ast.Assign):
             defaults.update({each.id: literal(node.value) for each in node.targets if isinstance(each, ast.Name)})
@@ -54,9 +56,13 @@ def r_defaults(cell: str) -> dict[str, object]:
     def value(source: str) -> object:
         if re.match(r"(TRUE|FALSE|T|F)\b", source):
             return False
+        if re.match(r"(NULL|NA)\b", source):
+            return None
+        if re.match(r"c\(|-?\d+L? *:", source):
+            return []
         if re.match(r"-?\d+L\b", source):
             return 0
-        found = [] if source.startswith("c(") else literal(source)
+        found = literal(source)
         return float(found) if isinstance(found, int) else found
 
     return {name: value(source) for name, source in R_ASSIGNMENT.findall(cell)}
@@ -100,7 +106,9 @@ def typed(text: str, default: object) -> object:
     # The default has no type that we know. Unlike papermill, this keeps the leading zeros of a code.
     if re.fullmatch(r"-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?", text):
         return number(text)
-    return {"True": True, "False": False}.get(text, text)
+    if text.startswith(("[", "{")):
+        return collection(text, [] if text.startswith("[") else {})
+    return {"true": True, "false": False}.get(text.lower(), text)
 
 
 def as_python(value: object) -> str:
@@ -110,6 +118,8 @@ def as_python(value: object) -> str:
 def as_r(value: object) -> str:
     if isinstance(value, (list, tuple)):
         return f"c({', '.join(map(as_r, value))})"
+    if isinstance(value, dict):
+        return f"list({', '.join(f'{as_r(str(key))} = {as_r(each)}' for key, each in value.items())})"
     if value is None or isinstance(value, bool):
         return "NULL" if value is None else str(value).upper()
     if isinstance(value, int):
@@ -144,9 +154,13 @@ def main(path: str, *given: str) -> None:
         if name not in defaults:
             fail(f"The notebook has no parameter {name}. It has: {', '.join(defaults) or 'none'}")
         try:
-            lines.append(f"{name} = {(as_r if language == 'r' else as_python)(typed(text, defaults[name]))}")
+            value = typed(text, defaults[name])
         except ValueError as right:
             fail(f"The parameter {name} must be {right}, but it is '{text}'.")
+        if isinstance(value, str) and (defaults[name] is COMPUTED or isinstance(literal(text), list)):
+            why = "is computed" if defaults[name] is COMPUTED else "is a text"
+            print(f"atelier: Warning: The parameter {name} is one text, because its default {why}.", file=sys.stderr)
+        lines.append(f"{name} = {as_r(value) if language == 'r' else as_python(value)}")
     print(json.dumps("\n".join(lines) + "\n"))
 
 

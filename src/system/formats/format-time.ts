@@ -9,3 +9,15 @@ export function formatTime(time: Date | string | number): string {
   )
   return `${local}${offset < 0 ? '-' : '+'}${parts.join(':')}`
 }
+
+/** Formats a time for a mail, such as `21 Dec 2026, 17:40 CET`. The default zone is that of this machine. */
+export function formatForMail(time: Date | string, timeZone?: string): string {
+  const day = { day: 'numeric', month: 'short', year: 'numeric' } as const
+  return new Date(time).toLocaleString('en-GB', {
+    ...day,
+    hour: '2-digit',
+    minute: '2-digit',
+    timeZoneName: 'short',
+    timeZone,
+  })
+}

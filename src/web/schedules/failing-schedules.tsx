@@ -37,6 +37,7 @@ export function FailingSchedules(): ReactNode {
           : {problem}
         </Text>
       ))}
+      {failing.length > MOST_NAMED && <Text size="sm">The page Schedules has the others.</Text>}
     </Alert>
   )
 }

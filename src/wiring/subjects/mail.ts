@@ -12,6 +12,7 @@ import type { Task } from '../../system/task.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
 import type { Shared } from '../shared-services.ts'
 import type { Subject } from '../subject.ts'
+import { PostgresScheduleStore } from '../../database/stores/jobs/schedule-store.ts'
 
 const QUEUE_EVERY_MS = 10_000
 const HOUR_MS = 3_600_000
@@ -57,6 +58,7 @@ export function wireMail(
     isLocked: (user) => signInServices.users.get(user)?.lock != null,
     readDocument: documentReader({
       jobs: jobServices.store,
+      schedules: new PostgresScheduleStore({ database }),
       fileServers: homes.fileServers,
       audit,
     }),

@@ -9,6 +9,7 @@ import { jobReport } from '../../jobs/mail/job-report.ts'
 import { WebhookSecrets } from '../../deliveries/webhooks/webhook-secrets.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
 import type { Shared } from '../shared-services.ts'
+import { PostgresScheduleStore } from '../../database/stores/jobs/schedule-store.ts'
 
 /** Values of an ended job that are not in its row. */
 const ENDED = {
@@ -22,6 +23,7 @@ export function wireWebhooks(
   { workbenchJobs, signInServices }: Shared<'workbenchJobs' | 'signInServices'>,
 ) {
   const deliveries = new PostgresDeliveryStore({ database })
+  const schedules = new PostgresScheduleStore({ database })
   const webhookSecrets = new WebhookSecrets({
     store: new PostgresWebhookSecrets({ database }),
     clusterKey,
@@ -32,10 +34,10 @@ export function wireWebhooks(
     async bodyOf(id) {
       const job = await workbenchJobs.findJob(id)
       const { webhookFormat: format = 'json' } = job.notify ?? {}
+      if (format === 'json') return jobJson(job, ENDED)
+      const { name } = (job.schedule && (await schedules.get(job.schedule))) || job
       const site = live.config.routing.public_url
-      return format === 'json'
-        ? jobJson(job, ENDED)
-        : chatMessage(format, jobReport(job).text, site && `${site}/jobs/${id}`)
+      return chatMessage(format, jobReport({ ...job, name }).text, site && `${site}/jobs/${id}`)
     },
     isLocked: (user) => signInServices.users.get(user)?.lock != null,
     hosts: () => live.config.jobs.webhook_hosts,

@@ -29,6 +29,7 @@ t.teardown(() => chat.close().closeAllConnections())
 const chatHost = `127.0.0.1:${(chat.address() as AddressInfo).port}`
 const cluster = await startTestCluster(t, {
   nodes: 2,
+  inheriting: true,
   settings: {
     mail: { ...table, document_limit_mib: 1 },
     jobs: { webhook_hosts: [chatHost] },
@@ -91,10 +92,7 @@ await t.test('a schedule sends its notebook, and tells its owner when it fails',
   await run('import os; raise Exception(os.environ["WORD"])')
   await untilMail(/“Sales” failed/)
   await until(() => messages.length === 2)
-  t.match(
-    messages.join(),
-    /"text":"Job “sales.ipynb” succeeded.*failed. It ended with exit code 1\./,
-  )
+  t.match(messages.join(), /"text":"Job “Sales” succeeded.*failed. It ended with exit code 1\./)
   t.notMatch(JSON.stringify([mails, messages]), 'private')
   t.match(await atelier('schedule', 'list'), /1 of 2 +It ended with exit code 1/)
 

@@ -2,6 +2,7 @@ import type { MailedEnds } from '../../../jobs/mail/mail-ends.ts'
 import type { Database } from '../../connect.ts'
 import { type JobRow, toJob } from './job-row.ts'
 import { LAST_JOBS, lastRunsOf, type RunColumns } from './schedule-runs.ts'
+import type { ScheduleLabel } from '../../../jobs/mail/job-mails.ts'
 
 const JOBS_AT_ONCE = 200
 
@@ -9,29 +10,36 @@ const JOBS_AT_ONCE = 200
 export function mailedEnds(database: Pick<Database, 'query'>): MailedEnds {
   return {
     async unmailedJobs() {
-      const rows = await database.query<JobRow & { title: string }>(
-        `select *, coalesce((select name from atelier.schedules where id = jobs.schedule), name) as title from atelier.jobs
+      const rows = await database.query<JobRow & { named: ScheduleLabel | null }>(
+        `select *, (select json_build_object('name', name, 'timeZone', time_zone) from atelier.schedules where id = jobs.schedule) as named
+         from atelier.jobs
          where notify is not null and is_mailed is null and ended_at > now() - interval '7 days'
          order by ended_at limit ${JOBS_AT_ONCE}`,
       )
-      return rows.map((row) => ({ job: toJob(row), title: row.title }))
+      return rows.map((row) => ({ job: toJob(row), schedule: row.named }))
     },
     async markJob(id) {
       await database.query('update atelier.jobs set is_mailed = true where id = $1', [id])
     },
     async schedules() {
       const rows = await database.query<
-        RunColumns & { id: string; user: string; name: string; isFailureMailed: boolean }
+        RunColumns & {
+          id: string
+          user: string
+          name: string
+          timeZone: string
+          mailedOutcome: string
+        }
       >(
-        `select id, user_name as user, name, is_failure_mailed as "isFailureMailed", skipped_runs, ${LAST_JOBS}
+        `select id, user_name as user, name, time_zone as "timeZone", mailed_outcome as "mailedOutcome", skipped_runs, ${LAST_JOBS}
          from atelier.schedules where enabled`,
       )
       return rows.map((row) => ({ ...row, lastRuns: lastRunsOf(row) }))
     },
-    async markSchedule(id, isFailureMailed) {
-      await database.query('update atelier.schedules set is_failure_mailed = $2 where id = $1', [
+    async markSchedule(id, mailedOutcome) {
+      await database.query('update atelier.schedules set mailed_outcome = $2 where id = $1', [
         id,
-        isFailureMailed,
+        mailedOutcome,
       ])
     },
   }

@@ -9,7 +9,7 @@ export const LAST_JOBS = `(
     where schedule = schedules.id order by created_at desc limit ${LAST_RUNS}) as job) as last_jobs`
 
 /** The assignment that records the due run as skipped, with the problem in $4. */
-export const NOTE_SKIP = `skipped_runs = (jsonb_build_object('at', now(), 'problem', $4::text) || skipped_runs) - ${LAST_RUNS}`
+export const NOTE_SKIP = `skipped_runs = (jsonb_build_object('at', next_at, 'problem', $4::text) || skipped_runs) - ${LAST_RUNS}`
 
 export type RunColumns = {
   readonly last_jobs?: readonly (JobEnd & { readonly id: string; readonly at: string })[]

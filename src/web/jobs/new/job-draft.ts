@@ -70,6 +70,7 @@ export const JOB_FIELDS = [
   ...RESOURCE_FIELDS,
   'name',
   'webhook',
+  'notify',
 ] as const
 
 export type JobField = (typeof JOB_FIELDS)[number]

@@ -20,7 +20,7 @@ import { WhatFields } from './what-fields.tsx'
 import { hasDocument } from '../../../jobs/job-result.ts'
 import { NotifyFields } from './notify-fields.tsx'
 
-const HIDDEN = ['name', 'workingDirectory', 'webhook', 'environment'] as const
+const HIDDEN = ['name', 'workingDirectory', 'webhook', 'notify', 'environment'] as const
 
 /** All fields of a job. Rarely needed ones are collapsed until the user opens them or one has a problem. */
 export function JobFields({
@@ -83,7 +83,7 @@ export function JobFields({
             </Alert>
           )}
           <MoreFields draft={draft} onChange={change} problems={problems} />
-          <NotifyFields draft={draft} onChange={change} />
+          <NotifyFields error={problems.notify} draft={draft} onChange={change} />
         </div>
       </details>
     </Stack>

@@ -1,4 +1,4 @@
-import { NativeSelect, TextInput } from '@mantine/core'
+import { Input, NativeSelect, TextInput } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { WebhookFormat } from '../../../deliveries/webhooks/chat-message.ts'
 import { hasDocument } from '../../../jobs/job-result.ts'
@@ -17,7 +17,9 @@ const FORMATS: readonly { value: WebhookFormat; label: string }[] = [
 export function NotifyFields({
   draft,
   onChange,
+  error,
 }: {
+  error: string | undefined
   draft: JobDraft
   onChange: (changes: Partial<JobDraft>) => void
 }): ReactNode {
@@ -48,8 +50,12 @@ export function NotifyFields({
           description="Addresses, separated by commas. They get it only if the job succeeds."
           spellCheck={false}
           value={draft.readers}
+          error={draft.readers !== '' && error}
           onChange={(event) => onChange({ readers: event.currentTarget.value })}
         />
+      )}
+      {draft.readers === '' && error !== undefined && (
+        <Input.Error role="alert">{error}</Input.Error>
       )}
     </>
   )
