@@ -54,16 +54,11 @@ export function notifyField({ mail, documentTo = [], webhookFormat = 'json' }: N
   return Object.keys(notify).length === 0 ? {} : { notify }
 }
 
-/** Extracts the request from a job or another object that contains one, without what its script has added. */
-export function requestOf(job: JobRequest & Pick<WorkbenchJob, 'batch'>): JobRequest {
-  return jobRequest({ ...job, ...job.batch?.applied?.chosen })
-}
-
-/** Returns the request for "Run again". The readers of a schedule may have changed, so only its own runs send to them. */
+/** Returns the request for "Run again", without what the job's script has added. */
 export function repeatedRequest(job: WorkbenchJob): JobRequest {
-  return requestOf(
-    job.schedule === null ? job : { ...job, notify: { ...job.notify, documentTo: [] } },
-  )
+  // The readers of a schedule may have changed, so only its own runs send to them.
+  const notify = job.schedule === null ? job.notify : { ...job.notify, documentTo: [] }
+  return jobRequest({ ...job, ...job.batch?.applied?.chosen, notify })
 }
 
 function kindOf({ kind, script, command }: JobWish): JobKind {

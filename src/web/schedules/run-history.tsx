@@ -15,7 +15,7 @@ export function RunHistory({
   if (runs.length < 2) return null
   return (
     <details>
-      <Text component="summary" size="sm" py={2}>
+      <Text component="summary" size="sm" py={2} mt={4}>
         {successCount(runs)} succeeded
       </Text>
       {runs.map(({ at, job, outcome, problem }) => (
