@@ -34,8 +34,8 @@ function newProxy(t: Test) {
     attempts: [] as { session: string; query: { stream: string }; at: number }[],
     sockets: [] as Socket[],
     said: [] as string[],
-    async start(host = 'thesis.atelier') {
-      const access = { address: 'http://127.0.0.1', token: 'token' }
+    async start(host = 'thesis.atelier', user = 'ada') {
+      const access = { address: 'http://127.0.0.1', token: 'token', user }
       const say = (line: string) => proxy.said.push(line)
       runProxy({
         ...proxy,
@@ -59,7 +59,7 @@ function newProxy(t: Test) {
   t.intercept(Server.prototype, 'request', {
     value: async (_method: string, path: string) => {
       proxy.paths.push(path)
-      return { id: 's1', state: 'Active' }
+      return { id: 's1', state: 'Active', user: 'ada' }
     },
   })
   t.intercept(Server.prototype, 'open', {
@@ -185,4 +185,10 @@ t.test('keeps a warning out of the data', async (t) => {
   await proxy.start()
   proxy.sockets[0]?.receive('{"warning":"Soon."}')
   t.strictSame([proxy.said, proxy.output.read()], [['warning: Soon.'], null])
+})
+
+t.test('tells a renamed user why ssh will be refused', async (t) => {
+  const proxy = newProxy(t)
+  await proxy.start('thesis.atelier', 'earlier-name')
+  t.match(proxy.said.join(), /warning: Your user name has changed.*login.*ssh-config/)
 })

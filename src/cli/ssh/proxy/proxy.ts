@@ -15,6 +15,7 @@ import { CommandFailure } from '../../failure.ts'
 import { FILES, HOST_KEY_ALIAS } from '../client-files.ts'
 import { runningSession } from './running-session.ts'
 import { Server, Unavailable } from './server.ts'
+import { ownCommand } from '../../../system/own-command.ts'
 
 /** The pause between attempts doubles from the first to the second value, in ms. */
 const [FIRST_PAUSE_MS, LONGEST_PAUSE_MS] = [50, 2000]
@@ -24,7 +25,7 @@ const REPORT_AFTER_MS = 5000
 interface ProxyContext {
   /** The host that ssh wants, such as `thesis.atelier`. */
   readonly host: string
-  readonly access: Access
+  readonly access: Access & { readonly user?: string }
   /** The folder with `FILES`. */
   readonly folder: string
   /** The pipes from and to ssh. */
@@ -42,6 +43,12 @@ export async function runProxy(context: ProxyContext): Promise<void> {
   input.once('end', () => stream.end())
   const server = new Server(access, await transportOf(access))
   const session = await runningSession(server, sessionNameIn(host, access.address), say)
+  // ssh has already chosen the name from its configuration, and will only say "Permission denied".
+  if (access.user !== undefined && access.user !== session.user) {
+    warn(
+      `Your user name has changed. Run: ${ownCommand(`login ${access.address}`)} && ${ownCommand('ssh-config')}`,
+    )
+  }
   const id = randomBytes(8).toString('hex')
   const key = publicKeyOf(readFileSync(join(folder, FILES.key), 'utf8'))
   const first = await server.open(session, { stream: id, key })

@@ -10,6 +10,7 @@ const OUTAGE_MS = 60_000
 interface Host {
   readonly id: string
   readonly node: string
+  readonly user: string
   readonly state: string
   readonly reason: string | null
   readonly waitsFor?: string | null
@@ -20,7 +21,7 @@ export async function runningSession(
   server: Pick<Server, 'request'>,
   name: string,
   say: (line: string) => void,
-): Promise<Pick<Host, 'id' | 'node'>> {
+): Promise<Pick<Host, 'id' | 'node' | 'user'>> {
   const read = async (wanted: string) =>
     (await server.request('GET', `/ssh-hosts/${encodeURIComponent(wanted)}`)) as Host
   let host = await read(name)
