@@ -218,3 +218,9 @@ t.test(
     t.strictSame(await run(1), failed, 'the missed run hides no failure')
   },
 )
+
+t.test('a node that is late stores no mail for an erased user', async (t) => {
+  await new PostgresUserChanges({ database }).erase('ann', ':erased-1')
+  await (await site(t)).send()
+  t.strictSame(await states(), [])
+})

@@ -29,7 +29,7 @@ export interface MailDelivery extends Delivery {
 
 export interface MailStore extends QueueStore<MailDelivery> {
   /**
-   * Queues a mail, unless its id exists or its user has turned its kind off. Beyond `limit.most` mails of that kind in 24
+   * Queues a mail, unless its id exists or its user is erased or has turned its kind off. Beyond `limit.most` mails of that kind in 24
    * hours, it fails at once with `limit.problem`. Returns its state if it is new.
    */
   add(

@@ -46,11 +46,11 @@ export async function closeLab(lab: Lab): Promise<void> {
   }
   await Promise.all(people.map((person) => removeSessions(person, () => true)))
   await untilOrLate(recorder, async () => {
-    // A mail that a killed node was sending would wait for three minutes.
+    // Time passes faster for the mails, whose next attempt may be minutes away.
     if (lab.run.release !== OLD_RELEASE)
       await sql(
         lab.site.database.primary,
-        `update atelier.mail_deliveries set held_until = held_until - interval '5 s'`,
+        `update atelier.mail_deliveries set held_until = held_until - interval '5 s', next_at = next_at - interval '5 s'`,
       )
     readMails(lab)
     return missingMails(recorder.history).length === 0

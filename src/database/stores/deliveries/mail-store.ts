@@ -2,6 +2,7 @@ import type { Lapse } from '../../../credentials/connections/lapse-mail.ts'
 import type { MailDelivery, MailStore, WarningKind } from '../../../deliveries/mail/mail.ts'
 import { storableText } from '../../storable-text.ts'
 import { PostgresQueueStore, QUEUE_COLUMNS } from './queue-store.ts'
+import { IS_ERASED } from '../users/user-row.ts'
 
 const SHOWN_MAILS = 20
 
@@ -22,7 +23,7 @@ export class PostgresMailStore extends PostgresQueueStore<MailDelivery> implemen
        from (select count(*) >= $8 as is_over from ${this.table}
              where user_name = $2 and kind = $3 and created_at > now() - interval '1 day'
                and (state <> 'failed' or attempts > 0)) as today
-       where not exists (select from atelier.users where user_name = $2 and $3 = any (muted_mail))
+       where not exists (select from atelier.users where user_name = $2 and ($3 = any (muted_mail) or ${IS_ERASED}))
        on conflict (id) do nothing returning state`,
       [id, user, kind, storableText(subject), storableText(body), reader, job, most, refusal],
     )

@@ -1,25 +1,28 @@
 import { eventsOf, type History } from '../../history.ts'
 import type { Finding } from '../../rules/facts.ts'
 
-/** Returns the jobs that succeeded without the mails that they asked for. A later lock or erasure may have withheld them. */
+/** Returns the jobs that succeeded without the mails that they asked for. */
 export function missingMails(history: History): readonly Finding[] {
-  const mails = eventsOf(history, 'mail')
-  const locks = eventsOf(history, 'action').filter(
-    ({ name }) => name === 'lockPerson' || name === 'erasePerson',
-  )
+  const mails = eventsOf(history, 'mail').filter(({ subject }) => !subject.startsWith('Not sent'))
+  const actions = eventsOf(history, 'action')
   const ends = new Map(eventsOf(history, 'job-ended').map((each) => [each.program, each]))
   return eventsOf(history, 'program').flatMap(({ program, person, began, job }) => {
     const end = ends.get(program)
+    if (job === undefined || end?.failure !== null) return []
+    // A locked person sends nothing, and a removed member cannot read the document.
+    const obstacles = [
+      'lockPerson',
+      'erasePerson',
+      ...(job.script.includes('/teams/') ? ['changeMember'] : []),
+    ]
     if (
-      job === undefined ||
-      end?.failure !== null ||
-      locks.some(({ subject, at }) => subject === person && at > began)
+      actions.some(
+        ({ name, subject, at }) => obstacles.includes(name) && subject === person && at > began,
+      )
     )
       return []
     const { size } = new Set(
-      mails
-        .filter(({ subject }) => subject.includes(job.title) && !subject.startsWith('Not sent'))
-        .map(({ id }) => id),
+      mails.filter(({ subject }) => subject.includes(job.title)).map(({ id }) => id),
     )
     return size === job.mails
       ? []
