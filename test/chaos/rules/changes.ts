@@ -13,6 +13,8 @@ import {
   mayBeLost,
   metDeadline,
   type Span,
+  SICKNESSES,
+  wasHit,
 } from './facts.ts'
 
 /** A value that a change has written, or may have written. */
@@ -106,13 +108,17 @@ function writesOf(history: History): readonly Write[] {
         isDurable: isAcknowledged(change) && !mayBeLost(faults, change) && !mayMissRun(change),
       })),
     )
-  // A deadline starts a session again without a request, but not one that its user has stopped.
+  const metSickServer = (name: string, began: number) => {
+    const ended = calms.find(({ at }) => at > began)?.at ?? Infinity
+    return [...SICKNESSES.keys()].some((kind) => wasHit(faults, kind, name, { began, ended }))
+  }
+  // A deadline starts a session again without a request, and so does a start that fails on a sick server.
   const resumed = changesOf(history, 'start', 'restart')
     .filter(({ session, began }) =>
       SERVERS.some(
         (name) =>
           (session?.node ?? name) === name &&
-          metDeadline(history, name, { began, ended: Infinity }),
+          (metDeadline(history, name, { began, ended: Infinity }) || metSickServer(name, began)),
       ),
     )
     .map(({ target, began }) => ({
