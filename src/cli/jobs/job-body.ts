@@ -49,6 +49,7 @@ export function jobBodyOf(context: CliContext, wanted: WantedJob<NewJobOptions>)
     ...withoutMissing({ command, kind }),
     ...(file !== undefined && { script: pathOnServer(context, options, file) }),
     args,
+    environment: {},
     ...resourcesOf(options),
     ...jobFieldsOf(context, options),
   }
