@@ -23,7 +23,7 @@ export interface Folder {
   readonly name: string
   /** A home or a team's folder. */
   place: string
-  /** Who has removed it, and its path in the bin. */
+  /** The person who removed it, and its path in the bin. */
   removed?: { readonly by: Person; readonly path: string } | undefined
 }
 
