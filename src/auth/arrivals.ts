@@ -1,9 +1,7 @@
 import { nanoid } from 'nanoid'
 import type { Audit } from '../audit/audit-event.ts'
 import { asAtelierError, AtelierError } from '../errors.ts'
-import { canonicalName } from '../system/accounts/accounts.ts'
-import type { FirstAccounts } from './first-accounts.ts'
-import { withCanonicalName } from './openid/account-sources.ts'
+import type { FirstAccounts } from './accounts/first-accounts.ts'
 import type { Identity } from './openid/identity.ts'
 import type { ProviderUsers } from './openid/users.ts'
 import type { SignIns } from './sign-ins.ts'
@@ -46,6 +44,8 @@ interface ArrivalParts {
   /** Throws ACCOUNT_REFUSED with what the administrator must do if a user of the provider has no account. */
   readonly requireAccount: (user: string) => Promise<void>
   readonly firstAccounts: Pick<FirstAccounts, 'provide'>
+  /** Returns the user for a name of the provider or proxy, which may differ from that of the account. */
+  readonly nameOf: (sent: string) => Promise<string>
   readonly audit: Audit
 }
 
@@ -64,10 +64,10 @@ export class Arrivals {
   async asAccount(name: string, arrival: Arrival): Promise<string> {
     // PAM and links already have the account's own name.
     const isProxied = arrival.method === 'proxied'
-    const user = isProxied ? await canonicalName(name) : name
+    const user = isProxied ? await this.#parts.nameOf(name) : name
     return this.#recorded(user, arrival, undefined, async () => {
       if (user === OPERATOR && arrival.method !== 'link') throw new AtelierError('ACCOUNT_REFUSED')
-      if (isProxied) await this.#parts.firstAccounts.provide(user, arrival)
+      if (isProxied) await this.#parts.firstAccounts.provide(user, { ...arrival, sentName: name })
       return this.#begin(user, arrival)
     })
   }
@@ -75,7 +75,7 @@ export class Arrivals {
   /** Signs in the user of an identity provider, and stores the claims. Also throws DATABASE_UNAVAILABLE. */
   async fromProvider(given: ProviderProof, arrival: Arrival): Promise<string> {
     const { person } = given
-    const sent = await withCanonicalName(given.identity)
+    const sent = { ...given.identity, user: await this.#parts.nameOf(given.identity.user) }
     const found = userFor(sent.user, await this.#parts.provider.usersOf(person))
     const identity = { ...sent, user: 'name' in found ? found.name : sent.user }
     return this.#recorded(identity.user, arrival, person, async () => {

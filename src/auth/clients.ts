@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
@@ -139,7 +140,9 @@ export function proxiedUser(
   if (value === undefined || !isFromProxy) return { kind: 'none' }
   // A second value may come from the browser and be forwarded by the proxy.
   if (more.length > 0) return { kind: 'contradiction' }
-  const user = value.trim()
+  // Node reads headers as Latin-1, and most proxies send UTF-8.
+  const bytes = Buffer.from(value, 'latin1')
+  const user = (isUtf8(bytes) ? bytes.toString() : value).trim()
   return user === '' || /[,\s]/.test(user) ? { kind: 'contradiction' } : { kind: 'user', user }
 }
 

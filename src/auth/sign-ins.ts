@@ -14,6 +14,7 @@ import {
 } from './credentials.ts'
 import type { ProxiedUser } from './clients.ts'
 import type { SignOuts } from './sign-outs.ts'
+import { linuxName } from '../system/accounts/linux-name.ts'
 
 const REMEMBERED = 50_000
 /** How many users are checked at the same time, so that their lookups can share a program. */
@@ -58,7 +59,7 @@ export class SignIns {
   readonly #now: () => number
   /** The last user activity of each sign-in, as seen by this node or recorded in a cookie, in ms since 1970. */
   readonly #usedAt = new Map<string, number>()
-  /** The accounts of names that the proxy sends in another letter case. */
+  /** The accounts of names that the proxy spells in another way. */
   readonly #spellings = new Map<string, string>()
   /** The new sign-ins for which this node has read the user again. */
   readonly #readAgain = new Map<string, Promise<void>>()
@@ -138,7 +139,8 @@ export class SignIns {
   async #isSpellingOf(name: string, user: string): Promise<boolean> {
     if (this.#spellings.get(name) === user) return true
     const { canonicalName: resolve = canonicalName } = this.#parts
-    if (!isSameIgnoringCase(name, user) || (await resolve(name)) !== user) return false
+    const mayMatch = isSameIgnoringCase(name, user) || linuxName(name) === user
+    if (!mayMatch || (await resolve(name)) !== user) return false
     if (this.#spellings.size >= REMEMBERED) this.#spellings.clear()
     this.#spellings.set(name, user)
     return true

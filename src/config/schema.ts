@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { LOG_LEVELS } from '../log.ts'
 import { parseDatabaseUrl } from './database-url.ts'
+import { accountsTable, uidsMistake } from './tables/accounts-table.ts'
 import { appsTable } from './tables/apps-table.ts'
 import { authTable, contradiction } from './tables/auth-table.ts'
 import {
@@ -60,6 +61,7 @@ const tables = z.strictObject({
   placement: placementTable,
   site: siteTable,
   auth: authTable,
+  accounts: accountsTable,
   roles: rolesTable,
   launcher: launcherTable,
   ides: idesTable,
@@ -121,6 +123,11 @@ export const configSchema = tables
     path: ['launcher', 'user'],
     error: ({ input }) => contradiction(input as z.output<typeof tables>) ?? '',
     when: unlessWrong('auth', 'launcher'),
+  })
+  .refine((config) => uidsMistake(config) === undefined, {
+    path: ['accounts', 'uids'],
+    error: ({ input }) => uidsMistake(input as z.output<typeof tables>) ?? '',
+    when: unlessWrong('accounts', 'auth', 'launcher'),
   })
   .refine(({ auth, routing }) => auth.method !== 'saml' || routing.public_url !== undefined, {
     path: ['routing', 'public_url'],

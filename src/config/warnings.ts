@@ -89,11 +89,12 @@ function missingIcons({ apps }: Config): readonly string[] {
 }
 
 async function limitWarnings(
-  { limits, profiles }: Pick<Config, 'limits' | 'profiles'>,
+  { limits, profiles, accounts }: Config,
   isKnown: IsKnown,
 ): Promise<readonly string[]> {
+  const isCreated = (name: string) => accounts.groups.some((group) => name === `@${group}`)
   const warnings = Object.entries(limits).map(async ([name, table]) => [
-    ...(await whoIsUnknown(`limits.${name}`, name, isKnown)),
+    ...(isCreated(name) ? [] : await whoIsUnknown(`limits.${name}`, name, isKnown)),
     ...(table.profiles ?? [])
       .filter((profile) => !Object.hasOwn(profiles, profile))
       .map((profile) => `limits.${name}.profiles: there is no resource profile ${profile}`),

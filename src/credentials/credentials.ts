@@ -80,7 +80,9 @@ export class Credentials {
     const { live, groupsOf } = this.#parts
     const { limits } = live.config
     const named = Object.keys(limits).flatMap((name) =>
-      name.startsWith('@') && limits[name]?.variables ? name.slice(1) : [],
+      name.startsWith('@') && (limits[name]?.variables ?? limits[name]?.packages)
+        ? name.slice(1)
+        : [],
     )
     const groups = named.length === 0 ? [] : await groupsOf(user, named)
     return siteVariables(limits, user, groups ?? [])

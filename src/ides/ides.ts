@@ -19,6 +19,7 @@ import {
 } from './install/installed.ts'
 import { describeInstallState, readInstallState } from './install/state.ts'
 import { Jupyter } from './jupyter/jupyter.ts'
+import { linkProblem } from './jupyter/link-problem.ts'
 import { RStudio } from './rstudio/rstudio.ts'
 import { type RSession, RSTUDIO_IN_IMAGE, RStudioFinder } from './rstudio/find-rstudio.ts'
 import type { RServer } from './rstudio/rstudio-server.ts'
@@ -143,6 +144,12 @@ export class Ides {
   /** Returns the status of all IDEs. It only reads a few small files, so it can run every second. */
   async list(): Promise<readonly IdeStatus[]> {
     return Promise.all(IDE_NAMES.map((name) => this.#status(name)))
+  }
+
+  /** Returns why links that open a repository cannot work; null if they can, or if that depends on an image. */
+  async linkProblem(): Promise<string | null> {
+    if (this.#inImages.includes('jupyterlab')) return null
+    return linkProblem(this.jupyterBuild, this.#hasOtherHosts ? undefined : SYSTEM_PATH)
   }
 
   /** Returns the RStudio that sessions use, if Atelier has installed it on this server. */

@@ -203,7 +203,10 @@ export function siteVariables(
   user: string,
   groups: readonly string[],
 ): Record<string, string> {
-  const entries = tablesOf(configured, user, groups).flatMap((table) => table?.variables ?? [])
+  const tables = tablesOf(configured, user, groups)
+  const entries = tables.flatMap((table) => table?.variables ?? [])
+  const packages = new Set(tables.flatMap((table) => table?.packages ?? []).toReversed())
+  if (packages.size > 0) entries.push(`ATELIER_PACKAGES=${[...packages].join(':')}`)
   return Object.fromEntries(entries.map((entry) => entry.split(/=(.*)/s, 2)))
 }
 

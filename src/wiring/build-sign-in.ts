@@ -1,5 +1,4 @@
 import type { SignInWays } from '../api/sign-in/sign-in-ways.ts'
-import type { Audit } from '../audit/audit-event.ts'
 import { chainKey } from '../audit/chain.ts'
 import { recordLostGroups } from '../audit/lost-groups.ts'
 import { accountCache } from '../auth/account-access.ts'
@@ -7,7 +6,6 @@ import { AppCookie } from '../auth/app-passes.ts'
 import { Arrivals } from '../auth/arrivals.ts'
 import { identifyClients } from '../auth/clients.ts'
 import { configuredLifetimes, SignInCookie } from '../auth/credentials.ts'
-import { FirstAccounts } from '../auth/first-accounts.ts'
 import { provideAccounts, requireAccount } from '../auth/openid/account-sources.ts'
 import { OpenIdSignIn } from '../auth/openid/openid-sign-in.ts'
 import { OpenIdSignOut } from '../auth/openid/openid-sign-out.ts'
@@ -38,30 +36,25 @@ import { PostgresSignInMethod } from '../database/stores/auth/sign-in-method.ts'
 import { PostgresSignOuts } from '../database/stores/auth/sign-outs.ts'
 import { PostgresUserChanges } from '../database/stores/users/user-changes.ts'
 import { PostgresUserStore } from '../database/stores/users/user-store.ts'
-import type { Launcher } from '../launcher/service/launcher.ts'
-import { findAccount, refreshAccounts } from '../system/accounts/accounts.ts'
+import { findAccount, refreshAccounts, setAccountSources } from '../system/accounts/accounts.ts'
 import { ownCommand } from '../system/own-command.ts'
 import { Tally } from '../system/tally.ts'
 import type { OpenedNode } from './joined-cluster.ts'
+import { type AccountsNode, buildAccounts } from './build-accounts.ts'
 
 /** The services that identify users and clients. Nothing is started. */
 export type SignInServices = ReturnType<typeof buildSignIn>
 
-type SignInNode = Pick<OpenedNode, 'live' | 'clusterKey' | 'hops' | 'log'> & {
-  readonly database: Pick<OpenedNode['database'], 'query'>
-  readonly audit: Audit
-  readonly createAccount: Launcher['createAccount']
-}
+type SignInNode = AccountsNode & Pick<OpenedNode, 'clusterKey' | 'hops'>
 
 /** Creates the services that identify users and clients. */
 export function buildSignIn(opened: SignInNode) {
-  const { live, clusterKey, hops, database, audit, createAccount, log } = opened
+  const { live, clusterKey, hops, database, audit, log } = opened
   const { config } = live
   const clients = identifyClients(config, hops)
   const lifetimes = configuredLifetimes(live)
   const claims = new ProviderUsers({ store: new PostgresOpenIdUsers({ database }) })
   const hasProvider = usesProvider(config.auth.method)
-  if (hasProvider) provideAccounts(live, claims)
   const isFree = async (name: string): Promise<boolean> => {
     await users.readSome([name])
     return users.get(name)?.uid == null
@@ -96,6 +89,9 @@ export function buildSignIn(opened: SignInNode) {
     },
     log,
   })
+  const { firstAccounts, source, nameOf, assigned, isAssigned } = buildAccounts(opened, users)
+  if (hasProvider) provideAccounts(live, claims, source)
+  else if (assigned) setAccountSources(() => [source])
   const accounts = new UserAccess({
     accounts: cache,
     users,
@@ -115,6 +111,7 @@ export function buildSignIn(opened: SignInNode) {
     accounts,
     lifetimes,
     readAgain: (name) => users.readSome([name]).then(() => lookUpAgain(name)),
+    canonicalName: nameOf,
     proxiedUser: clients.proxiedUser,
     // Pages of web apps can set cookies for the domain that they share with Atelier.
     onlySecure: (request) => config.routing.app_domain !== undefined && clients.isSecure(request),
@@ -125,8 +122,10 @@ export function buildSignIn(opened: SignInNode) {
     users,
     signIns,
     renewals,
+    nameOf,
   })
   return {
+    assigned,
     clientOf: clients.clientOf,
     isFromPeer: clients.isFromPeer,
     isSecure: clients.isSecure,
@@ -165,6 +164,7 @@ export function buildSignIn(opened: SignInNode) {
       store: changes,
       signIns,
       findAccount,
+      isAssigned,
       audit,
     }),
     personalData: new PersonalData({
@@ -183,13 +183,15 @@ export function buildSignIn(opened: SignInNode) {
       provider: renewals,
       claims,
       audit,
-      firstAccounts: new FirstAccounts({ live, users, createAccount, audit }),
+      firstAccounts,
+      nameOf,
       requireAccount: (user) => requireAccount(user, live.config.auth.openid_accounts),
     }),
     tasks: [
       new EndSignIns({ signIns }),
       accounts,
       ...(config.auth.method === 'openid' ? [renewClaims] : []),
+      ...(assigned ? [assigned] : []),
     ],
     lifetimes,
     wrongSecrets: new Tally(['sign-in', 'token']),
@@ -209,11 +211,12 @@ function buildOpenId(
     readonly users: KnownUsers
     readonly signIns: SignIns
     readonly renewals: PostgresProviderStore
+    readonly nameOf: (sent: string) => Promise<string>
   },
 ) {
-  const { claims, users, signIns, renewals } = parts
+  const { claims, users, signIns, renewals, nameOf } = parts
   const provider = configuredProvider({ live })
-  const openId = new OpenIdSignIn({ live, clusterKey, provider, claims, users, log })
+  const openId = new OpenIdSignIn({ live, clusterKey, provider, claims, users, nameOf, log })
   return {
     openId,
     openIdSignOut: new OpenIdSignOut({

@@ -58,24 +58,19 @@ export function buildSharedServices(
 
   const auditSubject = wireAudit(opened, hint)
   const { audit } = auditSubject
-  const signInServices = buildSignIn({
-    live,
-    clusterKey,
-    hops,
-    database,
-    log,
-    audit,
-    createAccount: (user) => launcher.createAccount(user),
-  })
-  const { accounts, users, clientOf, isSecure } = signInServices
-  const requireSameAccount = (user: string) => accounts.requireSameAccount(user)
-  const isRevoked = (user: string, at: Date) => accounts.isRevoked(user, at)
   const launcher: LauncherClient = new LauncherClient({
-    beforeSubmit: requireSameAccount,
+    async beforeSubmit(user) {
+      await assigned?.prepare(user)
+      await requireSameAccount(user)
+    },
     socket: launcherSocket,
     keyFile: launcherKey,
     outages: new OutageLog({ log, service: 'the Launcher' }),
   })
+  const signInServices = buildSignIn({ live, clusterKey, hops, database, log, audit, launcher })
+  const { accounts, assigned, users, clientOf, isSecure } = signInServices
+  const requireSameAccount = (user: string) => accounts.requireSameAccount(user)
+  const isRevoked = (user: string, at: Date) => accounts.isRevoked(user, at)
 
   const variablesOf = (work: Session | WorkbenchJob): Promise<Variables> =>
     credentials.variablesOf(work)

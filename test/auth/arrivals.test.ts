@@ -6,6 +6,7 @@ import { OPERATOR, type User } from '../../src/auth/users/user.ts'
 import { AtelierError } from '../../src/errors.ts'
 import { useDirectory } from './fixtures/directory.ts'
 import { PERSON, user } from './fixtures/user-rows.ts'
+import { canonicalName } from '../../src/system/accounts/accounts.ts'
 
 const address = '192.0.2.9'
 const by = (method: string) => ({ method, address, secure: true })
@@ -32,6 +33,7 @@ function stage(t: Test, situation: Situation = {}) {
   const steps: string[] = []
   const events: AuditEvent[] = []
   const arrivals = new Arrivals({
+    nameOf: canonicalName,
     signIns: {
       begin: async (name, secure, id) => `cookie ${name} ${secure} ${id}`,
       signOutEverywhere: async (name) => void steps.push(`sign out ${name}`),

@@ -86,7 +86,7 @@ const loginConfigured = (setting: string) => {
 
 const signing = (...settings: string[]) =>
   buildSignIn({
-    createAccount: async () => undefined,
+    launcher: {} as never,
     live: new LiveConfig(configOf(...settings)),
     clusterKey: new ClusterKey(randomBytes(32)),
     database: { query: async () => [] },
@@ -188,6 +188,11 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'auth.admin_group': { file: 'sign-in.test.ts', sets: /admin_group: admins/ },
   'auth.outage_grace_seconds': { file: 'directory.test.ts', sets: /outage_grace_seconds = / },
   'launcher.account_program': { file: 'first-accounts.test.ts', sets: /account_program: / },
+  'accounts.uids': { file: 'assigned-accounts.test.ts', sets: /accounts\.uids=/ },
+  'accounts.groups': { file: 'assigned-accounts.test.ts', sets: /accounts\.groups=/ },
+  'accounts.existing': { file: 'assigned-accounts.test.ts', sets: /accounts\.existing=/ },
+  'accounts.homes': { file: 'course.test.ts', sets: /\/srv\/atelier\/homes/ },
+  'limits.<name>.packages': { file: 'group-packages.test.ts', sets: /packages: / },
   'auth.idle_seconds': (t) => {
     t.equal(signing('auth.idle_seconds=60').lifetimes().idle, 60_000)
   },

@@ -24,6 +24,7 @@ import {
 } from '../fixtures/identity/identity-provider.ts'
 import { silent } from '../fixtures/silent-log.ts'
 import { strictly } from '../fixtures/strictly.ts'
+import { canonicalName } from '../../src/system/accounts/accounts.ts'
 
 const ADDRESS = 'http://127.0.0.1:8787'
 
@@ -47,6 +48,7 @@ async function startSignIn(t: Test, ...settings: readonly string[]) {
   })
   const client = new OpenIdProvider({ live })
   const openId = new OpenIdSignIn({
+    nameOf: canonicalName,
     live,
     clusterKey: new ClusterKey(randomBytes(32)),
     provider: client,

@@ -42,6 +42,13 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'test/fixtures/kubernetes/',
   ],
   cluster: ['cluster/', 'nginx/', 'src/gateway/', 'src/wiring/', 'src/nodes/'],
+  course: [
+    'docs/examples/Caddyfile',
+    'src/auth/accounts/',
+    'src/ides/environments/python/group-packages.sh',
+    'src/ides/environments/r/group-packages.R',
+    'src/launcher/service/accounts/',
+  ],
   credentials: [
     'src/api/credentials/',
     'src/auth/oauth/',
@@ -138,6 +145,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
   nfs: [
     'src/jobs/output/storage.ts',
     'src/launcher/plugins/kit/batch/silent-homes.ts',
+    'src/launcher/service/accounts/homes.sh',
     'src/launcher/plugins/kit/process-files.ts',
     'src/monitoring/doctor/users/home',
     'src/files/moved-access.ts',

@@ -4,9 +4,10 @@ import { guestKind } from '../fixtures/guests/guest-kind.ts'
 import { PACKAGES } from '../long/identity/directory/packages.ts'
 import { PACKAGES as OF_LIMITS } from '../long/limits/packages.ts'
 import { RPM_HOST } from '../long/systems/places.ts'
+import { PACKAGES as OF_COURSE } from '../long/course/packages.ts'
 
 const IMAGES = 'test/long/chart/chart-images.sh'
-const IN_GUESTS = /^(disks\/quotas|limits\/guest|nfs\/(homes|teams))\./
+const IN_GUESTS = /^(disks\/quotas|limits\/guest|nfs\/(homes|new-homes|teams))\./
 
 /**
  * The scripts that install or build what long tests need, each after the pattern of these tests' paths below test/long/. They
@@ -20,6 +21,13 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
     'test/fixtures/releases/build.sh',
   ],
   [/^chart\//, IMAGES, 'atelier'],
+  [
+    /^course\//,
+    'test/fixtures/hosts/debian-root.sh',
+    TEST_CACHE,
+    'python3 r-base-core',
+    OF_COURSE.join(' '),
+  ],
   [/^(credentials\/|kubernetes-jobs\/credentials\.)/, 'test/long/credentials/install.sh'],
   [/^credentials\/(data-clients|git)\./, 'test/long/credentials/install-clients.sh'],
   [/^credentials\/assistant\./, 'test/long/credentials/install-assistant.sh'],
@@ -31,7 +39,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
     TEST_CACHE,
     PACKAGES.toSorted().join(' '),
   ],
-  [/^identity\/keycloak\//, 'test/fixtures/identity/install-keycloak.sh'],
+  [/^(course|identity\/keycloak)\//, 'test/fixtures/identity/install-keycloak.sh'],
   [/^kubernetes-helper\/manual\./, IMAGES, 'atelier', 'sessions'],
   [/^kubernetes\/site\./, IMAGES, 'atelier', 'sessions', 'd754dba8'],
   [

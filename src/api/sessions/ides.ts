@@ -1,10 +1,10 @@
 import { z } from 'zod'
-import type { IdeStatus } from '../../ides/ide.ts'
+import type { Ides } from '../../ides/ides.ts'
 import { IDE_NAMES } from '../../config/ide-names.ts'
 import type { Api } from '../api.ts'
 
 export interface IdeParts {
-  readonly ides: { list(): Promise<readonly IdeStatus[]> }
+  readonly ides: Pick<Ides, 'list' | 'linkProblem'>
 }
 
 const ideAnswer = z
@@ -23,6 +23,13 @@ const ideAnswer = z
 /** All IDEs, for the API and its event `ides`. */
 export const idesAnswer = z.object({ items: z.array(ideAnswer) })
 
+const listAnswer = idesAnswer.extend({
+  linkProblem: z
+    .string()
+    .nullable()
+    .describe('What the server lacks for links that open a repository.'),
+})
+
 /** Lists the IDEs and the progress of their installation. */
 export function ideRoutes(api: Api, { ides }: IdeParts): void {
   api.add(
@@ -32,8 +39,11 @@ export function ideRoutes(api: Api, { ides }: IdeParts): void {
       method: 'get',
       path: '/ides',
       summary: 'List the IDEs and their installation state',
-      answers: { 200: { description: 'All IDEs.', body: idesAnswer } },
+      answers: { 200: { description: 'All IDEs.', body: listAnswer } },
     },
-    async () => ({ status: 200, body: { items: await ides.list() } }),
+    async () => ({
+      status: 200,
+      body: { items: await ides.list(), linkProblem: await ides.linkProblem() },
+    }),
   )
 }

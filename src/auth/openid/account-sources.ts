@@ -5,13 +5,11 @@ import { AtelierError } from '../../errors.ts'
 import {
   type Account,
   type AccountSource,
-  canonicalName,
   findAccount,
   nameService,
   parsePasswd,
   setAccountSources,
 } from '../../system/accounts/accounts.ts'
-import type { Identity } from './identity.ts'
 import { PublishedAccounts } from './published-accounts.ts'
 import {
   accountsFromClaims,
@@ -21,12 +19,16 @@ import {
 } from './users.ts'
 
 /** Makes this process ask the configured sources for accounts and groups, including the identity provider's claims. */
-export function provideAccounts(live: Pick<LiveConfig, 'config'>, users: ProviderUsers): void {
+export function provideAccounts(
+  live: Pick<LiveConfig, 'config'>,
+  users: ProviderUsers,
+  system: AccountSource = nameService,
+): void {
   const directory = live.config.auth.openid_accounts_directory
   const published = directory === undefined ? undefined : new PublishedAccounts({ directory })
   const publish = (source: AccountSource) => published?.publishing(source) ?? source
   const sources: Readonly<Record<AccountSourceName, () => AccountSource>> = {
-    system: () => nameService,
+    system: () => system,
     files: () => {
       const passwd = live.config.auth.openid_passwd_file ?? ''
       return publish(accountFiles({ passwd, group: live.config.auth.openid_group_file }))
@@ -38,11 +40,6 @@ export function provideAccounts(live: Pick<LiveConfig, 'config'>, users: Provide
     ...live.config.auth.openid_accounts.map((name) => sources[name]()),
     groupsFromClaims(users),
   ])
-}
-
-/** Returns the identity under the name that its account has, which may differ in letter case. */
-export async function withCanonicalName(identity: Identity): Promise<Identity> {
-  return { ...identity, user: await canonicalName(identity.user) }
 }
 
 /** Throws ACCOUNT_REFUSED with what the administrator must do if none of these sources has an account for the user. */

@@ -7,7 +7,7 @@ const MOST_GROUPS = 2000
 /** Letters and digits of any script, because directories have them, and few other characters. Digits alone are a uid. */
 const ACCOUNT_NAME = /^(?!\d+$)[\p{L}\p{N}_][\p{L}\p{N}_.@+-]{0,255}$/u
 // As `limits."@GROUP"` accepts them.
-const GROUP_NAME = /^\P{Cc}{1,255}$/u
+const PRINTABLE_NAME = /^\P{Cc}{1,255}$/u
 const HOME = /^\/[^\p{Cc}:]{0,1000}$/u
 
 /**
@@ -39,16 +39,19 @@ interface ClaimRules {
   readonly domains: readonly string[]
   /** Whether a name without a domain belongs to `domains` even without a verified address there. */
   readonly trustsPlainNames: boolean
+  /** Whether Atelier derives the names of accounts, so that a user's name may have any printable characters. */
+  readonly derivesNames?: boolean
   /** The claims with groups or roles. */
   readonly groups: readonly string[]
 }
 
-export function claimRules(config: Pick<Config, 'auth'>): ClaimRules {
+export function claimRules(config: Pick<Config, 'auth' | 'accounts'>): ClaimRules {
   return {
     user: config.auth.openid_user_claim,
     domains: config.auth.openid_domains,
     trustsPlainNames: config.auth.openid_trust_plain_names,
     groups: config.auth.openid_groups_claims,
+    derivesNames: config.accounts.uids !== undefined,
   }
 }
 
@@ -71,7 +74,7 @@ export function identityWith(
   user: string,
   sent: { groups: readonly unknown[]; uid: unknown; gid: unknown; home: unknown; email?: unknown },
 ): Identity {
-  const groups = new Set(sent.groups.flatMap((each) => textOf(each, GROUP_NAME) ?? []))
+  const groups = new Set(sent.groups.flatMap((each) => textOf(each, PRINTABLE_NAME) ?? []))
   const email = textOf(sent.email, MAIL_ADDRESS)
   return {
     user,
@@ -84,9 +87,13 @@ export function identityWith(
 }
 
 /** Returns the account for the provider's name of a user, which the configuration `key` has chosen. Throws ACCOUNT_REFUSED. */
-export function accountName(sent: string, domains: readonly string[], key: string): string {
+export function accountName(
+  sent: string,
+  { domains, derivesNames }: ClaimRules,
+  key: string,
+): string {
   const name = withoutDomain(sent, domains)
-  if (ACCOUNT_NAME.test(name)) return name
+  if ((derivesNames ? PRINTABLE_NAME : ACCOUNT_NAME).test(name)) return name
   throw refused(
     `Your identity provider calls you ${JSON.stringify(sent.slice(0, 100))}, which cannot be the name of an account. Ask your administrator to change ${key}.`,
   )
@@ -153,7 +160,7 @@ function userOf(claims: Claims, rules: ClaimRules): string {
     }
     if (!isIn(domains, /^[^@]+@(.*)$/.exec(address.toLowerCase())?.[1])) throw foreign(domains)
   }
-  return accountName(value, domains, 'auth.openid_user_claim')
+  return accountName(value, rules, 'auth.openid_user_claim')
 }
 
 /** Returns whether only the user's email address can show that a name belongs to one of the domains. */

@@ -7,7 +7,6 @@ import type { ClusterKey } from '../cluster-key.ts'
 import { SealedText } from '../sealed-text.ts'
 import type { KnownUsers } from '../users/known-users.ts'
 import { withoutAlias } from '../users/user.ts'
-import { withCanonicalName } from './account-sources.ts'
 import {
   atPublicAddress,
   AttemptCookies,
@@ -32,6 +31,8 @@ interface OpenIdSignInParts {
   readonly provider: Pick<OpenIdProvider, 'begin' | 'finish'>
   readonly claims: Pick<ProviderUsers, 'find'>
   readonly users: Pick<KnownUsers, 'all'>
+  /** Returns the user for a name of the provider. */
+  readonly nameOf: (sent: string) => Promise<string>
   readonly log: Log
 }
 
@@ -111,14 +112,14 @@ export class OpenIdSignIn {
    * name or groups depend on it.
    */
   async identityIn({ claims, userInfoFailure }: ProviderAnswer): Promise<Identity> {
-    if (userInfoFailure === undefined) return withCanonicalName(identityOf(claims, this.#rules()))
+    if (userInfoFailure === undefined) return this.#withOwnName(identityOf(claims, this.#rules()))
     let identity: Identity
     try {
       identity = identityOf(claims, this.#rules())
     } catch {
       throw userInfoFailure
     }
-    identity = await withCanonicalName(identity)
+    identity = await this.#withOwnName(identity)
     // Without the groups, the user would lose a role or escape the limits of a group.
     const earlier = await this.#parts.claims.find(
       withoutAlias(identity.user, this.#parts.users.all()),
@@ -130,6 +131,10 @@ export class OpenIdSignIn {
   /** Returns the Set-Cookie header that ends an attempt. */
   clear(attempt: SignInAttempt, secure: boolean): string {
     return this.#attempts.clear(attempt, secure)
+  }
+
+  async #withOwnName(identity: Identity): Promise<Identity> {
+    return { ...identity, user: await this.#parts.nameOf(identity.user) }
   }
 
   #rules() {

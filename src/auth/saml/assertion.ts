@@ -1,6 +1,12 @@
 import type { Config } from '../../config.ts'
 import { AtelierError } from '../../errors.ts'
-import { accountName, type Identity, identityWith, isPlainName } from '../openid/identity.ts'
+import {
+  accountName,
+  claimRules,
+  type Identity,
+  identityWith,
+  isPlainName,
+} from '../openid/identity.ts'
 import { attributeOf, elementsAt, textOf, type XmlElement } from './xml.ts'
 
 /** The usual names of the attribute with a user's mail address. */
@@ -37,7 +43,10 @@ interface AssertedUser {
 }
 
 /** Reads the user from a verified assertion. Throws ACCOUNT_REFUSED if it does not name a person and an account. */
-export function userIn(assertion: XmlElement, config: Pick<Config, 'auth'>): AssertedUser {
+export function userIn(
+  assertion: XmlElement,
+  config: Pick<Config, 'auth' | 'accounts'>,
+): AssertedUser {
   const name = onlyValue(assertion, config.auth.saml_user_attribute, 'auth.saml_user_attribute')
   const { openid_domains: domains } = config.auth
   if (domains.length > 0 && isPlainName(name) && !config.auth.openid_trust_plain_names) {
@@ -45,7 +54,7 @@ export function userIn(assertion: XmlElement, config: Pick<Config, 'auth'>): Ass
       `Only users of ${domains.join(', ')} may sign in here, and your identity provider sent a name without a domain. Ask your administrator to change auth.saml_user_attribute, or to set auth.openid_trust_plain_names.`,
     )
   }
-  const identity = identityWith(accountName(name, domains, 'auth.saml_user_attribute'), {
+  const identity = identityWith(accountName(name, claimRules(config), 'auth.saml_user_attribute'), {
     groups: config.auth.saml_groups_attributes.flatMap((each) => valuesOf(assertion, each)),
     uid: valuesOf(assertion, 'uidNumber')[0],
     gid: valuesOf(assertion, 'gidNumber')[0],

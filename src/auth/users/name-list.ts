@@ -1,5 +1,6 @@
 import Papa from 'papaparse'
 import { formatCount } from '../../system/formats/format-count.ts'
+import { LINUX_NAME, linuxName } from '../../system/accounts/linux-name.ts'
 
 /** The largest list of users, in bytes. */
 export const LIST_BYTES = 2 * 1024 * 1024
@@ -97,7 +98,12 @@ function matcher(known: readonly string[], values: readonly string[], areUserNam
   const spellings = new Map<string, string | undefined>()
   for (const name of known)
     spellings.set(name.toLowerCase(), spellings.has(name.toLowerCase()) ? undefined : name)
-  const named = (cell: string) => (exact.has(cell) ? cell : spellings.get(cell.toLowerCase()))
+  const derived = (cell: string) =>
+    LINUX_NAME.test(cell)
+      ? undefined
+      : [cell, cell.toLowerCase()].map(linuxName).find((name) => exact.has(name))
+  const named = (cell: string) =>
+    exact.has(cell) ? cell : (spellings.get(cell.toLowerCase()) ?? derived(cell))
   const domains = new Set(
     values.flatMap((cell) => (named(cell) ? [] : (cell.toLowerCase().split('@')[1] ?? []))),
   )

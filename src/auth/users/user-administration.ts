@@ -41,6 +41,8 @@ interface UserAdministrationParts {
   readonly store: UserChanges
   readonly signIns: Pick<SignIns, 'signOutEverywhere'>
   readonly findAccount: (name: string) => Promise<Pick<Account, 'uid' | 'home'> | undefined>
+  /** Returns whether Atelier has created this account. Missing without `accounts.uids`. */
+  readonly isAssigned?: ((name: string) => Promise<boolean>) | undefined
   readonly audit: Audit
 }
 
@@ -106,6 +108,10 @@ export class UserAdministration {
     const { store, users, signIns, findAccount, audit } = this.#parts
     refuseSelf(name, by, 'rename')
     const user = await this.findUser(name)
+    if (await this.#parts.isAssigned?.(name)) {
+      const message = `to: Atelier has created the account ${name}, and cannot rename it. Keep the account (--keep-account).`
+      throw new AtelierError('BAD_REQUEST', message)
+    }
     const accounts = { before: await findAccount(name), after: await findAccount(to) }
     const problem = renameProblem(user, to, { ...accounts, owner: await this.#read(to) })
     if (problem !== undefined) throw new AtelierError('BAD_REQUEST', `to: ${problem}`)

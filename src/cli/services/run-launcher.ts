@@ -14,7 +14,11 @@ import {
   positConfOf,
   scratchPaths,
 } from '../../config/launcher-clusters.ts'
-import { AccountProgram } from '../../launcher/service/account-program.ts'
+import { AccountProgram } from '../../launcher/service/accounts/account-program.ts'
+import { accountTools } from '../../launcher/service/accounts/account-tools.ts'
+import { Ledger } from '../../launcher/service/accounts/ledger.ts'
+import { LocalAccounts } from '../../launcher/service/accounts/local-accounts.ts'
+import { idRange } from '../../system/accounts/id-range.ts'
 import { readTcpTables } from '../../launcher/plugins/kit/processes.ts'
 import { readListeners } from '../../launcher/plugins/kit/served-ports.ts'
 import { FirewallTable } from '../../launcher/service/private-ports/firewall-table.ts'
@@ -76,6 +80,7 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
     },
     signIn,
     accountProgram: new AccountProgram({ path: () => live.config.launcher.account_program, log }),
+    accounts: context.account.root ? localAccounts(config) : undefined,
     teams: {
       program: [context.execPath, context.script, 'launcher', '--team-folder'],
       directory: config.teams.directory,
@@ -91,6 +96,14 @@ export async function runLauncher(context: CliContext, run: LauncherRun): Promis
   systemd.stopping()
   signIn.stop()
   await launcher.stop()
+}
+
+function localAccounts(config: Config): LocalAccounts | undefined {
+  const { uids, homes } = config.accounts
+  const range = idRange(uids)
+  const ledger = new Ledger(join(dirname(dataPaths(config).launcherSocket), 'accounts'))
+  const tools = accountTools(homes, config.launcher.home_marker)
+  return range && new LocalAccounts({ range, homes, ledger, tools })
 }
 
 /** Creates the files of a node. Failures are only logged, because a node reports missing files itself. */

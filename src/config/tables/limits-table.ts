@@ -33,6 +33,18 @@ export const limitsTable = z
           right: 'a list of texts such as "NAME=value", whose names do not begin with ATELIER_',
           reloadable: true,
         }),
+      packages: z
+        .string()
+        .regex(/^\/[^\p{Cc}:]*$/u)
+        .optional()
+        .register(KEY_FACTS, {
+          description:
+            "A folder with packages for a user's default Python and R: a virtual environment, with an R library for each version, such as R/4.2. The folders of all tables that apply to a user add up.",
+          otherwise: 'none',
+          example: '/srv/packages/stat201',
+          right: 'an absolute path without a colon',
+          reloadable: true,
+        }),
       jobs: z.int().min(0).max(1_000_000).optional().register(KEY_FACTS, {
         description:
           'How many jobs a user may run at a time, on all nodes together. Further jobs wait. 0 allows no jobs.',

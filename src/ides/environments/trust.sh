@@ -25,7 +25,8 @@ is_shared() {
   done
   (
     uid=$(id -u) own_group=none
-    if [ "$(id -gn)" = "$(id -un)" ]; then own_group=$(id -g); fi
+    # The second name is that of the private groups which Atelier creates.
+    case "$(id -gn)" in "$(id -un)" | "user-$uid") own_group=$(id -g) ;; esac
     # shellcheck disable=SC2010 # The names are fixed, and only ls shows an ACL.
     cd -- "$real/" && ls -dlLn . .git .venv .pixi .Rprofile .Renviron |
       grep -qvE "^(.....-..-[^ ]* +[0-9]+ +($uid|0)|........-.[.]? +[0-9]+ +$uid +$own_group) "

@@ -4,7 +4,9 @@ import Koa, { type Context, type Next } from 'koa'
 import { z } from 'zod'
 import { asAtelierError, AtelierError, parseInput } from '../../errors.ts'
 import type { Log } from '../../log.ts'
-import type { AccountProgram } from './account-program.ts'
+import type { AccountProgram } from './accounts/account-program.ts'
+import { accountRoutes } from './accounts/account-routes.ts'
+import type { ServerAccounts } from './accounts/assignment.ts'
 import { milliseconds } from './job.ts'
 import { jobRoutes, type RouteParts, sendLines, userOf } from './job-routes.ts'
 import { loadBalancerNode, time } from './job-schemas.ts'
@@ -48,16 +50,23 @@ const newUser = z.object({
   claims: z.record(z.string(), z.unknown()),
 }) satisfies z.ZodType<NewUser>
 
+interface LauncherApiParts extends Omit<RouteParts, 'router'>, SignInRouteParts {
+  readonly accounts?: ServerAccounts | undefined
+  readonly teams?: TeamFolderParts | undefined
+}
+
 /** The Launcher's HTTP API. Requests about jobs name the user in a header. */
 export function launcherApi({
   signIn,
   accountProgram,
+  accounts,
   teams,
   ...more
-}: Omit<RouteParts, 'router'> & SignInRouteParts & { teams?: TeamFolderParts | undefined }): Koa {
+}: LauncherApiParts): Koa {
   const router = new Router()
   const parts = { router, ...more }
   signInRoutes(router, { signIn, accountProgram })
+  accountRoutes(router, accounts)
   clusterRoutes(parts)
   jobStreamRoutes(parts)
   jobRoutes(parts)

@@ -35,6 +35,8 @@ import type {
 } from './launcher.ts'
 import type { OutputType } from './protocol.ts'
 import { type TeamOrder, type TeamReport, teamReport } from './team-folders.ts'
+import { accountClient } from './accounts/account-routes.ts'
+import type { ServerAccounts } from './accounts/assignment.ts'
 
 /** The address of the Launcher or a connection to it, and the user of the requests (default: `*`). */
 type LauncherClientOptions = {
@@ -83,6 +85,10 @@ export class LauncherClient implements Launcher, LauncherClusters {
       body,
       limit: SIGN_IN_LIMIT,
     })
+  }
+
+  get accounts(): ServerAccounts {
+    return accountClient(this.#http)
   }
 
   async createAccount(body: NewUser): Promise<void> {

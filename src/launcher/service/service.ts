@@ -13,7 +13,8 @@ import {
 } from '../../system/linux/peer-credentials.ts'
 import { TaskDriver } from '../../system/task.ts'
 import { KEY_HEADER, keyHeader } from './api-schemas.ts'
-import type { AccountProgram } from './account-program.ts'
+import type { AccountProgram } from './accounts/account-program.ts'
+import type { ServerAccounts } from './accounts/assignment.ts'
 import { launcherApi } from './api.ts'
 import type { ClusterOptions } from './cluster.ts'
 import { LauncherJobs } from './launcher-jobs.ts'
@@ -38,6 +39,7 @@ type LauncherServiceOptions = {
   /** Handles sign-ins with a password. Without it, users cannot sign in with one. */
   readonly signIn?: Pick<SignIn, 'authenticate' | 'answerPrompt'> | undefined
   readonly accountProgram?: Pick<AccountProgram, 'create'> | undefined
+  readonly accounts?: ServerAccounts | undefined
   readonly teams?: TeamFolderParts | undefined
   /** Identifies the Launcher in the jobs that it submits. */
   readonly instanceId?: string | undefined
@@ -67,7 +69,8 @@ export class LauncherService {
    * key is invalid, or a required plugin cannot start.
    */
   async start(): Promise<void> {
-    const { socket, keyFile, nodeAccount, signIn, accountProgram, teams, log } = this.#options
+    const { socket, keyFile, nodeAccount, signIn, accountProgram, accounts, teams, log } =
+      this.#options
     ownDirectory(dirname(socket), nodeAccount?.gid)
     const gate = new Gate({
       key: launcherKey(keyFile, nodeAccount?.gid),
@@ -75,7 +78,14 @@ export class LauncherService {
       readPeer: peerCredentialsReader(),
       log,
     })
-    const answer = launcherApi({ jobs: this.#jobs, signIn, accountProgram, teams, log }).callback()
+    const answer = launcherApi({
+      jobs: this.#jobs,
+      signIn,
+      accountProgram,
+      accounts,
+      teams,
+      log,
+    }).callback()
     // Runs before the HTTP server's own listener, so that the server reads nothing from a refused connection.
     this.#server.prependListener('connection', (peer) => gate.checkPeer(peer))
     this.#server.on('request', (request, response) => {

@@ -50,6 +50,7 @@ import { jobOutput } from './users/job-output.ts'
 import { mail } from './users/mail.ts'
 import { teamFolders } from './users/team-folders.ts'
 import { accountProgram } from './users/account-program.ts'
+import { assignedAccounts } from './users/assigned-accounts.ts'
 import { pamService } from './users/pam-service.ts'
 import { signIn } from './users/sign-in.ts'
 import { user } from './users/user.ts'
@@ -85,6 +86,7 @@ export const SUITE: readonly Check[] = [
   peerCertificate,
   pamService,
   accountProgram,
+  assignedAccounts,
   identityProvider,
   confirmations,
   credentials,

@@ -86,6 +86,11 @@ export class NameService {
     return name === undefined ? undefined : { name, gid: Number(gid) }
   }
 
+  /** Returns whether an account or group has this name or id. */
+  async has(database: 'passwd' | 'group', key: string): Promise<boolean> {
+    return (await this.#entry(database, key)) !== undefined
+  }
+
   /** Returns the names of the account's groups, or undefined if there is no such account. */
   async groupsOf(name: string): Promise<readonly string[] | undefined> {
     const earlier = await this.#outage()

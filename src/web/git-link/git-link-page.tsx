@@ -6,6 +6,7 @@ import { useSessions } from '../api/queries.ts'
 import { PageTitle, usePageHeading } from '../shell/page.tsx'
 import { type GitLink, pullPath, readGitLink } from './git-link.ts'
 import { Problem } from '../shell/load-problem.tsx'
+import { useRead } from '../api/use-read.ts'
 
 /** The page of a link that clones a repository. Nothing happens until the user confirms. */
 export function GitLinkPage(): ReactNode {
@@ -28,6 +29,8 @@ export function GitLinkPage(): ReactNode {
 function Question({ link }: { link: GitLink }): ReactNode {
   const [, navigate] = useLocation()
   const sessions = useSessions()
+  const server = useRead<{ linkProblem?: string | null }>(['link-problem'], '/ides')
+  const missing = server.data?.linkProblem ?? null
   const create = useCreateSession(undefined, (id) => pullPath(link, id))
   // nbgitpuller clones below the root of a session, which is the home directory only without a chosen folder.
   const running = sessions.data?.find(
@@ -64,11 +67,16 @@ function Question({ link }: { link: GitLink }): ReactNode {
         version. Continue only if you trust the author of the link, because code from the repository
         can read and change all your files.
       </Text>
+      {missing !== null && <Problem title="This link cannot be opened yet">{missing}</Problem>}
       {create.error !== null && (
         <Problem title="The session could not be started">{create.error.message}</Problem>
       )}
       <Group>
-        <Button onClick={confirm} disabled={sessions.isPending} loading={create.isPending}>
+        <Button
+          onClick={confirm}
+          disabled={sessions.isPending || server.isPending || missing !== null}
+          loading={create.isPending}
+        >
           Clone and open
         </Button>
         <Button component={Link} href="/" variant="default">

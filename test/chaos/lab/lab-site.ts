@@ -75,7 +75,7 @@ export async function openLab(run: Run, program: string, recorder: Recorder): Pr
 }
 
 async function settingsOf(
-  { root, scenario }: Run,
+  { root, scenario, release }: Run,
   tools: string,
   address: string,
 ): Promise<Version['settings']> {
@@ -90,6 +90,9 @@ async function settingsOf(
       private_ports: 'all',
       ...(scenario === 'lab-slurm' && { clusters: { Slurm: slurm } }),
     },
+    ...(release !== OLD_RELEASE && {
+      accounts: { uids: '98000-98999', homes: join(root, 'home'), existing: ['*'] },
+    }),
     teams: { directory: join(root, 'teams') },
     roles: { teachers: { group: TEACHERS, over: '*', may: ['view', 'usage', 'audit'] } },
     limits: { '*': { jobs: 2 } },

@@ -7,13 +7,16 @@ import { listProcesses, type Process, signal } from '../site/processes.ts'
 import { readJobs } from './jobs.ts'
 import { excuse, type Lab, OLD_RELEASE, type Team, type Turn } from './lab.ts'
 import { digestOf, newMark } from './marks.ts'
-import { patiently, Person } from './person.ts'
+import { patiently, Person, signInAs } from './person.ts'
 import { removeSessions } from './sessions.ts'
 
 /** Far from the accounts of the machine and of tests, which end all processes of their uid. */
 const FIRST_UID = 59_100
 
-/** Creates an account in the run's own /etc, and signs in. Others may pass through its home, so that a stray ACL has an effect. */
+/**
+ * Signs in a new person. Every second one gets an account from Atelier, and the others have one in the run's own /etc. Others
+ * may pass through the home, so that a stray ACL has an effect.
+ */
 export async function createPerson(
   {
     run,
@@ -25,15 +28,18 @@ export async function createPerson(
   groups: readonly string[],
 ): Promise<Person> {
   const id = newName('p')
-  const account = {
-    name: newMark('login', id),
-    uid: FIRST_UID + Number(id.slice(1)),
-    home: join(run.root, 'home', id),
+  const number = Number(id.slice(1))
+  const isAssigned = run.release !== OLD_RELEASE && groups.length === 0 && number % 2 === 0
+  const name = newMark('login', id)
+  const home = join(run.root, 'home', isAssigned ? name : id)
+  if (isAssigned) {
+    await signInAs(name, { site, recorder })
+  } else {
+    const uid = FIRST_UID + number
+    await execa`groupadd --gid ${uid} lab-${id}`
+    await execa`useradd --no-log-init --create-home --uid ${uid} --gid ${uid} --groups ${groups.join()} --home-dir ${home} --shell /bin/bash ${name}`
   }
-  const { name, uid, home } = account
-  await execa`groupadd --gid ${uid} lab-${id}`
-  await execa`useradd --no-log-init --create-home --uid ${uid} --gid ${uid} --groups ${groups.join()} --home-dir ${home} --shell /bin/bash ${name}`
-  const person = new Person({ id, ...account, site, recorder })
+  const person = new Person({ id, name, home, uid: statSync(home).uid, isAssigned, site, recorder })
   await person.shell(`chmod 711 ~; cp ${tools}/profile.sh ~/.bash_profile`)
   await person.signIn()
   return person

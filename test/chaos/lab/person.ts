@@ -25,6 +25,7 @@ interface PersonParts {
   readonly name: string
   readonly uid: number
   readonly home: string
+  readonly isAssigned: boolean
   readonly site: Site
   readonly recorder: Recorder
 }
@@ -34,6 +35,8 @@ export class Person {
   readonly id: string
   readonly uid: number
   readonly home: string
+  /** Whether Atelier has created the account. */
+  readonly isAssigned: boolean
   /** The sessions by their IDE. */
   readonly sessions = new Map<string, OpenSession>()
   client: Client
@@ -47,6 +50,7 @@ export class Person {
     this.id = parts.id
     this.uid = parts.uid
     this.home = parts.home
+    this.isAssigned = parts.isAssigned
     this.client = new Client(parts.name, parts.site.address, parts.recorder)
   }
 
@@ -59,16 +63,8 @@ export class Person {
     return new ApiUser({ address: this.client.address, cookie: this.client.cookieFor('/') })
   }
 
-  /** Signs in with a new browser. Nodes may need a moment to notice a changed account. */
   async signIn(name = this.name): Promise<void> {
-    const { site, recorder } = this.#parts
-    this.client = new Client(name, site.address, recorder)
-    await patiently(`${name} can sign in`, () =>
-      this.client.signIn(site.secret).then(
-        () => true,
-        () => false,
-      ),
-    )
+    this.client = await signInAs(name, this.#parts)
   }
 
   /** Runs work after the person's earlier work, because a person does one thing at a time. */
@@ -119,6 +115,20 @@ export class Person {
       await execa('bash', ['--norc', '-ec', line], { ...as, input, stripFinalNewline: false })
     ).stdout
   }
+}
+
+/** Signs in with a new browser. Nodes may need a moment to notice a changed account. */
+export async function signInAs(
+  name: string,
+  { site, recorder }: Pick<PersonParts, 'site' | 'recorder'>,
+): Promise<Client> {
+  const client = new Client(name, site.address, recorder)
+  return patiently(`${name} can sign in`, () =>
+    client.signIn(site.secret).then(
+      () => client,
+      () => undefined,
+    ),
+  )
 }
 
 /** Waits for a truthy result, and asks as rarely as a page does. Throws when a person would give up. */

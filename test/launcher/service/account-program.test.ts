@@ -2,7 +2,10 @@ import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { readStat } from '../../../src/launcher/plugins/kit/processes.ts'
-import { AccountProgram, programTrouble } from '../../../src/launcher/service/account-program.ts'
+import {
+  AccountProgram,
+  programTrouble,
+} from '../../../src/launcher/service/accounts/account-program.ts'
 import { until } from '../../fixtures/until.ts'
 import { shortDirectory, SILENT } from './fixtures/launcher-fixture.ts'
 

@@ -35,7 +35,7 @@ export async function rebootingSite(t: Test) {
     packages: { [FOLDER]: await builtPackage(await dataDirectory(t)) },
     transcript: 'maintenance.txt',
     atHand: ['openssh-server', 'postgresql'],
-    homes,
+    shared: { '/home': homes },
   })
   const on = (name: string, command: string, input?: string) =>
     strictRun(site.server(name))(command, input)

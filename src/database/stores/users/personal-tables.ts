@@ -1,6 +1,7 @@
 import { HINTS, paused, REVOKE_LINKS, REVOKE_TOKENS } from '../auth/end-credentials.ts'
 import type { PersonalTable } from './personal-table.ts'
 import { UNBOUND, UNLOCKED, USER_COLUMNS } from './user-row.ts'
+import { RETIRE } from './assignment-store.ts'
 
 const OWNED = 'user_name in (table owner)'
 const remove = (table: string) => `${table} as (delete from atelier.${table} where ${OWNED})`
@@ -70,6 +71,20 @@ const OPENID_USERS: PersonalTable = {
   erase: [FORGET_CLAIMS],
   export: { key: 'user_name', row: 'to_jsonb(own)' },
   restore: { step: 'keepUsers' },
+}
+
+/** After a restore, the name may have the account of a later owner, which must stay. */
+const RETIRE_ACCOUNT = `assignments as (
+  ${RETIRE} where ${OWNED} and not exists (select from atelier.users where ${OWNED} and uid <> assignments.id))`
+
+const ASSIGNMENTS: PersonalTable = {
+  columns: ['user_name'],
+  rename: { unchanged: 'Atelier refuses to rename these users.' },
+  release: [RETIRE_ACCOUNT],
+  erase: [RETIRE_ACCOUNT],
+  export: { key: 'id', row: 'to_jsonb(own)' },
+  // The accounts and homes are not in the backup.
+  restore: { takeLater: 'id', addLater: 'id' },
 }
 
 const MOVE_SESSIONS = `own as (
@@ -182,6 +197,7 @@ const AUDIT: PersonalTable = {
 export const PERSONAL_TABLES: Readonly<Record<string, PersonalTable>> = {
   users: USERS,
   openid_users: OPENID_USERS,
+  assignments: ASSIGNMENTS,
   openid_sign_ins: {
     columns: ['user_name'],
     rename: SIGNED_OUT,

@@ -30,7 +30,7 @@ const revoking = (because: string, ...assigned: readonly string[]) => `
   update atelier.users set ${[...assigned, 'revoked_at = now()'].join()}, version = version + 1
   where user_name = $1 returning ${USER_COLUMNS}, ${HINTS}`
 
-/** Changes users with all that belongs to them, each time in one statement. */
+/** Changes users with all that belongs to them. Access always changes in one statement. */
 export class PostgresUserChanges extends PostgresStore implements UserChanges {
   async lock(name: string, by: string, reason: string | null): Promise<User> {
     return found(await this.#change(LOCK, [name, by, reason]))
@@ -46,10 +46,12 @@ export class PostgresUserChanges extends PostgresStore implements UserChanges {
   }
 
   async unbind(name: string): Promise<User> {
+    await this.#openAccount(name)
     return found(await this.#change(revoking(NEW_IDENTITY, UNBOUND), [name]))
   }
 
   async allowNewPerson(name: string): Promise<User> {
+    await this.#openAccount(name)
     return this.#update(name, 'is_rebound = subject is not null and locked_at is null')
   }
 
@@ -71,6 +73,12 @@ export class PostgresUserChanges extends PostgresStore implements UserChanges {
 
   async erase(name: string, pseudonym: string): Promise<User | undefined> {
     return this.#change(statementFor('erase'), [name, pseudonym])
+  }
+
+  /** Lets the next person who signs in to this user have the account that Atelier has created. */
+  async #openAccount(name: string): Promise<void> {
+    const statement = 'update atelier.assignments set person = null where user_name = $1'
+    await this.database.query(statement, [storableText(name)])
   }
 
   async #update(name: string, assigned: string, ...texts: (string | null)[]): Promise<User> {

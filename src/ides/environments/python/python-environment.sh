@@ -6,6 +6,7 @@
 # shellcheck disable=SC2154
 . "$ATELIER_RUNTIME/ides/environments/python/find-environment.sh"
 . "$ATELIER_RUNTIME/ides/environments/conda/leave-conda.sh"
+. "$ATELIER_RUNTIME/ides/environments/python/group-packages.sh"
 . "$ATELIER_RUNTIME/ides/environments/python/lost-python.sh"
 . "$ATELIER_RUNTIME/ides/environments/python/personal-environment.sh"
 . "$ATELIER_RUNTIME/ides/environments/r/project-r.sh"
@@ -32,6 +33,7 @@ enter_environment() {
   unset PYTHONHOME
   PATH=${PATH:-/usr/local/bin:/usr/bin:/bin}
   keep_personal_commands
+  if [ -n "${ATELIER_PACKAGES:-}" ]; then add_group_packages; fi
   lent_pip=
   if [ -n "${ATELIER_DIRECTORY:-}" ]; then
     if [ "${1:-}" != again ]; then

@@ -24,7 +24,8 @@ def add_user_extensions(change, server):
     def folders():
         # The templates have the extension for widgets, which personal environments do not copy.
         templates = glob.glob(glob.escape(os.path.realpath(sys.prefix + "/../environments")) + "/python3*")
-        prefixes = [os.environ.get("ATELIER_PYTHON_PREFIX", "/nonexistent"), *environments_of_kernels(server), *templates]
+        of_groups = filter(None, os.environ.get("ATELIER_PACKAGES", "").split(":"))
+        prefixes = [os.environ.get("ATELIER_PYTHON_PREFIX", "/nonexistent"), *environments_of_kernels(server), *of_groups, *templates]
         first, *others = [prefix + BELOW_PREFIX for prefix in prefixes]
         return first, others, [folder for folder in usual if folder not in own]
 

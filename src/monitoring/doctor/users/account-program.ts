@@ -1,4 +1,4 @@
-import { programTrouble } from '../../../launcher/service/account-program.ts'
+import { programTrouble } from '../../../launcher/service/accounts/account-program.ts'
 import { failed, ok, type Check } from '../check.ts'
 
 /** Checks the program that creates the accounts of new users, without running it. */

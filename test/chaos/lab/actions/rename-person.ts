@@ -7,7 +7,8 @@ export const renamePerson: Action = {
   weight: 2,
   run(turn) {
     const { lab } = turn
-    return withOneOf(turn, lab.people, async (person) => {
+    const renamable = lab.people.filter(({ isAssigned }) => !isAssigned)
+    return withOneOf(turn, renamable, async (person) => {
       const to = newMark('login', person.id)
       await endWork(lab, person)
       await changeAccount(person, 'usermod', '--login', to)

@@ -1,10 +1,10 @@
 import t, { type Test } from 'tap'
-import { FirstAccounts } from '../../src/auth/first-accounts.ts'
-import type { User } from '../../src/auth/users/user.ts'
-import type { Config } from '../../src/config.ts'
-import { AtelierError } from '../../src/errors.ts'
-import { useDirectory } from './fixtures/directory.ts'
-import { LOCK, user } from './fixtures/user-rows.ts'
+import { FirstAccounts } from '../../../src/auth/accounts/first-accounts.ts'
+import type { User } from '../../../src/auth/users/user.ts'
+import type { Config } from '../../../src/config.ts'
+import { AtelierError } from '../../../src/errors.ts'
+import { useDirectory } from '../fixtures/directory.ts'
+import { LOCK, user } from '../fixtures/user-rows.ts'
 
 const arrival = { method: 'openid', address: '192.0.2.1' }
 const inGroups = (...groups: string[]) => ({ identity: { groups } })

@@ -3,11 +3,11 @@ import { dirname } from 'node:path'
 import { geteuid, kill } from 'node:process'
 import { setTimeout as delay } from 'node:timers/promises'
 import { execa } from 'execa'
-import { AtelierError, systemCode } from '../../errors.ts'
-import type { Log } from '../../log.ts'
-import { findAccount } from '../../system/accounts/accounts.ts'
-import type { NewUser } from './launcher.ts'
-import { Semaphore } from './semaphore.ts'
+import { AtelierError, systemCode } from '../../../errors.ts'
+import type { Log } from '../../../log.ts'
+import { findAccount } from '../../../system/accounts/accounts.ts'
+import type { NewUser } from '../launcher.ts'
+import { Semaphore } from '../semaphore.ts'
 
 /** Names that no program can mistake for an option, a path, a user id or shell syntax. */
 const SAFE_NAME = /^(?!\d+$)\w[\w.@-]{0,63}$/

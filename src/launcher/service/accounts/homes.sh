@@ -1,0 +1,36 @@
+# shellcheck shell=sh
+# Lists the homes in the directory $1 with their owners, or creates one. $2 exists only while that directory is mounted.
+# The other arguments are `list`, or `create` with the name and the uid of an account.
+set -eu
+homes=$1
+
+fail() {
+  echo "$1" >&2
+  exit 1
+}
+
+[ -d "$homes" ] || fail "The directory $homes does not exist. Create or mount it, or change accounts.homes."
+[ -e "$2" ] || fail "The home directories are not mounted: $2 is missing."
+if [ "$3" = list ]; then exec find "$homes/" -ignore_readdir_race -mindepth 1 -maxdepth 1 -printf '%U %f\0'; fi
+
+home=$homes/$4
+uid=$5
+
+is_own_home() { [ "$(stat -L -c %u -- "$home" 2>/dev/null)" = "$uid" ]; }
+as_user() { setpriv --reuid "$uid" --regid "$uid" --clear-groups "$@"; }
+
+if is_own_home; then exit 0; fi
+if [ -e "$home" ] || [ -L "$home" ]; then fail "$home belongs to another account. Move it away."; fi
+
+# Under root squash, the directory has a group that may write to it. Only these commands get that group.
+group=$(find "$homes/" -maxdepth 0 -perm -g=w ! -gid 0 -printf %G)
+in_homes() { if [ -n "$group" ]; then setpriv --reuid "$uid" --regid "$group" --clear-groups "$@"; else "$@"; fi; }
+
+# The home gets its name when it is complete.
+draft=$(in_homes mktemp -d "$homes/.new-XXXXXXXX") || fail '(For root squash, see "Accounts from single sign-on" in the manual.)'
+trap 'in_homes rm -rf -- "$draft"' EXIT
+if [ -n "$group" ]; then as_user chgrp "$uid" "$draft"; else chown "$uid:$uid" "$draft"; fi
+if [ -d /etc/skel ]; then tar -C /etc/skel -cf - . | as_user tar -C "$draft" --no-overwrite-dir -xf -; fi
+as_user chmod 00700 "$draft"
+# Another node may have been faster.
+in_homes mv -T -- "$draft" "$home" || is_own_home

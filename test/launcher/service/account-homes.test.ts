@@ -1,0 +1,35 @@
+import { chmodSync, chownSync } from 'node:fs'
+import { join } from 'node:path'
+import t from 'tap'
+import { accountTools } from '../../../src/launcher/service/accounts/account-tools.ts'
+import { Ledger } from '../../../src/launcher/service/accounts/ledger.ts'
+import { dataDirectory } from '../../fixtures/atelier.ts'
+import { checkNewHomes } from '../../fixtures/identity/new-homes.ts'
+import { needs } from '../../fixtures/needs.ts'
+
+for (const [what, gid, mode] of [
+  ['root', 0, 0o755],
+  ['a group', 69_999, 0o2775],
+] as const) {
+  t.test(`homes in a directory to which ${what} may write`, needs('accounts'), async (t) => {
+    const homes = await dataDirectory(t)
+    chownSync(homes, 0, gid)
+    chmodSync(homes, mode)
+    await checkNewHomes(t, homes)
+  })
+}
+
+t.test('no home is created while the homes are not mounted', async (t) => {
+  const homes = await dataDirectory(t)
+  await t.rejects(
+    accountTools(homes, join(homes, 'marker')).createHome('ann', 70_001),
+    /not mounted/,
+  )
+})
+
+t.test('the next Launcher knows all ids, also beside a damaged file', async (t) => {
+  const folder = t.testdir({ '70002.json': '' })
+  const entry = { id: 70_001, name: null, isGroup: false, home: null, owner: null }
+  new Ledger(folder).put(entry)
+  t.strictSame(new Ledger(folder).all(), [entry])
+})

@@ -1,0 +1,166 @@
+import { chmodSync, existsSync, readdirSync, readFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import t from 'tap'
+import { linuxName } from '../../../src/system/accounts/linux-name.ts'
+import type { ApiUser } from '../../fixtures/api.ts'
+import { dataDirectory } from '../../fixtures/atelier.ts'
+import { builtPackage } from '../../fixtures/hosts/built-package.ts'
+import { installation, INSTALLATION_PAGES } from '../../fixtures/hosts/installation.ts'
+import { CLIENT } from '../../fixtures/identity/identity-provider.ts'
+import { startKernel } from '../../fixtures/sessions/kernel.ts'
+import { siteConnection } from '../../fixtures/site.ts'
+import { until } from '../../fixtures/until.ts'
+import { pageNamed } from '../../docs/fixtures/pages.ts'
+import { makeWheel } from '../../ides/fixtures/wheel.ts'
+import { PACKAGES } from './packages.ts'
+import { openUniversity, signIn } from './university.ts'
+
+const AUTHORITY = '/var/lib/caddy/.local/share/caddy/pki/authorities/local/root.crt'
+const MATERIALS = '/srv/atelier/teams/materials'
+const STUDENTS = [
+  ...Array.from({ length: 26 }, (_, count) => `${20_260_101 + count}`),
+  "o'brien",
+  'obrien',
+  'jörg',
+  'a.very.long.name.of.a.student@students.example.com',
+]
+const CREATE_CRAN = `mkdir -p /srv/cran/src/contrib && cd /srv/cran/src/contrib && mkdir lecture && touch lecture/NAMESPACE
+printf 'Package: lecture\\nVersion: 1.0\\n' > lecture/DESCRIPTION && tar -czf lecture_1.0.tar.gz lecture
+cp lecture/DESCRIPTION PACKAGES && echo 'options(repos = "file:///srv/cran")' >> /etc/R/Rprofile.site`
+const HOMEWORK = `python -c 'import lecture; lecture.main()'
+Rscript -e 'library(lecture); cat("R has it\\n")'
+cat ${MATERIALS}/week1.txt
+touch ${MATERIALS}/week1.txt 2>/dev/null || echo read only
+find /srv/atelier/homes -mindepth 1 -maxdepth 1 '(' -readable -o -executable ')' -printf '%f\\n'`
+
+const storage = await dataDirectory(t)
+chmodSync(storage, 0o755)
+const wheel = makeWheel(t, 'lecture')
+const site = await installation(t, {
+  names: INSTALLATION_PAGES['course.md'],
+  site: { server: 'node-1', certificate: AUTHORITY },
+  packages: { '/srv/first': await builtPackage(await dataDirectory(t)), '/srv/wheels': wheel },
+  transcript: 'course.txt',
+  atHand: PACKAGES,
+  shared: { '/srv/atelier': storage },
+  managesNetwork: true,
+})
+const [first, second] = [site.server('node-1'), site.server('node-2')]
+const realm = await openUniversity(t, [first, second])
+await realm.addUser('ada', ['lecturers'])
+for (const [at, name] of STUDENTS.entries())
+  await realm.addUser(name, ['stat201', 'sudo'], { email: `student${at}@example.com` })
+
+async function follow(...steps: readonly number[]): Promise<void> {
+  const sections = pageNamed('course.md').match(/(?<=^## ).*/gm) ?? []
+  const values = {
+    TLS: 'internal',
+    ISSUER: realm.issuer,
+    CLIENT_ID: CLIENT.id,
+    CLIENT_SECRET: CLIENT.secret,
+    PYTHON_PACKAGES: `--no-index /srv/wheels/${basename(wheel)}`,
+    R_PACKAGES: 'lecture',
+  }
+  for (const step of steps)
+    await site.follow('course.md', {
+      section: `${sections[step - 1]}`,
+      folder: '/srv/first',
+      values,
+    })
+}
+
+/** Signs in as a person does who tries again after a lost connection, but not after a refusal. */
+async function arrive(name: string): Promise<ApiUser> {
+  await until(() => existsSync(first.root + AUTHORITY))
+  const ca = readFileSync(first.root + AUTHORITY, 'utf8')
+  return until(() =>
+    signIn(name, siteConnection({ ca, address: first.address })).catch((error: Error) => {
+      if (error.message.startsWith('403')) throw error
+      t.comment(`${name} tries again: ${error.message}`)
+      return undefined
+    }),
+  )
+}
+
+const homes = () => readdirSync(join(storage, 'homes')).toSorted()
+const accountsOn = ({ root }: typeof first) =>
+  (readFileSync(`${root}/etc/passwd`, 'utf8').match(/^.*:\/srv\/atelier\/.*/gm) ?? []).toSorted()
+
+await follow(1, 2, 3, 4)
+const lecturer = await arrive('ada')
+await first.run(CREATE_CRAN)
+await follow(5, 6)
+await first.run(`runuser -u ada -- tee ${MATERIALS}/week1.txt`, { input: 'week one\n' })
+await first.run(`runuser -u ada -- tee ${MATERIALS}/homework.sh`, { input: HOMEWORK })
+let students: readonly ApiUser[] = []
+
+await t.test('thirty students sign in at once while a node is killed', async (t) => {
+  const arriving = Promise.all(STUDENTS.map(arrive))
+  await Promise.race([arriving, until(() => accountsOn(second).length > 3)])
+  const units = 'atelier.service atelier-launcher.service'
+  await second.run(
+    `systemctl kill --kill-whom=main -s KILL ${units}; systemctl stop atelier.socket ${units}`,
+  )
+  students = await arriving
+  t.ok(accountsOn(second).length < 31, 'the killed node has missed some')
+  await second.run(`systemctl start atelier.socket ${units}`)
+  await until(() => [first, second].every((each) => accountsOn(each).length === 31))
+  t.strictSame(accountsOn(second), accountsOn(first))
+  t.equal(new Set(accountsOn(first).map((line) => line.split(':')[2])).size, 31)
+  t.strictSame(homes(), ['ada', ...STUDENTS.map(linuxName)].toSorted())
+  t.match((await first.run('id -Gn obrien')).stdout, /^user-\d+ stat201\n$/)
+})
+
+await t.test(
+  "each runs a job with the packages and materials, and sees no other's home",
+  async (t) => {
+    const nodes = await Promise.all(
+      students.map(async (student, at) => {
+        const wanted = { script: `${MATERIALS}/homework.sh` }
+        const { id } = await until(async () => {
+          const { status, body } = await student.ask<{ id: string }>('POST', '/api/v1/jobs', wanted)
+          if (status >= 300 && status < 500) throw new Error(JSON.stringify(body))
+          return status < 300 && body
+        })
+        const { node } = await until(async () => {
+          await new Promise((resolve) => setTimeout(resolve, 2000))
+          const { body } = await student.ask<{ endedAt?: string; node: string }>(
+            'GET',
+            `/api/v1/jobs/${id}`,
+          )
+          return Boolean(body.endedAt) && body
+        })
+        const { body } = await student.ask('GET', `/api/v1/jobs/${id}/output`)
+        t.equal(body, `hello\nR has it\nweek one\nread only\n${linuxName(`${STUDENTS[at]}`)}\n`)
+        return node
+      }),
+    )
+    t.equal(new Set(nodes).size, 2)
+  },
+)
+
+await t.test('a notebook has the packages, and the lecturer sees the students', async (t) => {
+  const student = await arrive('jörg')
+  const kernel = await startKernel(student, (await student.start('jupyterlab')).url)
+  const code = `import lecture; lecture.main(); print(open('teams/materials/week1.txt').read(), end='')`
+  t.equal(await kernel.run(code), 'hello\nweek one\n')
+  const { body } = await lecturer.ask<{ items: object[] }>('GET', '/api/v1/users')
+  t.equal(body.items.length, 30)
+})
+
+await t.test('at the end of the term the accounts go, and the homes stay', async (t) => {
+  await follow(7)
+  await t.rejects(arrive('obrien'), /locked/)
+  await until(async () => {
+    const { body } = await lecturer.ask<{ items: { counts: { sessions: number } }[] }>(
+      'GET',
+      '/api/v1/users',
+    )
+    return body.items.every(({ counts }) => counts.sessions === 0)
+  })
+  for (const name of STUDENTS) await realm.leave(name, 'stat201')
+  await follow(8)
+  await until(() => [first, second].every((each) => accountsOn(each).length === 1))
+  t.equal(homes().length, 31)
+  await t.rejects(arrive('obrien'), /Only members/)
+})
