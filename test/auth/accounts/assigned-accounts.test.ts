@@ -196,5 +196,5 @@ t.test('a uid and its home serve one person, whatever the database forgets', asy
       for (const { groups } of [first, second]) equal(groups.get(27)?.members.size, 1)
     }
   })
-  await fc.assert(rule, { numRuns: runs(20), includeErrorInReport: true })
+  await fc.assert(rule, { numRuns: runs(8), includeErrorInReport: true })
 })

@@ -23,8 +23,11 @@ t.test('sessions of RStudio stop and start again', async (t) => {
       /saving its workspace: (\d+) MB/.exec((await user.session(session.id)).reason ?? '')?.[1] ??
         0,
     )
+  // The copy of the command `atelier` names the variable of the token.
   const savedWith = (text: string) =>
-    execa('grep', ['-rlF', text, account.home], { reject: false }).then(({ stdout }) => stdout)
+    execa('grep', ['-rlF', '--exclude-dir=commands', text, account.home], { reject: false }).then(
+      ({ stdout }) => stdout,
+    )
 
   await t.test('two sessions in one project keep their own variables and text', async (t) => {
     await rstudio.value('x <- "first"; Sys.setenv(MINE = "kept")')
