@@ -5,7 +5,6 @@ import type { DashboardJson } from '../../api/admin/dashboard-json.ts'
 import { useMe } from '../api/queries.ts'
 import { DiskCard } from '../disks/disk-card.tsx'
 import { GpuSection } from '../gpus/gpu-section.tsx'
-import { NodeTable } from '../nodes/node-table.tsx'
 import { LoadProblem, Problem } from '../shell/load-problem.tsx'
 import { usePageHeading } from '../shell/page.tsx'
 import { AdminHead } from './admin-head.tsx'
@@ -54,15 +53,19 @@ function Dashboard(): ReactNode {
         <>
           <NeedsAttention dashboard={data} />
           <Tiles dashboard={data} />
+        </>
+      )}
+      <RunningSection />
+      {data !== undefined && (
+        <div className={styles['section']}>
           <CapacitySection dashboard={data} />
           <div className={styles['capacity']}>
             <DiskCard of="fileSystems" />
             <DiskCard of="users" />
           </div>
-        </>
+        </div>
       )}
       <GpuSection gpus={data?.gpus ?? []} />
-      <ClusterCharts />
       {data !== undefined && (
         <section aria-labelledby="users" className={styles['section']}>
           <Title order={2} size="h3" mb="sm" id="users">
@@ -71,15 +74,7 @@ function Dashboard(): ReactNode {
           <UsersTable users={data.users} />
         </section>
       )}
-      <RunningSection />
-      {data !== undefined && (
-        <section aria-labelledby="nodes" className={styles['section']}>
-          <Title order={2} size="h3" mb="sm" id="nodes">
-            Nodes
-          </Title>
-          <NodeTable nodes={data.nodes} />
-        </section>
-      )}
+      <ClusterCharts />
     </>
   )
 }

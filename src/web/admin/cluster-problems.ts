@@ -90,7 +90,7 @@ function launcherProblems(launcher: LauncherState, node: string): readonly Clust
 }
 
 function nodeProblems(node: NodeJson, now: number): readonly ClusterProblem[] {
-  const { name, unreachable, listening, clockAheadMs, leaseUntil } = node
+  const { name, unreachable, listening, clockAheadMs, leaseUntil, health } = node
   const clockOff = Math.abs(clockAheadMs ?? 0)
   const ofDatabase =
     Date.parse(leaseUntil) < now
@@ -98,6 +98,7 @@ function nodeProblems(node: NodeJson, now: number): readonly ClusterProblem[] {
       : listening === false &&
         `${name} gets no notifications from the database, so it shows changes late.`
   return [
+    health?.reason != null && `${name} is ${health.state}. ${health.reason}`,
     ofDatabase,
     // Both nodes of a pair list each other.
     ...unreachable

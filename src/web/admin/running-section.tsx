@@ -23,7 +23,7 @@ export function RunningSection(): ReactNode {
   const now = useNow(10_000)
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
-    // A user was chosen in the table above.
+    // A user was chosen in the table of users.
     if (user !== null) heading.current?.focus()
   }, [user])
   const items = data?.items.filter((work) => kind === null || work.kind === kind)
@@ -76,7 +76,7 @@ function Items({
   }
   return (
     <>
-      <FirstRows items={items} first={20} noun="sessions and jobs">
+      <FirstRows items={items} first={8} noun="sessions and jobs">
         {(shown) => <WorkTable items={shown} now={now} />}
       </FirstRows>
       {more && <Hint mt="xs">Only the latest are shown. Choose a user to see all of theirs.</Hint>}

@@ -6,12 +6,14 @@ import { formatElapsed } from '../format/format-time.ts'
 import { PageTitle, usePageHeading } from '../shell/page.tsx'
 import { HistoryList } from './history-list.tsx'
 import { useMonth } from './use-history.ts'
+import { HomeNavigation } from '../home/home-head.tsx'
 
 /** The user's own history, with the usage of this month. */
 export function HistoryPage(): ReactNode {
   const heading = usePageHeading('History')
   return (
     <>
+      <HomeNavigation />
       <PageTitle ref={heading} mb="xs">
         History
       </PageTitle>

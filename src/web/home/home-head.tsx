@@ -26,28 +26,43 @@ export function HomeHead({
   heading: RefObject<HTMLHeadingElement | null>
   children: ReactNode
 }): ReactNode {
-  const sessions = useSessions().data?.filter(({ state }) => !isFinal(state)).length
-  const jobs = useUnfinishedCount()
-  const schedules = useSchedules().data?.filter(({ enabled }) => enabled).length
   return (
     <div className={styles['head']}>
       <Title order={1} ref={heading} tabIndex={-1} className={styles['title']}>
         {SECTION_TITLES[section]}
       </Title>
-      <nav aria-label="Your work" className={styles['tabs']}>
-        <Tab to="/" title="Sessions" isHere={section === 'sessions'}>
-          <Count count={sessions} what="not ended" />
-        </Tab>
-        <Tab to="/jobs" title="Jobs" isHere={section === 'jobs'}>
-          <Count count={jobs ?? undefined} what="running or waiting" />
-        </Tab>
-        <Tab to="/schedules" title="Schedules" isHere={section === 'schedules'}>
-          <Count count={schedules} what="on" />
-        </Tab>
-        <Tab to="/files" title="Files" isHere={section === 'files'} />
-      </nav>
+      <Tabs section={section} />
       <div className={styles['actions']}>{children}</div>
     </div>
+  )
+}
+
+/** The tabs of the home page, above a page that is none of its parts. */
+export function HomeNavigation(): ReactNode {
+  return (
+    <div className={styles['head']}>
+      <Tabs />
+    </div>
+  )
+}
+
+function Tabs({ section }: { section?: HomeSection }): ReactNode {
+  const sessions = useSessions().data?.filter(({ state }) => !isFinal(state)).length
+  const jobs = useUnfinishedCount()
+  const schedules = useSchedules().data?.filter(({ enabled }) => enabled).length
+  return (
+    <nav aria-label="Your work" className={styles['tabs']}>
+      <Tab to="/" title="Sessions" isHere={section === 'sessions'}>
+        <Count count={sessions} what="not ended" />
+      </Tab>
+      <Tab to="/jobs" title="Jobs" isHere={section === 'jobs'}>
+        <Count count={jobs ?? undefined} what="running or waiting" />
+      </Tab>
+      <Tab to="/schedules" title="Schedules" isHere={section === 'schedules'}>
+        <Count count={schedules} what="on" />
+      </Tab>
+      <Tab to="/files" title="Files" isHere={section === 'files'} />
+    </nav>
   )
 }
 

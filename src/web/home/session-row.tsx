@@ -7,6 +7,8 @@ import { formatBytesOf, formatPercentOf } from '../format/format-usage.ts'
 import { OwnGpus } from '../gpus/own-gpus.tsx'
 import { IdeIcon } from '../ides/ide-icon.tsx'
 import { ideTitle, labelOf } from '../ides/ide-title.ts'
+import { useHome } from '../api/queries.ts'
+import { shortPath } from '../files/home-paths.ts'
 import { PathNote } from '../list/path-note.tsx'
 import { Ago } from '../shell/ago.tsx'
 import { FigureCell, Unknown } from '../shell/card-cell.tsx'
@@ -72,6 +74,7 @@ export function SessionRow({
           <IdeIcon ide={session.ide} />
           <div className={styles['whatText']}>
             <SessionName session={session} />
+            <SessionFolder folder={session.folder} />
             {about.length > 0 && <FinePrint>{about.join(' · ')}</FinePrint>}
             <SessionPrograms session={session} />
             {hasNodeGpus && <OwnGpus id={session.id} />}
@@ -133,10 +136,29 @@ function Reason({ session, now }: { session: SessionView; now: number }): ReactN
   )
 }
 
-/** The Python and R that a session runs, with their paths. RStudio's R comes first. */
+function SessionFolder({ folder }: { folder: string | null }): ReactNode {
+  const home = useHome()
+  if (folder === null) return null
+  return (
+    <Text size="sm" lineClamp={2} title={folder} style={{ overflowWrap: 'anywhere' }}>
+      {shortPath(folder, home)}
+    </Text>
+  )
+}
+
+/** The Python and R that a session runs, with their paths on request. RStudio's R comes first. */
 function SessionPrograms({ session }: { session: SessionView }): ReactNode {
   const { programs = [], ide } = session
-  return (ide === 'rstudio' ? programs.toReversed() : programs).map((program) => (
-    <PathNote key={program.language} title={programTitle(program)} path={program.path} />
-  ))
+  const ordered = ide === 'rstudio' ? programs.toReversed() : programs
+  if (programs.length === 0) return null
+  return (
+    <details>
+      <Text component="summary" size="xs" c="dimmed" className={styles['unfold'] ?? ''}>
+        {ordered.map(programTitle).join(', ')}
+      </Text>
+      {ordered.map((program) => (
+        <PathNote key={program.language} title={programTitle(program)} path={program.path} />
+      ))}
+    </details>
+  )
 }

@@ -33,6 +33,13 @@ export function reasonOf(
   }
 }
 
+/** Like `reasonOf`, without the exit code that the sign of a finished job shows beside it. */
+export function rowReasonOf(job: JobView, now: number): string | null {
+  const reason = reasonOf(job, now)
+  if (job.state !== 'Finished' || job.desired !== 'running') return reason
+  return reason?.replace(/^It ended with exit code \d+(: |\.$)/, '') || null
+}
+
 /** Returns the path of the file or the name of the command that a job runs. */
 export function whatOf({ script, command }: Pick<JobView, 'script' | 'command'>): string {
   return script ?? command ?? ''

@@ -10,7 +10,7 @@ export function NewSessionDialog({
   onClose: () => void
 }): ReactNode {
   return (
-    <Modal opened={opened} onClose={onClose} title="New session" size="lg">
+    <Modal opened={opened} onClose={onClose} title="New session" size="56rem">
       <NewSessionForm onCancel={onClose} />
     </Modal>
   )

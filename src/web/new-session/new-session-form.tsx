@@ -98,9 +98,14 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
 
   return (
     <form ref={form} onSubmit={submit} noValidate>
-      <Stack gap="lg">
+      <Stack gap="md">
         <IdeChoice ides={ides} offered={offered} chosen={chosen} onChoose={setChosen} />
         <AppFields entries={entries} tried={tried} />
+        {needs && <Hint>{needs}</Hint>}
+        <ResourceFields
+          choice={resources}
+          problems={{ ...reported.fields, ...(tried && resources.problems) }}
+        />
         <PathField
           wanted="folder"
           label="Folder (optional)"
@@ -112,11 +117,6 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
           error={tried ? pathProblem(folder) : undefined}
         />
         <VersionChoice choice={versions} />
-        {needs && <Hint>{needs}</Hint>}
-        <ResourceFields
-          choice={resources}
-          problems={{ ...reported.fields, ...(tried && resources.problems) }}
-        />
         <TextInput
           label="Name (optional)"
           description="You can change it later."

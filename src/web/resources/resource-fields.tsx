@@ -40,6 +40,7 @@ export function ResourceFields({
       {hasProfiles && (
         <NativeSelect
           label="Resources"
+          className={styles['profile']}
           error={problems.profile}
           data={[
             ...profiles.map((each) => ({ value: each.name, label: formatProfile(each) })),

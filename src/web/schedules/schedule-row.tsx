@@ -59,7 +59,7 @@ export function ScheduleRow({
       </td>
       <Cell className={rows['when']} label="When">
         {cronWords(cron)}
-        <FinePrint>{timeZone === ownTimeZone() ? '' : timeZone}</FinePrint>
+        <FinePrint>{timeZone === ownTimeZone() ? '' : `${timeZone} time`}</FinePrint>
       </Cell>
       <Cell className={rows['when']} label="Next run">
         <NextRun schedule={schedule} now={now} />
@@ -86,7 +86,7 @@ export function ScheduleRow({
 }
 
 function NextRun({
-  schedule: { nextAt, enabled },
+  schedule: { nextAt, enabled, timeZone },
   now,
 }: {
   schedule: ScheduleView
@@ -99,6 +99,7 @@ function NextRun({
   return (
     <>
       <time dateTime={nextAt}>{formatMoment(time, now)}</time>
+      {timeZone !== ownTimeZone() && <FinePrint title={ownTimeZone()}>your time</FinePrint>}
       <FinePrint>{left <= 0 ? 'now' : `in ${formatLeft(left)}`}</FinePrint>
     </>
   )

@@ -13,27 +13,31 @@ import { Section } from './section.tsx'
 import styles from './settings.module.css'
 import { SwitchSetting } from './switch-setting.tsx'
 import { useSettings } from './use-settings.ts'
+import { HomeNavigation } from '../home/home-head.tsx'
 
 export function SettingsPage(): ReactNode {
   const heading = usePageHeading('Settings')
   const me = useMe().data
   return (
-    <Stack gap="lg" maw="46rem" mx="auto">
-      <PageTitle ref={heading}>Settings</PageTitle>
-      {me?.hasCredentials && <CredentialsSection />}
-      <AppearanceSection />
-      <NewSessionsSection />
-      <SecretsSection />
-      {me?.hasMail && <MailSection />}
-      <Section title="Tabs and notifications">
-        <OpenSetting />
-        <NotifySetting />
-      </Section>
-      <Section title="Keyboard">
-        <ShortcutsSetting />
-      </Section>
-      <AboutSection />
-    </Stack>
+    <>
+      <HomeNavigation />
+      <Stack gap="lg" maw="46rem">
+        <PageTitle ref={heading}>Settings</PageTitle>
+        {me?.hasCredentials && <CredentialsSection />}
+        <AppearanceSection />
+        <NewSessionsSection />
+        <SecretsSection />
+        {me?.hasMail && <MailSection />}
+        <Section title="Tabs and notifications">
+          <OpenSetting />
+          <NotifySetting />
+        </Section>
+        <Section title="Keyboard">
+          <ShortcutsSetting />
+        </Section>
+        <AboutSection />
+      </Stack>
+    </>
   )
 }
 

@@ -27,15 +27,15 @@ export function TeamsBar(): ReactNode {
   const [isOpen, setOpen] = useState(false)
   if (data === undefined || (!data.mayCreate && data.items.length === 0 && !isOpen)) return null
   return (
-    <Group component="nav" aria-label="Team folders" gap="sm" mb="sm">
-      <SmallButton leftSection={<IconUsers size={16} />} onClick={() => setOpen(true)}>
-        Team folders…
-      </SmallButton>
+    <Group component="nav" aria-label="Team folders" gap="sm">
       {data.items.map(({ name, path }) => (
         <Anchor key={name} component={Link} href={folderAddress(path)} size="sm" py={2}>
           {name}
         </Anchor>
       ))}
+      <SmallButton leftSection={<IconUsers size={16} />} onClick={() => setOpen(true)}>
+        Team folders…
+      </SmallButton>
       <Modal opened={isOpen} onClose={() => setOpen(false)} title="Team folders" size="lg">
         <Teams />
       </Modal>

@@ -7,6 +7,7 @@ import { Announcement, PageTitle, useFocusRescue, usePageHeading } from '../shel
 import { NewTokenDialog } from './new-token-dialog.tsx'
 import { TokenTable } from './token-table.tsx'
 import { useTokens } from './use-tokens.ts'
+import { HomeNavigation } from '../home/home-head.tsx'
 
 export function TokensPage(): ReactNode {
   const heading = usePageHeading('API tokens')
@@ -21,6 +22,7 @@ export function TokensPage(): ReactNode {
   )
   return (
     <>
+      <HomeNavigation />
       <Group justify="space-between" mb="xs">
         <PageTitle ref={heading}>API tokens</PageTitle>
         {count !== 0 && newButton}

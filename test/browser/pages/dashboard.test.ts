@@ -13,7 +13,7 @@ t.test('the dashboard in the browser', async (t) => {
     await page.getByRole('button', { name: /: menu$/ }).click()
     await page.getByRole('menuitem', { name: 'Dashboard' }).click()
     await page.getByRole('heading', { name: 'Dashboard', level: 1 }).waitFor()
-    await page.getByRole('table', { name: 'Nodes' }).waitFor()
+    await page.getByRole('heading', { name: 'Running now' }).waitFor()
     // The node may not have taken its first sample yet.
     await page.getByText('No data yet').or(page.getByRole('figure').first()).waitFor()
     await page.reload()

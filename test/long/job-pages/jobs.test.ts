@@ -56,7 +56,7 @@ t.test('a user runs scripts as jobs', async (t) => {
 
   await t.test('sees why a job waits, even before submitting it', async (t) => {
     await goTo(page, '/jobs')
-    await row('hello.sh').getByText('exit code 0').waitFor()
+    await row('hello.sh').getByText('Finished', { exact: true }).waitFor()
     await submit(user, { script: join(files.folder, 'wait.sh') })
     await row('wait.sh').getByText('Running').waitFor()
     await row('wait.sh').getByRole('timer').waitFor()

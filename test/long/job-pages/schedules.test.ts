@@ -41,7 +41,7 @@ t.test('a user runs a script on a schedule', async (t) => {
     await page.getByRole('button', { name: 'More actions for hello.sh' }).click()
     await page.getByRole('menuitem', { name: 'Show runs' }).click()
     await page.getByText('Runs of the schedule “hello.sh”').waitFor()
-    await row.nth(1).getByText('exit code 0').waitFor()
+    await row.nth(1).getByText('Finished', { exact: true }).waitFor()
     await screenshot(page, 'schedules-runs')
   })
 

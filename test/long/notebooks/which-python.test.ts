@@ -73,6 +73,7 @@ await t.test('the dialog adds ipykernel, and the list names what the session run
 
   const session = await user.start('jupyterlab', 'Active', { python, folder: join(home, 'work') })
   const row = page.getByRole('row').filter({ hasText: python })
+  await row.locator('summary').click()
   t.match(await row.innerText(), /Python 3\.13\.\d+ · [^]*R \d\.\d+\.\d+ · \//)
   await screenshot(page, 'session-programs')
 

@@ -56,3 +56,9 @@ t.test('GPUs that a node cannot read or deny need an administrator', async (t) =
   t.match(read?.says, /^n1 cannot read its GPUs.* It failed\.$/)
   t.match(deny?.says, /^The kernel of n2 cannot deny GPUs/)
 })
+
+t.test('an unhealthy node needs attention', async (t) => {
+  const nodes = [clusterNode('a', { health: { state: 'unhealthy', reason: 'The disk is full.' } })]
+  const [problem] = clusterProblems({ nodes, capacity: [] }, [], Date.now())
+  t.equal(problem?.says, 'a is unhealthy. The disk is full.')
+})

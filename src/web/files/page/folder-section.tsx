@@ -123,9 +123,9 @@ export function FolderSection({
         </Button>
         <UploadButton disabled={folder?.writable !== true} onFiles={upload} />
       </HomeHead>
-      <TeamsBar />
       <div className={styles['place']}>
         <Trail trail={folder?.trail ?? []} />
+        <TeamsBar />
         {folder !== undefined && isTextPath(folder.path) && (
           <Menu position="bottom-end" width={230}>
             <Menu.Target>
@@ -173,14 +173,14 @@ export function FolderSection({
             ? error === null && 'Loading the folder…'
             : `${folder.total} ${folder.total === 1 ? 'entry' : 'entries'}`}
         </Hint>
+        <ActionBar
+          selection={selection}
+          changes={changes}
+          result={result}
+          onRelocate={relocate}
+          onRemove={remove}
+        />
       </div>
-      <ActionBar
-        selection={selection}
-        changes={changes}
-        result={result}
-        onRelocate={relocate}
-        onRemove={remove}
-      />
       <ClusterWarning text={clusters?.find(({ isDefault }) => isDefault)?.warning} />
       <PendingNote reason={pages.get(0)?.failureReason} />
       {error !== null && (

@@ -14,18 +14,29 @@ import { exitWords } from './exit-words.ts'
 import { commandLineOf, usedWords } from './job-facts-words.ts'
 import styles from './job.module.css'
 
-export function JobFacts({ job }: { job: JobView }): ReactNode {
+/** The few facts that stand above the output. */
+export function JobSummary({ job }: { job: JobView }): ReactNode {
   const me = useMe().data?.user
   return (
     <dl className={styles['facts']}>
-      <Fact term={KIND_LOOKS[job.kind].title} wide>
-        <code>{commandLineOf(job)}</code>
-      </Fact>
       <Fact term="Exit code">{exitWords(job)}</Fact>
       <Fact term={job.endedAt === null ? 'Running for' : 'Ran for'}>
         {job.startedAt === null ? null : <RanFor job={job} />}
       </Fact>
       <Fact term="Usage">{usedWords(job)}</Fact>
+      <Fact term="Where">{whereOf(job)}</Fact>
+      <Fact term="Owner">{me === undefined || job.user === me ? null : job.user}</Fact>
+    </dl>
+  )
+}
+
+/** What a job runs, when, and with which settings. */
+export function JobFacts({ job }: { job: JobView }): ReactNode {
+  return (
+    <dl className={styles['facts']}>
+      <Fact term={KIND_LOOKS[job.kind].title} wide>
+        <code>{commandLineOf(job)}</code>
+      </Fact>
       <Fact term="Limits">
         <Limits job={job} />
         {job.options?.gpus != null && job.state === 'Running' && <OwnGpus id={job.id} />}
@@ -41,7 +52,6 @@ export function JobFacts({ job }: { job: JobView }): ReactNode {
       </Fact>
       <Fact term="Started">{job.startedAt === null ? null : <Moment time={job.startedAt} />}</Fact>
       <Fact term="Ended">{job.endedAt === null ? null : <Moment time={job.endedAt} />}</Fact>
-      <Fact term="Where">{whereOf(job)}</Fact>
       <Fact term={`Job id in ${job.cluster}`}>{job.clusterJobId ?? null}</Fact>
       <Fact term="Folder">{job.workingDirectory}</Fact>
       <Fact term="Variables">
@@ -49,7 +59,6 @@ export function JobFacts({ job }: { job: JobView }): ReactNode {
       </Fact>
       <Fact term="Webhook">{job.webhook}</Fact>
       <Fact term="Readers">{job.notify?.documentTo?.join(', ') ?? null}</Fact>
-      <Fact term="Owner">{me === undefined || job.user === me ? null : job.user}</Fact>
       <Programs job={job} />
       <Fact term="#SBATCH lines" wide>
         {job.directives === undefined ? null : <DirectiveList directives={job.directives} />}

@@ -22,7 +22,7 @@ import { JobWarnings } from '../job-warnings.tsx'
 import { isStopping, reasonOf } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
 import { JobButtons } from './job-buttons.tsx'
-import { JobFacts } from './job-facts.tsx'
+import { JobFacts, JobSummary } from './job-facts.tsx'
 import { JobTasks } from './job-tasks.tsx'
 import styles from './job.module.css'
 import { nothingWords, removedWords } from './nothing-words.ts'
@@ -59,24 +59,37 @@ export function JobPage({ id }: { id: string }): ReactNode {
 function JobParts({ job }: { job: JobView }): ReactNode {
   const now = useNow(10_000)
   const reason = reasonOf(job, now)
+  const me = useMe().data
+  // No role has a right to output.
+  const isPrivate = me?.role === 'user' && job.user !== me.user
   return (
     <Stack gap="lg">
       {reason !== null && <Text>{reason}</Text>}
       <JobWarnings warnings={job.warnings} />
       <TimeLimit work={job} now={now} />
       <MaintenanceNote work={job} now={now} />
-      <JobFacts job={job} />
-      <JobText job={job} />
+      <JobSummary job={job} />
       {job.taskCount !== undefined && <JobTasks job={job} />}
       <div>
         <Group justify="space-between" mb="xs" gap="xs">
           <SectionTitle>Output</SectionTitle>
-          <div className={styles['command']}>
-            <CommandLine command={`atelier job logs -f ${job.id}`} />
-          </div>
+          {!isPrivate && (
+            <div className={styles['command']}>
+              <CommandLine command={`atelier job logs -f ${job.id}`} />
+            </div>
+          )}
         </Group>
-        <JobOutputSection job={job} />
+        {isPrivate ? (
+          <NoOutput>The output of this job is private. Ask {job.user} to show it to you.</NoOutput>
+        ) : (
+          <JobOutputSection job={job} />
+        )}
       </div>
+      <div>
+        <SectionTitle mb="xs">Details</SectionTitle>
+        <JobFacts job={job} />
+      </div>
+      <JobText job={job} />
       <UsageSection job={job} />
     </Stack>
   )

@@ -1,4 +1,4 @@
-import { Anchor, Text } from '@mantine/core'
+import { Anchor } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { Link } from 'wouter'
 import type { JobView } from '../../api/job-view.ts'
@@ -7,7 +7,7 @@ import { formatBytes, formatBytesOf, formatPercentOf } from '../../format/format
 import { FinePrint } from '../../shell/texts.ts'
 import { JobSign } from '../job-sign.tsx'
 import { ShortWarnings } from '../job-warnings.tsx'
-import { placeOf, reasonOf, whatOf } from '../job-words.ts'
+import { placeOf, rowReasonOf, whatOf } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
 import { RanFor } from '../ran-for.tsx'
 import { RowCheckbox } from '../../list/row-checkbox.tsx'
@@ -35,7 +35,7 @@ export function JobRow({
   selected?: boolean | undefined
   onSelect?: ((id: string, range: boolean) => void) | undefined
 }): ReactNode {
-  const reason = reasonOf(job, now)
+  const reason = rowReasonOf(job, now)
   return (
     <tr
       role="row"
@@ -81,11 +81,6 @@ export function JobRow({
       </FigureCell>
       <FigureCell label="Ran for">
         <RanFor job={job} />
-        {job.exitCode !== null && (
-          <Text size="xs" c={job.exitCode === 0 ? 'dimmed' : 'var(--mantine-color-error)'}>
-            exit code {job.exitCode}
-          </Text>
-        )}
       </FigureCell>
       <FigureCell label="CPU">
         <Cpu job={job} />
