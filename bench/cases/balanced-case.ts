@@ -32,9 +32,9 @@ const LOADS = {
 }
 
 /** Measures small requests or WebSocket messages through each load balancer, to sessions on three nodes. */
-export function balancedCase(kind: keyof typeof LOADS, hasEarlier: boolean): BenchCase {
+export function balancedCase(kind: keyof typeof LOADS): BenchCase {
   const name = `balanced-${kind}`
-  const peers = hasEarlier ? (['earlier', 'hub'] as const) : (['hub'] as const)
+  const peers = ['earlier', 'hub'] as const
   const names = BALANCERS.flatMap((balancer) =>
     (['atelier', ...peers] as const).map((what) => `${balancer}-${what}` as const),
   )

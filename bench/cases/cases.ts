@@ -2,7 +2,7 @@ import { MEDIUM_BYTES, SMALL_BYTES } from '../upstream/upstream.ts'
 import { agentProcessCase } from './agent-process-case.ts'
 import { balancedCase } from './balanced-case.ts'
 import type { BenchCase } from './bench-case.ts'
-import { hops, REMOTE } from './compared.ts'
+import { HOPS, REMOTE } from './compared.ts'
 import { echoCase } from './echo-case.ts'
 import { firstResultCase } from './first-result-case.ts'
 import { gossipCase } from './gossip-case.ts'
@@ -19,9 +19,6 @@ import { slurmStartCase } from './slurm-start-case.ts'
 import { socketMemoryCase } from './socket-memory-case.ts'
 import { sshCase } from './ssh-case.ts'
 import { agentDownloadCase, downloadCase, uploadCase } from './transfer-case.ts'
-
-const EARLIER = process.env['BENCH_EARLIER']
-const HOPS = hops(EARLIER)
 
 /** All benchmarks, in the order in which they run. */
 export const CASES: readonly BenchCase[] = [
@@ -59,8 +56,8 @@ export const CASES: readonly BenchCase[] = [
     connections: 4,
     compared: HOPS,
   }),
-  balancedCase('http', EARLIER !== undefined),
-  balancedCase('echo', EARLIER !== undefined),
+  balancedCase('http'),
+  balancedCase('echo'),
   httpCase({
     name: 'agent-http',
     what: '200 bytes of a session here and of one behind an agent',

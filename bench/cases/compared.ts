@@ -8,13 +8,10 @@ export interface Compared {
   readonly figures: (series: readonly Series[]) => readonly Figure[]
 }
 
-/** Compares one node with two nodes in a row, with JupyterHub's proxy, and with a node of an earlier commit if its worktree exists. */
-export function hops(earlier: string | undefined): Compared {
-  const contenders: readonly ContenderName[] = ['atelier', 'two-hops', 'configurable-http-proxy']
-  return {
-    contenders: earlier === undefined ? contenders : [...contenders, 'earlier'],
-    figures: hopFigures,
-  }
+/** Compares one node with two nodes in a row, with JupyterHub's proxy, and with a node of the earlier commit. */
+export const HOPS: Compared = {
+  contenders: ['atelier', 'two-hops', 'configurable-http-proxy', 'earlier'],
+  figures: hopFigures,
 }
 
 /** Returns the ratios of throughput and CPU cost for each pair of contenders that the run has measured. */

@@ -7,6 +7,7 @@ import { inRounds } from './rounds.ts'
 
 const NAMES: readonly ContenderName[] = [
   'atelier',
+  'earlier',
   'configurable-http-proxy',
   'nginx',
   'plugin',

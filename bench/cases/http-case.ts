@@ -4,7 +4,13 @@ import type { BenchCase } from './bench-case.ts'
 import type { Compared } from './compared.ts'
 import { inRounds } from './rounds.ts'
 
-const NAMES: readonly ContenderName[] = ['atelier', 'configurable-http-proxy', 'nginx', 'direct']
+const NAMES: readonly ContenderName[] = [
+  'atelier',
+  'earlier',
+  'configurable-http-proxy',
+  'nginx',
+  'direct',
+]
 
 /** Measures requests by wrk for one file of the upstream on keep-alive connections. */
 export function httpCase(options: {

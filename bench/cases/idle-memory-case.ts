@@ -4,10 +4,11 @@ import { IDLE_IDE } from '../idle-memory/idle-ide.ts'
 import {
   allProcesses,
   atelierProcesses,
+  folderOf,
   proportionalKib,
   residentKib,
 } from '../idle-memory/process-memory.ts'
-import { median } from '../report/statistics.ts'
+import type { Figure } from '../report/result.ts'
 import { SessionEvents } from '../session-start/session-events.ts'
 import { type StartedAtelier, startWholeAtelier } from '../session-start/started-atelier.ts'
 import type { BenchCase } from './bench-case.ts'
@@ -49,9 +50,12 @@ export const idleMemoryCase: BenchCase = {
       figures: [
         ...growth,
         { name: 'of the three together', value: sum, unit: 'KiB' },
-        { name: 'beside the IDE of each: processes', value: beside.count, unit: '' },
-        { name: 'beside the IDE of each: their memory (PSS)', value: beside.kib, unit: 'KiB' },
-        { name: 'what a session costs beside its IDE', value: sum + beside.kib, unit: 'KiB' },
+        ...beside,
+        {
+          name: 'what a session costs beside its IDE',
+          value: beside.reduce((all, { value }) => all + value, sum),
+          unit: 'KiB',
+        },
       ],
     }
   },
@@ -86,19 +90,28 @@ async function settled(
   return { node: node ?? 0, launcher: launcher ?? 0, plugin: plugin ?? 0 }
 }
 
-/** Returns the median number and memory of the processes of a job that do not belong to the IDE. */
-function besideIdes(directory: string): { readonly count: number; readonly kib: number } {
+/** Returns the memory (PSS) of each kind of process that a session has beside its IDE, as the average of all sessions. */
+function besideIdes(directory: string): readonly Figure[] {
   const all = allProcesses()
-  const leaders = all.filter(
-    ({ pid, session, words }) =>
-      pid === session && words[1]?.endsWith('/start-job.sh') && words[2]?.startsWith(directory),
-  )
-  const beside = leaders.map((leader) =>
-    all.filter(({ session, words }) => session === leader.pid && words[0] !== 'perl'),
-  )
-  const kib = (pids: readonly { pid: number }[]) =>
-    pids.reduce((sum, { pid }) => sum + proportionalKib(pid), 0)
-  return { count: median(beside.map(({ length }) => length)), kib: median(beside.map(kib)) }
+  const ofJobs = (script: string) =>
+    all.filter(
+      ({ pid, session, words }) =>
+        pid === session && words[1]?.endsWith(script) && folderOf(pid).startsWith(directory),
+    )
+  const wrappers = ofJobs('/start-job.sh')
+  const leaders = new Set(wrappers.map(({ pid }) => pid))
+  const kinds = {
+    "the job's wrapper": wrappers,
+    'the copier of its output': ofJobs('/drain-output.pl'),
+    'its other processes, such as the shell that waits for SSH': all.filter(
+      ({ pid, session, words }) => pid !== session && leaders.has(session) && words[0] !== 'perl',
+    ),
+  }
+  return Object.entries(kinds).map(([name, processes]) => ({
+    name,
+    value: processes.reduce((sum, { pid }) => sum + proportionalKib(pid), 0) / wrappers.length,
+    unit: 'KiB',
+  }))
 }
 
 async function stopSessions({ user }: StartedAtelier, ids: readonly string[]): Promise<void> {

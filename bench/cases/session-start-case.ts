@@ -14,6 +14,7 @@ import {
 import { startWholeAtelier } from '../session-start/started-atelier.ts'
 import type { Workplace } from '../workplace.ts'
 import type { BenchCase } from './bench-case.ts'
+import { earlierCheckout } from '../contenders/earlier.ts'
 
 /** Measures the time from the click until the session is ready, in turns with the same IDE in a bare login shell. */
 export const sessionStartCase: BenchCase = {
@@ -25,18 +26,18 @@ export const sessionStartCase: BenchCase = {
     const earlier = await earlierAtelier(workplace)
     // Warm up caches and the compiler.
     await startOne(atelier.user, events, atelier.moments)
-    await earlier?.startOne()
+    await earlier.startOne()
     const earlierTotals: number[] = []
     const starts: (Start & { readonly bare: number })[] = []
     for (let index = 1; index <= effort.starts; index++) {
       say(`start ${index} of ${effort.starts}`)
       const start = await startOne(atelier.user, events, atelier.moments)
       starts.push({ ...start, bare: await timeBareIde(atelier.moments) })
-      if (earlier) earlierTotals.push(overhead(await earlier.startOne()).total)
+      earlierTotals.push(overhead(await earlier.startOne()).total)
     }
     events.close()
     await atelier.stop()
-    await earlier?.stop()
+    await earlier.stop()
     const parts = starts.map(overhead)
     const figure = (name: string, values: readonly number[], percent: number) => ({
       name: `${name}, p${percent}`,
@@ -49,6 +50,7 @@ export const sessionStartCase: BenchCase = {
       title: `session-start: ${starts.length} starts of an IDE that is ready at once`,
       unit: 'starts',
       series: [],
+      timesOverEarlier: totals.map((total, round) => total / (earlierTotals[round] ?? NaN)),
       figures: [
         {
           name: 'a session compared with the bare IDE',
@@ -72,7 +74,7 @@ export const sessionStartCase: BenchCase = {
           parts.map(({ after }) => after),
           50,
         ),
-        ...(earlier ? [figure('overhead of the earlier commit', earlierTotals, 50)] : []),
+        figure('overhead of the earlier commit', earlierTotals, 50),
         figure(
           "the IDE's own time",
           starts.map((start) => start.answering - start.executed),
@@ -105,11 +107,9 @@ export async function startOne(
   return { clicked, active, ...moments }
 }
 
-/** Starts the Atelier of the built worktree that BENCH_EARLIER names, if there is one. */
+/** Starts the Atelier of the earlier commit. */
 export async function earlierAtelier(workplace: Workplace, settings: readonly string[] = []) {
-  const worktree = process.env['BENCH_EARLIER']
-  if (worktree === undefined) return undefined
-  const main = join(worktree, 'dist/src/main.js')
+  const main = join(earlierCheckout(), 'dist/src/main.js')
   const atelier = await startWholeAtelier(workplace, undefined, settings, main)
   const events = await SessionEvents.open(atelier.user)
   return {

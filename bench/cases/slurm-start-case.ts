@@ -22,7 +22,7 @@ interface SlurmStart {
 /** The start of a session, and those that take turns with it. */
 interface Round extends SlurmStart {
   /** The same with an earlier commit. */
-  readonly before: SlurmStart | undefined
+  readonly before: SlurmStart
   /** From a bare sbatch until its script starts, in ms. */
   readonly bare: number
   /** From the start of a login shell until the IDE in it can answer, in ms. */
@@ -56,8 +56,8 @@ export const slurmStartCase: BenchCase = {
       const { user, moments } = atelier
       const start = await startOne(user, events, moments, { cluster: 'Slurm' })
       const own = { start, submission: sbatch.last() }
-      if (earlier) await delay(Math.random() * 1000)
-      const before = earlier && {
+      await delay(Math.random() * 1000)
+      const before = {
         start: await earlier.startOne({ cluster: 'Slurm' }),
         submission: sbatch.last(),
       }
@@ -72,7 +72,7 @@ export const slurmStartCase: BenchCase = {
     }
     events.close()
     await atelier.stop()
-    await earlier?.stop()
+    await earlier.stop()
     await stopSlurm()
     const figure = (name: string, valueOf: (round: Round) => number, percent = 50) => ({
       name: `${name}, p${percent}`,
@@ -105,6 +105,7 @@ export const slurmStartCase: BenchCase = {
       title: `slurm-start: ${rounds.length} starts on Slurm of an IDE that is ready at once`,
       unit: 'starts',
       series: [],
+      timesOverEarlier: rounds.map((each) => total(each) / total(each.before)),
       figures: [
         {
           name: "a session without Slurm's own time, compared with the bare IDE",
@@ -113,9 +114,7 @@ export const slurmStartCase: BenchCase = {
         },
         figure('the bare IDE in a login shell', ({ bareIde }) => bareIde),
         ...steps('overhead', (each) => each),
-        ...(earlier === undefined
-          ? []
-          : steps('overhead of the earlier commit', ({ before }) => before as SlurmStart)),
+        ...steps('overhead of the earlier commit', ({ before }) => before),
         figure("Slurm's own time: sbatch until the script runs", slurmTime),
         figure('  a bare sbatch until its script runs', ({ bare }) => bare),
         figure("the IDE's own time", ({ start }) => start.answering - start.executed),

@@ -7,7 +7,13 @@ import type { BenchCase, BenchContext } from './bench-case.ts'
 import { type Compared, REMOTE } from './compared.ts'
 import { inRounds, type Measured } from './rounds.ts'
 
-const NAMES: readonly ContenderName[] = ['atelier', 'configurable-http-proxy', 'nginx', 'direct']
+const NAMES: readonly ContenderName[] = [
+  'atelier',
+  'earlier',
+  'configurable-http-proxy',
+  'nginx',
+  'direct',
+]
 
 /** Measures a download of 1 GiB from the upstream with curl. */
 export const downloadCase = downloads('download', { contenders: NAMES, figures: () => [] })

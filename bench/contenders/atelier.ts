@@ -7,6 +7,7 @@ import type { Workplace } from '../workplace.ts'
 import type { BenchNode } from './bench-node.ts'
 import type { Locations } from './bench-sessions.ts'
 import type { Contender } from './contender.ts'
+import { earlierCheckout } from './earlier.ts'
 
 const SCRIPT = fileURLToPath(new URL('./atelier-process.js', import.meta.url))
 
@@ -28,14 +29,9 @@ export async function startAtelier(
   return { name: 'atelier', program, portOf: () => port, headers: { cookie } }
 }
 
-/**
- * Starts the data plane of an earlier commit, like `startAtelier`. BENCH_EARLIER names its worktree, which must contain
- * the builds `dist/src` and `dist/bench`. Throws if the variable is not set.
- */
+/** Starts the data plane of the earlier commit, like `startAtelier`. */
 export async function startEarlier(workplace: Workplace, upstreams: Upstreams): Promise<Contender> {
-  const worktree = process.env['BENCH_EARLIER']
-  if (worktree === undefined) throw new Error('BENCH_EARLIER names no worktree')
-  const script = join(worktree, 'dist', 'bench', 'contenders', 'atelier-process.js')
+  const script = join(earlierCheckout(), 'dist', 'bench', 'contenders', 'atelier-process.js')
   const { program, port, cookie } = await startProcess(workplace, upstreams, { script })
   return { name: 'earlier', program, portOf: () => port, headers: { cookie } }
 }

@@ -9,6 +9,7 @@ import { startBalancer } from './balancers.ts'
 import { startConfigurableHttpProxy } from './configurable-http-proxy.ts'
 import type { Contender, ContenderName, StartContender } from './contender.ts'
 import { together } from './two-hops.ts'
+import { earlierCheckout } from './earlier.ts'
 
 const CHECKOUT = fileURLToPath(new URL('../../../', import.meta.url))
 const NODES = ['node-1', 'node-2', 'node-3']
@@ -18,14 +19,14 @@ export function sessionsOf({ id }: Upstream): readonly string[] {
   return NODES.map((node) => `${id}-${node}`)
 }
 
-/** Returns what starts three nodes, those of BENCH_EARLIER or JupyterHub's proxy behind a load balancer. */
+/** Returns what starts three nodes, those of the earlier commit or JupyterHub's proxy behind a load balancer. */
 export function balanced(
   balancer: 'nginx' | 'haproxy',
   what: 'atelier' | 'earlier' | 'hub',
 ): StartContender {
   const name: ContenderName = `${balancer}-${what}`
   return async (workplace, upstreams) => {
-    const checkout = what === 'earlier' ? (process.env['BENCH_EARLIER'] ?? '') : CHECKOUT
+    const checkout = what === 'earlier' ? earlierCheckout() : CHECKOUT
     const { ports, programs, headers } = await (what === 'hub'
       ? startHub(workplace, upstreams)
       : startNodes(workplace, upstreams, checkout))

@@ -29,6 +29,8 @@ export interface Result {
   readonly series: readonly Series[]
   readonly figures: readonly Figure[]
   readonly grids?: readonly Grid[]
+  /** For a benchmark without series: the time of each round, divided by that of the earlier commit. */
+  readonly timesOverEarlier?: readonly number[]
 }
 
 /** Figures of several contenders that are not rates, one row per contender. Missing figures are `undefined`. */
@@ -67,11 +69,16 @@ export function throughputSpread(series: Series): number {
  * the machine affects both contenders of a round. Returns undefined if the metric was not measured for both.
  */
 export function ratio(one: Series, other: Series, metric: keyof Sample): number | undefined {
-  const ratios = one.samples.flatMap((sample, round) => {
+  const ratios = roundRatios(one, other, metric)
+  return ratios.length === 0 ? undefined : median(ratios)
+}
+
+/** Returns the ratio of a metric in each round that has measured it for both. */
+export function roundRatios(one: Series, other: Series, metric: keyof Sample): readonly number[] {
+  return one.samples.flatMap((sample, round) => {
     const [mine, theirs] = [sample[metric], other.samples[round]?.[metric]]
     return mine === undefined || theirs === undefined || theirs === 0 ? [] : [mine / theirs]
   })
-  return ratios.length === 0 ? undefined : median(ratios)
 }
 
 /** Returns the series of a contender, or undefined if the contender was not measured. */

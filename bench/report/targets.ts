@@ -1,12 +1,5 @@
-import { ratio, type Result, type Sample, seriesOf } from './result.ts'
-
-/** A target for a figure, and whether it was met. Both are undefined if the run has left the figure out. */
-export interface Verdict {
-  readonly target: string
-  readonly value: number | undefined
-  readonly unit: string
-  readonly holds: boolean | undefined
-}
+import { pairedVerdicts, type Verdict } from './paired-targets.ts'
+import type { Result } from './result.ts'
 
 interface Target {
   readonly target: string
@@ -53,91 +46,6 @@ const TARGETS: readonly Target[] = [
     holds: (value) => value <= 0.3,
   },
   {
-    target: 'download of VS Code, first visit: at most 0.8 times that of bare code-server',
-    benchmark: 'first-result',
-    unit: 'x',
-    value: figure('VS Code, first visit: download compared with bare'),
-    holds: (value) => value <= 0.8,
-  },
-  {
-    // Most of it is the manifests of extensions, which VS Code asks for in any case.
-    target: 'download of VS Code, returning user: at most 1.2 times that of bare code-server',
-    benchmark: 'first-result',
-    unit: 'x',
-    value: figure('VS Code, returning user: download compared with bare'),
-    holds: (value) => value <= 1.2,
-  },
-  {
-    target: 'small requests: at least 3 times the rate of configurable-http-proxy',
-    benchmark: 'small-http',
-    unit: 'x',
-    value: compared('configurable-http-proxy', 'perSecond'),
-    holds: (value) => value >= 3,
-  },
-  {
-    target: '100 KiB requests: at least 1.1 times the rate of configurable-http-proxy',
-    benchmark: 'medium-http',
-    unit: 'x',
-    value: compared('configurable-http-proxy', 'perSecond'),
-    holds: (value) => value >= 1.1,
-  },
-  {
-    target: 'download: at least 1.1 times the rate of configurable-http-proxy',
-    benchmark: 'download',
-    unit: 'x',
-    value: compared('configurable-http-proxy', 'perSecond'),
-    holds: (value) => value >= 1.1,
-  },
-  {
-    target: 'upload: at least 1.1 times the rate of configurable-http-proxy',
-    benchmark: 'upload',
-    unit: 'x',
-    value: compared('configurable-http-proxy', 'perSecond'),
-    holds: (value) => value >= 1.1,
-  },
-  {
-    target: '200 byte echo: at least the rate of configurable-http-proxy',
-    benchmark: 'small-echo',
-    unit: 'x',
-    value: compared('configurable-http-proxy', 'perSecond'),
-    holds: (value) => value >= 1,
-  },
-  {
-    target: '256 KiB echo: at least 1.1 times the rate of configurable-http-proxy',
-    benchmark: 'large-echo',
-    unit: 'x',
-    value: compared('configurable-http-proxy', 'perSecond'),
-    holds: (value) => value >= 1.1,
-  },
-  {
-    target: 'two hops: at most 3.8 times the CPU time of one',
-    benchmark: 'hops-http',
-    unit: 'x',
-    value: figure('two hops compared with one: CPU'),
-    holds: (value) => value <= 3.8,
-  },
-  {
-    target: 'two hops: at least 1.35 times the rate of configurable-http-proxy',
-    benchmark: 'hops-http',
-    unit: 'x',
-    value: figure('two hops compared with configurable-http-proxy: rate'),
-    holds: (value) => value >= 1.35,
-  },
-  ...(['nginx', 'haproxy'] as const).map((balancer): Target => ({
-    target: `behind ${balancer}: at most 0.6 times the CPU time of release 0.2.0`,
-    benchmark: 'balanced-http',
-    unit: 'x',
-    value: figure(`${balancer} compared with earlier: CPU`),
-    holds: (value) => value <= 0.6,
-  })),
-  ...(['nginx', 'haproxy'] as const).map((balancer): Target => ({
-    target: `behind ${balancer}: at least 1.8 times the rate of configurable-http-proxy`,
-    benchmark: 'balanced-http',
-    unit: 'x',
-    value: figure(`${balancer} compared with hub: rate`),
-    holds: (value) => value >= 1.8,
-  })),
-  {
     target: 'routing: at 10,000 sessions at most 1.25 times the time of 10',
     benchmark: 'routing',
     unit: 'x',
@@ -173,20 +81,6 @@ const TARGETS: readonly Target[] = [
     value: figure('memory with 200 connections compared with an empty Node program'),
     holds: (value) => value <= 2,
   },
-  {
-    target: 'SSH: at most 1.5 times the time of a plain sshd to connect',
-    benchmark: 'ssh',
-    unit: 'x',
-    value: figure('time to connect compared with sshd'),
-    holds: (value) => value <= 1.5,
-  },
-  ...['upload', 'download'].map((work): Target => ({
-    target: `SSH: ${work} at least 0.7 times as fast as with a plain sshd`,
-    benchmark: 'ssh',
-    unit: 'x',
-    value: figure(`${work} compared with sshd`),
-    holds: (value) => value >= 0.7,
-  })),
   {
     target: 'start of a session: at most 3.5 times that of the bare IDE',
     benchmark: 'session-start',
@@ -313,19 +207,13 @@ const TARGETS: readonly Target[] = [
 
 /** Compares the results with the targets that apply to them. */
 export function verdicts(results: readonly Result[]): readonly Verdict[] {
-  return TARGETS.flatMap(({ target, benchmark, unit, value, holds }) => {
+  const fixed = TARGETS.flatMap(({ target, benchmark, unit, value, holds }) => {
     const result = results.find((each) => each.benchmark === benchmark)
     if (result === undefined) return []
     const found = value(result)
     return [{ target, unit, value: found, holds: found === undefined ? undefined : holds(found) }]
   })
-}
-
-function compared(contender: string, metric: keyof Sample): Target['value'] {
-  return (result) => {
-    const [ours, theirs] = [seriesOf(result, 'atelier'), seriesOf(result, contender)]
-    return ours && theirs && ratio(ours, theirs, metric)
-  }
+  return [...fixed, ...results.flatMap(pairedVerdicts)]
 }
 
 function figure(name: string): Target['value'] {

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { hopFigures, hops } from '../../bench/cases/compared.ts'
+import { hopFigures } from '../../bench/cases/compared.ts'
 import { peersOf } from '../../bench/contenders/bench-node.ts'
 import type { Series } from '../../bench/report/result.ts'
 
@@ -23,17 +23,6 @@ t.test('two proxies that only forward are compared with one of them', async (t) 
   t.same(hopFigures([series('floor', [1000], 40), series('two-floors', [600], 100)]), [
     { name: 'two floors compared with one: rate', value: 0.6, unit: 'x' },
     { name: 'two floors compared with one: CPU', value: 2.5, unit: 'x' },
-  ])
-})
-
-t.test('one hop is compared with an earlier commit only if one is given', async (t) => {
-  const always = ['atelier', 'two-hops', 'configurable-http-proxy']
-  t.same(hops(undefined).contenders, always)
-  t.same(hops('/a/worktree').contenders, [...always, 'earlier'])
-  const measured = [series('atelier', [1000], 50), series('earlier', [800], 100)]
-  t.same(hopFigures(measured), [
-    { name: 'one hop compared with earlier: rate', value: 1.25, unit: 'x' },
-    { name: 'one hop compared with earlier: CPU', value: 0.5, unit: 'x' },
   ])
 })
 

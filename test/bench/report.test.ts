@@ -65,7 +65,10 @@ t.test('the JSON lines contain the same data', async (t) => {
 t.test('only targets of benchmarks that ran are checked', async (t) => {
   t.match(
     verdicts([result]),
-    strictly([{ target: /3 times the rate of configurable/, value: 3, holds: true }]),
+    strictly([
+      { target: /with configurable/, value: 0.5, holds: false },
+      { target: /with nginx/, value: 3, holds: true },
+    ]),
   )
   t.same(verdicts([]), [])
   const start = (value: number): Result => ({
@@ -81,6 +84,20 @@ t.test('only targets of benchmarks that ran are checked', async (t) => {
     [undefined],
     'not measured',
   )
+})
+
+t.test('a regression is a loss against the last release in nearly all rounds', async (t) => {
+  const holds = (rates: number[], cpu: number) =>
+    verdicts([
+      {
+        ...result,
+        benchmark: 'upload',
+        series: [series('atelier', rates, cpu), series('earlier', [100, 100, 50, 100, 100], 10)],
+      },
+    ]).map((verdict) => verdict.holds)
+  t.strictSame(holds([70, 130, 40, 80, 101], 10), [true, true], 'noise')
+  t.strictSame(holds([90, 85, 45, 130, 88], 10), [false, true], 'slower')
+  t.strictSame(holds([100, 100, 50, 100, 100], 11), [true, false], 'more processor time')
 })
 
 t.test('numbers are short and columns line up', async (t) => {
