@@ -73,9 +73,10 @@ const OPENID_USERS: PersonalTable = {
   restore: { step: 'keepUsers' },
 }
 
-/** After a restore, the name may have the account of a later owner, which must stay. */
+/** The account stays if the user keeps the data. After a restore, it may also be that of the name's later owner. */
 const RETIRE_ACCOUNT = `assignments as (
-  ${RETIRE} where ${OWNED} and not exists (select from atelier.users where ${OWNED} and uid <> assignments.id))`
+  ${RETIRE} where ${OWNED} and $2::text <> $1
+    and not exists (select from atelier.users where ${OWNED} and uid <> assignments.id))`
 
 const ASSIGNMENTS: PersonalTable = {
   columns: ['user_name'],
