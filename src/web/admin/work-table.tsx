@@ -53,8 +53,10 @@ function WorkRow({ work, now }: { work: RunningJson; now: number }): ReactNode {
       <Cell label="State">
         <WorkSign work={work} />
       </Cell>
-      <Cell label="Node">{node}</Cell>
-      <Cell label="Started">
+      <Cell label="Node" className={styles['node']}>
+        {node}
+      </Cell>
+      <Cell label="Started" className={styles['number']}>
         <Ago time={startedAt ?? createdAt} now={now} />
       </Cell>
       <FigureCell label="CPU">

@@ -20,6 +20,7 @@ import { usePrefetchedIde } from '../start/prefetch-ide.ts'
 import { allowedIdes } from './allowed-ides.ts'
 import { AppFields, useAppEntries } from './app-fields.tsx'
 import { IdeChoice } from './ide-choice.tsx'
+import styles from './ide-option.module.css'
 import { needsOf, offerOfApp } from './ide-offers.ts'
 import { offeredVersions, usesLanguage } from './offered-versions.ts'
 import { offeredIde, rememberIde } from './remembered-ide.ts'
@@ -106,24 +107,26 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
           choice={resources}
           problems={{ ...reported.fields, ...(tried && resources.problems) }}
         />
-        <PathField
-          wanted="folder"
-          label="Folder (optional)"
-          description="The IDE opens this folder. It remembers the chosen Python and R."
-          placeholder="your home directory"
-          value={typedFolder}
-          start={null}
-          onChange={setFolder}
-          error={tried ? pathProblem(folder) : undefined}
-        />
+        <div className={styles['place']}>
+          <PathField
+            wanted="folder"
+            label="Folder (optional)"
+            description="The IDE opens this folder. It remembers the chosen Python and R."
+            placeholder="your home directory"
+            value={typedFolder}
+            start={null}
+            onChange={setFolder}
+            error={tried ? pathProblem(folder) : undefined}
+          />
+          <TextInput
+            label="Name (optional)"
+            description="You can change it later."
+            error={nameProblem(name)}
+            value={name}
+            onChange={(event) => setName(event.currentTarget.value)}
+          />
+        </div>
         <VersionChoice choice={versions} />
-        <TextInput
-          label="Name (optional)"
-          description="You can change it later."
-          error={nameProblem(name)}
-          value={name}
-          onChange={(event) => setName(event.currentTarget.value)}
-        />
         <LeftNotice left={left} />
         {reported.rest !== null && (
           <Problem ref={problem} title="The session could not be started">
