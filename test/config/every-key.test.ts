@@ -730,6 +730,8 @@ const FILES = [
   'credentials',
   'deliveries',
   'sessions',
+  'ides/environments',
+  'auth/accounts',
   'auth/saml',
   'auth/oauth',
 ].flatMap((folder) =>

@@ -8,6 +8,7 @@ import { configKeys, valueOf } from '../../src/config/keys.ts'
 import { loadConfig } from '../../src/config/load.ts'
 import { namedTable } from '../../src/config/named-tables.ts'
 import { configSchema } from '../../src/config/schema.ts'
+import { accountsTable } from '../../src/config/tables/accounts-table.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -26,7 +27,9 @@ t.test(
     const uncommented = exampleConfig()
       .replaceAll(/^# (?=[a-z_]+ = |\[[^ ]+\]$)/gm, '')
       .replaceAll(/^(url|proxied_secret|token|client_secret|password)_file = .*$/gm, '')
-    const config = configSchema.parse(parse(uncommented))
+    // accounts.uids excludes launcher.account_program and the default method.
+    const { accounts, ...others } = parse(uncommented)
+    const config = { ...configSchema.parse(others), accounts: accountsTable.parse(accounts) }
     for (const key of configKeys()) {
       const expected = key.example ?? key.standard
       t.same(
