@@ -45,7 +45,11 @@ import { type AccountsNode, buildAccounts } from './build-accounts.ts'
 /** The services that identify users and clients. Nothing is started. */
 export type SignInServices = ReturnType<typeof buildSignIn>
 
-type SignInNode = AccountsNode & Pick<OpenedNode, 'clusterKey' | 'hops'>
+type SignInNode = AccountsNode &
+  Pick<OpenedNode, 'clusterKey' | 'hops'> & {
+    /** Called when a name loses its account, as by a release or an erasure. */
+    readonly onUnbound?: (user: string) => void
+  }
 
 /** Creates the services that identify users and clients. */
 export function buildSignIn(opened: SignInNode) {
@@ -69,6 +73,7 @@ export function buildSignIn(opened: SignInNode) {
   const onChange = async (user: User, before: User | undefined): Promise<void> => {
     const { name, uid, signedInAt, revokedAt } = user
     if (Number(revokedAt) > Number(before?.revokedAt ?? 0)) signIns.closeByToken(name)
+    if (before?.uid != null && uid !== before.uid) opened.onUnbound?.(name)
     const isOutdated = uid !== before?.uid || Number(signedInAt) !== Number(before.signedInAt)
     // The node at which the user has signed in knows a newer account and newer groups.
     const isInUse = cache.found(name) !== undefined || (hasProvider && before !== undefined)

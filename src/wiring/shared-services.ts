@@ -67,7 +67,16 @@ export function buildSharedServices(
     keyFile: launcherKey,
     outages: new OutageLog({ log, service: 'the Launcher' }),
   })
-  const signInServices = buildSignIn({ live, clusterKey, hops, database, log, audit, launcher })
+  const signInServices = buildSignIn({
+    live,
+    clusterKey,
+    hops,
+    database,
+    log,
+    audit,
+    launcher,
+    onUnbound: (user): void => void homes.fileServers.leave(user),
+  })
   const { accounts, assigned, users, clientOf, isSecure } = signInServices
   const requireSameAccount = (user: string) => accounts.requireSameAccount(user)
   const isRevoked = (user: string, at: Date) => accounts.isRevoked(user, at)

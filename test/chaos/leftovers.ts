@@ -16,6 +16,7 @@ const KEPT = [
   /^jobs\/[0-9a-z]{12}\/[a-z-]+(\.json)?$/,
   /^jobs-Slurm\/jobs\/[\w-]+\.json$/,
   /^job-output\//,
+  /^launcher\/accounts\/\d+\.json$/,
 ]
 
 /** Returns the processes, sockets, files and cgroups that should be gone once all sessions are removed and all jobs have ended. */

@@ -3,10 +3,11 @@ const SHARES_KUBERNETES =
   /^test\/long\/((chart|kubernetes(-helper|-load|-site)?)\/|kubernetes-jobs\/(?!jobs\.))/
 
 /**
- * The first overloads the machine on purpose. The others promise that no request fails, which holds only within the shipped
+ * The first two overload the machine on purpose. The others promise that no request fails, which holds only within the shipped
  * timeouts: 15 s for the restart of a node, and 3 s for a balancer's health check. A neighbour can starve a node for longer.
  */
-const RUNS_ALONE = /^test\/long\/(kubernetes-load\/|upgrade\/node-by-node\.|cluster\/balancers\.)/
+const RUNS_ALONE =
+  /^test\/long\/(course\/|kubernetes-load\/|upgrade\/node-by-node\.|cluster\/balancers\.)/
 
 /** Returns whether a test needs the machine's network: installations for the registries, and Kubernetes for its pods. */
 export function usesMachineNetwork(name: string): boolean {

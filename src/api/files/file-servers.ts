@@ -113,6 +113,12 @@ export class FileServers {
     return this.#servers.has(user) || this.#parts.places.isStarting?.(user) === true
   }
 
+  /** Leaves the user's file server at once, because its account no longer belongs to this name. */
+  async leave(user: string): Promise<void> {
+    const server = await this.#servers.get(user)?.catch(() => undefined)
+    server?.release()
+  }
+
   /** Leaves the user's file server if it has had no request for this time. It ends unless other nodes use it. */
   async leaveIfUnused(user: string, unusedMs: number): Promise<void> {
     const server = await this.#servers.get(user)

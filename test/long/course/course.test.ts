@@ -76,7 +76,7 @@ async function arrive(name: string): Promise<ApiUser> {
   return until(() =>
     signIn(name, siteConnection({ ca, address: first.address })).catch((error: Error) => {
       if (error.message.startsWith('403')) throw error
-      t.comment(`${name} tries again: ${error.message}`)
+      t.comment(`${name} tries again: ${error.message.slice(0, 60)}`)
       return undefined
     }),
   )

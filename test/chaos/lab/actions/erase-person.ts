@@ -1,13 +1,5 @@
 import type { Action } from '../lab.ts'
-import {
-  changeAccount,
-  createPerson,
-  endFileServers,
-  endWork,
-  setRole,
-  setSecret,
-  withOneOf,
-} from '../people.ts'
+import { changeAccount, createPerson, endWork, setRole, setSecret, withOneOf } from '../people.ts'
 import { writeScripts } from '../scripts.ts'
 import { patiently } from '../person.ts'
 import { findAccount } from '../../../../src/system/accounts/accounts.ts'
@@ -27,10 +19,10 @@ export const erasePerson: Action = {
       lab.people[lab.people.indexOf(person)] = newcomer
       for (const { roles } of lab.teams) roles.delete(person)
       await lab.administrator.insist('DELETE', `/users/${person.name}`)
-      await patiently(`the account of ${person.id} is gone`, async () => {
-        endFileServers(person)
-        return (await findAccount(person.name)) === undefined
-      })
+      await patiently(
+        `the account of ${person.id} is gone`,
+        async () => !(await findAccount(person.name)),
+      )
       lab.recorder.add('erased', { person: person.id })
       await newcomer.inTurn(() => setRole(lab, random.pick(lab.teams), newcomer, 'editor'))
     })
