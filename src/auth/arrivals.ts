@@ -1,6 +1,7 @@
 import { nanoid } from 'nanoid'
 import type { Audit } from '../audit/audit-event.ts'
 import { asAtelierError, AtelierError } from '../errors.ts'
+import type { AssigningSignIn } from './accounts/assigning-sign-in.ts'
 import type { FirstAccounts } from './accounts/first-accounts.ts'
 import type { Identity } from './openid/identity.ts'
 import type { ProviderUsers } from './openid/users.ts'
@@ -43,7 +44,10 @@ interface ArrivalParts {
   readonly claims: Pick<ProviderUsers, 'save'>
   /** Throws ACCOUNT_REFUSED with what the administrator must do if a user of the provider has no account. */
   readonly requireAccount: (user: string) => Promise<void>
-  readonly firstAccounts: Pick<FirstAccounts, 'provide'>
+  readonly firstAccounts: Pick<FirstAccounts, 'provide'> &
+    Partial<Pick<AssigningSignIn, 'requireOwn'>>
+  /** Returns whether Atelier has created this account. Missing without `accounts.uids`. */
+  readonly isAssigned?: ((name: string) => Promise<boolean>) | undefined
   /** Returns the user for a name of the provider or proxy, which may differ from that of the account. */
   readonly nameOf: (sent: string) => Promise<string>
   readonly audit: Audit
@@ -76,7 +80,9 @@ export class Arrivals {
   async fromProvider(given: ProviderProof, arrival: Arrival): Promise<string> {
     const { person } = given
     const sent = { ...given.identity, user: await this.#parts.nameOf(given.identity.user) }
-    const found = userFor(sent.user, await this.#parts.provider.usersOf(person))
+    const owned = await this.#parts.provider.usersOf(person)
+    const keepsAccount = owned[0] && (await this.#parts.isAssigned?.(owned[0].name))
+    const found = userFor(sent.user, owned, keepsAccount)
     const identity = { ...sent, user: 'name' in found ? found.name : sent.user }
     return this.#recorded(identity.user, arrival, person, async () => {
       if ('refusal' in found) throw new AtelierError('ACCOUNT_REFUSED', found.refusal)
@@ -123,7 +129,8 @@ export class Arrivals {
   async #bind(proof: ProviderProof, arrival: Arrival): Promise<string> {
     const { provider, users, claims, signIns, requireAccount } = this.#parts
     const { user } = proof.identity
-    // First, so that the claims of another person never replace those of the name's owner.
+    // These two first, so that the claims of another person never replace those of the name's owner.
+    await this.#parts.firstAccounts.requireOwn?.(user, arrival, proof)
     const bound = await provider.confirm(user, proof.person, proof.refresh)
     if (bound === undefined) throw new AtelierError('ACCOUNT_REFUSED', REFUSALS['other-person'])
     try {

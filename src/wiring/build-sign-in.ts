@@ -131,6 +131,7 @@ export function buildSignIn(opened: SignInNode) {
   })
   return {
     assigned,
+    isAssigned,
     clientOf: clients.clientOf,
     isFromPeer: clients.isFromPeer,
     isSecure: clients.isSecure,
@@ -170,6 +171,7 @@ export function buildSignIn(opened: SignInNode) {
       signIns,
       findAccount,
       isAssigned,
+      nameOf,
       audit,
     }),
     personalData: new PersonalData({
@@ -189,6 +191,7 @@ export function buildSignIn(opened: SignInNode) {
       claims,
       audit,
       firstAccounts,
+      isAssigned,
       nameOf,
       requireAccount: (user) => requireAccount(user, live.config.auth.openid_accounts),
     }),

@@ -1,9 +1,10 @@
 import { randomInt } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { whyUnmet } from '../fixtures/needs.ts'
 import { RELEASES } from '../fixtures/releases/releases.ts'
 import { needsOf } from '../runner/file-needs.ts'
-import { readHistory } from './history.ts'
+import { eventsOf, readHistory } from './history.ts'
 import { labPlanOf } from './lab/plan.ts'
 import { LAB_RULES } from './lab/rules/rules.ts'
 import { describeFault, planOf } from './plan.ts'
@@ -52,9 +53,10 @@ else if (options.check === undefined) await run()
 else judge(options.check)
 
 function printPlan(): void {
+  say(`The faults of seed ${seed}:\n`)
   for (const [at, storm] of (isLab ? labPlanOf : planOf)(seed, minutes).entries()) {
     for (const fault of storm)
-      say(`storm ${at + 1}, after ${fault.after} ms: ${describeFault(fault)}\n`)
+      say(`minute ${at + 1}, after ${fault.after} ms: ${describeFault(fault)}\n`)
   }
 }
 
@@ -74,17 +76,18 @@ async function run(): Promise<void> {
     { seed, minutes, defect, scenario, release },
     { say, signal },
   )
-  judge(directory)
-  if (isComplete) return
-  say('The run ended early.\n')
-  process.exitCode = 2
+  judge(directory, isComplete)
 }
 
-function judge(directory: string): void {
+function judge(directory: string, hasEnded = true): void {
+  if (!existsSync(directory)) command.error(`${directory} does not exist. Runs are in .tap/chaos/.`)
   const history = readHistory(directory)
   const findings = check(history)
   say(report(history, findings, directory))
   process.exitCode = findings.length > 0 ? 1 : 0
+  if (hasEnded && eventsOf(history, 'leftovers').length > 0) return
+  say('The run ended early, so some rules have checked nothing.\n')
+  process.exitCode = 2
 }
 
 function upTo(most: number): (text: string) => number {

@@ -30,7 +30,7 @@ export function report(
 ): string {
   const logs = findings.length === 0 ? [] : logsIn(directory)
   const explained = findings.flatMap((finding, at) => [
-    `FINDING (${finding.rule}) at ${finding.at}, ${finding.subject}: ${finding.text}`,
+    `FINDING (${finding.rule}) at ${finding.at} ms, ${finding.subject}: ${finding.text}`,
     ...(at < MOST_EXPLAINED ? explain(finding, history, logs) : []),
   ])
   const verdict = `${findings.length} findings. History and logs: ${directory}`
@@ -44,7 +44,7 @@ function summary(history: History): readonly string[] {
   const waited = waitedIn(history, { began: 0, ended: end })
   const crashes = eventsOf(history, 'crash').map(({ service, at }) => `${service} at ${at}`)
   return [
-    `Seed ${run?.seed}, commit ${run?.commit}: ${faultsOf(history).length} faults in ${seconds(end)} s.`,
+    `Seed ${run?.seed}, commit ${run?.commit}: ${faultsOf(history).length} injected faults in ${seconds(end)} s.`,
     ...(run?.isLab ? labSummary : clusterSummary)(history),
     `The load average was at most ${Math.max(0, ...loads).toFixed(1)}. The run waited ${seconds(waited)} s for a processor.`,
     ...(crashes.length > 0 ? [`Exited on their own: ${crashes.join(', ')}.`] : []),

@@ -10,6 +10,8 @@ import { USER_PARAMS, workOf } from './users.ts'
 
 export interface PersonalDataParts extends UserChangeParts {
   readonly personalData: PersonalData
+  /** Returns whether Atelier has created this account, and so removes it. */
+  readonly isAssigned?: ((name: string) => Promise<boolean>) | undefined
 }
 
 const exportUser = {
@@ -81,11 +83,12 @@ export function personalDataRoutes(
       ...(await leftHomes(name, parts.homes)),
       ...(await teams.warningsWithout(name)),
     ]
+    const losesAccount = await parts.isAssigned?.(name)
     const by = { actor: user, address: parts.clientOf(ctx.req).address }
     const pseudonym = await personalData.eraseUser(name, by)
     // The audit log records this request with its parameters.
     ctx['params'].user = pseudonym
-    if ((await accounts.judge(name).catch(() => undefined))?.admitted) {
+    if (!losesAccount && (await accounts.judge(name).catch(() => undefined))?.admitted) {
       warnings.push(`The account ${name} can sign in again, as a new user. Disable or delete it.`)
     }
     return { status: 200, body: { pseudonym, warnings } }

@@ -47,26 +47,39 @@ export class AssigningSignIn {
     return (await findAccount(name))?.name ?? linuxName(name)
   }
 
+  /** Throws ACCOUNT_REFUSED if the account with this name is another person's. Changes nothing. */
+  async requireOwn(user: string, signIn: FirstSignIn, said?: ProviderClaims): Promise<void> {
+    const { range, store, users, system } = this.#parts
+    await users.readSome([user])
+    const [row] = await store.list({ name: user, isGroup: false })
+    if (row !== undefined) {
+      if (!mayClaim(row.assignment, ownerKey(user, signIn, said))) throw ofAnother()
+      return
+    }
+    const account = await system.find(user)
+    const isForeign = account !== undefined && !isInRange(account.uid, range)
+    if (isForeign && !(await this.#mayUse(account))) throw notOurs(user)
+  }
+
   /** Creates the account of a new user, and updates the groups of a known one. Throws ACCOUNT_REFUSED. */
   async provide(user: string, signIn: FirstSignIn, said?: ProviderClaims): Promise<void> {
-    const { live, range, assigned, store, users, system, audit } = this.#parts
+    const { live, assigned, store, users, system, audit } = this.#parts
     const wanted = { name: user, isGroup: false }
-    await users.readSome([user])
+    await this.requireOwn(user, signIn, said)
     if (users.get(user)?.lock) throw new AtelierError('ACCOUNT_REFUSED', REFUSALS.locked)
     const isNew = users.uidOf(user) === null
     if ((await store.list(wanted)).length === 0) {
       const account = await system.find(user)
       if (account !== undefined && (await this.#mayUse(account))) return
-      if (account !== undefined && !isInRange(account.uid, range)) throw notOurs(user)
       // Otherwise a sign-in would undo the deletion of an account.
       if (account === undefined && !isNew) return
       requireGroup(live.config, said)
     }
     const explain = (error: unknown) => Promise.reject(forUser(user, error))
-    const owner = ownerKey(said?.person?.subject, signIn.sentName ?? user)
+    const owner = ownerKey(user, signIn, said)
     const assignment = await assigned.assign(wanted, owner).catch(explain)
     if (!mayClaim(assignment, owner) || !(await store.claim(assignment, owner))) {
-      throw new AtelierError('ACCOUNT_REFUSED', REFUSALS['other-person'])
+      throw ofAnother()
     }
     await assigned.assignGroups()
     // Only until the first sign-in has succeeded. Later, a missing home is a missing mount, which an empty home would hide.
@@ -90,7 +103,8 @@ export class AssigningSignIn {
 }
 
 /** Identifies a person by the subject at the provider, or else by the name that the proxy sends. */
-function ownerKey(subject: string | undefined, sentName: string): string {
+function ownerKey(user: string, { sentName = user }: FirstSignIn, said?: ProviderClaims): string {
+  const subject = said?.person?.subject
   const hash = createHash('sha256').update(subject ?? sentName.normalize('NFC'))
   return `${subject === undefined ? 'name' : 'subject'}:${hash.digest('base64url')}`
 }
@@ -98,6 +112,10 @@ function ownerKey(subject: string | undefined, sentName: string): string {
 /** After a change between proxy and provider, only the name can decide, as it does for all other accounts. */
 function mayClaim({ owner }: Assignment, claimant: string): boolean {
   return owner === claimant || owner?.split(':')[0] !== claimant.split(':')[0]
+}
+
+function ofAnother(): AtelierError {
+  return new AtelierError('ACCOUNT_REFUSED', REFUSALS['other-person'])
 }
 
 function notOurs(user: string): AtelierError {

@@ -5,6 +5,7 @@ import type { SignIns } from '../sign-ins.ts'
 import type { KnownUsers } from './known-users.ts'
 import { renameProblem } from './rename.ts'
 import { formerName, isFormerName, type User } from './user.ts'
+import { linuxName } from '../../system/accounts/linux-name.ts'
 
 /** Changes users with all that belongs to them. Every method throws DATABASE_UNAVAILABLE, and notifies all nodes. */
 export interface UserChanges {
@@ -43,6 +44,8 @@ interface UserAdministrationParts {
   readonly findAccount: (name: string) => Promise<Pick<Account, 'uid' | 'home'> | undefined>
   /** Returns whether Atelier has created this account. Missing without `accounts.uids`. */
   readonly isAssigned?: ((name: string) => Promise<boolean>) | undefined
+  /** Returns the user for a name of the provider. By default, the name stays as it is. */
+  readonly nameOf?: (sent: string) => Promise<string>
   readonly audit: Audit
 }
 
@@ -57,8 +60,9 @@ export class UserAdministration {
   /** Returns the user as the database has it now. */
   async findUser(name: string): Promise<User> {
     const user = await this.#read(name)
-    if (user === undefined) throw new AtelierError('USER_NOT_FOUND')
-    return user
+    if (user !== undefined) return user
+    const derived = await this.#read(linuxName(name))
+    throw new AtelierError('USER_NOT_FOUND', derived && `This user is called ${derived.name} here.`)
   }
 
   /** Ends all access of a user until `unlockUser`. The user need not have signed in before. */
@@ -109,7 +113,7 @@ export class UserAdministration {
     refuseSelf(name, by, 'rename')
     const user = await this.findUser(name)
     if (await this.#parts.isAssigned?.(name)) {
-      const message = `to: Atelier has created the account ${name}, and cannot rename it. Keep the account (--keep-account).`
+      const message = `Atelier has created the account ${name}, and cannot rename it. Keep the account (--keep-account).`
       throw new AtelierError('BAD_REQUEST', message)
     }
     const accounts = { before: await findAccount(name), after: await findAccount(to) }
@@ -124,9 +128,10 @@ export class UserAdministration {
     return this.findUser(to)
   }
 
-  /** Lets a user keep name and account, although the identity provider calls the person `to`. */
-  async aliasUser(name: string, to: string, by: Administrator): Promise<User> {
-    const { store, users, audit } = this.#parts
+  /** Lets a user keep name and account, although the identity provider calls the person `sent`. */
+  async aliasUser(name: string, sent: string, by: Administrator): Promise<User> {
+    const { store, users, nameOf, audit } = this.#parts
+    const to = (await nameOf?.(sent)) ?? sent
     if ((await this.findUser(name)).person === null) {
       const message = `keepAccount: The user ${name} has no identity at an identity provider.`
       throw new AtelierError('BAD_REQUEST', message)

@@ -125,17 +125,20 @@ export const REFUSALS: Readonly<Record<Obstacle | 'other-person', string>> = {
 
 /**
  * Returns the user for a person whom the provider calls `sent`, or why there is none. `owned` are the users that are bound
- * to this person. Earlier releases may have bound several.
+ * to this person. Earlier releases may have bound several. With `keepsAccount`, the account cannot be renamed.
  */
 export function userFor(
   sent: string,
   owned: readonly User[],
+  keepsAccount = false,
 ): { readonly name: string } | { readonly refusal: string } {
   const own = owned.find(({ name, alias }) => [name, alias].includes(sent))
   if (owned.some((user) => user !== own && user.lock !== null)) return { refusal: REFUSALS.locked }
   const [earlier] = owned
   if (own !== undefined || earlier === undefined) return { name: own?.name ?? sent }
-  const command = ownCommand(`user rename ${earlier.name} ${sent}`)
+  const command = ownCommand(
+    `user rename ${earlier.name} ${sent}${keepsAccount ? ' --keep-account' : ''}`,
+  )
   return {
     refusal: `Your identity provider now calls you ${sent}, but your work here belongs to the user ${earlier.name}. Ask your administrator to run: ${command}`,
   }

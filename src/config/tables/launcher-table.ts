@@ -36,7 +36,7 @@ export const launcherTable = z
     account_program: optionalPath({
       description:
         'A program that the Launcher runs as root to create the account of a user who signs in for the first time at an identity provider or a proxy. It gets the name as its argument and the claims as JSON on standard input. It runs on one node only, so in a cluster it must create the account for all nodes.',
-      otherwise: 'none: Atelier creates no accounts',
+      otherwise: 'no program',
       example: '/etc/atelier/create-account',
       reloadable: true,
     }),

@@ -40,6 +40,7 @@ export function wireUsers(
     roles,
     userAdministration,
     personalData,
+    isAssigned: signInServices.isAssigned,
     apiTokens,
     sessions,
     workbenchJobs,

@@ -1,4 +1,5 @@
 import { equal, ok } from 'node:assert/strict'
+import { text } from 'node:stream/consumers'
 import t, { type Test } from 'tap'
 import { findAccount } from '../../../src/system/accounts/accounts.ts'
 import { sharedDatabase } from '../../fixtures/database.ts'
@@ -70,6 +71,7 @@ t.test('a user without a required group gets nothing', async (t) => {
 t.test("a new user gets an existing account only with the site's consent", async (t) => {
   const { site, first } = await stage(t, 'openid', 'accounts.groups=["lab"]')
   await t.rejects(site.signIn(person('debian', 'sudo')), refusal(/did not create/))
+  t.equal(await site.node.claims.find('debian'), undefined, "the stranger's groups are not stored")
   site.settings.push('accounts.existing=["@sudo"]')
   await site.restart()
   await site.signIn(person('debian', 'lab'))
@@ -121,6 +123,22 @@ t.test('an account that the database has lost returns only to its owner', async 
   await site.node.userAdministration.rebindUser('ann', BOSS)
   await t.resolves(site.signIn({ name: 'ann', subject: 'other' }), 'until a rebind')
   await t.rejects(site.node.userAdministration.renameUser('ann', 'bob', BOSS), /--keep-account/)
+})
+
+t.test('a user keeps the account after a rename at the provider', async (t) => {
+  const { site } = await stage(t)
+  const { userAdministration, personalData } = site.node
+  const { user } = await site.signIn(person('jörg'))
+  const renamed = { ...person('jörg'), name: 'jörg.müller' }
+  await t.rejects(
+    site.signIn(renamed),
+    refusal(/user rename jorg-\w+ jorg.muller-\w+ --keep-account/),
+  )
+  await t.rejects(userAdministration.aliasUser('jörg', renamed.name, BOSS), /is called jorg-/)
+  await userAdministration.aliasUser(user, renamed.name, BOSS)
+  t.equal((await site.signIn(renamed)).user, user)
+  const { assignments } = JSON.parse(await text(personalData.exportUser(user)))
+  t.equal(assignments[0].home, `/home/${user}`, 'an export has the account')
 })
 
 t.test('a home that is missing later is not created again', async (t) => {

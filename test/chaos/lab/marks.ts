@@ -7,7 +7,8 @@ import { createHash, randomBytes } from 'node:crypto'
 type MarkKind = 'secret' | 'output' | 'title' | 'login'
 
 const MARK = /(?:secret|output|title|login)-p\d+-[\da-f]{8}/g
-const SECRET_IN_BASE64 = /c2VjcmV0[\w+/]+/g
+/** `secret-p` after no, one or two other bytes of a group of three. */
+const SECRET_IN_BASE64 = /(?:c2VjcmV0|[\w+/]{2}NlY3JldC1w|[\w+/]{3}zZWNyZXQt)[\w+/]+/g
 
 /** Returns a new text that names its kind and its person, and that a search finds anywhere. */
 export function newMark(kind: MarkKind, person: string): string {

@@ -105,7 +105,10 @@ async function act(
   const began = recorder.now()
   let subject = ''
   const error = await Promise.race([
-    action.run({ ...turn, about: (text) => (subject = text) }).then(() => undefined, String),
+    action.run({ ...turn, about: (text) => (subject = text) }).then(
+      () => undefined,
+      (thrown: unknown) => String(thrown instanceof TypeError ? thrown.stack : thrown),
+    ),
     delay(2 * PATIENCE_MS, 'it did not end', { ref: false }),
   ])
   if (subject === '' && error === undefined) return false

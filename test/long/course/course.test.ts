@@ -149,6 +149,8 @@ await t.test('a notebook has the packages, and the lecturer sees the students', 
 })
 
 await t.test('at the end of the term the accounts go, and the homes stay', async (t) => {
+  await realm.leave('20260101', 'stat201')
+  await t.rejects(arrive('20260101'), /Only members/, 'a student has left earlier')
   await follow(7)
   await t.rejects(arrive('obrien'), /locked/)
   await until(async () => {

@@ -11,6 +11,7 @@ const site = await installation(t, {
   site: { server: 'server', certificate: '/etc/ssl/certs/atelier.pem' },
   packages: { [FOLDER]: await builtPackage(await dataDirectory(t)) },
   transcript: 'installation-one-server.txt',
+  managesNetwork: true,
 })
 
 t.test('the page for one server leads to a server without doctor findings', async () => {

@@ -18,7 +18,7 @@ export interface PersonalTable {
   readonly release: Change
   /** The person's data is deleted. What must remain gets the pseudonym $2. */
   readonly erase: Change
-  /** The column to page by and the JSON of the row `own` without secrets, or why an export omits the table. */
+  /** The text column to page by and the JSON of the row `own` without secrets, or why an export omits the table. */
   readonly export: { readonly key: string; readonly row: string } | { readonly omitted: string }
   readonly restore: RestoreRule
 }

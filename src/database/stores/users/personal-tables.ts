@@ -83,7 +83,7 @@ const ASSIGNMENTS: PersonalTable = {
   rename: { unchanged: 'Atelier refuses to rename these users.' },
   release: [RETIRE_ACCOUNT],
   erase: [RETIRE_ACCOUNT],
-  export: { key: 'id', row: 'to_jsonb(own)' },
+  export: { key: 'user_name', row: 'to_jsonb(own)' },
   // The accounts and homes are not in the backup.
   restore: { takeLater: 'id', addLater: 'id' },
 }

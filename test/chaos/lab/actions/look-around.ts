@@ -10,6 +10,6 @@ export const lookAround: Action = {
     await readJobs(lab, person)
     const lists = ['jobs', 'sessions', 'schedules'].map((list) => `/${list}?user=*`)
     for (const path of [...lists, '/secrets', '/audit', `/users/${name}`, `/users/${name}/export`])
-      await person.request('GET', path)
+      if ((await person.request('GET', path)).status === 500) throw new Error(`GET ${path}: 500`)
   },
 }

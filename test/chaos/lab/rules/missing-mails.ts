@@ -1,6 +1,9 @@
 import { eventsOf, type History } from '../../history.ts'
 import type { Finding } from '../../rules/facts.ts'
 
+/** How long after the end of its job a mail may still wait, also behind a fault, in ms. */
+const DELIVERY_MS = 120_000
+
 /** Returns the jobs that succeeded without the mails that they asked for. */
 export function missingMails(history: History): readonly Finding[] {
   const mails = eventsOf(history, 'mail').filter(({ subject }) => !subject.startsWith('Not sent'))
@@ -17,7 +20,11 @@ export function missingMails(history: History): readonly Finding[] {
     ]
     if (
       actions.some(
-        ({ name, subject, at }) => obstacles.includes(name) && subject === person && at > began,
+        ({ name, subject, at, began: from }) =>
+          obstacles.includes(name) &&
+          subject === person &&
+          at > began &&
+          from < end.at + DELIVERY_MS,
       )
     )
       return []
