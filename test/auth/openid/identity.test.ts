@@ -228,7 +228,7 @@ t.test('the configuration chooses the claims and the domains', async (t) => {
     openid_trust_plain_names: true,
     openid_groups_claims: ['roles'],
   }
-  const rules = claimRules({ auth } as Config)
+  const rules = claimRules({ auth, accounts: {} } as Config)
   for (const login of ['alice', 'alice@example.com']) {
     const { user, groups } = identityOf({ login, roles: ['lab'] }, rules)
     t.strictSame([user, groups], ['alice', ['lab']])

@@ -214,7 +214,8 @@ t.test('export and erasure follow a person through names, and spare the next own
   await changes.release('helena', 'bob', 'helena:former-1')
   const details = { dataTo: 'bob', former: 'helena:former-1' }
   await record({ action: 'user.released', user: 'helena', details })
-  const addresses = async (name: string) => JSON.stringify(await exported(name)).match(/192[\d.]+/g)
+  const addresses = async (name: string) =>
+    JSON.stringify(await exported(name)).match(/192\.[\d.]+/g)
   t.strictSame(await addresses('lena'), ['192.0.2.88'])
   t.strictSame(await addresses('helena:former-1'), ['192.0.2.77'])
   t.equal(await addresses('bob'), null)
