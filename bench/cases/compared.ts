@@ -63,3 +63,9 @@ export const REMOTE: Compared = {
     }),
   ],
 }
+
+/** The contenders of plain requests and transfers. */
+export const PROXIES: Compared = {
+  contenders: ['atelier', 'earlier', 'configurable-http-proxy', 'nginx', 'direct'],
+  figures: () => [],
+}

@@ -1,16 +1,7 @@
-import type { ContenderName } from '../contenders/contender.ts'
 import { runWrk } from '../load/wrk.ts'
 import type { BenchCase } from './bench-case.ts'
-import type { Compared } from './compared.ts'
+import { type Compared, PROXIES } from './compared.ts'
 import { inRounds } from './rounds.ts'
-
-const NAMES: readonly ContenderName[] = [
-  'atelier',
-  'earlier',
-  'configurable-http-proxy',
-  'nginx',
-  'direct',
-]
 
 /** Measures requests by wrk for one file of the upstream on keep-alive connections. */
 export function httpCase(options: {
@@ -22,10 +13,7 @@ export function httpCase(options: {
   readonly compared?: Compared
 }): BenchCase {
   const { name, what, file, bodyBytes, connections } = options
-  const { contenders: names, figures } = options.compared ?? {
-    contenders: NAMES,
-    figures: () => [],
-  }
+  const { contenders: names, figures } = options.compared ?? PROXIES
   return {
     name,
     async run(context) {

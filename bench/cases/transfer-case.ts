@@ -1,22 +1,13 @@
 import { truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ContenderName } from '../contenders/contender.ts'
 import { download, type Transfer, upload } from '../load/curl.ts'
 import { BIG_BYTES } from '../upstream/upstream.ts'
 import type { BenchCase, BenchContext } from './bench-case.ts'
-import { type Compared, REMOTE } from './compared.ts'
+import { type Compared, PROXIES, REMOTE } from './compared.ts'
 import { inRounds, type Measured } from './rounds.ts'
 
-const NAMES: readonly ContenderName[] = [
-  'atelier',
-  'earlier',
-  'configurable-http-proxy',
-  'nginx',
-  'direct',
-]
-
 /** Measures a download of 1 GiB from the upstream with curl. */
-export const downloadCase = downloads('download', { contenders: NAMES, figures: () => [] })
+export const downloadCase = downloads('download', PROXIES)
 
 /** Measures such a download from a session on this node and from one behind an agent. */
 export const agentDownloadCase = downloads('agent-download', REMOTE)
@@ -43,7 +34,7 @@ export const uploadCase: BenchCase = {
     const file = join(context.workplace.folder('upload'), 'big')
     writeFileSync(file, '')
     truncateSync(file, BIG_BYTES)
-    const series = await inRounds(once(context), NAMES, async ({ portOf, headers }) =>
+    const series = await inRounds(once(context), PROXIES.contenders, async ({ portOf, headers }) =>
       measured(
         await upload(`http://127.0.0.1:${portOf(id)}/s/${id}/upload`, headers, file, BIG_BYTES),
       ),

@@ -113,7 +113,7 @@ export class FileServers {
     return this.#servers.has(user) || this.#parts.places.isStarting?.(user) === true
   }
 
-  /** Leaves the user's file server at once, because its account no longer belongs to this name. */
+  /** Leaves the user's file server at once, because the name has lost that account. */
   async leave(user: string): Promise<void> {
     const server = await this.#servers.get(user)?.catch(() => undefined)
     server?.release()

@@ -1,4 +1,4 @@
-/** Below it are the system's accounts, those that useradd creates, and `nobody`. */
+/** Lower ids belong to the system, and to the accounts that administrators create. */
 export const LOWEST_ID = 65_536
 /** Some programs read ids as signed numbers. */
 export const HIGHEST_ID = 2 ** 31 - 1
