@@ -6,7 +6,7 @@ export const DECIDING_CODE: Readonly<Record<string, readonly string[]>> = {
     ...inside(
       'src/auth/',
       `account-access.ts api-token.ts api-tokens.ts app-passes.ts arrivals.ts bearer.ts clients.ts credentials.ts
-       epoch-fence.ts first-accounts.ts page-keys.ts roles/ session-access.ts sign-ins.ts sign-outs.ts token-connections.ts users/
+       epoch-fence.ts accounts/ page-keys.ts roles/ session-access.ts sign-ins.ts sign-outs.ts token-connections.ts users/
        openid/identity.ts openid/logout-token.ts openid/refusals.ts openid/renew-claims.ts saml/assertion.ts saml/response.ts`,
     ),
     'src/api/others.ts',
