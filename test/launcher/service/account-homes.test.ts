@@ -1,11 +1,17 @@
-import { chmodSync, chownSync } from 'node:fs'
+import { chmodSync, chownSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { execa } from 'execa'
 import t from 'tap'
 import { accountTools } from '../../../src/launcher/service/accounts/account-tools.ts'
 import { Ledger } from '../../../src/launcher/service/accounts/ledger.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { checkNewHomes } from '../../fixtures/identity/new-homes.ts'
 import { needs } from '../../fixtures/needs.ts'
+
+const HOMES = readFileSync(
+  new URL('../../../src/launcher/service/accounts/homes.sh', import.meta.url),
+  'utf8',
+)
 
 for (const [what, gid, mode] of [
   ['root', 0, 0o755],
@@ -18,6 +24,28 @@ for (const [what, gid, mode] of [
     await checkNewHomes(t, homes)
   })
 }
+
+t.test(
+  'a home that another node creates meanwhile is no conflict',
+  needs('accounts'),
+  async (t) => {
+    const homes = await dataDirectory(t)
+    for (const program of ['stat', 'find', 'mktemp', 'tar']) {
+      // The other node finishes just after this program has run.
+      const overtaken = `${program}() { command ${program} "$@" || :; install -d -o 70001 "$home"; }`
+      const args = ['homes', homes, homes, 'create', program, '70001']
+      const { exitCode } = await execa('sh', ['-c', `${overtaken}\n${HOMES}`, ...args], {
+        reject: false,
+      })
+      t.equal(exitCode, 0, `after ${program}`)
+    }
+    t.strictSame(
+      readdirSync(homes).toSorted(),
+      ['find', 'mktemp', 'stat', 'tar'],
+      'no draft remains',
+    )
+  },
+)
 
 t.test('no home is created while the homes are not mounted', async (t) => {
   const homes = await dataDirectory(t)

@@ -19,8 +19,11 @@ uid=$5
 is_own_home() { [ "$(stat -L -c %u -- "$home" 2>/dev/null)" = "$uid" ]; }
 as_user() { setpriv --reuid "$uid" --regid "$uid" --clear-groups "$@"; }
 
-if is_own_home; then exit 0; fi
-if [ -e "$home" ] || [ -L "$home" ]; then fail "$home belongs to another account. Move it away."; fi
+# Asks for the owner last, because another node may create the home between the two checks.
+if [ -e "$home" ] || [ -L "$home" ]; then
+  is_own_home || fail "$home belongs to another account. Move it away."
+  exit 0
+fi
 
 # Under root squash, the directory has a group that may write to it. Only these commands get that group.
 group=$(find "$homes/" -maxdepth 0 -perm -g=w ! -gid 0 -printf %G)
