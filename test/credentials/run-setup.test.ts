@@ -8,7 +8,7 @@ import t, { type Test } from 'tap'
 import type { CredentialTable } from '../../src/config/tables/credentials-table.ts'
 import { runSetup } from '../../src/credentials/run-setup.ts'
 import { withVariables } from '../../src/jobs/job-command.ts'
-import { until } from '../fixtures/until.ts'
+import { until, WAIT_LIMIT_MS } from '../fixtures/until.ts'
 
 const LAKE = { kind: 'aws', role: "arn:$(x)'" } as const
 const FORGE = { kind: 'gitea', url: 'https://git.example.org' } as const
@@ -56,6 +56,8 @@ async function stage(t: Test, tables: Record<string, CredentialTable>) {
     return execa(exe, args, {
       env,
       cancelSignal: ended.signal,
+      // Some scripts wait for a renewal, which a defect may prevent.
+      timeout: WAIT_LIMIT_MS,
       extendEnv: false,
       reject: false,
       input: 'input',
