@@ -95,11 +95,20 @@ export async function listJobs(context: CliContext, options: Options & ListOptio
     withWarnings(job.waitsFor ?? job.reason, job.warnings),
   ])
   const headings = ['ID', ...(allUsers ? ['USER'] : []), 'NAME', 'STATE', 'EXIT', 'SUBMITTED']
+  const nothing =
+    state || failed
+      ? 'No jobs match.'
+      : `No jobs found. Submit one with: ${ownCommand('job submit FILE')}`
   const text =
     rows.length === 0
-      ? `No jobs found. Submit one with: ${ownCommand('job submit FILE')}`
+      ? nothing
       : textTable([...headings, 'RAN', ...(hasIds ? ['CLUSTER'] : []), 'REASON'], rows)
   print(context, options, { text, json: { items } })
+  if (state?.includes('Failed') && !state.includes('Finished')) {
+    context.stderr.write(
+      'atelier: Jobs whose script exited with an error have the state Finished. To list them too, use --failed instead of --state.\n',
+    )
+  }
 }
 
 export async function showJob(context: CliContext, id: string, options: Options): Promise<void> {

@@ -45,7 +45,7 @@ export function clusterProblems(
       ? [
           {
             says: 'All running nodes are drained, so no session can start.',
-            fix: 'End the drain of a node.',
+            fix: 'Undrain a node.',
           },
         ]
       : []),

@@ -111,7 +111,7 @@ export function NewSessionForm({ onCancel }: { onCancel: () => void }): ReactNod
           <PathField
             wanted="folder"
             label="Folder (optional)"
-            description="It remembers the chosen Python and R."
+            description="Keeps your choice of Python and R."
             placeholder="your home directory"
             value={typedFolder}
             start={null}

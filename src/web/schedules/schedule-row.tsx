@@ -5,8 +5,8 @@ import { useJob } from '../api/job-queries.ts'
 import { formatLeft, formatMoment } from '../format/format-moment.ts'
 import { JobSign } from '../jobs/job-sign.tsx'
 import { ShortWarnings } from '../jobs/job-warnings.tsx'
-import { whatOf } from '../jobs/job-words.ts'
 import { KindIcon } from '../jobs/kind-icon.tsx'
+import { WhatNote } from '../jobs/what-note.tsx'
 import { PathNote } from '../list/path-note.tsx'
 import rows from '../list/rows.module.css'
 import { Ago } from '../shell/ago.tsx'
@@ -41,9 +41,7 @@ export function ScheduleRow({
           <KindIcon kind={request.kind} />
           <div className={rows['whatText']}>
             <RowName lineClamp={2}>{name}</RowName>
-            <FinePrint lineClamp={2} title={whatOf(request)}>
-              {whatOf(request)}
-            </FinePrint>
+            <WhatNote job={request} />
             {python != null && <PathNote title="Python" path={python} />}
             {request.r !== null && <PathNote title="R" path={request.r} />}
             {request.notify?.documentTo && (

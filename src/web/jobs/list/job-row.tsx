@@ -7,9 +7,10 @@ import { formatBytes, formatBytesOf, formatPercentOf } from '../../format/format
 import { FinePrint } from '../../shell/texts.ts'
 import { JobSign } from '../job-sign.tsx'
 import { ShortWarnings } from '../job-warnings.tsx'
-import { placeOf, rowReasonOf, whatOf } from '../job-words.ts'
+import { placeOf, rowReasonOf } from '../job-words.ts'
 import { KindIcon } from '../kind-icon.tsx'
 import { RanFor } from '../ran-for.tsx'
+import { WhatNote } from '../what-note.tsx'
 import { RowCheckbox } from '../../list/row-checkbox.tsx'
 import rows from '../../list/rows.module.css'
 import { MaintenanceNote } from '../../resources/maintenance-note.tsx'
@@ -55,10 +56,7 @@ export function JobRow({
             <Anchor component={Link} href={`/jobs/${job.id}`} fw={600} c="inherit" lineClamp={2}>
               {job.name}
             </Anchor>
-            <FinePrint lineClamp={2} title={whatOf(job)}>
-              {withUser && `${job.user} · `}
-              {whatOf(job)}
-            </FinePrint>
+            <WhatNote job={job} owner={withUser ? job.user : undefined} />
           </div>
         </div>
       </td>
