@@ -26,3 +26,10 @@ t.test('the test with many pods has the machine to itself', async (t) => {
   t.equal(nextToStart([FILES], [load]), undefined)
   t.equal(nextToStart([load], []), load)
 })
+
+t.test('a test of the cluster in which no request may fail has no neighbour', async (t) => {
+  for (const name of ['dead-links', 'node-without-service', 'rolling-restart', 'rolling-sockets']) {
+    t.equal(nextToStart([`test/long/cluster/${name}.test.ts`], [FILES]), undefined, name)
+  }
+  t.ok(nextToStart(['test/long/cluster/one-hop.test.ts'], [FILES]))
+})
