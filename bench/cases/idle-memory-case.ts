@@ -4,7 +4,6 @@ import { IDLE_IDE } from '../idle-memory/idle-ide.ts'
 import {
   allProcesses,
   atelierProcesses,
-  folderOf,
   proportionalKib,
   residentKib,
 } from '../idle-memory/process-memory.ts'
@@ -93,16 +92,18 @@ async function settled(
 /** Returns the memory (PSS) of each kind of process that a session has beside its IDE, as the average of all sessions. */
 function besideIdes(directory: string): readonly Figure[] {
   const all = allProcesses()
-  const ofJobs = (script: string) =>
-    all.filter(
-      ({ pid, session, words }) =>
-        pid === session && words[1]?.endsWith(script) && folderOf(pid).startsWith(directory),
-    )
-  const wrappers = ofJobs('/start-job.sh')
+  const wrappers = all.filter(
+    ({ pid, session, words }) =>
+      pid === session && words[1]?.endsWith('/start-job.sh') && words[2]?.startsWith(directory),
+  )
+  const copiers = all.filter(({ words }) => words[0]?.startsWith(`atelier: output of ${directory}`))
+  if (copiers.length !== wrappers.length) {
+    throw new Error(`${wrappers.length} sessions have ${copiers.length} copiers of output`)
+  }
   const leaders = new Set(wrappers.map(({ pid }) => pid))
   const kinds = {
     "the job's wrapper": wrappers,
-    'the copier of its output': ofJobs('/drain-output.pl'),
+    'the copier of its output': copiers,
     'its other processes, such as the shell that waits for SSH': all.filter(
       ({ pid, session, words }) => pid !== session && leaders.has(session) && words[0] !== 'perl',
     ),
@@ -116,4 +117,5 @@ function besideIdes(directory: string): readonly Figure[] {
 
 async function stopSessions({ user }: StartedAtelier, ids: readonly string[]): Promise<void> {
   for (const id of ids) await user.ask('DELETE', `/api/v1/sessions/${id}?force=true`)
+  for (const id of ids) await user.untilState(id, 'Stopped')
 }

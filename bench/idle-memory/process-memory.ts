@@ -1,6 +1,5 @@
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { parseStat } from '../../src/system/proc-stat.ts'
-import { tryOr } from '../../src/system/fallbacks.ts'
 
 /** A system process with its parent and command line. */
 interface SeenProcess {
@@ -42,11 +41,6 @@ export function residentKib(pid: number): number {
 /** Returns the memory of a process in KiB, with its proportional share of shared memory (proc_pid_smaps(5)). */
 export function proportionalKib(pid: number): number {
   return Number(/^Pss:\s+(\d+) kB$/m.exec(read(`/proc/${pid}/smaps_rollup`))?.[1] ?? 0)
-}
-
-/** Returns the working directory of a process; empty if it has ended. */
-export function folderOf(pid: number): string {
-  return tryOr(() => readlinkSync(`/proc/${pid}/cwd`), '')
 }
 
 function read(file: string): string {
