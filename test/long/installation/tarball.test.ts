@@ -49,7 +49,8 @@ t.test('the tarball depends only on packages with native binaries', async (t) =>
   await t.test(
     'it has the manual, and all files of the program that the manual names',
     async (t) => {
-      const paths = pathsInManual().filter((path) => !path.startsWith('/'))
+      // Only the Debian package and the RPM bring their own Node.
+      const paths = pathsInManual().filter((path) => !/^(?:node)?\//.test(path))
       t.ok(paths.includes('prometheus/') && paths.includes('docs/administrators/slurm.md'))
       t.strictSame(
         paths.filter((path) => !existsSync(join(place, 'package', path))),
