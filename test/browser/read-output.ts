@@ -172,12 +172,9 @@ exit 3`,
     await page.getByRole('button', { name: /^Jump to the end/ }).click()
     const seen = await log.untilLast(/^live 30$/)
     const texts = seen.map(({ text }) => text)
-    t.strictSame(
-      texts.slice(texts.indexOf('done')),
-      ['done', ...Array.from({ length: 30 }, (_, n) => `live ${n + 1}`)].slice(
-        texts.includes('done') ? 0 : 31 - texts.length,
-      ),
-    )
+    const end = ['done', ...Array.from({ length: 30 }, (_, n) => `live ${n + 1}`)]
+    // The box may have room for fewer lines than these.
+    t.strictSame(texts.slice(-end.length), end.slice(-texts.length))
   })
 
   await t.test('the page shows the exit code and resource usage of the job', async () => {

@@ -1,4 +1,6 @@
 // Each page shows what people came for in a window of 1280 × 800, without scrolling.
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Locator } from 'playwright-core'
 import t, { type Test } from 'tap'
 import { has } from '../../browser/admin-scenes.ts'
@@ -6,6 +8,7 @@ import { json } from '../../browser/answers.ts'
 import { jobView, manyJobs, someSchedules } from '../../browser/job-scenes.ts'
 import { type Answers, answerWith, sessionView } from '../../browser/scenes.ts'
 import { sharedBrowser } from '../../browser/shared-browser.ts'
+import { dataDirectory } from '../../fixtures/atelier.ts'
 import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { IDE_NAMES, IDE_TITLES } from '../../../src/config/ide-names.ts'
 
@@ -91,6 +94,17 @@ t.test('job: the output begins in the upper half', async (t) => {
   await untilJob(user, id, { state: 'Finished' })
   const { page, topOf } = await open(t, `/jobs/${id}`)
   t.ok((await topOf(page.getByText('Usage: ldd'))) < 400)
+})
+
+t.test('long-job: the last line of a failed job is in the window', async (t) => {
+  const { user } = await sharedBrowser(t)
+  const script = join(await dataDirectory(t), 'long.sh')
+  writeFileSync(script, 'seq 200; echo the last line; exit 1\n')
+  const { id } = await submit(user, { kind: 'shell', script })
+  await untilJob(user, id, { state: 'Finished' })
+  const { page, topOf } = await open(t, `/jobs/${id}`)
+  const output = page.getByRole('region', { name: 'Output' })
+  t.ok((await topOf(output.getByText('the last line'))) < 780)
 })
 
 t.test('paths: a script in the home is shown from there', async (t) => {

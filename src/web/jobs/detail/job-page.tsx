@@ -96,7 +96,9 @@ function JobParts({ job }: { job: JobView }): ReactNode {
 }
 
 function stateWord(job: JobView): string {
-  return isStopping(job) ? 'Stopping' : job.state
+  if (isStopping(job)) return 'Stopping'
+  const hasError = job.state === 'Finished' && (job.exitCode ?? 0) !== 0
+  return hasError ? `Finished with exit code ${job.exitCode}` : job.state
 }
 
 /** The output of a job, or the reason why there is none. */
