@@ -31,5 +31,6 @@ t.test('a test of the cluster in which no request may fail has no neighbour', as
   for (const name of ['dead-links', 'node-without-service', 'rolling-restart', 'rolling-sockets']) {
     t.equal(nextToStart([`test/long/cluster/${name}.test.ts`], [FILES]), undefined, name)
   }
+  t.equal(nextToStart(['test/long/services/single-node-routing.test.ts'], [FILES]), undefined)
   t.ok(nextToStart(['test/long/cluster/one-hop.test.ts'], [FILES]))
 })
