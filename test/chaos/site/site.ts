@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Test } from 'tap'
 import { startBalancer } from '../../fixtures/network/balancers.ts'
 import { heldSocket } from '../../fixtures/network/held-socket.ts'
 import { network } from '../../fixtures/network/network.ts'
@@ -13,14 +12,12 @@ import {
   urlThrough,
 } from '../../fixtures/postgres/replicated-database.ts'
 import type { Recorder } from '../history.ts'
+import { RUN } from './fixture-scope.ts'
 import type { Home } from './homes.ts'
 import { Server, type Version } from './server.ts'
 import { recordLoad, Witness } from './witness.ts'
 
 export const ADMINISTRATOR = 'ops'
-
-/** Takes the place of a test for the fixtures. It needs no teardown, because everything ends with the run's namespaces. */
-export const RUN = { teardown: () => undefined } as unknown as Test
 
 /** Servers behind HAProxy, with Postgres and its standby, and the homes of the users. */
 export interface Site {

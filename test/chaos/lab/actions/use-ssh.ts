@@ -1,5 +1,5 @@
 import { signedInLaptop } from '../../../fixtures/clients/laptop.ts'
-import { RUN } from '../../site/site.ts'
+import { RUN } from '../../site/fixture-scope.ts'
 import { inBackground, startWriter } from '../folders.ts'
 import type { Action } from '../lab.ts'
 import { sessionOf } from '../sessions.ts'
