@@ -12,6 +12,7 @@ import {
   keptResult,
   neededParts,
   projectFiles,
+  saveResults,
 } from './runner/proofs.js'
 import {
   conclude,
@@ -42,11 +43,21 @@ const options = program
   .option('--changed <commit>', 'add the parts that the changes since this commit touch')
   .option('--fill <minutes>', 'fill this time with the parts whose code changed last', minutes)
   .option('--again', 'also run tests that have passed before')
+  .option(
+    '--save',
+    'run nothing, and write the stored results into the project, for other machines',
+  )
   .parse()
   .opts()
 
 const files = projectFiles()
 const parts = partsIn(files)
+if (options.save) {
+  if (process.argv.length > 3) program.error('--save runs no test, so it takes no other argument.')
+  const { file, count } = saveResults(parts)
+  say(`${file} has ${count} results. Commit it to use them on other machines.`)
+  process.exit()
+}
 const chosen = chosenTests()
 if (chosen.size === 0 && options.fill === undefined) {
   say(`The changes since ${options.changed} touch no part.`)

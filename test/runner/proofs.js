@@ -1,7 +1,7 @@
 // Remembers which tests have passed on which code, so that long runs can continue and a release can ask for all of them.
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { importSource, PROJECT } from './compile.js'
 import { quickTests, testProcesses, testsIn } from './run-files.js'
@@ -12,20 +12,24 @@ const { fingerprintOf, isDocument, partsIn, testsOfDocuments } = await importSou
   'test/runner/choose-parts.ts',
 )
 const { OF_TOOLS } = await importSource('test/runner/long-parts.ts')
+const { ResultStore } = await importSource('test/runner/result-store.ts')
 
-const PASSED = join(TEST_CACHE, 'passed')
+const SAVED = 'test/long/results.jsonl'
+const store = new ResultStore({ folder: join(TEST_CACHE, 'passed'), saved: join(PROJECT, SAVED) })
 
 /** Returns the result of a test that has passed on the code with this fingerprint, or undefined. */
 export function keptResult(fingerprint, name) {
-  const file = recordOf(fingerprint, name)
-  return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined
+  return store.get(keyOf(fingerprint, name))
 }
 
 /** Stores the result of a test that has passed without a skip. Without a result, forgets the stored one. */
 export function keepResult(fingerprint, name, result) {
-  mkdirSync(PASSED, { recursive: true })
-  if (result === undefined) rmSync(recordOf(fingerprint, name), { force: true })
-  else writeFileSync(recordOf(fingerprint, name), JSON.stringify(result))
+  store.set(keyOf(fingerprint, name), result)
+}
+
+/** Writes the valid results of these parts into a file of the project. Returns that file, and the number of results. */
+export function saveResults(parts) {
+  return { file: SAVED, count: store.save(parts.flatMap(keysOf)) }
 }
 
 /**
@@ -71,11 +75,9 @@ export function changesSince(commit) {
 /** Returns the commands of the tests that a release needs, and that have no valid result. */
 export function missingProofs() {
   const files = projectFiles()
-  const parts = neededParts(partsIn(files)).filter((part) => {
-    const fingerprint = part.fingerprint()
-    const processes = testProcesses(testsIn(`test/long/${part.name}`))
-    return processes.some(({ files }) => keptResult(fingerprint, files.join()) === undefined)
-  })
+  const parts = neededParts(partsIn(files)).filter((part) =>
+    keysOf(part).some((key) => store.get(key) === undefined),
+  )
   // The first run includes the second.
   const quick = quickProofs(files).find(({ code, command }) => !keptResult(code, command))
   return [
@@ -86,10 +88,12 @@ export function missingProofs() {
   ]
 }
 
-/** Returns the contents of all files of the project, committed or not, by their path. */
+/** Returns the contents of all files of the project, committed or not, by their path. Omits the saved results, which would otherwise end themselves. */
 export function projectFiles() {
   const isFile = (file) => statSync(join(PROJECT, file), { throwIfNoEntry: false })?.isFile()
-  const names = git('ls-files', '--cached', '--others', '--exclude-standard').filter(isFile)
+  const names = git('ls-files', '--cached', '--others', '--exclude-standard').filter(
+    (file) => file !== SAVED && isFile(file),
+  )
   return new Map(
     names.toSorted().map((file) => [file, readFileSync(join(PROJECT, file), 'latin1')]),
   )
@@ -103,10 +107,13 @@ export function git(...args) {
     .filter(Boolean)
 }
 
-function recordOf(fingerprint, name) {
-  return join(PASSED, hashOf(`${process.version} ${fingerprint} ${name}`))
+/** Returns the key of each test process of a part. */
+function keysOf(part) {
+  const fingerprint = part.fingerprint()
+  const processes = testProcesses(testsIn(`test/long/${part.name}`))
+  return processes.map(({ files }) => keyOf(fingerprint, files.join()))
 }
 
-function hashOf(text) {
-  return createHash('sha256').update(text).digest('hex')
+function keyOf(fingerprint, name) {
+  return createHash('sha256').update(`${process.version} ${fingerprint} ${name}`).digest('hex')
 }

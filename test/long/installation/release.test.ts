@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { machine } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
@@ -36,6 +36,7 @@ const { version } = JSON.parse(readFileSync(join(PROJECT, 'package.json'), 'utf8
 const copy =
   'git ls-files -zco --exclude-standard | tar -c --null -T - | tar -xC "$0" && cp -a node_modules "$0"'
 await execa({ cwd: PROJECT })`sh -c ${copy} ${clone}`
+rmSync(join(clone, 'test/long/results.jsonl'), { force: true })
 await inClone`git init -q`
 await commit()
 symlinkSync(join(TEST_CACHE, 'helm-4'), join(cache, 'helm-4'))
@@ -86,3 +87,15 @@ t.test('with all results, one folder has the files of the release', async (t) =>
   t.equal((await there`rpm -qp --queryformat %{VERSION} ${rpm}`).stdout, version)
   t.match(helm('template', join(folder, chart)).text, `atelier:${version}`)
 })
+
+t.test(
+  'saved results of long tests count on another machine, until their code changes',
+  async (t) => {
+    await pretend('none')
+    await inClone`npm run test:long -- --save`
+    rmSync(join(cache, 'passed'), { recursive: true })
+    await inClone`sh -c ${'echo // More. >>src/errors.ts'}`
+    await commit()
+    t.match(await release(), { exitCode: 1, stderr: /npm test\n.*test:long -- server tour$/ })
+  },
+)
