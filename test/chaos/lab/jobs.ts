@@ -20,7 +20,7 @@ export async function orderJob(turn: Turn, cron?: string): Promise<void> {
   const parameter = isOld && file === 'job.ipynb' ? DEFAULT_SAMPLE : `${id} "ä" $HOME`
   const notify = {
     mail: !isOld && random.chance(40),
-    documentTo: !isOld && hasDocument ? [`${id}@example.org`] : [],
+    documentTo: !isOld && hasDocument ? [`reader-${person.id}-${id}@example.org`] : [],
   }
   const variable = newMark('secret', person.id)
   const request = {

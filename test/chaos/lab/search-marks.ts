@@ -20,7 +20,7 @@ export async function searchStored(lab: Lab): Promise<void> {
   }
 }
 
-/** Records the new mails and their marked texts. A reader stands for the person who named that reader. */
+/** Records the new mails and their marked texts. Like a login, a reader's address has the id of its person. */
 export function readMails(lab: Lab): void {
   for (const {
     messageId: id = '',
@@ -30,14 +30,8 @@ export function readMails(lab: Lab): void {
     attachments,
   } of lab.mails.splice(0)) {
     lab.recorder.add('mail', { id, subject })
-    const sender = lab.programs.find((each) => recipients.startsWith(`${each.id}@`))?.person.id
     const documents = attachments.map(({ content }) => Buffer.from(content as ArrayBuffer))
-    note(
-      lab,
-      'mail',
-      sender ?? readMark(recipients).person,
-      marksIn([subject, text, ...documents].join(' ')),
-    )
+    note(lab, 'mail', readMark(recipients).person, marksIn([subject, text, ...documents].join(' ')))
   }
 }
 
