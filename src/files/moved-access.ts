@@ -19,7 +19,8 @@ import {
 import { type Attributes, bindAttributes } from '../teams/folder/attributes.ts'
 import { SET_IDS } from '../teams/folder/entry-step.ts'
 import { HardLinks } from '../teams/folder/hard-links.ts'
-import { type TreeEntry, walkTree } from '../teams/folder/walk-tree.ts'
+import { walkChangingTree } from '../teams/folder/walk-changing-tree.ts'
+import type { TreeEntry } from '../teams/folder/walk-tree.ts'
 import { type Bytes, onDisk } from './path-text.ts'
 import { type Crossing, modeAfter, SET_GROUP, within } from './shared-folder.ts'
 
@@ -126,7 +127,7 @@ async function changeOwn(
 ): Promise<readonly Bytes[]> {
   const left = new Set<Bytes>()
   const links = new HardLinks()
-  for (const entry of walkTree(path, { onProblem: (below) => left.add(below) })) {
+  for (const entry of walkChangingTree(path, { onProblem: (below) => left.add(below) })) {
     if (entry.found.uid !== geteuid?.()) left.add(entry.below)
     else if (needsChange(entry) && links.isLastName(entry) && !succeeds(() => change(entry)))
       left.add(entry.below)

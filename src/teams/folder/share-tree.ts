@@ -8,6 +8,7 @@ import { attributes, type Keeper } from './keeper.ts'
 import type { Progress } from './progress.ts'
 import { Replacements, undoReplacement } from './replacements.ts'
 import { standingOf } from './standing.ts'
+import { walkChangingTree } from './walk-changing-tree.ts'
 import { type TreeEntry, walkTree } from './walk-tree.ts'
 
 interface ShareParts extends Omit<TeamWork, 'keeper'> {
@@ -25,6 +26,8 @@ export class SharedTree {
   readonly #grants: TeamWork['grants']
   readonly #standings = new Map<number, Standing>()
   readonly #links = new HardLinks()
+  /** The entries that must not be changed, by their paths. */
+  readonly #spared = new Map<string, UnchangedReason>()
   /** The entries that only a copy can fix, by their paths. */
   readonly #stuck = new Map<string, { readonly ino: number; readonly reason: UnchangedReason }>()
 
@@ -39,16 +42,19 @@ export class SharedTree {
   }
 
   shareContents(pinned: string): void {
-    const { progress, mayCopy } = this.#parts
+    const { progress, mayCopy, operation } = this.#parts
     const { gid } = fs.statSync(pinned)
     // A folder that cannot be changed often cannot be listed either.
     const failed = new Set<string>()
     const onProblem = (below: string) => failed.add(below)
-    for (const entry of walkTree(`${pinned}/.`, { onProblem })) {
+    // A preview must count each entry once.
+    const walk = operation === 'preview' ? walkTree : walkChangingTree
+    for (const entry of walk(`${pinned}/.`, { onProblem })) {
       if (entry.below === '') continue
       if (!succeeds(() => this.#share(entry, gid))) onProblem(entry.below)
       progress.count()
     }
+    for (const [below, reason] of this.#spared) progress.leave(below, reason)
     for (const below of failed) progress.leave(below, 'failed')
     for (const { below, ino } of this.#links.linkedOutside())
       this.#stuck.set(below, { ino, reason: 'linked' })
@@ -61,8 +67,8 @@ export class SharedTree {
     const { below, pinned, found } = entry
     const step = this.#stepOf(entry, foldersGid)
     if (step === 'private' || step === 'system') {
-      entry.skip()
-      return progress.leave(below, step)
+      this.#spared.set(below, step)
+      return entry.skip()
     }
     if (step !== 'keep' && !this.#links.isLastName(entry)) return
     const needsKeeper = step === 'take' || step === 'seize'

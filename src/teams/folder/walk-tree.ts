@@ -20,7 +20,7 @@ export interface TreeEntry {
   readonly skip: () => void
 }
 
-interface WalkOptions {
+export interface WalkOptions {
   /** Called for an entry that cannot be opened or listed, or that is on another file system. */
   readonly onProblem: (below: string) => void
   /** Whether a folder comes after its contents. Otherwise it is listed after the caller has handled it. */
