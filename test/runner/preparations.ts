@@ -17,7 +17,7 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
   [/^(apps\/(examples|real-checks|slurm)|kubernetes\/apps)\./, 'test/long/apps/install.sh'],
   [/^browser\/web-apps\./, 'test/long/browser/install-frameworks.js'],
   [
-    /^(chaos|installation\/deb\.|maintenance\/earlier|tour\/|upgrade\/)/,
+    /^(chaos|installation\/(deb|team-upgrade)\.|maintenance\/earlier|tour\/|upgrade\/)/,
     'test/fixtures/releases/build.sh',
   ],
   [/^chart\//, IMAGES, 'atelier'],
@@ -28,7 +28,10 @@ const PREPARATIONS: readonly (readonly [tests: RegExp, ...command: string[]])[] 
     'python3 r-base-core',
     OF_COURSE.join(' '),
   ],
-  [/^(credentials\/|kubernetes-jobs\/credentials\.)/, 'test/long/credentials/install.sh'],
+  [
+    /^(credentials\/|installation\/team-upgrade\.|kubernetes-jobs\/credentials\.)/,
+    'test/long/credentials/install.sh',
+  ],
   [/^credentials\/(data-clients|git)\./, 'test/long/credentials/install-clients.sh'],
   [/^credentials\/assistant\./, 'test/long/credentials/install-assistant.sh'],
   ...(guestKind() === 'qemu' ? [[IN_GUESTS, 'test/fixtures/guests/fetch-kernel.sh'] as const] : []),
