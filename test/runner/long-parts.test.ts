@@ -12,7 +12,9 @@ const paths = [...Object.values(LONG_PARTS).flat(), ...IN_EVERY_PART]
 t.test('the table has all folders of the long tests, and no path that is gone', async (t) => {
   t.strictSame(
     Object.keys(LONG_PARTS).toSorted(),
-    readdirSync(join(PROJECT, 'test/long')).toSorted(),
+    readdirSync(join(PROJECT, 'test/long'))
+      .filter((name) => name !== 'results.jsonl')
+      .toSorted(),
   )
   const isGone = (path: string) =>
     !readdirSync(join(PROJECT, dirname(path))).some((name) => name.startsWith(basename(path)))
