@@ -70,14 +70,14 @@ function checkEnd(history: History) {
     const reads = allReads.filter((read) => read.mark === mark)
     const runs = allRuns.filter((run) => run.mark === mark)
     const isStopped = stops.some(({ target }) => target === mark)
+    // Any read counts, because a deadline can stop the job between the requests for its state and its output.
+    const endedForMaintenance = reads.some(({ job }) => /for maintenance/.test(job?.reason ?? ''))
     const whole = outputOf(mark, lines)
     const problemOf = (read: Event<'job-read'>): string | undefined => {
       const { at, job } = read
       if (job === undefined) return undefined
+      const isDrained = endedForMaintenance && metDeadline(history, job.node, { began, ended: at })
       // Shells report a signal, and Atelier why a job cannot start.
-      const isDrained =
-        /for maintenance/.test(job.reason ?? '') &&
-        metDeadline(history, job.node, { began, ended: at })
       const hasMessages = isStopped || isDrained || runs.length === 0
       const output = hasMessages ? read.output?.replaceAll(/^(?!job-).*\n/gm, '') : read.output
       const wrong = firstDifference(output ?? '', whole)

@@ -87,6 +87,8 @@ testRule('jobs', SUBMITTED, [
   ['its process is ended', [cutOff(1000)], /ended without a cause/],
   ['its server is killed', [cutOff(1000), fault('kill-server', 'node-1', 1100, 5000), read(WHOLE.slice(0, 100), { state: 'Killed' })]],
   ['its user stops it', [cutOff(1000), change(1100, 'stop-job', { target: MARK }), read('Terminated\n', { exitCode: 143 })]],
+  ['a deadline stops it between the reads of its state and its output', [fault('deadline', 'node-1', 500, 5000), ran(1000, 21), read('Terminated\n', { state: 'Running', exitCode: null }), read('Terminated\n', { exitCode: 143, reason: 'Stopped for maintenance' })]],
+  ['its output has a message although the deadline has not stopped it', [fault('deadline', 'node-1', 500, 5000), ran(1000, 21), read('Terminated\n', { state: 'Running', exitCode: null })], /other text/],
   ['its output lacks the end', [ran(1000, 21), read(LINES.slice(0, -1).join(''))], /only \d+ of \d+ bytes/],
   ['its output has a gap', [ran(1000, 21), read(LINES.toSpliced(3, 1).join(''))], /gap/],
   ['its output repeats a line', [ran(1000, 21), read(`${LINES[0]}${WHOLE}`)], /repetition/],
