@@ -5,6 +5,7 @@ import { whyUnmet } from '../fixtures/needs.ts'
 import { RELEASES } from '../fixtures/releases/releases.ts'
 import { needsOf } from '../runner/file-needs.ts'
 import { eventsOf, readHistory } from './history.ts'
+import { OLD_RELEASE } from './lab/lab.ts'
 import { labPlanOf } from './lab/plan.ts'
 import { LAB_RULES } from './lab/rules/rules.ts'
 import { describeFault, planOf } from './plan.ts'
@@ -14,6 +15,7 @@ import { runInSandbox, type RunOptions, SCENARIOS } from './sandbox.ts'
 
 const MOST_MINUTES = 120
 
+const releases = RELEASES.map(({ commit }) => commit)
 const command = new Command('npm run chaos --')
 const options = command
   .description(
@@ -25,8 +27,8 @@ const options = command
       .default('cluster'),
   )
   .addOption(
-    new Option('--release <commit>', 'run the lab with the last release').choices(
-      RELEASES.slice(-1).map(({ commit }) => commit),
+    new Option('--release <commit>', 'run the lab with this release').choices(
+      releases.slice(releases.indexOf(OLD_RELEASE)),
     ),
   )
   .option(
