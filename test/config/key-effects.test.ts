@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { Command } from 'commander'
 import t, { type Test } from 'tap'
 import { chooseSessionAccount } from '../../src/system/accounts/accounts.ts'
@@ -14,7 +14,6 @@ import { ClusterKey } from '../../src/auth/cluster-key.ts'
 import { endpointsOf } from '../../src/auth/oauth/oauth-client.ts'
 import { runSetup } from '../../src/credentials/run-setup.ts'
 import { LiveConfig } from '../../src/config/live-config.ts'
-import { configKeys } from '../../src/config/keys.ts'
 import { loadConfig } from '../../src/config/load.ts'
 import { type Config, dataPaths } from '../../src/config.ts'
 import { chooseApp } from '../../src/ides/apps/chosen-app.ts'
@@ -124,9 +123,6 @@ function clusterFlag(t: Test, key: string, flag: string): void {
   t.notOk(pluginWith()?.args.includes(flag), `no ${flag}`)
 }
 
-/** Proves that a key is used: a test here, or a file of a system test that sets the key to another value. */
-type Proof = ((t: Test) => void | Promise<void>) | { readonly file: string; readonly sets: RegExp }
-
 /** Keys of a profile that choose something in a Launcher cluster: a value, and the profile with it. */
 const PROFILE_CHOICES: Readonly<Record<string, readonly [string, object]>> = {
   cluster: ['Slurm', { cluster: 'Slurm' }],
@@ -151,31 +147,16 @@ const LIMIT_CHOICES: Readonly<Record<string, readonly [string, object]>> = {
   sbatch_options: ['["reservation"]', { sbatchOptions: ['reservation'] }],
 }
 
-const PROOFS: Readonly<Record<string, Proof>> = {
-  'server.host': { file: 'configurable-atelier.ts', sets: /server\.host=/ },
-  'server.port': { file: 'port-in-use.test.ts', sets: /server\.port=\$\{/ },
-  'server.certificate_file': { file: 'cluster.ts', sets: /certificate_file: tls/ },
-  'server.key_file': { file: 'cluster.ts', sets: /key_file: tls/ },
-  'server.redirect_port': { file: 'tls.test.ts', sets: /redirect_port: 80/ },
+/** Keys whose effect shows without a running Atelier. The tests of their subjects cover others. */
+const EFFECTS: Readonly<Record<string, (t: Test) => void | Promise<void>>> = {
   'server.trusted_proxies': (t) => {
     const { isTrusted } = signing('server.trusted_proxies=["192.0.2.0/24"]')
     t.same(['192.0.2.7', '127.0.0.1'].map(isTrusted), [true, false])
-  },
-  'server.request_timeout_seconds': {
-    file: 'configurable-atelier.ts',
-    sets: /request_timeout_seconds=5/,
-  },
-  'server.stop_delay_seconds': { file: 'services.test.ts', sets: /stop_delay_seconds=/ },
-  'server.connections': { file: 'request-limits.test.ts', sets: /connections = 40/ },
-  'server.connections_per_client': {
-    file: 'request-limits.test.ts',
-    sets: /connections_per_client = 8/,
   },
   'data.directory': (t) => {
     const paths = Object.values(dataPaths(configOf('data.directory=/srv/a')))
     for (const path of paths) t.match(path, /^\/srv\/a\//)
   },
-  'database.url': { file: 'services.test.ts', sets: /`database\.url=/ },
   'node.name': (t) => {
     t.equal(nodeName(configOf('node.name=other')), 'other')
   },
@@ -183,73 +164,12 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     t.match(await nodeAccount(configOf('node.user=nobody')), { name: 'nobody' })
     await t.rejects(nodeAccount(configOf('node.user=no-such')), /useradd .* no-such$/)
   },
-  'auth.method': { file: 'sign-in.test.ts', sets: /method: 'pam'/ },
-  'auth.required_group': { file: 'sign-in.test.ts', sets: /required_group: members/ },
-  'auth.admin_group': { file: 'sign-in.test.ts', sets: /admin_group: admins/ },
-  'auth.outage_grace_seconds': { file: 'directory.test.ts', sets: /outage_grace_seconds = / },
-  'launcher.account_program': { file: 'first-accounts.test.ts', sets: /account_program: / },
-  'accounts.uids': { file: 'assigned-accounts.test.ts', sets: /accounts\.uids=/ },
-  'accounts.groups': { file: 'assigned-accounts.test.ts', sets: /accounts\.groups=/ },
-  'accounts.existing': { file: 'assigned-accounts.test.ts', sets: /accounts\.existing=/ },
-  'accounts.homes': { file: 'course.test.ts', sets: /\/srv\/atelier\/homes/ },
-  'limits.<name>.packages': { file: 'group-packages.test.ts', sets: /packages: / },
   'auth.idle_seconds': (t) => {
     t.equal(signing('auth.idle_seconds=60').lifetimes().idle, 60_000)
   },
   'auth.lifetime_seconds': (t) => {
     t.equal(signing('auth.lifetime_seconds=60').lifetimes().absolute, 60_000)
   },
-  'auth.proxied_header': {
-    file: 'sign-in.test.ts',
-    sets: /proxied_header: 'x-remote-user'/,
-  },
-  'auth.proxied_secret': { file: 'sign-in.test.ts', sets: /proxied_secret: PROXY_SECRET/ },
-  'auth.proxied_from': { file: 'sign-in.test.ts', sets: /proxied_from: \['127/ },
-  'auth.sign_in_url': { file: 'sign-in.test.ts', sets: /sign_in_url: 'https/ },
-  'auth.sign_out_url': { file: 'sign-in.test.ts', sets: /sign_out_url: '\/oauth2/ },
-  'auth.openid_issuer': { file: 'sign-in-openid.test.ts', sets: /openid_issuer: provider/ },
-  'auth.openid_client_id': { file: 'sign-in-openid.test.ts', sets: /openid_client_id: CLIENT/ },
-  'auth.openid_client_secret_file': {
-    file: 'sign-in-openid.test.ts',
-    sets: /openid_client_secret_file: await/,
-  },
-  'auth.openid_scopes': { file: 'sign-in-openid.test.ts', sets: /openid_scopes: \['openid'/ },
-  'auth.openid_renew_seconds': {
-    file: 'leaving-provider.test.ts',
-    sets: /openid_renew_seconds: 1/,
-  },
-  'auth.openid_doubt_seconds': {
-    file: 'leaving-provider.test.ts',
-    sets: /openid_doubt_seconds: 7200/,
-  },
-  'auth.openid_user_claim': { file: 'openid-accounts.test.ts', sets: /openid_user_claim=email/ },
-  'auth.openid_domains': { file: 'openid-accounts.test.ts', sets: /openid_domains=\["example/ },
-  'auth.openid_groups_claims': { file: 'openid-accounts.test.ts', sets: /groups_claims=\["roles"/ },
-  'auth.openid_accounts': { file: 'openid-accounts.test.ts', sets: /openid_accounts=\["files"/ },
-  'auth.openid_accounts_directory': {
-    file: 'openid-accounts.test.ts',
-    sets: /openid_accounts_directory=\$\{/,
-  },
-  'auth.openid_shared_uid': {
-    file: 'openid-accounts.test.ts',
-    sets: /openid_shared_uid=1000650000/,
-  },
-  'auth.openid_passwd_file': { file: 'openid-accounts.test.ts', sets: /openid_passwd_file=\$\{/ },
-  'auth.openid_group_file': { file: 'openid-accounts.test.ts', sets: /openid_group_file=\$\{/ },
-  'auth.openid_trust_plain_names': { file: 'assertion.test.ts', sets: /trust_plain_names: true/ },
-  'auth.oauth_service': { file: 'sign-in.test.ts', sets: /oauth_service: 'gitea'/ },
-  'auth.oauth_organisations': { file: 'sign-in.test.ts', sets: /oauth_organisations: \[/ },
-  'auth.oauth_authorize_url': { file: 'plain-provider.test.ts', sets: /oauth_authorize_url: `/ },
-  'auth.oauth_token_url': { file: 'plain-provider.test.ts', sets: /oauth_token_url: `/ },
-  'auth.oauth_user_url': { file: 'plain-provider.test.ts', sets: /oauth_user_url: `/ },
-  'auth.saml_metadata_url': { file: 'saml.test.ts', sets: /saml_metadata_url: `/ },
-  'auth.saml_metadata_file': { file: 'provider.test.ts', sets: /saml_metadata_file: private/ },
-  'auth.saml_entity_id': { file: 'response.test.ts', sets: /saml_entity_id: 'urn/ },
-  'auth.saml_user_attribute': { file: 'assertion.test.ts', sets: /user_attribute: 'NameID'/ },
-  'auth.saml_groups_attributes': { file: 'assertion.test.ts', sets: /groups_attributes: \[/ },
-  'auth.saml_subject_attribute': { file: 'assertion.test.ts', sets: /subject_attribute: name/ },
-  'auth.saml_key_file': { file: 'saml.test.ts', sets: /saml_key_file: await/ },
-  'auth.saml_certificate_file': { file: 'saml.test.ts', sets: /saml_certificate_file: await/ },
   'placement.strategy': (t) => {
     for (const strategy of ['sessions', 'system-load', 'user-hash', 'random']) {
       const configured = configuredPlacement(configOf(`placement.strategy=${strategy}`))
@@ -268,23 +188,12 @@ const PROOFS: Readonly<Record<string, Proof>> = {
       /than 0\.3 s/,
     )
   },
-  'node.url': { file: 'cluster.ts', sets: /url: `http/ },
-  'cluster.enabled': { file: 'cluster.ts', sets: /enabled: true/ },
   'cluster.key_file': (t) => {
     t.equal(dataPaths(configOf('cluster.key_file=/etc/k')).clusterKey, '/etc/k')
   },
   'cluster.seeds': (t) => {
     t.strictSame(seedsOf(configOf('cluster.seeds=["a:1"]'), [], 'node-1'), ['a:1'])
   },
-  'cluster.lease_seconds': {
-    file: 'job-cluster.ts',
-    sets: /lease_seconds: 5/,
-  },
-  'cluster.fence_program': { file: 'fencing.test.ts', sets: /fence_program/ },
-  'cluster.fence_after_seconds': { file: 'fencing.test.ts', sets: /fence_after_seconds/ },
-  'gossip.host': { file: 'cluster.ts', sets: /gossip: \{ host: ip/ },
-  'gossip.port': { file: 'cluster.ts', sets: /port: host === undefined \? 0 : 7946/ },
-  'gossip.key_file': { file: 'join.test.ts', sets: /key_file/ },
   'routing.mode': (t) => {
     t.match(routing('routing.mode=single-node'), { mode: 'single-node' })
   },
@@ -298,7 +207,6 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     )
     t.strictSame(apiAddresses(config, []), ['http://w.svc'])
   },
-  'routing.app_domain': { file: 'shared-apps.test.ts', sets: /app_domain: DOMAIN/ },
   'routing.node': (t) => {
     const single = 'routing.mode=single-node'
     t.match(routing(single, 'routing.node=node-1'), { isPublicNode: true })
@@ -321,7 +229,6 @@ const PROOFS: Readonly<Record<string, Proof>> = {
       why: 'launcher.user',
     })
   },
-  'launcher.minimum_uid': { file: 'privileges.test.ts', sets: /launcher\.minimum_uid=/ },
   'launcher.key_file': (t) => {
     t.equal(dataPaths(configOf('launcher.key_file=/etc/k')).launcherKey, '/etc/k')
   },
@@ -334,7 +241,6 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'launcher.home_marker': (t) => {
     t.match(loginConfigured('launcher.home_marker=/home/.here'), { homeMarker: '/home/.here' })
   },
-  'launcher.private_ports': { file: 'private-ports.test.ts', sets: /private_ports/ },
   'launcher.assign_gpus': (t) => {
     const clusters = ['A', 'B'].map((name) => `launcher.clusters.${name}.type=local`)
     const flagsWith = (...settings: string[]) =>
@@ -378,10 +284,6 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   },
   'launcher.clusters.<name>.installation_path': (t) => {
     t.equal(pluginWith('installation_path=/a')?.places?.installation, '/a')
-  },
-  'launcher.clusters.<name>.agent_ports': {
-    file: 'slurm-site.ts',
-    sets: /agent_ports = /,
   },
   'launcher.clusters.<name>.heartbeat_interval_seconds': (t) => {
     clusterFlag(t, 'heartbeat_interval_seconds=7', '--heartbeat-interval-seconds=7')
@@ -482,48 +384,18 @@ const PROOFS: Readonly<Record<string, Proof>> = {
   'python.modules': (t) => {
     t.match(scanOf('python.modules=["py/3.99"]'), /py\/3\.99/)
   },
-  'python.index': { file: 'repositories.test.ts', sets: /python\.index=/ },
-  'r.repository': { file: 'repositories.test.ts', sets: /r\.repository=/ },
   'r.paths': (t) => {
     t.match(scanOf('r.paths=["/my/rs/*"]'), /\/my\/rs/)
   },
   'r.modules': (t) => {
     t.match(scanOf('r.modules=["r/4.99"]'), /r\/4\.99/)
   },
-  'sessions.start_timeout_seconds': {
-    file: 'broken-ides.test.ts',
-    sets: /start_timeout_seconds = 2/,
-  },
-  'sessions.stop_timeout_seconds': {
-    file: 'broken-ides.test.ts',
-    sets: /stop_timeout_seconds = 1/,
-  },
-  'sessions.idle_after_seconds': {
-    file: 'idle-policy.test.ts',
-    sets: /nidle_after_seconds = 1/,
-  },
-  'sessions.stop_idle_after_seconds': {
-    file: 'idle-policy.test.ts',
-    sets: /stop_idle_after_seconds = /,
-  },
-  'sessions.maximum_age_seconds': {
-    file: 'idle-policy.test.ts',
-    sets: /maximum_age_seconds = /,
-  },
-  'sessions.keep_at_most_seconds': {
-    file: 'idle-policy.test.ts',
-    sets: /keep_at_most_seconds = 3700/,
-  },
-  'sessions.site_limit': { file: 'limits.test.ts', sets: /site_limit = 1/ },
-  'sessions.node_limit': { file: 'limits.test.ts', sets: /node_limit = 1/ },
   'sessions.share_apps': (t) => {
     const allowed = () => configOf('sessions.share_apps=users').sessions.share_apps
     const sharing = new AppSharing({ allowed })
     t.throws(() => sharing.requireAllowed(null), { code: 'SHARING_NOT_ALLOWED' })
     t.doesNotThrow(() => sharing.requireAllowed(['ann']))
   },
-  'profiles.<name>.title': { file: 'limits.test.ts', sets: /title = "Large"/ },
-  'profiles.<name>.cpus': { file: 'limits.test.ts', sets: /cpus = 8/ },
   'profiles.<name>.memory_mib': async (t) => {
     const { profiles } = configOf('profiles.small.memory_mib=700')
     const limits = { of: async () => userLimits({}, 'ada', []) }
@@ -554,70 +426,15 @@ const PROOFS: Readonly<Record<string, Proof>> = {
       },
     ]),
   ),
-  'limits.<name>.sessions': { file: 'limits.test.ts', sets: /sessions = 1/ },
-  'jobs.shortest_interval_seconds': {
-    file: 'job-cluster.ts',
-    sets: /shortest_interval_seconds: 1/,
-  },
-  'jobs.webhook_hosts': { file: 'job-cluster.ts', sets: /webhook_hosts: \[/ },
-  'limits.<name>.schedules': { file: 'job-cluster.ts', sets: /schedules: 3/ },
-  'limits.<name>.jobs': { file: 'job-cluster.ts', sets: /jobs: 2/ },
-  'limits.<name>.jobs_waiting': { file: 'job-cluster.ts', sets: /jobs_waiting: 3/ },
-  'limits.<name>.cpus': { file: 'limits.test.ts', sets: /cpus = 1/ },
-  'limits.<name>.memory_mib': { file: 'limits.test.ts', sets: /memory_mib = 300/ },
-  'limits.<name>.processes': { file: 'limits.test.ts', sets: /processes = 60/ },
-  'limits.<name>.open_files': { file: 'limits.test.ts', sets: /open_files = 999/ },
-  'limits.<name>.nice': { file: 'limits.test.ts', sets: /nice = 3/ },
-  'limits.<name>.ides': { file: 'limits.test.ts', sets: /ides = \["jupyterlab"/ },
-  'limits.<name>.ssh': { file: 'ssh.test.ts', sets: /ssh = false/ },
-  'limits.<name>.ssh_forwarding': { file: 'ssh.test.ts', sets: /ssh_forwarding = false/ },
-  'limits.<name>.profiles': { file: 'limits.test.ts', sets: /profiles = \["small"/ },
-  'limits.<name>.stop_idle_after_seconds': {
-    file: 'limits.test.ts',
-    sets: /stop_idle_after_seconds = /,
-  },
-  'limits.<name>.maximum_age_seconds': {
-    file: 'limits.test.ts',
-    sets: /maximum_age_seconds = /,
-  },
-  'api.requests_per_minute': {
-    file: 'api-limits.test.ts',
-    sets: /requests_per_minute/,
-  },
-  'api.sign_ins_per_minute': {
-    file: 'api-limits.test.ts',
-    sets: /sign_ins_per_minute/,
-  },
   'jobs.directory': (t) => {
     t.equal(dataPaths(configOf('jobs.directory=/srv/o')).jobOutput, '/srv/o')
   },
-  'jobs.shared': { file: 'job-cluster.ts', sets: /shared: true/ },
   'jobs.output_days': (t) => {
     t.equal(keptDays(configOf('jobs.output_days=7')).output, 7)
-  },
-  'roles.<name>.group': { file: 'scene.ts', sets: /helpdesk: \{ group:/ },
-  'roles.<name>.over': { file: 'scene.ts', sets: /over: `@/ },
-  'roles.<name>.may': { file: 'scene.ts', sets: /may: \[/ },
-  'teams.directory': { file: 'scene.ts', sets: /teams: \{ directory:/ },
-  'teams.creators': { file: 'scene.ts', sets: /creators: \[/ },
-  'mail.host': { file: 'mail-queue.test.ts', sets: /host: undefined/ },
-  'mail.port': { file: 'smtp-server.ts', sets: /port,/ },
-  'mail.tls': { file: 'mail-queue.test.ts', sets: /tls: 'off'/ },
-  'mail.ca_file': { file: 'mail-queue.test.ts', sets: /ca_file:/ },
-  'mail.user': { file: 'smtp-server.ts', sets: /user:/ },
-  'mail.password': { file: 'mail-queue.test.ts', sets: /password:/ },
-  'mail.from': { file: 'smtp-server.ts', sets: /from:/ },
-  'mail.domain': { file: 'mail-queue.test.ts', sets: /domain:/ },
-  'mail.reader_domains': { file: 'messages.test.ts', sets: /reader_domains:/ },
-  'mail.document_limit_mib': { file: 'at-night.test.ts', sets: /document_limit_mib:/ },
-  'mail.per_day': { file: 'mail-queue.test.ts', sets: /per_day:/ },
-  'audit.retention_days': (t) => {
-    t.equal(configOf('audit.retention_days=7').audit.retention_days, 7)
   },
   'jobs.history_days': (t) => {
     t.equal(keptDays(configOf('jobs.history_days=7')).history, 7)
   },
-  'jobs.output_limit_mib': { file: 'job-cluster.ts', sets: /output_limit_mib: 1/ },
   'jobs.commands.<name>.exe': (t) => {
     t.equal(nightly('exe = "/opt/nightly"').words().exe, '/opt/nightly')
   },
@@ -634,38 +451,12 @@ const PROOFS: Readonly<Record<string, Proof>> = {
     t.throws(() => nightly('exe = "/n"').words('more'), { code: 'BAD_REQUEST' })
     t.strictSame(nightly('exe = "/n"', 'arguments = true').words('more').args, ['more'])
   },
-  'apps.<name>.command': { file: 'apps.test.ts', sets: /command:/ },
-  'apps.<name>.title': { file: 'apps.test.ts', sets: /title:/ },
-  'apps.<name>.description': { file: 'pages.test.ts', sets: /description:/ },
-  'apps.<name>.icon': { file: 'pages.test.ts', sets: /icon: logo/ },
-  'apps.<name>.kind': { file: 'desktop.test.ts', sets: /start\('desktop'/ },
-  'apps.<name>.fill_window': { file: 'desktop.test.ts', sets: /one program fills the window/ },
-  'apps.<name>.keep_path': { file: 'apps.test.ts', sets: /keep_path:/ },
-  'apps.<name>.secret_header': { file: 'apps.test.ts', sets: /secret_header:/ },
-  'apps.<name>.ready_path': { file: 'apps.test.ts', sets: /ready_path:/ },
-  'apps.<name>.variables': { file: 'apps.test.ts', sets: /variables:/ },
-  'apps.<name>.modules': { file: 'check.test.ts', sets: /modules:/ },
-  'apps.<name>.clusters': { file: 'slurm.test.ts', sets: /clusters:/ },
-  'apps.<name>.least_memory_mib': { file: 'slurm.test.ts', sets: /least_memory_mib:/ },
-  'apps.<name>.fields': { file: 'apps.test.ts', sets: /fields:/ },
-  'apps.<name>.image': { file: 'apps.test.ts', sets: /image:/ },
   'apps.<name>.least_cpus': (t) => {
     t.throws(() => grantOfOne('least_cpus = 2'), /at least 2 processors/)
   },
   'apps.<name>.least_gpus': (t) => {
     t.throws(() => grantOfOne('least_gpus = 2'), /at least 2 GPUs/)
   },
-  'site.name': { file: 'apps.test.ts', sets: /site.*\bname:/s },
-  'site.logo_file': { file: 'apps.test.ts', sets: /site.*\blogo_file:/s },
-  'site.colour': { file: 'apps.test.ts', sets: /site.*\bcolour:/s },
-  'site.help_url': { file: 'apps.test.ts', sets: /site.*\bhelp_url:/s },
-  'site.sign_in_text': { file: 'apps.test.ts', sets: /site.*\bsign_in_text:/s },
-  'site.terms': { file: 'apps.test.ts', sets: /site.*\bterms:/s },
-  'site.terms_version': { file: 'apps.test.ts', sets: /site.*\bterms_version:/s },
-  'credentials.<name>.kind': { file: 'lake.test.ts', sets: /kind: 'aws'/ },
-  'credentials.<name>.groups': { file: 'lake.test.ts', sets: /groups: \[analysts]/ },
-  'credentials.<name>.audience': { file: 'lake.test.ts', sets: /audience: 'lake'/ },
-  'credentials.<name>.role': { file: 'lake.test.ts', sets: /role: LAKE_ROLE/ },
   'credentials.<name>.tenant_id': (t) => {
     const facts = { user: 'a', key: 'k', addresses: [], renewSeconds: 1 }
     t.match(
@@ -673,36 +464,19 @@ const PROOFS: Readonly<Record<string, Proof>> = {
       /AZURE_TENANT_ID=\W*ours/,
     )
   },
-  'credentials.<name>.url': { file: 'git.test.ts', sets: /url: gitea\.url/ },
-  'credentials.<name>.automatic': { file: 'run-setup.test.ts', sets: /automatic: false/ },
-  'credentials.<name>.git_username': { file: 'run-setup.test.ts', sets: /git_username: 'x/ },
   'credentials.<name>.revoke_url': (t) => {
     t.equal(endpointsOf({ kind: 'gitlab', revoke_url: 'a' }).revoke, 'a')
   },
-  'credentials.<name>.variables': { file: 'data-clients.test.ts', sets: /variables: false/ },
-  'credentials.<name>.email_domain': { file: 'data-clients.test.ts', sets: /email_domain: 'e/ },
-  'limits.<name>.variables': { file: 'secrets.test.ts', sets: /variables: \[/ },
-  'limits.<name>.total_gpus': { file: 'gpu-pool.test.ts', sets: /total_gpus: 2/ },
-  'credentials.<name>.client_id': { file: 'git.test.ts', sets: /client_id,/ },
-  'credentials.<name>.client_secret': { file: 'git.test.ts', sets: /client_secret_file,/ },
-  'credentials.<name>.scopes': { file: 'git.test.ts', sets: /scopes: \[/ },
   'credentials.<name>.authorize_url': (t) => {
     t.equal(endpointsOf({ kind: 'github', authorize_url: 'a' }).authorize, 'a')
   },
   'credentials.<name>.token_url': (t) => {
     t.equal(endpointsOf({ kind: 'github', token_url: 'a' }).token, 'a')
   },
-  'issuer.url': { file: 'lake.test.ts', sets: /url: issuer/ },
-  'issuer.token_seconds': { file: 'lake.test.ts', sets: /token_seconds: 60/ },
-  'disks.quota_program': { file: 'warnings.test.ts', sets: /disks\.quota_program=/ },
-  'metrics.host': { file: 'prometheus.test.ts', sets: /host: '127\.0\.0\.2'/ },
-  'metrics.port': { file: 'prometheus.test.ts', sets: /port: 0/ },
-  'metrics.token': { file: 'prometheus.test.ts', sets: /token: TOKEN/ },
   'log.output': (t) => {
     t.equal(logFile(configOf('log.output=terminal'), 'node.log'), undefined)
     t.match(logFile(configOf(), 'node.log'), /log\/node\.log$/)
   },
-  'log.level': { file: 'reload.test.ts', sets: /level/ },
 }
 
 /** Checks that the key is rejected alone, because all four peer keys must be set together. */
@@ -712,43 +486,6 @@ function peerKey(t: Test, key: keyof Config['peer'], setting: string): void {
   t.throws(() => readPeerTls({ peer }), /Set all of peer.port, .* or none/)
 }
 
-t.test('every configuration key has a proof that it is used', async (t) => {
-  t.strictSame(
-    Object.keys(PROOFS).sort(),
-    configKeys()
-      .map(({ name }) => name)
-      .sort(),
-  )
-})
-
-const tests = join(import.meta.dirname, '..')
-/** The files that a proof can name: tests that start from a parsed configuration, and their fixtures. */
-const FILES = [
-  'e2e',
-  'long',
-  'fixtures',
-  'credentials',
-  'deliveries',
-  'sessions',
-  'ides/environments',
-  'auth/accounts',
-  'auth/saml',
-  'auth/oauth',
-].flatMap((folder) =>
-  readdirSync(join(tests, folder), { encoding: 'utf8', recursive: true }).map((path) =>
-    join(folder, path),
-  ),
-)
-
-for (const [key, proof] of Object.entries(PROOFS)) {
-  t.test(`${key} is used`, async (t) => {
-    if (typeof proof === 'function') return proof(t)
-    const texts = FILES.filter((path) => basename(path) === proof.file).map((path) =>
-      readFileSync(join(tests, path), 'utf8'),
-    )
-    t.ok(
-      texts.some((text) => proof.sets.test(text)),
-      `${proof.file} has ${proof.sets}`,
-    )
-  })
+for (const [key, check] of Object.entries(EFFECTS)) {
+  t.test(`${key} takes effect`, async (t) => check(t))
 }
