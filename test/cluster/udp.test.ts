@@ -10,6 +10,7 @@ import {
   type Transport,
   UdpTransport,
 } from '../../cluster/index.ts'
+import { seededRandom, TEST_SEED } from '../fixtures/seeded-random.ts'
 import { until } from '../fixtures/until.ts'
 import { strictly } from '../fixtures/strictly.ts'
 import { alive, failed, KEY, META, partsOf } from './cluster-of.ts'
@@ -182,7 +183,11 @@ t.test('an immediate restart at the same address is recognized by the boot id', 
 
 t.test('at 20 % datagram loss, no live member is marked as failed for good', async (t) => {
   const all = await startAll(t, 5)
-  for (const { transport } of all) transport.passes = () => Math.random() >= 0.2
+  for (const [index, { transport }] of all.entries()) {
+    // Each member has its own numbers, so its losses do not depend on when the others send.
+    const random = seededRandom(TEST_SEED + index)
+    transport.passes = () => random() >= 0.2
+  }
   const [a] = all
   if (!a) return
   const before = a.member.counts().received

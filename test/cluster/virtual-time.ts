@@ -1,4 +1,5 @@
 import type { Clock } from '../../cluster/index.ts'
+import { seededRandom } from '../fixtures/seeded-random.ts'
 
 interface Timer {
   readonly handle: object
@@ -49,7 +50,7 @@ export class VirtualTime {
       clearTimeout: clear,
       clearInterval: clear,
     })
-    Math.random = seeded(seed)
+    Math.random = seededRandom(seed)
     return () => {
       Object.assign(globalThis, Object.fromEntries(originals))
       Math.random = random
@@ -107,16 +108,5 @@ export class VirtualTime {
   /** Waits until pending promises and next ticks have run. */
   #settle(): Promise<void> {
     return new Promise((resolve) => this.#turn(resolve))
-  }
-}
-
-/** Random numbers in [0, 1), the same for the same seed (mulberry32). */
-function seeded(seed: number): () => number {
-  let state = seed
-  return () => {
-    state = (state + 0x6d2b79f5) | 0
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state)
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 4_294_967_296
   }
 }

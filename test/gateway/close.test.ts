@@ -5,6 +5,7 @@ import t, { type Test } from 'tap'
 import { closeServer, listen } from '../../src/gateway/listen.ts'
 import { createHttpServer } from '../../src/gateway/http-server.ts'
 import { connectPlanes } from '../../src/gateway/request-guard.ts'
+import { seededRandom } from '../fixtures/seeded-random.ts'
 import { until } from './proxy/stage.ts'
 import { WAIT_LIMIT_MS } from '../fixtures/until.ts'
 
@@ -105,6 +106,7 @@ t.test('shutdown waits for pending responses, but only until the time limit', as
 t.test('shutdown under load interrupts no request', async (t) => {
   const { server, open } = await served((_request, response) => void response.end('hello'))
   const all = await Promise.all(Array.from({ length: 50 }, () => open(t)))
+  const random = seededRandom()
   let asked = 0
   const ask = (socket: Socket): void => {
     if (!socket.writable) return
@@ -113,7 +115,7 @@ t.test('shutdown under load interrupts no request', async (t) => {
   }
   for (const { socket, got } of all) {
     socket.on('data', () => {
-      if (!got.text.includes('Connection: close')) setTimeout(() => ask(socket), Math.random() * 50)
+      if (!got.text.includes('Connection: close')) setTimeout(() => ask(socket), random() * 50)
     })
     ask(socket)
   }
