@@ -12,7 +12,7 @@ import {
 } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { importSource } from '../test/runner/compile.js'
-import { missingProofs } from '../test/runner/proofs.js'
+import { flakyTests, missingProofs } from '../test/runner/proofs.js'
 import { PROJECT } from './npm-package.js'
 
 const { TEST_CACHE } = await importSource('test/fixtures/cache.ts')
@@ -54,8 +54,16 @@ try {
   writeFileSync(join(draft, 'SHA256SUMS'), sums)
   renameSync(draft, folder)
   process.stdout.write(`${folder} has the release:\n${sums}`)
+  listFlakyTests()
 } finally {
   rmSync(draft, { recursive: true, force: true })
+}
+
+function listFlakyTests() {
+  const names = flakyTests()
+  if (names.length === 0) return
+  const heading = 'These tests are flaky. They have failed and passed on the same code:'
+  process.stdout.write(`\n${[heading, ...names].join('\n  ')}\n`)
 }
 
 /** Helm names its file like the npm package, so the chart gets another name. */

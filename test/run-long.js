@@ -133,9 +133,10 @@ async function run(testsOfParts) {
             onEnd,
           },
         ),
-      kept: (name) => (options.again ? undefined : keptResult(planOf(name).code, keyOf(name))),
+      kept: (name) => keptResult(planOf(name).code, keyOf(name)),
       keep: (name, result) => keepResult(planOf(name).code, keyOf(name), result),
     },
+    { again: options.again },
   )
   return plans.map((plan) => {
     const results = all.filter(({ name }) => planOf(name) === plan)
@@ -160,7 +161,7 @@ function report() {
   const results = ended.flatMap((part) => part.results)
   const flaky = results.filter(({ isFlaky }) => isFlaky).map(({ name }) => name)
   if (flaky.length > 0)
-    say(`\nFlaky, because they failed and then passed alone: ${flaky.join(', ')}`)
+    say(`\nFlaky, because they have failed and passed on the same code: ${flaky.join(', ')}`)
   conclude(
     results,
     ended.flatMap(({ skipped }) => skipped),

@@ -17,12 +17,12 @@ const { ResultStore } = await importSource('test/runner/result-store.ts')
 const SAVED = 'test/long/results.jsonl'
 const store = new ResultStore({ folder: join(TEST_CACHE, 'passed'), saved: join(PROJECT, SAVED) })
 
-/** Returns the result of a test that has passed on the code with this fingerprint, or undefined. */
+/** Returns the last result of a test on the code with this fingerprint, or undefined. */
 export function keptResult(fingerprint, name) {
   return store.get(keyOf(fingerprint, name))
 }
 
-/** Stores the result of a test that has passed without a skip. Without a result, forgets the stored one. */
+/** Stores the result of a test. Without a result, forgets the stored one. */
 export function keepResult(fingerprint, name, result) {
   store.set(keyOf(fingerprint, name), result)
 }
@@ -76,7 +76,7 @@ export function changesSince(commit) {
 export function missingProofs() {
   const files = projectFiles()
   const parts = neededParts(partsIn(files)).filter((part) =>
-    keysOf(part).some((key) => store.get(key) === undefined),
+    keysOf(part).some((key) => !store.get(key)?.passed),
   )
   // The first run includes the second.
   const quick = quickProofs(files).find(({ code, command }) => !keptResult(code, command))
@@ -86,6 +86,11 @@ export function missingProofs() {
       ? [`npm run test:long -- ${parts.map(({ name }) => name).join(' ')}`]
       : []),
   ]
+}
+
+/** Returns the long tests whose valid result is flaky. */
+export function flakyTests() {
+  return store.flakyTests(neededParts(partsIn(projectFiles())).flatMap(keysOf))
 }
 
 /** Returns the contents of all files of the project, committed or not, by their path. Omits the saved results, which would otherwise end themselves. */

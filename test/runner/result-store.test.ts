@@ -39,6 +39,13 @@ t.test('saving keeps the valid results of other machines, and drops outdated one
   )
 })
 
+t.test('flaky tests are listed, also those of other machines', async (t) => {
+  const { second } = await machines(t)
+  second.set('b', { ...RESULT, name: 'steady', isFlaky: false })
+  second.set('c', { ...RESULT, name: 'flaky here' })
+  t.strictSame(second.flakyTests(['a', 'b', 'c', 'never ran']), ['a test', 'flaky here'])
+})
+
 t.test('a failure ends a saved result', async (t) => {
   const { second, third } = await machines(t)
   second.set('a', undefined)

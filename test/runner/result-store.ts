@@ -9,7 +9,7 @@ interface Places {
   readonly saved: string
 }
 
-/** The results of tests that have passed. What has happened on this machine overrides a saved result. */
+/** The last result of each test. What has happened on this machine overrides a saved result. */
 export class ResultStore {
   readonly #places: Places
 
@@ -31,6 +31,12 @@ export class ResultStore {
     const { folder } = this.#places
     mkdirSync(folder, { recursive: true })
     writeFileSync(join(folder, key), JSON.stringify(result ?? null))
+  }
+
+  /** Returns the names of the flaky tests among these keys. */
+  flakyTests(keys: readonly string[]): readonly string[] {
+    const results = keys.flatMap((key) => this.get(key) ?? [])
+    return results.filter(({ isFlaky }) => isFlaky).map(({ name }) => name)
   }
 
   /** Replaces the saved results with those of these keys, and returns their number. */

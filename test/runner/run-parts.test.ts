@@ -7,23 +7,27 @@ type End = 'passes' | 'fails' | 'skips'
 function part(ends: Record<string, End[]>, unprepared = '') {
   const kept = new Map<string, Result | undefined>()
   const calls: string[] = []
-  const run = async () =>
+  const run = async (options = {}) =>
     verdictOf(
-      await runParts(Object.keys(ends), {
-        prepare: (name) => calls.push(`prepare ${name}`) > 0 && name !== unprepared,
-        async run(names, onEnd) {
-          calls.push(names.join(' '))
-          for (const name of names) {
-            const end = ends[name]?.shift()
-            if (end === undefined) throw new Error('interrupted')
-            const skipped = end === 'skips' ? [{ what: name, why: 'needs root' }] : []
-            const outcome = { passed: 1, failed: 0, skipped }
-            onEnd({ name, passed: end !== 'fails', seconds: 1, processorSeconds: 1, outcome })
-          }
+      await runParts(
+        Object.keys(ends),
+        {
+          prepare: (name) => calls.push(`prepare ${name}`) > 0 && name !== unprepared,
+          async run(names, onEnd) {
+            calls.push(names.join(' '))
+            for (const name of names) {
+              const end = ends[name]?.shift()
+              if (end === undefined) throw new Error('interrupted')
+              const skipped = end === 'skips' ? [{ what: name, why: 'needs root' }] : []
+              const outcome = { passed: 1, failed: 0, skipped }
+              onEnd({ name, passed: end !== 'fails', seconds: 1, processorSeconds: 1, outcome })
+            }
+          },
+          kept: (name) => kept.get(name),
+          keep: (name, result) => kept.set(name, result),
         },
-        kept: (name) => kept.get(name),
-        keep: (name, result) => kept.set(name, result),
-      }),
+        options,
+      ),
     )
   return { run, calls }
 }
@@ -47,6 +51,17 @@ t.test('tests that fail and then pass alone make their part flaky, and it stays 
   const { run, calls } = part({ a: ['fails', 'passes'], b: ['passes'], c: ['fails', 'passes'] })
   t.strictSame([await run(), await run()], ['flaky', 'flaky'])
   t.strictSame(calls, ['prepare a', 'prepare b', 'prepare c', 'a b c', 'a', 'c'])
+})
+
+t.test('a flaky test stays flaky if it passes again on the same code', async (t) => {
+  const { run, calls } = part({ a: ['fails', 'passes', 'passes'] })
+  t.strictSame([await run(), await run({ again: true })], ['flaky', 'flaky'])
+  t.strictSame(calls, ['prepare a', 'a', 'a', 'prepare a', 'a'])
+})
+
+t.test('a test that fails in one run and passes in the next is flaky', async (t) => {
+  const { run } = part({ a: ['fails', 'fails', 'passes'] })
+  t.strictSame([await run(), await run(), await run()], ['FAILED', 'flaky', 'flaky'])
 })
 
 t.test('a test that fails twice fails its part, and runs again the next time', async (t) => {

@@ -7,47 +7,56 @@ export interface Result {
   readonly seconds: number
   readonly processorSeconds: number
   readonly outcome: Outcome
-  /** True if it failed, and then passed alone. */
+  /** True if it has passed, but has also failed on the same code, in this run or an earlier one. */
   readonly isFlaky?: boolean
   /** True if the result is that of an earlier run on the same code. */
   readonly isKept?: boolean
 }
 
-/** How parts run their processes, and where they keep the results of those that passed. */
+/** How parts run their processes, and where they keep the results. */
 export interface PartRunner {
   /** Installs what a process needs, and returns whether that has succeeded. */
   prepare(name: string): boolean
   /** Runs the processes with these names, and calls `onEnd` as each ends. */
   run(names: readonly string[], onEnd: (result: Result) => void): Promise<unknown>
+  /** Returns the last result on the present code. */
   kept(name: string): Result | undefined
   /** Stores a result. Without one, forgets the stored result. */
   keep(name: string, result: Result | undefined): void
 }
 
-/** Runs the processes that have not passed yet, and each failed one once more alone. Returns the last result of each. */
+/**
+ * Runs the processes that have not passed yet, or all with `again`. Runs each failed one once more alone. Returns the last
+ * result of each.
+ */
 export async function runParts(
   names: readonly string[],
   runner: PartRunner,
+  { again = false } = {},
 ): Promise<readonly Result[]> {
   const results = new Map<string, Result>()
-  const note = (result: Result) => {
+  const note = (ended: Result) => {
+    const earlier = runner.kept(ended.name)
+    const hasFailed = earlier?.passed === false || earlier?.isFlaky === true
+    const result = { ...ended, isFlaky: ended.passed && hasFailed }
     results.set(result.name, result)
-    const isProof = result.passed && result.outcome.skipped.length === 0
-    runner.keep(result.name, isProof ? result : undefined)
+    const isIncomplete = result.passed && result.outcome.skipped.length > 0
+    runner.keep(result.name, isIncomplete ? undefined : result)
   }
   for (const name of names) {
     const kept = runner.kept(name)
-    if (kept !== undefined) results.set(name, { ...kept, isKept: true })
+    if (kept?.passed && !again) results.set(name, { ...kept, isKept: true })
   }
   const open = names.filter((name) => !results.has(name))
   const ready = open.filter((name) => runner.prepare(name))
   for (const name of open.filter((each) => !ready.includes(each))) {
     const outcome = { passed: 0, failed: 1, skipped: [] }
-    note({ name, passed: false, seconds: 0, processorSeconds: 0, outcome })
+    // It is not stored, because a failed installation says nothing about the test.
+    results.set(name, { name, passed: false, seconds: 0, processorSeconds: 0, outcome })
   }
   if (ready.length > 0) await runner.run(ready, note)
   for (const name of ready.filter((each) => results.get(each)?.passed === false)) {
-    await runner.run([name], (result) => note({ ...result, isFlaky: result.passed }))
+    await runner.run([name], note)
   }
   return [...results.values()]
 }
