@@ -19,7 +19,7 @@ const releases = RELEASES.map(({ commit }) => commit)
 const command = new Command('npm run chaos --')
 const options = command
   .description(
-    'Runs nodes with simulated users and random faults, and checks rules. CONTRIBUTING.md describes the scenarios.',
+    'Runs nodes with simulated users and random faults, and checks rules. TESTING.md describes the scenarios.',
   )
   .addOption(
     new Option('--scenario <name>', 'many faults, or real work')
