@@ -1,18 +1,19 @@
-// Runs the quick tests. `npm test` runs all of them, and `npm test -- PATH…` some files or folders.
+// Runs the checks and the quick tests, with `--e2e` the end-to-end tests, or the files and folders that the arguments name.
 import { existsSync } from 'node:fs'
 import { availableParallelism, cpus } from 'node:os'
 import { join, relative, resolve } from 'node:path'
+import { parseArgs } from 'node:util'
 import { PROJECT } from './runner/compile.js'
-import { keepResult, quickProofs } from './runner/proofs.js'
+import { keepResult, suiteProofs } from './runner/proofs.js'
 import {
   conclude,
-  quickTests,
   runTests,
   say,
   setUp,
   sortOut,
   testProcesses,
   testsIn,
+  testsOfSuite,
 } from './runner/run-files.js'
 
 /** Folders whose tests need no built or installed programs, so that they can start at once. */
@@ -20,22 +21,26 @@ const NEEDS_NOTHING =
   /^test\/((api|auth|bench|chaos|cluster|config|files|jobs\/schedules|mutation|nodes|runner|web)\/|(gateway\/proxy|sessions)\/[^/]*$)/
 const SLOWEST = 15
 
-const asked = process.argv.slice(2)
-const wanted =
-  asked.length > 0
-    ? asked.flatMap((path) => testsIn(relative(PROJECT, resolve(path))))
-    : quickTests()
+const { values, positionals: paths } = parseArgs({
+  options: { e2e: { type: 'boolean' } },
+  allowPositionals: true,
+})
+const files =
+  paths.length > 0
+    ? paths.flatMap((path) => testsIn(relative(PROJECT, resolve(path))))
+    : testsOfSuite(values.e2e ? 'e2e' : 'quick')
 
 // Only a run in a clone counts for a release. Finding out what it proves takes longer than a few unit tests.
-const canProve = existsSync(join(PROJECT, '.git')) && wanted.some((f) => f.startsWith('test/docs/'))
-const proofs = (canProve ? quickProofs() : []).filter(({ tests }) =>
-  tests.every((file) => wanted.includes(file)),
+const mayProve = values.e2e || files.some((file) => file.startsWith('test/docs/'))
+const canProve = mayProve && existsSync(join(PROJECT, '.git'))
+const proofs = (canProve ? suiteProofs().flat() : []).filter(({ tests }) =>
+  tests.every((file) => files.includes(file)),
 )
 const began = performance.now()
-if (wanted.some((file) => !NEEDS_NOTHING.test(file))) setUp(wanted)
-const { runnable, skipped } = sortOut(wanted)
+if (files.some((file) => !NEEDS_NOTHING.test(file))) setUp(files)
+const { runnable, skipped } = sortOut(files)
 const processes = testProcesses(runnable)
-if (asked.length === 0) {
+if (paths.length === 0 && !values.e2e) {
   processes.unshift({ name: 'npm run check', command: ['npm', 'run', '--silent', 'check'] })
 }
 const busyBefore = processorTimes()
@@ -44,7 +49,7 @@ const results = await runTests(processes, {
   atOnce: Number(process.env.ATELIER_TEST_PROCESSES ?? availableParallelism() + 2),
   // Quick tests always check properties with the same examples.
   seed: process.env.ATELIER_TEST_SEED ?? '1',
-  isPatient: process.env.CI === 'true' || wanted.some((file) => file.startsWith('test/long/')),
+  isPatient: process.env.CI === 'true' || files.some((file) => file.startsWith('test/long/')),
 })
 if (results.length > 1) showSlowest()
 conclude(results, skipped)

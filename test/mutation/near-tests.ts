@@ -2,7 +2,7 @@ import { basename, dirname } from 'node:path'
 import { importsOf } from '../runner/imports.ts'
 
 /** Tests that run the built program, which has no mutants. */
-const BUILT = /^test\/(browser|e2e|long)\//
+const BUILT = /^test\/(browser|e2e|long|smoke)\//
 /** Takes half a minute, which each surviving mutant would cost. The tests of the deciding functions must notice mutants alone. */
 const TOO_SLOW = 'test/auth/credential-rule.test.ts'
 

@@ -35,6 +35,7 @@ const TOGETHER = [
 ]
 /** The slowest processes by the start of their names, longest first. They start first, so that no processor is idle at the end. */
 const SLOW = [
+  'smoke/',
   'e2e/configuration',
   'browser/',
   'e2e/jobs',

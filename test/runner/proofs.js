@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { importSource, PROJECT } from './compile.js'
-import { quickTests, testProcesses, testsIn } from './run-files.js'
+import { testProcesses, testsIn, testsOfSuite } from './run-files.js'
 
 const { TEST_CACHE } = await importSource('test/fixtures/cache.ts')
 const { RELEASES } = await importSource('test/fixtures/releases/releases.ts')
@@ -13,7 +13,9 @@ const { fingerprintOf, isDocument, partsIn, testsOfDocuments } = await importSou
 )
 const { OF_TOOLS } = await importSource('test/runner/long-parts.ts')
 const { ResultStore } = await importSource('test/runner/result-store.ts')
+const { suiteOf } = await importSource('test/runner/suites.ts')
 
+const COMMANDS = { quick: 'npm test', e2e: 'npm run test:e2e' }
 const SAVED = 'test/long/results.jsonl'
 const store = new ResultStore({ folder: join(TEST_CACHE, 'passed'), saved: join(PROJECT, SAVED) })
 
@@ -33,23 +35,24 @@ export function saveResults(parts) {
 }
 
 /**
- * Returns the two runs of quick tests that a release needs, each with its command, its test files and the hash of its code.
- * After a change of documents alone, only the second must pass again.
+ * Returns the two runs of each suite that a release needs besides the long tests, each with its command, its test files and the
+ * hash of its code. After a change of documents alone, only the second run of a suite must pass again.
  */
-export function quickProofs(files = projectFiles()) {
+export function suiteProofs(files = projectFiles()) {
   const ofDocuments = testsOfDocuments(files)
-  return [
-    {
-      command: 'npm test',
-      tests: quickTests(),
-      code: fingerprintOf(files, (file) => !isDocument(file)),
-    },
-    {
-      command: `npm test -- ${ofDocuments.join(' ')}`,
-      tests: ofDocuments.flatMap(testsIn),
-      code: fingerprintOf(files, () => true),
-    },
-  ]
+  const code = fingerprintOf(files, (file) => !isDocument(file))
+  const withDocuments = fingerprintOf(files, () => true)
+  return Object.entries(COMMANDS).map(([suite, command]) => {
+    const paths = ofDocuments.filter((path) => suiteOf(path) === suite)
+    return [
+      { command, tests: testsOfSuite(suite), code },
+      {
+        command: `${command} -- ${paths.join(' ')}`,
+        tests: paths.flatMap(testsIn),
+        code: withDocuments,
+      },
+    ]
+  })
 }
 
 /** Returns the parts that a release needs. Those of tools are among them only if they have changed since the last release. */
@@ -78,10 +81,12 @@ export function missingProofs() {
   const parts = neededParts(partsIn(files)).filter((part) =>
     keysOf(part).some((key) => !store.get(key)?.passed),
   )
-  // The first run includes the second.
-  const quick = quickProofs(files).find(({ code, command }) => !keptResult(code, command))
+  // The first run of a suite includes the second.
+  const commands = suiteProofs(files).flatMap(
+    (runs) => runs.find(({ code, command }) => !keptResult(code, command))?.command ?? [],
+  )
   return [
-    ...(quick === undefined ? [] : [quick.command]),
+    ...commands,
     ...(parts.length > 0
       ? [`npm run test:long -- ${parts.map(({ name }) => name).join(' ')}`]
       : []),

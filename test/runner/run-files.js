@@ -11,6 +11,7 @@ const { TEST_CACHE } = await importSource('test/fixtures/cache.ts')
 const { whyUnmet } = await importSource('test/fixtures/needs.ts')
 const { needsIn, needsOf } = await importSource('test/runner/file-needs.ts')
 const { conclusion, outcomeOf } = await importSource('test/runner/outcome.ts')
+const { suiteOf } = await importSource('test/runner/suites.ts')
 
 // Debian installs servers such as HAProxy in folders that only root has in PATH.
 const path = `${process.env.PATH}:/usr/sbin:/sbin`
@@ -26,9 +27,9 @@ export function testsIn(path) {
     .toSorted()
 }
 
-/** Returns the files of `npm test`. */
-export function quickTests() {
-  return testsIn('test').filter((file) => !file.startsWith('test/long/'))
+/** Returns the test files of a suite. */
+export function testsOfSuite(suite) {
+  return testsIn('test').filter((file) => suiteOf(file) === suite)
 }
 
 /** Builds Atelier, and installs the IDEs, the browser and what these test files need in addition. Exits if that fails. */
