@@ -22,6 +22,15 @@ const POOL_MOST = 10
 export const NODE_CONNECTIONS = POOL_MOST + 2
 
 /**
+ * If a node is paused or cut off during a transaction, the server ends the transaction and frees its locks. That takes less
+ * than the timeout of the statements that wait for them. `set local` also works through a connection pooler.
+ */
+const BEGIN = `begin isolation level read committed; set local idle_in_transaction_session_timeout = '5s'`
+
+/** Runs statements in an open transaction. */
+export type Transaction = Pick<Database, 'query'>
+
+/**
  * The database: a pool of connections that survives restarts of the server. Every method throws
  * DATABASE_UNAVAILABLE if the database does not respond in time, and works again when the database
  * does.
@@ -92,24 +101,39 @@ export class Database {
     text: string,
     values: readonly unknown[] = [],
   ): Promise<readonly Row[]> {
-    const askedAt = performance.now()
+    const result = await this.#measure(() => this.#pool.query<Row>(text, [...values]))
+    return result.rows
+  }
+
+  /**
+   * Runs the statements of `work` in one transaction, and returns its result after the commit. If `work` or a statement
+   * throws, nothing changes. Only if the connection is lost during the commit, the transaction may have committed, as with
+   * `query`.
+   *
+   * Each statement sees what others have committed before it, so lock the rows on which a decision depends. `work` must
+   * wait for nothing but its statements. Send hints afterwards.
+   */
+  async transaction<Result>(work: (transaction: Transaction) => Promise<Result>): Promise<Result> {
+    const client = await this.#measure(() => this.#begin())
+    let hasEnded = false
+    let isCommitted = false
+    const query = async <Row extends pg.QueryResultRow>(
+      text: string,
+      values: readonly unknown[] = [],
+    ) => {
+      if (hasEnded) throw new Error('the transaction has ended')
+      return (await this.#measure(() => client.query<Row>(text, [...values]))).rows
+    }
     try {
-      const result = await this.#pool.query<Row>(text, [...values])
-      this.#isOpen = true
-      this.#outages.worked()
-      return result.rows
-    } catch (cause) {
-      const error = databaseError(cause)
-      if (error instanceof AtelierError) {
-        this.#failures += 1
-        this.#watch?.hurry()
-        const isOut = this.#isOpen && error.code === 'DATABASE_UNAVAILABLE'
-        if (isOut && isTimeout(cause)) this.#outages.timedOut(error, performance.now() - askedAt)
-        else if (isOut) this.#outages.failed(error)
-      }
-      throw error
+      const result = await work({ query })
+      const { command } = await this.#measure(() => client.query('commit'))
+      isCommitted = command === 'COMMIT'
+      // After a failed statement, Postgres responds to a commit with a rollback and no error.
+      if (!isCommitted) throw new Error('a statement of the transaction has failed')
+      return result
     } finally {
-      this.took.add((performance.now() - askedAt) / 1000)
+      hasEnded = true
+      release(client, { isReusable: isCommitted })
     }
   }
 
@@ -121,11 +145,46 @@ export class Database {
     return row?.address ?? undefined
   }
 
-  /** Closes all connections after their current statements. */
+  /** Closes all connections after their current statements and transactions. */
   async close(): Promise<void> {
     this.#isOpen = false
     this.#watch?.stop()
     await this.#pool.end()
+  }
+
+  async #begin(): Promise<pg.PoolClient> {
+    const client = await this.#pool.connect()
+    client.on('error', ignoreError)
+    try {
+      await client.query(BEGIN)
+      return client
+    } catch (error) {
+      release(client, { isReusable: false })
+      throw error
+    }
+  }
+
+  /** Sends one request to the server. Records its duration and outcome, and converts its error. */
+  async #measure<Result>(send: () => Promise<Result>): Promise<Result> {
+    const sentAt = performance.now()
+    try {
+      const result = await send()
+      this.#isOpen = true
+      this.#outages.worked()
+      return result
+    } catch (cause) {
+      const error = databaseError(cause)
+      if (error instanceof AtelierError) {
+        this.#failures += 1
+        this.#watch?.hurry()
+        const isOut = this.#isOpen && error.code === 'DATABASE_UNAVAILABLE'
+        if (isOut && isTimeout(cause)) this.#outages.timedOut(error, performance.now() - sentAt)
+        else if (isOut) this.#outages.failed(error)
+      }
+      throw error
+    } finally {
+      this.took.add((performance.now() - sentAt) / 1000)
+    }
   }
 
   #newPool(): pg.Pool {
@@ -157,6 +216,18 @@ export class Database {
     this.#pool = this.#newPool()
     for (const listener of this.#moveListeners) listener(config)
   }
+}
+
+/** Without a listener, losing the connection of a transaction would end the process. Its next statement fails instead. */
+function ignoreError(): void {}
+
+/**
+ * Returns the connection of a transaction to the pool, or closes it, which rolls the transaction back. The statement
+ * `rollback` would wait behind a statement that has timed out, and cannot reach the server if the connection is broken.
+ */
+function release(client: pg.PoolClient, { isReusable }: { readonly isReusable: boolean }): void {
+  client.release(!isReusable)
+  client.off('error', ignoreError)
 }
 
 /**
