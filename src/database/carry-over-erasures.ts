@@ -1,6 +1,7 @@
 import { ERASED } from '../auth/users/user.ts'
 import type { Step } from './carry-over-work.ts'
-import { statementFor } from './stores/users/personal-tables.ts'
+import type { Transaction } from './connect.ts'
+import { eraseUser } from './stores/users/change-owner.ts'
 
 /**
  * Erases the users again who were erased after the backup, and returns their names. The proof is a pseudonym in the later
@@ -20,6 +21,9 @@ export async function repeatErasures({
      where starts_with(later.user_name, $1) and last.action <> 'user.released' order by name`,
     [ERASED],
   )
+  const transaction: Transaction = {
+    query: async (text, values = []) => (await client.query(text, [...values])).rows,
+  }
   for (const { name, pseudonym } of rows) {
     // Work that ran during the backup had ended before the erasure.
     await client.query(
@@ -31,7 +35,7 @@ export async function repeatErasures({
        where user_name = $1 and state not in ('Finished', 'Failed', 'Killed', 'Canceled')`,
       [name],
     )
-    await client.query(statementFor('erase'), [name, pseudonym])
+    await eraseUser(transaction, { name, pseudonym })
     await client.query('delete from atelier.audit_inbox where $1 in (user_name, actor)', [name])
   }
   await client.query(

@@ -3,7 +3,6 @@ import { closeApps, pauseSchedules, type Step, stopWork } from './carry-over-wor
 import { RESTORE_RULES } from './restore-rules.ts'
 import { endCredentials } from './stores/auth/end-credentials.ts'
 import { repeatErasures } from './carry-over-erasures.ts'
-import { JOB_WITHOUT_VALUES, SCHEDULE_WITHOUT_VALUES } from './stores/users/personal-tables.ts'
 import { IS_ERASED } from './stores/users/user-row.ts'
 
 /** The name of the replaced schema during a restore. The statements below contain it too. */
@@ -202,7 +201,7 @@ async function endChangedOwners(step: Step): Promise<readonly string[] | null> {
   return names
 }
 
-/** Keeps two owners of a name from getting each other's values. They may have the same uid. */
+/** Keeps two owners of a name from getting each other's values, as a release does. They may have the same uid. */
 async function separateOwners(step: Step, names: readonly string[]): Promise<void> {
   await step.client.query(
     `with freed as (
@@ -211,8 +210,11 @@ async function separateOwners(step: Step, names: readonly string[]): Promise<voi
        where user_name = any ($1) and not ($2 and ${samePublicId(step)})),
      secrets as (delete from atelier.secrets where user_name in (select user_name from freed)),
      schedules as (
-       update atelier.schedules set ${SCHEDULE_WITHOUT_VALUES} where user_name in (select user_name from freed where is_released))
-     update atelier.jobs set ${JOB_WITHOUT_VALUES} where user_name in (select user_name from freed where is_released)`,
+       update atelier.schedules set request = request - 'notify' || '{"environment": {}, "webhook": null}'
+       where user_name in (select user_name from freed where is_released))
+     update atelier.jobs
+     set environment = '{}', webhook = null, notify = null, batch = jsonb_set(batch, '{applied,environment}', '{}', false)
+     where user_name in (select user_name from freed where is_released)`,
     [names, step.hasPublicIds],
   )
 }

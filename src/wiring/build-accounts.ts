@@ -11,7 +11,7 @@ import type { OpenedNode } from './joined-cluster.ts'
 
 /** What a node needs to give accounts to new users. */
 export type AccountsNode = Pick<OpenedNode, 'live' | 'log'> & {
-  readonly database: Pick<OpenedNode['database'], 'query'>
+  readonly database: Pick<OpenedNode['database'], 'query' | 'transaction'>
   readonly audit: Audit
   readonly launcher: Pick<LauncherClient, 'createAccount' | 'accounts'>
   /** By default, the name service. */

@@ -88,7 +88,7 @@ const signing = (...settings: string[]) =>
     launcher: {} as never,
     live: new LiveConfig(configOf(...settings)),
     clusterKey: new ClusterKey(randomBytes(32)),
-    database: { query: async () => [] },
+    database: { query: async () => [], transaction: (work) => work({ query: async () => [] }) },
     audit: { record() {} },
     log: silent,
     hops: new SealedHops({ key: randomBytes(32), node: 'node-1' }),

@@ -4,12 +4,11 @@ import { type Hint, sendHint } from '../../hints.ts'
 import { changedUser, type UserRow } from '../users/user-row.ts'
 
 /** Revokes the tokens of the user in `owner`. The statement must also set `revoked_at`. */
-export const REVOKE_TOKENS =
+const REVOKE_TOKENS =
   'tokens as (delete from atelier.api_tokens where user_name in (table owner) returning id)'
 
 /** Revokes the sign-in links of the user in `owner`. */
-export const REVOKE_LINKS =
-  'links as (delete from atelier.sign_in_links where user_name in (table owner))'
+const REVOKE_LINKS = 'links as (delete from atelier.sign_in_links where user_name in (table owner))'
 
 /** Returns the assignments that pause a schedule. */
 export const paused = (why: string) => `enabled = false, next_at = null, held_until = null,
@@ -39,7 +38,7 @@ export const HINTS = `(
   ) as hints) as hints`
 
 /** A user with the column of `HINTS`. */
-export type HintedUserRow = UserRow & { readonly hints?: Hint[] | null }
+export type HintedUserRow = UserRow & { readonly hints?: readonly Hint[] | null }
 
 /** Like `changedUser`, and also sends the row's hints. */
 export function hintedUser(database: Pick<Database, 'query'>, row: HintedUserRow): User {

@@ -2,9 +2,6 @@ import type { AssignmentRow, AssignmentStore } from '../../../auth/accounts/assi
 import type { Database } from '../../connect.ts'
 import { storableText } from '../../storable-text.ts'
 
-/** The start of the statement that retires ids. It needs a condition. */
-export const RETIRE = 'update atelier.assignments set user_name = null, home = null, person = null'
-
 const LIST = `
   select coalesce(claims.groups, '{}') as claimed, json_build_object(
     'id', id, 'isGroup', group_name is not null, 'name', coalesce(user_name, group_name), 'home', own.home, 'owner', person
@@ -27,7 +24,10 @@ export function assignmentStore(database: Pick<Database, 'query'>): AssignmentSt
       return rows.length > 0
     },
     async retire(id) {
-      await database.query(`${RETIRE} where id = $1`, [id])
+      await database.query(
+        'update atelier.assignments set user_name = null, home = null, person = null where id = $1',
+        [id],
+      )
     },
     async claim({ id, owner: before }, owner) {
       const rows = await database.query(

@@ -1,7 +1,7 @@
 import type { UserChanges } from '../../../auth/users/user-administration.ts'
 import type { User } from '../../../auth/users/user.ts'
 import { AtelierError } from '../../../errors.ts'
-import { sendHint } from '../../hints.ts'
+import type { Database, Transaction } from '../../connect.ts'
 import { storableText } from '../../storable-text.ts'
 import {
   endCredentials,
@@ -10,8 +10,7 @@ import {
   HINTS,
   NEW_IDENTITY,
 } from '../auth/end-credentials.ts'
-import { PostgresStore } from '../postgres-store.ts'
-import { statementFor } from './personal-tables.ts'
+import { eraseUser, type FreedName, releaseUser, renameUser } from './change-owner.ts'
 import { UNBOUND, UNLOCKED, USER_COLUMNS } from './user-row.ts'
 
 const BY_LOCK = 'an administrator locked its owner'
@@ -30,8 +29,14 @@ const revoking = (because: string, ...assigned: readonly string[]) => `
   update atelier.users set ${[...assigned, 'revoked_at = now()'].join()}, version = version + 1
   where user_name = $1 returning ${USER_COLUMNS}, ${HINTS}`
 
-/** Changes users with all that belongs to them. Access always changes in one statement. */
-export class PostgresUserChanges extends PostgresStore implements UserChanges {
+/** Changes users with all that belongs to them. Access always changes in one transaction. */
+export class PostgresUserChanges implements UserChanges {
+  readonly #database: Pick<Database, 'query' | 'transaction'>
+
+  constructor(deps: { readonly database: Pick<Database, 'query' | 'transaction'> }) {
+    this.#database = deps.database
+  }
+
   async lock(name: string, by: string, reason: string | null): Promise<User> {
     return found(await this.#change(LOCK, [name, by, reason]))
   }
@@ -60,25 +65,36 @@ export class PostgresUserChanges extends PostgresStore implements UserChanges {
   }
 
   async rename(name: string, to: string): Promise<User | undefined> {
-    const user = await this.#change(statementFor('rename'), [name, to])
-    if (user !== undefined) sendHint(this.database, { kind: 'user', id: storableText(to) })
-    return user
+    const names = { name: storableText(name), to: storableText(to) }
+    return this.#free((transaction) => renameUser(transaction, names))
   }
 
   async release(name: string, dataTo: string, former: string): Promise<User | undefined> {
-    const user = await this.#change(statementFor('release'), [name, dataTo, former])
-    if (user !== undefined) sendHint(this.database, { kind: 'user', id: storableText(former) })
-    return user
+    const names = {
+      name: storableText(name),
+      dataTo: storableText(dataTo),
+      former: storableText(former),
+    }
+    return this.#free((transaction) => releaseUser(transaction, names))
   }
 
   async erase(name: string, pseudonym: string): Promise<User | undefined> {
-    return this.#change(statementFor('erase'), [name, pseudonym])
+    const names = { name: storableText(name), pseudonym: storableText(pseudonym) }
+    return this.#free((transaction) => eraseUser(transaction, names))
+  }
+
+  /** Runs a change that frees a name, and notifies the nodes after its commit. */
+  async #free(
+    change: (transaction: Transaction) => Promise<FreedName | undefined>,
+  ): Promise<User | undefined> {
+    const freed = await this.#database.transaction(change)
+    return freed && hintedUser(this.#database, { ...freed.row, hints: freed.hints })
   }
 
   /** Lets the next person who signs in to this user have the account that Atelier has created. */
   async #openAccount(name: string): Promise<void> {
     const statement = 'update atelier.assignments set person = null where user_name = $1'
-    await this.database.query(statement, [storableText(name)])
+    await this.#database.query(statement, [storableText(name)])
   }
 
   async #update(name: string, assigned: string, ...texts: (string | null)[]): Promise<User> {
@@ -88,11 +104,11 @@ export class PostgresUserChanges extends PostgresStore implements UserChanges {
   }
 
   async #change(statement: string, texts: readonly (string | null)[]): Promise<User | undefined> {
-    const [row] = await this.database.query<HintedUserRow>(
+    const [row] = await this.#database.query<HintedUserRow>(
       statement,
       texts.map((text) => text && storableText(text)),
     )
-    return row && hintedUser(this.database, row)
+    return row && hintedUser(this.#database, row)
   }
 }
 
