@@ -1,5 +1,7 @@
-// Writes the pages that are generated from the program: npm run docs
+// Writes the pages and the schema file that are generated from the program: npm run docs
 import { writeFileSync } from 'node:fs'
+import { currentSchema, SCHEMA_FILE } from './database-schema.ts'
 import { PAGES } from './pages.ts'
 
 for (const [file, page] of Object.entries(PAGES)) writeFileSync(`docs/${file}`, page())
+writeFileSync(SCHEMA_FILE, await currentSchema())
