@@ -10,7 +10,7 @@ import { EpochFence } from '../../src/auth/epoch-fence.ts'
 import { SessionAccess } from '../../src/auth/session-access.ts'
 import { SignIns } from '../../src/auth/sign-ins.ts'
 import { SignOuts } from '../../src/auth/sign-outs.ts'
-import { AppSharing } from '../../src/sessions/web-apps/app-sharing.ts'
+import { AppSharing, withShared } from '../../src/sessions/web-apps/app-sharing.ts'
 import { session } from '../fixtures/sessions/session.ts'
 
 const HOUR = 3_600_000
@@ -103,8 +103,9 @@ class World {
     await this.signIns.closeRefused(user)
   }
 
-  unshare(): void {
-    this.session = { ...this.session, sharedApps: [] }
+  /** Opens the app for these users, or without them closes it. */
+  share(users?: readonly string[]): void {
+    this.session = { ...this.session, sharedApps: withShared(this.session, app.port, users) }
     this.sharing.check(this.session)
   }
 
@@ -141,7 +142,9 @@ t.test('a request to a web app needs its host, its own page and a valid sign-in'
 
 t.test('a connection to a web app ends with the access on which it depends', async (t) => {
   const cases: [what: string, (world: World) => unknown, ended: string[]][] = [
-    ['the owner stops sharing', (world) => world.unshare(), ['bob']],
+    ['the owner stops sharing', (world) => world.share(), ['bob']],
+    ['the owner adds another guest', (world) => world.share(['bob', 'cyd']), []],
+    ['the owner replaces the guest with herself', (world) => world.share(['ann']), ['bob']],
     ['the guest signs out', (world) => world.signIns.signOutEverywhere('bob'), ['bob']],
     ['the guest loses access', (world) => world.refuse('bob'), ['bob']],
     ['the owner signs out', (world) => world.signIns.signOutEverywhere('ann'), ['ann']],
