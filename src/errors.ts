@@ -1,6 +1,9 @@
 import type { z } from 'zod'
 
-/** Lists every error code of the API, with its HTTP status and its default message. */
+/**
+ * Lists every error code of the API, with its HTTP status and its default message. The API document explains each code with
+ * that message, so it must fit all causes of the code. Code that knows the cause passes an exact message.
+ */
 export const ERRORS = {
   BAD_REQUEST: { status: 400, message: 'The server could not understand the request.' },
   NOT_SIGNED_IN: { status: 401, message: 'You are not signed in.' },
@@ -76,10 +79,17 @@ export const ERRORS = {
   },
   NODE_NOT_FOUND: { status: 404, message: 'There is no node with this name.' },
   NOTICE_NOT_FOUND: { status: 404, message: 'This notice does not exist.' },
-  FOLDER_NOT_FOUND: { status: 404, message: 'This folder does not exist.' },
+  FOLDER_NOT_FOUND: {
+    status: 404,
+    message: 'This folder does not exist, is not a folder, or cannot be read.',
+  },
   FOLDER_CLOSED: { status: 403, message: 'You are not allowed to open this folder.' },
   FILE_NOT_FOUND: { status: 404, message: 'This file does not exist.' },
-  FILE_CLOSED: { status: 403, message: 'You are not allowed to do this with this file.' },
+  FILE_CLOSED: {
+    status: 403,
+    message:
+      'You lack the permission for this file, a program is using it, or its file system refuses the operation.',
+  },
   FILE_EXISTS: { status: 409, message: 'A file or folder with this name already exists.' },
   UPLOAD_OFFSET: {
     status: 409,

@@ -20,7 +20,11 @@ const CONNECTION_WORDS =
 export function databaseError(error: unknown): unknown {
   if (error instanceof AtelierError) return error
   const code = systemCode(error)
-  if (code === '53100') return new AtelierError('DISK_FULL', undefined, { cause: error })
+  if (code === '53100') {
+    const message =
+      "The disk of Atelier's database is full. An administrator must free some space there."
+    return new AtelierError('DISK_FULL', message, { cause: error })
+  }
   if (!isUnavailable(error, code)) return error
   return new AtelierError('DATABASE_UNAVAILABLE', undefined, { cause: error })
 }

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs'
 import { lstat, open, readdir, readFile, rename, stat, unlink } from 'node:fs/promises'
 import { posix } from 'node:path'
-import { AtelierError, systemCode } from '../errors.ts'
+import { asAtelierError, AtelierError, systemCode } from '../errors.ts'
 import { makeFolder } from '../system/files/make-folder.ts'
 import { TEAM_BIN } from '../teams/team.ts'
 import {
@@ -15,7 +15,7 @@ import {
 } from './path-text.ts'
 import { exists, moveTo, removeTree } from './changes.ts'
 import { entryOf } from './folder-listing.ts'
-import { about, problemWith } from './problems.ts'
+import { about, problemWith, type Verb } from './problems.ts'
 import type { BinEntry, Moved, Paths, Removal } from './protocol.ts'
 import { makeFolderIn, share, type Shared, sharedFolderOf, within } from './shared-folder.ts'
 
@@ -52,7 +52,7 @@ export class FileBin {
 
   /** Moves files, folders or links to the bin, or deletes them for good. */
   async remove({ paths, forGood }: Removal): Promise<readonly Moved[]> {
-    return eachOf(paths, (path) => (forGood ? this.#delete(path) : this.put(path)))
+    return eachOf(paths, 'remove', (path) => (forGood ? this.#delete(path) : this.put(path)))
   }
 
   /** Lists the bin of a folder's team or else of the home, and that of its file system, the last removed entry first. */
@@ -70,7 +70,7 @@ export class FileBin {
 
   /** Moves entries of the bin back. */
   async restore({ paths }: Paths): Promise<readonly Moved[]> {
-    return eachOf(paths, takeBack)
+    return eachOf(paths, 'restore', takeBack)
   }
 
   /** Moves what is at a path to the bin, and then calls `put`. If that fails, the old entry comes back. */
@@ -86,9 +86,9 @@ export class FileBin {
 
   /** Deletes entries of the bin for good. */
   async erase({ paths }: Paths): Promise<readonly Moved[]> {
-    return eachOf(paths, async (path) => {
+    return eachOf(paths, 'remove', async (path) => {
       const { info, shared } = await infoOf(path)
-      if (await exists(path)) await about(path, () => within(shared, path, removeTree))
+      if (await exists(path)) await about(path, 'remove', () => within(shared, path, removeTree))
       await unlink(onDisk(info)).catch(() => undefined)
       return null
     })
@@ -96,7 +96,7 @@ export class FileBin {
 
   /** Moves one entry to its bin, and returns its path there. */
   async put(path: Bytes): Promise<Bytes> {
-    await about(path, () => lstat(onDisk(path)))
+    await about(path, 'access', () => lstat(onDisk(path)))
     const folder = posix.dirname(path)
     const bin = (await sharedBinOf(folder)) ?? (await this.#binOf(folder, { create: true }))
     const own = bin.shared ? posix.join(await realPath(folder), posix.basename(path)) : path
@@ -120,12 +120,12 @@ export class FileBin {
     } catch (error) {
       await unlink(onDisk(info)).catch(() => undefined)
       if (systemCode(error) === 'EXDEV') throw binMissing(path)
-      throw problemWith(path, error)
+      throw problemWith(path, 'remove', error)
     }
   }
 
   async #delete(path: Bytes): Promise<null> {
-    await about(path, async () => {
+    await about(path, 'remove', async () => {
       // A link is deleted, not its target, so only the folders above it are resolved.
       const own = posix.join(await realPath(posix.dirname(path)), posix.basename(path))
       if (contains(own, await realPath(this.#userHome))) {
@@ -139,7 +139,7 @@ export class FileBin {
 
   /** Finds the bin for the entries of a folder. Throws BIN_MISSING if their file system can have none. */
   async #binOf(folder: Bytes, { create }: { readonly create: boolean }): Promise<Bin> {
-    const { dev } = await about(folder, () => stat(onDisk(folder)))
+    const { dev } = await about(folder, 'access', () => stat(onDisk(folder)))
     if (create) await prepare(this.#home).catch(() => undefined)
     const home = await stat(onDisk(this.#home)).catch(() => undefined)
     if (home?.dev === dev) return { path: this.#home, top: '/' }
@@ -165,7 +165,9 @@ async function sharedBinOf(folder: Bytes): Promise<Bin | undefined> {
   if (shared === undefined) return undefined
   const path = posix.join(shared.top, TEAM_BIN)
   for (const name of ['files', 'info']) {
-    await about(folder, () => makeFolderIn({ ...shared, others: 0 }, posix.join(path, name)))
+    await about(folder, 'create a bin for', () =>
+      makeFolderIn({ ...shared, others: 0 }, posix.join(path, name)),
+    )
   }
   return { path, top: shared.top, shared }
 }
@@ -173,7 +175,7 @@ async function sharedBinOf(folder: Bytes): Promise<Bin | undefined> {
 /** Moves an entry of the bin to where it was, and returns that path. */
 async function takeBack(path: Bytes): Promise<Bytes> {
   const { info, from, shared } = await infoOf(path)
-  await about(from, async () => {
+  await about(from, 'restore', async () => {
     await makeFolderIn(shared, posix.dirname(from))
     await within(shared, path, (entry) => within(shared, from, (to) => moveTo(entry, to)))
   })
@@ -225,7 +227,7 @@ async function reserve(
       }
       return { name: free, info }
     } catch (error) {
-      if (systemCode(error) !== 'EEXIST') throw problemWith(bin, error)
+      if (systemCode(error) !== 'EEXIST') throw problemWith(bin, 'write to', error)
     }
   }
 }
@@ -292,17 +294,19 @@ async function entriesOf(bin: Bytes): Promise<readonly BinEntry[]> {
 /** Runs an action for each path, and reports each problem instead of stopping at the first one. */
 export async function eachOf(
   paths: readonly string[],
+  verb: Verb,
   action: (path: Bytes, addNote: (note: string | undefined) => void) => Promise<Bytes | null>,
 ): Promise<readonly Moved[]> {
   const all: Moved[] = []
   for (const path of paths) {
     try {
       let note: string | undefined
-      const moved = await action(readPath(path), (text) => (note = text))
+      const from = readPath(path)
+      const moved = await about(from, verb, () => action(from, (text) => (note = text)))
       const newPath = moved === null ? null : writePath(moved)
       all.push({ path, newPath, problem: null, code: null, ...(note !== undefined && { note }) })
     } catch (error) {
-      const { code, message } = problemWith('/', error)
+      const { code, message } = asAtelierError(error)
       all.push({ path, newPath: null, problem: message, code })
     }
   }

@@ -21,7 +21,7 @@ export class OtherFileSystem extends AtelierError {
 /** Creates a folder, with the folders above it that are missing. Throws FILE_EXISTS. */
 export async function createFolder(ask: { folder: string; name: string }): Promise<Place> {
   const path = posix.join(readPath(ask.folder), readName(ask.name, { isDeep: true }))
-  await about(path, async () => {
+  await about(path, 'create', async () => {
     const shared = await sharedFolderOf(posix.dirname(path))
     await makeFolderIn(shared, posix.dirname(path))
     await mkdir(onDisk(path))
@@ -44,9 +44,11 @@ export async function renameFile(ask: { path: string; name: string }): Promise<P
  * link(2) and unlink(2) would lose its file. An empty file holds the new name until then.
  */
 export async function renameTo(from: Bytes, to: Bytes): Promise<void> {
-  if ((await about(from, () => lstat(onDisk(from)))).isDirectory()) return renameIfFree(from, to)
+  if ((await about(from, 'access', () => lstat(onDisk(from)))).isDirectory())
+    return renameIfFree(from, to)
   const placeholder = await open(onDisk(to), 'wx', 0o600).catch((error: unknown) => {
-    if (problemWith(to, error).code !== 'DISK_FULL') throw problemWith(to, error)
+    const problem = problemWith(to, 'create', error)
+    if (problem.code !== 'DISK_FULL') throw problem
   })
   // A rename also works where a quota allows no further file.
   if (placeholder === undefined) return renameIfFree(from, to)
@@ -60,7 +62,7 @@ export async function renameTo(from: Bytes, to: Bytes): Promise<void> {
 
 /** Moves a file, folder or link, and never replaces another one. Throws FILE_EXISTS and OtherFileSystem. */
 export async function moveTo(from: Bytes, to: Bytes): Promise<void> {
-  const { isFolder } = await about(from, async () => {
+  const { isFolder } = await about(from, 'access', async () => {
     const found = await lstat(onDisk(from))
     return { isFolder: found.isDirectory() }
   })
@@ -76,7 +78,7 @@ async function renameIfFree(from: Bytes, to: Bytes): Promise<void> {
 
 async function renameOver(from: Bytes, to: Bytes): Promise<void> {
   await rename(onDisk(from), onDisk(to)).catch((error: unknown) => {
-    throw systemCode(error) === 'EXDEV' ? new OtherFileSystem(to) : problemWith(from, error)
+    throw systemCode(error) === 'EXDEV' ? new OtherFileSystem(to) : problemWith(from, 'move', error)
   })
 }
 
@@ -108,13 +110,13 @@ async function moveByLink(from: Bytes, to: Bytes): Promise<boolean> {
   } catch (error) {
     if (systemCode(error) === 'EXDEV') throw new OtherFileSystem(to)
     if (WITHOUT_LINKS.has(systemCode(error) ?? '')) return false
-    return about(to, () => Promise.reject(error))
+    return about(to, 'create', () => Promise.reject(error))
   }
   try {
     await unlink(onDisk(from))
   } catch (error) {
     await unlink(onDisk(to))
-    return about(from, () => Promise.reject(error))
+    return about(from, 'move', () => Promise.reject(error))
   }
   return true
 }

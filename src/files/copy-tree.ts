@@ -57,13 +57,13 @@ export class TreeCopy {
       await this.#requireCopyable(original, found)
       this.#originals.set(below, found)
       if (!found.isDirectory()) {
-        await about(target, async () => {
+        await about(target, 'create', async () => {
           if (found.isFile()) await this.#linkOrCopy(source, draft, { below, found })
           else await symlink(await readlink(onDisk(from), 'buffer'), onDisk(draft))
         })
         return keepTimes(onDisk(draft), found)
       }
-      await about(target, () => mkdir(onDisk(draft), this.#modeOf(found) | 0o700))
+      await about(target, 'create', () => mkdir(onDisk(draft), this.#modeOf(found) | 0o700))
       await withPinned(onDisk(draft), PIN | constants.O_DIRECTORY, async (folder) => {
         if (this.#parts.enters) await this.#setMode(folder, found)
         for (const name of await readdir(source, 'latin1')) {
@@ -71,7 +71,7 @@ export class TreeCopy {
         }
       })
     }
-    await about(original, () => withPinned(onDisk(from), PIN, copy))
+    await about(original, 'read', () => withPinned(onDisk(from), PIN, copy))
   }
 
   /** Throws FILE_CLOSED if a program has changed the original since it was copied. */
@@ -118,10 +118,11 @@ export class TreeCopy {
       const message = `${shownText(from)} is not a file, folder or link, so it cannot be copied.`
       throw new AtelierError('FILE_CLOSED', message)
     }
-    if (!found.isSymbolicLink()) await about(from, () => access(onDisk(from), constants.R_OK))
+    if (!found.isSymbolicLink())
+      await about(from, 'read', () => access(onDisk(from), constants.R_OK))
     if (!this.#parts.isMove) return
     const parent = posix.dirname(from)
-    await about(parent, () => access(onDisk(parent), constants.W_OK | constants.X_OK))
+    await about(parent, 'change', () => access(onDisk(parent), constants.W_OK | constants.X_OK))
     if (found.isDirectory() && found.dev !== (this.#originals.get('') ?? found).dev) {
       const message = `Another file system is mounted at ${shownText(from)}, so it cannot be moved.`
       throw new AtelierError('FILE_CLOSED', message)

@@ -21,12 +21,16 @@ interface Folder {
 
 /** Checks the folder that a move or copy goes to, and removes abandoned drafts there. */
 export async function destination(path: Bytes): Promise<Folder> {
-  if (!(await about(path, () => stat(onDisk(path)))).isDirectory()) {
+  if (!(await about(path, 'access', () => stat(onDisk(path)))).isDirectory()) {
     throw new AtelierError('FOLDER_NOT_FOUND', `${shownText(path)} is not a folder.`)
   }
-  await about(path, () => access(onDisk(path), constants.W_OK | constants.X_OK))
+  await about(path, 'write to', () => access(onDisk(path), constants.W_OK | constants.X_OK))
   await removeAbandoned(path)
-  return { path, real: await about(path, () => realPath(path)), shared: await sharedFolderOf(path) }
+  return {
+    path,
+    real: await about(path, 'access', () => realPath(path)),
+    shared: await sharedFolderOf(path),
+  }
 }
 
 export async function crossingOf(own: Bytes, folder: Folder): Promise<Crossing> {
@@ -38,8 +42,8 @@ export async function locate(
   from: Bytes,
   folder: Folder,
 ): Promise<{ own: Bytes; isThere: boolean }> {
-  await about(from, () => lstat(onDisk(from)))
-  const parent = await about(from, () => realPath(posix.dirname(from)))
+  await about(from, 'access', () => lstat(onDisk(from)))
+  const parent = await about(from, 'access', () => realPath(posix.dirname(from)))
   const own = posix.join(parent, posix.basename(from))
   if (!contains(own, folder.real)) return { own, isThere: parent === folder.real }
   const message = `${shownText(from)} cannot go into itself. Choose a folder outside of it.`
@@ -63,7 +67,7 @@ export async function targetOf(
     const message = `${shownText(target)} cannot be replaced by something that it contains.`
     throw new AtelierError('BAD_REQUEST', message)
   }
-  const isFolder = (await about(own, () => lstat(onDisk(own)))).isDirectory()
+  const isFolder = (await about(own, 'access', () => lstat(onDisk(own)))).isDirectory()
   return freePath(folder.path, name, isFolder)
 }
 

@@ -27,7 +27,7 @@ export interface ContentQuery {
 /** Opens a file for reading. Throws FILE_NOT_FOUND and FILE_CLOSED. */
 export async function openContent(query: ContentQuery): Promise<FileContent> {
   const path = readPath(query.path)
-  const file = await about(path, () => openFile(path))
+  const file = await about(path, 'read', () => openFile(path))
   const { size, mtime, mtimeNs, ino } = await file.stat({ bigint: true })
   const total = Number(size)
   const headers = {
@@ -56,8 +56,13 @@ export async function openContent(query: ContentQuery): Promise<FileContent> {
 
 async function openFile(path: Bytes): Promise<FileHandle> {
   // To open a pipe or device could wait for ever, or change something.
-  if (!(await stat(onDisk(path))).isFile()) {
-    throw new AtelierError('FILE_CLOSED', `${shownText(path)} is not a file.`)
+  const stats = await stat(onDisk(path))
+  if (!stats.isFile()) {
+    const kind = stats.isDirectory() ? 'a folder' : 'a device, pipe or socket'
+    throw new AtelierError(
+      'FILE_CLOSED',
+      `${shownText(path)} is ${kind}, so it cannot be read as a file.`,
+    )
   }
   return open(onDisk(path), constants.O_RDONLY | constants.O_NONBLOCK)
 }

@@ -19,7 +19,7 @@ export async function archiveFolder(ask: {
   readonly path: string
 }): Promise<AsyncIterable<Buffer>> {
   const folder = readPath(ask.path)
-  await about(folder, async () => {
+  await about(folder, 'read', async () => {
     const found = await stat(onDisk(folder))
     if (!found.isDirectory()) {
       throw new AtelierError('FOLDER_NOT_FOUND', `${shownText(folder)} is not a folder.`)
@@ -46,7 +46,7 @@ async function* wholeFolder(folder: Bytes, name: Bytes): AsyncGenerator<ZipEntry
 
 async function* below(path: Bytes, name: Bytes, missing: string[]): AsyncGenerator<ZipEntry> {
   const note = (at: Bytes, error: unknown): void => {
-    missing.push(problemWith(at, error).message)
+    missing.push(problemWith(at, 'read', error).message)
   }
   try {
     const found = await stat(onDisk(path))

@@ -6,6 +6,7 @@ import { AtelierError, systemCode } from '../errors.ts'
 import { nameFilter } from './name-filter.ts'
 import { otherDisk } from './other-disk.ts'
 import { type Bytes, onDisk, readPath, shownText, writePath } from './path-text.ts'
+import { problemWith } from './problems.ts'
 import type { FileEntry, FolderPage, FolderQuery, Place } from './protocol.ts'
 
 /** How many entries are examined at the same time. */
@@ -202,7 +203,10 @@ function folderProblem(folder: Bytes, error: unknown): AtelierError {
     return new AtelierError('FOLDER_CLOSED', `You are not allowed to open ${shown}.`)
   }
   if (code === 'ENOTDIR') return new AtelierError('FOLDER_NOT_FOUND', `${shown} is not a folder.`)
-  const message = `The folder ${shown} does not exist, or you do not have access to it.`
+  const message =
+    code === 'ENOENT'
+      ? `The folder ${shown} does not exist, or you do not have access to it.`
+      : problemWith(folder, 'open', error).message
   return new AtelierError('FOLDER_NOT_FOUND', message)
 }
 

@@ -14,6 +14,6 @@ export async function moveAsUser(
   const places = ownPlaces(environment)
   const relocations = new Relocations({ bin: new FileBin(places), home: places.home })
   const [from, to] = [readPath(resolve(path)), readPath(resolve(newPath))]
-  const note = await about(from, () => relocations.moveToPath(from, to))
+  const note = await about(from, 'move', () => relocations.moveToPath(from, to))
   return { newPath: writePath(to), note: note ?? null }
 }

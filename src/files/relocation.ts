@@ -38,7 +38,7 @@ export class Relocations {
   /** Moves files, folders or links into a folder, also on another file system. */
   async move({ paths, ifExists, ...ask }: Relocation): Promise<readonly Moved[]> {
     const folder = await destination(readPath(ask.folder))
-    return eachOf(paths, async (from, addNote) => {
+    return eachOf(paths, 'move', async (from, addNote) => {
       const { own, isThere } = await locate(from, folder)
       if (isThere) return from
       const target = await targetOf(own, folder, ifExists)
@@ -59,7 +59,7 @@ export class Relocations {
   /** Copies files, folders or links into a folder. A copy beside its original gets a number. */
   async copy({ paths, ifExists, ...ask }: Relocation): Promise<readonly Moved[]> {
     const folder = await destination(readPath(ask.folder))
-    return eachOf(paths, async (from) => {
+    return eachOf(paths, 'copy', async (from) => {
       const { own, isThere } = await locate(from, folder)
       const target = await targetOf(own, folder, isThere ? 'keepBoth' : ifExists)
       await this.#copy({ from, own, target, ifExists, ...(await crossingOf(own, folder)) })
@@ -69,7 +69,7 @@ export class Relocations {
 
   async #move(route: Route): Promise<string | undefined> {
     const { from, own, target, leaves, enters } = route
-    if (contains(own, await about(this.#parts.home, () => realPath(this.#parts.home)))) {
+    if (contains(own, await about(this.#parts.home, 'access', () => realPath(this.#parts.home)))) {
       const message = `${shownText(from)} contains your home directory, so it cannot be moved.`
       throw new AtelierError('FILE_CLOSED', message)
     }
@@ -97,7 +97,7 @@ export class Relocations {
     }
     const leaving = draftIn(posix.dirname(from))
     const copy = await this.#copy(route, () =>
-      about(from, () => rename(onDisk(from), onDisk(leaving))),
+      about(from, 'move', () => rename(onDisk(from), onDisk(leaving))),
     )
     await copy.removeOriginal(leaving).catch(() => undefined)
     if (!(await exists(leaving))) return undefined
@@ -161,5 +161,5 @@ function unchangedNote(target: Bytes, left: readonly Bytes[]): string | undefine
 }
 
 async function deviceOf(entry: Bytes): Promise<number> {
-  return (await about(entry, () => stat(onDisk(posix.dirname(entry))))).dev
+  return (await about(entry, 'access', () => stat(onDisk(posix.dirname(entry))))).dev
 }

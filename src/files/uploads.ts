@@ -96,7 +96,7 @@ export class Uploads {
     const folder = posix.dirname(partial)
     const shared = await sharedFolderOf(folder)
     if (offset === 0) {
-      await about(folder, () => makeFolderIn(shared, folder))
+      await about(folder, 'create', () => makeFolderIn(shared, folder))
       await this.#tidy(folder)
     }
     const known = await this.#offset(partial)
@@ -105,7 +105,7 @@ export class Uploads {
       throw new AtelierError('UPLOAD_OFFSET', message)
     }
     const { O_CREAT, O_NOFOLLOW, O_WRONLY } = constants
-    const file = await about(target, () =>
+    const file = await about(target, 'write', () =>
       open(onDisk(partial), O_CREAT | O_NOFOLLOW | O_WRONLY, 0o666),
     )
     let end = offset
@@ -127,7 +127,7 @@ export class Uploads {
         await file.utimes(time, time)
       }
     } catch (error) {
-      const problem = problemWith(target, error)
+      const problem = problemWith(target, 'write', error)
       this.#written.set(partial, end)
       // The space may have to serve other files, and the user may never try again.
       if (problem.code === 'DISK_FULL') await this.#discard(partial)
@@ -214,7 +214,7 @@ async function reserve(
     if (/file too large/i.test(printed)) throw Object.assign(new Error(), { code: 'EFBIG' })
   } catch (error) {
     await unlink(onDisk(partial)).catch(() => undefined)
-    throw problemWith(target, error)
+    throw problemWith(target, 'write', error)
   }
 }
 
@@ -261,7 +261,7 @@ async function finish(
   bin: Pick<FileBin, 'replacing'>,
 ): Promise<void> {
   if (replace === false) return moveTo(partial, target)
-  await about(target, async () => {
+  await about(target, 'replace', async () => {
     const old = await stat(onDisk(target)).catch(() => undefined)
     if (old?.isFile() === true) {
       const file = await open(onDisk(partial), constants.O_WRONLY | constants.O_NOFOLLOW)

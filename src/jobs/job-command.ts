@@ -93,7 +93,11 @@ export function jobCommand(
     ...(text && { stdin: text.toString('base64') }),
   })
   if (kind === 'notebook') {
-    if (notebooks === undefined) throw new AtelierError('IDE_MISSING')
+    if (notebooks === undefined)
+      throw new AtelierError(
+        'IDE_MISSING',
+        'A notebook needs Jupyter, which is not installed on the server.',
+      )
     return {
       ...byShell(notebookScript(notebooks.jupyter, environments), ...args),
       environment: { ...environment, [RUNNER_VARIABLE]: notebooks.runner },

@@ -35,7 +35,11 @@ t.test('reports temporary errors as DATABASE_UNAVAILABLE', async (t) => {
 })
 
 t.test('reports a full disk as DISK_FULL', async (t) => {
-  t.match(databaseError(sqlError('53100')), { code: 'DISK_FULL', status: 507 })
+  t.match(databaseError(sqlError('53100')), {
+    code: 'DISK_FULL',
+    status: 507,
+    message: /disk of Atelier's database/,
+  })
 })
 
 t.test('returns other errors unchanged', async (t) => {

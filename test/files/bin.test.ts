@@ -104,7 +104,7 @@ t.test('a removal that fails leaves nothing in the bin', async (t) => {
   t.strictSame(await remove('busy', 'full', 'closed', 'bound/file', '.local', '.', 'a/none'), [
     'FILE_CLOSED: The system is using busy, so it cannot be changed.',
     'DISK_FULL: The bin cannot take full, because the disk or your quota is full.',
-    `FILE_CLOSED: You are not allowed to do this with ${BIN}.`,
+    `FILE_CLOSED: You are not allowed to write to ${BIN}.`,
     'BIN_MISSING: The file system of bound/file has no bin.',
     'FILE_CLOSED: .local contains the bin, so it cannot be removed.',
     'FILE_CLOSED: ~ contains the bin, so it cannot be removed.',

@@ -160,7 +160,7 @@ t.test('rejects invalid requests before a job starts', (t) => {
   checkRequest(request({ script: '/a', args: ODD, environment: { A_1: '$x' } }), context.commands)
   checkRequest(request({ kind: 'command', command: 'nightly', args: ['x'] }), context.commands)
   const notebook = request({ kind: 'notebook', script: '/a.ipynb' })
-  t.throws(() => jobCommand(notebook, context), { code: 'IDE_MISSING' })
+  t.throws(() => jobCommand(notebook, context), { code: 'IDE_MISSING', message: /needs Jupyter/ })
   t.end()
 })
 

@@ -115,7 +115,7 @@ t.test('an upload that does not fit is refused before it is sent', needs('mounts
   }
   await t.rejects(upload(part, body), { code: 'DISK_FULL', message: /does not fit/ })
   t.strictSame(readdirSync(small), [])
-  t.match(problemWith('/x', Object.assign(new Error(), { errno: -122 })).message, /quota/)
+  t.match(problemWith('/x', 'write', Object.assign(new Error(), { errno: -122 })).message, /quota/)
 })
 
 t.test('an upload to a full disk fails, and leaves nothing', needs('mounts'), async (t) => {
@@ -154,8 +154,8 @@ t.test('a download continues with Range, unless the file has changed', async (t)
   t.match(await read({ range: 'bytes=4-', ifRange }), { status: 200, text: 'something else' })
   writeFileSync(path, '')
   t.match(await read(), { status: 200, text: '' })
-  await t.rejects(read({ path: home }), { code: 'FILE_CLOSED' })
-  await t.rejects(read({ path: '/dev/zero' }), { code: 'FILE_CLOSED' })
+  await t.rejects(read({ path: home }), { code: 'FILE_CLOSED', message: /is a folder,/ })
+  await t.rejects(read({ path: '/dev/zero' }), { code: 'FILE_CLOSED', message: /is a device,/ })
 })
 
 t.test('ranges follow RFC 9110', async (t) => {
@@ -200,5 +200,5 @@ t.test('an archive says which files it lacks', async (t) => {
   const { body } = await open('ada', { operation: 'archive', ask: { path: join(home, 'data') } })
   const files = Object.entries(unzipSync(await bytesOf(body)))
   const [, note = []] = files.find(([name]) => name.startsWith('data/NOT')) ?? []
-  t.match(Buffer.from(note).toString(), /not allowed to do this with .*secret/)
+  t.match(Buffer.from(note).toString(), /not allowed to read .*secret/)
 })

@@ -3,6 +3,7 @@ import { useState } from 'react'
 import type { Moved, Place, Relocation } from '../../../files/protocol.ts'
 import { useServices } from '../../api/services.tsx'
 import { showProblem } from '../../shell/show-problem.ts'
+import { summarizeProblems } from './problem-summary.ts'
 import { FOLDERS } from './folder-query.ts'
 
 /** The API accepts this many paths in one request. */
@@ -123,11 +124,8 @@ export async function moveFiles(
   return all
 }
 
-/** Shows the first problem of several, and how many there are. */
+/** Shows the problems of a change, if it had any. */
 export function report(title: string, items: readonly Moved[]): void {
-  const problems = items.flatMap(({ problem }) => problem ?? [])
-  const [first] = problems
-  if (first === undefined) return
-  const others = problems.length > 1 ? ` The same happened with ${problems.length - 1} more.` : ''
-  showProblem(title, new Error(first + others))
+  const summary = summarizeProblems(items.flatMap(({ problem }) => problem ?? []))
+  if (summary !== undefined) showProblem(title, new Error(summary))
 }
