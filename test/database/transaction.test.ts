@@ -43,12 +43,12 @@ t.test('others see the statements of a transaction only after its commit', async
 
 t.test('a failed transaction changes nothing, and leaves nothing in the pool', async (t) => {
   const { database, numbers } = await stage(t)
-  const failures: [(transaction: Transaction) => Promise<unknown>, Record<string, string>][] = [
-    [(transaction) => transaction.query(INSERT, [1]), { code: '23505' }],
-    [() => Promise.reject(new Error('refused')), { message: 'refused' }],
+  const failures: [(transaction: Transaction) => Promise<unknown>, RegExp][] = [
+    [(transaction) => transaction.query(INSERT, [1]), /duplicate key/],
+    [() => Promise.reject(new Error('refused')), /refused/],
     [
       (transaction) => transaction.query(INSERT, [1]).catch(() => undefined),
-      { message: 'a statement of the transaction has failed' },
+      /a statement of the transaction has failed/,
     ],
   ]
   for (let round = 0; round < NODE_CONNECTIONS; round++) {
