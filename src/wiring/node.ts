@@ -18,9 +18,10 @@ import { sessionOf } from '../sessions/session-jobs.ts'
 import { reconcilerOf } from '../sessions/reconcile-sessions.ts'
 import { WriteActivity } from '../sessions/idle/activity.ts'
 import { ownCommand } from '../system/own-command.ts'
-import { buildServices, type NodeServices } from './build-services.ts'
 import { joinCluster, type NodeProcess, type OpenedNode } from './joined-cluster.ts'
 import type { UnavailableServer } from './unavailable-server.ts'
+import { type WiredNode, wireNode } from './wire-node.ts'
+import type { Subjects } from './wire-subjects.ts'
 import { nameService } from '../system/accounts/accounts.ts'
 import { lookupShells } from '../system/accounts/lookup-shells.ts'
 import { SHUTDOWN_FILE, stopAtShutdown } from '../nodes/maintenance/stop-at-shutdown.ts'
@@ -151,9 +152,10 @@ type ServeOptions = NodeOptions & { readonly user: string | undefined }
 
 /** Starts the services. If that fails, stops accepting requests and throws the error. */
 async function serve(opened: OpenedNode, options: ServeOptions): Promise<RunningNode> {
-  const services = buildServices(opened)
-  return startServices(opened, services, options).catch(async (error: unknown) => {
-    await Promise.all([services.servers.close(0), services.metrics.close()])
+  const wired = wireNode(opened)
+  const { servers, metrics } = wired.subjects
+  return startServices(opened, wired, options).catch(async (error: unknown) => {
+    await Promise.all([servers.close(0), metrics.close()])
     throw error
   })
 }
@@ -161,38 +163,37 @@ async function serve(opened: OpenedNode, options: ServeOptions): Promise<Running
 /** Starts the services in order. Throws if the node cannot listen. */
 async function startServices(
   opened: OpenedNode,
-  services: NodeServices,
+  wired: WiredNode,
   options: ServeOptions,
 ): Promise<RunningNode> {
   const { log, node, version, hints, joined } = opened
-  const { shared, servers, tasks, stopping, superseded } = services
-  const { launcher, sessionServices, jobServices, signInServices, signInLinks } = shared
-  const { externalClusters } = sessionServices
-  shared.auditSubject.spool.load()
-  await services.sessionProxy.start()
-  await shared.apiForwarder.start()
-  await signInServices.signOuts.readAll()
-  await signInServices.readUsers()
-  await sessionServices.reader.readAll()
-  await jobServices.reader.readAll()
+  const { subjects, tasks, stopping, superseded } = wired
+  const { servers, work, signIn, launcher, externalClusters } = subjects
+  subjects.auditSpool.load()
+  await subjects.gateway.sessionProxy.start()
+  await subjects.peerSubject.apiForwarder.start()
+  await signIn.signOuts.readAll()
+  await signIn.readUsers()
+  await work.sessionReader.readAll()
+  await work.jobReader.readAll()
   void options.unavailable.close()
   const port = await servers.listen(options.listener, options.sockets)
   await joined.appear(port)
-  await services.metrics.listen(port, options.sockets)
+  await subjects.metrics.listen(port, options.sockets)
   const runSchedules = () => tasks.hint('run-schedules')
   hints.listen({
-    session: sessionServices.reader,
-    job: jobServices.reader,
+    session: work.sessionReader,
+    job: work.jobReader,
     schedule: { changed: runSchedules, resync: runSchedules },
-    token: shared.apiTokens,
-    'sign-out': signInServices.signOuts,
-    user: signInServices.users,
+    token: subjects.apiTokens,
+    'sign-out': signIn.signOuts,
+    user: signIn.users,
     node: joined.nodes,
-    notice: services.notices,
+    notice: subjects.notices,
     missed: { changed: () => tasks.hint('read-locations'), resync: () => undefined },
   })
-  sessionServices.usage.start()
-  services.peerReports.start()
+  subjects.sessionSubject.usage.start()
+  subjects.peerReports.start()
   tasks.start()
   const following = [
     follow(
@@ -215,11 +216,11 @@ async function startServices(
   const { user, withSignInLink } = options
   const signInToken =
     withSignInLink && user !== undefined
-      ? await signInLinks.create(user, SIGN_IN_LINK_MS)
+      ? await signIn.signInLinks.create(user, SIGN_IN_LINK_MS)
       : undefined
   if (signInToken !== undefined) {
     const details = { validSeconds: SIGN_IN_LINK_MS / 1000 }
-    shared.audit.record({ action: 'sign-in.link-created', user, details })
+    subjects.audit.record({ action: 'sign-in.link-created', user, details })
   }
   log.info({ port, node, version }, 'the node serves')
   options.signal.throwIfAborted()
@@ -230,14 +231,14 @@ async function startServices(
     status: () => nodeStatus({ local: membership.local, members: membership.members() }, port),
     signInToken,
     superseded,
-    stop: () => stop(opened, services, following, options),
+    stop: () => stop(opened, wired, following, options),
   }
 }
 
 /** Stops the sessions if the whole server shuts down. Returns how many ms that took. */
 async function stopSessions(
   { node, log }: OpenedNode,
-  { sessionServices: { store, sessionCache }, placementServices }: NodeServices['shared'],
+  { work, placement }: Subjects,
   options: Pick<NodeOptions, 'onWait'>,
 ): Promise<number> {
   if (!existsSync(SHUTDOWN_FILE)) return 0
@@ -248,9 +249,9 @@ async function stopSessions(
     })
   await stopAtShutdown({
     node,
-    store,
-    sessionCache,
-    needs: placementServices.connected,
+    store: work.sessionStore,
+    sessionCache: work.sessionCache,
+    needs: placement.connected,
     onWait,
     log,
   })
@@ -260,44 +261,46 @@ async function stopSessions(
 /** Stops the services of a node in order. */
 async function stop(
   opened: OpenedNode,
-  services: NodeServices,
+  wired: WiredNode,
   following: readonly Promise<void>[],
   options: Pick<NodeOptions, 'onWait'>,
 ): Promise<void> {
   const { live, log, joined, hints, database, peerClient } = opened
-  const { shared } = services
-  const { sessionServices, jobServices } = shared
+  const { subjects, tasks, stopping } = wired
+  const { work, signIn } = subjects
   joined.startLeaving()
-  const waitedMs = await stopSessions(opened, shared, options)
+  const waitedMs = await stopSessions(opened, subjects, options)
   const { config } = live
   const { stop_delay_seconds: seconds } = config.server
   if (seconds > 0) {
     log.info({ seconds }, 'the node stops soon and still accepts connections')
     await delay(seconds * 1000)
   }
-  services.stopping.abort()
-  const closed = services.servers.close(STOP_GRACE_MS)
-  await services.sessionProxy.stop(STOP_GRACE_MS)
+  stopping.abort()
+  const closed = subjects.servers.close(STOP_GRACE_MS)
+  await subjects.gateway.sessionProxy.stop(STOP_GRACE_MS)
   await closed
-  await shared.apiForwarder.stop()
-  await sessionServices.fileServers.stop()
-  await shared.peerTargets.destroy()
-  await services.tasks.stop()
-  if (!database.isOut) await shared.audit.stop()
-  await services.metrics.close()
-  await jobServices.outputs.stop()
+  await subjects.peerSubject.apiForwarder.stop()
+  await subjects.homes.fileServers.stop()
+  await subjects.peerSubject.peerTargets.destroy()
+  await tasks.stop()
+  if (!database.isOut) await subjects.audit.stop()
+  await subjects.metrics.close()
+  await subjects.jobSubject.outputs.stop()
   await Promise.all(following)
-  await services.peerReports.stop()
-  await sessionServices.usage.stop()
-  await sessionServices.reader.stop()
-  await jobServices.reader.stop()
+  await subjects.peerReports.stop()
+  await subjects.sessionSubject.usage.stop()
+  await work.sessionReader.stop()
+  await work.jobReader.stop()
   await hints.close()
-  await shared.signInServices.signOuts.stop()
-  await shared.signInServices.users.stop()
+  await signIn.signOuts.stop()
+  await signIn.users.stop()
   await joined.leave(waitedMs)
-  const { store, activity, watch } = sessionServices
-  await new WriteActivity({ store, activity, watch }).activate().catch(() => undefined)
-  await shared.launcher.close()
+  const { activity, watch } = subjects.sessionSubject
+  await new WriteActivity({ store: work.sessionStore, activity, watch })
+    .activate()
+    .catch(() => undefined)
+  await subjects.launcher.close()
   await database.close()
   await peerClient.close()
 }

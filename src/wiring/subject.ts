@@ -1,6 +1,6 @@
 import type Router from '@koa/router'
 import type { Api } from '../api/api.ts'
-import type { Task } from '../system/task.ts'
+import type { Task, TaskDriver } from '../system/task.ts'
 
 /** What one subject, such as jobs or team folders, adds to a node. Nothing is started. */
 export interface Subject {
@@ -9,4 +9,16 @@ export interface Subject {
   /** Adds its routes outside the API, where no middleware checks a sign-in. */
   readonly openRoutes?: (router: Router) => void
   readonly tasks?: readonly Task[]
+}
+
+/** What subjects can do with the node that runs them. */
+export interface NodeControls {
+  /** Runs a task soon. Call it only after all subjects are wired. */
+  readonly hint: TaskDriver['hint']
+  /** Returns the statistics of all tasks. */
+  readonly taskRecords: TaskDriver['records']
+  /** Aborted when the node stops. */
+  readonly stopping: AbortSignal
+  /** Called when another process has taken over this node. */
+  readonly superseded: (error: Error) => void
 }

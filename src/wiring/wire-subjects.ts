@@ -1,18 +1,33 @@
+import { addressOf } from '../supervisor/address.ts'
+import type { OpenedNode } from './joined-cluster.ts'
+import { NodeServers } from './servers.ts'
+import type { NodeControls, Subject } from './subject.ts'
+import { wireAudit } from './subjects/audit.ts'
 import { wireClient } from './subjects/client.ts'
+import { wireCredentials } from './subjects/credentials.ts'
 import { wireDashboard } from './subjects/dashboard.ts'
 import { wireDisks } from './subjects/disks.ts'
 import { wireEvents } from './subjects/events.ts'
-import { wireFiles } from './subjects/files.ts'
+import { wireExternal } from './subjects/external.ts'
+import { wireGateway } from './subjects/gateway.ts'
 import { wireGpus } from './subjects/gpus.ts'
 import { wireHints } from './subjects/hints.ts'
 import { wireHistory } from './subjects/history.ts'
+import { wireHomes } from './subjects/homes.ts'
+import { wireIdes } from './subjects/ides.ts'
 import { wireIdleSessions } from './subjects/idle-sessions.ts'
 import { wireJobs } from './subjects/jobs.ts'
+import { wireKerberos } from './subjects/kerberos.ts'
 import { wireLauncher } from './subjects/launcher.ts'
+import { wireLimits } from './subjects/limits.ts'
 import { wireMail } from './subjects/mail.ts'
 import { wireMaintenance } from './subjects/maintenance.ts'
+import { wireMetrics } from './subjects/metrics.ts'
 import { wireNodes } from './subjects/nodes.ts'
 import { wireNotices } from './subjects/notices.ts'
+import { wirePeerRoutes } from './subjects/peer-routes.ts'
+import { wirePeers } from './subjects/peers.ts'
+import { wirePlacement } from './subjects/placement.ts'
 import { wireProjects } from './subjects/projects.ts'
 import { wireRecovery } from './subjects/recovery.ts'
 import { wireSchedules } from './subjects/schedules.ts'
@@ -23,155 +38,249 @@ import { wireTeams } from './subjects/teams.ts'
 import { wireTokens } from './subjects/tokens.ts'
 import { wireUsers } from './subjects/users.ts'
 import { wireWebhooks } from './subjects/webhooks.ts'
-import type { OpenedNode } from './joined-cluster.ts'
-import type { SharedServices } from './shared-services.ts'
-import type { Subject } from './subject.ts'
+import { wireWork } from './subjects/work.ts'
 
-/** Gives each subject its dependencies. A new subject needs a file in subjects/ and an entry in `all`. */
-export function wireSubjects(opened: OpenedNode, shared: SharedServices) {
-  const { signInServices, accounts, clientOf, apiTokens, signInLinks, terms } = shared
-  const { sessionServices, sessions, sessionCache, extras, homes } = shared
-  const { jobServices, workbenchJobs, runningJobs, jobExtras } = shared
-  const { placementServices, gpuPool, links, apiForwarder, launcher } = shared
-  const { audit, auditSubject, credentials, hint, stopping, superseded } = shared
+export type Subjects = ReturnType<typeof wireSubjects>
 
-  // These subjects also return services for others.
-  const recovery = wireRecovery(opened, {
-    sessionServices,
-    jobServices,
-    placementServices,
-    launcher,
-    audit,
+/**
+ * Gives each subject its dependencies, which come from the subjects above it. The few that point to a later subject are
+ * functions, which run only after the start. A new subject needs a file in subjects/ and an entry in `all`.
+ */
+export function wireSubjects(opened: OpenedNode, controls: NodeControls) {
+  const { live, files, log } = opened
+  const { hint, taskRecords, stopping, superseded } = controls
+
+  const auditSubject = wireAudit(opened, hint)
+  const { audit } = auditSubject
+  const work = wireWork(opened)
+  const peerSubject = wirePeers(opened, { work })
+  const { clients, peers, links, apiForwarder } = peerSubject
+  const { clientOf, isFromPeer } = clients
+  const servers = new NodeServers({ live, log, files, clients })
+  const { host } = live.config.server
+  const address = () => addressOf(host, servers.port)
+  const launcherSubject = wireLauncher(opened, {
+    async beforeSubmit(user): Promise<void> {
+      await signIn.assigned?.prepare(user)
+      await accounts.requireSameAccount(user)
+    },
+    scrub: (session, text): string => sessionSubject.scrub(session, text),
+    hint,
+    stopping,
   })
-  const sessionSubject = wireSessions(opened, {
-    sessions,
-    sessionServices,
-    jobServices,
-    gpuPool,
-    extras,
+  const { launcher, externalClusters, outlook } = launcherSubject
+
+  const kerberos = wireKerberos(opened)
+  const { tickets } = kerberos
+  const signIn = wireSignIn(opened, {
+    clients,
     launcher,
+    apiForwarder,
+    tickets,
+    audit,
+    onUnbound: (user): void => void homes.fileServers.leave(user),
+  })
+  const { accounts, users } = signIn
+  const tokens = wireTokens(opened, { accounts })
+  const { apiTokens } = tokens
+  const credentials = wireCredentials(opened, {
+    work,
+    signIn,
+    clients,
+    tickets,
+    externalClusters,
+    audit,
+    address,
+  })
+  const { variablesOf } = credentials
+  const limits = wireLimits(opened)
+  const { userLimits } = limits
+  const homes = wireHomes(opened, { launcher, externalClusters, accounts, audit, clientOf })
+  const ideSubject = wireIdes(opened, { homes, externalClusters, userLimits })
+  const { ides, apps, versions } = ideSubject
+
+  const placement = wirePlacement(opened, { work, launcher, externalClusters, userLimits })
+  const { gpuPool, maintenance } = placement
+  const recovery = wireRecovery(opened, { work, placement, launcher, externalClusters, audit })
+  const sessionSubject = wireSessions(opened, {
+    work,
+    placement,
+    limits,
+    homes,
+    ides,
+    versions,
+    apps,
+    launcher,
+    externalClusters,
+    outlook,
+    accounts,
+    peers,
+    starts: recovery.starts,
+    variablesOf,
+    address,
+    closeConnections: (id): void => gateway.sessionProxy.closeSession(id),
     clientOf,
     hint,
-    starts: recovery.starts,
   })
-  const teamSubject = wireTeams(opened, { launcher, audit, hint })
+  const { sessions, extras, usage, removeState } = sessionSubject
+  const external = wireExternal(opened, { work, sessionSubject, launcher, externalClusters, hint })
+  const jobSubject = wireJobs(opened, {
+    work,
+    placement,
+    limits,
+    homes,
+    ides,
+    versions,
+    launcher,
+    externalClusters,
+    outlook,
+    usage,
+    peers,
+    variablesOf,
+    reconcilers: [sessionSubject.reconciler, ...external.reconcilers],
+    hint,
+    stopping,
+  })
+  const { workbenchJobs, jobExtras } = jobSubject
   const scheduleSubject = wireSchedules(opened, {
+    work,
+    placement,
+    limits,
+    homes,
+    ides,
+    versions,
     workbenchJobs,
-    jobServices,
-    sessionServices,
-    placementServices,
-    accounts,
     jobExtras,
     launcher,
+    externalClusters,
+    accounts,
     audit,
     clientOf,
   })
-  const webhooks = wireWebhooks(opened, { workbenchJobs, signInServices })
+  const webhooks = wireWebhooks(opened, { workbenchJobs, users })
+  const teamSubject = wireTeams(opened, { launcher, audit, hint })
   const noticeSubject = wireNotices(opened)
+  const { notices } = noticeSubject
   const nodeSubject = wireNodes(opened, {
-    sessionServices,
-    placementServices,
-    runningJobs,
+    work,
+    placement,
+    externalClusters,
     extras,
-    links,
-    superseded,
     deadServers: recovery.deadServers,
+    hint,
+    superseded,
   })
   const { nodes } = nodeSubject
-  const dashboard = wireDashboard(opened, { sessionServices, jobServices, nodes })
-  const history = wireHistory(opened, { sessionServices, samples: dashboard.samples })
+  const dashboard = wireDashboard(opened, { work, usage, externalClusters, nodes })
+  const history = wireHistory(opened, { work, removeState, samples: dashboard.samples })
+
+  const gateway = wireGateway(opened, {
+    work,
+    sessionSubject,
+    signIn,
+    peerSubject,
+    ides,
+    userLimits,
+    apiTokens,
+    audit,
+    server: servers.server,
+  })
+  const { peerRouter, peerReports } = wirePeerRoutes(opened, {
+    sessionSubject,
+    homes,
+    isFromPeer,
+    stopping,
+  })
+  const metrics = wireMetrics(opened, {
+    work,
+    ticks: scheduleSubject.ticks,
+    webhookAttempts: webhooks.attempts,
+    wrongSecrets: signIn.wrongSecrets,
+    launcher,
+    links,
+    taskRecords,
+    servers,
+    sessionProxy: gateway.sessionProxy,
+  })
 
   // The API document lists the routes in this order.
   const all: readonly Subject[] = [
-    wireSignIn(opened, {
-      signInServices,
-      signInLinks,
-      terms,
-      launcher,
-      apiForwarder,
-      audit,
-      tickets: credentials.tickets,
-    }),
+    signIn,
+    ideSubject,
+    limits,
     sessionSubject,
-    wireJobs(opened, {
-      workbenchJobs,
-      jobServices,
-      sessionServices,
-      placementServices,
-      jobExtras,
-      launcher,
-      stopping,
-      hint,
-      reconcilers: sessionSubject.reconcilers,
-    }),
-    wireFiles({ homes, audit, clientOf }),
+    external,
+    jobSubject,
+    homes,
     teamSubject,
     scheduleSubject,
     webhooks,
-    wireMail(opened, {
-      jobServices,
-      sessionCache,
-      placementServices,
-      signInServices,
-      homes,
-      audit,
-      hint,
-    }),
-    wireIdleSessions(opened, { sessions, sessionServices, placementServices, extras }),
+    wireMail(opened, { work, homes, maintenance, users, audit, hint }),
+    wireIdleSessions(opened, { work, sessionSubject, placement }),
     wireSessionRuns(opened, {
-      sessions,
-      sessionServices,
+      work,
+      sessionSubject,
+      limits,
       gpuPool,
-      extras,
       launcher,
+      externalClusters,
       accounts,
       clientOf,
       stopping,
     }),
-    wireEvents(opened, {
-      sessionServices,
-      runningJobs,
-      extras,
-      jobExtras,
-      notices: noticeSubject.notices,
-    }),
-    wireTokens({ apiTokens }),
+    wireEvents(opened, { work, sessionSubject, jobExtras, ides, notices }),
+    tokens,
     credentials,
+    kerberos,
+    work,
     wireClient(opened, { apiTokens }),
-    wireLauncher(opened, { launcher, sessionServices, stopping }),
+    launcherSubject,
     nodeSubject,
+    peerSubject,
     recovery,
-    wireMaintenance(opened, {
-      sessions,
-      sessionServices,
-      jobServices,
-      placementServices,
-      accounts,
-    }),
-    wireHints(opened, { sessionServices, jobServices, signInServices, apiTokens }),
-    wireGpus(opened, { sessionCache, runningJobs, launcher, nodes }),
+    wireMaintenance(opened, { work, sessions, maintenance, accounts }),
+    wireHints(opened, { work, signIn, apiTokens }),
+    wireGpus(opened, { work, launcher, nodes }),
     dashboard,
     wireDisks(opened, { homes }),
     history,
     noticeSubject,
     auditSubject,
     wireUsers(opened, {
-      signInServices,
+      signIn,
       apiTokens,
       sessions,
       workbenchJobs,
-      runningJobs,
+      runningJobs: work.runningJobs,
       launcher,
       schedules: scheduleSubject.schedules,
       pastUse: history.pastUse,
       teams: teamSubject.teams,
+      audit,
+      clientOf,
     }),
     wireProjects(opened, { homes }),
+    metrics,
   ]
   return {
     all,
-    notices: noticeSubject.notices,
-    ticks: scheduleSubject.ticks,
-    webhookAttempts: webhooks.attempts,
+    audit,
+    auditSpool: auditSubject.spool,
+    work,
+    peerSubject,
+    servers,
+    launcher,
+    externalClusters,
+    signIn,
+    apiTokens,
+    homes,
+    placement,
+    sessionSubject,
+    jobSubject,
+    notices,
+    gateway,
+    peerRouter,
+    peerReports,
+    metrics,
   }
 }

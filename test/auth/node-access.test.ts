@@ -11,13 +11,13 @@ const SAML = [
   'routing.public_url=https://workbench.example.com',
 ]
 
-const services = (...settings: string[]) => unstartedNode(...settings).shared
+const services = (...settings: string[]) => unstartedNode(...settings).subjects
 
 t.test('a node starts no job for a name whose account has another uid', async (t) => {
-  const { signInServices, launcher } = services('auth.method=pam')
+  const { signIn, launcher } = services('auth.method=pam')
   const directory = { ann: { uid: 1000 } }
   useDirectory(t, directory)
-  signInServices.users.apply([user({ uid: 1000 })])
+  signIn.users.apply([user({ uid: 1000 })])
   const program = { exe: '/bin/true', args: [], environment: {}, workingDirectory: '/' }
   const submit = () => launcher.submit({ user: 'ann', name: 'job', tags: [], ...program }, 'key')
   await t.rejects(submit(), { code: 'LAUNCHER_UNAVAILABLE' }, 'the same uid passes')
@@ -26,17 +26,17 @@ t.test('a node starts no job for a name whose account has another uid', async (t
 })
 
 t.test('a node opens no file for a name whose account has another uid', async (t) => {
-  const { signInServices, launcher, sessionServices } = services('auth.method=pam')
+  const { signIn, launcher, homes } = services('auth.method=pam')
   useDirectory(t, { ann: { uid: 1001 } })
-  signInServices.users.apply([user({ uid: 1000 })])
+  signIn.users.apply([user({ uid: 1000 })])
   // The check before a job is not enough, because the file server may already run.
   launcher.submit = () => Promise.reject(new Error('submitted'))
-  const opening = sessionServices.fileServers.open('ann', { operation: 'list', ask: {} })
+  const opening = homes.fileServers.open('ann', { operation: 'list', ask: {} })
   await t.rejects(opening, { code: 'ACCOUNT_REFUSED' })
 })
 
 t.test('a lock closes the connections of a user, and ends the access', async (t) => {
-  const { users, signIns } = services('auth.method=pam').signInServices
+  const { users, signIns } = services('auth.method=pam').signIn
   useDirectory(t, { ann: { uid: 1000 } })
   users.apply([user()])
   t.equal(await signIns.roleOf('ann'), 'user')
@@ -50,7 +50,7 @@ t.test('a lock closes the connections of a user, and ends the access', async (t)
 })
 
 t.test('the claims of an identity provider last for auth.lifetime_seconds', async (t) => {
-  const { users, signIns } = services(...SAML, 'auth.lifetime_seconds=28800').signInServices
+  const { users, signIns } = services(...SAML, 'auth.lifetime_seconds=28800').signIn
   useDirectory(t, { ann: { uid: 1000 }, bob: { uid: 1001 } })
   users.apply([
     user({ confirmedAt: new Date(Date.now() - 7 * HOUR) }),

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Command } from 'commander'
@@ -10,10 +9,8 @@ import {
   loginOf,
   withLoginFlags,
 } from '../../src/cli/plugins/login-flags.ts'
-import { ClusterKey } from '../../src/auth/cluster-key.ts'
 import { endpointsOf } from '../../src/auth/oauth/oauth-client.ts'
 import { runSetup } from '../../src/credentials/run-setup.ts'
-import { LiveConfig } from '../../src/config/live-config.ts'
 import { loadConfig } from '../../src/config/load.ts'
 import { type Config, dataPaths } from '../../src/config.ts'
 import { chooseApp } from '../../src/ides/apps/chosen-app.ts'
@@ -30,11 +27,10 @@ import { memberOf } from '../cluster/cluster-of.ts'
 import { nodeAccount } from '../../src/system/accounts/node-account.ts'
 import { keptDays } from '../../src/jobs/job-retention.ts'
 import { nodeName } from '../../src/nodes/node-name.ts'
-import { buildSignIn } from '../../src/wiring/build-sign-in.ts'
-import { SealedHops } from '../../src/nodes/peers/sealed-hops.ts'
+import { unstartedNode } from '../fixtures/unstarted-node.ts'
 import { configuredPlacement } from '../../src/sessions/placement-program.ts'
 import { rstudioPlan } from '../../src/ides/rstudio/install-rstudio.ts'
-import { apiAddresses } from '../../src/wiring/build-external.ts'
+import { apiAddresses } from '../../src/wiring/subjects/external.ts'
 import { readPeerTls, readPeerTrust } from '../../src/nodes/peers/peer-tls.ts'
 import { logFile } from '../../src/supervisor/supervised-process.ts'
 import { installMissing } from '../../src/supervisor/install-missing.ts'
@@ -83,16 +79,7 @@ const loginConfigured = (setting: string) => {
   return loginOf(command.opts<LoginFlags>(), '/usr/bin/node')
 }
 
-const signing = (...settings: string[]) =>
-  buildSignIn({
-    launcher: {} as never,
-    live: new LiveConfig(configOf(...settings)),
-    clusterKey: new ClusterKey(randomBytes(32)),
-    database: { query: async () => [], transaction: (work) => work({ query: async () => [] }) },
-    audit: { record() {} },
-    log: silent,
-    hops: new SealedHops({ key: randomBytes(32), node: 'node-1' }),
-  })
+const subjectsOf = (...settings: string[]) => unstartedNode(...settings).subjects
 
 const hostOf = (...settings: string[]): PluginHost => ({
   config: configOf(...settings),
@@ -150,7 +137,7 @@ const LIMIT_CHOICES: Readonly<Record<string, readonly [string, object]>> = {
 /** Keys whose effect shows without a running Atelier. The tests of their subjects cover others. */
 const EFFECTS: Readonly<Record<string, (t: Test) => void | Promise<void>>> = {
   'server.trusted_proxies': (t) => {
-    const { isTrusted } = signing('server.trusted_proxies=["192.0.2.0/24"]')
+    const { isTrusted } = subjectsOf('server.trusted_proxies=["192.0.2.0/24"]').peerSubject.clients
     t.same(['192.0.2.7', '127.0.0.1'].map(isTrusted), [true, false])
   },
   'data.directory': (t) => {
@@ -165,10 +152,10 @@ const EFFECTS: Readonly<Record<string, (t: Test) => void | Promise<void>>> = {
     await t.rejects(nodeAccount(configOf('node.user=no-such')), /useradd .* no-such$/)
   },
   'auth.idle_seconds': (t) => {
-    t.equal(signing('auth.idle_seconds=60').lifetimes().idle, 60_000)
+    t.equal(subjectsOf('auth.idle_seconds=60').signIn.lifetimes().idle, 60_000)
   },
   'auth.lifetime_seconds': (t) => {
-    t.equal(signing('auth.lifetime_seconds=60').lifetimes().absolute, 60_000)
+    t.equal(subjectsOf('auth.lifetime_seconds=60').signIn.lifetimes().absolute, 60_000)
   },
   'placement.strategy': (t) => {
     for (const strategy of ['sessions', 'system-load', 'user-hash', 'random']) {

@@ -56,6 +56,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'src/database/stores/credentials/',
     'src/web/credentials/',
     'src/wiring/subjects/credentials.ts',
+    'src/wiring/subjects/kerberos.ts',
   ],
   disks: [
     'src/api/disks/',

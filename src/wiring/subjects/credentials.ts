@@ -2,28 +2,29 @@ import type Router from '@koa/router'
 import type { Api } from '../../api/api.ts'
 import { type ConnectAttempt, credentialRoutes } from '../../api/credentials/credentials.ts'
 import { runRoutes } from '../../api/credentials/run-routes.ts'
+import { secretRoutes } from '../../api/credentials/secrets.ts'
 import type { Audit } from '../../audit/audit-event.ts'
+import type { Clients } from '../../auth/clients.ts'
 import { AttemptCookies } from '../../auth/openid/attempts.ts'
 import { SealedText } from '../../auth/sealed-text.ts'
 import { sourceOf, usesSource } from '../../config/tables/credentials-table.ts'
 import { Connections } from '../../credentials/connections/connections.ts'
 import { Credentials } from '../../credentials/credentials.ts'
 import { SigningKeys } from '../../credentials/issuer/signing-keys.ts'
-import { Tickets } from '../../credentials/kerberos/tickets.ts'
+import type { Tickets } from '../../credentials/kerberos/tickets.ts'
 import { type Run, RunKeys } from '../../credentials/run-keys.ts'
-import { keptStore, signingKeyStore } from '../../database/stores/credentials/credential-stores.ts'
-import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
-import { isFinal, type Session } from '../../sessions/session.ts'
-import { findGroups } from '../../system/accounts/accounts.ts'
-import { apiAddresses } from '../build-external.ts'
-import type { JobServices } from '../build-jobs.ts'
-import type { SessionServices } from '../build-sessions.ts'
-import type { SignInServices } from '../build-sign-in.ts'
-import type { OpenedNode } from '../joined-cluster.ts'
-import { secretRoutes } from '../../api/credentials/secrets.ts'
 import { SecretBox } from '../../credentials/secrets/secret-box.ts'
 import { Secrets } from '../../credentials/secrets/secrets.ts'
+import { keptStore, signingKeyStore } from '../../database/stores/credentials/credential-stores.ts'
 import { secretStore } from '../../database/stores/credentials/secret-store.ts'
+import type { WorkbenchJob } from '../../jobs/workbench-job.ts'
+import type { ExternalClusters } from '../../launcher/external-clusters.ts'
+import { isFinal, type Session } from '../../sessions/session.ts'
+import { findGroups } from '../../system/accounts/accounts.ts'
+import type { OpenedNode } from '../joined-cluster.ts'
+import { apiAddresses } from './external.ts'
+import type { SignInSubject } from './sign-in.ts'
+import type { WorkSubject } from './work.ts'
 
 /** Returns the current run of a session or job. */
 export function runOf(work: Session | WorkbenchJob): Run {
@@ -32,18 +33,25 @@ export function runOf(work: Session | WorkbenchJob): Run {
   return { kind: 'ide' in work ? 'session' : 'job', id, epoch, user, cluster, since }
 }
 
-/** Credentials of sessions and jobs for other services. `address` returns that of this node for its own server. */
+interface CredentialsDeps {
+  readonly work: WorkSubject
+  readonly signIn: SignInSubject
+  readonly clients: Clients
+  readonly tickets: Tickets
+  readonly externalClusters: ExternalClusters
+  readonly audit: Audit
+  /** Returns the address of this node on its own server. */
+  readonly address: () => string
+}
+
+/** Credentials and secrets of sessions and jobs for other services. */
 export function wireCredentials(
   { live, clusterKey, database, joined, log }: OpenedNode,
-  parts: Pick<SignInServices, 'accounts' | 'users' | 'clientOf' | 'isSecure'> &
-    Pick<SessionServices, 'sessionCache' | 'externalClusters'> &
-    Pick<JobServices, 'unfinished' | 'variables'> & {
-      readonly audit: Audit
-      readonly address: () => string
-    },
+  { work, signIn, clients, tickets, externalClusters, audit, address }: CredentialsDeps,
 ) {
-  const { sessionCache, unfinished, externalClusters, audit, address } = parts
-  const { accounts, users, clientOf, isSecure } = parts
+  const { sessionCache, runningJobs } = work
+  const { accounts, users } = signIn
+  const { clientOf, isSecure } = clients
   const seal = (purpose: string) => new SealedText({ clusterKey, purpose })
   const kept = keptStore(database)
   const signingKeys = new SigningKeys({
@@ -59,16 +67,9 @@ export function wireCredentials(
     audit,
     log,
   })
-  const tickets = new Tickets({
-    store: kept,
-    seal: seal('Kerberos tickets'),
-    named: () =>
-      Object.entries(live.config.credentials).find(([, { kind }]) => kind === 'kerberos')?.[0],
-    log,
-  })
   const find = (kind: string, id: string) => {
-    const work = kind === 'session' ? sessionCache.get(id) : unfinished.get(id)
-    return work === undefined || ('ide' in work && isFinal(work.state)) ? undefined : runOf(work)
+    const row = kind === 'session' ? sessionCache.get(id) : runningJobs.get(id)
+    return row === undefined || ('ide' in row && isFinal(row.state)) ? undefined : runOf(row)
   }
   const secrets = new Secrets({
     store: secretStore(database),
@@ -105,14 +106,13 @@ export function wireCredentials(
     audit,
   }
   return {
-    tickets,
-    variablesOf: (work: Session | WorkbenchJob) =>
-      credentials.variablesOf(runOf(work), 'ide' in work ? {} : work.environment),
+    variablesOf: (row: Session | WorkbenchJob) =>
+      credentials.variablesOf(runOf(row), 'ide' in row ? {} : row.environment),
     routes(api: Api) {
       credentialRoutes(api, routeParts)
       secretRoutes(api, { secrets, audit, clientOf })
     },
     openRoutes: (router: Router) => runRoutes(router, routeParts),
-    tasks: [signingKeys, tickets, connections, parts.variables],
+    tasks: [signingKeys, connections],
   }
 }

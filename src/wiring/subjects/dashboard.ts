@@ -3,20 +3,25 @@ import type { Api } from '../../api/api.ts'
 import { PostgresSampleStore } from '../../database/stores/monitoring/sample-store.ts'
 import { PostgresRunningWorkStore } from '../../database/stores/sessions/running-work-store.ts'
 import { TakeSample } from '../../database/take-sample.ts'
+import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import type { Nodes } from '../../nodes/nodes.ts'
-import { NoteUsage } from '../../sessions/usage.ts'
+import { NoteUsage, type Usage } from '../../sessions/usage.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
-import type { Shared } from '../shared-services.ts'
+import type { WorkSubject } from './work.ts'
 
-type Parts = Shared<'sessionServices' | 'jobServices'> & { readonly nodes: Nodes }
+interface DashboardDeps {
+  readonly work: WorkSubject
+  readonly usage: Usage
+  readonly externalClusters: ExternalClusters
+  readonly nodes: Nodes
+}
 
 /** The current use of the cluster, and its samples. */
 export function wireDashboard(
   { node, database }: OpenedNode,
-  { sessionServices, jobServices, nodes }: Parts,
+  { work, usage, externalClusters, nodes }: DashboardDeps,
 ) {
-  const { sessionCache, usage, externalClusters } = sessionServices
-  const { store, unfinished: runningJobs } = jobServices
+  const { sessionCache, jobStore, runningJobs } = work
   const unfinished = new PostgresRunningWorkStore({ database })
   const samples = new PostgresSampleStore({ database })
   return {
@@ -31,7 +36,13 @@ export function wireDashboard(
         runningJobs,
       }),
     tasks: [
-      new NoteUsage({ node, sessionCache, usage, unfinished, jobs: () => store.unfinished(node) }),
+      new NoteUsage({
+        node,
+        sessionCache,
+        usage,
+        unfinished,
+        jobs: () => jobStore.unfinished(node),
+      }),
       new TakeSample({ samples }),
     ],
   }

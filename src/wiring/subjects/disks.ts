@@ -2,8 +2,8 @@ import { diskRoutes } from '../../api/disks/disks.ts'
 import { diskStore } from '../../database/stores/files/disk-store.ts'
 import { diskReadings } from '../../files/disks/disk-readings.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
-import type { Shared } from '../shared-services.ts'
 import type { Subject } from '../subject.ts'
+import type { HomesSubject } from './homes.ts'
 
 /** Longer than the limits inside the scripts about disks, in ms. */
 const DISK_MS = 25_000
@@ -11,7 +11,7 @@ const DISK_MS = 25_000
 /** Quotas and free space. */
 export function wireDisks(
   { live, database, log }: OpenedNode,
-  { homes }: Shared<'homes'>,
+  { homes }: { readonly homes: HomesSubject },
 ): Subject {
   const teamsDirectory = live.config.teams.directory
   const disks = diskReadings({

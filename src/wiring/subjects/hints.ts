@@ -1,27 +1,33 @@
+import type { ApiTokens } from '../../auth/api-tokens.ts'
 import { notify, sendHint } from '../../database/hints.ts'
 import { ReportMissedHints } from '../../nodes/missed-hints.ts'
 import { SyncSessionCache } from '../../sessions/session-cache.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
-import type { Shared } from '../shared-services.ts'
 import type { Subject } from '../subject.ts'
+import type { SignInSubject } from './sign-in.ts'
+import type { WorkSubject } from './work.ts'
 
 /** Time without hints in ms after which a test hint is sent. */
 const HINT_SILENCE_MS = 10_000
 
-type Parts = Shared<'sessionServices' | 'jobServices' | 'signInServices' | 'apiTokens'>
+interface HintsDeps {
+  readonly work: WorkSubject
+  readonly signIn: SignInSubject
+  readonly apiTokens: ApiTokens
+}
 
 /** Keeping what a node has in memory current, even if hints get lost. */
 export function wireHints(
   { node, database, hints, joined }: OpenedNode,
-  { sessionServices, jobServices, signInServices, apiTokens }: Parts,
+  { work, signIn, apiTokens }: HintsDeps,
 ): Subject {
-  const { users, signOuts } = signInServices
+  const { users, signOuts } = signIn
   return {
     tasks: [
       new SyncSessionCache({
         readers: [
-          sessionServices.reader,
-          jobServices.reader,
+          work.sessionReader,
+          work.jobReader,
           joined.nodes,
           users,
           { resync: () => signOuts.refresh() },

@@ -8,13 +8,21 @@ import { PostgresUsageStore } from '../../database/stores/monitoring/usage-store
 import { PostgresHistoryStore } from '../../database/stores/sessions/history-store.ts'
 import { findGroups } from '../../system/accounts/accounts.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
-import type { Shared } from '../shared-services.ts'
+import type { SessionsSubject } from './sessions.ts'
+import type { WorkSubject } from './work.ts'
 
-type Parts = Shared<'sessionServices'> & { readonly samples: PostgresSampleStore }
+interface HistoryDeps {
+  readonly work: WorkSubject
+  readonly removeState: SessionsSubject['removeState']
+  readonly samples: PostgresSampleStore
+}
 
 /** Ended sessions and jobs, and reports of their usage. */
-export function wireHistory({ live, database }: OpenedNode, { sessionServices, samples }: Parts) {
-  const { store: sessions, removeState } = sessionServices
+export function wireHistory(
+  { live, database }: OpenedNode,
+  { work, removeState, samples }: HistoryDeps,
+) {
+  const { sessionStore: sessions } = work
   const history = new PostgresHistoryStore({ database })
   const pastUse = new PostgresUsageStore({ database })
   const billRuns = new BillRuns({ store: pastUse, groupsOf: (user) => findGroups(user) })

@@ -1,19 +1,27 @@
 import { keepRoutes } from '../../api/sessions/keep.ts'
 import { WriteActivity } from '../../sessions/idle/activity.ts'
-import { MarkIdle, StopIdle } from '../../sessions/idle/idle-sessions.ts'
+import { BusySigns, MarkIdle, StopIdle } from '../../sessions/idle/idle-sessions.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
-import type { Shared } from '../shared-services.ts'
 import type { Subject } from '../subject.ts'
+import type { PlacementSubject } from './placement.ts'
+import type { SessionsSubject } from './sessions.ts'
+import type { WorkSubject } from './work.ts'
 
-type Parts = Shared<'sessions' | 'sessionServices' | 'placementServices' | 'extras'>
+interface IdleSessionsDeps {
+  readonly work: WorkSubject
+  readonly sessionSubject: SessionsSubject
+  readonly placement: PlacementSubject
+}
 
 /** Stopping idle sessions, unless their users keep them. */
 export function wireIdleSessions(
   { node, log }: OpenedNode,
-  { sessions, sessionServices, placementServices, extras }: Parts,
+  { work, sessionSubject, placement }: IdleSessionsDeps,
 ): Subject {
-  const { store, sessionCache, activity, watch, signs } = sessionServices
-  const { connected } = placementServices
+  const { sessionStore: store, sessionCache } = work
+  const { sessions, extras, activity, watch, usage, jobs } = sessionSubject
+  const { connected } = placement
+  const signs = new BusySigns({ usage, jobs })
   const canSee = () => Promise.all(Object.values(connected).map((look) => look()))
   return {
     routes: (api) => keepRoutes(api, { sessions, extras }),

@@ -1,8 +1,10 @@
+import { join } from 'node:path'
 import type { Api } from '../../api/api.ts'
 import type { JobOutputAccess } from '../../api/jobs/job-access.ts'
 import { jobChoiceRoutes } from '../../api/jobs/job-choices.ts'
 import { jobDirectiveRoutes } from '../../api/jobs/job-directives.ts'
 import { jobDownloadRoutes } from '../../api/jobs/job-download.ts'
+import type { JobExtras } from '../../api/jobs/job-json.ts'
 import { jobLineRoutes } from '../../api/jobs/job-lines.ts'
 import { jobOutputEventRoutes } from '../../api/jobs/job-output-events.ts'
 import { jobProgramRoutes } from '../../api/jobs/job-programs.ts'
@@ -11,62 +13,193 @@ import { jobTextRoutes } from '../../api/jobs/job-text.ts'
 import { jobUsageRoutes } from '../../api/jobs/job-usage.ts'
 import { jobRoutes } from '../../api/jobs/jobs.ts'
 import { jobFor } from '../../api/jobs/others-jobs.ts'
+import type { ClusterOutlook } from '../../api/sessions/cluster-outlook.ts'
+import { SealedText } from '../../auth/sealed-text.ts'
+import { dataPaths } from '../../config.ts'
+import { secretStore } from '../../database/stores/credentials/secret-store.ts'
+import { PostgresMailStore } from '../../database/stores/deliveries/mail-store.ts'
 import { PostgresJobRetention } from '../../database/stores/jobs/job-retention.ts'
+import { PostgresJobTexts } from '../../database/stores/jobs/job-texts.ts'
+import type { Versions } from '../../ides/environments/versions.ts'
+import type { Ides } from '../../ides/ides.ts'
+import { CommandResolver } from '../../jobs/command-resolver.ts'
 import { expectedPrograms } from '../../jobs/expected-programs.ts'
+import { withVariables } from '../../jobs/job-command.ts'
 import { JobOrphans } from '../../jobs/job-orphans.ts'
 import { keptDays } from '../../jobs/job-retention.ts'
+import { JobRuns } from '../../jobs/job-runs.ts'
 import { JobSteps } from '../../jobs/job-steps.ts'
+import type { Variables } from '../../jobs/job-variables.ts'
+import { JobWatch } from '../../jobs/job-watch.ts'
+import { Jobs } from '../../jobs/jobs.ts'
+import { checkNotify } from '../../jobs/mail/check-notify.ts'
+import { JobOutputs } from '../../jobs/output/job-outputs.ts'
+import { OutputDirectories } from '../../jobs/output/output-directories.ts'
+import { outputFiles } from '../../jobs/output/output-files.ts'
 import { ReconcileJobs } from '../../jobs/reconcile-jobs.ts'
 import { RemoveOutputs } from '../../jobs/remove-outputs.ts'
 import { RescueJobs } from '../../jobs/rescue-jobs.ts'
 import { submitAgainWithin } from '../../jobs/submit-again-within.ts'
+import { SubmittedScripts } from '../../jobs/submitted-scripts.ts'
 import { TakeBackJobs } from '../../jobs/take-back-jobs.ts'
-import { isFinalJob } from '../../jobs/workbench-job.ts'
+import { isFinalJob, type WorkbenchJob } from '../../jobs/workbench-job.ts'
+import type { ExternalClusters } from '../../launcher/external-clusters.ts'
+import { RowCopies } from '../../launcher/row-copies.ts'
+import type { LauncherClient } from '../../launcher/service/client.ts'
+import { placeOf } from '../../launcher/service/plugin-requests.ts'
+import type { KnownPeers } from '../../nodes/peers/known-peers.ts'
 import type { ReconcileSessions } from '../../sessions/reconcile-sessions.ts'
+import type { Usage } from '../../sessions/usage.ts'
 import type { Task } from '../../system/task.ts'
-import { homeOf } from '../build-homes.ts'
-import type { JobServices } from '../build-jobs.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
-import type { Shared } from '../shared-services.ts'
-import type { Subject } from '../subject.ts'
+import type { NodeControls } from '../subject.ts'
+import { homeOf, type HomesSubject } from './homes.ts'
+import type { LimitsSubject } from './limits.ts'
+import type { PlacementSubject } from './placement.ts'
+import type { WorkSubject } from './work.ts'
 
+const MIB = 1_048_576
 const DAY_MS = 86_400_000
 
-type Parts = Shared<
-  | 'workbenchJobs'
-  | 'jobServices'
-  | 'sessionServices'
-  | 'placementServices'
-  | 'jobExtras'
-  | 'launcher'
-  | 'stopping'
-  | 'hint'
-> & {
+interface JobsDeps {
+  readonly work: WorkSubject
+  readonly placement: PlacementSubject
+  readonly limits: LimitsSubject
+  readonly homes: HomesSubject
+  readonly ides: Ides
+  readonly versions: Versions
+  readonly launcher: LauncherClient
+  readonly externalClusters: ExternalClusters
+  readonly outlook: ClusterOutlook
+  readonly usage: Usage
+  readonly peers: KnownPeers
+  readonly variablesOf: (job: WorkbenchJob) => Promise<Variables>
   /** The reconcilers of sessions. */
   readonly reconcilers: readonly ReconcileSessions[]
+  readonly hint: NodeControls['hint']
+  readonly stopping: AbortSignal
 }
 
+type JobServices = ReturnType<typeof jobServices>
+
 /** Workbench jobs and their output. */
-export function wireJobs(opened: OpenedNode, parts: Parts): Subject {
+export function wireJobs(opened: OpenedNode, deps: JobsDeps) {
+  const services = jobServices(opened, deps)
+  const { workbenchJobs, jobExtras, outputs } = services
+  actOnChanges(opened, deps, services)
   return {
-    routes: (api) => addRoutes(api, opened, parts),
-    tasks: tasksOf(opened, parts),
+    workbenchJobs,
+    jobExtras,
+    outputs,
+    routes: (api: Api) => addRoutes(api, opened, deps, services),
+    tasks: jobTasks(opened, deps, services),
   }
 }
 
-function addRoutes(api: Api, { live, node }: OpenedNode, parts: Parts): void {
-  const { workbenchJobs, jobServices, jobExtras, launcher, stopping } = parts
-  const { store, unfinished, filesOf, texts, commands } = jobServices
-  const { userLimits, profiles, externalClusters, homes, ides, versions } = parts.sessionServices
-  const { gpuPool } = parts.placementServices
+function jobServices({ live, node, database, clusterKey, log }: OpenedNode, deps: JobsDeps) {
+  const { launcher, ides, versions, usage, externalClusters, peers, variablesOf, hint } = deps
+  const { jobStore: store, runningJobs, gate } = deps.work
+  const { jobPlacement, maintenance } = deps.placement
+  const { userLimits, profiles, grants } = deps.limits
+  const directory = dataPaths(live.config).jobOutput
+  const filesOf = (id: string) => outputFiles(directory, id)
+  const outputLimit = () => live.config.jobs.output_limit_mib * MIB
+  const commands = () => live.config.jobs.commands
+  const texts = new PostgresJobTexts({ database })
+  const resolver = new CommandResolver({ homeOf, versions, ides, commands, texts })
+  const outputs = new JobOutputs({
+    filesOf,
+    lockFile: join(directory, `.${node}.lock`),
+    launcher,
+    limit: outputLimit,
+    // The usage of all jobs in the default cluster is known already.
+    measured: (each) => {
+      if (externalClusters.has(placeOf(each.id, '').cluster)) usage.take(each)
+    },
+    log,
+  })
+  const runs = new JobRuns({
+    launcher,
+    commandOf: async (job) => withVariables(await resolver.of(job), await variablesOf(job)),
+    copies: new RowCopies({ seal: new SealedText({ clusterKey, purpose: 'copies of jobs' }) }),
+    cluster: clusterKey.fingerprint,
+    closedCluster: externalClusters.closed,
+    // Keep a little more than the limit, so that readers can detect that the output exceeds it.
+    keptOutput: () => outputLimit() + MIB,
+  })
+  const workbenchJobs = new Jobs({
+    store,
+    commands,
+    clusters: async () =>
+      (await launcher.status()).clusters
+        .map(({ name }) => name)
+        .filter((name) => name !== externalClusters.closed),
+    gate,
+    unfinished: runningJobs,
+    defaultCluster: externalClusters.standard,
+    grants,
+    placement: jobPlacement,
+    webhookHosts: () => live.config.jobs.webhook_hosts,
+    checkNotify: (user, request) =>
+      checkNotify(
+        {
+          live,
+          store: new PostgresMailStore({ database }),
+          olderNodes: () => secretStore(database).olderNodes(),
+        },
+        user,
+        request,
+      ),
+    scripts: new SubmittedScripts({
+      texts,
+      userFiles: deps.homes.fileServers,
+      userLimits,
+      profiles,
+      clusters: live.config.launcher.clusters,
+    }),
+    reconcile: () => hint('reconcile-jobs'),
+  })
+  const jobExtras: JobExtras = {
+    usage: (job) => {
+      const used = job.node === node && !isFinalJob(job.state) ? usage.of(job) : undefined
+      return { cpuPercent: used?.cpuPercent ?? null, memoryBytes: used?.residentBytes ?? null }
+    },
+    isReachable: (job) => job.node === node || peers.get(job.node)?.failed === false,
+    maintenance,
+    outlook: deps.outlook,
+  }
+  return {
+    workbenchJobs,
+    jobExtras,
+    texts,
+    commands,
+    filesOf,
+    outputs,
+    runs,
+    directories: new OutputDirectories({ root: directory }),
+    watch: new JobWatch(),
+  }
+}
+
+function addRoutes(
+  api: Api,
+  { live, node }: OpenedNode,
+  deps: JobsDeps,
+  services: JobServices,
+): void {
+  const { homes, ides, versions, launcher, externalClusters, stopping } = deps
+  const { jobStore: store, runningJobs } = deps.work
+  const { userLimits, profiles } = deps.limits
+  const { gpuPool } = deps.placement
+  const { workbenchJobs, jobExtras, filesOf, texts, commands, outputs } = services
   const runAs = homes.runner({ name: 'environment' })
   const output: JobOutputAccess = {
     jobFor: (asking, id) => jobFor(workbenchJobs, asking, id),
     jobFiles: filesOf,
-    isJobComplete: (id) => isComplete(id, jobServices),
+    isJobComplete: (id) => isComplete(id, deps.work, outputs),
     hasJobLeft: async (id) => {
       if (live.config.jobs.shared) return false
-      const job = unfinished.get(id) ?? (await store.get(id))
+      const job = runningJobs.get(id) ?? (await store.get(id))
       return job !== undefined && job.node !== node
     },
     stopping,
@@ -94,7 +227,7 @@ function addRoutes(api: Api, { live, node }: OpenedNode, parts: Parts): void {
   jobTaskRoutes(api, { workbenchJobs, stopTask: (id, task) => launcher.stopTask(id, task) })
   jobChoiceRoutes(api, {
     jobCommands: commands,
-    runningJobs: unfinished,
+    runningJobs,
     launcher,
     userLimits,
     profiles,
@@ -104,12 +237,16 @@ function addRoutes(api: Api, { live, node }: OpenedNode, parts: Parts): void {
   jobDirectiveRoutes(api, { workbenchJobs })
 }
 
-function tasksOf({ live, node, database, joined, log }: OpenedNode, parts: Parts): Task[] {
+function jobTasks(
+  { live, node, database, joined, log }: OpenedNode,
+  deps: JobsDeps,
+  { runs, outputs, watch, directories }: JobServices,
+): Task[] {
   const { membership, nodes } = joined
-  const { reconcilers, hint } = parts
-  const { store, unfinished, runs, outputs, watch, gate, checks, directories } = parts.jobServices
-  const { externalClusters, userLimits, reader } = parts.sessionServices
-  const { jobPlacement: placement, gpuPool, maintenance } = parts.placementServices
+  const { externalClusters, reconcilers, hint } = deps
+  const { jobStore: store, runningJobs: unfinished, gate, checks, sessionReader } = deps.work
+  const { jobPlacement: placement, gpuPool, maintenance } = deps.placement
+  const { userLimits } = deps.limits
   const stopTimeout = () => live.config.sessions.stop_timeout_seconds * 1000
   const orphans = new JobOrphans({
     store,
@@ -152,7 +289,7 @@ function tasksOf({ live, node, database, joined, log }: OpenedNode, parts: Parts
       log,
       again: () => hint('reconcile-jobs'),
     }),
-    new TakeBackJobs({ node, checks, runs, orphans, reader, reconcilers }),
+    new TakeBackJobs({ node, checks, runs, orphans, reader: sessionReader, reconcilers }),
     new RescueJobs({ store, gate, unfinished, externalClusters, nodes, placement, log }),
     new RemoveOutputs({
       store,
@@ -165,14 +302,35 @@ function tasksOf({ live, node, database, joined, log }: OpenedNode, parts: Parts
   ]
 }
 
+/** Follows changes of jobs: stores their output and triggers tasks. */
+function actOnChanges(
+  { node }: OpenedNode,
+  { work: { runningJobs }, hint }: JobsDeps,
+  { outputs, watch }: JobServices,
+): void {
+  watch.on('ended', ({ webhook }) => {
+    if (webhook !== null) hint('deliver-webhooks')
+  })
+  runningJobs.on('changed', (job, before) => {
+    const mayLetStart = isFinalJob(job.state) && runningJobs.waiting(job.user) > 0
+    if (job.node === node || mayLetStart) hint('reconcile-jobs')
+    // Another node has taken the job over and stores its output.
+    if (job.node !== node && before?.node === node) void outputs.ended(job.id)
+    if (job.node !== node) return
+    if (isFinalJob(job.state)) void outputs.ended(job.id)
+    else outputs.follow(job)
+  })
+}
+
 /**
  * True once the job has ended and its complete output is stored here; false while that is unknown.
  */
 async function isComplete(
   id: string,
-  { unfinished, store, outputs }: JobServices,
+  { runningJobs, jobStore }: WorkSubject,
+  outputs: JobOutputs,
 ): Promise<boolean> {
-  if (unfinished.get(id) !== undefined || outputs.isFollowing(id)) return false
-  const job = await store.get(id).catch(() => undefined)
+  if (runningJobs.get(id) !== undefined || outputs.isFollowing(id)) return false
+  const job = await jobStore.get(id).catch(() => undefined)
   return job !== undefined && isFinalJob(job.state) && !outputs.isFollowing(id)
 }

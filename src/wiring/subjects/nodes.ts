@@ -4,34 +4,37 @@ import type { Api } from '../../api/api.ts'
 import { healthRoutes } from '../../api/health.ts'
 import { nodeEventRoutes } from '../../api/nodes/node-events.ts'
 import { nodeRoutes } from '../../api/nodes/nodes.ts'
+import type { SessionExtras } from '../../api/sessions/session-json.ts'
+import type { ExternalClusters } from '../../launcher/external-clusters.ts'
 import { LogRejections } from '../../nodes/gossip-events.ts'
 import { LoseNodes, RenewLease } from '../../nodes/node-lease.ts'
 import { Nodes, NodeWatch } from '../../nodes/nodes.ts'
 import type { DeadServers } from '../../nodes/recovery/dead-servers.ts'
 import { serverAnswers } from '../../nodes/recovery/server-answers.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
-import type { Shared } from '../shared-services.ts'
+import type { NodeControls } from '../subject.ts'
+import type { PlacementSubject } from './placement.ts'
+import type { WorkSubject } from './work.ts'
 
-type Parts = Shared<
-  'sessionServices' | 'placementServices' | 'runningJobs' | 'extras' | 'links' | 'superseded'
-> & { readonly deadServers: DeadServers }
+interface NodesDeps {
+  readonly work: WorkSubject
+  readonly placement: PlacementSubject
+  readonly externalClusters: ExternalClusters
+  readonly extras: SessionExtras
+  readonly deadServers: DeadServers
+  readonly hint: NodeControls['hint']
+  readonly superseded: NodeControls['superseded']
+}
 
 /** The nodes of the cluster, their leases and their health routes. */
 export function wireNodes(
-  { nodeStore, joined, log }: OpenedNode,
-  {
-    sessionServices,
-    placementServices,
-    runningJobs,
-    extras,
-    links,
-    superseded,
-    deadServers,
-  }: Parts,
+  opened: OpenedNode,
+  { work, placement, externalClusters, extras, deadServers, hint, superseded }: NodesDeps,
 ) {
+  const { nodeStore, joined, log } = opened
   const { membership, lease, news } = joined
-  const { store, sessionCache, externalClusters } = sessionServices
-  const { ready, fallbackNode } = placementServices
+  const { sessionStore, sessionCache, runningJobs } = work
+  const { ready, fallbackNode } = placement
   const nodes = new Nodes({
     store: nodeStore,
     membership,
@@ -42,6 +45,7 @@ export function wireNodes(
     serverAnswers,
   })
   const nodeWatch = new NodeWatch({ nodes, news })
+  actOnChanges(opened, hint)
   return {
     nodes,
     routes(api: Api) {
@@ -65,11 +69,23 @@ export function wireNodes(
         nodes: joined.nodes,
         sessionCache,
         store: nodeStore,
-        sessions: store,
+        sessions: sessionStore,
         log,
       }),
       new LogRejections({ membership, log }),
-      links,
     ],
   }
+}
+
+/** Follows changes of nodes, and triggers tasks. */
+function actOnChanges({ node, joined }: OpenedNode, hint: NodeControls['hint']): void {
+  const { membership, nodes } = joined
+  nodes.on('changed', () => {
+    // An administrator has started or ended draining this node.
+    if (nodes.get(node)?.draining !== membership.local.meta.draining) hint('renew-lease')
+  })
+  membership.on('fail', () => hint('lose-nodes'))
+  // The node may have ended between a change and its hint.
+  membership.on('fail', () => hint('read-locations'))
+  membership.on('leave', () => nodes.resync())
 }

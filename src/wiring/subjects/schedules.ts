@@ -1,51 +1,56 @@
 import type { Api } from '../../api/api.ts'
+import type { JobExtras } from '../../api/jobs/job-json.ts'
 import { scheduleRoutes } from '../../api/jobs/schedules.ts'
+import type { Audit } from '../../audit/audit-event.ts'
+import type { Clients } from '../../auth/clients.ts'
+import type { UserAccess } from '../../auth/users/user-access.ts'
 import { PostgresScheduleStore } from '../../database/stores/jobs/schedule-store.ts'
+import type { Versions } from '../../ides/environments/versions.ts'
+import type { Ides } from '../../ides/ides.ts'
+import type { Jobs } from '../../jobs/jobs.ts'
 import { environmentKeeper } from '../../jobs/schedules/kept-environment.ts'
 import { RunSchedules } from '../../jobs/schedules/run-schedules.ts'
 import { Schedules } from '../../jobs/schedules/schedules.ts'
+import type { ExternalClusters } from '../../launcher/external-clusters.ts'
+import type { LauncherClient } from '../../launcher/service/client.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
-import type { Shared } from '../shared-services.ts'
+import type { HomesSubject } from './homes.ts'
+import type { LimitsSubject } from './limits.ts'
+import type { PlacementSubject } from './placement.ts'
+import type { WorkSubject } from './work.ts'
 
-type Parts = Shared<
-  | 'workbenchJobs'
-  | 'jobServices'
-  | 'sessionServices'
-  | 'placementServices'
-  | 'accounts'
-  | 'jobExtras'
-  | 'launcher'
-  | 'audit'
-  | 'clientOf'
->
+interface SchedulesDeps {
+  readonly work: WorkSubject
+  readonly placement: PlacementSubject
+  readonly limits: LimitsSubject
+  readonly homes: HomesSubject
+  readonly ides: Ides
+  readonly versions: Versions
+  readonly workbenchJobs: Jobs
+  readonly jobExtras: JobExtras
+  readonly launcher: LauncherClient
+  readonly externalClusters: ExternalClusters
+  readonly accounts: UserAccess
+  readonly audit: Audit
+  readonly clientOf: Clients['clientOf']
+}
 
 /** Schedules, which submit jobs. */
-export function wireSchedules(
-  { live, database, log }: OpenedNode,
-  {
-    workbenchJobs,
-    jobServices,
-    sessionServices,
-    placementServices,
-    accounts,
-    jobExtras,
-    launcher,
-    audit,
-    clientOf,
-  }: Parts,
-) {
-  const { userLimits, profiles, externalClusters, homes, ides, versions } = sessionServices
-  const { jobPlacement, maintenance, gpuPool } = placementServices
-  const store = new PostgresScheduleStore({ database, variables: jobServices.variables })
+export function wireSchedules({ live, database, log }: OpenedNode, deps: SchedulesDeps) {
+  const { work, homes, ides, versions, workbenchJobs, jobExtras } = deps
+  const { launcher, externalClusters, accounts, audit, clientOf } = deps
+  const { userLimits, profiles } = deps.limits
+  const { jobPlacement, maintenance, gpuPool } = deps.placement
+  const store = new PostgresScheduleStore({ database, variables: work.variables })
   const runSchedules = new RunSchedules({
     store,
     jobs: workbenchJobs,
-    gate: jobServices.gate,
+    gate: work.gate,
     placement: jobPlacement,
     maintenance,
     accounts,
     // The reconciler acts on the cached jobs.
-    started: (job) => jobServices.unfinished.apply([job]),
+    started: (job) => work.runningJobs.apply([job]),
     log,
   })
   const runAs = homes.runner({ name: 'environment' })

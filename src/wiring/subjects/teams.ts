@@ -1,17 +1,25 @@
 import type { Api } from '../../api/api.ts'
 import { teamRoutes } from '../../api/teams/teams.ts'
+import type { Audit } from '../../audit/audit-event.ts'
 import { teamStore } from '../../database/stores/teams/team-store.ts'
+import type { LauncherClient } from '../../launcher/service/client.ts'
 import { findGroups, nameService } from '../../system/accounts/accounts.ts'
 import { ReconcileTeams } from '../../teams/reconcile-teams.ts'
 import type { TeamParts } from '../../teams/team-parts.ts'
 import { Teams } from '../../teams/teams.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
-import type { Shared } from '../shared-services.ts'
+import type { NodeControls } from '../subject.ts'
+
+interface TeamsDeps {
+  readonly launcher: LauncherClient
+  readonly audit: Audit
+  readonly hint: NodeControls['hint']
+}
 
 /** Team folders. Members need accounts and groups of the system, because the kernel checks them. */
 export function wireTeams(
   { live, database, log }: OpenedNode,
-  { launcher, audit, hint }: Shared<'launcher' | 'audit' | 'hint'>,
+  { launcher, audit, hint }: TeamsDeps,
 ) {
   const store = teamStore(database)
   const order: TeamParts['order'] = (wanted, signal) => launcher.orderForTeam(wanted, signal)

@@ -1,37 +1,67 @@
+import type { Api } from '../../api/api.ts'
 import { type PersonalDataParts, personalDataRoutes } from '../../api/users/personal-data.ts'
 import { sessionLogRoutes } from '../../api/users/session-log.ts'
 import { userChangeRoutes } from '../../api/users/user-changes.ts'
 import { userRoutes } from '../../api/users/users.ts'
+import type { Audit } from '../../audit/audit-event.ts'
+import { chainKey } from '../../audit/chain.ts'
+import type { ApiTokens } from '../../auth/api-tokens.ts'
+import type { Clients } from '../../auth/clients.ts'
+import { PersonalData } from '../../auth/users/personal-data.ts'
+import { UserAdministration } from '../../auth/users/user-administration.ts'
 import { namedClusters } from '../../config/launcher-clusters.ts'
+import { PostgresAuditStore } from '../../database/stores/audit/audit-store.ts'
 import type { PostgresUsageStore } from '../../database/stores/monitoring/usage-store.ts'
+import { PostgresPersonalRows } from '../../database/stores/users/personal-rows.ts'
+import { PostgresUserChanges } from '../../database/stores/users/user-changes.ts'
+import type { Jobs } from '../../jobs/jobs.ts'
+import type { RunningJobs } from '../../jobs/running-jobs.ts'
 import type { Schedules } from '../../jobs/schedules/schedules.ts'
+import type { LauncherClient } from '../../launcher/service/client.ts'
+import type { Sessions } from '../../sessions/sessions.ts'
 import { findAccount } from '../../system/accounts/accounts.ts'
 import type { Teams } from '../../teams/teams.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
-import type { Shared } from '../shared-services.ts'
-import type { Subject } from '../subject.ts'
+import type { SignInSubject } from './sign-in.ts'
 
-type Parts = Shared<
-  'signInServices' | 'apiTokens' | 'sessions' | 'workbenchJobs' | 'runningJobs' | 'launcher'
-> & { readonly schedules: Schedules; readonly pastUse: PostgresUsageStore; readonly teams: Teams }
+interface UsersDeps {
+  readonly signIn: SignInSubject
+  readonly apiTokens: ApiTokens
+  readonly sessions: Sessions
+  readonly workbenchJobs: Jobs
+  readonly runningJobs: RunningJobs
+  readonly launcher: LauncherClient
+  readonly schedules: Schedules
+  readonly pastUse: PostgresUsageStore
+  readonly teams: Teams
+  readonly audit: Audit
+  readonly clientOf: Clients['clientOf']
+}
 
 /** What administrators see of users and do with them. */
-export function wireUsers(
-  { live }: OpenedNode,
-  {
-    signInServices,
-    apiTokens,
-    sessions,
-    workbenchJobs,
-    runningJobs,
-    launcher,
-    schedules,
-    pastUse,
-    teams,
-  }: Parts,
-): Subject {
-  const { users, accounts, claims, roles, clientOf } = signInServices
-  const { userAdministration, personalData } = signInServices
+export function wireUsers({ live, database, clusterKey }: OpenedNode, deps: UsersDeps) {
+  const { apiTokens, sessions, workbenchJobs, runningJobs, launcher } = deps
+  const { schedules, pastUse, teams, audit, clientOf } = deps
+  const { users, accounts, claims, roles, signIns, isAssigned, nameOf } = deps.signIn
+  const changes = new PostgresUserChanges({ database })
+  const userAdministration = new UserAdministration({
+    users,
+    store: changes,
+    signIns,
+    findAccount,
+    isAssigned,
+    nameOf,
+    audit,
+  })
+  const personalData = new PersonalData({
+    rows: new PostgresPersonalRows({ database }),
+    entries: new PostgresAuditStore({ database }),
+    store: changes,
+    users,
+    signIns,
+    key: chainKey(clusterKey),
+    audit,
+  })
   const routeParts: PersonalDataParts = {
     live,
     users,
@@ -40,7 +70,7 @@ export function wireUsers(
     roles,
     userAdministration,
     personalData,
-    isAssigned: signInServices.isAssigned,
+    isAssigned,
     apiTokens,
     sessions,
     workbenchJobs,
@@ -55,7 +85,9 @@ export function wireUsers(
     },
   }
   return {
-    routes(api) {
+    userAdministration,
+    personalData,
+    routes(api: Api) {
       userRoutes(api, routeParts)
       sessionLogRoutes(api, { sessions })
       userChangeRoutes(api, routeParts, teams)

@@ -1,15 +1,16 @@
 import type { Api } from '../../api/api.ts'
 import { jobJson } from '../../api/jobs/job-json.ts'
 import { webhookRoutes } from '../../api/jobs/webhooks.ts'
+import type { KnownUsers } from '../../auth/users/known-users.ts'
 import { PostgresDeliveryStore } from '../../database/stores/deliveries/delivery-store.ts'
 import { PostgresWebhookSecrets } from '../../database/stores/deliveries/webhook-secrets.ts'
-import { webhookQueue } from '../../deliveries/webhooks/deliver-webhooks.ts'
-import { chatMessage } from '../../deliveries/webhooks/chat-message.ts'
-import { jobReport } from '../../jobs/mail/job-report.ts'
-import { WebhookSecrets } from '../../deliveries/webhooks/webhook-secrets.ts'
-import type { OpenedNode } from '../joined-cluster.ts'
-import type { Shared } from '../shared-services.ts'
 import { PostgresScheduleStore } from '../../database/stores/jobs/schedule-store.ts'
+import { chatMessage } from '../../deliveries/webhooks/chat-message.ts'
+import { webhookQueue } from '../../deliveries/webhooks/deliver-webhooks.ts'
+import { WebhookSecrets } from '../../deliveries/webhooks/webhook-secrets.ts'
+import type { Jobs } from '../../jobs/jobs.ts'
+import { jobReport } from '../../jobs/mail/job-report.ts'
+import type { OpenedNode } from '../joined-cluster.ts'
 
 /** Values of an ended job that are not in its row. */
 const ENDED = {
@@ -17,10 +18,15 @@ const ENDED = {
   isReachable: () => true,
 } as const
 
+interface WebhooksDeps {
+  readonly workbenchJobs: Jobs
+  readonly users: KnownUsers
+}
+
 /** Webhooks, which report the end of jobs. */
 export function wireWebhooks(
   { live, database, clusterKey, version, log }: OpenedNode,
-  { workbenchJobs, signInServices }: Shared<'workbenchJobs' | 'signInServices'>,
+  { workbenchJobs, users }: WebhooksDeps,
 ) {
   const deliveries = new PostgresDeliveryStore({ database })
   const schedules = new PostgresScheduleStore({ database })
@@ -39,7 +45,7 @@ export function wireWebhooks(
       const site = live.config.routing.public_url
       return chatMessage(format, jobReport({ ...job, name }).text, site && `${site}/jobs/${id}`)
     },
-    isLocked: (user) => signInServices.users.get(user)?.lock != null,
+    isLocked: (user) => users.get(user)?.lock != null,
     hosts: () => live.config.jobs.webhook_hosts,
     userAgent: `Atelier/${version}`,
     log,

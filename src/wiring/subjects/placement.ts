@@ -1,53 +1,47 @@
-import type { Member } from '../../cluster/index.ts'
-import { clustersOfType, defaultCluster } from '../config/launcher-clusters.ts'
-import { AtelierError } from '../errors.ts'
-import { gpuWork, heldJob } from '../jobs/held-job.ts'
-import type { RunningJobs } from '../jobs/running-jobs.ts'
-import type { ExternalClusters } from '../launcher/external-clusters.ts'
-import type { Launcher } from '../launcher/service/launcher.ts'
-import { standingOf } from '../nodes/health/node-health.ts'
-import { Maintenance } from '../nodes/maintenance/maintenance.ts'
-import { hasRoomToMove } from '../nodes/maintenance/room-to-move.ts'
-import type { Needs } from '../nodes/node-checks.ts'
-import { FallbackNode, isPeerReady } from '../nodes/peers/peer-client.ts'
-import { GpuPool } from '../sessions/gpu-pool.ts'
-import { configuredPlacement } from '../sessions/placement-program.ts'
-import { Placement, takesSessions } from '../sessions/placement.ts'
-import type { SessionCache } from '../sessions/session-cache.ts'
-import type { OpenedNode } from './joined-cluster.ts'
-import type { Limits } from '../sessions/limits.ts'
+import type { Member } from '../../../cluster/index.ts'
+import { clustersOfType, defaultCluster } from '../../config/launcher-clusters.ts'
+import { AtelierError } from '../../errors.ts'
+import { gpuWork, heldJob } from '../../jobs/held-job.ts'
+import type { ExternalClusters } from '../../launcher/external-clusters.ts'
+import type { LauncherClient } from '../../launcher/service/client.ts'
+import { standingOf } from '../../nodes/health/node-health.ts'
+import { Maintenance } from '../../nodes/maintenance/maintenance.ts'
+import { hasRoomToMove } from '../../nodes/maintenance/room-to-move.ts'
+import type { Needs } from '../../nodes/node-checks.ts'
+import { FallbackNode, isPeerReady } from '../../nodes/peers/peer-client.ts'
+import { GpuPool } from '../../sessions/gpu-pool.ts'
+import type { Limits } from '../../sessions/limits.ts'
+import { configuredPlacement } from '../../sessions/placement-program.ts'
+import { Placement, takesSessions } from '../../sessions/placement.ts'
+import type { OpenedNode } from '../joined-cluster.ts'
+import type { WorkSubject } from './work.ts'
 
-/**
- * Services that choose nodes: readiness checks, the fallback node, and placement of sessions and
- * jobs.
- */
-export interface PlacementServices {
+interface PlacementDeps {
+  readonly work: WorkSubject
+  readonly launcher: LauncherClient
+  readonly externalClusters: ExternalClusters
+  readonly userLimits: Limits
+}
+
+export interface PlacementSubject {
   /** The database and the Launcher. */
   readonly connected: Needs
   /** These, and what the server needs to start work. */
   readonly ready: Needs
   readonly fallbackNode: FallbackNode
-  readonly placement: Placement
+  readonly sessionPlacement: Placement
   /** For jobs, which count in addition to the sessions. */
   readonly jobPlacement: Placement
   readonly gpuPool: GpuPool
   readonly maintenance: Maintenance
 }
 
-/** Creates the services that choose nodes. */
-export function buildPlacement(
+/** Choosing nodes: readiness checks, the fallback node, and placement of sessions and jobs. */
+export function wirePlacement(
   { node, live, database, joined, peerClient, log }: OpenedNode,
-  parts: {
-    readonly launcher: Pick<Launcher, 'list'>
-    readonly sessionCache: Pick<SessionCache, 'all'>
-    readonly unfinished: Pick<RunningJobs, 'all'>
-    readonly externalClusters: Pick<ExternalClusters, 'isShared'>
-    readonly userLimits: Pick<Limits, 'of'>
-    /** The readers of what the API answers from memory. */
-    readonly readers: readonly { readAll(): Promise<void> }[]
-  },
-): PlacementServices {
-  const { launcher, sessionCache, unfinished, externalClusters, readers } = parts
+  { work, launcher, externalClusters, userLimits }: PlacementDeps,
+): PlacementSubject {
+  const { sessionCache, runningJobs } = work
   const { membership } = joined
   const connected = {
     database: async () => void (await database.query('select 1')),
@@ -62,9 +56,10 @@ export function buildPlacement(
   }
   // Work on external clusters uses none of a node's resources.
   const sessions = () => sessionCache.all().filter(({ cluster }) => cluster === null)
-  const jobs = () => unfinished.all().filter(({ cluster }) => !externalClusters.isShared(cluster))
+  const jobs = () => runningJobs.all().filter(({ cluster }) => !externalClusters.isShared(cluster))
   const isReady = (member: Member) => isPeerReady(member, node, peerClient)
-  const catchUp = () => Promise.all(readers.map((reader) => reader.readAll()))
+  // The API answers from what these readers keep in memory.
+  const catchUp = () => Promise.all([work.sessionReader.readAll(), work.jobReader.readAll()])
   const local = clustersOfType(live.config, 'local').slice(0, 1)
   const gpuPool: GpuPool = new GpuPool({
     nodes: () => joined.nodes.all(),
@@ -74,7 +69,7 @@ export function buildPlacement(
         .filter((member) => takesSessions(member) && maintenance.canStart(member))
         .map(({ name }) => name),
     work: () => gpuWork(sessions(), jobs()),
-    totalOf: async (user) => (await parts.userLimits.of(user)).totalGpus,
+    totalOf: async (user) => (await userLimits.of(user)).totalGpus,
     clusters: local[0] === defaultCluster(live.config) ? [...local, null] : local,
   })
   const maintenance: Maintenance = new Maintenance({
@@ -89,11 +84,11 @@ export function buildPlacement(
       }),
   })
   const { strategy, program } = configuredPlacement(live.config)
-  const placementOf = (work: ConstructorParameters<typeof Placement>[0]['sessions']) =>
+  const placementOf = (counted: ConstructorParameters<typeof Placement>[0]['sessions']) =>
     new Placement({
       strategy,
       program,
-      sessions: work,
+      sessions: counted,
       members: () => membership.members(),
       lastResorts: (mayWait: boolean) => maintenance.lastResorts(mayWait),
       standing: (name: string) => standingOf(joined.nodes.get(name), joined.nodes.now()),
@@ -107,7 +102,7 @@ export function buildPlacement(
     gpuPool,
     maintenance,
     fallbackNode: new FallbackNode({ needs: ready, membership, isReady, catchUp, log }),
-    placement: placementOf(sessions),
+    sessionPlacement: placementOf(sessions),
     jobPlacement: placementOf(() => [...sessions(), ...jobs().map(heldJob)]),
   }
 }

@@ -1,62 +1,61 @@
 import { X509Certificate } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import type Router from '@koa/router'
-import { metricsApp, metricsRoutes } from '../api/nodes/metrics.ts'
-import { dataPaths } from '../config.ts'
-import { createHttpServer } from '../gateway/http-server.ts'
-import type { InheritedSocket } from '../gateway/inherited-socket.ts'
-import { closeServer, listen, listenOnHandle } from '../gateway/listen.ts'
-import { JobCounts } from '../jobs/job-counts.ts'
-import type { RunningJobs } from '../jobs/running-jobs.ts'
-import type { RunSchedules } from '../jobs/schedules/run-schedules.ts'
-import type { DeliveryQueue } from '../deliveries/delivery-queue.ts'
-import type { LauncherClusters } from '../launcher/service/launcher.ts'
-import { BUILD_METRICS } from '../monitoring/metrics/build-metrics.ts'
-import { CLUSTER_METRICS } from '../monitoring/metrics/cluster-metrics.ts'
-import { DATABASE_METRICS } from '../monitoring/metrics/database-metrics.ts'
-import { JOB_METRICS } from '../monitoring/metrics/job-metrics.ts'
-import { LAUNCHER_METRICS, type LauncherSource } from '../monitoring/metrics/launcher-metrics.ts'
-import { metricsUrl } from '../monitoring/metrics/metrics-url.ts'
-import { Scrape } from '../monitoring/metrics/scrape.ts'
-import { SESSION_METRICS } from '../monitoring/metrics/session-metrics.ts'
-import { scrapeTargets } from '../monitoring/metrics/targets.ts'
-import { TRAFFIC_METRICS, type TrafficSource } from '../monitoring/metrics/traffic-metrics.ts'
-import { UPKEEP_METRICS, type UpkeepSource } from '../monitoring/metrics/upkeep-metrics.ts'
-import { countAlarms } from '../nodes/gossip-events.ts'
-import { healthOf } from '../nodes/health/node-health.ts'
-import { nodeState } from '../nodes/nodes.ts'
-import type { PeerLinks } from '../nodes/peers/peer-links.ts'
-import type { SessionCache } from '../sessions/session-cache.ts'
-import { SessionStarts } from '../sessions/session-reports.ts'
-import { isFinal } from '../sessions/session.ts'
-import { FreeSpace } from '../system/files/free-space.ts'
-import type { TaskDriver } from '../system/task.ts'
-import type { SignInServices } from './build-sign-in.ts'
-import type { OpenedNode } from './joined-cluster.ts'
+import { metricsApp, metricsRoutes } from '../../api/nodes/metrics.ts'
+import { dataPaths } from '../../config.ts'
+import type { DeliveryQueue } from '../../deliveries/delivery-queue.ts'
+import { createHttpServer } from '../../gateway/http-server.ts'
+import type { InheritedSocket } from '../../gateway/inherited-socket.ts'
+import { closeServer, listen, listenOnHandle } from '../../gateway/listen.ts'
+import type { SessionProxy } from '../../gateway/proxy/session-proxy.ts'
+import { JobCounts } from '../../jobs/job-counts.ts'
+import type { RunSchedules } from '../../jobs/schedules/run-schedules.ts'
+import type { LauncherClusters } from '../../launcher/service/launcher.ts'
+import { BUILD_METRICS } from '../../monitoring/metrics/build-metrics.ts'
+import { CLUSTER_METRICS } from '../../monitoring/metrics/cluster-metrics.ts'
+import { DATABASE_METRICS } from '../../monitoring/metrics/database-metrics.ts'
+import { JOB_METRICS } from '../../monitoring/metrics/job-metrics.ts'
+import { LAUNCHER_METRICS, type LauncherSource } from '../../monitoring/metrics/launcher-metrics.ts'
+import { metricsUrl } from '../../monitoring/metrics/metrics-url.ts'
+import { Scrape } from '../../monitoring/metrics/scrape.ts'
+import { SESSION_METRICS } from '../../monitoring/metrics/session-metrics.ts'
+import { scrapeTargets } from '../../monitoring/metrics/targets.ts'
+import { AnswerTimes, TRAFFIC_METRICS } from '../../monitoring/metrics/traffic-metrics.ts'
+import { UPKEEP_METRICS, type UpkeepSource } from '../../monitoring/metrics/upkeep-metrics.ts'
+import { countAlarms } from '../../nodes/gossip-events.ts'
+import { healthOf } from '../../nodes/health/node-health.ts'
+import { nodeState } from '../../nodes/nodes.ts'
+import type { PeerLinks } from '../../nodes/peers/peer-links.ts'
+import { SessionStarts } from '../../sessions/session-reports.ts'
+import { isFinal } from '../../sessions/session.ts'
+import { FreeSpace } from '../../system/files/free-space.ts'
+import type { OpenedNode } from '../joined-cluster.ts'
+import type { NodeServers } from '../servers.ts'
+import type { NodeControls } from '../subject.ts'
+import type { SignInSubject } from './sign-in.ts'
+import type { WorkSubject } from './work.ts'
 
 /** How long a scrape waits for the Launcher, in ms. Prometheus waits 10 s in total. */
 const LAUNCHER_LIMIT_MS = 2000
 const CLOSE_GRACE_MS = 1000
 
-interface MetricsSources {
-  readonly sessionCache: SessionCache
-  readonly runningJobs: RunningJobs
+interface MetricsDeps {
+  readonly work: WorkSubject
   readonly ticks: RunSchedules['ticks']
   readonly webhookAttempts: DeliveryQueue['attempts']
-  readonly wrongSecrets: SignInServices['wrongSecrets']
+  readonly wrongSecrets: SignInSubject['wrongSecrets']
   readonly launcher: Pick<LauncherClusters, 'status' | 'metrics'>
   readonly links: Pick<PeerLinks, 'unreachable'>
-  readonly tasks: Pick<TaskDriver, 'records'>
-  readonly traffic: () => TrafficSource
-  /** Returns this node's certificates in PEM, by purpose. */
-  readonly certificates: () => Readonly<Record<string, string | undefined>>
+  readonly taskRecords: NodeControls['taskRecords']
+  readonly servers: NodeServers
+  readonly sessionProxy: SessionProxy
 }
 
-/** Creates the metrics of a node; nothing is started. */
-export function buildMetrics(opened: OpenedNode, sources: MetricsSources) {
+/** The metrics of a node, and their separate server. */
+export function wireMetrics(opened: OpenedNode, deps: MetricsDeps) {
   const { live, log } = opened
   const { membership } = opened.joined
-  const scrape = scrapeOf(opened, sources)
+  const scrape = scrapeOf(opened, deps)
   const targets = () => scrapeTargets(membership.members())
   const metricsToken = () => live.config.metrics.token
   const { host, port: ownPort } = live.config.metrics
@@ -105,11 +104,14 @@ export function buildMetrics(opened: OpenedNode, sources: MetricsSources) {
   }
 }
 
-function scrapeOf(opened: OpenedNode, sources: MetricsSources): Scrape {
-  const { node, live, joined, database, hints } = opened
-  const { sessionCache, runningJobs: unfinished, launcher } = sources
+function scrapeOf(opened: OpenedNode, deps: MetricsDeps): Scrape {
+  const { node, live, files, joined, database, hints } = opened
+  const { launcher, servers, sessionProxy } = deps
+  const { sessionCache, runningJobs: unfinished } = deps.work
   const { membership, nodes, lease } = joined
   const alarms = countAlarms(membership)
+  const answerTimes = new AnswerTimes()
+  servers.measureAnswers(answerTimes)
   const starts = new SessionStarts({ node, sessionCache })
   const jobs = new JobCounts({ node, unfinished })
   const data = live.config.data.directory
@@ -122,7 +124,10 @@ function scrapeOf(opened: OpenedNode, sources: MetricsSources): Scrape {
       starts,
       now: Date.now(),
     }))
-    .add(TRAFFIC_METRICS, sources.traffic)
+    .add(TRAFFIC_METRICS, () => ({
+      answers: answerTimes.all(),
+      webSockets: sessionProxy.webSockets,
+    }))
     .add(CLUSTER_METRICS, () => ({
       nodes: nodes.all().map((row) => ({
         name: row.name,
@@ -133,7 +138,7 @@ function scrapeOf(opened: OpenedNode, sources: MetricsSources): Scrape {
           .filter((each) => each.state === 'Lost' && each.node === row.name).length,
       })),
       members: membership.members(),
-      unreachable: sources.links.unreachable,
+      unreachable: deps.links.unreachable,
       roundTrip: (name) => membership.roundTrip(name),
       datagrams: membership.counts(),
       suspicions: alarms.suspicions,
@@ -149,20 +154,21 @@ function scrapeOf(opened: OpenedNode, sources: MetricsSources): Scrape {
     .add(JOB_METRICS, () => ({
       unfinished: unfinished.all().filter(isOwn),
       ended: jobs.ended.counts,
-      ticks: sources.ticks.counts,
-      webhookAttempts: sources.webhookAttempts.counts,
+      ticks: deps.ticks.counts,
+      webhookAttempts: deps.webhookAttempts.counts,
     }))
     .add(UPKEEP_METRICS, () => ({
-      tasks: sources.tasks.records(),
+      tasks: deps.taskRecords(),
       spaces: space.look(),
-      certificates: endsOf(sources.certificates()),
-      wrongSecrets: sources.wrongSecrets.counts,
+      certificates: endsOf({ server: servers.certificate?.pair.cert, peer: files.peerTls?.cert }),
+      wrongSecrets: deps.wrongSecrets.counts,
     }))
     .add(BUILD_METRICS, () => opened)
 }
 
+/** Returns when these certificates in PEM expire. */
 function endsOf(
-  certificates: ReturnType<MetricsSources['certificates']>,
+  certificates: Readonly<Record<string, string | undefined>>,
 ): UpkeepSource['certificates'] {
   const ends = Object.entries(certificates).flatMap(([name, pem]) =>
     pem === undefined ? [] : [[name, Date.parse(new X509Certificate(pem).validTo)] as const],
@@ -170,7 +176,7 @@ function endsOf(
   return Object.fromEntries(ends)
 }
 
-async function launcherNow(launcher: MetricsSources['launcher']): Promise<LauncherSource> {
+async function launcherNow(launcher: MetricsDeps['launcher']): Promise<LauncherSource> {
   const asked = Promise.all([launcher.status(), launcher.metrics()]).then(
     ([status, metrics]) => ({ status, metrics }),
     () => undefined,

@@ -11,30 +11,25 @@ import { RateLimit } from '../api/rate-limit.ts'
 import { tokenFailures } from '../api/sign-in/failure-limits.ts'
 import { signedIn } from '../api/sign-in/signed-in.ts'
 import { PeerAssets } from '../nodes/peers/peer-assets.ts'
-import { buildPeerRoutes } from './build-peer-routes.ts'
 import type { OpenedNode } from './joined-cluster.ts'
-import type { SharedServices } from './shared-services.ts'
-import type { Subject } from './subject.ts'
+import type { Subjects } from './wire-subjects.ts'
 
-/** Creates the pages and the API of a node, with the routes of these subjects. */
-export function buildControlPlane(
-  opened: OpenedNode,
-  shared: SharedServices,
-  subjects: readonly Subject[],
-) {
+/** Creates the pages and the API of a node, with the routes of all subjects. */
+export function controlPlane(opened: OpenedNode, subjects: Subjects, stopping: AbortSignal) {
   const { node, webDirectory, peerClient, log } = opened
-  const { sessionServices, signInServices, peers, stopping } = shared
-  const { isFromPeer, clientOf, ways, signIns, pageKeys } = signInServices
-  const api = buildApi(opened, shared)
+  const { peers, clients } = subjects.peerSubject
+  const { isFromPeer, clientOf } = clients
+  const { ways, signIns, pageKeys } = subjects.signIn
+  const api = emptyApi(opened, subjects, stopping)
   const openRouter = new Router()
-  for (const subject of subjects) {
+  for (const subject of subjects.all) {
     subject.routes?.(api)
     subject.openRoutes?.(openRouter)
   }
   const app = controlApp({
     api,
     openRouter,
-    peerRouter: buildPeerRoutes(opened, { sessionServices, signInServices, stopping }),
+    peerRouter: subjects.peerRouter,
     peerAssets: new PeerAssets({ others: () => peers.others(node), client: peerClient }),
     webDirectory,
     isFromPeer,
@@ -48,16 +43,23 @@ export function buildControlPlane(
 }
 
 /** Creates the API without operations. It uses `apiForwarder` for requests that only another node can answer. */
-function buildApi({ live, joined, log }: OpenedNode, shared: SharedServices): Api {
-  const { sessions, workbenchJobs, apiTokens, apiForwarder, terms, audit, stopping } = shared
-  const { signIns, pageKeys, accounts, roles, wrongSecrets } = shared.signInServices
-  const { clientOf, isSecure, isFromPeer } = shared.signInServices
-  const { fallbackNode } = shared.placementServices
+function emptyApi(
+  { live, joined, log }: OpenedNode,
+  subjects: Subjects,
+  stopping: AbortSignal,
+): Api {
+  const { apiTokens, audit } = subjects
+  const { sessions, sessionTokens } = subjects.sessionSubject
+  const { workbenchJobs } = subjects.jobSubject
+  const { signIns, pageKeys, accounts, roles, terms, wrongSecrets } = subjects.signIn
+  const { apiForwarder, clients } = subjects.peerSubject
+  const { clientOf, isSecure, isFromPeer } = clients
+  const { fallbackNode } = subjects.placement
   const perMinute = () => live.config.api.sign_ins_per_minute
   const identify = signedIn({
     signIns,
     apiTokens,
-    sessionTokens: shared.sessionServices.sessionTokens,
+    sessionTokens,
     pageKeys,
     allPagesHaveKeys: () =>
       joined.membership

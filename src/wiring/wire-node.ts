@@ -1,0 +1,44 @@
+import { setMaxListeners } from 'node:events'
+import { browserRedirects } from '../gateway/request-guard.ts'
+import { TaskDriver, type TaskRecord } from '../system/task.ts'
+import { controlPlane } from './control-plane.ts'
+import type { OpenedNode } from './joined-cluster.ts'
+import { wireSubjects } from './wire-subjects.ts'
+
+export type WiredNode = ReturnType<typeof wireNode>
+
+/** Connects the subjects to the tasks, the API and the servers of a node. Nothing is started. */
+export function wireNode(opened: OpenedNode) {
+  const { live, log, joined } = opened
+  const stopping = new AbortController()
+  setMaxListeners(0, stopping.signal)
+  const superseded = new AbortController()
+  const subjects = wireSubjects(opened, {
+    hint: (task, subject): void => tasks.hint(task, subject),
+    taskRecords: (): readonly TaskRecord[] => tasks.records(),
+    stopping: stopping.signal,
+    superseded: (error) => superseded.abort(error),
+  })
+  const tasks = new TaskDriver({
+    log,
+    tasks: subjects.all.flatMap((subject) => subject.tasks ?? []),
+  })
+  const control = controlPlane(opened, subjects, stopping.signal)
+  const { ideFiles, webApps } = subjects.gateway
+  const answer = control.app.callback()
+  subjects.servers.connect(
+    ideFiles.before((request, response) => void answer(request, response)),
+    ideFiles,
+    browserRedirects(live.config, joined),
+    webApps,
+  )
+  return {
+    subjects,
+    control,
+    tasks,
+    /** Abort it when the node stops. */
+    stopping,
+    /** Aborted with the reason when another process has taken over this node. */
+    superseded: superseded.signal,
+  }
+}
