@@ -17,19 +17,10 @@ export interface MemberMeta {
   readonly load: number
   /** True while it is draining: it keeps its sessions and gets no new ones. */
   readonly draining: boolean
-  /**
-   * The base URL of its metrics for Prometheus; undefined if there is none, or for an older
-   * version.
-   */
+  /** The base URL of its metrics for Prometheus; undefined if there is none. */
   readonly metricsUrl?: string | undefined
   /** The names of running members to which it cannot connect, although others can. */
   readonly unreachable?: readonly string[] | undefined
-  /** True if it serves the static files of IDEs; undefined for an older version. */
-  readonly servesIdeFiles?: true | undefined
-  /** True if it can start the apps of the site; undefined for an older version. */
-  readonly runsApps?: true | undefined
-  /** True if its pages get a key; undefined for an older version. */
-  readonly givesPageKeys?: true | undefined
 }
 
 /** A node as gossip sees it. */

@@ -41,12 +41,6 @@ export const wireMetaSchema = z
     m: url.optional(),
     /** names of members to which it cannot connect, one a line */
     x: z.string().min(1).max(200).optional(),
-    /** serves the static files of IDEs */
-    f: z.literal(1).optional(),
-    /** starts the apps of the site */
-    p: z.literal(1).optional(),
-    /** gives its pages a key */
-    k: z.literal(1).optional(),
     /** shutdown: 1 if it leaves soon, 2 if it is gone */
     g: z.literal([1, 2]).optional(),
   })
@@ -54,6 +48,12 @@ export const wireMetaSchema = z
   .refine((meta) => metaBytes(meta) <= MAX_META_BYTES)
 
 export type WireMeta = z.infer<typeof wireMetaSchema>
+
+/**
+ * Only nodes of release 0.4.0 read these flags, as `servesIdeFiles`, `runsApps` and `givesPageKeys`. Beside a member without
+ * them, such a node turns off shared IDE files, places no app there, and gives pages of sessions all rights of their user.
+ */
+const FLAGS_FOR_0_4_0 = { f: 1, p: 1, k: 1 } as const
 
 /** The properties of a member do not fit into a datagram. Nothing was sent. */
 export class MetaTooLargeError extends Error {
@@ -94,9 +94,7 @@ export function toWire(
     ...(draining && { d: 1 as const }),
     ...(metricsUrl !== undefined && { m: metricsUrl }),
     ...(unreachable.length > 0 && { x: unreachable.join('\n') }),
-    ...(meta.servesIdeFiles && { f: 1 as const }),
-    ...(meta.runsApps && { p: 1 as const }),
-    ...(meta.givesPageKeys && { k: 1 as const }),
+    ...FLAGS_FOR_0_4_0,
     ...(going && { g: going }),
   }
   // Measure with the longest possible numbers, so that the size cannot exceed the limit later.
@@ -118,7 +116,7 @@ export function rounded<Meta extends Pick<MemberMeta, 'load'>>(meta: Meta): Meta
 }
 
 /** Converts the wire format back to a member's properties. */
-export function metaFromWire({ v, s, l, d, m, x, f, p, k }: WireMeta): MemberMeta {
+export function metaFromWire({ v, s, l, d, m, x }: WireMeta): MemberMeta {
   return {
     version: v,
     sessions: s,
@@ -126,9 +124,6 @@ export function metaFromWire({ v, s, l, d, m, x, f, p, k }: WireMeta): MemberMet
     draining: d === 1,
     ...(m !== undefined && { metricsUrl: m }),
     ...(x !== undefined && { unreachable: x.split('\n') }),
-    ...(f === 1 && { servesIdeFiles: true as const }),
-    ...(p === 1 && { runsApps: true as const }),
-    ...(k === 1 && { givesPageKeys: true as const }),
   }
 }
 
@@ -176,7 +171,6 @@ const update = z.object({
   state: z.literal([0, 1, 2]),
   incarnation: z.int().positive(),
   meta: wireMetaSchema,
-  // 0.3.0 (d754dba8) ignores the following fields.
   /** The member whose own probe of a suspect has failed. */
   accuser: address.optional(),
   /** How many ms ago the member was marked as gone. */

@@ -7,6 +7,19 @@ import type { GpuReport } from '../launcher/gpu-report.ts'
 export const PROTOCOL = 1
 
 /**
+ * What this node can do within the protocol. Raise it for a feature that must wait until other nodes have it, and compare
+ * their `protocolLevel`.
+ *
+ * - 0: the releases before 0.4.0
+ * - 1: release 0.4.0
+ * - 2: the node records its level
+ */
+export const PROTOCOL_LEVEL = 2
+
+/** The lowest level beside which this node runs. `tooOldError` names its release. */
+export const MIN_PROTOCOL_LEVEL = 1
+
+/**
  * Above this difference in ms, a running node warns about its clock, because it could soon not
  * start again.
  */
@@ -40,6 +53,8 @@ export interface NodeRow {
   /** Its gossip address; null without gossip. */
   readonly gossipAddress: string | null
   readonly version: string
+  /** The `PROTOCOL_LEVEL` of its last start. */
+  readonly protocolLevel: number
   /** Increases by one whenever the node starts or is marked as lost. */
   readonly epoch: number
   /** True while the node is draining: it keeps its sessions and gets no new ones. */
@@ -166,7 +181,7 @@ export interface NodeStore {
   ): Promise<ClusterRow>
   /** Deletes the identity of the cluster, unless a node is online; false if one is. */
   resetCluster(): Promise<boolean>
-  /** Returns all nodes, sorted by name. */
+  /** Returns all nodes, sorted by name. It also reads the schemas of all earlier releases. */
   all(): Promise<readonly NodeRow[]>
   /**
    * Registers a node name with a lease; undefined if another installation uses it. The same

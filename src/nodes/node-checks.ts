@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { ownCommand } from '../system/own-command.ts'
-import type { ClusterRow, NodeRow } from './cluster-node.ts'
+import { type ClusterRow, MIN_PROTOCOL_LEVEL, type NodeRow } from './cluster-node.ts'
 
 /** Maximum time in ms in which a service must respond. */
 const READY_MS = 2000
@@ -76,6 +76,8 @@ export function clockAhead(other: Date, { askedAt, answeredAt }: AskedClock): nu
  */
 export function checkOthers(own: OwnFacts, nodes: readonly NodeRow[]): void {
   const others = nodes.filter(({ name, leased }) => leased && name !== own.name)
+  const tooOld = others.filter(isTooOld)
+  if (tooOld.length > 0) throw tooOldError(tooOld)
   if (!own.enabled && others.length > 0) {
     throw new JoinError(
       `The node ${others[0]?.name} already uses this database. To form a cluster, set cluster.enabled = true on both nodes. Otherwise, give this node its own database.`,
@@ -87,6 +89,19 @@ export function checkOthers(own: OwnFacts, nodes: readonly NodeRow[]): void {
       `The node ${single.name} uses this database but does not have the cluster enabled. Set cluster.enabled = true there and restart that node.`,
     )
   }
+}
+
+/** True if this node cannot run beside that node. */
+export function isTooOld({ protocolLevel }: NodeRow): boolean {
+  return protocolLevel < MIN_PROTOCOL_LEVEL
+}
+
+/** Builds the error for running nodes that are too old. */
+export function tooOldError(nodes: readonly NodeRow[]): JoinError {
+  const names = nodes.map(({ name, version }) => `${name} (${version})`).join(', ')
+  return new JoinError(
+    `These nodes are too old to run beside this version of Atelier: ${names}. Upgrade all nodes to 0.4.0 first, or stop all nodes and upgrade them together.`,
+  )
 }
 
 /** Builds the error for a node name that another installation uses. */

@@ -23,8 +23,6 @@ interface PlacementWish extends PlacementRequest {
   readonly last?: string
   /** The nodes that the work leaves or has failed on. Unhealthy nodes are of no use then. */
   readonly except?: readonly string[]
-  /** True for an app of the site, which nodes of release 17db7533 cannot start. */
-  readonly isApp?: boolean
   /** The session or job, which may need GPUs. */
   readonly work?: GpuWish
   /** True for a job, which can wait on a node whose GPUs are in use. */
@@ -98,13 +96,10 @@ export class Placement {
   async placeOn<T>(
     node: string,
     put: (node: string) => Promise<T>,
-    { isApp = false, work = {} }: Pick<PlacementWish, 'isApp' | 'work'> = {},
+    { work = {} }: Pick<PlacementWish, 'work'> = {},
   ): Promise<T> {
     const member = this.#parts.members().find(({ name }) => name === node)
     if (member === undefined) throw notOnline(node)
-    if (isApp && !member.meta.runsApps) {
-      throw new AtelierError('NO_NODE', `The node ${node} needs an upgrade to start apps.`)
-    }
     if (work.cluster == null && this.#isUnhealthy(member)) throw this.#cannotStart(node)
     if (this.#withGpus([member], { work }).length === 0) {
       throw gpusInUse(work.options?.gpus ?? 0, `The node ${node} does not have`)
@@ -207,24 +202,20 @@ export class Placement {
   #open(wish: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
     // Gossip spreads a drain later than the database does.
     const closing = this.#parts.lastResorts?.(true) ?? []
-    return this.#able(wish, refused).filter(
-      (each) => takesSessions(each) && !closing.includes(each.name),
-    )
+    return this.#able(refused).filter((each) => takesSessions(each) && !closing.includes(each.name))
   }
 
   /** Returns the nodes with a deadline that accept the work, best first, as if they were not draining. */
   #closing(wish: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
     const names = wish.onlyOpen ? [] : (this.#parts.lastResorts?.(wish.mayWait === true) ?? [])
-    const able = this.#able(wish, refused)
+    const able = this.#able(refused)
     return names
       .flatMap((name) => able.filter((each) => each.name === name && each.state === 'alive'))
       .map((each) => ({ ...each, meta: { ...each.meta, draining: false } }))
   }
 
-  #able({ isApp }: PlacementWish, refused: ReadonlySet<string>): readonly Member[] {
-    return this.#parts
-      .members()
-      .filter(({ name, meta }) => (!isApp || meta.runsApps) && !refused.has(name))
+  #able(refused: ReadonlySet<string>): readonly Member[] {
+    return this.#parts.members().filter(({ name }) => !refused.has(name))
   }
 
   #withGpus(

@@ -134,10 +134,9 @@ export class Sessions {
       const session = { id, ...rest, ...granted, node, evenIfDrained: named !== null }
       return this.#rows.known(await this.#once.insert(session, most, once))
     }
-    const needs = { isApp: app !== undefined, work: granted }
     const inserted = await (named === null
-      ? this.#parts.placement.place({ user, seed: id, ...needs }, insert)
-      : this.#parts.placement.placeOn(named, insert, needs))
+      ? this.#parts.placement.place({ user, seed: id, work: granted }, insert)
+      : this.#parts.placement.placeOn(named, insert, { work: granted }))
     // Another request with the same key was faster.
     if (inserted === undefined) return this.startSession(user, wanted, once)
     this.#parts.reconcile(id)
@@ -296,7 +295,6 @@ export class Sessions {
         seed: id,
         work: grant ?? session,
         ...(isLost && { last: session.node }),
-        ...(session.app && { isApp: true }),
       }
       const restarted = await this.#parts.placement.place(wish, async (node) =>
         this.#rows.known(await this.#parts.store.restart(id, session.version, node, grant, origin)),

@@ -43,11 +43,7 @@ export function controlPlane(opened: OpenedNode, subjects: Subjects, stopping: A
 }
 
 /** Creates the API without operations. It uses `apiForwarder` for requests that only another node can answer. */
-function emptyApi(
-  { live, joined, log }: OpenedNode,
-  subjects: Subjects,
-  stopping: AbortSignal,
-): Api {
+function emptyApi({ live, log }: OpenedNode, subjects: Subjects, stopping: AbortSignal): Api {
   const { apiTokens, audit } = subjects
   const { sessions, sessionTokens } = subjects.sessionSubject
   const { workbenchJobs } = subjects.jobSubject
@@ -61,10 +57,6 @@ function emptyApi(
     apiTokens,
     sessionTokens,
     pageKeys,
-    allPagesHaveKeys: () =>
-      joined.membership
-        .members()
-        .every(({ state, meta }) => state === 'failed' || meta.givesPageKeys),
     accounts,
     isSecure,
     failures: tokenFailures({ perMinute, clientOf, wrongSecrets, log }),

@@ -136,15 +136,7 @@ export async function joinCluster(parts: JoinParts): Promise<JoinedNode> {
       bootedAt: statSync('/run/systemd/system', { throwIfNoEntry: false })?.ctimeMs,
     },
   })
-  const meta: MemberMeta = {
-    version,
-    sessions: 0,
-    load: 0,
-    draining: false,
-    servesIdeFiles: true,
-    runsApps: true,
-    givesPageKeys: true,
-  }
+  const meta: MemberMeta = { version, sessions: 0, load: 0, draining: false }
   const membership =
     place === undefined
       ? new SingleMembership({ name, bootId, startedAt: Date.now(), url, meta })

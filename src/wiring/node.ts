@@ -13,6 +13,7 @@ import type { InheritedSocket } from '../gateway/inherited-socket.ts'
 import { workbenchId } from '../jobs/job-runs.ts'
 import { PeerClient, resolvedByPeers } from '../nodes/peers/peer-client.ts'
 import { SealedHops } from '../nodes/peers/sealed-hops.ts'
+import { refuseTooOldNodes } from '../nodes/too-old-nodes.ts'
 import { follow } from '../launcher/service/live-stream.ts'
 import { sessionOf } from '../sessions/session-jobs.ts'
 import { reconcilerOf } from '../sessions/reconcile-sessions.ts'
@@ -36,6 +37,8 @@ const SHUTDOWN_STEP_MS = 60_000
  * announcement, systemd would end a start that exceeds its timeout.
  */
 const MIGRATION_MS = 3_600_000
+/** The time that the node asks of systemd for the rest of its start, after it has waited for other nodes. */
+const START_AFTER_WAIT_MS = 90_000
 
 export interface NodeOptions extends NodeProcess {
   /** True for the first node of `atelier start`, which creates a sign-in link. */
@@ -106,6 +109,18 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   database.onMove((config) => hints.moveTo(config))
   const nodeStore = new PostgresNodeStore({ database })
   try {
+    await refuseTooOldNodes({
+      own: { name: node, installation: files.installation },
+      store: nodeStore,
+      signal,
+      onWait(nodes, atMostMs) {
+        void options.unavailable.open()
+        log.info({ nodes }, 'waiting to see whether nodes of an old release still run')
+        options.onWait?.(`Waiting to see whether these old nodes still run: ${nodes.join(', ')}.`, {
+          atMostMs: atMostMs + START_AFTER_WAIT_MS,
+        })
+      },
+    })
     const onWork = () =>
       options.onWait?.('Updating the database schema.', { atMostMs: MIGRATION_MS })
     await migrate({ database, log, onWork })

@@ -9,7 +9,6 @@ import { secretStore } from '../../src/database/stores/credentials/secret-store.
 import { PostgresJobStore } from '../../src/database/stores/jobs/job-store.ts'
 import { PostgresScheduleStore } from '../../src/database/stores/jobs/schedule-store.ts'
 import { rewriteVariables } from '../../src/database/stores/jobs/variable-rows.ts'
-import { PostgresNodeStore } from '../../src/database/stores/nodes/node-store.ts'
 import { PostgresUserChanges } from '../../src/database/stores/users/user-changes.ts'
 import { PostgresUserStore } from '../../src/database/stores/users/user-store.ts'
 import { checkRequest } from '../../src/jobs/check-request.ts'
@@ -20,9 +19,7 @@ import { newJob } from '../fixtures/jobs/job.ts'
 
 const database = await sharedDatabase(t)
 t.beforeEach(() =>
-  database.query(
-    'truncate atelier.secrets, atelier.jobs, atelier.schedules, atelier.nodes cascade',
-  ),
+  database.query('truncate atelier.secrets, atelier.jobs, atelier.schedules cascade'),
 )
 
 const FORM = { name: 'KEY', isFile: false, isAutomatic: true }
@@ -39,7 +36,6 @@ function nodeWith(fill = 1) {
   })
   const variables = new StoredVariables({
     box,
-    store,
     rewrite: (change) => rewriteVariables(database, 'clear', change),
   })
   const schedules = new PostgresScheduleStore({ database, variables })
@@ -52,6 +48,7 @@ function nodeWith(fill = 1) {
     nextAt: new Date(0),
   } as const
   return {
+    box,
     secrets,
     schedules,
     jobs: new PostgresJobStore({ database, variables }),
@@ -132,28 +129,15 @@ t.test('secrets follow a rename, and never pass to an heir', async (t) => {
 })
 
 t.test(
-  'variables are encrypted, also in existing rows, once no older node needs them',
+  'variables are encrypted at once, and the task encrypts those of existing rows',
   async (t) => {
-    const { set, encrypt, jobs, schedules, schedule } = nodeWith()
-    const node = {
-      name: 'old',
-      installation: 'i',
-      url: 'http://a',
-      gossipAddress: null,
-      version: '0',
-      lease: 1,
-    }
-    const register = (bootId: string) =>
-      new PostgresNodeStore({ database }).register({ ...node, bootId })
-    await register('first')
-    await database.query(`update atelier.nodes set boot_id = 'of an older version'`)
-    await encrypt()
+    const { encrypt, jobs, schedules, schedule, box } = nodeWith()
     await jobs.insert(newJob({ id: 'before', environment: VARIABLES }), null)
     const due = await schedule('ann', VARIABLES)
-    t.equal(await clearRows(), 2)
-    await t.rejects(set('ann', 'a'), /without secrets: old/)
+    t.equal(await clearRows(), 0)
+    await rewriteVariables(database, 'encrypted', (variables) => box.openVariables(variables))
+    t.equal(await clearRows(), 2, 'as release 0.3.0 has stored them')
 
-    await register('second')
     await encrypt()
     await jobs.insert(newJob({ id: 'after', environment: VARIABLES }), null)
     await schedule('ben', VARIABLES)
@@ -175,7 +159,6 @@ t.test(
   'values follow a new cluster key; without the old one, they are named and nothing runs without them',
   async (t) => {
     const [first, second, third] = [nodeWith(1), nodeWith(2), nodeWith(3)]
-    await first.encrypt()
     await first.set('ann', 'a')
     await Promise.all([
       first.schedule('ann'),

@@ -10,12 +10,11 @@ import { documentReader } from '../../src/api/mail/read-document.ts'
 
 const MAIL = { host: 'smtp.invalid', from: 'a@example.com', reader_domains: ['Example.org'] }
 
-const check = (wish: JobWish, mail: object = MAIL, older: string[] = []) =>
+const check = (wish: JobWish, mail: object = MAIL) =>
   checkNotify(
     {
       live: { config: configSchema.parse({ data: { directory: '/nowhere' }, mail }) },
       store: { settingsOf: async () => ({ muted: [], email: null }) },
-      olderNodes: async () => older,
     },
     'ann',
     jobRequest({ script: '/a.ipynb', ...wish }),
@@ -48,8 +47,6 @@ t.test('a job is refused if it asks for what would not happen', async (t) => {
     /Only reports/,
   )
   await t.rejects(check({ notify: { webhookFormat: 'slack' } }), /needs the URL/)
-  await t.rejects(check({ args: ['a=1'] }, {}, ['node-2']), /ignore the parameters.*node-2/)
-  await t.resolves(check({}, {}, ['node-2']))
 })
 
 t.test("a user's text neither mentions nor formats in a chat", async (t) => {

@@ -36,7 +36,6 @@ const SESSIONS = [
 async function start(t: Test) {
   const directory = await mkdtemp('/tmp/atelier-ide-files-')
   t.teardown(() => rm(directory, { recursive: true }))
-  const cluster = { allNodesServe: true }
   const files = new IdeFiles({
     shared: new SharedFiles({ directory, log: silent }),
     signIns: {
@@ -44,7 +43,6 @@ async function start(t: Test) {
         headers.cookie ? ({ user: headers.cookie } as Visitor) : undefined,
     },
     sessions: { all: () => SESSIONS, get: (id) => SESSIONS.find((each) => each.id === id) },
-    allNodesServe: () => cluster.allNodesServe,
     proxy: {
       upgrade() {},
       handle({ url = '', headers }, response) {
@@ -84,7 +82,6 @@ async function start(t: Test) {
   }
   return {
     directory,
-    cluster,
     get,
     install,
     startList,
@@ -211,13 +208,10 @@ t.test('other sites cannot open a file as a page', async (t) => {
   t.equal(headers['cache-control'], 'no-store')
 })
 
-t.test('pages get the addresses only if all nodes serve them', async (t) => {
-  const { cluster, get, install, startList } = await start(t)
+t.test('pages of IDEs get the addresses', async (t) => {
+  const { get, install } = await start(t)
   const { address } = await install('a')
   const offer = async (path: string) => (await get(path, { accept: 'text/html' })).text
   t.equal(await offer('/s/older/lab'), `${ownPrefix('ada')} ${address.split('/')[2]}`)
   t.equal(await offer('/s/older/p/8000/'), '/s/older/p/8000/', 'web apps get none')
-  cluster.allNodesServe = false
-  t.equal(await offer('/s/older/lab'), '/s/older/lab')
-  t.strictSame(await startList(), [])
 })

@@ -50,6 +50,13 @@ for (const [says, ownChanges, clusterChanges, ahead, message] of refusals) {
   })
 }
 
+t.test('a node does not join beside a node before release 0.4.0', async (t) => {
+  const old = nodeView({ name: 'node-2', version: '0.3.0', protocolLevel: 0 })
+  checkOthers(own, [{ ...old, protocolLevel: 1 }])
+  checkOthers(own, [{ ...old, leased: false }])
+  t.throws(() => checkOthers(own, [old]), { message: /too old .*: node-2 \(0\.3\.0\)\./ })
+})
+
 t.test('nodes can share a database only if all of them enable the cluster', async (t) => {
   const other = nodeView({ name: 'node-2', leased: true, gossipAddress: '10.0.0.2:7946' })
   const single = { ...own, enabled: false }

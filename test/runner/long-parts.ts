@@ -290,6 +290,7 @@ export const LONG_PARTS: Readonly<Record<string, readonly string[]>> = {
     'cluster/',
     'packaging/runtime.js',
     'src/ides/runtime/',
+    'src/nodes/too-old-nodes.ts',
     'src/sessions/runtimes.ts',
     'src/database/',
     'src/supervisor/',

@@ -338,12 +338,3 @@ t.test('skips a node that does not respond, even if it is still a member', async
   t.strictSame(asked, ['n1', 'n2'], 'checks the preferred node first')
   await t.rejects(placement(['n1', 'n2']).place(wish, refusing()), { code: 'NO_NODE' })
 })
-
-t.test('an app goes only to a node that can start it', async (t) => {
-  const members = [member('old'), member('new', { runsApps: true })]
-  const { placement } = placing('sessions', members, [held('new')])
-  const put = async (node: string) => node
-  t.equal(await placement.place({ user: 'ada', seed: 'a' }, put), 'old')
-  t.equal(await placement.place({ user: 'ada', seed: 'a', isApp: true }, put), 'new')
-  await t.rejects(placement.placeOn('old', put, { isApp: true }), /needs an upgrade/)
-})

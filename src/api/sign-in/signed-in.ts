@@ -55,8 +55,6 @@ export interface SignedInParts {
   readonly apiTokens: Pick<ApiTokens, 'verify' | 'isRemembered' | 'follow'>
   readonly sessionTokens: Pick<SessionTokens, 'verify' | 'follow'>
   readonly pageKeys: Pick<PageKeys, 'senderOf'>
-  /** False while a node of 28c08f64 or earlier runs, whose pages have no key. */
-  readonly allPagesHaveKeys: () => boolean
   /** The current roles of token owners. */
   readonly accounts: Pick<AccountCache, 'of'>
   /** True for a browser request over TLS. */
@@ -95,7 +93,7 @@ async function byCookie(ctx: Context, next: Next, parts: SignedInParts): Promise
   const sender = parts.pageKeys.senderOf(ctx.req, user)
   // A session's script could read a window that shows the response, but not a download.
   if (sender === 'navigation') ctx.set('Content-Disposition', 'attachment')
-  const rights = rightsOf(role, sender !== 'other-page' || !parts.allPagesHaveKeys())
+  const rights = rightsOf(role, sender !== 'other-page')
   const state: SignedIn = { user, ...rights, scopes: SCOPES, expiresAt: null, session: null }
   Object.assign(ctx.state, state, { isByOperator: signIn.id.startsWith(BY_OPERATOR) })
   try {

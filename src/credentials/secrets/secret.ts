@@ -23,8 +23,6 @@ export interface SecretStore {
   put(owner: SecretOwner, form: SecretForm, sealed: string): Promise<void>
   /** Returns false if there was none. */
   remove(owner: SecretOwner, name: string): Promise<boolean>
-  /** Returns the nodes that know neither secrets nor encrypted variables, and have run during the last day. */
-  olderNodes(): Promise<readonly string[]>
 }
 
 export const MAX_SECRET_BYTES = 32 * 1024

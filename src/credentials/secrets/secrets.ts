@@ -52,11 +52,6 @@ export class Secrets {
       others.map(({ sealed }) => box.open(sealed)?.length ?? 0),
     )
     if (problem !== undefined) throw new AtelierError('BAD_REQUEST', problem)
-    const older = await store.olderNodes()
-    if (older.length > 0) {
-      const message = `These nodes would start work without secrets: ${older.join(', ')}. An administrator must upgrade or remove them first.`
-      throw new AtelierError('BAD_REQUEST', message)
-    }
     await store.put(owner, form, box.seal(value))
   }
 

@@ -1,9 +1,8 @@
 import type { Variables } from '../../jobs/job-variables.ts'
 import type { Task } from '../../system/task.ts'
 import type { SecretBox } from './secret-box.ts'
-import type { SecretStore } from './secret.ts'
 
-/** How often the task looks for rows in clear text, which an older node may have written meanwhile. */
+/** How often the task looks for rows in clear text, which a node of release 0.4.0 may have written meanwhile. */
 const SWEEP_MS = 3_600_000
 
 /** Converts a job or request between its form in memory and its form in the database. */
@@ -14,7 +13,6 @@ export interface VariableCodec {
 
 interface StoredVariablesParts {
   readonly box: SecretBox
-  readonly store: Pick<SecretStore, 'olderNodes'>
   /** Replaces the variables of the jobs and schedules that have some in clear text. */
   readonly rewrite: (
     change: (variables: Variables) => Variables,
@@ -22,12 +20,12 @@ interface StoredVariablesParts {
   ) => Promise<void>
 }
 
-/** Encrypts the variables of jobs and schedules, also in existing rows, once all nodes can decrypt them. */
+/** Encrypts the variables of jobs and schedules, also in existing rows. */
 export class StoredVariables implements VariableCodec, Task {
   readonly name = 'encrypt-variables'
+  /** Shorter than SWEEP_MS, so that a failed sweep is retried soon. */
   readonly period = 30_000
   readonly #parts: StoredVariablesParts
-  #encrypts = false
   #sweptAt = -Infinity
 
   constructor(parts: StoredVariablesParts) {
@@ -35,9 +33,7 @@ export class StoredVariables implements VariableCodec, Task {
   }
 
   stored<T extends { readonly environment: Variables }>(request: T): T {
-    return this.#encrypts
-      ? { ...request, environment: this.#parts.box.sealVariables(request.environment) }
-      : request
+    return { ...request, environment: this.#parts.box.sealVariables(request.environment) }
   }
 
   opened<T extends { readonly environment: Variables }>(request: T): T {
@@ -45,12 +41,9 @@ export class StoredVariables implements VariableCodec, Task {
   }
 
   async activate(signal: AbortSignal): Promise<void> {
-    const { box, store, rewrite } = this.#parts
-    this.#encrypts = (await store.olderNodes()).length === 0
-    if (!this.#encrypts) this.#sweptAt = -Infinity
-    else if (performance.now() - this.#sweptAt >= SWEEP_MS) {
-      await rewrite((variables) => box.sealVariables(variables), signal)
-      this.#sweptAt = performance.now()
-    }
+    const { box, rewrite } = this.#parts
+    if (performance.now() - this.#sweptAt < SWEEP_MS) return
+    await rewrite((variables) => box.sealVariables(variables), signal)
+    this.#sweptAt = performance.now()
   }
 }

@@ -32,8 +32,6 @@ interface IdeFilesParts {
   readonly signIns: Pick<SignIns, 'visitor'>
   readonly sessions: Pick<SessionCache, 'get' | 'all'>
   readonly proxy: DataPlane
-  /** False while a node of an earlier release runs, because a load balancer could send it a request for a file. */
-  readonly allNodesServe: () => boolean
 }
 
 /**
@@ -84,9 +82,7 @@ export class IdeFiles implements DataPlane {
   #userOfPage(request: IncomingMessage): string | undefined {
     // The node that the browser has reached decides.
     if (!isNavigation(request) || request.headers[HOP_HEADER] !== undefined) return undefined
-    const { sessions, allNodesServe } = this.#parts
-    const user = sessions.get(sessionOfPath(request.url ?? '') ?? '')?.user
-    return user !== undefined && allNodesServe() ? user : undefined
+    return this.#parts.sessions.get(sessionOfPath(request.url ?? '') ?? '')?.user
   }
 
   async #answer(ctx: Context): Promise<void> {
@@ -107,8 +103,8 @@ export class IdeFiles implements DataPlane {
   }
 
   async #listStart(ctx: Context, ide: string): Promise<void> {
-    const { shared, signIns, allNodesServe } = this.#parts
-    const isOffered = allNodesServe() && (await signIns.visitor(ctx.req)) !== undefined
+    const { shared, signIns } = this.#parts
+    const isOffered = (await signIns.visitor(ctx.req)) !== undefined
     ctx.set('cache-control', 'no-store')
     ctx.body = isOffered ? (await shared.startOf(ide)).map((file) => IDE_FILES + file) : []
   }

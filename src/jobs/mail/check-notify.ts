@@ -8,27 +8,17 @@ import type { JobRequest } from '../workbench-job.ts'
 interface NotifyParts {
   readonly live: Pick<LiveConfig, 'config'>
   readonly store: Pick<MailStore, 'settingsOf'>
-  /** Returns the nodes up to release d754dba8 that may still get work. */
-  readonly olderNodes: () => Promise<readonly string[]>
 }
 
-/** Throws BAD_REQUEST if the cluster would not send what a request asks for, or would ignore the parameters of its notebook. */
+/** Throws BAD_REQUEST if the cluster would not send what a request asks for. */
 export async function checkNotify(
   parts: NotifyParts,
   user: string,
   request: JobRequest,
 ): Promise<void> {
-  const { notify, kind, args } = request
-  if (notify === undefined && (kind !== 'notebook' || args.length === 0)) return
+  if (request.notify === undefined) return
   const problem = await problemOf(parts, user, request)
   if (problem !== undefined) throw new AtelierError('BAD_REQUEST', `notify: ${problem}`)
-  const older = await parts.olderNodes()
-  if (older.length === 0) return
-  const what = notify ? 'mail and chat' : 'the parameters of a notebook'
-  throw new AtelierError(
-    'BAD_REQUEST',
-    `These nodes would ignore ${what}: ${older.join(', ')}. An administrator must upgrade or remove them first.`,
-  )
 }
 
 async function problemOf(

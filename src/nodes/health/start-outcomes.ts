@@ -28,9 +28,9 @@ export class StartOutcomes {
   /** Moves a session whose start has failed. Returns false if it must fail instead. Throws DATABASE_UNAVAILABLE. */
   async retry(session: Session, failure: StartFailure): Promise<boolean> {
     const { placement, store, sessionCache, log } = this.#parts
-    const { id, user, node, epoch, version, isMovable, app } = session
+    const { id, user, node, epoch, version, isMovable } = session
     if (!isMovable) return false
-    const wish = { user, seed: id, work: session, except: [node], isApp: app !== undefined }
+    const wish = { user, seed: id, work: session, except: [node] }
     try {
       await placement.place(wish, async (to) => {
         const moved = await store.retryStart(id, version, to, { ...failure, node, epoch })

@@ -18,9 +18,8 @@ export function hasRoomToMove(
   facts: RoomFacts,
 ): boolean {
   const { nodeLimit = Infinity, gpus } = facts
-  const able = members.filter(({ meta }) => session.app === undefined || meta.runsApps)
   const wanted = gpus.wanted(session)
-  if (nodeLimit === Infinity && wanted === 0) return able.length > 0
+  if (nodeLimit === Infinity && wanted === 0) return members.length > 0
   const others = facts.sessions().filter(({ id }) => id !== session.id)
   const moving = others.filter(willResume)
   const movingGpus = moving.reduce((sum, each) => sum + gpus.wanted(each), 0)
@@ -31,5 +30,5 @@ export function hasRoomToMove(
       0,
       nodeLimit - others.filter(({ node, state }) => node === name && !isFinal(state)).length,
     )
-  return able.filter(hasGpus).reduce((sum, each) => sum + placesOf(each), 0) > moving.length
+  return members.filter(hasGpus).reduce((sum, each) => sum + placesOf(each), 0) > moving.length
 }

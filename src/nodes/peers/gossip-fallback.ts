@@ -1,7 +1,7 @@
 import { listens, type TcpFallback } from '../../../cluster/index.ts'
 import type { PeerClient } from './peer-client.ts'
 
-/** Lets gossip probe other nodes at their HTTP port. Nodes of 0.3.0 (d754dba8) respond with 404, which is no answer. */
+/** Lets gossip probe other nodes at their HTTP port. */
 export function gossipFallback(client: Pick<PeerClient, 'bytes'>): TcpFallback {
   return {
     listens,

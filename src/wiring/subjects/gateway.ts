@@ -139,22 +139,14 @@ function createSessionProxy(
 
 /** Creates what serves the static files of IDEs, in front of both planes. */
 function createIdeFiles(
-  { live, log, joined }: OpenedNode,
+  { live, log }: OpenedNode,
   { work, signIn }: GatewayDeps,
   proxy: SessionProxy,
 ): IdeFiles {
-  const { membership, nodes } = joined
   return new IdeFiles({
     shared: new SharedFiles({ directory: dataPaths(live.config).ides, log }),
     signIns: signIn.signIns,
     sessions: work.sessionCache,
     proxy,
-    allNodesServe() {
-      const members = [membership.local, ...membership.members()]
-      const serving = new Set(
-        members.flatMap(({ name, meta }) => (meta.servesIdeFiles ? [name] : [])),
-      )
-      return nodes.all().every(({ name, leased }) => !leased || serving.has(name))
-    },
   })
 }

@@ -16,7 +16,6 @@ import { jobFor } from '../../api/jobs/others-jobs.ts'
 import type { ClusterOutlook } from '../../api/sessions/cluster-outlook.ts'
 import { SealedText } from '../../auth/sealed-text.ts'
 import { dataPaths } from '../../config.ts'
-import { secretStore } from '../../database/stores/credentials/secret-store.ts'
 import { PostgresMailStore } from '../../database/stores/deliveries/mail-store.ts'
 import { PostgresJobRetention } from '../../database/stores/jobs/job-retention.ts'
 import { PostgresJobTexts } from '../../database/stores/jobs/job-texts.ts'
@@ -141,15 +140,7 @@ function jobServices({ live, node, database, clusterKey, log }: OpenedNode, deps
     placement: jobPlacement,
     webhookHosts: () => live.config.jobs.webhook_hosts,
     checkNotify: (user, request) =>
-      checkNotify(
-        {
-          live,
-          store: new PostgresMailStore({ database }),
-          olderNodes: () => secretStore(database).olderNodes(),
-        },
-        user,
-        request,
-      ),
+      checkNotify({ live, store: new PostgresMailStore({ database }) }, user, request),
     scripts: new SubmittedScripts({
       texts,
       userFiles: deps.homes.fileServers,

@@ -1,6 +1,5 @@
 import { SecretBox } from '../../credentials/secrets/secret-box.ts'
 import { StoredVariables } from '../../credentials/secrets/stored-variables.ts'
-import { secretStore } from '../../database/stores/credentials/secret-store.ts'
 import { PostgresCheckStore } from '../../database/stores/jobs/check-store.ts'
 import { PostgresJobStore } from '../../database/stores/jobs/job-store.ts'
 import { rewriteVariables } from '../../database/stores/jobs/variable-rows.ts'
@@ -26,7 +25,6 @@ export function wireWork({ live, database, clusterKey, log }: OpenedNode) {
   sessionCache.setMaxListeners(0)
   const variables = new StoredVariables({
     box: new SecretBox(clusterKey),
-    store: secretStore(database),
     rewrite: (change, signal) => rewriteVariables(database, 'clear', change, signal),
   })
   const jobStore = new PostgresJobStore({ database, variables })

@@ -28,13 +28,5 @@ export function secretStore(database: Pick<Database, 'query'>): SecretStore {
       const statement = `delete from atelier.secrets where ${columnOf(owner)} = $1 and name = $2 returning 1`
       return (await database.query(statement, [nameOf(owner), storableText(name)])).length > 0
     },
-
-    async olderNodes() {
-      const rows = await database.query<{ name: string }>(
-        `select name from atelier.nodes
-         where secrets_boot_id is distinct from boot_id and renewed_at > now() - interval '1 day' order by name`,
-      )
-      return rows.map(({ name }) => name)
-    },
   }
 }

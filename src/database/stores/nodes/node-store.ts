@@ -7,6 +7,7 @@ import {
   type NewNode,
   type NodeRow,
   type NodeStore,
+  PROTOCOL_LEVEL,
   type Renewal,
 } from '../../../nodes/cluster-node.ts'
 import { sendHint } from '../../hints.ts'
@@ -15,7 +16,9 @@ import type { Columns } from '../columns.ts'
 import { PostgresStore } from '../postgres-store.ts'
 
 /** A row of the table `atelier.nodes` with the columns of `NODE_COLUMNS`. */
-type NodeTableRow = Columns<Omit<NodeRow, 'deadline' | 'maintained' | 'gpus' | 'memory'>> & {
+type NodeTableRow = Columns<
+  Omit<NodeRow, 'deadline' | 'maintained' | 'gpus' | 'memory' | 'protocolLevel'>
+> & {
   readonly deadline: Date | null
   readonly deadline_reason: string | null
   readonly maintained_from: Date | null
@@ -24,6 +27,10 @@ type NodeTableRow = Columns<Omit<NodeRow, 'deadline' | 'maintained' | 'gpus' | '
   readonly memory_bytes: string | null
   readonly available_memory_bytes: string | null
   readonly fence_tried_at: Date | null
+  // A starting node reads the table before the migrations have added these columns.
+  readonly protocol_level?: number | null
+  readonly protocol_boot_id?: string | null
+  readonly secrets_boot_id?: string | null
 }
 
 /** SQL condition for a valid lease. A node that shut down normally has none. */
@@ -53,6 +60,15 @@ const GETS_NAME = `case
   else nodes.installation = excluded.installation
     and nodes.renewed_at < now() - ${EARLIER_BOOT_SILENCE_MS} * interval '1 millisecond' end`
 
+/**
+ * Returns the level of a node's last start. Release 0.4.0 records none, but copies its boot id to `secrets_boot_id`.
+ * It refuses secrets beside a node without that copy, so `register` writes it too.
+ */
+function protocolLevelOf(row: NodeTableRow): number {
+  if (row.protocol_boot_id === row.boot_id && row.protocol_level != null) return row.protocol_level
+  return row.secrets_boot_id === row.boot_id ? 1 : 0
+}
+
 function toNode(row: NodeTableRow): NodeRow {
   const { data: gpus } = gpuReport.safeParse(row.gpus)
   const { maintained_from: from, maintained_until: until } = row
@@ -66,6 +82,7 @@ function toNode(row: NodeTableRow): NodeRow {
     url: row.url,
     gossipAddress: row.gossip_address,
     version: row.version,
+    protocolLevel: protocolLevelOf(row),
     epoch: row.epoch,
     draining: row.draining,
     ...(row.deadline && { deadline: { at: row.deadline, reason: row.deadline_reason } }),
@@ -146,11 +163,12 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
     const row = await this.#change(
       `insert into atelier.nodes
          (name, installation, boot_id, url, gossip_address, version, lease_until, processors, memory_bytes, server_boot,
-          secrets_boot_id)
-       values ($1, $2, $3, $4, $5, $6, ${LEASE('$7')}, $8, $9, $11, $3)
+          secrets_boot_id, protocol_boot_id, protocol_level)
+       values ($1, $2, $3, $4, $5, $6, ${LEASE('$7')}, $8, $9, $11, $3, $3, $12)
        on conflict (name) do update set
          installation = excluded.installation, boot_id = excluded.boot_id, secrets_boot_id = excluded.boot_id, url = excluded.url,
          gossip_address = excluded.gossip_address, version = excluded.version,
+         protocol_boot_id = excluded.boot_id, protocol_level = excluded.protocol_level,
          processors = excluded.processors, memory_bytes = excluded.memory_bytes, server_boot = excluded.server_boot,
          epoch = nodes.epoch + 1, started_at = now(), renewed_at = now(),
          lease_until = excluded.lease_until, left_at = null, lost_at = null,
@@ -167,6 +185,7 @@ export class PostgresNodeStore extends PostgresStore implements NodeStore {
         capacity?.memoryBytes ?? null,
         bootedAt === undefined ? null : Date.now() - bootedAt,
         serverBoot ?? null,
+        PROTOCOL_LEVEL,
       ],
     )
     if (row !== undefined || isReplaceable) return row

@@ -1,0 +1,22 @@
+import t from 'tap'
+import { type SignedInParts, signedIn } from '../../../src/api/sign-in/signed-in.ts'
+
+t.test("a page that is not Atelier's own lacks the rights of an administrator", async (t) => {
+  for (const [sender, mayUsePower, role] of [
+    ['own-page', true, 'administrator'],
+    ['other-page', false, 'user'],
+  ]) {
+    const deps = {
+      signIns: {
+        visitor: async () => ({ signIn: { id: 'a' }, user: 'boss', role: 'administrator' }),
+        renewal: async () => undefined,
+        follow: () => () => undefined,
+      },
+      pageKeys: { senderOf: () => sender },
+      isSecure: () => true,
+    } as unknown as SignedInParts
+    const ctx = { req: { method: 'GET', headers: {} }, res: { once() {} }, state: {}, set() {} }
+    await signedIn(deps)(ctx as never, async () => undefined)
+    t.match(ctx.state, { mayUsePower, role })
+  }
+})
