@@ -239,6 +239,6 @@ export async function answerDashboard(page: Page, scene: DashboardScene): Promis
   await page.route(/\/api\/v1\/projects/, (route) => {
     if (projects === 'unavailable') return refuse(route, 'LAUNCHER_UNAVAILABLE')
     const items = projects === 'incomplete' ? [] : projects
-    return json(route, 200, { items, complete: projects !== 'incomplete' })
+    return json(route, 200, { items, unsavedNotebooks: [], complete: projects !== 'incomplete' })
   })
 }

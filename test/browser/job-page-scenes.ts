@@ -1,4 +1,5 @@
 import type { Page } from 'playwright-core'
+import { clusterChoice } from '../fixtures/sessions/cluster-choice.ts'
 import { jobView, manyJobs, someFolders, someSchedules } from './job-scenes.ts'
 import type { Scene } from './scene-check.ts'
 import { manySessions } from './scenes.ts'
@@ -10,8 +11,8 @@ const busy = {
   folders: someFolders(),
   choices: {
     clusters: [
-      { name: 'local', isDefault: true, available: true },
-      { name: 'hpc', isDefault: false, available: false },
+      clusterChoice('local', { isDefault: true }),
+      clusterChoice('hpc', { available: false }),
     ],
     commands: [{ name: 'backup', title: 'Back the project up', arguments: false }],
     limits: { running: { used: 4, most: 4 }, waiting: { used: 1, most: 20 } },

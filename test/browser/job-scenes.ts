@@ -4,6 +4,7 @@ import type { JobView } from '../../src/web/api/job-view.ts'
 import type { FolderView } from '../../src/web/files/file-view.ts'
 import type { JobChoices } from '../../src/web/jobs/new/job-choices.ts'
 import type { ScheduleView } from '../../src/web/schedules/schedule-view.ts'
+import { clusterChoice } from '../fixtures/sessions/cluster-choice.ts'
 import { json, refuse } from './answers.ts'
 
 /** Data that replaces the real API responses about jobs. */
@@ -145,7 +146,7 @@ export function someFolders(): readonly FolderView[] {
   const modifiedAt = '2026-11-20T10:00:00.000Z'
   const folder = (name: string) => ({ name, kind: 'directory', size: null, modifiedAt }) as const
   const file = (name: string, size = 1234) => ({ name, kind: 'file', size, modifiedAt }) as const
-  return [
+  const folders = [
     {
       path: '/home/alice',
       parent: '/home',
@@ -167,11 +168,15 @@ export function someFolders(): readonly FolderView[] {
           file(name),
         ),
         folder('raw data'),
-        { name: 'pipe', kind: 'other', size: null, modifiedAt },
+        { name: 'pipe', kind: 'other', size: null, modifiedAt } as const,
       ],
     },
     { path: '/home/alice/empty', parent: '/home/alice', more: false, entries: [] },
   ]
+  return folders.map(({ entries, ...listing }) => ({
+    ...listing,
+    entries: entries.map((entry) => ({ ...entry, path: `${listing.path}/${entry.name}` })),
+  }))
 }
 
 /** Responds to the page's requests about jobs with this data. All other requests go to the server. */
@@ -180,7 +185,7 @@ export async function answerJobs(page: Page, answers: JobAnswers): Promise<void>
   if (choices !== undefined) {
     const none = { used: 0, most: null }
     const all: JobChoices = {
-      clusters: [{ name: 'local', isDefault: true, available: true }],
+      clusters: [clusterChoice('local', { isDefault: true })],
       commands: [],
       limits: { running: none, waiting: none },
       ...choices,

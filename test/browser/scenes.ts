@@ -56,6 +56,7 @@ export function sessionView(id: string, changes: Partial<SessionView> = {}): Ses
     reason: null,
     logTail: null,
     createdAt: at,
+    startedAt: changes.createdAt ?? at,
     stateAt: at,
     lastUsedAt: at,
     stopsAt: null,

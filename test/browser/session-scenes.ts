@@ -1,5 +1,5 @@
 import type { Page } from 'playwright-core'
-import type { ClusterView } from '../../src/web/resources/resource-draft.ts'
+import { clusterChoice } from '../fixtures/sessions/cluster-choice.ts'
 import { json, refuse } from './answers.ts'
 import type { Scene } from './scene-check.ts'
 import { manySessions, sessionView, someTokens } from './scenes.ts'
@@ -185,10 +185,7 @@ export const SESSION_SCENES: readonly Scene[] = (
 /** Offers the Slurm cluster `Slurm` beside the local one, with free choice of resources. */
 async function answerClusters(page: Page): Promise<void> {
   const most = { maxCpus: 64, maxMemoryMib: 262_144, maxSeconds: 172_800, features: ['avx512'] }
-  const slurm: ClusterView = {
-    name: 'Slurm',
-    isDefault: false,
-    available: true,
+  const slurm = clusterChoice('Slurm', {
     ...most,
     gpus: [],
     queues: ['short', 'gpu'],
@@ -201,8 +198,8 @@ async function answerClusters(page: Page): Promise<void> {
     images: ['rocker-4.5.sif'],
     timeLimits: true,
     custom: true,
-  }
-  const local = { name: 'Local', isDefault: true, available: true }
+  })
+  const local = clusterChoice('Local', { isDefault: true })
   await page.route('**/api/v1/session-choices', (route) =>
     json(route, 200, { clusters: [local, slurm] }),
   )

@@ -20,11 +20,7 @@ export function useDashboard(): UseQueryResult<DashboardJson> {
   const { api } = useServices()
   return useQuery({
     queryKey: ['dashboard', 'now'],
-    queryFn: async ({ signal }) => {
-      const found = await api.request<DashboardJson>('GET', '/dashboard', { signal })
-      // During an upgrade, a node of an earlier release may answer without these fields.
-      return Object.assign({ capacity: [], memoryHolders: [], gpus: [], gpuProblems: [] }, found)
-    },
+    queryFn: ({ signal }) => api.request<DashboardJson>('GET', '/dashboard', { signal }),
     refetchInterval: NOW_MS,
   })
 }

@@ -3,7 +3,6 @@ import { useMe } from '../api/queries.ts'
 
 /** Returns a test of whether the user has a right. Only administrators pass it without a right. */
 export function useMay(): (right?: Right) => boolean {
-  // Nodes of earlier releases send no rights.
   const { role, rights = [] } = useMe().data ?? {}
   return (right) => role === 'administrator' || (right !== undefined && rights.includes(right))
 }

@@ -5,11 +5,11 @@ import {
   type UseMutationResult,
   type UseQueryResult,
 } from '@tanstack/react-query'
+import type { ClusterChoice } from '../../sessions/cluster-choices.ts'
 import type { IdeStatus } from '../../ides/ide.ts'
 import type { VersionView } from '../../ides/environments/language-version.ts'
 import { isFinal } from '../../sessions/session.ts'
 import type { Profile } from '../../sessions/chosen-resources.ts'
-import type { ClusterView } from '../resources/resource-draft.ts'
 import type { Api } from './api.ts'
 import { useServices } from './services.tsx'
 import { KEYS } from './session-cache.ts'
@@ -67,7 +67,7 @@ export function useProfiles(): UseQueryResult<readonly Profile[]> {
 }
 
 /** Reads the Launcher clusters where the user can start a session. */
-export function useSessionChoices(): UseQueryResult<readonly ClusterView[]> {
+export function useSessionChoices(): UseQueryResult<readonly ClusterChoice[]> {
   const { api } = useServices()
   return useQuery({
     queryKey: KEYS.sessionChoices,

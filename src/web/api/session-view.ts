@@ -1,12 +1,10 @@
+import type { ClusterChoice } from '../../sessions/cluster-choices.ts'
 import type { LimitsJson } from '../../api/sessions/limits.ts'
 import type { MeJson } from '../../api/sign-in/me-json.ts'
 import type { SessionJson } from '../../api/sessions/session-json.ts'
-import type { ClusterView } from '../resources/resource-draft.ts'
 
 /** A session as the API shows it to its owner; times are ISO 8601, of the server's clock. */
-export type SessionView = Omit<SessionJson, 'startedAt'> &
-  // Nodes of release e6071a9 leave it out.
-  Partial<Pick<SessionJson, 'startedAt'>>
+export type SessionView = SessionJson
 
 /** What runs in a session. */
 export interface RunningCode {
@@ -24,7 +22,7 @@ export type LimitsView = LimitsJson
 
 /** Where the user can start a session. */
 export interface SessionChoices {
-  readonly clusters: readonly ClusterView[]
+  readonly clusters: readonly ClusterChoice[]
 }
 
 export type Me = MeJson

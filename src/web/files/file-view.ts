@@ -1,7 +1,7 @@
 export interface FileEntry {
   readonly name: string
-  /** Does not begin with a slash if the path is not text. Nodes of release e6071a9 do not send it. */
-  readonly path?: string
+  /** Does not begin with a slash if the path is not text. */
+  readonly path: string
   readonly kind: 'directory' | 'file' | 'other'
   /** In bytes; null if the entry has no size. */
   readonly size: number | null

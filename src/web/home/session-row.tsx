@@ -89,7 +89,7 @@ export function SessionRow({
         <StopCountdown session={session} now={now} />
       </td>
       <FigureCell label="Started">
-        <Ago time={session.startedAt ?? session.createdAt} now={now} />
+        <Ago time={session.startedAt} now={now} />
       </FigureCell>
       <FigureCell label="Last used">
         <Ago time={session.lastUsedAt} now={now} />

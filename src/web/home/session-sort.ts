@@ -52,7 +52,7 @@ function valueOf(session: SessionView, by: SortKey): string | number | null {
     case 'state':
       return SESSION_STATES.indexOf(session.state)
     case 'started':
-      return Date.parse(session.startedAt ?? session.createdAt)
+      return Date.parse(session.startedAt)
     case 'used':
       return Date.parse(session.lastUsedAt)
     case 'cpu':

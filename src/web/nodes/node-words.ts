@@ -29,15 +29,24 @@ export function takesSessions({
 
 type Noticed = Pick<
   NodeJson,
-  'state' | 'draining' | 'sessions' | 'jobs' | 'seenAt' | 'leaseUntil' | 'lostAt' | 'leftAt'
-> &
-  // Nodes of release e6071a9 do not send these.
-  Partial<Pick<NodeJson, 'unreachable' | 'deadline' | 'health' | 'deadAt' | 'fenceProblem'>>
+  | 'state'
+  | 'draining'
+  | 'sessions'
+  | 'jobs'
+  | 'seenAt'
+  | 'leaseUntil'
+  | 'lostAt'
+  | 'leftAt'
+  | 'unreachable'
+  | 'deadline'
+  | 'health'
+  | 'deadAt'
+  | 'fenceProblem'
+>
 
 /** Explains the state of a node in sentences; none if all is well. `now` is the server's time in ms. */
 export function nodeNotices(node: Noticed, now: number): readonly string[] {
-  const { unreachable = [] } = node
-  const cut = unreachable.map((name) => `No connection to ${name}. Check the network.`)
+  const cut = node.unreachable.map((name) => `No connection to ${name}. Check the network.`)
   return [
     ...stateNotices(node, now),
     ...healthNotices(node, now),

@@ -9,8 +9,7 @@ const FRESH_MS = 60_000
 /** The projects and unsaved notebooks in the user's home folder. */
 export interface ProjectList {
   readonly items: readonly ProjectJson[]
-  /** Nodes of release 0.2.0 leave them out. */
-  readonly unsavedNotebooks?: readonly UnsavedNotebookJson[]
+  readonly unsavedNotebooks: readonly UnsavedNotebookJson[]
   /** False if the home folder did not respond in time. */
   readonly complete: boolean
 }
@@ -18,7 +17,7 @@ export interface ProjectList {
 /** Reads the user's recent projects and unsaved notebooks. */
 export function useProjects(): UseQueryResult<ProjectList> {
   return useRead<ProjectList>(KEYS.projects, '/projects', {
-    staleTime: ({ state }) => ((state.data?.unsavedNotebooks?.length ?? 0) > 0 ? 0 : FRESH_MS),
+    staleTime: ({ state }) => ((state.data?.unsavedNotebooks.length ?? 0) > 0 ? 0 : FRESH_MS),
     refetchOnWindowFocus: true,
   })
 }

@@ -1,12 +1,16 @@
+import type { ClusterChoice } from '../../sessions/cluster-choices.ts'
 import type { AppJson } from '../../api/sessions/app-json.ts'
 import type { Profile } from '../../sessions/chosen-resources.ts'
-import { type ClusterView, NO_CHOICE, type ResourceDraft, resourceView } from './resource-draft.ts'
+import { NO_CHOICE, type ResourceDraft, resourceView } from './resource-draft.ts'
 
 /** What an app decides in place of its user. */
 export type AppLimits = Pick<AppJson, 'clusters' | 'hasImage'>
 
 /** Returns the clusters that can run an app, without images if it has its own. */
-export function clustersOfApp(app: AppLimits, all: readonly ClusterView[]): readonly ClusterView[] {
+export function clustersOfApp(
+  app: AppLimits,
+  all: readonly ClusterChoice[],
+): readonly ClusterChoice[] {
   return all
     .filter(({ name }) => app.clusters?.includes(name) !== false)
     .map((cluster) =>
@@ -16,7 +20,7 @@ export function clustersOfApp(app: AppLimits, all: readonly ClusterView[]): read
 
 /** Returns the draft, or a new one if an earlier choice or the default profile leads to none of these clusters. */
 export function draftIn(
-  clusters: readonly ClusterView[],
+  clusters: readonly ClusterChoice[],
   draft: ResourceDraft,
   profiles: readonly Profile[],
 ): ResourceDraft {

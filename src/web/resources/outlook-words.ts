@@ -1,10 +1,10 @@
 import { formatLeft, formatMoment } from '../format/format-moment.ts'
 
-/** The fields of a session or job that only its Launcher cluster knows. Release e6071a9 lacks them. */
+/** The fields of a session or job that only its Launcher cluster knows. */
 export interface OutlookView {
-  readonly waitsFor?: string | null
-  readonly expectedStart?: string | null
-  readonly endsAt?: string | null
+  readonly waitsFor: string | null
+  readonly expectedStart: string | null
+  readonly endsAt: string | null
 }
 
 /** The time before the end from which on the countdown is a warning, in ms. */
@@ -12,7 +12,7 @@ const NEAR_MS = 15 * 60_000
 
 /** Says why work waits in its cluster, and when it is expected to start; null if it does not wait. */
 export function waitWords(
-  { waitsFor = null, expectedStart = null }: OutlookView,
+  { waitsFor, expectedStart }: Pick<OutlookView, 'waitsFor' | 'expectedStart'>,
   now: number,
 ): string | null {
   if (waitsFor === null) return null
@@ -23,7 +23,7 @@ export function waitWords(
 
 /** Returns the countdown of a time limit; null if there is none. `now` is in ms since 1970. */
 export function timeLimitNotice(
-  { endsAt = null }: OutlookView,
+  { endsAt }: Pick<OutlookView, 'endsAt'>,
   now: number,
 ): { readonly text: string; readonly isNear: boolean } | null {
   if (endsAt === null) return null

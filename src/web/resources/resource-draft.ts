@@ -8,10 +8,6 @@ import {
   optionProblems,
 } from '../../sessions/cluster-choices.ts'
 
-/** A Launcher cluster as the API returns it. Nodes of release e6071a9 return only the first fields. */
-export type ClusterView = Pick<ClusterChoice, 'name' | 'isDefault' | 'available'> &
-  Partial<ClusterChoice>
-
 /** The value of `profile` for resources without a profile. */
 export const CUSTOM = ''
 
@@ -119,31 +115,13 @@ export interface ResourceView {
   readonly fields: readonly FieldView[]
 }
 
-const NONE: Omit<ClusterChoice, 'name' | 'isDefault' | 'available'> = {
-  maxCpus: null,
-  maxMemoryMib: null,
-  maxSeconds: null,
-  gpus: [],
-  features: [],
-  queues: [],
-  queueDetails: [],
-  accounts: [],
-  qos: [],
-  images: [],
-  anyImage: false,
-  isElsewhere: false,
-  timeLimits: false,
-  custom: false,
-}
-
 /** Decides what the form shows. For a session, `ide` limits the images. */
 export function resourceView(
   draft: ResourceDraft,
-  known: readonly ClusterView[],
+  clusters: readonly ClusterChoice[],
   allProfiles: readonly Profile[],
   ide: string | null = null,
 ): ResourceView {
-  const clusters = known.map((cluster) => ({ ...NONE, ...cluster }))
   const standard = clusters.find(({ isDefault }) => isDefault) ?? clusters[0]
   const wanted = allProfiles.find(({ name }) => name === draft.profile) ?? allProfiles[0]
   const name = draft.cluster ?? wanted?.cluster ?? standard?.name

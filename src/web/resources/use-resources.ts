@@ -1,8 +1,8 @@
 import { useState } from 'react'
+import type { ClusterChoice } from '../../sessions/cluster-choices.ts'
 import { useProfiles } from '../api/queries.ts'
 import { type AppLimits, clustersOfApp, draftIn } from './app-resources.ts'
 import {
-  type ClusterView,
   NO_CHOICE,
   type ResourceDraft,
   type ResourceField,
@@ -28,7 +28,7 @@ export interface ResourceChoice {
  * and images.
  */
 export function useResources(
-  clusters: readonly ClusterView[] | undefined,
+  clusters: readonly ClusterChoice[] | undefined,
   first: ResourceDraft = NO_CHOICE,
   ide: string | null = null,
   app?: AppLimits,

@@ -1,10 +1,7 @@
 import type { ScheduleJson } from '../../api/jobs/schedule-json.ts'
-import type { KnownRequest } from '../jobs/new/job-draft.ts'
 
 /** A schedule as the API shows it; times are ISO 8601. */
-export type ScheduleView = Omit<ScheduleJson, 'request' | 'lastProblemAt' | 'createdAt'> & {
-  readonly request: KnownRequest
-}
+export type ScheduleView = Omit<ScheduleJson, 'lastProblemAt' | 'createdAt'>
 
 /** The settings of a schedule, without the job that it runs. */
 export type ScheduleRules = Pick<

@@ -9,14 +9,13 @@ import { SignInProblem } from './sign-in-problem.tsx'
 export function LinkSignIn({
   error,
   onRetry,
-  // Nodes of release e6071a9 do not name the command.
-  command = 'atelier sign-in',
+  command,
 }: {
   error: Error | null
   /** Undefined if there is nothing to retry. */
   onRetry: (() => void) | undefined
   /** Prints a new link. */
-  command: string | undefined
+  command: string
 }): ReactNode {
   return (
     <>

@@ -3,6 +3,7 @@ import { IconCloudOff } from '@tabler/icons-react'
 import { type ReactNode, useEffect } from 'react'
 import { Link } from 'wouter'
 import { useHistoryState } from 'wouter/use-browser-location'
+import type { ClusterChoice } from '../../sessions/cluster-choices.ts'
 import { ApiError } from '../api/api.ts'
 import { useSession, useSessionChoices } from '../api/queries.ts'
 import type { SessionView } from '../api/session-view.ts'
@@ -22,7 +23,6 @@ import styles from './start.module.css'
 import { StartingView } from './starting-view.tsx'
 import { clusterWords } from '../resources/outlook-words.ts'
 import { useOutput } from './use-output.ts'
-import type { ClusterView } from '../resources/resource-draft.ts'
 
 /** The page of a session before its IDE is ready and after it has ended. */
 export function StartPage({ id }: { id: string }): ReactNode {
@@ -84,7 +84,7 @@ export function StartPage({ id }: { id: string }): ReactNode {
 /** Returns the warnings about a session, and about the cluster in which it starts or runs. */
 function warningOf(
   session: SessionView | undefined,
-  clusters: readonly ClusterView[] = [],
+  clusters: readonly ClusterChoice[] = [],
 ): string | undefined {
   if (session === undefined || !['Starting', 'Active', 'Idle'].includes(session.state))
     return undefined

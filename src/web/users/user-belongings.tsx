@@ -43,8 +43,7 @@ export function UserBelongings({ user }: { user: UserDetailsJson }): ReactNode {
       />
       <List
         title="Failed sessions"
-        // Nodes of earlier releases send none.
-        items={(user.failedSessions ?? []).map(({ id, name, ide, reason, at }) => ({
+        items={user.failedSessions.map(({ id, name, ide, reason, at }) => ({
           id,
           title: name ?? id,
           note: `${ide}, ${formatExactly(at)}. ${reason ?? ''}`,

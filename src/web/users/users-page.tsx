@@ -80,7 +80,7 @@ function AllUsers(): ReactNode {
   const all = data?.pages.flatMap(({ items }) => items)
   const listed = all && file && listedUsers(all, file)
   const users = all && shownUsers(listed?.users ?? all, filter, now)
-  // A node of an earlier release ignores the group, and returns all users.
+  // The request for a group follows the typing with a delay.
   const isOfGroup = data?.pages.every((page) => (page.group ?? '') === typedGroup)
   const isExact = isOfGroup && wanted === filter.text.trim() && !hasNextPage && !isPlaceholderData
   const selection = useSelection((users ?? []).map((user) => ({ ...user, id: user.name })))

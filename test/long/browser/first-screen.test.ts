@@ -10,6 +10,7 @@ import { type Answers, answerWith, sessionView } from '../../browser/scenes.ts'
 import { sharedBrowser } from '../../browser/shared-browser.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { submit, untilJob } from '../../fixtures/jobs/jobs.ts'
+import { clusterChoice } from '../../fixtures/sessions/cluster-choice.ts'
 import { IDE_NAMES, IDE_TITLES } from '../../../src/config/ide-names.ts'
 
 const PROGRAMS = [
@@ -59,10 +60,7 @@ t.test('home: a row has the folder, and no path of an interpreter', async (t) =>
 
 t.test('new-session: the profile and the free GPUs are above the buttons', async (t) => {
   const nodeGpus = { total: 8, free: 3, mostFree: 2 }
-  const clusters = [
-    { name: 'Local', isDefault: true, available: true, nodeGpus },
-    { name: 'Slurm', isDefault: false, available: true },
-  ]
+  const clusters = [clusterChoice('Local', { isDefault: true, nodeGpus }), clusterChoice('Slurm')]
   const profile = {
     name: 'gpu',
     title: 'Deep learning',

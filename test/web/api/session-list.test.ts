@@ -33,6 +33,7 @@ const view = (id: string, version: number, more: Partial<SessionView> = {}): Ses
   reason: null,
   logTail: null,
   createdAt: '2026-01-01T00:00:00Z',
+  startedAt: '2026-01-01T00:00:00Z',
   stateAt: '2026-01-01T00:00:00Z',
   lastUsedAt: '2026-01-01T00:00:00Z',
   stopsAt: null,

@@ -5,6 +5,7 @@ import { crumbsOf, pathOf, shownEntries } from '../../../src/web/files/shown-ent
 
 const entry = (name: string, kind: FileEntry['kind'] = 'file'): FileEntry => ({
   name,
+  path: `/${name}`,
   kind,
   size: null,
   modifiedAt: null,

@@ -38,5 +38,9 @@ t.test('the automatic choice names no version that would not run', async (t) => 
   )
   t.match(automaticLabel('r', tooNew, { folder: '', isElsewhere: true }), 'cluster or image')
   t.match(automaticLabel('r', [...PYTHONS, version('R 4.4')], { folder: '' }), 'No R in PATH')
-  t.equal(automaticLabel('r', [version('R 4.4')], { folder: '' }), 'Automatic', 'an older node')
+  t.equal(
+    automaticLabel('r', [version('R 4.4')], { folder: '' }),
+    'Automatic',
+    'no version is known to be automatic',
+  )
 })

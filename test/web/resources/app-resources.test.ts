@@ -1,13 +1,11 @@
 import t from 'tap'
 import { clustersOfApp, draftIn } from '../../../src/web/resources/app-resources.ts'
 import { NO_CHOICE } from '../../../src/web/resources/resource-draft.ts'
+import { clusterChoice } from '../../fixtures/sessions/cluster-choice.ts'
 
-const ALL = ['Local', 'Slurm'].map((name) => ({
-  name,
-  isDefault: name === 'Local',
-  available: true,
-  images: ['a'],
-}))
+const ALL = ['Local', 'Slurm'].map((name) =>
+  clusterChoice(name, { isDefault: name === 'Local', images: ['a'] }),
+)
 
 t.test('a choice of a cluster that cannot run the app gives way to one that can', async (t) => {
   const draft = { ...NO_CHOICE, cluster: 'Slurm', queue: 'gpu' }

@@ -6,8 +6,8 @@ const at = (minutes: number) => new Date(NOW + minutes * 60_000).toISOString()
 
 t.test('says why work waits, and when it is expected to start', (t) => {
   const waitsFor = 'It starts when enough processors are free.'
-  t.equal(waitWords({}, NOW), null)
-  t.equal(waitWords({ waitsFor }, NOW), waitsFor)
+  t.equal(waitWords({ waitsFor: null, expectedStart: null }, NOW), null)
+  t.equal(waitWords({ waitsFor, expectedStart: null }, NOW), waitsFor)
   t.match(waitWords({ waitsFor, expectedStart: at(30) }, NOW), /free\. Expected start: .*30/)
   t.equal(waitWords({ waitsFor, expectedStart: at(-1) }, NOW), waitsFor, 'a passed time is wrong')
   t.end()

@@ -2,7 +2,6 @@ import t from 'tap'
 import type { Profile } from '../../../src/sessions/chosen-resources.ts'
 import { supplyWords } from '../../../src/web/gpus/gpu-words.ts'
 import {
-  type ClusterView,
   CUSTOM,
   NO_CHOICE,
   type ResourceDraft,
@@ -11,13 +10,11 @@ import {
   resourceView,
   wantedResources,
 } from '../../../src/web/resources/resource-draft.ts'
+import { clusterChoice } from '../../fixtures/sessions/cluster-choice.ts'
 
-const LOCAL: ClusterView = { name: 'Local', isDefault: true, available: true }
+const LOCAL = clusterChoice('Local', { isDefault: true })
 const amounts = { maxCpus: 8, maxMemoryMib: 32_768, maxSeconds: 14_400, gpus: [], features: [] }
-const SLURM: ClusterView = {
-  name: 'Slurm',
-  isDefault: false,
-  available: true,
+const SLURM = clusterChoice('Slurm', {
   ...amounts,
   queues: ['short', 'gpu'],
   queueDetails: [
@@ -29,7 +26,7 @@ const SLURM: ClusterView = {
   images: [],
   timeLimits: true,
   custom: true,
-}
+})
 const profile = (name: string, changes: Partial<Profile> = {}): Profile => ({
   name,
   title: name,

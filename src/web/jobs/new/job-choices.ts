@@ -1,4 +1,4 @@
-import type { ClusterView } from '../../resources/resource-draft.ts'
+import type { ClusterChoice } from '../../../sessions/cluster-choices.ts'
 
 /** The number of jobs of a user, and the limit; `most` is null if there is none. */
 interface JobCount {
@@ -7,7 +7,7 @@ interface JobCount {
 }
 
 export interface JobChoices {
-  readonly clusters: readonly ClusterView[]
+  readonly clusters: readonly ClusterChoice[]
   readonly commands: readonly {
     readonly name: string
     readonly title: string

@@ -1,6 +1,5 @@
 import type { ScheduleJson } from '../../../api/jobs/schedule-json.ts'
 import type { JobKind, Notify } from '../../../jobs/workbench-job.ts'
-import type { ResourceOptions } from '../../../sessions/resource-options.ts'
 import { kindOfFile } from '../../../jobs/file-kinds.ts'
 import { fullPath, pathProblem } from '../../files/home-paths.ts'
 import { RESOURCE_FIELDS, type WantedResources } from '../../resources/resource-draft.ts'
@@ -36,10 +35,7 @@ export interface JobDraft {
 }
 
 /** The request of an existing job or schedule, to fill the form with. */
-export interface KnownRequest extends Omit<ScheduleJson['request'], 'options'> {
-  /** Missing in the response of release e6071a9. */
-  readonly options?: ResourceOptions | null
-}
+export type KnownRequest = ScheduleJson['request']
 
 export interface JobBody extends WantedResources {
   readonly script?: string
@@ -207,7 +203,7 @@ export type JobChanges = Omit<
  */
 export function changesOf(
   draft: JobDraft,
-  known: Pick<KnownRequest, 'environmentNames' | 'options' | 'kernel' | 'notify'>,
+  known: Pick<KnownRequest, 'environmentNames' | 'kernel' | 'notify'>,
   chosen: Parameters<typeof bodyOf>[1],
 ): JobChanges {
   const { environment = {}, name: _, ...body } = bodyOf(draft, chosen)
@@ -224,8 +220,7 @@ export function changesOf(
     r: null,
     cluster: null,
     profile: null,
-    // Nodes of release e6071a9 refuse this field.
-    ...(known.options != null && { options: null }),
+    options: null,
     ...(known.kernel !== undefined && { kernel: null }),
     webhook: null,
     ...body,

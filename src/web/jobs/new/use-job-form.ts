@@ -1,4 +1,5 @@
 import { useState } from 'react'
+import type { ClusterChoice } from '../../../sessions/cluster-choices.ts'
 import type { DirectivesJson } from '../../../api/jobs/job-directives.ts'
 import type { ReportedDirective } from '../../../jobs/batch/job-batch.ts'
 import { useHome } from '../../api/queries.ts'
@@ -19,12 +20,7 @@ import {
   problemsOf,
   withFullPaths,
 } from './job-draft.ts'
-import {
-  type ClusterView,
-  type FieldView,
-  NO_CHOICE,
-  resourcesLike,
-} from '../../resources/resource-draft.ts'
+import { type FieldView, NO_CHOICE, resourcesLike } from '../../resources/resource-draft.ts'
 import { type ResourceChoice, runsElsewhere, useResources } from '../../resources/use-resources.ts'
 import { problemsByField } from './problems-by-field.ts'
 import { type ProgramsPreview, useDirectives, usePrograms } from './use-previews.ts'
@@ -53,7 +49,7 @@ export interface JobForm {
 export function useJobForm(
   like: KnownRequest | null,
   error: Error | null,
-  clusters: readonly ClusterView[] | undefined,
+  clusters: readonly ClusterChoice[] | undefined,
   start: Partial<JobDraft> = {},
 ): JobForm {
   const [typed, setDraft] = useState(() =>
