@@ -6,8 +6,8 @@ export type Variables = Readonly<Record<string, string>>
 export const SECRETS_VARIABLE = 'ATELIER_SECRETS'
 
 /**
- * Follows the name of a variable whose value is encrypted. That makes the name invalid: no request can contain it, and a
- * node of release d754dba8 refuses the job instead of running it with the wrong value.
+ * Follows the name of a variable whose value is encrypted. That makes the name invalid: no request can contain it,
+ * and a job whose value cannot be decrypted is refused.
  */
 export const ENCRYPTED = ' (encrypted)'
 

@@ -42,10 +42,10 @@ export interface JobRequest {
   readonly python: string | null
   /**
    * The path of the Python environment that a schedule keeps, or an empty text if it keeps none. Missing for other jobs, and
-   * for the schedules of release 23448b9d.
+   * for the schedules of releases 0.1.0-early.1 and 0.1.0-early.2.
    */
   readonly keptEnvironment?: string
-  /** Set for a schedule that follows the first line of its Python script. Those up to release d754dba8 keep their Python. */
+  /** Set for a schedule that follows the first line of its Python script. Those up to release 0.3.0 keep their Python. */
   readonly followsFirstLine?: boolean
   /** The kernel that runs a notebook; missing for the one that the notebook names. */
   readonly kernel?: string

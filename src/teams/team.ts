@@ -35,7 +35,7 @@ export interface Team {
   readonly isAdopting: boolean
   /** The `wishOf` that the last finished order had. */
   readonly tried: string | null
-  /** Reports that release d754dba8 has stored lack some fields. */
+  /** Reports that release 0.3.0 has stored lack some fields. */
   readonly report: Partial<TeamReport> | null
 }
 

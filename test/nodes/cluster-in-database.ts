@@ -105,7 +105,7 @@ export async function clusterOf(t: Test, ...names: string[]) {
       await nodes.readAll()
     },
     undrain: async (name: string) => {
-      // As a node of release d66704e6 does it.
+      // As a node of release 0.2.0 does it.
       await database.query('update atelier.nodes set draining = false where name = $1', [name])
       await nodes.readAll()
     },

@@ -118,7 +118,7 @@ export class OpenIdSignOut {
   }
 
   async #idTokenOf(id: string): Promise<string | undefined> {
-    // In b05062c4, the cookie contains the ID token itself.
+    // A cookie from release 0.1.0-early.2 contains the ID token itself.
     if (id.includes('.')) return id
     const record = await this.#parts.store.find(id)
     return record && this.#sealed.open(record.sealedIdToken)

@@ -4,7 +4,7 @@ interface SelectedUser {
   readonly access: string
   readonly role: string | null
   readonly lock: object | null
-  /** Missing if the name service does not answer, or from the nodes of release d754dba8. */
+  /** Missing if the name service does not answer, or from the nodes of release 0.3.0. */
   readonly isAdministrator?: boolean | undefined
 }
 

@@ -32,7 +32,7 @@ export interface User {
   readonly name: string
   /** Null until the name is used. */
   readonly uid: number | null
-  /** True for a name from b05062c4 or a later release without this record, until it is bound. */
+  /** True for a name from releases 0.1.0-early.1 and 0.1.0-early.2, which lack this record, until it is bound. */
   readonly isInherited: boolean
   readonly signedInAt: Date | null
   /** The method of the last sign-in. */

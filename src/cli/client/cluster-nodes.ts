@@ -18,7 +18,7 @@ const nodeBody = z.looseObject({
   sessions: z.int(),
   jobs: z.int(),
   load: z.number().nullable(),
-  // Nodes of release e6071a9 do not send these two.
+  // Nodes of release 0.1.0-early.1 do not send these two.
   unreachable: z.array(z.string()).default([]),
   clockAheadMs: z.number().nullish(),
   startedAt: z.string(),

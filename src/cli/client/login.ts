@@ -25,7 +25,7 @@ export interface Access extends Route {
 /** What `atelier login` has stored. */
 export interface Login extends Access {
   readonly user: string
-  /** Highest for the latest login of this computer. Release d66704e6 stores none. */
+  /** Highest for the latest login of this computer. Release 0.2.0 stores none. */
   readonly serial?: number
 }
 

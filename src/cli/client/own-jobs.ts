@@ -35,7 +35,7 @@ const jobBody = z.looseObject({
   profile: text,
   node: z.string(),
   host: text,
-  // Nodes of release e6071a9 do not have these.
+  // Nodes of release 0.1.0-early.1 do not have these.
   waitsFor: text.optional(),
   expectedStart: text.optional(),
   endsAt: text.optional(),
@@ -147,7 +147,7 @@ export class OwnJobs extends ApiCalls {
   }
 }
 
-/** Nodes up to release d754dba8 take no text, and read the file themselves. */
+/** Nodes up to release 0.3.0 take no text, and read the file themselves. */
 function refusesText(error: unknown): boolean {
   if (!(error instanceof CommandFailure)) return false
   return (

@@ -34,7 +34,7 @@ const RETRY_MS = 600_000
 interface Connection extends OAuthTokens {
   readonly service: string
   readonly redirectUri: string
-  /** When the tokens arrived, in ms since 1970. Release d754dba8 does not store it. */
+  /** When the tokens arrived, in ms since 1970. Release 0.3.0 does not store it. */
   readonly receivedAt?: number
 }
 

@@ -6,7 +6,7 @@
 # Prints a line with a folder, a tab and an environment for each choice.
 remembered_lines() {
   remembered=$home/.config/atelier/session-environments
-  # Release 23448b9d wrote this file. It must not change, because the schedules of that release depend on it.
+  # Release 0.1.0-early.2 wrote this file. It must not change, because the schedules of that release depend on it.
   if [ ! -f "$remembered" ]; then remembered=$home/.config/atelier/environments; fi
   if [ ! -f "$remembered" ]; then return 0; fi
   while IFS='	' read -r known other; do

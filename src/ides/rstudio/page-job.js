@@ -28,7 +28,7 @@ async function submitOpenFile() {
     options,
   }
   return ask('POST', '/jobs', { ...job, textBase64: await savedText(path) }).catch((error) => {
-    // Nodes up to release d754dba8 take no text, and read the file themselves.
+    // Nodes up to release 0.3.0 take no text, and read the file themselves.
     if (error.code !== 'REQUEST_TOO_LARGE' && !error.message.includes('textBase64')) throw error
     return ask('POST', '/jobs', job)
   })

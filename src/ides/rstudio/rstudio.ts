@@ -83,7 +83,7 @@ export class RStudio implements Ide {
 
 async function statusOf(probe: Probe, signal: AbortSignal): Promise<z.infer<typeof frontStatus>> {
   const { status, body } = await probe(STATUS_PATH, signal)
-  // A session that the releases e6071a9 or b05062c4 started has no front.
+  // A session that release 0.1.0-early.1 or 0.1.0-early.2 started has no front.
   if (status !== 200) return { busy: false, savedBytes: null }
   return frontStatus.parse(JSON.parse(body))
 }

@@ -55,7 +55,7 @@ export function sessionsNamed<S extends Named>(
     (each) =>
       each.name?.toLowerCase() === wanted.toLowerCase() ||
       hostLabelOf(each) === wanted ||
-      // Editors and git remember the labels of release d66704e6.
+      // Editors and git remember the labels of release 0.2.0.
       hostLabelOf(each, {}) === wanted,
   )
   const running = named.filter((each) => !hasEnded(each))

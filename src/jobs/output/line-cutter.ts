@@ -22,7 +22,7 @@ export class LineCutter {
 
   /**
    * Starts at the given line start or redraw; default: the beginning of the output. Outputs of
-   * release e6071a9 count redraws as a part of the length, so that long ones are split.
+   * release 0.1.0-early.1 count redraws as a part of the length, so that long ones are split.
    */
   constructor({
     line = 0,

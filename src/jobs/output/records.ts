@@ -22,7 +22,7 @@ export interface LineRecord {
   readonly offset: number
 }
 
-/** The first line record, except in outputs of release e6071a9, which splits redrawn lines. */
+/** The first line record, except in outputs of release 0.1.0-early.1, which splits redrawn lines. */
 export const FIRST_LINE: LineRecord = { line: 0, offset: 0 }
 
 /** True if an output with this first line record splits redrawn lines. */

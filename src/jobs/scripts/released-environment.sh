@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# The rule by which jobs of release 23448b9d found their environment. Schedules from that time keep running by it. No session
-# writes its file of remembered environments.
+# The rule by which jobs of release 0.1.0-early.2 found their environment. Schedules from that time keep running by
+# it. No session writes its file of remembered environments.
 # shellcheck disable=SC2154
 
 # Returns whether `environment` has a Python. If $1 is `kernel` instead of `any`, it must be able to run notebooks.

@@ -19,7 +19,7 @@ export interface PasswordSignIn {
   readonly user: string
   readonly password: string
   readonly remoteHost: string
-  /** True if the user can answer further prompts. Launchers of release b05062c4 ignore it. */
+  /** True if the user can answer further prompts. */
   readonly converses?: boolean | undefined
   /** True if the result should have the Kerberos `ticket`, a credential cache in base64. */
   readonly wantsTicket?: boolean | undefined

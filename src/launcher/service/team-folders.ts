@@ -54,7 +54,7 @@ export const teamReport = z.object({
   left: z.int(),
   examples: z.array(z.string()),
   problem: z.string().nullable(),
-  // Release d754dba8 has none of the following fields.
+  // Release 0.3.0 has none of the following fields.
   unchanged: z
     .array(
       z.object({ reason: z.enum(UNCHANGED_REASONS), count: z.int(), paths: z.array(z.string()) }),

@@ -143,7 +143,7 @@ export class SessionOrphans {
     return undefined
   }
 
-  /** Describes a run without a copy, such as one of release dca4e6cf, by the row of an earlier run. */
+  /** Describes a run without a copy, such as one of release 0.1.0-early.1 or 0.1.0-early.2, by the row of an earlier run. */
   #copyOfOlderRun(found: SessionJob, row: Session | undefined): SessionCopy | undefined {
     const { job, session: id, epoch } = found
     if (row?.user !== job.user || submissionKey(job) !== runKey({ id, epoch })) return undefined

@@ -19,7 +19,7 @@ export interface Attempt {
   readonly wantsTicket?: boolean
 }
 
-/** Not standard input and output, because Launchers of release b05062c4 close the one and parse all of the other. */
+/** Not standard input and output, because Launchers of release 0.1.0-early.2 close the one and parse all of the other. */
 export const CONVERSATION_DESCRIPTOR = 3
 
 /** A text of PAM that the user must see. */

@@ -118,7 +118,7 @@ t.test('each stream has its own lines, but a message can replace a progress bar'
   })
 })
 
-t.test('the outputs of release e6071a9 keep their line numbers', async (t) => {
+t.test('the outputs of release 0.1.0-early.1 keep their line numbers', async (t) => {
   await withFiles(async (files) => {
     const writer = await OutputWriter.open(files)
     await writer.append('stderr', Buffer.from(`${'\rstep'.repeat(4000)}\nend\n`))

@@ -17,7 +17,7 @@ export function toSchedule(row: ScheduleRow): Schedule {
     missed: row.missed,
     overlap: row.overlap,
     enabled: row.enabled,
-    // Release e6071a9 stores requests without options.
+    // Release 0.1.0-early.1 stores requests without options.
     request: { ...row.request, options: row.request.options ?? null },
     nextAt: row.next_at,
     lastAt: row.last_at,

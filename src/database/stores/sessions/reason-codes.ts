@@ -14,7 +14,8 @@ export function coded<Code>(sentence: string | null, code: Code | null = null): 
   return sentence === null ? null : { code, sentence }
 }
 
-// The sentences below are those of e6071a9, b05062c4 and the other releases without codes. They do not follow changes of wording.
+// The sentences below are those of releases 0.1.0-early.1 and 0.1.0-early.2, which have no codes.
+// They do not follow changes of wording.
 
 export function reasonCodeOf(
   sentence: string | null,

@@ -58,7 +58,7 @@ export function toSession(row: SessionRow): Session {
   }
 }
 
-/** Returns the column `ide`. Nodes of release 17db7533 reach an app as they reach VS Code, and fail on other names. */
+/** Returns the column `ide`. Apps are stored as `vscode`, because the column's constraint allows only IDEs. */
 export function storedIde({ ide, app }: Pick<Session, 'ide' | 'app'>): string {
   return app === undefined ? ide : 'vscode'
 }

@@ -15,7 +15,7 @@ export class PostgresUserStore extends PostgresStore implements UserStore {
 
   async noteUse(name: string, { uid, signedInBy }: NameUse): Promise<User> {
     const [row] = await this.database.query<UserRow>(
-      // During an upgrade, a node of b05062c4 stores the claims of a new user without this row.
+      // A node of release 0.1.0-early.2 may have stored the claims of a user without this row.
       `insert into atelier.users (user_name, uid, signed_in_by, signed_in_at, confirmed_at)
        values ($1, $2, $3, case when $3::text is not null then now() end,
          (select written_at from atelier.openid_users where user_name = $1))

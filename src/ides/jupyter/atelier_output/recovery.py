@@ -30,7 +30,7 @@ def offers(notebook: Notebook, files: Files, page: str) -> dict:
 
 
 # Whether the file has changed since the version was made from it. A version is often written after that change, so times
-# count only without a comparable hash: versions of release 0.3.0 (d754dba8) have none, and jupytext joins two.
+# count only without a comparable hash: versions of release 0.3.0 have none, and jupytext joins two.
 def is_file_newer(files: Files, path: str, version: dict, kept_at: float) -> bool:
     origin, current = version["metadata"].get(ORIGIN) or "", files.read(path)[1]
     if current is None:

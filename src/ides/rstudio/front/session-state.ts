@@ -27,7 +27,7 @@ interface StateParts {
 export class SessionState {
   readonly folder: string
   readonly #parts: StateParts
-  /** RStudio's standard folder. The releases e6071a9 and b05062c4 kept the state of all sessions there. */
+  /** RStudio's standard folder. Releases 0.1.0-early.1 and 0.1.0-early.2 kept the state of all sessions there. */
   readonly #standard: string
   readonly #run = randomBytes(8).toString('hex')
 

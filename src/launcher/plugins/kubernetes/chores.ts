@@ -201,7 +201,7 @@ export class Chores {
     try {
       await api.delete(api.path('api/v1', 'services', record.id))
     } catch (error) {
-      // The role of release b05062c4 lacks this right. Kubernetes then removes the Service with the Job.
+      // The role of release 0.1.0-early.2 lacks this right. Kubernetes then removes the Service with the Job.
       if (!isRefusal(error, 403)) throw error
       if (this.#hasWarned) return
       this.#hasWarned = true

@@ -138,7 +138,7 @@ function placesOf(parts: ProgramParts): (word: string) => string {
 function programsContainer({ config: { programs } }: ProgramParts) {
   const script = [
     'cp "$1" "$3/node" && mkdir -p "$3/dist" && cp -r "$2/dist/src" "$3/dist/" && cp "$2/package.json" "$3/"',
-    // The image of 0.3.0 (d754dba8) has no runtime.
+    // The image of release 0.3.0 has no runtime.
     'if [ -d "$2/dist/runtime" ]; then cp -r "$2/dist/runtime" "$3/dist/"; fi',
   ].join(' && ')
   return {

@@ -124,7 +124,7 @@ export class OutputFollower {
       const bytes = await readAt(this.#file, from, known.length + Math.max(0, length))
       // Reads again if the file was trimmed at the same time.
       if (this.#output.start !== start || this.#output.generation !== generation) continue
-      // A job of release b05062c4 writes to the file itself, and empties it with `> /dev/stderr`.
+      // A job of release 0.1.0-early.2 writes to the file itself, and empties it with `> /dev/stderr`.
       if (!bytes.subarray(0, known.length).equals(known)) {
         this.#moveTo(0)
         continue

@@ -5,7 +5,7 @@ const MAX_BYTES = 1000
 const MARK = /\batelier:[0-9a-z-]{1,40}:[0-9a-z]{1,20}/
 
 /**
- * Returns the comment of a job. During an upgrade, Launchers of b05062c4 and earlier find the job by its mark and tags there.
+ * Returns the comment of a job. Atelier reads only its mark. The tags show in squeue what the job is for.
  * Throws a PluginError if the tags are too long.
  */
 export function commentOf(mark: string, tags: readonly string[]): string {

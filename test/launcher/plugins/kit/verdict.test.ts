@@ -93,7 +93,7 @@ t.test('names in a folder that are not ids never reach a command', async (t) => 
   t.equal(folderState(['run---user=root.n1.1', 'permit-one', 'queued-one.1,2']).batchId, undefined)
 })
 
-t.test('a record of release b05062c4 keeps its id', async (t) => {
+t.test('a record of release 0.1.0-early.2 keeps its id', async (t) => {
   const { batchId: slurmId, resubmissions: _, ...others } = JOB
   t.strictSame(batchRecord.parse({ ...others, slurmId }), JOB)
 })

@@ -74,7 +74,7 @@ t.test('if part of a file cannot be freed, trimming empties the file', async (t)
 })
 
 t.test(
-  'a message that a job of release b05062c4 writes to /dev/stderr arrives, although it empties the file',
+  'a message that a job of release 0.1.0-early.2 writes to /dev/stderr arrives, although it empties the file',
   async (t) => {
     const path = join(shortDirectory(t), 'stderr')
     writeFileSync(path, 'a long first message\n')

@@ -45,7 +45,7 @@ export const recordFields = jobRecord.extend({
   stderr: z.string(),
 })
 
-/** The record of a job on disk. The releases up to b05062c4 call its id `slurmId`. */
+/** The record of a job on disk. Releases 0.1.0-early.1 and 0.1.0-early.2 call its id `slurmId`. */
 export const batchRecord = z
   .looseObject({ slurmId: z.string().nullish() })
   .transform(({ slurmId, ...fields }): unknown => ({ batchId: slurmId, ...fields }))

@@ -205,7 +205,7 @@ export class JobSubmission {
 function parseSubmission(text: string): SubmittedJob | undefined {
   try {
     const request = submittedJob.parse(JSON.parse(text))
-    // The releases up to b05062c4 store something else.
+    // Releases 0.1.0-early.1 and 0.1.0-early.2 store something else.
     return request.user === '' ? undefined : request
   } catch {
     return undefined
