@@ -8,7 +8,7 @@ import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
 t.test('a cluster of release 0.3.0 is upgraded only after all its nodes have ended', async (t) => {
   const cluster = await startTestCluster(t, {
     nodes: 2,
-    program: programOf('d754dba8'),
+    program: programOf('0.3.0'),
     settings: {
       ides: { directory: await placePlainIde(await dataDirectory(t)) },
       cluster: { lease_seconds: 15 },
@@ -27,7 +27,7 @@ t.test('a cluster of release 0.3.0 is upgraded only after all its nodes have end
   const added = await cluster.add('node-3')
   t.match(
     await added.startInVain(),
-    /too old .*: node-1 \(0\.3\.0[^)]*\), node-2 \(0\.3\.0[^)]*\)\. Upgrade all nodes to 0\.4\.0 first, or stop all nodes/,
+    /too old .*: node-1 \(0\.3\.\S+\), node-2 \(0\.3\.\S+\)\. Upgrade all nodes to 0\.4\.0 first, or stop all nodes/,
   )
   t.strictSame(await appliedMigrations(db), schema, 'the refused node has not migrated')
   t.strictSame(await boots(), oldBoots, 'nor has it registered')
