@@ -59,7 +59,7 @@ t.test('home: a row has the folder, and no path of an interpreter', async (t) =>
 })
 
 t.test('new-session: the profile and the free GPUs are above the buttons', async (t) => {
-  const nodeGpus = { total: 8, free: 3, mostFree: 2 }
+  const nodeGpus = { total: 8, free: 3, mostFree: 2, custom: false }
   const clusters = [clusterChoice('Local', { isDefault: true, nodeGpus }), clusterChoice('Slurm')]
   const profile = {
     name: 'gpu',
