@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { readFile } from 'node:fs/promises'
-import { setImmediate as turn } from 'node:timers/promises'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Test } from 'tap'
 import { systemClock } from '../../../../cluster/timing.ts'
 import { gossipKey } from '../../../../cluster/index.ts'
@@ -50,7 +50,8 @@ export async function hostileDatagrams(t: Test, count: number): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       socket.send(datagram, Number(port), host, (error) => (error ? reject(error) : resolve()))
     })
-    if (sent % AT_ONCE === 0) while ((await queueOf(attacked, Number(port))).bytes > 0) await turn()
+    if (sent % AT_ONCE === 0)
+      while ((await queueOf(attacked, Number(port))).bytes > 0) await delay(1)
   }
 
   await until(async () => (await queueOf(attacked, Number(port))).bytes === 0)
