@@ -1,11 +1,12 @@
+import { spawnSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { whyUnmet } from '../fixtures/needs.ts'
-import { RELEASES } from '../fixtures/releases/releases.ts'
+import { LAST_RELEASE } from '../fixtures/releases/releases.ts'
 import { needsOf } from '../runner/file-needs.ts'
 import { eventsOf, readHistory } from './history.ts'
-import { OLD_RELEASE } from './lab/lab.ts'
 import { labPlanOf } from './lab/plan.ts'
 import { LAB_RULES } from './lab/rules/rules.ts'
 import { describeFault, planOf } from './plan.ts'
@@ -14,8 +15,8 @@ import { check, RULES } from './rules/rules.ts'
 import { runInSandbox, type RunOptions, SCENARIOS } from './sandbox.ts'
 
 const MOST_MINUTES = 120
+const BUILD_RELEASES = join(import.meta.dirname, '../fixtures/releases/build.sh')
 
-const releases = RELEASES.map(({ commit }) => commit)
 const command = new Command('npm run chaos --')
 const options = command
   .description(
@@ -27,9 +28,9 @@ const options = command
       .default('cluster'),
   )
   .addOption(
-    new Option('--release <commit>', 'run the lab with this release').choices(
-      releases.slice(releases.indexOf(OLD_RELEASE)),
-    ),
+    new Option('--release <version>', 'run the lab with the last release').choices([
+      LAST_RELEASE.version,
+    ]),
   )
   .option(
     '--minutes <number>',
@@ -67,6 +68,13 @@ async function run(): Promise<void> {
   if (unmet !== undefined) {
     process.stderr.write(`A run ${unmet}.\n`)
     process.exit(2)
+  }
+  const usesRelease = isLab ? release !== undefined : defect === undefined
+  if (usesRelease) {
+    const { status } = spawnSync('bash', [BUILD_RELEASES, LAST_RELEASE.version], {
+      stdio: 'inherit',
+    })
+    if (status !== 0) process.exit(2)
   }
   const stopping = new AbortController()
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => stopping.abort())

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { RELEASES } from '../fixtures/releases/releases.ts'
+import { LAST_RELEASE } from '../fixtures/releases/releases.ts'
 import { type CalmParts, observeCalm, untilOrLate, untilUp } from './calm.ts'
 import { DEFECTS, plantDefect } from './defects.ts'
 import { Faults } from './faults.ts'
@@ -22,7 +22,7 @@ export async function runCluster(run: Run, program: string, recorder: Recorder):
   recorder.add('run', { seed, commit, maximumAges: MAXIMUM_AGES })
   const defect = Object.entries(DEFECTS).find(([rule]) => rule === run.defect)?.[1]
   if (defect !== undefined) await plantDefect(program, defect)
-  const release = defect === undefined ? RELEASES.at(-1)?.program : undefined
+  const release = defect === undefined ? LAST_RELEASE.program : undefined
   const site = await startSite({
     root,
     names: SERVERS,

@@ -18,7 +18,7 @@ export interface RunOptions {
   /** Plants the defect that this rule must find. The lab also takes `all`. */
   readonly defect?: string | undefined
   readonly scenario?: (typeof SCENARIOS)[number]
-  /** The commit of a release that the lab runs in place of the checkout. */
+  /** The version of a release that the lab runs in place of the checkout. */
   readonly release?: string | undefined
 }
 

@@ -4,7 +4,7 @@ import { untilOrLate } from '../calm.ts'
 import { findLeftovers } from '../leftovers.ts'
 import { findInFolders } from './inspect-files.ts'
 import { readJobs } from './jobs.ts'
-import { hasEnded, type Lab, OLD_RELEASE } from './lab.ts'
+import { hasEnded, type Lab } from './lab.ts'
 import { endFileServers, processesOf } from './people.ts'
 import { removeSessions } from './sessions.ts'
 import { sql } from '../../fixtures/postgres/replicated-database.ts'
@@ -47,11 +47,10 @@ export async function closeLab(lab: Lab): Promise<void> {
   await Promise.all(people.map((person) => removeSessions(person, () => true)))
   await untilOrLate(recorder, async () => {
     // Time passes faster for the mails, whose next attempt may be minutes away.
-    if (lab.run.release !== OLD_RELEASE)
-      await sql(
-        lab.site.database.primary,
-        `update atelier.mail_deliveries set held_until = held_until - interval '5 s', next_at = next_at - interval '5 s'`,
-      )
+    await sql(
+      lab.site.database.primary,
+      `update atelier.mail_deliveries set held_until = held_until - interval '5 s', next_at = next_at - interval '5 s'`,
+    )
     readMails(lab)
     return missingMails(recorder.history).length === 0
   })

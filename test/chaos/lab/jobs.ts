@@ -1,13 +1,12 @@
 import { join } from 'node:path'
 import type { JobJson } from '../../../src/api/jobs/job-json.ts'
-import { clusterOf, type Lab, OLD_RELEASE, placesOf, type Turn } from './lab.ts'
+import { clusterOf, type Lab, placesOf, type Turn } from './lab.ts'
 import { digestOf, newMark } from './marks.ts'
 import type { Person } from './person.ts'
 import { SCRIPTS } from './scripts.ts'
 
 /** The key of the allowed command's only version. */
 export const COMMAND = 'report'
-const DEFAULT_SAMPLE = 'none'
 
 /** Submits a job of a random kind, or with `cron` creates a schedule for it. */
 export async function orderJob(turn: Turn, cron?: string): Promise<void> {
@@ -15,19 +14,18 @@ export async function orderJob(turn: Turn, cron?: string): Promise<void> {
   const file = random.pick([...SCRIPTS, COMMAND])
   const script = file === COMMAND ? file : join(random.pick(placesToRun(turn, file)), file)
   const id = lab.newName('program-')
-  const isOld = lab.run.release === OLD_RELEASE
   const hasDocument = file === 'job.ipynb' || file === 'job.Rmd'
-  const parameter = isOld && file === 'job.ipynb' ? DEFAULT_SAMPLE : `${id} "ä" $HOME`
+  const parameter = `${id} "ä" $HOME`
   const notify = {
-    mail: !isOld && random.chance(40),
-    documentTo: !isOld && hasDocument ? [`reader-${person.id}-${id}@example.org`] : [],
+    mail: random.chance(40),
+    documentTo: hasDocument ? [`reader-${person.id}-${id}@example.org`] : [],
   }
   const variable = newMark('secret', person.id)
   const request = {
     ...(file === COMMAND ? { command: file } : { script }),
     name: newMark('title', person.id),
-    args: parameter === DEFAULT_SAMPLE ? [] : [hasDocument ? `sample=${parameter}` : parameter],
-    ...(!isOld && { notify }),
+    args: [hasDocument ? `sample=${parameter}` : parameter],
+    notify,
     environment: { LAB: lab.tools, LAB_PROGRAM: id, LAB_KEY: variable },
     ...clusterOf(turn),
   }

@@ -10,7 +10,7 @@ import type { Version } from '../site/server.ts'
 import { RUN } from '../site/fixture-scope.ts'
 import { ADMINISTRATOR, startSite } from '../site/site.ts'
 import { Journal } from './journal.ts'
-import { type Lab, OLD_RELEASE } from './lab.ts'
+import type { Lab } from './lab.ts'
 import { createPerson, setRole, setSecret } from './people.ts'
 import { LAB_SERVERS } from './plan.ts'
 import { writeScripts } from './scripts.ts'
@@ -37,8 +37,10 @@ export async function openLab(run: Run, program: string, recorder: Recorder): Pr
     async equip({ own }) {
       const smtp = await startSmtp(RUN, {}, own)
       mails = smtp.mails
-      const mail = run.release !== OLD_RELEASE && { mail: smtp.table }
-      return { homes: new Map(), settings: { ...(await settingsOf(run, tools, own)), ...mail } }
+      return {
+        homes: new Map(),
+        settings: { ...(await settingsOf(run, tools, own)), mail: smtp.table },
+      }
     },
   })
   await untilUp(site)
@@ -76,7 +78,7 @@ export async function openLab(run: Run, program: string, recorder: Recorder): Pr
 }
 
 async function settingsOf(
-  { root, scenario, release }: Run,
+  { root, scenario }: Run,
   tools: string,
   address: string,
 ): Promise<Version['settings']> {
@@ -91,9 +93,7 @@ async function settingsOf(
       private_ports: 'all',
       ...(scenario === 'lab-slurm' && { clusters: { Slurm: slurm } }),
     },
-    ...(release !== OLD_RELEASE && {
-      accounts: { uids: '98000-98999', homes: join(root, 'home'), existing: ['*'] },
-    }),
+    accounts: { uids: '98000-98999', homes: join(root, 'home'), existing: ['*'] },
     teams: { directory: join(root, 'teams') },
     roles: { teachers: { group: TEACHERS, over: '*', may: ['view', 'usage', 'audit'] } },
     limits: { '*': { jobs: 2 } },

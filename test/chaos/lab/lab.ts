@@ -8,9 +8,6 @@ import type { Journal } from './journal.ts'
 import type { Person } from './person.ts'
 import type { ReceivedMail } from '../../fixtures/network/smtp-server.ts'
 
-/** The oldest release that the lab can run. It has no secrets, no mail, and no parameters for notebooks. */
-export const OLD_RELEASE = 'd754dba8'
-
 export interface Team {
   readonly name: string
   readonly path: string

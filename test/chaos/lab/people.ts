@@ -5,7 +5,7 @@ import type { TeamJson } from '../../../src/api/teams/team-json.ts'
 import type { TeamRole } from '../../../src/teams/team.ts'
 import { listProcesses, type Process, signal } from '../site/processes.ts'
 import { readJobs } from './jobs.ts'
-import { excuse, type Lab, OLD_RELEASE, type Team, type Turn } from './lab.ts'
+import { excuse, type Lab, type Team, type Turn } from './lab.ts'
 import { digestOf, newMark } from './marks.ts'
 import { patiently, Person, signInAs } from './person.ts'
 import { removeSessions } from './sessions.ts'
@@ -29,7 +29,7 @@ export async function createPerson(
 ): Promise<Person> {
   const id = newName('p')
   const number = Number(id.slice(1))
-  const isAssigned = run.release !== OLD_RELEASE && groups.length === 0 && number % 2 === 0
+  const isAssigned = groups.length === 0 && number % 2 === 0
   const name = newMark('login', id)
   const home = join(run.root, 'home', isAssigned ? name : id)
   if (isAssigned) {
@@ -46,11 +46,11 @@ export async function createPerson(
 }
 
 /** Gives a person a new value of the secret that jobs report. */
-export async function setSecret({ run, recorder }: Lab, person: Person): Promise<void> {
-  const value = run.release === OLD_RELEASE ? '' : `${newMark('secret', person.id)} $'"\\\n`
+export async function setSecret({ recorder }: Lab, person: Person): Promise<void> {
+  const value = `${newMark('secret', person.id)} $'"\\\n`
   const change = { key: person.id, value: digestOf(value), began: recorder.now() }
   recorder.add('value', { ...change, isCertain: false })
-  if (value !== '') await person.api('PUT', '/secrets/LAB_SECRET', { valueBase64: btoa(value) })
+  await person.api('PUT', '/secrets/LAB_SECRET', { valueBase64: btoa(value) })
   recorder.add('value', { ...change, isCertain: true })
 }
 

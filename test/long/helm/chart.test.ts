@@ -26,7 +26,7 @@ const INSTALLATIONS: Readonly<Record<string, object>> = {
     ...examples.map(({ text }) => z.looseObject({}).parse(parse(text))),
   ),
   // With helm upgrade --reuse-values, the chart gets none of its newer defaults.
-  'a release of b05062c4 with its own values': {
+  'a release of an early 0.1.0 with its own values': {
     groupOrder: null,
     userId: null,
     httpRoute: null,

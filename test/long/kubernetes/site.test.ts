@@ -10,6 +10,7 @@ import { builtVersion } from '../../fixtures/hosts/built-package.ts'
 import { CLIENT, startIdentityProvider } from '../../fixtures/identity/identity-provider.ts'
 import { jobNow, submit } from '../../fixtures/jobs/jobs.ts'
 import { authority } from '../../fixtures/network/authority.ts'
+import { LAST_RELEASE } from '../../fixtures/releases/releases.ts'
 import { nextCell, openNotebook, run } from '../../fixtures/sessions/notebook-cells.ts'
 import { until } from '../../fixtures/until.ts'
 import { MACHINE, Release } from '../chart/chart-release.ts'
@@ -17,7 +18,7 @@ import { freePort, startTraefik } from '../chart/traefik.ts'
 import { objectsOfWork, offerGpu, restrict } from './site-namespace.ts'
 
 /** test/runner/preparations.ts builds the image of this commit. */
-const RELEASED = 'd754dba8'
+const RELEASED = LAST_RELEASE.commit
 const SECRETS = '/etc/atelier/secrets'
 /** By default, Traefik ends a request whose body takes longer than 60 s. */
 const SLOW_UPLOAD_SECONDS = 70
@@ -121,7 +122,7 @@ async function stop(user: ApiUser, id: string): Promise<void> {
   await user.untilState(id, 'Stopped')
 }
 
-t.test('cells run, and no request fails, during the upgrade from the release', async (t) => {
+t.test('cells run, and no request fails, during the upgrade from the last release', async (t) => {
   const ann = await signIn('ann')
   const { id, url } = await ann.start('jupyterlab')
   await page.goto(`${address}${url}`)

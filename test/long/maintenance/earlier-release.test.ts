@@ -6,10 +6,10 @@ import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
 import { JobScripts } from '../../fixtures/jobs/jobs.ts'
 import { untilOwnAnswers } from '../../fixtures/releases/own-answers.ts'
-import { programOf } from '../../fixtures/releases/releases.ts'
+import { LAST_RELEASE } from '../../fixtures/releases/releases.ts'
 import { until } from '../../fixtures/until.ts'
 
-const program = programOf('d66704e6')
+const { program } = LAST_RELEASE
 const cluster = await startTestCluster(t, { nodes: 1, inheriting: true, program })
 const [old] = cluster.nodes
 if (old === undefined) throw new Error('there is no node')
@@ -34,7 +34,7 @@ await t.test('a mistaken deadline is refused, and drains nothing', async (t) => 
   t.strictSame(await cluster.db.query('select name from atelier.nodes where draining'), [])
 })
 
-await t.test('a node of release d66704e6 respects deadlines, also its own', async (t) => {
+await t.test('a node of the last release respects deadlines, also its own', async (t) => {
   const { id } = await user.start('jupyterlab', 'Active', { node: old.name })
   const resumedOn = (node: string) =>
     until(async () => {

@@ -24,28 +24,30 @@ export interface SlurmNodes {
   readonly user: ApiUser
 }
 
-/** Starts Slurm and two nodes with more settings. Lost nodes are noticed after a few seconds. `program` is another version. */
-export async function startSlurmNodes(
+type Tables = Readonly<Record<string, Readonly<Record<string, unknown>>>>
+
+/** Starts Slurm, and returns it with the settings of nodes that use it. Lost nodes are noticed after a few seconds. */
+export async function startSlurmForNodes(
   t: Test,
-  settings: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {},
-  program?: string,
   pluginSettings: Readonly<Record<string, string>> = {},
-): Promise<SlurmNodes> {
+): Promise<{ readonly slurm: SlurmCluster; readonly settings: Tables }> {
   const slurm = await startSlurm(t)
   if (isRoot) await slurm.separateTmp()
   const file = join(await dataDirectory(t), 'slurm-plugin.conf')
   const lines = { 'slurm-conf': slurm.conf, 'poll-interval-seconds': 0.5, ...pluginSettings }
   const text = Object.entries(lines).map(([name, value]) => `${name}=${value}\n`)
   await writeFile(file, text.join(''))
-  const cluster = await startTestCluster(t, {
-    nodes: 2,
-    ...(program !== undefined && { program }),
-    settings: {
-      cluster: { lease_seconds: 5 },
-      launcher: { clusters: { [HPC]: { type: 'slurm', config_file: file } } },
-      ...settings,
-    },
-  })
+  const settings = {
+    cluster: { lease_seconds: 5 },
+    launcher: { clusters: { [HPC]: { type: 'slurm', config_file: file } } },
+  }
+  return { slurm, settings }
+}
+
+/** Starts Slurm and two nodes with more settings. */
+export async function startSlurmNodes(t: Test, more: Tables = {}): Promise<SlurmNodes> {
+  const { slurm, settings } = await startSlurmForNodes(t)
+  const cluster = await startTestCluster(t, { nodes: 2, settings: { ...settings, ...more } })
   const [one, two] = cluster.nodes
   if (one === undefined || two === undefined) throw new Error('a node is missing')
   const user = await cluster.signIn(one)

@@ -5,11 +5,11 @@ import { auditEntries } from '../../fixtures/audit.ts'
 import { BUILT_PROGRAM, startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { newToken } from '../../fixtures/identity/user-access.ts'
 import { untilOwnAnswers } from '../../fixtures/releases/own-answers.ts'
-import { programOf } from '../../fixtures/releases/releases.ts'
+import { LAST_RELEASE } from '../../fixtures/releases/releases.ts'
 
-const released = programOf('17db7533')
+const released = LAST_RELEASE.program
 
-t.test('this version and release 17db7533 keep one audit log, which both verify', async (t) => {
+t.test('this version and the last release keep one audit log, which both verify', async (t) => {
   const cluster = await startTestCluster(t, { nodes: 2, program: released })
   const [old, next] = cluster.nodes as [TestNode, TestNode]
   const user = await cluster.signIn(old)
@@ -25,8 +25,7 @@ t.test('this version and release 17db7533 keep one audit log, which both verify'
     address ?? details['address'],
     details['means'],
   ])
-  const unknown = [false, undefined, undefined]
-  t.strictSame(origins, [unknown, unknown, [true, '127.0.0.1', 'browser']])
+  t.strictSame(origins, Array(3).fill([true, '127.0.0.1', 'browser']))
   for (const program of [released, BUILT_PROGRAM]) {
     const args = [program, 'audit', 'verify', '--config', join(old.directory, 'atelier.toml')]
     const { exitCode, all } = await execa(process.execPath, args, { reject: false, all: true })

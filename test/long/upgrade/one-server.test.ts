@@ -3,14 +3,18 @@ import { execa } from 'execa'
 import t from 'tap'
 import { signIn } from '../../fixtures/api.ts'
 import { dataDirectory, startTestAtelier } from '../../fixtures/atelier.ts'
+import { auditEntries } from '../../fixtures/audit.ts'
 import { TestCli } from '../../fixtures/cli.ts'
+import { newToken } from '../../fixtures/identity/user-access.ts'
 import { JobScripts, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
-import { RELEASES } from '../../fixtures/releases/releases.ts'
+import { RELEASES, releasesSince } from '../../fixtures/releases/releases.ts'
 import { placePlainIde, told } from '../../fixtures/sessions/plain-ide.ts'
 import { checkOutput, checkRows, storeData } from './stored-data.ts'
 
-for (const { commit, program } of RELEASES) {
-  t.test(`one server of release ${commit} with its built-in database`, async (t) => {
+const WITH_AUDIT_LOG = releasesSince('0.1.0').map(({ version }) => version)
+
+for (const { version, program } of RELEASES) {
+  t.test(`one server of release ${version} with its built-in database`, async (t) => {
     const place = await dataDirectory(t)
     const scripts = await JobScripts.in(place)
     const settings = [`ides.directory="${await placePlainIde(place)}"`, 'ides.install=false']
@@ -35,6 +39,12 @@ for (const { commit, program } of RELEASES) {
       const user = before.at(upgraded.address)
       await checkRows(t, user, stored)
       await checkOutput(t, user, stored)
+      if (WITH_AUDIT_LOG.includes(version)) {
+        await newToken(user, ['read'])
+        await auditEntries(user, { action: 'token.created' }, 2)
+        const { code, stdout, stderr } = await new TestCli({ directory }).run('audit', 'verify')
+        t.equal(code, 0, 'the audit log continues', { stdout, stderr })
+      }
       await user.untilState(session.id, 'Active')
       t.strictSame(await told(user, session), ide, 'the IDE is the same process')
       await scripts.release(held)

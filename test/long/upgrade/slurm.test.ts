@@ -1,30 +1,33 @@
-import t from 'tap'
+import t, { type Test } from 'tap'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
-import { BUILT_PROGRAM } from '../../fixtures/cluster.ts'
+import { BUILT_PROGRAM, startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { JobScripts, jobNow, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { untilOwnAnswers } from '../../fixtures/releases/own-answers.ts'
-import { programOf } from '../../fixtures/releases/releases.ts'
-import { startKernel } from '../../fixtures/sessions/kernel.ts'
+import { releasesSince } from '../../fixtures/releases/releases.ts'
+import { openKernel, startKernel } from '../../fixtures/sessions/kernel.ts'
 import { until } from '../../fixtures/until.ts'
-import { HPC, startSlurmNodes } from '../slurm/slurm-nodes.ts'
+import { HPC, startSlurmForNodes } from '../slurm/slurm-nodes.ts'
 
-const program = programOf('b05062c4')
+// The first release has no plugin for Slurm.
+for (const { version, program } of releasesSince('0.1.0-early.2')) {
+  t.test(`sessions and jobs that release ${version} has started on Slurm keep running`, (t) =>
+    upgradeUnderWork(t, program),
+  )
+}
 
-t.test('sessions and jobs that release b05062c4 has started on Slurm keep running', async (t) => {
-  const { slurm, cluster, one, two, user } = await startSlurmNodes(t, {}, program)
+/** Starts work at the only node of a release, upgrades this node, and then replaces it with another one. */
+async function upgradeUnderWork(t: Test, program: string): Promise<void> {
+  const { slurm, settings } = await startSlurmForNodes(t)
+  const cluster = await startTestCluster(t, { nodes: 1, inheriting: true, program, settings })
+  const [one] = cluster.nodes as [TestNode]
+  const user = await cluster.signIn(one)
   const scripts = await JobScripts.in(await dataDirectory(t))
-  // The second node gets no records of the jobs, because it already runs this version.
-  await two.change(BUILT_PROGRAM)
-  await untilAllSeeAll(user, cluster)
-  const there = user.at(two.address)
-  await untilOwnAnswers(there)
-  await there.ask('POST', '/api/v1/nodes/node-2/drain')
-  const session = await user.start('jupyterlab', 'Active', { cluster: HPC, node: 'node-1' })
+  const session = await user.start('jupyterlab', 'Active', { cluster: HPC })
   const start = async (name: string, state: 'Running' | 'Pending') => {
     const script = await scripts.held(name, 3)
     const { id } = await submit(user, { script, cluster: HPC })
-    await untilJob(user, id, { state, node: 'node-1' })
+    await untilJob(user, id, { state })
     return { id, script }
   }
   const early = await start('early.sh', 'Running')
@@ -32,12 +35,19 @@ t.test('sessions and jobs that release b05062c4 has started on Slurm keep runnin
   await slurm.run('scontrol', 'update', 'PartitionName=short', 'State=DOWN')
   const waiting = await start('waiting.sh', 'Pending')
   await until(async () => /partition/i.test((await jobNow(user, waiting.id)).reason ?? ''))
-  await there.ask('POST', '/api/v1/nodes/node-2/undrain')
   const queue = async () =>
     (await slurm.run('squeue', '--noheader', '--states=all', '--sort=i', '--format=%i')).stdout
   const before = await queue()
-  const kernel = await startKernel(there, session.url)
+  const kernel = await startKernel(user, session.url)
   await kernel.run('kept = 42')
+
+  await one.change(BUILT_PROGRAM)
+  // The second node has no records of the jobs.
+  const two = await cluster.add('node-2')
+  await two.revive()
+  const there = user.at(two.address)
+  await untilOwnAnswers(there)
+  await untilAllSeeAll(there, { ...cluster, nodes: [one, two] })
   const finishes = async ({ id, script }: typeof early) => {
     await scripts.release(script)
     const { exitCode } = await untilJob(there, id, { state: 'Finished' })
@@ -45,9 +55,9 @@ t.test('sessions and jobs that release b05062c4 has started on Slurm keep runnin
   }
 
   await t.test('their upgraded node manages them', async (t) => {
-    await one.change(BUILT_PROGRAM)
     t.strictSame(await finishes(early), { exitCode: 3, runs: 1 })
     t.match(await kernel.run('print(kept)'), /^42$/m)
+    t.match(await (await startKernel(user, session.url)).run('print(6 * 7)'), /^42$/m)
   })
 
   await t.test('another node takes them over', async (t) => {
@@ -57,7 +67,7 @@ t.test('sessions and jobs that release b05062c4 has started on Slurm keep runnin
     t.strictSame(await finishes(late), { exitCode: 3, runs: 1 })
     await slurm.run('scontrol', 'update', 'PartitionName=short', 'State=UP')
     t.strictSame(await finishes(waiting), { exitCode: 3, runs: 1 })
-    t.match(await kernel.run('print(kept)'), /^42$/m)
+    t.match(await openKernel(there, session.url, kernel.id).run('print(kept)'), /^42$/m)
     t.match(await there.session(session.id), { state: /^(Active|Idle)$/, reachable: true })
   })
 
@@ -68,4 +78,4 @@ t.test('sessions and jobs that release b05062c4 has started on Slurm keep runnin
     t.equal((await slurm.run('squeue', ...active)).stdout, '')
     t.equal(await queue(), before)
   })
-})
+}

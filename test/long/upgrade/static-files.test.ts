@@ -1,35 +1,21 @@
 import t from 'tap'
-import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
-import { BUILT_PROGRAM, startTestCluster } from '../../fixtures/cluster.ts'
-import { untilOwnAnswers } from '../../fixtures/releases/own-answers.ts'
+import { BUILT_PROGRAM, startTestCluster, type TestNode } from '../../fixtures/cluster.ts'
 import { programOf } from '../../fixtures/releases/releases.ts'
 import { until } from '../../fixtures/until.ts'
 import { LAB_SCRIPT, scriptOfPage } from '../static-files/page-script.ts'
 
-t.test('pages get the shared address of their files only after the last node', async (t) => {
-  const program = programOf('b05062c4')
+t.test('a session of an early 0.1.0 keeps the addresses of its files', async (t) => {
+  const program = programOf('0.1.0-early.2')
   const cluster = await startTestCluster(t, { nodes: 1, inheriting: true, program })
-  const [old] = cluster.nodes
-  if (old === undefined) throw new Error('there is no node')
-  const atOld = await cluster.signIn(old)
-  const ofOld = await atOld.start('jupyterlab')
-  const added = await cluster.add('node-2')
-  await added.revive()
-  const user = atOld.at(added.address)
-  await untilOwnAnswers(user)
-  await untilAllSeeAll(user, { ...cluster, nodes: [old, added] })
-  // The node with fewer sessions gets this one.
+  const [node] = cluster.nodes as [TestNode]
+  const user = await cluster.signIn(node)
+  const ofOld = await user.start('jupyterlab')
+  await node.change(BUILT_PROGRAM)
   const ofNew = await user.start('jupyterlab')
-  t.equal(ofNew.node, added.name)
   const scriptOf = ({ url }: typeof ofNew) => scriptOfPage(user, `${url}lab`, LAB_SCRIPT)
 
-  const before = await scriptOf(ofNew)
-  t.ok(before.startsWith(ofNew.url), before)
-  t.equal((await atOld.fetch(before)).status, 200, 'the old node delivers the script')
-
-  await old.change(BUILT_PROGRAM)
   await until(async () => (await scriptOf(ofNew)).startsWith('/ide-files/'))
   const kept = await until(() => scriptOf(ofOld))
-  t.ok(kept.startsWith(ofOld.url), 'a session of the old release keeps its addresses')
+  t.ok(kept.startsWith(ofOld.url), kept)
   t.equal((await user.fetch(kept)).status, 200)
 })

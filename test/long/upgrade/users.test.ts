@@ -7,8 +7,8 @@ import { newToken, statusEverywhere, untilStatus } from '../../fixtures/identity
 import { RELEASES } from '../../fixtures/releases/releases.ts'
 import { until } from '../../fixtures/until.ts'
 
-for (const { commit, program } of RELEASES) {
-  t.test(`the upgrade binds the credentials of release ${commit} to their accounts`, async (t) => {
+for (const { version, program } of RELEASES) {
+  t.test(`the upgrade binds the credentials of release ${version} to their accounts`, async (t) => {
     const settings = {
       auth: { method: 'pam' },
       launcher: { pam_service: makePamService(t, ...BY_PASSWORD) },

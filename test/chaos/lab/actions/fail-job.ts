@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { type Action, clusterOf, OLD_RELEASE } from '../lab.ts'
+import { type Action, clusterOf } from '../lab.ts'
 import { newMark } from '../marks.ts'
 
 /** Submits a job that fails with a private message, which its mail must not have. */
@@ -14,7 +14,7 @@ export const failJob: Action = {
     await person.api('POST', '/jobs', {
       name: newMark('title', person.id),
       script,
-      ...(lab.run.release !== OLD_RELEASE && { notify: { mail: true } }),
+      notify: { mail: true },
       ...clusterOf(turn),
     })
   },

@@ -1,11 +1,10 @@
-import { type Action, OLD_RELEASE } from '../lab.ts'
+import type { Action } from '../lab.ts'
 import { newMark } from '../marks.ts'
 
 /** Gives a secret to the group of a person, as a variable or as a file. */
 export const giveGroupSecret: Action = {
   weight: 2,
   async run({ lab, random, about }) {
-    if (lab.run.release === OLD_RELEASE) return
     const { id } = random.pick(lab.people)
     about(id)
     const secret = { valueBase64: btoa(newMark('secret', id)), isFile: random.chance(50) }
