@@ -113,6 +113,7 @@ export const FILE_NEEDS: Readonly<Record<string, readonly NeedName[]>> = {
   'long/teams/rstudio': ['accounts', 'acl', 'mounts', 'unzip'],
   'long/teams/twin': ['accounts', 'acl', 'mounts'],
   'long/tour/': ['systemd', 'network'],
+  'long/upgrade/apps-and-clients': ['ssh'],
   'long/upgrade/compute-nodes': ['slurm', 'r'],
   'long/upgrade/slurm': ['slurm'],
   'long/slurm/default-cluster': ['accounts'],

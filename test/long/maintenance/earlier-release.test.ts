@@ -4,10 +4,10 @@ import type { SessionJson } from '../../../src/api/sessions/session-json.ts'
 import { dataDirectory } from '../../fixtures/atelier.ts'
 import { untilAllSeeAll } from '../../fixtures/clients/cluster-view.ts'
 import { startTestCluster } from '../../fixtures/cluster.ts'
-import { JobScripts } from '../../fixtures/jobs/jobs.ts'
+import { JobScripts, submit, untilJob } from '../../fixtures/jobs/jobs.ts'
 import { untilOwnAnswers } from '../../fixtures/releases/own-answers.ts'
 import { LAST_RELEASE } from '../../fixtures/releases/releases.ts'
-import { until } from '../../fixtures/until.ts'
+import { until, WAIT_LIMIT_MS } from '../../fixtures/until.ts'
 
 const { program } = LAST_RELEASE
 const cluster = await startTestCluster(t, { nodes: 1, inheriting: true, program })
@@ -46,14 +46,18 @@ await t.test('a node of the last release respects deadlines, also its own', asyn
 
   await drain(added.name, now())
   await user.untilState(id, 'Stopped')
-  const script = await (await JobScripts.in(await dataDirectory(t))).write('late.sh', 'true')
   for (const [path, body] of [
     ['sessions', { ide: 'jupyterlab' }],
     [`sessions/${id}/restart`, undefined],
-    ['jobs', { script }],
   ] as const)
     t.match((await atOld.ask('POST', `/api/v1/${path}`, body)).body, { error: { code: 'NO_NODE' } })
+  const script = await (await JobScripts.in(await dataDirectory(t))).write('late.sh', 'true')
+  const job = await submit(atOld, { script })
 
+  const openedAt = Date.now()
   await atOld.ask('POST', `/api/v1/nodes/${old.name}/undrain`)
   await resumedOn(old.name)
+  const { startedAt, node } = await untilJob(atOld, job.id, { state: 'Finished' }, WAIT_LIMIT_MS)
+  t.equal(node, old.name)
+  t.ok(Date.parse(startedAt ?? '') >= openedAt, 'the job has waited for the undrain')
 })
