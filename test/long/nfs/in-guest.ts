@@ -42,6 +42,12 @@ const keys = {
 }
 const settings = Object.entries(keys).map(([key, value]) => `${key}=${JSON.stringify(value)}`)
 const atelier = await startTestAtelier(t, settings)
+// The logs have the cause of a 503, and are lost with the guest.
+t.teardown(() => {
+  if (t.passing()) return
+  for (const name of ['node.log', 'launcher.log'])
+    t.comment(readFileSync(join(atelier.directory, 'log', name), 'utf8'))
+})
 // On a busy machine, the guest is so slow that its first sign-in may miss the Launcher's time limit.
 const ann = await until(() =>
   signInByPassword(atelier.address, annsAccount).catch((error: Error) => {
@@ -58,7 +64,7 @@ const sign = (name: string) => readFile(join(signs, name), 'utf8').catch(() => '
 const doctor = (checks: readonly string[], set: object = {}) =>
   examined(checks, { 'data.directory': atelier.directory, ...set }, { user: annsAccount.name })
 
-async function upload(name: string, body: string): Promise<number> {
+async function upload(name: string, body: string): Promise<void> {
   const query = new URLSearchParams({
     folder: home,
     name,
@@ -66,14 +72,20 @@ async function upload(name: string, body: string): Promise<number> {
     offset: '0',
   })
   const headers = { 'content-type': 'application/octet-stream' }
-  return (
-    await ann.fetch(`/api/v1/files/uploads/abcdefgh?${query.toString()}`, {
-      method: 'PUT',
-      headers,
-      body,
-    })
-  ).status
+  const path = `/api/v1/files/uploads/abcdefgh?${query.toString()}`
+  const response = await ann.fetch(path, { method: 'PUT', headers, body })
+  if (!response.ok) throw new Error(`upload: ${response.status} ${await response.text()}`)
 }
+
+/**
+ * Downloads the output of the job. Each of several simultaneous requests opens a connection to the database, which may take the
+ * guest longer than the 3 s that a node waits. Clients then retry.
+ */
+const download = () =>
+  until(async () => {
+    const response = await ann.ask<{ error?: { code: string } }>('GET', output)
+    return response.body.error?.code !== 'DATABASE_UNAVAILABLE' && response
+  })
 
 const sessions = [await ann.start('jupyterlab'), await ann.start('jupyterlab')] as const
 const before = [await told(ann, sessions[0], 'remember'), await told(ann, sessions[1], 'remember')]
@@ -86,7 +98,7 @@ await t.test('with root squash, two sessions, the page Files and a job work', as
   t.equal(await runInSession(ann, sessions[1], 'cat ~/note'), 'shared\n')
   t.ok((await namesOf(ann)).includes('note'))
   for (const name of ['count.py', 'hold-lock.py']) {
-    t.ok((await upload(name, await readFile(new URL(name, import.meta.url), 'utf8'))) < 300)
+    await upload(name, await readFile(new URL(name, import.meta.url), 'utf8'))
   }
   await upload('count.sh', `exec python3 count.py ${signs}/resumed\n`)
   job = (await submit(ann, { kind: 'shell', script: join(home, 'count.sh') })).id
@@ -112,7 +124,7 @@ await t.test('a stopped file server holds up only the work on it', async (t) => 
   await writeFile(join(signs, 'stopped'), '')
   const written = runInSession(ann, sessions[1], 'echo waits; echo later >> ~/note; cat ~/note')
   // More than Node has threads.
-  const downloads = Promise.all([1, 2, 3, 4, 5, 6].map(() => ann.ask('GET', output)))
+  const downloads = Promise.all([1, 2, 3, 4, 5, 6].map(download))
   const threadsOf = (pid: number) =>
     readdirSync(`/proc/${pid}/task`).map((id) =>
       readFileSync(`/proc/${pid}/task/${id}/status`, 'utf8'),
@@ -153,7 +165,8 @@ await t.test('a stopped file server holds up only the work on it', async (t) => 
 
   await startNfsServer()
   t.equal(await written, 'waits\nshared\nlater\n', 'a command that has waited continues')
-  t.strictSame(new Set((await downloads).map(({ status }) => status)), new Set([200]))
+  for (const { status, body } of await downloads)
+    t.equal(status, 200, 'a download continues', { body })
   await until(() => look(60).catch(() => undefined))
   await writeFile(join(signs, 'resumed'), '')
   t.strictSame([await atelier.pid('node'), await atelier.pid('plugin')], processes)
