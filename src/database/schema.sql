@@ -60,6 +60,8 @@ CREATE TABLE atelier.nodes (
   server_boot text,
   refused_installations jsonb NOT NULL DEFAULT '{}'::jsonb,
   secrets_boot_id text,
+  protocol_level integer,
+  protocol_boot_id text,
   PRIMARY KEY (name)
 );
 
