@@ -1,6 +1,6 @@
 import type { Origin } from '../audit/audit-event.ts'
 import type { Idempotency, TakenShare } from '../sessions/session-store.ts'
-import type { JobCopy } from './job-copy.ts'
+import type { JobCopy } from './take-back/job-copy.ts'
 import type { JobState, WorkbenchJob } from './workbench-job.ts'
 
 export type JobChanges = Partial<

@@ -7,7 +7,7 @@ import { execa } from 'execa'
 import t, { type Test } from 'tap'
 import type { CredentialTable } from '../../src/config/tables/credentials-table.ts'
 import { runSetup } from '../../src/credentials/run-setup.ts'
-import { withVariables } from '../../src/jobs/job-command.ts'
+import { withVariables } from '../../src/jobs/command/job-command.ts'
 import { until, WAIT_LIMIT_MS } from '../fixtures/until.ts'
 
 const LAKE = { kind: 'aws', role: "arn:$(x)'" } as const

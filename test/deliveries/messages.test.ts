@@ -1,7 +1,7 @@
 import t from 'tap'
 import { configSchema } from '../../src/config/schema.ts'
 import { chatMessage } from '../../src/deliveries/webhooks/chat-message.ts'
-import { jobRequest, type JobWish, repeatedRequest } from '../../src/jobs/job-request.ts'
+import { jobRequest, type JobWish, repeatedRequest } from '../../src/jobs/requests/job-request.ts'
 import { checkNotify } from '../../src/jobs/mail/check-notify.ts'
 import { mailsOfWorkAtRisk } from '../../src/nodes/work-at-risk.ts'
 import { workbenchJob } from '../fixtures/jobs/job.ts'

@@ -2,9 +2,12 @@ import { chmodSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import type { LanguageVersion } from '../../src/ides/environments/language-version.ts'
-import { type EnvironmentParts, expectedPrograms } from '../../src/jobs/expected-programs.ts'
-import { jobRequest } from '../../src/jobs/job-request.ts'
-import { warningsIn } from '../../src/jobs/job-warnings.ts'
+import {
+  type EnvironmentParts,
+  expectedPrograms,
+} from '../../src/jobs/requests/expected-programs.ts'
+import { jobRequest } from '../../src/jobs/requests/job-request.ts'
+import { warningsIn } from '../../src/jobs/output/job-warnings.ts'
 import { environmentKeeper } from '../../src/jobs/schedules/kept-environment.ts'
 import { dataDirectory } from '../fixtures/atelier.ts'
 import { twinProject } from '../fixtures/jobs/twin-project.ts'

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
-import { warningsIn } from '../../src/jobs/job-warnings.ts'
+import { warningsIn } from '../../src/jobs/output/job-warnings.ts'
 import { programText } from '../../src/system/program-text.ts'
 
 const PROGRAM = programText(

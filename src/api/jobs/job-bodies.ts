@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { TEXT_BYTES } from '../../jobs/submitted-text.ts'
+import { TEXT_BYTES } from '../../jobs/requests/submitted-text.ts'
 import { JOB_KINDS } from '../../jobs/workbench-job.ts'
 import { describedAs } from '../json-schemas.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { commandChoices, type AllowedCommands } from '../../jobs/allowed-commands.ts'
+import { commandChoices, type AllowedCommands } from '../../jobs/requests/allowed-commands.ts'
 import type { RunningJobs } from '../../jobs/running-jobs.ts'
 import type { Api } from '../api.ts'
 import { clusterAnswer, type ClusterChoiceParts, clustersFor } from '../sessions/cluster-choices.ts'

@@ -13,7 +13,7 @@ import type { DeepReadonly } from '../deep-readonly.ts'
 import { resourceOptions } from '../../sessions/resource-options.ts'
 import { type ClusterOutlook, NO_OUTLOOK, outlookFields } from '../sessions/cluster-outlook.ts'
 import { directiveAnswer } from './job-directives.ts'
-import { plainName } from '../../jobs/job-variables.ts'
+import { plainName } from '../../jobs/requests/job-variables.ts'
 import { notifyFields } from './job-bodies.ts'
 
 export const jobAnswer = z

@@ -1,8 +1,11 @@
 import { z } from 'zod'
-import { type JobProgramsParts, readJobPrograms } from '../../jobs/job-programs.ts'
-import { jobRequest } from '../../jobs/job-request.ts'
+import { type JobProgramsParts, readJobPrograms } from '../../jobs/command/job-programs.ts'
+import { jobRequest } from '../../jobs/requests/job-request.ts'
 import type { JobRequest } from '../../jobs/workbench-job.ts'
-import { type ExpectedPrograms, missingKernelSchema } from '../../jobs/expected-programs.ts'
+import {
+  type ExpectedPrograms,
+  missingKernelSchema,
+} from '../../jobs/requests/expected-programs.ts'
 import type { Api } from '../api.ts'
 import type { JobHolderParts } from '../middleware.ts'
 import { usedProgramAnswer } from '../sessions/versions.ts'

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { Jobs } from '../../jobs/jobs.ts'
-import type { JobTexts } from '../../jobs/submitted-text.ts'
+import type { JobTexts } from '../../jobs/requests/submitted-text.ts'
 import { textOrNull } from '../answer-fields.ts'
 import type { Api } from '../api.ts'
 

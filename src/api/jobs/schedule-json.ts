@@ -3,7 +3,7 @@ import { MISSED_RULES, OVERLAP_RULES, type Schedule } from '../../jobs/schedules
 import { optionalText, textOrNull, time } from '../answer-fields.ts'
 import type { DeepReadonly } from '../deep-readonly.ts'
 import { iso, jobAnswer } from './job-json.ts'
-import { plainName } from '../../jobs/job-variables.ts'
+import { plainName } from '../../jobs/requests/job-variables.ts'
 import { RUN_OUTCOMES } from '../../jobs/schedules/last-runs.ts'
 
 export const scheduleAnswer = z

@@ -1,6 +1,6 @@
 import type { Audit } from '../../audit/audit-event.ts'
 import type { ReadDocument } from '../../deliveries/mail/deliver-mail.ts'
-import { findDocument } from '../../jobs/job-result.ts'
+import { findDocument } from '../../jobs/requests/job-result.ts'
 import type { JobStore } from '../../jobs/job-store.ts'
 import { folderAnswer } from '../files/file-json.ts'
 import { type FileServers, filesUnavailable } from '../files/file-servers.ts'

@@ -2,7 +2,7 @@ import { posix } from 'node:path'
 import { formatTime } from '../../system/formats/format-time.ts'
 import { CommandFailure } from '../failure.ts'
 import type { OwnJob } from '../client/own-jobs.ts'
-import { SECRETS_VARIABLE } from '../../jobs/job-variables.ts'
+import { SECRETS_VARIABLE } from '../../jobs/requests/job-variables.ts'
 
 /** Resolves a path of the server relative to `directory`, which is undefined on another computer. */
 export function absolutePath(path: string, directory: string | undefined): string {

@@ -1,6 +1,6 @@
 import { readFile, stat } from 'node:fs/promises'
-import { kindOfFile } from '../../jobs/file-kinds.ts'
-import { bytesToRead, textToRun } from '../../jobs/submitted-text.ts'
+import { kindOfFile } from '../../jobs/requests/file-kinds.ts'
+import { bytesToRead, textToRun } from '../../jobs/requests/submitted-text.ts'
 import type { JobKind } from '../../jobs/workbench-job.ts'
 
 /** Returns the text of a job's file in base64; undefined if it is too large or cannot be read. The server then tries itself. */

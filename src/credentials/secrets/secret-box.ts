@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto'
 import type { ClusterKey } from '../../auth/cluster-key.ts'
-import { ENCRYPTED, plainName, type Variables } from '../../jobs/job-variables.ts'
+import { ENCRYPTED, plainName, type Variables } from '../../jobs/requests/job-variables.ts'
 
 const CIPHER = 'aes-256-gcm'
 const NONCE_BYTES = 12

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { AtelierError } from '../../errors.ts'
-import { SECRETS_VARIABLE, type Variables } from '../../jobs/job-variables.ts'
+import { SECRETS_VARIABLE, type Variables } from '../../jobs/requests/job-variables.ts'
 import { MAX_SECRET_BYTES, type SecretForm } from './secret.ts'
 
 /** Limits for one owner. Linux and Kubernetes limit the size of all variables of a process. */

@@ -1,5 +1,5 @@
 import { AtelierError } from '../../errors.ts'
-import type { Variables } from '../../jobs/job-variables.ts'
+import type { Variables } from '../../jobs/requests/job-variables.ts'
 import type { SecretBox } from './secret-box.ts'
 import { secretProblem, secretsOfRun } from './secret-rules.ts'
 import type { SecretForm, SecretOwner, SecretStore, StoredSecret } from './secret.ts'

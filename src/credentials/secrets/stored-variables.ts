@@ -1,4 +1,4 @@
-import type { Variables } from '../../jobs/job-variables.ts'
+import type { Variables } from '../../jobs/requests/job-variables.ts'
 import type { Task } from '../../system/task.ts'
 import type { SecretBox } from './secret-box.ts'
 

@@ -2,7 +2,7 @@ import type { LiveConfig } from '../../config/live-config.ts'
 import { addressOf, NO_ADDRESS, NO_MAIL, readerProblem } from '../../deliveries/mail/addresses.ts'
 import type { MailStore } from '../../deliveries/mail/mail.ts'
 import { AtelierError } from '../../errors.ts'
-import { hasDocument } from '../job-result.ts'
+import { hasDocument } from '../requests/job-result.ts'
 import type { JobRequest } from '../workbench-job.ts'
 
 interface NotifyParts {

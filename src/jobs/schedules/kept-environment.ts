@@ -1,7 +1,12 @@
 import { AtelierError } from '../../errors.ts'
 import { DEFAULT_ID } from '../../ides/environments/language-version.ts'
 import { parseUsedPrograms } from '../../ides/environments/used-programs.ts'
-import { askAccount, type EnvironmentParts, folderOf, PROGRAM_MARK } from '../expected-programs.ts'
+import {
+  askAccount,
+  type EnvironmentParts,
+  folderOf,
+  PROGRAM_MARK,
+} from '../requests/expected-programs.ts'
 import type { JobRequest } from '../workbench-job.ts'
 
 // A schedule without a chosen Python keeps the environment that its folder had when the schedule was created. Otherwise a

@@ -1,7 +1,7 @@
 import { jobPlacementWish } from '../held-job.ts'
 import { asAtelierError, AtelierError } from '../../errors.ts'
 import type { Jobs } from '../jobs.ts'
-import type { TakeBackGate } from '../take-back-jobs.ts'
+import type { TakeBackGate } from '../take-back/take-back-jobs.ts'
 import type { WorkbenchJob } from '../workbench-job.ts'
 import type { Log } from '../../log.ts'
 import { GRACE_MS, nextTick, type TickStep } from './next-tick.ts'

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { customAlphabet } from 'nanoid'
 import type { Origin } from '../../audit/audit-event.ts'
 import { AtelierError } from '../../errors.ts'
-import { jobRequest, type JobWish } from '../job-request.ts'
+import { jobRequest, type JobWish } from '../requests/job-request.ts'
 import type { Jobs, SubmittedJob } from '../jobs.ts'
 import type { Limits } from '../../sessions/limits.ts'
 import type { Idempotency } from '../../sessions/session-store.ts'
@@ -12,7 +12,7 @@ import type { Schedule, ScheduleChoice } from './schedule.ts'
 import { plainCron, type Timing } from './cron.ts'
 import { changesEnvironment, type KeepEnvironment } from './kept-environment.ts'
 import { tickAfter, timingProblem } from './ticks.ts'
-import { plainName } from '../job-variables.ts'
+import { plainName } from '../requests/job-variables.ts'
 
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 12)
 const ATTEMPTS = 30

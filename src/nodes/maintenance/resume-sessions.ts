@@ -1,6 +1,6 @@
 import { asAtelierError, AtelierError, type ErrorCode } from '../../errors.ts'
 import type { OwnerAccess } from '../../jobs/schedules/run-schedules.ts'
-import type { TakeBackGate } from '../../jobs/take-back-jobs.ts'
+import type { TakeBackGate } from '../../jobs/take-back/take-back-jobs.ts'
 import type { Log } from '../../log.ts'
 import type { SessionCache } from '../../sessions/session-cache.ts'
 import type { SessionStore } from '../../sessions/session-store.ts'

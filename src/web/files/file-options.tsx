@@ -6,7 +6,7 @@ import { formatBytes } from '../format/format-usage.ts'
 import { KIND_LOOKS } from '../jobs/job-kinds.ts'
 import type { FileEntry } from './file-view.ts'
 import styles from './files.module.css'
-import { kindOfFile } from '../../jobs/file-kinds.ts'
+import { kindOfFile } from '../../jobs/requests/file-kinds.ts'
 
 /** The entries of a folder as options of the field above, which keeps the focus. */
 export function FileOptions({

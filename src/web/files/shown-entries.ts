@@ -1,6 +1,6 @@
 import { nameFilter } from '../../files/name-filter.ts'
 import type { FileEntry } from './file-view.ts'
-import { kindOfFile } from '../../jobs/file-kinds.ts'
+import { kindOfFile } from '../../jobs/requests/file-kinds.ts'
 
 /** What the user wants to choose: a file that a job can run, any file, or a folder. */
 export type Wanted = 'script' | 'file' | 'folder'

@@ -17,7 +17,7 @@ import { cronWords, ownTimeZone } from './cron-reading.ts'
 import { ScheduleActions } from './schedule-actions.tsx'
 import type { ScheduleView } from './schedule-view.ts'
 import { useChangeSchedule } from './use-schedules.ts'
-import { hasDocument } from '../../jobs/job-result.ts'
+import { hasDocument } from '../../jobs/requests/job-result.ts'
 import { RunHistory } from './run-history.tsx'
 
 /** A schedule as a row, or as a card on a narrow screen. `now` is the server's time in ms. */

@@ -6,7 +6,7 @@ import { rewriteVariables } from '../../database/stores/jobs/variable-rows.ts'
 import { PostgresSessionStore } from '../../database/stores/sessions/session-store.ts'
 import { JobReader } from '../../jobs/job-reader.ts'
 import { RunningJobs } from '../../jobs/running-jobs.ts'
-import { TakeBackGate } from '../../jobs/take-back-jobs.ts'
+import { TakeBackGate } from '../../jobs/take-back/take-back-jobs.ts'
 import { SessionCache, SessionCacheSync } from '../../sessions/session-cache.ts'
 import type { OpenedNode } from '../joined-cluster.ts'
 

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import t, { type Test } from 'tap'
-import { CommandResolver } from '../../../src/jobs/command-resolver.ts'
+import { CommandResolver } from '../../../src/jobs/command/command-resolver.ts'
 import { Ides } from '../../../src/ides/ides.ts'
 import { type InstallPlans, installIde } from '../../../src/ides/install/install-ide.ts'
 import { ownProgram } from '../../../src/ides/install/installed.ts'

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { DEFAULT_ID } from '../../../src/ides/environments/language-version.ts'
-import type { EnvironmentParts } from '../../../src/jobs/expected-programs.ts'
+import type { EnvironmentParts } from '../../../src/jobs/requests/expected-programs.ts'
 import {
   changesEnvironment,
   environmentKeeper,

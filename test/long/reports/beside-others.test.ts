@@ -1,7 +1,7 @@
 import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
-import { warningsIn } from '../../../src/jobs/job-warnings.ts'
+import { warningsIn } from '../../../src/jobs/output/job-warnings.ts'
 import { TEST_CACHE } from '../../fixtures/cache.ts'
 import { notebook } from '../../ides/fixtures/home-jobs.ts'
 import { chunk, front, projectWith } from './report-project.ts'

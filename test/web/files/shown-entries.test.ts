@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { FileEntry } from '../../../src/web/files/file-view.ts'
-import { kindOfFile } from '../../../src/jobs/file-kinds.ts'
+import { kindOfFile } from '../../../src/jobs/requests/file-kinds.ts'
 import { crumbsOf, pathOf, shownEntries } from '../../../src/web/files/shown-entries.ts'
 
 const entry = (name: string, kind: FileEntry['kind'] = 'file'): FileEntry => ({

@@ -1,7 +1,7 @@
 import type { ClusterKey } from '../../../auth/cluster-key.ts'
 import { SecretBox } from '../../../credentials/secrets/secret-box.ts'
 import type { StoredSecret } from '../../../credentials/secrets/secret.ts'
-import { lostVariables, type Variables } from '../../../jobs/job-variables.ts'
+import { lostVariables, type Variables } from '../../../jobs/requests/job-variables.ts'
 import { findGroups } from '../../../system/accounts/accounts.ts'
 import type { Database } from '../../connect.ts'
 import { paused } from '../auth/end-credentials.ts'

@@ -1,4 +1,4 @@
-import type { Checks, CheckStore } from '../../../jobs/take-back-jobs.ts'
+import type { Checks, CheckStore } from '../../../jobs/take-back/take-back-jobs.ts'
 import { storableText } from '../../storable-text.ts'
 import { PostgresStore } from '../postgres-store.ts'
 

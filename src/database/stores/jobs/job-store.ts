@@ -1,6 +1,6 @@
 import { AtelierError } from '../../../errors.ts'
 import { jobsLimitSentence, lostJobSentence } from '../../../jobs/job-sentences.ts'
-import type { JobCopy } from '../../../jobs/job-copy.ts'
+import type { JobCopy } from '../../../jobs/take-back/job-copy.ts'
 import type {
   FoundSubmission,
   JobChanges,

@@ -1,4 +1,4 @@
-import type { JobCopy } from '../../../jobs/job-copy.ts'
+import type { JobCopy } from '../../../jobs/take-back/job-copy.ts'
 import type { FoundSubmission } from '../../../jobs/job-store.ts'
 import type { Database } from '../../connect.ts'
 import { type JobRow, newJobColumns } from './job-row.ts'

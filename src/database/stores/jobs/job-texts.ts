@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { JobTexts } from '../../../jobs/submitted-text.ts'
+import type { JobTexts } from '../../../jobs/requests/submitted-text.ts'
 import { PostgresStore } from '../postgres-store.ts'
 
 export class PostgresJobTexts extends PostgresStore implements JobTexts {

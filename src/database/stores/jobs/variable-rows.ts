@@ -1,5 +1,5 @@
 import type { VariableCodec } from '../../../credentials/secrets/stored-variables.ts'
-import { ENCRYPTED, type Variables } from '../../../jobs/job-variables.ts'
+import { ENCRYPTED, type Variables } from '../../../jobs/requests/job-variables.ts'
 import type { Database } from '../../connect.ts'
 import { PostgresStore } from '../postgres-store.ts'
 

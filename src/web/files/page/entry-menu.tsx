@@ -12,7 +12,7 @@ import type { ReactNode } from 'react'
 import type { FileEntry } from '../../../files/protocol.ts'
 import { type BuiltInIde, IDE_TITLES } from '../../../config/ide-names.ts'
 import { IdeIcon } from '../../ides/ide-icon.tsx'
-import { kindOfFile } from '../../../jobs/file-kinds.ts'
+import { kindOfFile } from '../../../jobs/requests/file-kinds.ts'
 import { IconButton } from '../../shell/buttons.tsx'
 import { downloadAddress, isTextPath } from './addresses.ts'
 

@@ -8,7 +8,7 @@ import { isFinalJob } from '../../../jobs/workbench-job.ts'
 import type { JobView } from '../../api/job-view.ts'
 import { useServices } from '../../api/services.tsx'
 import { contentAddress, viewAddress } from '../../files/page/addresses.ts'
-import { findDocument, hasDocument } from '../../../jobs/job-result.ts'
+import { findDocument, hasDocument } from '../../../jobs/requests/job-result.ts'
 
 /** Opens the executed notebook of an ended job, or downloads its report, if it is there. */
 export function JobResult({

@@ -1,11 +1,11 @@
 import type { ScheduleJson } from '../../../api/jobs/schedule-json.ts'
 import type { JobKind, Notify } from '../../../jobs/workbench-job.ts'
-import { kindOfFile } from '../../../jobs/file-kinds.ts'
+import { kindOfFile } from '../../../jobs/requests/file-kinds.ts'
 import { fullPath, pathProblem } from '../../files/home-paths.ts'
 import { RESOURCE_FIELDS, type WantedResources } from '../../resources/resource-draft.ts'
 import { argumentsText, parseArguments } from './arguments.ts'
 import type { WebhookFormat } from '../../../deliveries/webhooks/chat-message.ts'
-import { notifyField } from '../../../jobs/job-request.ts'
+import { notifyField } from '../../../jobs/requests/job-request.ts'
 
 /** An environment variable in the form; values are never stored in the browser. */
 export interface VariableDraft {

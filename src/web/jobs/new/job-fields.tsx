@@ -17,7 +17,7 @@ import styles from './new-job.module.css'
 import type { JobForm } from './use-job-form.ts'
 import type { JobChoices } from './job-choices.ts'
 import { WhatFields } from './what-fields.tsx'
-import { hasDocument } from '../../../jobs/job-result.ts'
+import { hasDocument } from '../../../jobs/requests/job-result.ts'
 import { NotifyFields } from './notify-fields.tsx'
 
 const HIDDEN = ['name', 'workingDirectory', 'webhook', 'notify', 'environment'] as const

@@ -1,7 +1,7 @@
 import { Input, NativeSelect, TextInput } from '@mantine/core'
 import type { ReactNode } from 'react'
 import type { WebhookFormat } from '../../../deliveries/webhooks/chat-message.ts'
-import { hasDocument } from '../../../jobs/job-result.ts'
+import { hasDocument } from '../../../jobs/requests/job-result.ts'
 import { useMe } from '../../api/queries.ts'
 import { SwitchSetting } from '../../settings/switch-setting.tsx'
 import { type JobDraft, kindOf } from './job-draft.ts'

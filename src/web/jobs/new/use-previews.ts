@@ -1,7 +1,7 @@
 import { useDebouncedValue } from '@mantine/hooks'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import type { DirectivesJson } from '../../../api/jobs/job-directives.ts'
-import type { ExpectedPrograms } from '../../../jobs/expected-programs.ts'
+import type { ExpectedPrograms } from '../../../jobs/requests/expected-programs.ts'
 import type { JobKind } from '../../../jobs/workbench-job.ts'
 import { useServices } from '../../api/services.tsx'
 import type { JobBody } from './job-draft.ts'

@@ -1,7 +1,7 @@
 import { Radio, Stack, Group } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { JOB_KINDS } from '../../../jobs/workbench-job.ts'
-import { kindOfFile } from '../../../jobs/file-kinds.ts'
+import { kindOfFile } from '../../../jobs/requests/file-kinds.ts'
 import { ValueSelect } from '../../shell/value-select.tsx'
 import { KIND_LOOKS } from '../job-kinds.ts'
 import { folderOf, type JobDraft, type JobField } from './job-draft.ts'

@@ -1,0 +1,53 @@
+import { readFile } from 'node:fs/promises'
+import type { Ides } from '../../ides/ides.ts'
+import type { Versions } from '../../ides/environments/versions.ts'
+import type { AllowedCommands } from '../requests/allowed-commands.ts'
+import { type CommandedJob, jobCommand, type JobCommand } from './job-command.ts'
+import type { JobTexts } from '../requests/submitted-text.ts'
+
+const RUNNER = new URL('../scripts/run-notebook.py', import.meta.url)
+
+interface CommandResolverParts {
+  readonly homeOf: (user: string) => Promise<string>
+  readonly versions: Pick<Versions, 'choose'>
+  readonly ides: Pick<Ides, 'jupyter' | 'jupyterBuild' | 'rPlaces' | 'repositories'>
+  readonly texts: Pick<JobTexts, 'get'>
+  /** Returns the commands that are currently allowed. */
+  readonly commands: () => AllowedCommands
+}
+
+/**
+ * Builds the commands of jobs after looking up the home directory, the chosen versions and Jupyter.
+ */
+export class CommandResolver {
+  readonly #parts: CommandResolverParts
+
+  constructor(parts: CommandResolverParts) {
+    this.#parts = parts
+  }
+
+  /**
+   * Returns the command for a job. Throws VERSION_UNUSABLE, IDE_MISSING, IDE_INSTALLING,
+   * COMMAND_UNKNOWN or BAD_REQUEST if the job cannot run, and temporary errors such as
+   * LAUNCHER_UNAVAILABLE.
+   */
+  async of(job: CommandedJob & { readonly user: string }): Promise<JobCommand> {
+    // Only notebooks need a Python with a Jupyter kernel.
+    const ide = job.kind === 'notebook' ? 'jupyterlab' : 'vscode'
+    return jobCommand(job, {
+      home: await this.#parts.homeOf(job.user),
+      versions: await this.#parts.versions.choose(job.user, ide, job),
+      commands: this.#parts.commands(),
+      jupyterBuild: this.#parts.ides.jupyterBuild,
+      rPlaces: this.#parts.ides.rPlaces,
+      repositories: this.#parts.ides.repositories,
+      text: await this.#parts.texts.get(job.textDigest),
+      ...(job.kind === 'notebook' && {
+        notebooks: {
+          jupyter: await this.#parts.ides.jupyter(job.cluster),
+          runner: await readFile(RUNNER, 'utf8'),
+        },
+      }),
+    })
+  }
+}

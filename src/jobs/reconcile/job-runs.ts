@@ -1,0 +1,188 @@
+import { AtelierError } from '../../errors.ts'
+import { withOptions, withSbatchOptions } from '../../launcher/cluster-options.ts'
+import { endJob, type Ending } from '../../launcher/end-job.ts'
+import { type RowCopies, submissionKey } from '../../launcher/row-copies.ts'
+import { keepOutputTag } from '../../launcher/service/plugin-requests.ts'
+import {
+  type Job,
+  type JobSpec,
+  NOT_STARTED_CODE,
+  STATE_FIELDS,
+} from '../../launcher/service/job.ts'
+import type { Launcher, LauncherClusters } from '../../launcher/service/launcher.ts'
+import { LOCAL_CLUSTER } from '../../launcher/service/service.ts'
+import { jobLimits } from '../../sessions/grants.ts'
+import type { JobCommand } from '../command/job-command.ts'
+import { copyOfJob, type JobCopy, jobKey } from '../take-back/job-copy.ts'
+import type { SeenJob } from './next-job-step.ts'
+import type { WorkbenchJob } from '../workbench-job.ts'
+
+const ACTIVE = ['Pending', 'Running', 'Suspended'] as const
+const EVERY_CLUSTER = '*'
+
+export interface FoundJob {
+  readonly id: string
+  readonly job: Job
+}
+
+/** The Launcher's answer about its jobs that have not ended. */
+export interface LauncherLook {
+  /** True if the Launcher cluster of this job responded. */
+  answersFor(job: WorkbenchJob): boolean
+  /** The jobs that have not ended. */
+  readonly active: readonly FoundJob[]
+}
+
+/** The result if the Launcher does not respond. */
+export const NO_LOOK: LauncherLook = { answersFor: () => false, active: [] }
+
+/** Runs Workbench jobs as Launcher jobs, in any Launcher cluster. */
+export class JobRuns {
+  readonly #parts
+  readonly #tag: string
+
+  constructor(parts: {
+    launcher: Pick<Launcher, 'submit'> &
+      Pick<LauncherClusters, 'find' | 'get' | 'control' | 'status'>
+    /** Returns the command of a job. Throws if the job cannot run. */
+    commandOf: (job: WorkbenchJob) => Promise<JobCommand>
+    copies: RowCopies<JobCopy>
+    /** Distinguishes these jobs from those of other clusters that use the same Launcher. */
+    cluster: string
+    /** The Launcher cluster that only finishes its earlier jobs. */
+    closedCluster?: string | undefined
+    /** Returns how many bytes from the start of a job's output the Launcher should keep. */
+    keptOutput: () => number
+  }) {
+    this.#parts = parts
+    this.#tag = `atelier-job:${parts.cluster}`
+  }
+
+  /**
+   * Lists all jobs that have not ended. Throws LAUNCHER_UNAVAILABLE if no Launcher cluster
+   * responds.
+   */
+  async look(): Promise<LauncherLook> {
+    const query = { cluster: EVERY_CLUSTER, tags: [this.#tag], statuses: ACTIVE }
+    const [{ jobs, unavailable }, { clusters }] = await Promise.all([
+      this.#parts.launcher.find(query),
+      this.#parts.launcher.status(),
+    ])
+    const standard = clusters.find(({ isDefault }) => isDefault)?.name
+    const answering = new Set(
+      clusters.map(({ name }) => name).filter((name) => !unavailable.includes(name)),
+    )
+    return {
+      answersFor: ({ cluster }) => answering.has(cluster ?? standard ?? ''),
+      active: foundJobs(jobs),
+    }
+  }
+
+  /** Returns the Launcher clusters, each with a function that lists all its jobs briefly. Both throw LAUNCHER_UNAVAILABLE. */
+  async all(): Promise<readonly { cluster: string; list: () => Promise<readonly FoundJob[]> }[]> {
+    const { clusters } = await this.#parts.launcher.status()
+    return clusters.map(({ name: cluster }) => ({
+      cluster,
+      list: async () =>
+        foundJobs(
+          (await this.#parts.launcher.find({ cluster, tags: [this.#tag], fields: STATE_FIELDS }))
+            .jobs,
+        ),
+    }))
+  }
+
+  /** Returns the epoch with which a Launcher job was submitted; undefined if it was submitted for another Workbench job. */
+  epochOf({ id, job }: FoundJob): number | undefined {
+    const key = submissionKey(job) ?? ''
+    const epoch = Number(key.split('.').at(-1))
+    return key === jobKey({ id, epoch }) ? epoch : undefined
+  }
+
+  /** Returns the copy of its row that a Launcher job carries; undefined if it has no valid one. */
+  async copyOf(found: FoundJob): Promise<JobCopy | undefined> {
+    const epoch = this.epochOf(found)
+    if (epoch === undefined) return undefined
+    const whole = await this.#parts.launcher.get(found.job.id)
+    return whole && this.#parts.copies.read(whole, jobKey({ id: found.id, epoch }))
+  }
+
+  /**
+   * Returns the current state of a job, even if it has ended. Asks the Launcher if `look` does not
+   * contain the job.
+   */
+  async see(job: WorkbenchJob, look: LauncherLook): Promise<SeenJob> {
+    if (!look.answersFor(job)) return 'unknown'
+    const active = look.active.find((found) => found.id === job.id && found.job.user === job.user)
+    if (active !== undefined) return active.job
+    try {
+      if (job.jobId !== null) return (await this.#parts.launcher.get(job.jobId)) ?? 'none'
+      const tags = [this.#tag, `workbench-job:${job.id}`]
+      // A job that names no cluster may have gone to the previous default.
+      const cluster = job.cluster ?? (this.#parts.closedCluster && EVERY_CLUSTER)
+      const { jobs, unavailable } = await this.#parts.launcher.find({
+        tags,
+        ...(cluster !== undefined && { cluster }),
+      })
+      // A job may return to the node on which its start has failed.
+      const isEarlierTry = (each: Job) =>
+        each.statusCode === NOT_STARTED_CODE && submissionKey(each) !== jobKey(job)
+      const own = jobs.find((each) => each.user === job.user && !isEarlierTry(each))
+      return own ?? (unavailable.length > 0 ? 'unknown' : 'none')
+    } catch {
+      return 'unknown'
+    }
+  }
+
+  /**
+   * Submits the job, only once per epoch even if called repeatedly. Throws if the job cannot run.
+   */
+  async submit(job: WorkbenchJob): Promise<Job> {
+    if (job.cluster === this.#parts.closedCluster) {
+      throw new AtelierError(
+        'CLUSTER_UNKNOWN',
+        `The cluster ${job.cluster} takes no jobs. Choose another one.`,
+      )
+    }
+    const command = await this.#parts.commandOf(job)
+    const spec: JobSpec = {
+      user: job.user,
+      ...(job.cluster !== null && { cluster: job.cluster }),
+      name: job.name,
+      ...command,
+      tags: [
+        this.#tag,
+        `workbench-job:${job.id}`,
+        `epoch:${job.epoch}`,
+        keepOutputTag(this.#parts.keptOutput()),
+      ],
+      ...(job.limits !== null && jobLimits(job.profile, job.limits)),
+    }
+    // The local plugin refuses a time limit, which only decides whether the job starts before a maintenance.
+    const isLocal = (job.cluster ?? LOCAL_CLUSTER) === LOCAL_CLUSTER
+    const options = isLocal ? { ...job.options, timeLimitSeconds: null } : job.options
+    const whole = withSbatchOptions(withOptions(spec, options), job.batch?.applied?.sbatch)
+    const key = jobKey(job)
+    return this.#parts.launcher.submit(
+      await this.#parts.copies.attach(whole, key, copyOfJob(job)),
+      key,
+    )
+  }
+
+  /** Ends the Launcher job, whether it waits or runs. */
+  async end(job: Job, ending: Ending): Promise<void> {
+    await endJob(this.#parts.launcher, job, ending)
+  }
+}
+
+function foundJobs(jobs: readonly Job[]): readonly FoundJob[] {
+  return jobs.flatMap((job) => {
+    const id = workbenchId(job)
+    return id === undefined ? [] : [{ id, job }]
+  })
+}
+
+/** Returns the id of the Workbench job that this Launcher job runs, if any. */
+export function workbenchId({ tags }: Pick<Job, 'tags'>): string | undefined {
+  const tag = 'workbench-job:'
+  return tags.find((each) => each.startsWith(tag))?.slice(tag.length)
+}

@@ -1,0 +1,244 @@
+import { asAtelierError, type AtelierError, type ErrorCode } from '../../errors.ts'
+import type { ExternalClusters } from '../../launcher/external-clusters.ts'
+import { type Job, NOT_STARTED_CODE } from '../../launcher/service/job.ts'
+import type { Log } from '../../log.ts'
+import { HelperUnavailable } from '../../sessions/helper/helper-error.ts'
+import type { Placement } from '../../sessions/placement.ts'
+import { runningTime } from '../../system/running-time.ts'
+import { jobPlacementWish } from '../held-job.ts'
+import type { JobRuns } from './job-runs.ts'
+import { noAnswerSentence } from '../../sessions/lost-sentences.ts'
+import { DOES_NOT_FIT, endSentence, gpuSentence, NO_SERVER } from '../job-sentences.ts'
+import type { JobChanges, JobStore } from '../job-store.ts'
+import { newWarnings } from '../output/job-warnings.ts'
+import type { JobWatch } from './job-watch.ts'
+import type { RunningJobs } from '../running-jobs.ts'
+import {
+  type JobFacts,
+  type JobStep,
+  mayRetryStart,
+  nextJobStep,
+  type SeenJob,
+} from './next-job-step.ts'
+import { isFinalJob, type WorkbenchJob } from '../workbench-job.ts'
+
+/** Timeout for storing a job's output. Normally it ends earlier, when no more output arrives. */
+const FINISH_MS = 120_000
+/** After these errors the job is retried. All other errors are permanent. */
+const PASSING: readonly ErrorCode[] = [
+  'LAUNCHER_UNAVAILABLE',
+  'DATABASE_UNAVAILABLE',
+  'NAME_SERVICE_UNAVAILABLE',
+  'IDE_INSTALLING',
+  'INTERNAL',
+]
+
+interface JobStepsParts {
+  readonly store: Pick<JobStore, 'update' | 'move' | 'retryStart'>
+  readonly unfinished: RunningJobs
+  readonly runs: JobRuns
+  readonly outputs: JobOutputs
+  readonly watch: JobWatch
+  readonly placement: Pick<Placement, 'place'>
+  readonly facts: () => Omit<JobFacts, 'now' | 'stoppingFor'>
+  readonly externalClusters: Pick<ExternalClusters, 'has' | 'isShared'>
+  readonly log: Log
+}
+
+/**
+ * Carries out the next steps of this node's jobs. Every step can be repeated. If a row has changed
+ * in the meantime, the step has no effect.
+ */
+export class JobSteps {
+  readonly #parts: JobStepsParts
+  readonly #stopAsked = new Map<string, number>()
+
+  constructor(parts: JobStepsParts) {
+    this.#parts = parts
+  }
+
+  /** Returns the next step for a job, given the Launcher's answer. */
+  next(job: WorkbenchJob, seen: SeenJob): JobStep {
+    const asked = this.#stopAsked.get(job.id)
+    const stoppingFor = asked === undefined ? undefined : runningTime() - asked
+    const facts = this.#parts.facts()
+    // A job on an external cluster does not use this server, so draining it changes nothing.
+    const draining = facts.draining && !this.#parts.externalClusters.isShared(job.cluster)
+    const startProblem = this.#parts.externalClusters.has(job.cluster)
+      ? undefined
+      : facts.startProblem
+    return nextJobStep(job, seen, {
+      ...facts,
+      draining,
+      startProblem,
+      now: Date.now(),
+      stoppingFor,
+    })
+  }
+
+  /** Carries out a step. Throws if that fails. */
+  async act(job: WorkbenchJob, step: JobStep): Promise<void> {
+    if (step.do === 'submit') await this.#submit(job)
+    else if (step.do === 'nothing') await this.#storeWarnings(job)
+    else if (step.do === 'set') await this.write(job, step.changes)
+    else if (step.do === 'end') await this.#end(job, step)
+    else if (step.do === 'move') await this.#move(job, step.waitsFor)
+    else if (step.do === 'stop' || step.do === 'kill') {
+      await this.#parts.runs.end(step.job, step.do)
+      if (!this.#stopAsked.has(job.id)) this.#stopAsked.set(job.id, runningTime())
+    }
+  }
+
+  /** Writes changes to a row, unless the row has changed in the meantime. */
+  async write(job: WorkbenchJob, changes: JobChanges): Promise<void> {
+    const changed = await this.#parts.store.update(job.id, job.version, changes)
+    if (changed === undefined) return
+    this.#parts.unfinished.apply([changed])
+    const { id, state, reason, jobId } = changed
+    if (jobId !== null && job.jobId === null) this.#parts.watch.emit('started', changed, jobId)
+    if (isFinalJob(state)) {
+      this.#stopAsked.delete(id)
+      this.#parts.watch.emit('ended', changed)
+    }
+    if (state !== job.state)
+      this.#parts.log.info({ job: id, state, reason }, 'the state of a job changed')
+  }
+
+  /** Records for the owner why the job is waiting. */
+  async say(job: WorkbenchJob, reason: string, standsAside = false): Promise<void> {
+    if (job.reason !== reason) await this.write(job, { reason, standsAside })
+  }
+
+  /** Lets a job wait for GPUs, without holding up other jobs of its user. With `moves`, it tries another node first. */
+  async awaitGpus(job: WorkbenchJob, wanted: number, moves: boolean): Promise<void> {
+    if (moves && (await this.moveTo(job, { mayWait: false }))) return
+    await this.say(job, gpuSentence(wanted), true)
+  }
+
+  async #storeWarnings(job: WorkbenchJob): Promise<void> {
+    const changes = newWarnings(job, this.#parts.outputs.warningsOf(job.id))
+    if (changes !== undefined) await this.write(job, changes)
+  }
+
+  async #submit(job: WorkbenchJob): Promise<void> {
+    let found: Job
+    try {
+      found = await this.#parts.runs.submit(job)
+    } catch (error) {
+      return this.#refused(job, asAtelierError(error))
+    }
+    await this.act(job, this.next(job, found))
+  }
+
+  async #refused(job: WorkbenchJob, error: AtelierError): Promise<void> {
+    if (error.code === 'GPUS_IN_USE') return this.say(job, error.message)
+    if (!PASSING.includes(error.code)) {
+      if (await this.#retryStart(job, error.message)) return
+      const endedAt = new Date()
+      return this.write(job, { state: 'Failed', reason: error.message, endedAt })
+    }
+    if (error instanceof HelperUnavailable) await this.say(job, error.message)
+    else if (error.code === 'LAUNCHER_UNAVAILABLE')
+      await this.say(job, noAnswerSentence(job.cluster))
+    throw error
+  }
+
+  async #end(
+    job: WorkbenchJob,
+    { changes, ended }: Extract<JobStep, { do: 'end' }>,
+  ): Promise<void> {
+    if (
+      ended?.statusCode === NOT_STARTED_CODE &&
+      (await this.#retryStart(job, ended.statusMessage))
+    )
+      return
+    const isKept = job.jobId !== null || changes.jobId != null
+    const { lastError, warnings, ...totals } = isKept
+      ? await this.#totals({ ...job, ...changes })
+      : {}
+    const told = ended && { reason: endSentence(ended, lastError) }
+    // The plugin's own total replaces the last measurement, which is some seconds old.
+    await this.write(job, { ...totals, ...changes, ...told, ...newWarnings(job, warnings) })
+  }
+
+  async #totals(job: WorkbenchJob): Promise<Partial<JobTotals>> {
+    let timer: NodeJS.Timeout | undefined
+    const late = new Promise<never>((_, reject) => {
+      timer = setTimeout(() => reject(new Error('timeout')), FINISH_MS)
+    })
+    try {
+      return await Promise.race([this.#parts.outputs.finish(job), late])
+    } catch (error) {
+      // The end of the job is recorded after the restart, when its output is complete.
+      if (asAtelierError(error).code === 'NODE_STOPPING') throw error
+      this.#parts.log.warn({ err: error, job: job.id }, 'cannot store the complete output of a job')
+      return {}
+    } finally {
+      clearTimeout(timer)
+    }
+  }
+
+  async #move(job: WorkbenchJob, waitsFor: string | undefined): Promise<void> {
+    // From a node without a deadline, a job may also move to one with a deadline, where it can start.
+    const onlyOpen = this.#parts.facts().timeLeft !== undefined
+    if (await this.moveTo(job, { mayWait: true, onlyOpen })) return
+    // Shorter jobs of its user may still fit before the deadline.
+    await this.say(job, waitsFor ?? NO_SERVER, waitsFor === DOES_NOT_FIT)
+  }
+
+  /** Moves a job that has not begun. Returns false if no node accepts it. */
+  async moveTo(
+    job: WorkbenchJob,
+    { mayWait, onlyOpen = true }: { mayWait: boolean; onlyOpen?: boolean },
+  ): Promise<boolean> {
+    return this.#place(job, 'move', { mayWait, onlyOpen })
+  }
+
+  /** Moves a job of which no code has run. Returns false if it must fail instead. */
+  async #retryStart(job: WorkbenchJob, reason: string): Promise<boolean> {
+    if (!mayRetryStart(job) || this.#parts.externalClusters.has(job.cluster)) return false
+    if (!(await this.#place(job, 'retryStart'))) return false
+    this.#parts.log.warn({ job: job.id, reason }, 'a job failed to start, and tries another node')
+    return true
+  }
+
+  async #place(
+    job: WorkbenchJob,
+    change: 'move' | 'retryStart',
+    needs?: { mayWait: boolean; onlyOpen: boolean },
+  ): Promise<boolean> {
+    const wish = {
+      ...jobPlacementWish(job),
+      except: [job.node, job.failedOn ?? job.node],
+      ...needs,
+    }
+    try {
+      await this.#parts.placement.place(wish, async (to) => {
+        const moved = await this.#parts.store[change](job.id, job.version, to)
+        if (moved !== undefined) this.#parts.unfinished.apply([moved])
+      })
+      return true
+    } catch (error) {
+      if (!['NO_NODE', 'GPUS_IN_USE'].includes(asAtelierError(error).code)) throw error
+      return false
+    }
+  }
+}
+
+/** The totals of a job after it has ended and its output is stored. */
+interface JobTotals {
+  readonly outputBytes: number | null
+  readonly cpuSeconds: number | null
+  readonly peakMemoryBytes: number | null
+  /** The last line on stderr of a job that ended with an error. */
+  readonly lastError?: string | undefined
+  readonly warnings?: readonly string[]
+}
+
+/** Stores the output and resource use of jobs. */
+export interface JobOutputs {
+  /** Resolves when the complete output of an ended job is stored. */
+  finish(job: WorkbenchJob): Promise<JobTotals>
+  /** Returns the warnings that a running job has printed so far. */
+  warningsOf(id: string): readonly string[]
+}

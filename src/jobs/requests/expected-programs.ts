@@ -1,0 +1,98 @@
+import { dirname, normalize } from 'node:path'
+import { z } from 'zod'
+import {
+  type EnvironmentContext,
+  environmentValues,
+} from '../../ides/environments/environment-values.ts'
+import type { ChosenVersions } from '../../ides/environments/language-version.ts'
+import { parseUsedPrograms, type UsedProgram } from '../../ides/environments/used-programs.ts'
+import type { RunAs, Versions } from '../../ides/environments/versions.ts'
+import { tryJson } from '../../system/fallbacks.ts'
+import { programText, withValues } from '../../system/program-text.ts'
+import { warningsIn } from '../output/job-warnings.ts'
+import type { JobRequest } from '../workbench-job.ts'
+
+const SCRIPT = programText(new URL('../scripts/print-environment.sh', import.meta.url))
+const PRINT_MISSING_KERNEL = programText(
+  new URL('../scripts/print-missing-kernel.py', import.meta.url),
+)
+export const PROGRAM_MARK = 'atelier-program '
+
+/** A kernel that a notebook names and the server lacks. */
+export const missingKernelSchema = z.object({
+  name: z.string().max(200),
+  language: z.string().max(200),
+  available: z.array(z.string().max(200)).max(1000).describe('The kernels that can run instead.'),
+})
+
+/** What a job would run now. */
+export interface ExpectedPrograms {
+  readonly items: readonly UsedProgram[]
+  readonly warnings: readonly string[]
+  readonly missingKernel?: z.infer<typeof missingKernelSchema>
+}
+
+export interface EnvironmentParts {
+  readonly runAs: RunAs
+  readonly ides: EnvironmentContext
+  readonly versions: Pick<Versions, 'choose' | 'list'>
+}
+
+/**
+ * Returns the Python and R that a job would run now; empty if that depends on its cluster or image. Throws VERSION_UNUSABLE
+ * and LAUNCHER_UNAVAILABLE.
+ */
+export async function expectedPrograms(
+  parts: EnvironmentParts,
+  user: string,
+  request: JobRequest,
+): Promise<ExpectedPrograms> {
+  const { script, cluster, options, kind } = request
+  if (script === null || cluster !== null || options?.image != null)
+    return { items: [], warnings: [] }
+  const versions = await parts.versions.choose(user, 'vscode', request)
+  const output = await askAccount(parts, user, request, versions)
+  const items = parseUsedPrograms(output, PROGRAM_MARK).filter(
+    ({ language }) => (kind !== 'r' && kind !== 'python') || kind === language,
+  )
+  const json = /^atelier-missing-kernel (.+)$/m.exec(output)?.[1] ?? 'null'
+  const missingKernel = missingKernelSchema.safeParse(tryJson(json)).data
+  // A chosen version replaces the kernel of its language.
+  const isMissing = missingKernel !== undefined && !Object.hasOwn(versions, missingKernel.language)
+  // A chosen kernel has its own program.
+  return {
+    items: request.kernel ? [] : items,
+    warnings: warningsIn(output),
+    ...(isMissing && { missingKernel }),
+  }
+}
+
+/** Returns what print-environment.sh prints for a request. */
+export function askAccount(
+  { runAs, ides }: EnvironmentParts,
+  user: string,
+  request: JobRequest,
+  versions: ChosenVersions,
+): Promise<string> {
+  const { jupyterBuild = '', rPlaces } = ides
+  const script = withValues(SCRIPT, {
+    ...environmentValues({ jupyterBuild, rPlaces, versions }),
+    GIVEN_FOLDER: folderOf(request),
+    GIVEN_KIND: request.kind,
+    GIVEN_FILE: request.script ?? '',
+    GIVEN_KERNEL: request.kernel ?? '',
+    GIVEN_PRINT_MISSING_KERNEL: PRINT_MISSING_KERNEL,
+  })
+  return runAs(user, script, activatingVariables(request))
+}
+
+/** Returns the folder that decides about the programs of a job. */
+export function folderOf({ workingDirectory, script }: JobRequest): string {
+  if (script === null) return ''
+  return normalize(workingDirectory ?? dirname(script)).replace(/(?<=.)\/$/, '')
+}
+
+function activatingVariables({ environment }: JobRequest): Record<string, string> {
+  const names = new Set(['VIRTUAL_ENV', 'CONDA_PREFIX'])
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => names.has(name)))
+}

@@ -1,0 +1,86 @@
+import { AtelierError } from '../../errors.ts'
+import { kindOfFile } from './file-kinds.ts'
+import type { JobKind, JobRequest, Notify, WorkbenchJob } from '../workbench-job.ts'
+
+/** A request for a job. Omitted fields get their defaults. */
+export type JobWish = {
+  readonly [K in Exclude<keyof JobRequest, 'kernel'>]?: JobRequest[K] | undefined
+} & {
+  readonly kernel?: string | null | undefined
+  /** The content of the script, if the caller has read it. */
+  readonly text?: Buffer | undefined
+}
+
+/**
+ * Adds the defaults to a request. Throws BAD_REQUEST if it names neither a script nor a command, or
+ * both.
+ */
+export function jobRequest(wish: JobWish): JobRequest {
+  const { script = null, command = null } = wish
+  if ((script === null) === (command === null)) {
+    throw new AtelierError('BAD_REQUEST', 'script: give either a script or a command.')
+  }
+  return {
+    script,
+    command,
+    kind: kindOf(wish),
+    name: wish.name || nameOf(script ?? command ?? ''),
+    args: wish.args ?? [],
+    environment: wish.environment ?? {},
+    workingDirectory: wish.workingDirectory ?? null,
+    python: wish.python ?? null,
+    ...(wish.keptEnvironment !== undefined && { keptEnvironment: wish.keptEnvironment }),
+    ...(wish.followsFirstLine && { followsFirstLine: true }),
+    ...(wish.kernel && { kernel: wish.kernel }),
+    r: wish.r ?? null,
+    cluster: wish.cluster ?? null,
+    options: wish.options ?? null,
+    profile: wish.profile ?? null,
+    webhook: wish.webhook ?? null,
+    ...notifyField(wish.notify),
+  }
+}
+
+/** Returns the field `notify` without its defaults, and no field if nothing remains. */
+export function notifyField({ mail, documentTo = [], webhookFormat = 'json' }: Notify = {}): Pick<
+  JobRequest,
+  'notify'
+> {
+  const notify = {
+    ...(mail && { mail }),
+    ...(documentTo.length > 0 && { documentTo }),
+    ...(webhookFormat !== 'json' && { webhookFormat }),
+  }
+  return Object.keys(notify).length === 0 ? {} : { notify }
+}
+
+/** Returns the request for "Run again", without what the job's script has added. */
+export function repeatedRequest(job: WorkbenchJob): JobRequest {
+  // The readers of a schedule may have changed, so only its own runs send to them.
+  const notify = job.schedule === null ? job.notify : { ...job.notify, documentTo: [] }
+  return jobRequest({ ...job, ...job.batch?.applied?.chosen, notify })
+}
+
+function kindOf({ kind, script, command }: JobWish): JobKind {
+  if (command != null) {
+    if (kind === undefined || kind === 'command') return 'command'
+    throw new AtelierError('BAD_REQUEST', 'kind: must be "command" for a command.')
+  }
+  if (kind === 'command')
+    throw new AtelierError('BAD_REQUEST', 'kind: must not be "command" for a script.')
+  const found = kind ?? kindOfFile(script ?? '')
+  if (found !== null) return found
+  const endings = '.R, .py, .sh, .bash, .sbatch, .slurm, .ipynb, .qmd or .Rmd'
+  throw new AtelierError(
+    'BAD_REQUEST',
+    `kind: required, because the script does not end in ${endings}.`,
+  )
+}
+
+/** Returns the default name of a job with this script or command. */
+export function nameOf(path: string): string {
+  return path
+    .slice(path.lastIndexOf('/') + 1)
+    .replaceAll(/[\p{Cc}\p{Cs}]/gu, '?')
+    .slice(0, 100)
+}

@@ -1,0 +1,41 @@
+import { jobRequest } from '../requests/job-request.ts'
+import type { JobRequest, WorkbenchJob } from '../workbench-job.ts'
+
+/** What the Launcher job of a Workbench job carries of its row. Jobs outlive upgrades, so a new field must be optional. */
+export interface JobCopy
+  extends
+    JobRequest,
+    Pick<
+      WorkbenchJob,
+      | 'id'
+      | 'user'
+      | 'limits'
+      | 'batch'
+      | 'schedule'
+      | 'session'
+      | 'node'
+      | 'epoch'
+      | 'once'
+      | 'textDigest'
+    > {
+  /** In ms since 1970. */
+  readonly createdAt: number
+  readonly tick: number | null
+}
+
+export function jobKey({ id, epoch }: Pick<WorkbenchJob, 'id' | 'epoch'>): string {
+  return `job.${id}.${epoch}`
+}
+
+/** Returns what is needed to write the row of a job again. */
+export function copyOfJob(job: WorkbenchJob): JobCopy {
+  const { id, user, limits, batch, schedule, session, node, epoch, once, textDigest } = job
+  const times = { createdAt: job.createdAt.getTime(), tick: job.tick?.getTime() ?? null }
+  const optional = {
+    ...(batch && { batch }),
+    ...(once && { once }),
+    ...(textDigest && { textDigest }),
+  }
+  const origin = { schedule, session, node, epoch }
+  return { ...jobRequest(job), id, user, limits, ...origin, ...times, ...optional }
+}
